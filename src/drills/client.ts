@@ -54,17 +54,20 @@ function clientOf(lab: Lab, { outage, fault }: Drill, victim: string): string | 
 /**
  * Waits until the client has felt the fault and has an answer again, for a fault that must be felt: what
  * has not hit yet leaves everything as it should be afterwards. At most as long as the outage may last.
+ * `meanwhile` is done before each question.
  */
 export async function untilHit(
   probe: Probe,
   { below, above }: OutageSpec,
   started: number,
   { say, signal }: Looking,
+  meanwhile: () => Promise<void>,
 ): Promise<void> {
   if (below === null || above === null) return;
   say('until the client has an answer again');
   await waitFor(
     async () => {
+      await meanwhile();
       const { recovered, seconds } = await probe.read();
       return recovered && seconds > above ? true : null;
     },

@@ -25,7 +25,7 @@ import {
   untilHit,
   untilRecovered,
 } from './client.ts';
-import { keepVigil } from './never.ts';
+import { keepVigil, type Vigil } from './never.ts';
 import type { Outage } from './outage.ts';
 
 export interface DrillResult {
@@ -76,6 +76,7 @@ export async function runDrill(
   const fault = withActive({ ...drill.fault, kind }, active);
   const words = faultInWords(fault);
   const measured = await startMeasuring(session, drill, fault.machine, emit);
+  const vigil = keepVigil(session, drill.never ?? []);
   let seen: Seen;
   let overload: string | null;
   try {
@@ -87,7 +88,7 @@ export async function runDrill(
         lasts: longest,
         drill: { id: drill.id, before, ...(drill.mend === undefined ? {} : { mend: drill.mend }) },
       });
-      return lookOn(session, drill, measured, { say, signal });
+      return lookOn(vigil, drill, measured, { say, signal });
     });
     // The kernel tells of the last minute, and putting back takes as long.
     overload = pressureInWords(readPressure());
@@ -105,7 +106,8 @@ export async function runDrill(
     await undoDrills(session, emit);
   }
   assertGoesOn(signal, interrupted);
-  const verdicts = [...seen.verdicts, ...(await judgeAfter(session, drill, options))];
+  const after = await judgeAfter(vigil.session, drill, options);
+  const verdicts = [...seen.verdicts, ...vigil.verdicts(), ...after];
   const passed =
     verdicts.every((verdict) => verdict.passed) && (seen.outage?.verdict.passed ?? true);
   const result = {
@@ -126,7 +128,7 @@ type Seen = Pick<DrillResult, 'outage' | 'verdicts'>;
 
 /** Judges what must hold while the fault stands, and measures the outage to its end. */
 async function lookOn(
-  session: Session,
+  { session, look }: Vigil,
   drill: Drill,
   measured: Measured | null,
   looking: Looking,
@@ -136,7 +138,7 @@ async function lookOn(
   if (measured === null)
     return { outage: null, verdicts: await judgeDuring(session, drill, looking) };
   const { client, probe, spec, started } = measured;
-  await untilHit(probe, spec, hit, looking);
+  await untilHit(probe, spec, hit, looking, look);
   const verdicts = await judgeDuring(session, drill, looking);
   const outage =
     spec.below === null
@@ -194,21 +196,8 @@ const interrupted = (): HalabError =>
     exitCode: ExitCode.interrupted,
   });
 
-/** What holds while the fault stands, for how long it must, and what was never so. */
+/** What holds while the fault stands, and for as long as it must. */
 async function judgeDuring(
-  session: Session,
-  drill: Drill,
-  looking: Looking,
-): Promise<readonly Verdict[]> {
-  const { never = [] } = drill;
-  if (never.length === 0) return judgeStanding(session, drill, looking);
-  const vigil = keepVigil(session.observe, never, session.lab.machines);
-  // What must never be so is looked for all the time, also while the cluster is at work.
-  const watched = { ...session, observe: vigil.observe, untilRest: async () => {} };
-  return [...(await judgeStanding(watched, drill, looking)), ...vigil.verdicts()];
-}
-
-async function judgeStanding(
   session: Session,
   drill: Drill,
   { say, signal }: Looking,

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { checkSchema } from '../../src/checks/index.ts';
 import { keepVigil } from '../../src/drills/never.ts';
+import type { Session } from '../../src/session/session.ts';
 import { machines, recordedState } from '../fixtures/load.ts';
 
 const onNode2 = checkSchema.parse({ address: { ip: '192.168.56.100', on: 'node2' } });
@@ -8,15 +9,12 @@ const onNode2 = checkSchema.parse({ address: { ip: '192.168.56.100', on: 'node2'
 /** A vigil over these states, one a look. */
 async function verdictAfter(...states: string[]) {
   const asked: unknown[] = [];
-  const vigil = keepVigil(
-    async (options) => {
-      asked.push(options?.checks);
-      return recordedState(states[asked.length - 1] ?? '');
-    },
-    [onNode2],
-    machines,
-  );
-  for (const _ of states) await vigil.observe({ checks: [] });
+  const observe: Session['observe'] = async (options) => {
+    asked.push(options?.checks);
+    return recordedState(states[asked.length - 1] ?? '');
+  };
+  const vigil = keepVigil({ observe, lab: { machines } } as Session, [onNode2]);
+  for (const _ of states) await vigil.look();
   expect(asked).toEqual(states.map(() => [onNode2]));
   return vigil.verdicts();
 }

@@ -291,6 +291,30 @@ describe('a halab that dies in a drill', () => {
   });
 });
 
+it('a drill sees what must never be so also while the client has no answer', async () => {
+  memory.remove();
+  memory = makeLabInMemory({ machineCount: 3 });
+  const answer = client();
+  let isServed = true;
+  memory.answer = (machine, script) => {
+    const result = answer(machine, script);
+    if (script.includes('cat /run/halab-probe'))
+      isServed = !/no answer.*\nnow/.test(result?.stdout ?? '');
+    return result;
+  };
+  const at = await session();
+  const observe = async () => (isServed ? at.observe() : recordedState('vip-on-node2'));
+  const drill: Drill = {
+    ...drillOf('power-off', {}),
+    outage: { ping: '192.168.56.100', from: 'storage', below: 60, above: 1 },
+    never: [checkSchema.parse({ address: { ip: '192.168.56.100', on: 'node2' } })],
+  };
+  const { verdicts } = await runDrill({ ...at, observe }, drill, { emit: silent });
+  expect(verdicts).toMatchObject([
+    { passed: false, evidence: expect.stringContaining('node2 has') },
+  ]);
+});
+
 /** A client whose ping gets an answer ten times a second, but for the two seconds after node1 has lost its power; a second goes by between two looks. */
 function client(): LabInMemory['answer'] {
   const done = { reached: true, exitCode: 0, stdout: '', stderr: '', milliseconds: 1 };

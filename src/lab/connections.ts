@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Runner } from '../system/run.ts';
-import { assurePorts } from './bring-up/ports.ts';
 import type { Lab } from './lab.ts';
 import { dropConnection, endConnections, isConnected, openConnection } from './ssh.ts';
 
@@ -30,5 +29,6 @@ export const sshConnections = (lab: Lab, run: Runner): Connections => ({
   end: (machine) => endConnections(lab, machine, run),
   isOpen: (machine) => isConnected(lab, machine),
   open: (machine) => openConnection(lab, machine),
-  assurePorts: () => assurePorts(lab, run),
+  // It brings a whole library for YAML along, which a check would load for nothing.
+  assurePorts: async () => (await import('./bring-up/ports.ts')).assurePorts(lab, run),
 });

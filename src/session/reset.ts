@@ -3,7 +3,7 @@ import type { Flavour } from '../course/flavours.ts';
 import type { Course, Lesson } from '../course/lesson.ts';
 import { lessonStatus, lessonsBefore } from '../course/progress.ts';
 import { withLock } from '../lab/lock.ts';
-import { ExitCode, HalabError } from '../system/errors.ts';
+import { ExitCode, HalabError, toldIfFails } from '../system/errors.ts';
 import type { Emit } from '../system/events.ts';
 import { assertGoesOn } from '../system/interruption.ts';
 import { inStep } from '../system/step.ts';
@@ -163,16 +163,13 @@ export async function saveLessonStart(session: Session, lesson: Lesson, emit: Em
     },
     emit,
   );
-  try {
-    await pruneCheckpoints(session);
-  } catch (error) {
-    if (!(error instanceof HalabError)) throw error;
+  await toldIfFails(pruneCheckpoints(session), (why) =>
     emit({
       type: 'note',
       code: 'start-not-deleted',
-      text: `An older lesson's start still takes up room, since it was not deleted; the next start that is saved takes it along. ${error.message} ${error.reason ?? ''}`.trim(),
-    });
-  }
+      text: `An older lesson's start still takes up room, since it was not deleted; the next start that is saved takes it along. ${why}`,
+    }),
+  );
 }
 
 /**
@@ -194,16 +191,13 @@ export async function keepStart(session: Session, lesson: Lesson, emit: Emit): P
 
 /** Saves a lesson's start; one that cannot be saved is told of, and is no reason not to learn. */
 async function toldIfNotSaved(emit: Emit, save: () => Promise<void>): Promise<void> {
-  try {
-    await save();
-  } catch (error) {
-    if (!(error instanceof HalabError)) throw error;
+  await toldIfFails(save(), (why) =>
     emit({
       type: 'note',
       code: 'start-not-saved',
-      text: `halab reset will take longer, since the start of this lesson was not saved. ${error.message} ${error.reason ?? ''}`.trim(),
-    });
-  }
+      text: `halab reset will take longer, since the start of this lesson was not saved. ${why}`,
+    }),
+  );
 }
 
 /** Solves lessons in order, each after what it begins with: later ones may use what that puts on the machines. */

@@ -25,7 +25,7 @@ const patience = 90_000;
 
 /** Commands that only look at something that changes by itself: typed again until they show what the text shows. */
 const looks =
-  /^(sudo )?(crm_mon|cl_status|ip -brief|cat \/proc\/|drbdadm (status|[cd]state)|systemctl (is-active|status)|corosync-|findmnt|curl|lpstat|ls )/;
+  /^(sudo )?(crm_mon|cl_status|ip -brief|cat \/proc\/|drbdadm (status|[cd]state)|systemctl (is-active|status)|corosync-|findmnt|curl|lost-records|lpstat|ls )/;
 /** Commands that a learner ends by Ctrl-C. */
 const endless = /^ping (-O|-D)|^while sleep|^sudo journalctl .*-f\b/;
 

@@ -271,7 +271,7 @@ tasks:
         $ sudo mkdir -p /mnt/other
         $ sudo mount -t ext4 -o ro,noload /dev/vdb /mnt/other
         $ curl -s http://{{vname}}/records/all.txt | sort > /tmp/served
-        $ sort /mnt/other/records/all.txt |
+        $ sudo sort /mnt/other/records/all.txt |
             comm -13 /tmp/served - > /var/tmp/only-here
         $ sudo umount /mnt/other
         ```

@@ -298,6 +298,8 @@ async function turnFencingOn() {
   const { tasks } = session.course.lessons.find(({ id }) => id === 'fencing');
   for (const task of tasks.filter(({ exercise }) => !exercise))
     await runSolution(session, task, 'crmsh');
+  // The lesson's service outweighs the device. One address does not: with equal sums nobody waits.
+  await halab(['shell', 'node1', '--', 'sudo crm_resource -r fence --meta -p priority -v 0']);
   // The first step may cut the power.
   await Promise.all(nodes.map((node) => session.shell.runAsRoot(node, 'sync')));
 }
@@ -315,9 +317,13 @@ function raceStep({ isDelayed }) {
         await halab(['shell', active, '--', 'sudo crm_attribute -n priority-fencing-delay -D']);
       const from = Date.now();
       await halab(['fault', 'unplug', unplugged, '--no-watch']);
+      const over = new AbortController();
+      const twice = isEverActiveTwice(over.signal);
       await waitFor(async () => switchedSince(from)[0] ?? null, { limit: 90_000, pause: 500 });
       // A second shot was asked for before the first one hit, or not at all.
       await sleep(8000);
+      over.abort();
+      if (await twice) throw new Broken('The address was on both nodes at once.');
       const shot = switchedSince(from).map(({ machine }) => machine);
       if (shot.length === 0) throw new Broken('Nobody was shot.');
       if (isDelayed && shot.includes(active)) throw new Broken(`The active ${active} was shot.`);

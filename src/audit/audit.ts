@@ -21,9 +21,10 @@ export function audit(state: ClusterState, device: string): string[] {
 function activeTwice(machines: readonly ReachableMachine[]): string[] {
   const where = new Map<string, string[]>();
   for (const { name, pacemaker } of machines) {
-    for (const { id, active, nodes, parents } of pacemaker?.resources ?? []) {
+    for (const { id, active, role, nodes, parents } of pacemaker?.resources ?? []) {
       const isClone = parents.some(({ kind }) => kind === 'clone' || kind === 'bundle');
-      if (active && !isClone && nodes.includes(name))
+      // A clone runs everywhere, and is promoted once.
+      if (active && (!isClone || role === 'Promoted') && nodes.includes(name))
         where.set(id, [...(where.get(id) ?? []), name]);
     }
   }

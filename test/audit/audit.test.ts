@@ -33,6 +33,15 @@ describe('the audits', () => {
     expect(audit(state, 'eth1')).toContain('The resource vip is active on node1 and node2.');
   });
 
+  it('find a clone that is promoted twice (a variation of quorum-done)', () => {
+    const state = varied('quorum-done', (draft) => {
+      for (const node of ['node1', 'node2'])
+        for (const resource of on(draft, node).pacemaker?.resources ?? [])
+          if (resource.role === 'Unpromoted') resource.role = 'Promoted';
+    });
+    expect(audit(state, 'eth1')).toEqual(['The resource disk is active on node1 and node2.']);
+  });
+
   it('find two versions of the CIB in one cluster (a variation of two-online)', () => {
     const state = varied('two-online', (draft) => {
       const { cib } = on(draft, 'node1');

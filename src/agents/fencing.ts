@@ -1,6 +1,8 @@
+const yesSayers = /^(fence_dummy|null)$/;
+
 /** Fence agents that fence nobody, or not when it counts, and what is wrong with them, to go on after the name. Most are cluster-glue's. */
 const hollow: readonly (readonly [RegExp, string])[] = [
-  [/^(fence_dummy|null)$/, 'says yes and switches nothing'],
+  [yesSayers, 'says yes and switches nothing'],
   // Others with ssh in their names log in to a power strip or a management card, and are sound.
   [
     /^(external\/ssh|ssh|fence_ssh|suicide)$/,
@@ -16,6 +18,10 @@ export const isFenceAgent = (agent: string): boolean => agent.startsWith('stonit
 /** What is wrong with a fence agent; null when nothing is known to be. */
 export const whyHollow = (agent: string): string | null =>
   hollow.find(([pattern]) => pattern.test(agent.replace('stonith:', '')))?.[1] ?? null;
+
+/** Whether a fence agent reports success whatever happens, so that it spoils the sound ones beside it. */
+export const alwaysSaysYes = (agent: string): boolean =>
+  yesSayers.test(agent.replace('stonith:', ''));
 
 /** Agents by which a node resets itself through its watchdog, so that no power switch has a part in it. */
 export const isSelfFencing = (agent: string): boolean =>

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isFenceAgent, isSelfFencing, whyHollow } from '../agents/fencing.ts';
+import { alwaysSaysYes, isFenceAgent, isSelfFencing, whyHollow } from '../agents/fencing.ts';
 import type { CibResource, ClusterState, Fencing } from '../cluster/state.ts';
 import { isFencingOn } from './cluster-options.ts';
 import { notLookedAfter, notStarted, uncertain } from './health.ts';
@@ -36,12 +36,18 @@ export function judgeFencing({ proven }: z.infer<typeof fencingSchema>, scene: S
   if (all.length === 0) return misconfigured(expectation, 'The cluster has no fence device.');
   const nodes = nodeNames(scene.machines);
   const devicesFor = (node: string): CibResource[] =>
-    all.filter((device) => whyNot(device, node, nodes, view) === null);
+    all.filter((device) => whyNot(device, node, scene, view) === null);
   const beyond = nodes.find((node) => devicesFor(node).length === 0);
   if (beyond !== undefined) {
-    const reasons = all.map((device) => whyNot(device, beyond, nodes, view) ?? '');
+    const reasons = all.map((device) => whyNot(device, beyond, scene, view) ?? '');
     return misconfigured(expectation, `Nothing can fence ${beyond}: ${listed(reasons)}.`);
   }
+  const liar = all.find((device) => alwaysSaysYes(device.agent) && !isDisabled(device, view));
+  if (liar !== undefined)
+    return misconfigured(
+      expectation,
+      `${liar.id} (${liar.agent}) ${whyHollow(liar.agent)}, and the cluster may take its word in place of a real device's.`,
+    );
   const devices = [...new Set(nodes.flatMap(devicesFor))];
   const ids = listed(devices.map(({ id }) => id));
   if (!isFencingOn(cib, status)) {
@@ -57,12 +63,12 @@ export function judgeFencing({ proven }: z.infer<typeof fencingSchema>, scene: S
       notLookedAfter(device, view) ?? notStarted(device, view) ?? uncertain(device, view, scene);
     if (standing !== null) return failed(expectation, standing);
   }
-  if (!proven) return passed(expectation, `${ids} can fence ${listed(nodes)}.`);
+  if (!proven) return passed(expectation, `Set up to fence ${listed(nodes)}, and started: ${ids}.`);
   if (status.fencings === null)
     return failed(expectation, `Pacemaker on ${view.from} did not tell what was fenced.`);
   const proofs: string[] = [];
   for (const node of nodes) {
-    const switched = devicesFor(node).some(({ agent }) => isSelfFencing(agent))
+    const switched = devicesFor(node).every(({ agent }) => isSelfFencing(agent))
       ? null
       : scene.state.switchings;
     const { by, why } = proofOf(node, status.fencings, switched);
@@ -72,18 +78,32 @@ export function judgeFencing({ proven }: z.infer<typeof fencingSchema>, scene: S
   return passed(expectation, `Fenced with ${ids}: ${listed(proofs)}.`);
 }
 
+const isDisabled = (device: CibResource, { cib }: ClusterView): boolean =>
+  metaOf(device, 'target-role', cib)?.toLowerCase() === 'stopped';
+
+/** Parameters by which a device is asked for something else than Pacemaker means (pacemaker-fenced(7)). */
+const actionParameters = ['pcmk_reboot_action', 'pcmk_off_action'];
+
 /** Why a device cannot fence a node, to stand in a list of reasons; null when it can. */
 function whyNot(
   device: CibResource,
   node: string,
-  nodes: readonly string[],
-  { cib, status }: ClusterView,
+  { machines, state }: Scene,
+  view: ClusterView,
 ): string | null {
-  const { id, agent } = device;
+  const { cib, status } = view;
+  const { id, agent, parameters } = device;
   const hollow = whyHollow(agent);
   if (hollow !== null) return `${id} (${agent}) ${hollow}`;
-  if (metaOf(device, 'target-role', cib)?.toLowerCase() === 'stopped')
-    return `${id} is disabled (target-role=Stopped)`;
+  if (isDisabled(device, view)) return `${id} is disabled (target-role=Stopped)`;
+  const idle = actionParameters.find((name) =>
+    /^(on|list|status|monitor|metadata|null)$/.test(parameters[name] ?? ''),
+  );
+  if (idle !== undefined) return `${id} turns nobody off, with ${idle}=${parameters[idle]}`;
+  const target = state.machines[node];
+  const sbd = target?.reachable ? target.units['sbd.service']?.active : undefined;
+  if (isSelfFencing(agent) && sbd === 'inactive')
+    return `${id} counts on SBD, which does not run on ${node}`;
   const known = nodesIn(device);
   if (known !== null && !known.includes(node.toLowerCase()))
     return known.length === 0
@@ -91,7 +111,7 @@ function whyNot(
       : `${id} names ${listed(known)} alone (pcmk_host_map, pcmk_host_list)`;
   // Any negative score keeps a node from using a device (3.0.0: fenced_scheduler.c, register_if_fencing_device).
   const family = [device, ...ancestorsOf(cib, device)].map((one) => one.id);
-  const bans = nodes
+  const bans = nodeNames(machines)
     .filter((other) => other !== node)
     .map((other) => status.bans.find((ban) => ban.node === other && family.includes(ban.resource)));
   if (bans.some((ban) => ban === undefined)) return null;
@@ -138,9 +158,10 @@ function proofOf(
         : `${node} was never fenced, as far as the cluster remembers, so nobody knows whether it works.`,
     );
   }
-  const seen = byNodes.find(({ at }) =>
+  const seen = byNodes.find(({ at, by }) =>
     (switchings ?? []).some(
-      (one) => one.machine === node && one.did !== 'on' && isThen(Date.parse(one.at), at),
+      (one) =>
+        one.machine === node && one.by === by && one.did !== 'on' && isThen(Date.parse(one.at), at),
     ),
   );
   if (switchings != null && seen === undefined)

@@ -54,7 +54,7 @@ export function judgeQuorum({ witness }: Expected, scene: Scene): Verdict {
   }
   const view = clusterView(scene);
   if (typeof view === 'string') return failed(expectation, view);
-  if (view.cib.properties['no-quorum-policy'] === 'ignore')
+  if (view.cib.properties['no-quorum-policy']?.toLowerCase() === 'ignore')
     return misconfigured(
       expectation,
       'no-quorum-policy is ignore: a node that has lost all others goes on as if it had quorum.',
@@ -132,6 +132,9 @@ function withoutVote(machine: ReachableMachine, there: ReachableMachine): string
   const ofNodes = members.reduce((sum, { votes }) => sum + votes, 0);
   if (totalVotes <= ofNodes)
     return `${witness} gives ${name} no vote now: it has ${totalVotes} of ${expectedVotes}.`;
+  const unequal = members.find(({ votes }) => votes !== 1);
+  if (unequal !== undefined)
+    return `${unequal.name} has ${unequal.votes} votes (quorum_votes). With one each, no node has quorum alone, and either has it with ${witness}.`;
   return quorate ? null : `${name} has no quorum, with ${totalVotes} of ${expectedVotes} votes.`;
 }
 

@@ -4,6 +4,7 @@ import { plainSeconds } from '../cluster/parse/duration.ts';
 import { type OwnReset, parseOwnReset } from '../cluster/parse/watchdog.ts';
 import type { ReachableMachine } from '../cluster/state.ts';
 import type { Machine } from '../lab/machine.ts';
+import { isFencingOn } from './cluster-options.ts';
 import { nodesOrAllSchema } from './places.ts';
 import {
   type ClusterView,
@@ -16,6 +17,7 @@ import {
   reachAll,
   type Scene,
 } from './select.ts';
+import { truth } from './settings.ts';
 import type { Verdict } from './verdict.ts';
 
 export const watchdogSchema = z.strictObject({ nodes: nodesOrAllSchema });
@@ -57,6 +59,11 @@ export function judgeWatchdog({ nodes }: Expected, scene: Scene): Verdict {
   }
   const view = clusterView(scene);
   if (typeof view === 'string') return failed(expectation, view);
+  if (!isFencingOn(view.cib, view.status))
+    return misconfigured(
+      expectation,
+      'Fencing is off (stonith-enabled): Pacemaker takes over at once, and waits for no watchdog.',
+    );
   const longest = Math.max(...timeouts);
   const patience = patienceIn(view, longest);
   if (patience === 0)
@@ -90,6 +97,10 @@ function wronglyConfigured(
   const disk = own.settings.SBD_DEVICE ?? '';
   if (disk !== '')
     return `SBD on ${name} goes by messages on ${disk} (SBD_DEVICE): a node without quorum lives on, as long as it can read them.`;
+  if (truth(own.settings.SBD_PACEMAKER ?? '') === false)
+    return `SBD on ${name} does not ask the cluster (SBD_PACEMAKER), so it cannot know whether there is quorum.`;
+  if (corosyncConf?.twoNode === true)
+    return `corosync.conf on ${name} has two_node, which gives quorum to both halves: SBD trusts neither, and both nodes are reset.`;
   const timeout = timeoutIn(own);
   const sync = corosyncConf?.device?.syncTimeout ?? 0;
   if (sync > timeout)

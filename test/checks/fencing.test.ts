@@ -2,9 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { lookAtFencing } from '../../src/checks/index.ts';
 import type { CibResource, ClusterState, Fencing } from '../../src/cluster/state.ts';
 import type { Switching } from '../../src/lab/providers/provider.ts';
+import { recordedState } from '../fixtures/load.ts';
 import { bothViews, type Draft, varied, verdictOn } from './varied.ts';
 
-// A recorded cluster with fencing set up by hand, for as long as none was recorded with it.
+// What was not set up on machines is put into a recorded cluster by hand.
 
 const device = (part: Partial<CibResource> = {}): CibResource => ({
   id: 'fence',
@@ -77,7 +78,7 @@ describe('fencing that works', () => {
     });
     expect(verdictOn(cluster({ fencings: [] }), able)).toMatchObject({
       passed: true,
-      evidence: 'fence can fence node1 and node2.',
+      evidence: 'Set up to fence node1 and node2, and started: fence.',
     });
     expect(lookAtFencing([{ fencing: { proven: true } }])).toBe(true);
   });
@@ -92,8 +93,7 @@ describe('fencing that works', () => {
 
   it('is believed without a power switch that tells, and of a watchdog', () => {
     expect(verdictOn(cluster({ switchings: null }), proven).passed).toBe(true);
-    const devices = [device({ agent: 'stonith:fence_sbd' })];
-    expect(verdictOn(cluster({ devices, switchings: [] }), proven).passed).toBe(true);
+    expect(verdictOn(recordedState('fence-by-sbd'), proven).passed).toBe(true);
   });
 });
 
@@ -181,5 +181,24 @@ describe('what proves nothing', () => {
     const verdict = verdictOn(cluster(setUp), proven);
     expect(verdict.passed).toBe(false);
     expect(verdict.evidence).toContain(evidence);
+  });
+});
+
+describe('a fake that was set up on machines is refused', () => {
+  it.each([
+    ['banned', /keeps fence from node1, and no node fences itself/],
+    ['asked-to-monitor', /fence turns nobody off, with pcmk_reboot_action=monitor/],
+    ['dummy', /^Nothing can fence node1: dummy .* says yes and switches nothing/],
+    ['dummy-beside', /may take its word in place of a real device's/],
+    ['by-ssh', /has the node itself go down/],
+    ['by-hand', /waits for a human/],
+    ['watchdog-without-sbd', /counts on SBD, which does not run on node1/],
+    ['wrong-line', /switch is not started: its start failed/],
+    ['own-yes', /node2 has fenced node1, but the power switch did not turn node1 off/],
+  ])('%s', (name, evidence) => {
+    expect(verdictOn(recordedState(`fence-${name}`), proven)).toMatchObject({
+      passed: false,
+      evidence: expect.stringMatching(evidence),
+    });
   });
 });

@@ -226,3 +226,40 @@ describe('nodes that reset themselves', () => {
     expect(verdict.evidence).toContain(evidence);
   });
 });
+
+it.each<[string, object, Edit]>([
+  ['no-quorum-policy is ignore', quorum, property('no-quorum-policy', 'Ignore')],
+  [
+    'node1 has 3 votes (quorum_votes)',
+    quorum,
+    edited('node1', ({ corosync }) => {
+      Object.assign(corosync?.members[0] ?? {}, { votes: 3 });
+      Object.assign(corosync ?? {}, { totalVotes: 5, expectedVotes: 5 });
+    }),
+  ],
+  [
+    'SBD on node2 does not ask the cluster',
+    watchdog,
+    saying('node2', 'grep -hs', 'PACEMAKER=yes', 'PACEMAKER=no'),
+  ],
+  [
+    'has two_node, which gives quorum to both halves',
+    watchdog,
+    edited('node1', ({ corosyncConf }) =>
+      Object.assign(corosyncConf ?? {}, { device: null, twoNode: true }),
+    ),
+  ],
+  [
+    'Fencing is off',
+    watchdog,
+    (draft) =>
+      bothViews(draft, ({ options }) => {
+        options['stonith-enabled'] = 'false';
+      }),
+  ],
+])('what runs, and protects nothing, is refused: %s', (evidence, check, edit) => {
+  expect(verdictOn(varied('quorum-done', edit), check)).toMatchObject({
+    passed: false,
+    evidence: expect.stringContaining(evidence),
+  });
+});

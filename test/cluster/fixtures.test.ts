@@ -16,8 +16,10 @@ const hasVip = (machine: string, name: string): boolean =>
   on(machine, name).addresses.some(({ ip }) => ip === '192.168.56.100');
 
 /** Recorded states in which some part rightly could not be read. */
-const withProblems: Readonly<Record<string, string>> = {
-  'corosync-conf-broken': 'corosyncConf',
+const withProblems: Readonly<Record<string, readonly string[]>> = {
+  'corosync-conf-broken': ['corosyncConf'],
+  // node1 has heard that it was fenced, and its Pacemaker does not answer.
+  'fence-own-yes': ['pacemaker', 'cib'],
 };
 
 describe('every recorded state', () => {
@@ -35,7 +37,7 @@ describe('every recorded state', () => {
       // The machines were slow when these were recorded.
       expect(Math.abs(machine.clockOffsetMs)).toBeLessThan(20_000);
       const parts = machine.problems.map(({ part }) => part);
-      expect(parts.filter((part) => part !== withProblems[name])).toEqual([]);
+      expect(parts.filter((part) => !withProblems[name]?.includes(part))).toEqual([]);
     }
   });
 });

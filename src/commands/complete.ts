@@ -107,7 +107,7 @@ async function courseFor(typed: Typed): ReturnType<typeof courseOf> {
   return courseOf({
     machines: machinesOf(record),
     variables: variablesOf(record),
-    record: { course: typed.options.course ?? record.course ?? usualCourse },
+    record: { ...record, course: typed.options.course ?? record.course ?? usualCourse },
   });
 }
 

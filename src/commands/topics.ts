@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../system/paths.ts';
 
 /** What there is to read besides the help of the commands: docs/help has a file for each, and the manual page a section. */
-export const topics = ['lab', 'providers', 'boxes', 'courses'] as const;
+export const topics = ['lab', 'providers', 'boxes', 'courses', 'watchdog'] as const;
 
 /** The text on a topic, in Markdown. */
 export const topicText = (topic: (typeof topics)[number]): string =>

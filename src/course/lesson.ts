@@ -129,6 +129,7 @@ const drillSchema = z
     never: z.array(checkSchema).min(1).optional(),
     after: z.array(checkSchema).min(1),
     compare: text.optional(),
+    needs: z.literal('power-switch').optional(),
   })
   .refine(
     ({ fault, active }) =>
@@ -144,6 +145,7 @@ export const lessonSchema = z.strictObject({
   title: text,
   minutes: z.number().int().positive(),
   machines: z.literal([2, 3]),
+  third: text.optional(),
   requires: z.array(id),
   entry: z.array(checkSchema),
   start: z.strictObject({ what: text, as: id.optional(), steps: z.array(step).min(1) }).optional(),
@@ -197,6 +199,8 @@ export interface Lesson {
   readonly title: string;
   readonly minutes: number;
   readonly machines: 2 | 3;
+  /** What storage is in a lesson that needs it, to go on after "The third is". */
+  readonly third?: string | undefined;
   readonly requires: readonly string[];
   readonly entry: readonly CheckSpec[];
   /** What halab does to the machines when the lesson is begun, and its scripts; null: nothing. */
@@ -268,11 +272,13 @@ export interface Drill {
    */
   readonly mend?: readonly SolutionStep[];
   readonly then: readonly CheckSpec[];
-  /** What must pass at no two looks in a row while the fault stands. */
+  /** What must pass at no two looks in a row, while the fault stands and while the cluster becomes whole again. */
   readonly never?: readonly CheckSpec[];
   readonly after: readonly CheckSpec[];
   /** What was broken for whom: drills with the same words are set side by side, also those of other courses. */
   readonly compare?: string | undefined;
+  /** Labs of a provider without that do not have this drill. */
+  readonly needs?: 'power-switch' | undefined;
 }
 
 /** What a client asks for during a drill, and how long it may be without an answer. */

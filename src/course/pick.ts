@@ -5,6 +5,7 @@ import {
   currentTask,
   fits,
   lessonStatus,
+  machinesNeeded,
   openDrills,
   type Progress,
 } from './progress.ts';
@@ -42,7 +43,7 @@ export function assertBegun(course: Course, progress: Progress, lesson: Lesson):
 export function assertFits(course: Course, lesson: Lesson): void {
   if (fits(course, lesson)) return;
   throw usageError(
-    `The lesson "${lesson.title}" needs ${lesson.machines} machines; this lab has ${course.machineCount}.`,
+    `The lesson "${lesson.title}" needs ${machinesNeeded(course, lesson)}`,
     `Make a second lab beside it: halab --lab three up --machines ${lesson.machines}`,
   );
 }

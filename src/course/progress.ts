@@ -97,6 +97,10 @@ const isDone = (lesson: Lesson, progress: Progress): boolean =>
 export const fits = ({ machineCount }: Course, { machines }: Lesson): boolean =>
   machines <= machineCount;
 
+/** What a lab lacks for a lesson that does not fit, to go on after "needs". */
+export const machinesNeeded = ({ machineCount }: Course, { machines, third }: Lesson): string =>
+  `${machines} machines; this lab has ${machineCount}.${third === undefined ? '' : ` The third is ${third}.`}`;
+
 /**
  * locked: something that it requires is neither done nor skipped; open: may be begun; started; done: all tasks and drills;
  * skipped: a reset went past it; unfit: the lab has too few machines for it.

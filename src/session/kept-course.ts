@@ -7,6 +7,7 @@ import { courseFolder } from '../course/courses.ts';
 import type { Course } from '../course/lesson.ts';
 import type { LabOfCourse } from '../course/load.ts';
 import { readText } from '../course/read-text.ts';
+import { withPowerSwitch } from '../lab/providers/names.ts';
 import { halabHome, makeFolder } from '../system/paths.ts';
 import { readOrdinaryFile, textIn } from '../system/read-file.ts';
 
@@ -25,13 +26,22 @@ const mostBytes = 16 * 1024 * 1024;
 export const keptCoursesFolder = (): string => join(halabHome(), 'cache', 'courses');
 
 /**
- * The course of a lab.
+ * The course of a lab, without the drills for which its provider lacks something.
  * @throws LessonError with every problem in it.
  * @throws HalabError (exit 2) when there is no such course.
  */
-export const courseOf = async (
-  lab: LabOfCourse & { readonly record: { readonly course: string } },
-): Promise<Course> => readCourse(courseFolder(lab.record.course), lab);
+export async function courseOf(
+  lab: LabOfCourse & { readonly record: { readonly course: string; readonly provider?: string } },
+): Promise<Course> {
+  const course = await readCourse(courseFolder(lab.record.course), lab);
+  const { provider } = lab.record;
+  if (provider === undefined || withPowerSwitch.includes(provider)) return course;
+  const lessons = course.lessons.map((lesson) => ({
+    ...lesson,
+    drills: lesson.drills.filter(({ needs }) => needs !== 'power-switch'),
+  }));
+  return { ...course, lessons };
+}
 
 /**
  * A course for one lab, as loadCourse reads it, or as it was kept from an earlier time when none of its files has

@@ -16,7 +16,14 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { loadCourse } from '../../src/course/load.ts';
 import { imaginaryLab } from '../../src/lab/lab.ts';
-import { keptCoursesFolder, loaderFiles, readCourse } from '../../src/session/kept-course.ts';
+import { kinds } from '../../src/lab/providers/index.ts';
+import { providerNames } from '../../src/lab/providers/names.ts';
+import {
+  courseOf,
+  keptCoursesFolder,
+  loaderFiles,
+  readCourse,
+} from '../../src/session/kept-course.ts';
 
 vi.mock('../../src/course/load.ts', { spy: true });
 
@@ -177,4 +184,15 @@ it('is of another halab when anything has changed that says what a course is', (
     .filter((file) => !/^(cluster\/|system\/|lab\/layout\.ts$)/.test(file));
   expect(decisive).toContain('faults/kinds/index.ts');
   expect(loaderFiles(source)).toEqual(expect.arrayContaining(decisive));
+});
+
+it('only the labs of providers with a power switch have the drills that need one', async () => {
+  for (const provider of providerNames) {
+    const { lessons } = await courseOf(imaginaryLab('test', { provider }));
+    const needs = lessons.flatMap(({ drills }) => drills.map((drill) => drill.needs));
+    expect(needs).toContain(undefined);
+    expect(needs.includes('power-switch'), provider).toBe(
+      kinds[provider].capabilities.noPowerSwitch === null,
+    );
+  }
 });

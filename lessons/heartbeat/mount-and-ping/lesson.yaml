@@ -4,6 +4,7 @@ id: mount-and-ping
 title: Files from a third machine, and a node that sees nobody
 minutes: 30
 machines: 3
+third: the NFS server
 requires: [home-or-not]
 entry:
   - hosts: { name: storage, ip: "{{storage_ip}}", on: all }

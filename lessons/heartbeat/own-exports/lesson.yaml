@@ -4,6 +4,7 @@ id: own-exports
 title: Each serves its own files
 minutes: 30
 machines: 3
+third: the NFS client
 requires: [home-or-not]
 start:
   what: Removing the mount from storage; the address stays

@@ -379,6 +379,7 @@ tasks:
 drills:
   - id: deaf
     title: The bad day again, with the nodes deaf to each other
+    needs: power-switch
     active: { agent: "ocf:heartbeat:apache" }
     fault:
       on: "{{active}}"
@@ -426,6 +427,7 @@ drills:
           says: ^All acknowledged records
   - id: pulled-cable
     title: The bad day again, with the cable of the active node pulled
+    needs: power-switch
     active: { agent: "ocf:heartbeat:apache" }
     fault: { kind: unplug, on: "{{active}}" }
     outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, stands: true, machines: 3 }
@@ -436,6 +438,7 @@ drills:
     after: *unharmed
   - id: failed-stop
     title: A service that fails, and cannot be stopped
+    needs: power-switch
     active: { agent: "ocf:heartbeat:apache" }
     fault:
       on: "{{active}}"
@@ -465,6 +468,7 @@ drills:
     after: *unharmed
   - id: hung
     title: The active node hangs, and would wake up
+    needs: power-switch
     active: { agent: "ocf:heartbeat:apache" }
     fault: { kind: hang, on: "{{active}}" }
     outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, below: 240, above: 5 }
@@ -474,6 +478,7 @@ drills:
     after: *unharmed
   - id: power-cut
     title: Pull the plug on the active node, and see what safety costs
+    needs: power-switch
     compare: power cut, apache on DRBD
     active: { agent: "ocf:heartbeat:apache" }
     fault: { power-off: "{{active}}" }

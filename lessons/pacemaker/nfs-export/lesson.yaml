@@ -4,6 +4,7 @@ id: nfs-export
 title: Serve it yourself
 minutes: 35
 machines: 3
+third: the NFS client
 requires: [nfs-mount]
 entry:
   - membership: { nodes: all, quorate: true }

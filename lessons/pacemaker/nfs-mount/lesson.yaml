@@ -4,6 +4,7 @@ id: nfs-mount
 title: A mount that follows (NFS)
 minutes: 30
 machines: 3
+third: the NFS server
 requires: [virtual-ip]
 entry:
   - membership: { nodes: all, quorate: true }

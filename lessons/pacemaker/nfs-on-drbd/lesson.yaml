@@ -4,6 +4,7 @@ id: nfs-on-drbd
 title: A file server that forgets nothing
 minutes: 45
 machines: 3
+third: the NFS client
 requires: [drbd]
 start:
   what: Putting a small program on storage that writes and locks as users' programs do

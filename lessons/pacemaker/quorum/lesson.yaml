@@ -4,6 +4,7 @@ id: quorum
 title: The third vote
 minutes: 75
 machines: 3
+third: the witness, which must not be a node
 requires: [fencing]
 start:
   what: Sending the customers back to work, and making the certificates of the witness, which takes a while
@@ -438,7 +439,8 @@ tasks:
                     [[ $level =~ \ $name=\"([^\"]*)\" ]] && printf '%s ' "${BASH_REMATCH[1]}"
                 done
                 echo
-            done | sort | awk '{ levels[$1] = levels[$1] " " $3 }
+            done | sort | awk -v known=" $(stonith_admin --list-registered | tr '\n' ' ')" '
+                { levels[$1] = levels[$1] " " $3 (index(known, " " $3 " ") ? "" : " (no device at work)") }
                 END { print "node1:" levels["node1"]; print "node2:" levels["node2"] }'
           says: '^node1: (?!watchdog)\S+ watchdog\s+node2: (?!watchdog)\S+ watchdog\s*$'
       - resource: *running
@@ -497,6 +499,12 @@ tasks:
       - what: the second level for node2
         on: node1
         run: cibadmin --delete --xpath "//fencing-level[@target='node2' and @index='2']"
+        redo: configuration
+      - what: the switch on the first level (its name is mistyped)
+        on: node1
+        run: |
+          level=$(cibadmin --query | xmllint --xpath "string(//fencing-level[@target='node2' and @index='1']/@id)" -)
+          cibadmin --modify --xml-text "<fencing-level id='$level' devices='fense'/>"
         redo: configuration
 drills:
   - id: witness-dies

@@ -4,6 +4,7 @@ id: second-site
 title: A copy in another place
 minutes: 75
 machines: 3
+third: the other site
 requires: [fencing]
 start:
   what: Sending the customers back to work, and letting storage be a machine in another town

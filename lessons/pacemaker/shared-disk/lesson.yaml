@@ -4,6 +4,7 @@ id: shared-disk
 title: One disk that both machines see
 minutes: 40
 machines: 3
+third: the server of the shared disk
 requires: [virtual-ip]
 entry:
   - membership: { nodes: all, quorate: true }

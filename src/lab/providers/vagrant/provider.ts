@@ -17,7 +17,8 @@ export const vagrantCapabilities: Capabilities = {
   canUnplug: false,
   canPause: true,
   savesMemory: false,
-  noPowerSwitch: 'halab knows no power switch of this hypervisor.',
+  noPowerSwitch:
+    'halab knows no power switch of this hypervisor. In its place: halab help watchdog',
   // Vagrant goes from machine to machine, and whether memory is saved is up to the hypervisor.
   checkpointHolds:
     'the disks of all machines, and memory where the hypervisor saves it; one machine after another',

@@ -30,11 +30,14 @@ const solutionSchema = z
     'expected pcs and crmsh, or both in their place',
   );
 
+const needs = z.literal('power-switch').optional();
+
 const taskSchema = z.strictObject({
   id,
   title: text,
   within: seconds.default(30),
   exercise: z.boolean().default(false),
+  needs,
   checks: z.array(checkSchema).min(1),
   hints: z.array(text).min(2, 'expected two hints or more, from a nudge to nearly the answer'),
   solution: solutionSchema,
@@ -129,7 +132,7 @@ const drillSchema = z
     never: z.array(checkSchema).min(1).optional(),
     after: z.array(checkSchema).min(1),
     compare: text.optional(),
-    needs: z.literal('power-switch').optional(),
+    needs,
   })
   .refine(
     ({ fault, active }) =>
@@ -231,6 +234,8 @@ export interface Task {
    * leaves them out.
    */
   readonly exercise: boolean;
+  /** Labs of a provider without that do not have this task. */
+  readonly needs?: 'power-switch' | undefined;
   readonly checks: readonly CheckSpec[];
   readonly hints: readonly string[];
   readonly solution: Readonly<Record<Flavour, readonly SolutionStep[]>>;
@@ -272,7 +277,7 @@ export interface Drill {
    */
   readonly mend?: readonly SolutionStep[];
   readonly then: readonly CheckSpec[];
-  /** What must pass at no two looks in a row, while the fault stands and while the cluster becomes whole again. */
+  /** What must pass at no two looks in a row, while the fault stands and while `after` is waited for. */
   readonly never?: readonly CheckSpec[];
   readonly after: readonly CheckSpec[];
   /** What was broken for whom: drills with the same words are set side by side, also those of other courses. */

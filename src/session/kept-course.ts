@@ -26,7 +26,7 @@ const mostBytes = 16 * 1024 * 1024;
 export const keptCoursesFolder = (): string => join(halabHome(), 'cache', 'courses');
 
 /**
- * The course of a lab, without the drills for which its provider lacks something.
+ * The course of a lab, without the tasks and drills for which its provider lacks something.
  * @throws LessonError with every problem in it.
  * @throws HalabError (exit 2) when there is no such course.
  */
@@ -38,6 +38,7 @@ export async function courseOf(
   if (provider === undefined || withPowerSwitch.includes(provider)) return course;
   const lessons = course.lessons.map((lesson) => ({
     ...lesson,
+    tasks: lesson.tasks.filter(({ needs }) => needs !== 'power-switch'),
     drills: lesson.drills.filter(({ needs }) => needs !== 'power-switch'),
   }));
   return { ...course, lessons };

@@ -186,10 +186,12 @@ it('is of another halab when anything has changed that says what a course is', (
   expect(loaderFiles(source)).toEqual(expect.arrayContaining(decisive));
 });
 
-it('only the labs of providers with a power switch have the drills that need one', async () => {
+it('only the labs of providers with a power switch have the tasks and drills that need one', async () => {
   for (const provider of providerNames) {
     const { lessons } = await courseOf(imaginaryLab('test', { provider }));
-    const needs = lessons.flatMap(({ drills }) => drills.map((drill) => drill.needs));
+    const needs = lessons.flatMap(({ tasks, drills }) =>
+      [...tasks, ...drills].map((one) => one.needs),
+    );
     expect(needs).toContain(undefined);
     expect(needs.includes('power-switch'), provider).toBe(
       kinds[provider].capabilities.noPowerSwitch === null,

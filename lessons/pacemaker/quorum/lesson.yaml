@@ -304,7 +304,7 @@ tasks:
         On both nodes:
 
         ```
-        $ sudo sed -i 's/protocol C;/& ping-int 40;/' /etc/drbd.d/r0.res
+        $ sudo sed -i '/ping-int/!s/protocol C;/& ping-int 40;/' /etc/drbd.d/r0.res
         $ sudo drbdadm adjust r0
         ```
     solution:
@@ -322,6 +322,7 @@ tasks:
 
   - id: watchdog
     title: Have a node that is cut off reset itself
+    needs: power-switch
     within: 120
     checks:
       - watchdog: { nodes: all }
@@ -427,6 +428,7 @@ tasks:
 
   - id: levels
     title: First the switch, then the watchdog
+    needs: power-switch
     within: 60
     checks:
       - fencing: { proven: false }
@@ -529,6 +531,7 @@ drills:
           says: ^All acknowledged records
   - id: deaf
     title: The nodes are deaf to each other, and the witness hears both
+    needs: power-switch
     active: *service
     fault:
       on: "{{active}}"
@@ -562,6 +565,7 @@ drills:
     after: *whole
   - id: pulled-cable
     title: The cable of the active node is pulled
+    needs: power-switch
     compare: "pulled cable, apache on DRBD: without fencing, and with it and a third vote"
     active: *service
     fault: { kind: unplug, on: "{{active}}" }
@@ -574,6 +578,7 @@ drills:
     after: *whole
   - id: dead-switch
     title: The active node dies, and its power switch with it
+    needs: power-switch
     compare: power cut, apache on DRBD
     active: *service
     fault:

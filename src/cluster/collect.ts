@@ -38,6 +38,8 @@ export interface ObserveOptions {
   readonly units?: readonly string[];
   /** Commands to run besides. */
   readonly questions?: readonly Question[];
+  /** true: run those alone. All else in the state means nothing then. */
+  readonly answersOnly?: boolean;
   /**
    * false: do not ask Corosync who is in its ring. Its tool opens four connections with megabytes of shared memory
    * each: under emulation a quarter of what an observation costs.
@@ -76,6 +78,7 @@ export async function collect(
   const clock = options.setClocks === true ? new Date() : null;
   const ring = options.ring ?? true;
   const fencing = options.fencing ?? false;
+  const answersOnly = options.answersOnly ?? false;
   const dc = options.dc ?? null;
   const questions = options.questions ?? [];
   const commands = [...new Set(questions.map(({ run }) => run))];
@@ -86,7 +89,14 @@ export async function collect(
       );
       const script = probeScript(
         token,
-        { units, commands: asked, ring, fencing, follower: dc !== null && name !== dc },
+        {
+          units,
+          commands: asked,
+          ring,
+          fencing,
+          answersOnly,
+          follower: dc !== null && name !== dc,
+        },
         limitsWithin(timeout),
         clock,
       );

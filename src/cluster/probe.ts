@@ -129,9 +129,20 @@ observe() {
     done
   }
 
+  # In a process group of their own, so that nothing of them goes on when they take too long.
+  ask() {
+    for index in "${'$'}{!commands[@]}"; do
+      [ -n "${'$'}{commands[index]}" ] || continue
+      limit
+      timeout --signal=KILL "$left" bash -c "${'$'}{commands[index]}" 2>&1
+      section "answer.$index" $?
+    done
+  }
+
   exec {watcher}> >(watch > /dev/null 2>&1)
   clock clock.start
   show hostname /proc/sys/kernel/hostname
+  if [ -n "$answers_only" ]; then ask; clock clock.end; return; fi
   run addresses ip -j addr
   show hosts /etc/hosts
   show mounts /proc/self/mounts
@@ -181,13 +192,7 @@ ${heartbeatProbe}
     'version: '*) run drbd.json drbdsetup status --json ;;
   esac
 
-  # In a process group of their own, so that nothing of them goes on when they take too long.
-  for index in "${'$'}{!commands[@]}"; do
-    [ -n "${'$'}{commands[index]}" ] || continue
-    limit
-    timeout --signal=KILL "$left" bash -c "${'$'}{commands[index]}" 2>&1
-    section "answer.$index" $?
-  done
+  ask
   clock clock.end
 }
 `;
@@ -202,6 +207,7 @@ export interface ProbeLimits {
  * The script that observes one machine, for `Shell.runAsRoot`; with `clock` it sets the machine's
  * clock to that time first. `ring`: ask Corosync who is in its ring. `follower`: ask Pacemaker for its view only when its controller is
  * not one that follows a DC. `fencing`: ask it too whom it has fenced. An empty command is left out, and keeps its number.
+ * `answersOnly`: run the commands, and read nothing else.
  * @throws Error when a unit's name could not be one (systemd.unit(5)): it would end up in a shell.
  */
 export function probeScript(
@@ -212,12 +218,14 @@ export function probeScript(
     ring,
     follower,
     fencing,
+    answersOnly = false,
   }: {
     units: readonly string[];
     commands: readonly string[];
     ring: boolean;
     follower: boolean;
     fencing: boolean;
+    answersOnly?: boolean;
   },
   limits: ProbeLimits,
   clock: Date | null = null,
@@ -231,7 +239,7 @@ export function probeScript(
     quoted(String(word)),
   );
   // bash must have read the script to its end before a command can read from standard input.
-  return `${script}\nobserve ${words.join(' ')} </dev/null\n`;
+  return `${script}\nanswers_only=${answersOnly ? 'yes' : ''}\nobserve ${words.join(' ')} </dev/null\n`;
 }
 
 /** One part of a probe's output. */

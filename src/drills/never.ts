@@ -36,7 +36,8 @@ export function keepVigil(session: Session, never: readonly CheckSpec[]): Vigil 
   return {
     session: { ...session, observe, untilRest: async () => {} },
     async look() {
-      await observe({ brief: true });
+      // A whole look takes the processor from a node that is taking over, and lengthens the outage that is measured.
+      await observe({ brief: true, answersOnly: never.every((check) => 'answer' in check) });
     },
     verdicts: () =>
       [...seen.values()].map(({ verdict: { expectation, evidence }, times }) => ({

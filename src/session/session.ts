@@ -35,6 +35,7 @@ export interface Session extends Study {
    * `patient`: give the machines twice the time, where nobody sits and waits.
    * `brief`: of `checks`, look only at the machines that they are about, and do not have the DC's view told again by
    * nodes that follow it (ObserveOptions.dc): that saves about a third of what an observation costs.
+   * `answersOnly`: as in ObserveOptions.
    */
   observe(options?: {
     readonly setClocks?: boolean;
@@ -42,6 +43,7 @@ export interface Session extends Study {
     readonly fencing?: boolean;
     readonly patient?: boolean;
     readonly brief?: boolean;
+    readonly answersOnly?: boolean;
   }): Promise<ClusterState>;
   /** Waits until Pacemaker has nothing left to do, at most so many seconds; see untilAtRest. */
   untilRest(seconds: number): Promise<void>;
@@ -83,6 +85,7 @@ export async function sessionOf(lab: Lab, emit: Emit, tools: Tools = realTools):
       fencing = lookAtFencing(checks ?? []),
       patient = false,
       brief = false,
+      answersOnly = false,
     } = {}) {
       const machines =
         brief && checks !== undefined ? machinesAbout(checks, lab.machines) : lab.machines;
@@ -93,6 +96,7 @@ export async function sessionOf(lab: Lab, emit: Emit, tools: Tools = realTools):
       const state = await observe(shell, machines, {
         units,
         setClocks,
+        answersOnly,
         dc: brief ? dc : null,
         ...(fencing
           ? { fencing, switchings: provider.noPowerSwitch === null ? provider.switchings() : null }
@@ -102,7 +106,7 @@ export async function sessionOf(lab: Lab, emit: Emit, tools: Tools = realTools):
           ? {}
           : { ring: lookAtRing(checks), questions: questionsOf(checks, machines) }),
       });
-      dc = dcIn(state);
+      if (!answersOnly) dc = dcIn(state);
       const seconds = (performance.now() - started) / 1000;
       noteEvent(lab.record.name, { type: 'observed', ...whoAnswered(state), seconds });
       return state;

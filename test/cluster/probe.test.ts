@@ -73,6 +73,14 @@ describe.skipIf(process.platform !== 'linux')('the script', () => {
   });
   afterEach(() => rmSync(tools, { recursive: true }));
 
+  it('runs the commands alone for who wants nothing else', () => {
+    const all = { units: [], commands: ['echo yes'], ring: true, follower: false, fencing: true };
+    const input = probeScript('t', { ...all, answersOnly: true }, limits);
+    const sections = readSections(execFileSync('bash', { input, encoding: 'utf8' }), 't');
+    expect([...sections.keys()]).toEqual(['clock.start', 'hostname', 'answer.0', 'clock.end']);
+    expect(sections.get('answer.0')).toEqual({ text: 'yes\n', exitCode: 0 });
+  });
+
   let stderr: string;
   const probe = (
     commands: readonly string[] = [],

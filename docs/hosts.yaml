@@ -463,6 +463,28 @@ ran:
     notes: >-
       The drills power-cut of web-server and of fencing, once each: 21.1 and 31.4 s without an answer; hung: 43.7 s. No acknowledged
       record was missing.
+  - host: Debian 12
+    as: a computer without systemd, 2 cores
+    versions: { node: 20.20.2, libvirt: 9.0.0, qemu: "7.2", vagrant: 2.3.4 }
+    accelerator: emulation
+    user: root
+    what: the drill pulled-cable of quorum, 20 times in a row in one lab
+    command: by hand
+    date: 2026-12-25
+    result: passed
+    notes: >-
+      No acknowledged record was missing, and nothing was seen on both nodes. Outages of 34 to 93 s, most beside another lab.
+  - host: Debian 12
+    as: a computer without systemd, 2 cores
+    versions: { node: 20.20.2, libvirt: 9.0.0, qemu: "7.2", vagrant: 2.3.4 }
+    accelerator: emulation
+    user: root
+    what: the race of two nodes to fence each other, and 20 resets with fencing on
+    command: npm run abuse -- --fencing --plan race
+    date: 2026-12-25
+    result: passed
+    notes: >-
+      In two runs. Without a delay both died in 0 of 10, and the active node in 2; with it neither happened in 10. No reset fenced a node.
 
 not-run:
   - host: KVM, on any distribution

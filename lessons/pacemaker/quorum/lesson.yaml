@@ -287,6 +287,7 @@ tasks:
 
   - id: patience
     title: Have DRBD wait for the vote
+    within: 60
     checks:
       - answer:
           what: By its file and at work, DRBD's ping-int is longer than the vote may take (40 s or more)
@@ -307,6 +308,13 @@ tasks:
         $ sudo sed -i '/ping-int/!s/protocol C;/& ping-int 40;/' /etc/drbd.d/r0.res
         $ sudo drbdadm adjust r0
         ```
+
+        A busy connection keeps the old time, so make a new one:
+
+        ```
+        node2$ sudo drbdadm disconnect r0
+        node2$ sudo drbdadm connect r0
+        ```
     solution:
       both:
         - on: nodes
@@ -314,6 +322,11 @@ tasks:
             # Away with an earlier attempt.
             sed -i 's/ *ping-int *[0-9]*;//; s/protocol C;/& ping-int 40;/' /etc/drbd.d/r0.res
             drbdadm adjust r0
+        - on: node2
+          run: |
+            # A busy connection keeps the old time.
+            drbdadm disconnect r0
+            drbdadm connect r0
     undo:
       - what: the patience of node2, from its next start on
         on: node2

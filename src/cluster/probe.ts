@@ -28,11 +28,11 @@ export const standardUnits: readonly string[] = [
 const script = String.raw`
 observe() {
   export LC_ALL=C
-  local mark="@@halab-$1" each=$2 all=$3 ring=$5 follower=$6 fencing=$7 answer code watcher unit links lines units commands index left
+  local mark="@@halab-$1" each=$2 all=$3 ring=$5 follower=$6 fencing=$7 answers_only=$8 answer code watcher unit links lines units commands index left
   # Before anything reads the time.
   [ -z "$4" ] || date --set="@$4" > /dev/null
-  units=("${'$'}{@:9:$8}")
-  commands=("${'$'}{@:9+$8}")
+  units=("${'$'}{@:10:$9}")
+  commands=("${'$'}{@:10+$9}")
   SECONDS=0
   shopt -s nullglob
 
@@ -234,12 +234,14 @@ export function probeScript(
   if (wrong !== undefined) throw new Error(`"${wrong}" is not a systemd unit's full name`);
   const now = clock === null ? '' : (clock.getTime() / 1000).toFixed(3);
   const { each, all } = limits;
-  const flags = [ring ? 'ring' : '', follower ? 'follower' : '', fencing ? 'fencing' : ''];
+  const flags = Object.entries({ ring, follower, fencing, answersOnly }).map(([name, isOn]) =>
+    isOn ? name : '',
+  );
   const words = [token, each, all, now, ...flags, units.length, ...units, ...commands].map((word) =>
     quoted(String(word)),
   );
   // bash must have read the script to its end before a command can read from standard input.
-  return `${script}\nanswers_only=${answersOnly ? 'yes' : ''}\nobserve ${words.join(' ')} </dev/null\n`;
+  return `${script}\nobserve ${words.join(' ')} </dev/null\n`;
 }
 
 /** One part of a probe's output. */

@@ -40,7 +40,9 @@ export function judgeFencing({ proven }: z.infer<typeof fencingSchema>, scene: S
   const beyond = nodes.find((node) => devicesFor(node).length === 0);
   if (beyond !== undefined) {
     const reasons = all.map((device) => whyNot(device, beyond, scene, view) ?? '');
-    return misconfigured(expectation, `Nothing can fence ${beyond}: ${listed(reasons)}.`);
+    // SBD may yet start, on a node that is booting.
+    const refused = all.some(({ agent }) => isSelfFencing(agent)) ? failed : misconfigured;
+    return refused(expectation, `Nothing can fence ${beyond}: ${listed(reasons)}.`);
   }
   const liar = all.find((device) => alwaysSaysYes(device.agent) && !isDisabled(device, view));
   if (liar !== undefined)

@@ -201,4 +201,9 @@ describe('a fake that was set up on machines is refused', () => {
       evidence: expect.stringMatching(evidence),
     });
   });
+
+  it('and waited for, where SBD may only not have started yet', () => {
+    expect(verdictOn(recordedState('fence-watchdog-without-sbd'), proven).lasting).toBeUndefined();
+    expect(verdictOn(recordedState('fence-dummy'), proven).lasting).toBe(true);
+  });
 });

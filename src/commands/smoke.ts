@@ -15,12 +15,12 @@ import type { Session } from '../session/session.ts';
 import { isHalfDone } from '../session/standing.ts';
 import { renderOutages } from '../smoke/outages.ts';
 import { lessonsToPlay, type Shard, sharedByLabs } from '../smoke/parts.ts';
-import type { Way } from '../smoke/plan.ts';
+import { notPlayed, type Way } from '../smoke/plan.ts';
 import { playLessons } from '../smoke/play.ts';
 import { beginReports, type ReportWanted } from '../smoke/reports.ts';
 import { isGreen, type SmokeResult } from '../smoke/results.ts';
 import { writeTimes } from '../smoke/times.ts';
-import { ExitCode } from '../system/errors.ts';
+import { ExitCode, toldIfFails } from '../system/errors.ts';
 import type { Emit } from '../system/events.ts';
 import { runLocally } from '../system/local-runner.ts';
 import { halabHome } from '../system/paths.ts';
@@ -93,8 +93,13 @@ export async function smoke(
   );
   // A lab that could not go on is told only now, when the others are done: they lose nothing by it. Who reads only the
   // results must not take them for all.
-  for (const [at, part] of played.entries())
-    if (part.status === 'rejected') tell(at, stoppedBy(part.reason, labOf(at)));
+  for (const [at, part] of played.entries()) {
+    if (part.status !== 'rejected') continue;
+    tell(at, stoppedBy(part.reason, labOf(at)));
+    for (const lesson of parts[at] ?? [])
+      for (const left of notPlayed(lesson, options, found.flat(), 'its lab did not go on'))
+        tell(at, left);
+  }
   const results = found.flat();
   reports.end(results);
   const [stopped, ...others] = played.filter((part) => part.status === 'rejected');
@@ -107,7 +112,7 @@ export async function smoke(
 const whyStopped = (reason: unknown): string =>
   reason instanceof Interrupted ? 'Interrupted.' : renderError(reason);
 
-/** The result that stands for all that a lab did not come to. */
+/** The result that says why a lab did not come to its end. */
 const stoppedBy = (reason: unknown, lab: string): SmokeResult => ({
   lesson: lab,
   name: 'goes on to the end',
@@ -166,7 +171,15 @@ function playOn(
           if (options.times !== undefined && result.outageSeconds !== undefined)
             await writeTimes(options.times, session, [result], options.flavour);
         },
-        onFailure: (failed) => keepEvidence(failed, emit),
+        onFailure: async (failed) => {
+          await toldIfFails(keepEvidence(failed, emit), (why) =>
+            emit({
+              type: 'note',
+              code: 'evidence-not-kept',
+              text: `What the machines said of themselves was not kept. ${why}`,
+            }),
+          );
+        },
       });
     } finally {
       if (!options.keep && labExists(name)) await destroy(name, { run: runLocally, emit });

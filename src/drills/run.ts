@@ -12,7 +12,7 @@ import { pauseAfter, settle } from '../session/settle.ts';
 import { ExitCode, HalabError } from '../system/errors.ts';
 import type { Breakdown, Emit } from '../system/events.ts';
 import { assertGoesOn } from '../system/interruption.ts';
-import { pressureInWords, readPressure } from '../system/pressure.ts';
+import { pressureInWords, readPressure, watchPressure } from '../system/pressure.ts';
 import { inStep } from '../system/step.ts';
 import { waitFor } from '../system/waiting.ts';
 import { faultInWords, withActive } from './break.ts';
@@ -79,6 +79,7 @@ export async function runDrill(
   const vigil = keepVigil(session, drill.never ?? []);
   let seen: Seen;
   let overload: string | null;
+  const worstPressure = watchPressure(readPressure);
   try {
     seen = await inStep(emit, { step: 'drill', title: words.doing }, async (say) => {
       await beginFault(session, fault.kind, fault.machine, {
@@ -90,8 +91,6 @@ export async function runDrill(
       });
       return lookOn(vigil, drill, measured, { say, signal });
     });
-    // The kernel tells of the last minute, and putting back takes as long.
-    overload = pressureInWords(readPressure());
   } catch (error) {
     // A probe that cannot be stopped now (its machine is gone) ends by itself.
     await measured?.probe.stop().catch(() =>
@@ -103,6 +102,7 @@ export async function runDrill(
     );
     throw error;
   } finally {
+    overload = pressureInWords(worstPressure());
     await undoDrills(session, emit);
   }
   assertGoesOn(signal, interrupted);

@@ -32,6 +32,10 @@ const endless = /^ping (-O|-D)|^while sleep|^sudo journalctl .*-f\b/;
 /** Whether a command goes on until somebody ends it: then it is ended after some seconds, with the exit code 124. */
 export const isEndless = ({ command }: PrintedCommand): boolean => endless.test(command);
 
+/** Whether pcs or crm warned that it will not take a command in this form for ever. */
+export const isDeprecated = ({ result }: Typed): boolean =>
+  /^(Deprecation Warning|warning:.*\bdeprecated)\b/im.test(result.stdout);
+
 /**
  * Types commands as a learner would, one after the other, as the user vagrant. A look is repeated until it shows what the
  * text says that it shows. What a command says of its end is for the caller to judge.

@@ -1,6 +1,7 @@
 import type { Flavour } from '../course/flavours.ts';
 import type { Drill, Lesson, Task, UndoStep } from '../course/lesson.ts';
 import { hasOneWay } from '../course/one-way.ts';
+import type { SmokeResult } from './results.ts';
 
 /** By what the tasks are done, and with which tool: the solutions, or what the last hints say. */
 export interface Way {
@@ -44,6 +45,24 @@ export const planOf = (lesson: Lesson, way: Way): readonly string[] => [
   ]),
   ...drillsOf(lesson, way).map(({ id }) => names.drill(id)),
 ];
+
+/** A result for all of a lesson's plan that has none yet; `why` follows the word "since". */
+export const notPlayed = (
+  lesson: Lesson,
+  way: Way,
+  results: readonly SmokeResult[],
+  why: string,
+): SmokeResult[] =>
+  planOf(lesson, way)
+    .filter((name) => !results.some((one) => one.lesson === lesson.id && one.name === name))
+    .map((name) => ({
+      lesson: lesson.id,
+      name,
+      passed: false,
+      isSkipped: true,
+      seconds: 0,
+      detail: `not played, since ${why}`,
+    }));
 
 /** Those that are put back by hand come first, as they are played. */
 const namesOfUndos = (task: Task, undos: readonly UndoStep[]): string[] => [

@@ -8,13 +8,13 @@ import { judgeEntry } from '../session/enter.ts';
 import { beginLesson, bringToStart, saveLessonStart, solveOnTheWay } from '../session/reset.ts';
 import type { Session } from '../session/session.ts';
 import { runSolution } from '../session/solve.ts';
-import { protocolOf, typeHint } from '../session/typing.ts';
+import { isDeprecated, protocolOf, typeHint } from '../session/typing.ts';
 import { ExitCode, HalabError } from '../system/errors.ts';
 import type { Emit } from '../system/events.ts';
 import { assertGoesOn } from '../system/interruption.ts';
-import { pressureInWords, readPressure } from '../system/pressure.ts';
+import { pressureInWords, readPressure, watchPressure } from '../system/pressure.ts';
 import { passes, refuses, type Seen, sentences } from './outcomes.ts';
-import { drillsOf, names, planOf, undosOf, type Way } from './plan.ts';
+import { drillsOf, names, notPlayed, undosOf, type Way } from './plan.ts';
 import { isGreen, type Outcome, type SmokeResult } from './results.ts';
 import { type OnUndone, playUndos } from './undos.ts';
 
@@ -99,11 +99,14 @@ const interrupted = (): HalabError =>
 
 /** How work went; beside what failed stands what the computer was short of meanwhile. */
 async function outcomeOf(work: () => Promise<Tried>): Promise<Outcome> {
-  const { overload: told, ...outcome } = await work().catch((error: unknown): Tried => {
-    if (!(error instanceof HalabError) || error.exitCode === ExitCode.interrupted) throw error;
-    return { passed: false, detail: [error.message, error.reason].filter(Boolean).join('\n') };
-  });
-  const overload = outcome.passed ? null : (told ?? pressureInWords(readPressure()));
+  const worstPressure = watchPressure(readPressure);
+  const { overload: told, ...outcome } = await work()
+    .finally(worstPressure)
+    .catch((error: unknown): Tried => {
+      if (!(error instanceof HalabError) || error.exitCode === ExitCode.interrupted) throw error;
+      return { passed: false, detail: [error.message, error.reason].filter(Boolean).join('\n') };
+    });
+  const overload = outcome.passed ? null : (told ?? pressureInWords(worstPressure()));
   return overload === null ? outcome : { ...outcome, detail: `${outcome.detail}\n${overload}` };
 }
 
@@ -113,19 +116,8 @@ async function tellSkipped(
   results: SmokeResult[],
   { by, flavour, onResult }: PlayOptions,
 ): Promise<void> {
-  const own = results.filter((result) => result.lesson === lesson.id);
-  const why = own.findLast(({ passed }) => !passed)?.name ?? '';
-  for (const name of planOf(lesson, { by, flavour })) {
-    if (own.some((result) => result.name === name)) continue;
-    const detail = `not played, since this failed: ${why}`;
-    const skipped = {
-      lesson: lesson.id,
-      name,
-      passed: false,
-      isSkipped: true,
-      seconds: 0,
-      detail,
-    } as const;
+  const why = results.findLast(({ passed }) => !passed)?.name ?? '';
+  for (const skipped of notPlayed(lesson, { by, flavour }, results, `this failed: ${why}`)) {
     results.push(skipped);
     await onResult(skipped);
   }
@@ -216,7 +208,14 @@ async function doTask(
   }
   const typed = await typeHint(session, task, flavour);
   const seen = await passes(session, task, also);
-  return seen.passed ? seen : { ...seen, detail: `${seen.detail}\n${protocolOf(typed)}` };
+  if (!seen.passed) return { ...seen, detail: `${seen.detail}\n${protocolOf(typed)}` };
+  const old = typed.filter(isDeprecated);
+  if (old.length === 0) return seen;
+  return {
+    ...seen,
+    passed: false,
+    detail: `The hint works, in a way that is deprecated.\n${protocolOf(old)}`,
+  };
 }
 
 async function playDrill(session: Session, drill: Drill, options: PlayOptions): Promise<Tried> {

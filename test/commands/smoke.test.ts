@@ -15,6 +15,7 @@ it('a smoke whose lab does not come up says so in each of its reports', async ()
   const { code, said } = await halab.run('smoke', 'meet-your-machines', ...to);
   expect(code).toBe(3);
   expect(said).toContain('not ok 1 - smoke: goes on to the end');
+  expect(said).toMatch(/meet-your-machines: task .*SKIP not played, since its lab did not go on/);
   expect(readFileSync(file, 'utf8')).toMatch(/<testsuite name="smoke" tests="1" failures="1"/);
 });
 

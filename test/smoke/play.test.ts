@@ -36,10 +36,12 @@ vi.mock('../../src/session/solve.ts', () => ({
     if (task.id === broken) throw new HalabError('It does not work.', { reason: 'no such file' });
   },
 }));
-vi.mock('../../src/session/typing.ts', () => ({
+vi.mock('../../src/session/typing.ts', async (original) => ({
+  ...(await original<object>()),
   typeHint: async (_: Session, task: Task, flavour: string) => {
     done.push(`type ${task.id} with ${flavour}`);
-    return [];
+    const stdout = broken === 'syntax' ? "Deprecation Warning: Using '--group' is deprecated" : '';
+    return [{ result: { stdout } }];
   },
   protocolOf: () => '',
 }));
@@ -64,6 +66,7 @@ vi.mock('../../src/drills/run.ts', () => ({
 }));
 vi.mock('../../src/system/pressure.ts', () => ({
   readPressure: () => ({}),
+  watchPressure: () => () => ({}),
   pressureInWords: () => 'Overloaded now.',
 }));
 
@@ -160,6 +163,12 @@ describe('playing lessons', () => {
     ]);
     expect([isGreen(results), told, failures]).toEqual([false, results, 1]);
   });
+});
+
+it('a hint that works, but with a warning that its form is deprecated, is a red', async () => {
+  broken = 'syntax';
+  const { results } = await play({ ...way, by: 'hints' });
+  expect(results.find(({ passed }) => !passed)?.detail).toContain('deprecated');
 });
 
 it("tells once of the computer's pressure in a failed drill, as the drill found it", async () => {

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { pressureInWords, readPressure } from '../../src/system/pressure.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { pressureInWords, readPressure, watchPressure } from '../../src/system/pressure.ts';
 
 test('reads what the kernel says of the last minute', () => {
   const folder = mkdtempSync(join(tmpdir(), 'halab-pressure-'));
@@ -18,6 +18,16 @@ test('reads what the kernel says of the last minute', () => {
 
 test('where the kernel says nothing, nothing is read', () => {
   expect(readPressure(join(tmpdir(), 'there-is-none'))).toEqual({});
+});
+
+test('an overload that is over by the end is still told', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const read = vi.fn(() => ({ cpu: 5, io: 20 })).mockReturnValueOnce({ cpu: 90, io: 1 });
+  const worst = watchPressure(read);
+  vi.advanceTimersByTime(300_000);
+  expect(worst()).toEqual({ cpu: 90, io: 20 });
+  expect(vi.getTimerCount()).toBe(0);
 });
 
 test.each([

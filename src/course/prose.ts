@@ -16,8 +16,8 @@ export const proseOf = (markdown: string): string =>
   );
 
 /**
- * Reports lines that are too wide for a terminal. A row of a table cannot be broken, nor can a line that is one long word:
- * these may be as wide as they like. `shown`: a line as the learner sees it, which is what counts where nothing is wrapped.
+ * Reports lines that are too wide for a terminal. A line that is one long word cannot be broken,
+ * and may be as wide as it likes. `shown`: a line as the learner sees it, which is what counts where nothing is wrapped.
  */
 export function reportWideLines(
   markdown: string,
@@ -29,7 +29,7 @@ export function reportWideLines(
     if (line.trimStart().startsWith('```')) isCode = !isCode;
     const { length } = isCode ? shown(line) : line;
     const most = isCode ? widestCode : widest;
-    const isWhole = isCode ? /^\s*\S+( \\)?$/.test(line) : /^\s*(\||\S+$)/.test(line);
+    const isWhole = isCode ? /^\s*\S+( \\)?$/.test(line) : /^\s*\S+$/.test(line);
     if (length > most && !isWhole)
       report(`the line has ${length} columns; expected at most ${most}`, index + 1, most + 1);
   }

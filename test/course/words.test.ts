@@ -174,12 +174,14 @@ describe('lines', () => {
     expect(lint()).toEqual(['names/lesson.md:5:77: the line has 77 columns; expected at most 76']);
   });
 
+  it('of a table are no exception', () => {
+    begin('names', `| a ${long} | ${long} |`);
+    expect(lint()).toEqual([expect.stringContaining('expected at most 79')]);
+  });
+
   it('may be wider where they cannot be broken', () => {
     const path = `/dev/${long}${long}`;
-    begin(
-      'names',
-      `| a ${long} | ${long} |\n\nhttp://${long}${long}\n\n\`\`\`\nmount \\\n    ${path} \\\n    /mnt\n\`\`\``,
-    );
+    begin('names', `http://${long}${long}\n\n\`\`\`\nmount \\\n    ${path} \\\n    /mnt\n\`\`\``);
     expect(lint()).toEqual([]);
   });
 });

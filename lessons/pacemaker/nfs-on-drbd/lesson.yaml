@@ -485,6 +485,16 @@ drills:
           on: storage
           run: *refused
           says: refused -?[0-5] s ago
+      - answer:
+          what: The new server waited for the clients of the old one
+          on: one-node
+          run: |
+            dmesg | tr -d '[]' | awk '
+                /NFSD: starting .* grace period/ { from = $1; of = $4 + 0; said = "It waits up to " of " s; not all clients have reported back." }
+                /NFSD: no clients to reclaim/ { said = "Its list of clients was empty." }
+                /NFSD: all clients done/ { said = sprintf("It waited %.1f s of the %d that it may.", $1 - from, of) }
+                END { print said }'
+          says: ^It wait
     after:
       - membership: { nodes: all, quorate: true }
       - online: { nodes: all, dc: true }

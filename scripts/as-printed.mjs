@@ -8,7 +8,8 @@
 // How a text is read: src/course/printed.ts; how it is typed: src/session/typing.ts.
 //
 // Texts say "if node1 has it" and go on with node1. Where it is node2, each node's name stands for the other one.
-// Ends with 1 when a task was not done by what its text prints.
+// Ends with 1 when a task was not done by what its text prints, or a tool calls a command deprecated. The rest is for a
+// reader to judge: a text may show a state that lasts for seconds, or a command that fails on purpose.
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { $ } from 'zx';
@@ -28,14 +29,14 @@ if (flavours === undefined || count === undefined) {
   process.exit(2);
 }
 
-const { commandsIn } = await import('../dist/course/printed.js');
+const { commandsFor, commandsIn } = await import('../dist/course/printed.js');
 const { lessonsBefore } = await import('../dist/course/progress.js');
 const { whereTheServiceIs } = await import('../dist/session/active.js');
 const { judgeTask } = await import('../dist/session/check.js');
 const { openSession } = await import('../dist/session/open.js');
 const { beginLesson, saveLessonStart } = await import('../dist/session/reset.js');
 const { runSolution } = await import('../dist/session/solve.js');
-const { isEndless, typeCommands } = await import('../dist/session/typing.js');
+const { isDeprecated, isEndless, typeCommands } = await import('../dist/session/typing.js');
 const { lessonsToPlay } = await import('../dist/smoke/parts.js');
 
 const main = fileURLToPath(new URL('../dist/main.js', import.meta.url));
@@ -57,7 +58,7 @@ const mirrored = (command) => ({
   shown: command.shown.map(renamed),
 });
 
-const totals = { typed: 0, failures: [], otherwise: [], helped: [] };
+const totals = { typed: 0, failures: [], otherwise: [], deprecated: [], helped: [], left: [] };
 
 const untold = () => {};
 const patiently = { patient: true, expected: 'pass' };
@@ -102,6 +103,10 @@ async function playText(session, lesson, flavour) {
     await runSolution(session, task, flavour);
     await judgeTask(session, task, patiently);
   }
+  // These speak of what a drill has left, and none is played here.
+  for (const text of [lesson.text.intro, ...Object.values(lesson.text.drills)])
+    for (const { command } of commandsFor(text, flavour))
+      totals.left.push(`${lesson.id}, outside of its tasks: ${command}`);
 }
 
 async function typePrinted(session, printed, where) {
@@ -109,14 +114,17 @@ async function typePrinted(session, printed, where) {
     console.log(
       `\n${printed.on}$ ${printed.command}\n  (not typed: it wants a name or the screen)`,
     );
+    totals.left.push(`${where}: ${printed.command}`);
     return;
   }
-  await typeCommands(session, [printed], ({ machine, command, result, missing }) => {
+  await typeCommands(session, [printed], (typed) => {
+    const { machine, command, result, missing } = typed;
     totals.typed += 1;
     const line = `${machine}$ ${command.command}`;
     console.log(`\n${line}`);
     if (command.input !== null) console.log(command.input.trimEnd().replace(/^/gm, '  < '));
     console.log(indent(`${result.stdout}${result.stderr}`));
+    if (isDeprecated(typed)) totals.deprecated.push(`${where}: ${line}`);
     // What fails as the text shows it ("inactive", "not found") has done what it should.
     const isExpected = command.shown.length > 0 && missing === null;
     const mayEnd = isEndless(command) ? [0, 124] : [0];
@@ -141,7 +149,9 @@ const told = (what, list) => {
   for (const one of list) console.log(`  ${one}`);
 };
 console.log(`\n${totals.typed} commands typed.`);
+told('Not typed', totals.left);
 told('Ended with a failure', totals.failures);
 told('Showed something else than the text', totals.otherwise);
+told('Deprecated', totals.deprecated);
 told('Tasks that needed the solution', totals.helped);
-process.exit(totals.helped.length === 0 ? 0 : 1);
+process.exit(totals.helped.length + totals.deprecated.length === 0 ? 0 : 1);

@@ -3,6 +3,7 @@
 // machines. Fails with the screen when something does not show up in time.
 // `npm run e2e -- LESSON ...` walks through those lessons alone: `halab reset` builds their starts.
 // HALAB_E2E_FLAVOUR=crmsh types those solutions; HALAB_E2E_LAB=NAME uses that lab, HALAB_E2E_KEEP=1 keeps it.
+// HALAB_E2E_COURSE=heartbeat walks that course.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -12,13 +13,14 @@ $.verbose = false;
 const main = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 const lab = process.env.HALAB_E2E_LAB ?? 'e2e';
 const flavour = process.env.HALAB_E2E_FLAVOUR === 'crmsh' ? 'crmsh' : 'pcs';
+const track = process.env.HALAB_E2E_COURSE ?? 'pacemaker';
 // A tmux server of its own: the user's sessions and settings stay out of it.
 const tmux = ['tmux', '-L', `halab-e2e-${process.pid}`];
 const { loadCourse } = await import('../../dist/course/load.js');
 const { imaginaryLab } = await import('../../dist/lab/lab.js');
 const course = loadCourse(
-  fileURLToPath(new URL('../../lessons/pacemaker', import.meta.url)),
-  imaginaryLab(lab),
+  fileURLToPath(new URL(`../../lessons/${track}`, import.meta.url)),
+  imaginaryLab(lab, { course: track }),
 );
 const started = performance.now();
 const say = (text) =>
@@ -69,12 +71,11 @@ async function solve(task) {
       await sleep(500);
       await type(String(['node1', 'node2', 'storage'].indexOf(machine) + 1));
       await see(`vagrant@${machine}`, 60);
-      await type("sudo bash -e <<'THE_END'");
+      // All in one line: a script that reboots its machine leaves no time to type more.
+      await type(`sudo bash -e <<'THE_END'; echo "it ended with $?."; exit`);
       for (const line of run.trimEnd().split('\n')) await type(line);
       await type('THE_END');
-      await type('echo "it ended with $?."');
       await see('it ended with 0.', 300);
-      await type('exit');
     }
   }
 }
@@ -116,10 +117,12 @@ async function leave() {
   say('left by the menu');
 }
 
-async function wholeCourse() {
+async function begin() {
+  // With --yes the guide takes the first course for a lab that it makes itself.
+  const isFirstCourse = track === 'pacemaker';
+  if (!isFirstCourse) await $`${halab} up --course ${track}`;
   await type(guide);
-  await see('Welcome to halab', 60);
-  say('welcome');
+  if (isFirstCourse) await see('Welcome to halab', 60);
   const first = `Lesson 1 of ${course.lessons.length}`;
   // Asked only where no shell finds a command halab, and nobody has declined it.
   const offer = 'Put the command there?';
@@ -129,27 +132,39 @@ async function wholeCourse() {
     await see(first, 60);
   }
   say('the machines are up, the first lesson is shown');
-  for (const [index, lesson] of course.lessons.entries()) {
-    if (index > 0) await see(`Lesson ${index + 1} of`, 120);
-    await walk(lesson);
-    await choose('g');
-  }
-  await see('You have finished the course', 60);
-  await leave();
 }
 
-async function lessonAlone(lesson) {
-  const halab = [process.execPath, main, '--lab', lab, '--yes'];
-  await $`${halab} up`;
+async function jumpTo(lesson) {
+  await $`${halab} up --course ${track}`;
   await $`${halab} reset ${lesson.id} --forget-later`;
   say(`${lesson.id}: its start is built`);
   await type(guide);
   await see('Welcome back', 60);
-  await walk(lesson);
+}
+
+/** Goes on by the menu where one lesson follows the other, and leaves the guide where it does not. */
+async function walkAll(lessons) {
+  for (const [turn, lesson] of lessons.entries()) {
+    const index = course.lessons.indexOf(lesson);
+    if (index === 0) await begin();
+    else if (lessons[turn - 1] === course.lessons[index - 1]) {
+      await choose('g');
+      await see(`Lesson ${index + 1} of`, 120);
+    } else {
+      if (turn > 0) await leave();
+      await jumpTo(lesson);
+    }
+    await walk(lesson);
+  }
+  if (lessons.length === course.lessons.length) {
+    await choose('g');
+    await see('You have finished the course', 60);
+  }
   await leave();
 }
 
-const guide = `${process.execPath} ${main} --lab ${lab} --yes`;
+const halab = [process.execPath, main, '--lab', lab, '--yes'];
+const guide = halab.join(' ');
 const named = process.argv.slice(2);
 const unknown = named.filter((id) => !course.lessons.some((lesson) => lesson.id === id));
 if (unknown.length > 0) {
@@ -160,17 +175,13 @@ let failure = null;
 try {
   // The history must hold all of the course: what was seen is found again by its place in it.
   await $`${tmux} -f /dev/null set-option -g history-limit 50000 ${';'} new-session -d -x 80 -y 40 -e LANG=C.UTF-8`;
-  if (named.length === 0) await wholeCourse();
-  for (const lesson of course.lessons.filter(({ id }) => named.includes(id))) {
-    await lessonAlone(lesson);
-  }
+  await walkAll(course.lessons.filter(({ id }) => named.length === 0 || named.includes(id)));
 } catch (error) {
   failure = error;
   console.error(error.message);
 } finally {
   await $({ nothrow: true })`${tmux} kill-server`;
-  if (process.env.HALAB_E2E_KEEP !== '1')
-    await $`${process.execPath} ${main} --lab ${lab} --yes destroy`;
+  if (process.env.HALAB_E2E_KEEP !== '1') await $`${halab} destroy`;
 }
 console.log(`${steps.length} passed, ${failure === null ? 0 : 1} failed`);
 process.exitCode = failure === null ? 0 : 1;

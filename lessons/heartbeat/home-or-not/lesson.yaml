@@ -45,6 +45,12 @@ tasks:
         on: node1
         run: touch /etc/ha.d/ha.cf
         redo: /usr/libexec/heartbeat/heartbeat -r
+      - what: the line on node1 (deleted, as if that meant "off")
+        on: node1
+        run: |
+          cp --preserve /etc/ha.d/ha.cf /run/halab-kept
+          sed -i '/^auto_failback/d' /etc/ha.d/ha.cf
+        redo: cp --preserve /run/halab-kept /etc/ha.d/ha.cf
 
   - id: gone
     title: Stop Heartbeat on node1, and start it again

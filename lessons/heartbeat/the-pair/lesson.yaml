@@ -13,6 +13,7 @@ start:
       # and between two pieces it takes what it has for the whole ("Message with zero fields"). dd writes all of it at once.
       run: |
         sed -i '/HA_FIFO/s/| cat - >>/| dd bs=4k iflag=fullblock status=none >>/' /etc/ha.d/shellfuncs
+        grep -q iflag=fullblock /etc/ha.d/shellfuncs
 entry:
   - hosts: { name: node1, ip: "{{node1_ip}}", on: all }
   - hosts: { name: node2, ip: "{{node2_ip}}", on: all }

@@ -21,7 +21,7 @@ export interface Typed {
 /** How long a command may take, in milliseconds. */
 const limit = 300_000;
 /** How long somebody looks again and again for what the text shows. */
-const patience = 90_000;
+const patience = 120_000;
 
 /** Commands that only look at something that changes by itself: typed again until they show what the text shows. */
 const looks =

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { agentOf } from '../agents/index.ts';
-import type { CibResource } from '../cluster/state.ts';
+import type { CibResource } from '../stacks/pacemaker/state.ts';
 import { notByHeartbeat } from './haresources.ts';
 import { notLookedAfter, notStarted, uncertain } from './health.ts';
 import { ipSchema, machineNames } from './places.ts';

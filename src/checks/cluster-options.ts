@@ -1,4 +1,4 @@
-import type { Cib, PacemakerStatus } from '../cluster/state.ts';
+import type { Cib, PacemakerStatus } from '../stacks/pacemaker/state.ts';
 import { truth } from './settings.ts';
 
 /** What cluster properties are in force, whatever names stand in the configuration. */

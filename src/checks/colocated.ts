@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Cib, CibResource } from '../cluster/state.ts';
+import type { Cib, CibResource } from '../stacks/pacemaker/state.ts';
 import { colocations, isCloned, type Place, type Relation } from './relations.ts';
 import {
   activeNodes,

@@ -1,6 +1,7 @@
 import * as z from 'zod';
-import type { CorosyncConf, ReachableMachine } from '../cluster/state.ts';
+import type { ReachableMachine } from '../cluster/state.ts';
 import type { Machine } from '../lab/machine.ts';
+import type { CorosyncConf } from '../stacks/pacemaker/state.ts';
 import { nodesSchema } from './places.ts';
 import { failed, listed, misconfigured, passed, reach, type Scene } from './select.ts';
 import type { Verdict } from './verdict.ts';

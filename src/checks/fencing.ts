@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { alwaysSaysYes, isFenceAgent, isSelfFencing, whyHollow } from '../agents/fencing.ts';
-import type { CibResource, ClusterState, Fencing } from '../cluster/state.ts';
+import type { ClusterState } from '../cluster/state.ts';
+import type { CibResource, Fencing } from '../stacks/pacemaker/state.ts';
 import { isFencingOn } from './cluster-options.ts';
 import { notLookedAfter, notStarted, uncertain } from './health.ts';
 import { metaOf } from './meta.ts';

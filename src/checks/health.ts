@@ -5,7 +5,7 @@ import type {
   Failure,
   PacemakerNode,
   PacemakerStatus,
-} from '../cluster/state.ts';
+} from '../stacks/pacemaker/state.ts';
 import { isFencingOn } from './cluster-options.ts';
 import { metaOf } from './meta.ts';
 import { onFailOf } from './operations.ts';

@@ -1,6 +1,7 @@
 import * as z from 'zod';
-import type { CorosyncMember, ReachableMachine } from '../cluster/state.ts';
+import type { ReachableMachine } from '../cluster/state.ts';
 import type { Machine } from '../lab/machine.ts';
+import type { CorosyncMember } from '../stacks/pacemaker/state.ts';
 import { nodesOrAllSchema } from './places.ts';
 import { failed, listed, nodesOrAll, passed, reachAll, type Scene } from './select.ts';
 import type { Verdict } from './verdict.ts';

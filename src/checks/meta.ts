@@ -1,4 +1,4 @@
-import type { Cib, CibResource } from '../cluster/state.ts';
+import type { Cib, CibResource } from '../stacks/pacemaker/state.ts';
 import { ancestorsOf, type ClusterView } from './select.ts';
 import { sameSetting } from './settings.ts';
 

@@ -1,4 +1,4 @@
-import type { CibResource } from '../cluster/state.ts';
+import type { CibResource } from '../stacks/pacemaker/state.ts';
 import {
   ancestorsOf,
   type ClusterView,

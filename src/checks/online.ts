@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { PacemakerNode } from '../cluster/state.ts';
+import type { PacemakerNode } from '../stacks/pacemaker/state.ts';
 import { nodesOrAllSchema } from './places.ts';
 import {
   clusterView,

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { plainSeconds, usualTimeout } from '../cluster/parse/duration.ts';
-import type { Cib, CibOperation } from '../cluster/state.ts';
+import { plainSeconds, usualTimeout } from '../stacks/pacemaker/parse/duration.ts';
+import type { Cib, CibOperation } from '../stacks/pacemaker/state.ts';
 import { onFailOf, recurringIn } from './operations.ts';
 import { clusterView, failed, misconfigured, passed, type Scene } from './select.ts';
 import { describeSelector, onlyOne, selectorSchema } from './selector.ts';

@@ -1,4 +1,4 @@
-import type { Cib, CibOperation } from '../cluster/state.ts';
+import type { Cib, CibOperation } from '../stacks/pacemaker/state.ts';
 import { truth } from './settings.ts';
 
 /** What a resource's operations mean to Pacemaker, as several checks ask. */

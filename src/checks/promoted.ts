@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { CibResource } from '../cluster/state.ts';
+import type { CibResource } from '../stacks/pacemaker/state.ts';
 import { notLookedAfter, notStarted, uncertain } from './health.ts';
 import { wrongMeta } from './meta.ts';
 import { onFailOf, recurringIn, twinOf } from './operations.ts';

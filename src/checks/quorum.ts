@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import type { Question } from '../cluster/collect.ts';
-import { parseQdevice, type QdeviceStatus } from '../cluster/parse/qdevice.ts';
 import type { ReachableMachine } from '../cluster/state.ts';
 import type { Machine } from '../lab/machine.ts';
+import { parseQdevice, type QdeviceStatus } from '../stacks/pacemaker/parse/qdevice.ts';
 import { resolved, whyNoConf } from './corosync-conf.ts';
 import { whySilent } from './membership.ts';
 import {

@@ -1,6 +1,6 @@
-import { role as todaysRole } from '../cluster/parse/role.ts';
-import { score } from '../cluster/parse/score.ts';
-import type { Cib, CibConstraint, CibResource } from '../cluster/state.ts';
+import { role as todaysRole } from '../stacks/pacemaker/parse/role.ts';
+import { score } from '../stacks/pacemaker/parse/score.ts';
+import type { Cib, CibConstraint, CibResource } from '../stacks/pacemaker/state.ts';
 import { metaOf } from './meta.ts';
 import { ancestorsOf } from './select.ts';
 import { truth } from './settings.ts';

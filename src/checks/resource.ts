@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { agentOf, isAgent, isUnitOf, unitsOf } from '../agents/index.ts';
-import type { CibResource } from '../cluster/state.ts';
+import type { CibResource } from '../stacks/pacemaker/state.ts';
 import { failureOf, notLookedAfter, notStarted, uncertain } from './health.ts';
 import { wrongMeta } from './meta.ts';
 import { onFailOf, recurringIn } from './operations.ts';

@@ -1,12 +1,11 @@
+import type { ClusterState, ReachableMachine } from '../cluster/state.ts';
+import type { Machine } from '../lab/machine.ts';
 import type {
   Cib,
   CibResource,
-  ClusterState,
   PacemakerStatus,
-  ReachableMachine,
   RunningResource,
-} from '../cluster/state.ts';
-import type { Machine } from '../lab/machine.ts';
+} from '../stacks/pacemaker/state.ts';
 import { byUsualNames } from './cluster-options.ts';
 import { type Names, namesIn } from './names.ts';
 import type { Verdict } from './verdict.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { agentOf, isAgent } from '../agents/index.ts';
-import type { CibResource } from '../cluster/state.ts';
+import type { CibResource } from '../stacks/pacemaker/state.ts';
 import { byAddress, type Names, plainClient, plainSource, prefixLength } from './names.ts';
 import { type ClusterView, listed } from './select.ts';
 import { settingSchema, truth } from './settings.ts';

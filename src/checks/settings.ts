@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { seconds } from '../cluster/parse/duration.ts';
-import { score } from '../cluster/parse/score.ts';
+import { seconds } from '../stacks/pacemaker/parse/duration.ts';
+import { score } from '../stacks/pacemaker/parse/score.ts';
 
 /** A value as YAML may give it, as the text that Pacemaker stores. */
 export const settingSchema = z.union([z.string(), z.number(), z.boolean()]).transform(String);

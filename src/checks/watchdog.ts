@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import type { Question } from '../cluster/collect.ts';
-import { plainSeconds } from '../cluster/parse/duration.ts';
-import { type OwnReset, parseOwnReset } from '../cluster/parse/watchdog.ts';
 import type { ReachableMachine } from '../cluster/state.ts';
 import type { Machine } from '../lab/machine.ts';
+import { plainSeconds } from '../stacks/pacemaker/parse/duration.ts';
+import { type OwnReset, parseOwnReset } from '../stacks/pacemaker/parse/watchdog.ts';
 import { isFencingOn } from './cluster-options.ts';
 import { nodesOrAllSchema } from './places.ts';
 import {

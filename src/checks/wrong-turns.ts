@@ -1,6 +1,7 @@
 import { isFenceAgent } from '../agents/fencing.ts';
 import { unitsOf } from '../agents/index.ts';
-import type { Cib, ReachableMachine } from '../cluster/state.ts';
+import type { ReachableMachine } from '../cluster/state.ts';
+import type { Cib } from '../stacks/pacemaker/state.ts';
 import { isFencingOn } from './cluster-options.ts';
 import {
   type ClusterView,

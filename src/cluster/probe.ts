@@ -1,15 +1,13 @@
-import { heartbeatProbe } from '../stacks/heartbeat/probe.ts';
+import { clusterUnits, stacks } from '../stacks/index.ts';
 import { quoted } from '../system/quote.ts';
 
 /** The cluster's own units, whose state every observation tells; those of services are asked for with a course (ObserveOptions.units). */
 export const standardUnits: readonly string[] = [
-  'corosync.service',
-  'pacemaker.service',
+  ...clusterUnits,
   'pcsd.service',
   'sbd.service',
   'corosync-qdevice.service',
   'corosync-qnetd.service',
-  'heartbeat.service',
   'drbd.service',
   'nfs-server.service',
   'rpcbind.service',
@@ -160,29 +158,7 @@ observe() {
   section units.enabled 0
   # Only what systemd has in memory; all other units are inactive.
   run units.loaded systemctl list-units --all --full --plain --no-legend --no-pager "${'$'}{units[@]}"
-
-  show corosync.conf /etc/corosync/corosync.conf
-  if [ -n "$ring" ] && running corosync; then run quorum corosync-quorumtool -s; fi
-
-  answer=
-  if [ -n "$follower" ] && running pacemaker; then
-    hear controller crmadmin --output-as=xml --status "$HOSTNAME" --timeout=2s
-  fi
-  # A node that follows the DC has nothing of its own to tell.
-  if running pacemaker && [[ $answer != *'"S_NOT_DC"'* ]]; then
-    # Without the fencing history: it would have to ask one more daemon, and tell nothing while that hangs.
-    hear crm_mon crm_mon --output-as=xml --inactive --exclude=fencing,tickets,attributes
-    # The DC alone is asked for its controller's state: it is the DC's own.
-    if [[ $answer =~ \<current_dc\ [^\>]*\ name=\"([^\"]+)\" ]]; then
-      unit=${'$'}{BASH_REMATCH[1]}
-      if [[ $answer =~ \<last_update\ [^\>]*\ origin=\"([^\"]+)\" && $unit == "${'$'}{BASH_REMATCH[1]}" ]]; then
-        run dc crmadmin --output-as=xml --status "$unit" --timeout=2s
-      fi
-    fi
-    run cib cibadmin --query
-    [ -z "$fencing" ] || run fencing stonith_admin --output-as=xml --history='*' --verbose
-  fi
-${heartbeatProbe}
+${stacks.map(({ probe }) => probe).join('')}
   lines=()
   show drbd.proc /proc/drbd
   # The older kernel module cannot tell its state as JSON; while it has no device it need not be asked.

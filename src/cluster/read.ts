@@ -1,23 +1,17 @@
 import { readHeartbeat } from '../stacks/heartbeat/parse.ts';
+import { parseCib } from '../stacks/pacemaker/parse/cib.ts';
+import { parseQuorum } from '../stacks/pacemaker/parse/corosync.ts';
+import { parseCorosyncConf } from '../stacks/pacemaker/parse/corosync-conf.ts';
+import { parseFencings } from '../stacks/pacemaker/parse/fencing.ts';
+import { parseControllerState, parseCrmMon } from '../stacks/pacemaker/parse/pacemaker.ts';
+import type { PacemakerStatus } from '../stacks/pacemaker/state.ts';
+import { excerpt } from '../system/excerpt.ts';
 import type { RawAnswer, RawObservation } from './collect.ts';
-import { parseCib } from './parse/cib.ts';
-import { parseQuorum } from './parse/corosync.ts';
-import { parseCorosyncConf } from './parse/corosync-conf.ts';
 import { parseDrbdJson, parseDrbdText } from './parse/drbd.ts';
-import { excerpt } from './parse/excerpt.ts';
-import { parseFencings } from './parse/fencing.ts';
 import { parseDevices, parseExports, parseHosts, parseMounts } from './parse/host.ts';
-import { parseControllerState, parseCrmMon } from './parse/pacemaker.ts';
 import { parseUnits } from './parse/units.ts';
 import { readSections, type Section } from './probe.ts';
-import type {
-  Answer,
-  ClusterState,
-  MachineState,
-  PacemakerStatus,
-  Problem,
-  ReachableMachine,
-} from './state.ts';
+import type { Answer, ClusterState, MachineState, Problem, ReachableMachine } from './state.ts';
 
 /**
  * Reads what `collect` brought back. Pure, so that recorded answers give the same state as live

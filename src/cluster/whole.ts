@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { activeFor } from '../stacks/heartbeat/pair.ts';
+import { membersFor } from '../stacks/index.ts';
 import type { ClusterState, ReachableMachine } from './state.ts';
 
 /** What held together in a lab at one moment: who answered, which nodes were online, what DRBD was connected to. */
@@ -21,18 +21,12 @@ const connectionsOf = ({ name, drbd }: ReachableMachine): string[] =>
       .map((peer) => `${name} ${resource.name} ${peer.name}`),
   );
 
-/** The nodes that a machine takes for members of its cluster. */
-const seenBy = ({ pacemaker, heartbeat }: ReachableMachine): string[] => [
-  ...(pacemaker?.nodes ?? []).filter(({ online }) => online).map(({ name }) => name),
-  ...activeFor(heartbeat),
-];
-
 /** What holds together in a state. */
 export function wholenessOf(state: ClusterState): Wholeness {
   const answering = Object.values(state.machines).filter((machine) => machine.reachable);
   return {
     answering: answering.map(({ name }) => name).sort(),
-    online: [...new Set(answering.flatMap(seenBy))].sort(),
+    online: [...new Set(answering.flatMap(membersFor))].sort(),
     quorate: answering.some(({ corosync }) => corosync?.quorate === true),
     connected: answering.flatMap(connectionsOf).sort(),
   };
@@ -49,7 +43,7 @@ export function missingFrom(wanted: Wholeness, state: ClusterState): string | nu
   for (const machine of members) {
     const { name, corosync } = machine;
     if (wanted.quorate && corosync?.quorate !== true) return `${name} has no quorum yet.`;
-    const seen = seenBy(machine);
+    const seen = membersFor(machine);
     const gone = wanted.online.find((other) => !seen.includes(other));
     if (gone !== undefined) return `${name} does not see ${gone} online yet.`;
   }

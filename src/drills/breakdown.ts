@@ -1,4 +1,6 @@
 import type { Shell } from '../lab/machine.ts';
+import { clusterUnits, stacks } from '../stacks/index.ts';
+import type { LoggedPart } from '../stacks/stack.ts';
 import type { Breakdown } from '../system/events.ts';
 
 /** A line of a node's log; `at` in seconds since the epoch, on this computer's clock. */
@@ -7,14 +9,8 @@ export interface LogLine {
   readonly text: string;
 }
 
-/**
- * Lines that mean that the cluster has noticed something (a promoted clone is found "Promoted"); as Corosync 3 and Pacemaker 2 and 3
- * write them, and Heartbeat 3. A node that leaves in order says so in a message; that its message is missing tells a lost one from it.
- */
-const noticed =
-  /Failed to receive the leave message|node \S+: is dead|Result of (\d+\S* )?monitor operation for .*: (?!OK|Promoted)/i;
-const fenced = /Operation '(reboot|off)' targeting .*: (OK|complete)/i;
-const promoted = /Result of promote operation for .*: OK/i;
+const ends = (part: LoggedPart, line: string): boolean =>
+  stacks.some(({ log }) => log[part]?.test(line));
 
 /**
  * Divides an outage (its ends in seconds since the epoch) by what the nodes' logs say. Each part ends with the last line of its
@@ -26,16 +22,16 @@ export function breakdown(
 ): Breakdown | null {
   const within = lines.filter(({ at }) => at >= outage.from - tolerance && at <= outage.until);
   const first = within
-    .filter(({ text }) => noticed.test(text))
+    .filter(({ text }) => ends('detection', text))
     .map(({ at }) => at)
     .toSorted((a, b) => a - b)[0];
   const known = Math.max(first ?? outage.from, outage.from);
-  const last = (pattern: RegExp): number | null => {
-    const times = within.filter(({ at, text }) => at >= known && pattern.test(text));
+  const last = (part: LoggedPart): number | null => {
+    const times = within.filter(({ at, text }) => at >= known && ends(part, text));
     return times.length === 0 ? null : Math.max(...times.map(({ at }) => at));
   };
-  const off = last(fenced);
-  const up = last(promoted);
+  const off = last('fencing');
+  const up = last('promotion');
   if (first === undefined && off === null && up === null) return null;
   const afterFencing = off ?? known;
   const afterPromotion = Math.max(up ?? afterFencing, afterFencing);
@@ -58,7 +54,9 @@ export async function readClusterLogs(
   machines: readonly string[],
   seconds: number,
 ): Promise<LogLine[]> {
-  const script = `journalctl --no-pager --output=short-unix --since=-${Math.ceil(seconds)}s --unit=corosync --unit=pacemaker --unit=heartbeat | grep -E 'leave message|Result of|targeting|is dead'; echo "now $(date +%s.%N)"`;
+  const units = clusterUnits.map((unit) => `--unit=${unit}`).join(' ');
+  const words = stacks.flatMap(({ logWords }) => logWords).join('|');
+  const script = `journalctl --no-pager --output=short-unix --since=-${Math.ceil(seconds)}s ${units} | grep -E '${words}'; echo "now $(date +%s.%N)"`;
   const read = await Promise.all(
     machines.map(async (machine) => {
       const result = await shell.runAsRoot(machine, script, { timeout: 30_000 });

@@ -1,5 +1,5 @@
-import { joinScript } from '../cluster/rest.ts';
 import type { Shell } from '../lab/machine.ts';
+import { joinScript } from '../stacks/pacemaker/rest.ts';
 import { HalabError } from '../system/errors.ts';
 import { waitFor } from '../system/waiting.ts';
 

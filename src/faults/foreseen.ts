@@ -1,13 +1,8 @@
 import { isUnitOf } from '../agents/index.ts';
-import type {
-  ClusterState,
-  Fencing,
-  PacemakerStatus,
-  ReachableMachine,
-  RunningResource,
-} from '../cluster/state.ts';
+import type { ClusterState, ReachableMachine } from '../cluster/state.ts';
 import { addressesOf, holdersOf } from '../stacks/heartbeat/pair.ts';
 import type { ResourceGroup } from '../stacks/heartbeat/state.ts';
+import type { Fencing, PacemakerStatus, RunningResource } from '../stacks/pacemaker/state.ts';
 import type { Foreseen, Parameters } from './kind.ts';
 
 /** A fault that has hit, and the cluster before it and now. */

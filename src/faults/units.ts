@@ -1,9 +1,7 @@
 import type { ClusterState } from '../cluster/state.ts';
+import { clusterUnits } from '../stacks/index.ts';
 
-/** Units that a node must get back after its power was cut. */
-const clusterUnits = ['corosync.service', 'pacemaker.service', 'heartbeat.service'];
-
-/** Those of the cluster's units that run on a machine. */
+/** Those of the cluster's units that run on a machine: it must get them back after its power was cut. */
 export function runningUnits(state: ClusterState, name: string): string[] {
   const machine = state.machines[name];
   if (machine === undefined || !machine.reachable) return [];

@@ -4,14 +4,12 @@ import type {
   ClusterState,
   DrbdResource,
   MachineState,
-  PacemakerNode,
-  PacemakerStatus,
   ReachableMachine,
-  RunningResource,
 } from '../cluster/state.ts';
 import type { Machine } from '../lab/machine.ts';
 import { activeFor } from '../stacks/heartbeat/pair.ts';
 import type { Holds } from '../stacks/heartbeat/state.ts';
+import type { PacemakerNode, PacemakerStatus, RunningResource } from '../stacks/pacemaker/state.ts';
 
 // What a look at the machines shows of the cluster, as a window draws it: each thing by the node that it is on.
 

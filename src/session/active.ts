@@ -1,6 +1,7 @@
 import { reachable } from '../checks/select.ts';
-import type { ClusterState, RunningResource } from '../cluster/state.ts';
+import type { ClusterState } from '../cluster/state.ts';
 import { holdersOf } from '../stacks/heartbeat/pair.ts';
+import type { RunningResource } from '../stacks/pacemaker/state.ts';
 
 /** By what the lessons call a node the one that has the service: its data first, then whatever runs on one node only. */
 const marks: readonly ((resource: RunningResource) => boolean)[] = [

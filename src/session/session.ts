@@ -7,7 +7,6 @@ import {
 } from '../checks/index.ts';
 import { machineTimeout } from '../cluster/collect.ts';
 import { observe } from '../cluster/observe.ts';
-import { untilAtRest } from '../cluster/rest.ts';
 import { dcIn } from '../cluster/settling.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import { unitsOf } from '../course/units.ts';
@@ -18,6 +17,7 @@ import type { Shell } from '../lab/machine.ts';
 import { providerOf } from '../lab/providers/index.ts';
 import type { Provider } from '../lab/providers/provider.ts';
 import { sshShell, standingConnection } from '../lab/ssh.ts';
+import { untilAtRest } from '../stacks/pacemaker/rest.ts';
 import type { Emit } from '../system/events.ts';
 import { runLocally } from '../system/local-runner.ts';
 import { type Checkpoint, readCheckpoints, recordedCheckpoints } from './checkpoint-file.ts';

@@ -33,6 +33,20 @@ describe('the audits', () => {
     expect(audit(state, 'eth1')).toContain('The resource vip is active on node1 and node2.');
   });
 
+  it("find a line of Heartbeat's that is held twice (a variation of pair-with-address)", () => {
+    const state = varied(
+      'pair-with-address',
+      (draft) => {
+        const status = on(draft, 'node2').heartbeat?.status;
+        if (!status) throw new Error('no status');
+        status.holds = 'all';
+      },
+      'heartbeat-3.0.6',
+    );
+    expect(audit(recordedState('pair-with-address', 'heartbeat-3.0.6'), 'eth1')).toEqual([]);
+    expect(audit(state, 'eth1')).toEqual(['Both nodes hold what is at home on node1.']);
+  });
+
   it('find a clone that is promoted twice (a variation of quorum-done)', () => {
     const state = varied('quorum-done', (draft) => {
       for (const node of ['node1', 'node2'])

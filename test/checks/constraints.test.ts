@@ -1,6 +1,7 @@
 // biome-ignore-all lint/suspicious/noThenProperty: the lessons' and the CIB's own word; no object here is awaited
 import { describe, expect, it } from 'vitest';
-import type { Cib, CibConstraint, ClusterState } from '../../src/cluster/state.ts';
+import type { ClusterState } from '../../src/cluster/state.ts';
+import type { Cib, CibConstraint } from '../../src/stacks/pacemaker/state.ts';
 import { bothViews, type Draft, varied, verdictOn } from './varied.ts';
 
 /** Who follows whom, and who waits for whom, in all the ways in which it can be written (pcmk_sched_colocation.c, pcmk_sched_ordering.c). */

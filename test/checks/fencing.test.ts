@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { lookAtFencing } from '../../src/checks/index.ts';
-import type { CibResource, ClusterState, Fencing } from '../../src/cluster/state.ts';
+import type { ClusterState } from '../../src/cluster/state.ts';
 import type { Switching } from '../../src/lab/providers/provider.ts';
+import type { CibResource, Fencing } from '../../src/stacks/pacemaker/state.ts';
 import { recordedState } from '../fixtures/load.ts';
 import { bothViews, type Draft, varied, verdictOn } from './varied.ts';
 

@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { checkSchema, questionsOf } from '../../src/checks/index.ts';
 import { wrongTurns } from '../../src/checks/wrong-turns.ts';
-import type { CibConstraint, ClusterState } from '../../src/cluster/state.ts';
+import type { ClusterState } from '../../src/cluster/state.ts';
+import type { CibConstraint } from '../../src/stacks/pacemaker/state.ts';
 import { machines, recordedState } from '../fixtures/load.ts';
 import { bothViews, cutOff, on, varied, verdictOn } from './varied.ts';
 

@@ -1,19 +1,19 @@
 import { expect } from 'vitest';
 import { checkSchema, judge } from '../../src/checks/index.ts';
 import type { Verdict } from '../../src/checks/verdict.ts';
-import type {
-  Cib,
-  ClusterState,
-  PacemakerStatus,
-  ReachableMachine,
-} from '../../src/cluster/state.ts';
+import type { ClusterState, ReachableMachine } from '../../src/cluster/state.ts';
+import type { Cib, PacemakerStatus } from '../../src/stacks/pacemaker/state.ts';
 import { machines, recordedState } from '../fixtures/load.ts';
 
 export type Draft<Value> = { -readonly [Key in keyof Value]: Draft<Value[Key]> };
 
 /** A recorded state with a small change, for what was not recorded. */
-export function varied(name: string, edit: (draft: Draft<ClusterState>) => void): ClusterState {
-  const draft = structuredClone(recordedState(name)) as Draft<ClusterState>;
+export function varied(
+  name: string,
+  edit: (draft: Draft<ClusterState>) => void,
+  versions?: string,
+): ClusterState {
+  const draft = structuredClone(recordedState(name, versions)) as Draft<ClusterState>;
   edit(draft);
   return draft as ClusterState;
 }

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { parseQuorum } from '../../src/cluster/parse/corosync.ts';
-import { parseCorosyncConf } from '../../src/cluster/parse/corosync-conf.ts';
 import { parseDrbdJson, parseDrbdText } from '../../src/cluster/parse/drbd.ts';
-import { plainSeconds, seconds } from '../../src/cluster/parse/duration.ts';
 import {
   parseDevices,
   parseExports,
   parseHosts,
   parseMounts,
 } from '../../src/cluster/parse/host.ts';
-import { role } from '../../src/cluster/parse/role.ts';
-import { score } from '../../src/cluster/parse/score.ts';
 import { parseUnits } from '../../src/cluster/parse/units.ts';
+import { parseQuorum } from '../../src/stacks/pacemaker/parse/corosync.ts';
+import { parseCorosyncConf } from '../../src/stacks/pacemaker/parse/corosync-conf.ts';
+import { plainSeconds, seconds } from '../../src/stacks/pacemaker/parse/duration.ts';
+import { role } from '../../src/stacks/pacemaker/parse/role.ts';
+import { score } from '../../src/stacks/pacemaker/parse/score.ts';
 
 describe('seconds', () => {
   it.each([

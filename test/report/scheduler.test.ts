@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { parseXml } from '../../src/cluster/parse/xml.ts';
 import { schedulerInputs } from '../../src/report/collect.ts';
+import { parseXml } from '../../src/stacks/pacemaker/parse/xml.ts';
 
 /** What the report's script printed on a node of a real cluster. */
 const recorded = readFileSync(

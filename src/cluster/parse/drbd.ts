@@ -1,6 +1,6 @@
+import { excerpt } from '../../system/excerpt.ts';
 import { jsonIn } from '../../system/read-file.ts';
 import type { DrbdPeer, DrbdResource } from '../state.ts';
-import { excerpt } from './excerpt.ts';
 
 /**
  * Reads `drbdsetup status --verbose` of DRBD 8.4 (drbd-utils 9.22): a resource, below it its

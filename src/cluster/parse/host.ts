@@ -1,7 +1,7 @@
+import { excerpt } from '../../system/excerpt.ts';
 import { unescapeOctal } from '../../system/octal.ts';
 import { jsonIn } from '../../system/read-file.ts';
 import type { Address, HostsEntry, Mount, NfsExport } from '../state.ts';
-import { excerpt } from './excerpt.ts';
 
 interface IpLink {
   ifname?: string;

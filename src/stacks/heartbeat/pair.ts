@@ -22,6 +22,15 @@ export const holdersOf = <Node extends HeartbeatOn>(
     return held === 'all' || held === (name === home ? 'local' : 'foreign');
   });
 
+/** A sentence for each node whose lines of haresources are held by both. */
+export function heldTwice(nodes: readonly HeartbeatOn[]): string[] {
+  const groups = nodes.flatMap(({ heartbeat }) => heartbeat?.haresources?.groups ?? []);
+  const homes = groups
+    .filter((group) => holdersOf(group, nodes).length > 1)
+    .map(({ home }) => home);
+  return [...new Set(homes)].map((home) => `Both nodes hold what is at home on ${home}.`);
+}
+
 /** The address that a resource is; null: it is something else. */
 export const addressIn = ({ script, args: [address = ''] }: ResourceScript): string | null =>
   /^IPaddr2?$/.test(script) ? address.replace(/\/.*/, '') : null;

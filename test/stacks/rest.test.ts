@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { untilAtRest } from '../../src/cluster/rest.ts';
 import type { Shell } from '../../src/lab/machine.ts';
+import { untilAtRest } from '../../src/stacks/pacemaker/rest.ts';
 import { machines } from '../fixtures/load.ts';
 
 /** A shell whose machines answer with these exit codes; null for one that cannot be reached. */

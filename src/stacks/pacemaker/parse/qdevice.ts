@@ -1,4 +1,4 @@
-import { excerpt } from './excerpt.ts';
+import { excerpt } from '../../../system/excerpt.ts';
 
 /** What corosync-qdevice says of its witness. */
 export interface QdeviceStatus {

@@ -1,4 +1,4 @@
-import type { Machine, Shell } from '../lab/machine.ts';
+import type { Machine, Shell } from '../../lab/machine.ts';
 
 /** What the script below exits with where Pacemaker does not run. */
 const notHere = 33;

@@ -1,5 +1,5 @@
 import { XMLParser, XMLValidator } from 'fast-xml-parser';
-import { excerpt } from './excerpt.ts';
+import { excerpt } from '../../../system/excerpt.ts';
 
 /** An XML element; text between elements is not kept, no source of ours uses it. */
 export interface XmlElement {

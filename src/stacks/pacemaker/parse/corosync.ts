@@ -1,5 +1,5 @@
+import { excerpt } from '../../../system/excerpt.ts';
 import type { CorosyncMember, CorosyncState } from '../state.ts';
-import { excerpt } from './excerpt.ts';
 
 /**
  * Reads `corosync-quorumtool -s` (corosync-quorumtool(8)). With a quorum device, the member table

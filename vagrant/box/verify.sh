@@ -214,6 +214,7 @@ for s in apache2 cups nfs-server tgt iscsid pcsd corosync-qnetd; do
   must "$s does not start" sudo systemctl start $s
   must "$s does not stop" sudo systemctl stop $s
 done
+! pgrep -x nfsdcld > /dev/null || bad 'nfsdcld outlives the NFS server'
 must 'a classic heartbeat cannot be asked for its version' sudo /usr/libexec/heartbeat/heartbeat -V
 echo done
 GUEST

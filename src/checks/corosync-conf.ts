@@ -31,7 +31,7 @@ export function judgeCorosyncConf(expected: Expected, { state, machines }: Scene
   if (sums.size > 1) {
     return misconfigured(
       expectation,
-      `corosync.conf differs between ${listed(nodes)}. It must be the same file on all nodes.`,
+      `corosync.conf differs between ${listed(nodes)}. It must be the same file on all nodes, down to spaces and empty lines. To see those too: cat -A /etc/corosync/corosync.conf`,
     );
   }
   return passed(
@@ -60,6 +60,8 @@ function wrongIn(
     const entry = conf.nodes.find((node) => node.name === wanted);
     if (entry === undefined)
       return `has no node with the name ${wanted}: it names ${listed(listedNames)}`;
+    if (entry.addresses.length === 0)
+      return `gives ${wanted} no address: its block lacks ring0_addr (with a zero)`;
     const ip = machines.find((candidate) => candidate.name === wanted)?.ip;
     const addresses = entry.addresses.map((address) => resolved(address, machine));
     if (!addresses.some((address) => address === ip)) {

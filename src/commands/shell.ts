@@ -1,6 +1,8 @@
 import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { noteCommand } from '../lab/command-log.ts';
 import { assertMachine, type Lab, readLab } from '../lab/lab.ts';
+import { labFiles } from '../lab/layout.ts';
 import { patiently, sshCommand, sshShell } from '../lab/ssh.ts';
 import { ExitCode, HalabError, usageError } from '../system/errors.ts';
 import { runLocally } from '../system/local-runner.ts';
@@ -34,6 +36,13 @@ export async function openShell(
       'A shell needs a terminal.',
       `Run one command: halab shell ${machine} -- hostname`,
     );
+  }
+  // The guide shows the first lesson, which says to log in, while it makes the machines.
+  if (!lab.record.complete && !existsSync(labFiles.sshConfig(lab))) {
+    throw new HalabError(`${machine} is not ready yet.`, {
+      reason: 'The machines are still being made, or that was broken off.',
+      next: 'Wait until halab says that they are up. If no halab is at work: halab up',
+    });
   }
   // Of its own connection: the kept one would go with a shell that is stopped by force.
   const options = ['-o', 'ControlPath=none', ...patiently, ...(canAsk() ? ['-t'] : [])];

@@ -103,10 +103,18 @@ async function common(visit: Visit, what: Common | 'stay'): Promise<Onward | 'st
   return 'stay';
 }
 
+/** Shows a task, and says so where its end alone is in sight: that is not what to begin with. */
+function showTask(lesson: Lesson, task: Task): void {
+  const text = renderTask(lesson, task);
+  show(text);
+  if (text.split('\n').length > process.stdout.rows)
+    say('', `This text is longer than the screen. Scroll up to its heading: "${task.title}".`);
+}
+
 /** Stays with a task until it is done and the learner wants to go on. */
 async function workOnTask(visit: Visit, task: Task): Promise<'done' | Onward> {
   const { actions, lesson } = visit;
-  show(renderTask(lesson, task));
+  showTask(lesson, task);
   for (;;) {
     const left = task.hints.length - actions.hintsShown(lesson, task);
     const next = await askInTask(left);
@@ -118,7 +126,7 @@ async function workOnTask(visit: Visit, task: Task): Promise<'done' | Onward> {
       await showSolution(visit, task);
     } else if (next === 'read') {
       show(renderLesson(visit.course, lesson));
-      show(renderTask(lesson, task));
+      showTask(lesson, task);
     } else {
       const onward = await common(visit, next);
       if (onward !== 'stay') return onward;
@@ -135,7 +143,7 @@ async function afterPass(visit: Visit, task: Task): Promise<'done' | Onward> {
   for (;;) {
     const next = await askAfterPass(following);
     if (next === 'on') return 'done';
-    if (next === 'read') show(renderTask(lesson, task));
+    if (next === 'read') showTask(lesson, task);
     const onward = await common(visit, next === 'read' ? 'stay' : next);
     if (onward !== 'stay') return onward;
   }

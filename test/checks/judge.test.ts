@@ -1016,6 +1016,16 @@ describe('variations of recorded states (not recorded themselves): refused', () 
       'gives node1 the address node1 (127.0.1.1 by /etc/hosts)',
     ],
     [
+      'corosync.conf with a node that has no address',
+      'corosync-conf-only',
+      (draft) => {
+        const node = on(draft, 'node1').corosyncConf?.nodes[1];
+        if (node) node.addresses = [];
+      },
+      conf,
+      'gives node2 no address: its block lacks ring0_addr',
+    ],
+    [
       'corosync.conf that differs',
       'corosync-conf-only',
       (draft) => {

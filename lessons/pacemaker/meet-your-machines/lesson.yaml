@@ -15,7 +15,7 @@ tasks:
       - hosts: { name: storage, ip: "{{storage_ip}}", on: all }
         machines: 3
     hints:
-      - There is no name server here. Which file does a Linux machine read before it would ask one? See hosts(5).
+      - There is no name server here. Which file does a Linux machine read before it would ask one? Its manual is `man 5 hosts`.
       - A line in /etc/hosts is an address, some space, and a name. Every machine needs a line for every machine, its own included, and each line the address on {{device}}.
       - |
         On every machine:
@@ -101,7 +101,7 @@ tasks:
       - address: { ip: "{{vip}}", on: node1, managed: false }
     hints:
       - A network device may have more than one address. The ip command adds one. See ip-address(8).
-      - On node1, add {{vip}}/{{prefix}} to the device {{device}}. Leave the address that it has.
+      - On node1, add {{vip}}/{{prefix}} to the device {{device}}. Leave the address that it has. If you gave it to another machine, take it away there, by the same command with del in place of add.
       - |
         ```
         node1$ sudo ip address add {{vip}}/{{prefix}} dev {{device}}

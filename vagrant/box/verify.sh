@@ -115,7 +115,7 @@ failed=$(systemctl --failed --no-legend --plain)
 [ -z "$failed" ] || bad "units failed: $failed"
 
 for u in corosync pacemaker pacemaker_remote pcsd pcsd-ruby drbd nfs-server rpcbind rpcbind.socket rpc-statd apache2 \
-  cups.service cups.socket cups.path cups-browsed sbd corosync-qdevice corosync-qnetd heartbeat iscsid.service iscsid.socket \
+  cups.service cups.socket cups.path cups-browsed sbd corosync-qdevice corosync-qnetd heartbeat monit iscsid.service iscsid.socket \
   open-iscsi tgt cron logrotate.timer; do
   active=$(systemctl is-active "$u"); enabled=$(systemctl is-enabled "$u" 2> /dev/null)
   case $active in active|activating|failed) bad "$u is $active, and no lesson has started it" ;; esac

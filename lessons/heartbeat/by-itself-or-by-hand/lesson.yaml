@@ -2,7 +2,7 @@
 format: 1
 id: by-itself-or-by-hand
 title: By itself, or by hand
-minutes: 40
+minutes: 50
 machines: 2
 requires: [services-and-two-lines]
 entry:
@@ -45,7 +45,7 @@ tasks:
     within: 240
     checks:
       - unit: { name: watch-web.service, active: true, enabled: true, on: nodes }
-      - answer: &handed-over
+      - answer:
           what: a node has given everything away, and no hand has told it to
           on: one-node
           run: |
@@ -163,6 +163,80 @@ tasks:
         run: systemctl disable --quiet --no-reload watch-web
         redo: systemctl enable --quiet --no-reload watch-web
 
+  - id: monit
+    title: Let monit do the asking
+    within: 240
+    checks:
+      - unit: { name: monit.service, active: true, enabled: true, on: nodes }
+      - unit: { name: watch-web.service, active: false, enabled: false, on: nodes }
+      - answer:
+          what: monit on both nodes has a rule that ends in hb_standby
+          on: nodes
+          run: |
+            monit -t -v 2>&1 | grep -o -m 1 'then exec.*hb_standby.*' || { echo "None of its rules does. Look: sudo monit -t -v"; exit 1; }
+      - answer: &handed-over
+          what: a node has given everything away, because monit has told it to
+          on: one-node
+          run: |
+            ! ip -brief address | grep -q ' {{vip}}/' || { echo "{{vip}} is here."; exit 1; }
+            grep -so "exec: .*hb_standby.*" /var/log/monit.log | tail -n 1 | grep . ||
+                { echo "{{vip}} is not here, and monit has never given it away."; exit 1; }
+      - answer: *page
+      - address: { ip: "{{vip}}", on: one-node, managed: true }
+    hints:
+      - monit reads every file in /etc/monit/conf.d. It needs the same rules on both nodes, and watch-web has to go.
+      - The rules are in the text, and monit -t says whether it understands them. When monit runs, end apache where the address is, and wait.
+      - |
+        On both nodes:
+
+        ```
+        $ sudo tee /etc/monit/conf.d/web > /dev/null <<END
+        set daemon 10
+        check network here with address {{vip}}
+            if link down then alert
+        check host web with address 127.0.0.1
+            depends on here
+            if failed port 80 protocol http for 3 cycles
+            then exec "/usr/share/heartbeat/hb_standby" repeat every 3 cycles
+        END
+        $ sudo monit -t
+        Control file syntax OK
+        $ sudo systemctl disable --now watch-web
+        $ sudo systemctl enable --now monit
+        ```
+
+        Then, on the node that has the address:
+
+        ```
+        $ sudo pkill -x apache2
+        ```
+    solution:
+      both:
+        - on: nodes
+          run: |
+            cat > /etc/monit/conf.d/web <<END
+            set daemon 10
+            check network here with address {{vip}}
+                if link down then alert
+            check host web with address 127.0.0.1
+                depends on here
+                if failed port 80 protocol http for 3 cycles
+                then exec "/usr/share/heartbeat/hb_standby" repeat every 3 cycles
+            END
+            systemctl disable --quiet --now watch-web
+            systemctl enable --quiet monit
+            systemctl restart monit
+            pkill -x apache2 || true
+    undo:
+      - what: the rules on node2
+        on: node2
+        run: mv /etc/monit/conf.d/web /run/halab-kept
+        redo: mv /run/halab-kept /etc/monit/conf.d/web
+      - what: the end of watch-web (two monitors at once)
+        on: node1
+        run: systemctl start watch-web
+        redo: systemctl stop watch-web
+
   - id: ask-first
     title: Let a take-over wait for a human
     within: 180
@@ -243,13 +317,15 @@ tasks:
           run: |
             /usr/share/heartbeat/hb_takeover all
             sleep 5
-        - on: node2
+        - on: nodes
           run: |
             # Killed in the middle of a move, node1 would leave the other waiting for its end.
             for _ in {1..240}; do
-                [ "$(cl_status rscstatus)" != none ] || break
+                case "$HOSTNAME $(cl_status rscstatus)" in 'node1 all' | 'node2 none') exit 0 ;; esac
                 sleep 1
             done
+            echo "node1 did not get everything." >&2
+            exit 1
         - on: node1
           run: pkill -KILL heartbeat
 
@@ -328,4 +404,4 @@ knows:
   - A monitor asks more than once before it acts. Then it needs a single command, hb_standby.
   - With meatware a take-over waits until somebody says that the other node is off. What you say must be true before you say it.
   - A node that is silent may still have everything, and serve.
-pages: ["hb_standby(1)", "meatclient(8)", "ha.cf(5)", "systemd.service(5)"]
+pages: ["hb_standby(1)", "monit(1)", "meatclient(8)", "ha.cf(5)", "systemd.service(5)"]

@@ -11,6 +11,7 @@ start:
     - on: nodes
       run: |
         if [ -e /etc/systemd/system/watch-web.service ]; then systemctl disable --quiet --now watch-web; fi
+        if [ -e /etc/monit ]; then systemctl disable --quiet --now monit; fi
         if grep -q '^ *stonith_host' /etc/ha.d/ha.cf; then
             sed -i '/^ *stonith_host/d' /etc/ha.d/ha.cf
             if systemctl --quiet is-active heartbeat; then /usr/libexec/heartbeat/heartbeat -r; fi
@@ -124,13 +125,15 @@ tasks:
           run: |
             /usr/share/heartbeat/hb_takeover all
             sleep 5
-        - on: node2
+        - on: nodes
           run: |
             # hb_standby is not heard while something moves.
             for _ in {1..240}; do
-                [ "$(cl_status rscstatus)" != none ] || break
+                case "$HOSTNAME $(cl_status rscstatus)" in 'node1 all' | 'node2 none') exit 0 ;; esac
                 sleep 1
             done
+            echo "node1 did not get everything." >&2
+            exit 1
         - on: node1
           run: /usr/share/heartbeat/hb_standby
         - on: node2

@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import type { Flavour } from '../course/flavours.ts';
 import type { Task } from '../course/lesson.ts';
 import { commandsFor, type PrintedCommand, type PrintedPlace } from '../course/printed.ts';
@@ -67,7 +68,9 @@ async function typeOn(
   // Its input is its own: what a command reads from the keyboard must not be the script. Its two outputs are one, as on a screen.
   const input = `printf %s ${quoted(command.input ?? '')}`;
   const script = `${input} | timeout ${seconds} runuser --login vagrant --command ${quoted(command.command)} 2>&1`;
-  const result = await shell.runAsRoot(machine, script, { timeout: limit });
+  const came = await shell.runAsRoot(machine, script, { timeout: limit });
+  // crm colours its messages even where there is no terminal.
+  const result = { ...came, stdout: stripVTControlCharacters(came.stdout) };
   const missing =
     command.shown.length === 0
       ? null

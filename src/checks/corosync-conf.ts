@@ -31,7 +31,7 @@ export function judgeCorosyncConf(expected: Expected, { state, machines }: Scene
   if (sums.size > 1) {
     return misconfigured(
       expectation,
-      `corosync.conf differs between ${listed(nodes)}. It must be the same file on all nodes, down to spaces and empty lines. To see those too: cat -A /etc/corosync/corosync.conf`,
+      `corosync.conf differs between ${listed(nodes)}. It must be the same file on all nodes, down to spaces and empty lines. "cat -A" shows those too.`,
     );
   }
   return passed(

@@ -444,13 +444,23 @@ ran:
     versions: { node: 20.20.2, libvirt: 9.0.0, qemu: "7.2", vagrant: 2.3.4 }
     accelerator: emulation
     user: root
-    what: the texts as printed, of the first eight lessons with crmsh and of the first two with pcs
+    what: the texts as printed, of the first sixteen lessons, with pcs and with crmsh, in parts
     command: npm run as-printed
     date: 2026-12-25
     result: partly
     notes: >-
-      One task was not done by its text (shared-disk), and a dozen commands showed something else than it. Texts or comparison were
-      mended since, and not typed again.
+      Each task was done by its text; shared-disk after a mend, which was typed with pcs alone. Where a command showed something else, the
+      text was mended, and not always typed again. Two looks show what lasts for seconds, and came too late (first-cluster, slow-stop).
+  - host: Debian 12
+    as: a computer without systemd, 2 cores
+    versions: { node: 20.20.2, libvirt: 9.0.0, qemu: "7.2", vagrant: 2.3.4 }
+    accelerator: emulation
+    user: root
+    what: split-brain, fencing and maintenance in a lab of two, with crmsh
+    command: halab smoke --machines 2 --flavour crmsh split-brain fencing maintenance
+    date: 2026-12-25
+    result: passed
+    notes: 93 of 93, in 59 minutes beside another lab.
   - host: Debian 12
     as: a computer without systemd, 2 cores
     versions: { node: 20.20.2, libvirt: 9.0.0, qemu: "7.2", vagrant: 2.3.4 }

@@ -6,7 +6,7 @@ import type { Verdict } from './verdict.ts';
 
 export const pairSchema = z.strictObject({ nodes: nodesOrAllSchema });
 
-/** Who is there for Heartbeat: each of those nodes takes exactly those for alive. */
+/** Who is there for Heartbeat: each of those nodes takes exactly those for alive, and is in no other cluster. */
 export function judgePair(
   expected: z.infer<typeof pairSchema>,
   { state, machines }: Scene,
@@ -20,6 +20,11 @@ export function judgePair(
       return failed(
         expectation,
         `Heartbeat does not run on ${name}. Why: sudo journalctl -u heartbeat -n 20`,
+      );
+    if (machine.units['corosync.service']?.active === 'active')
+      return failed(
+        expectation,
+        `Heartbeat is not the only cluster on ${name}: Corosync runs too.`,
       );
     if ((machine.heartbeat?.status ?? null) === null)
       return failed(

@@ -182,7 +182,11 @@ it('has taken over what the other node had, as a fault announces', () => {
   expect(defaultTarget(stateOf('address-away'), ['node1', 'node2'])).toBe('node2');
 });
 
-it('is told of Corosync beside Heartbeat', () => {
+it('refuses Corosync beside Heartbeat, and tells what to do', () => {
+  expect(judged({ pair: { nodes: 'all' } }, 'corosync-beside')).toMatchObject({
+    passed: false,
+    evidence: 'Heartbeat is not the only cluster on node2: Corosync runs too.',
+  });
   const told = (name: string) => wrongTurns({ state: stateOf(name), machines });
   expect(told('corosync-beside')).toEqual([
     expect.stringContaining('On node2 Corosync runs beside Heartbeat'),

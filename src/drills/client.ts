@@ -96,11 +96,11 @@ const askAgain = 2000;
 /** Judges an outage against the drill's limits; also refuses one in which nothing was broken at all. */
 export function judgeOutage(outage: Outage, spec: OutageSpec, client: string): Verdict {
   const { below, above } = spec;
-  const what = spec.ping ?? 'what it asks for';
+  const from = spec.ping === undefined ? '' : ` from ${spec.ping}`;
   const expectation =
     below === null
-      ? `${client} gets no answer from ${what} as long as the fault stands`
-      : `${client} gets no answer from ${what} for less than ${below} s`;
+      ? `${client} gets no answer${from} as long as the fault stands`
+      : `${client} gets no answer${from} for less than ${below} s`;
   const often = spec.ping === undefined ? 'one' : 'ten';
   const measured = `${client} had no answer for ${outage.seconds.toFixed(1)} s (${outage.lost} of ${outage.samples} samples lost, ${often} a second, on its own clock)`;
   const refuse = (why: string): Verdict => ({

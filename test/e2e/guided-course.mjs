@@ -80,6 +80,17 @@ async function solve(task) {
   }
 }
 
+/** Asks again as a learner does: a cluster that waits for a deadtime or a monitor looks as if it were at rest. */
+async function checkUntilDone({ title, within }) {
+  const done = `Done: ${title}`;
+  for (const end = Date.now() + within * 1000; Date.now() < end; await sleep(5000)) {
+    await choose('c');
+    if ((await seeOneOf([done, 'Not yet.'], within + 120)) === done) return;
+  }
+  await choose('c');
+  await see(done, within + 120);
+}
+
 const steps = [];
 
 /** Goes through a lesson whose first task is shown, up to its end. */
@@ -87,12 +98,11 @@ async function walk(lesson) {
   for (const [number, task] of lesson.tasks.entries()) {
     await see(`Task ${number + 1} of ${lesson.tasks.length}`, 120);
     await choose('c');
-    await see('Not yet.', 120);
+    await see('Not yet.', task.within + 120);
     await choose('h');
     await see('Hint ', 120);
     await solve(task);
-    await choose('c');
-    await see(`Done: ${task.title}`, 300);
+    await checkUntilDone(task);
     steps.push(`${lesson.id}: ${task.id}`);
     say(`${lesson.id}: ${task.id} solved`);
     // After the last one the lesson's end follows by itself.

@@ -77,8 +77,8 @@ tasks:
 
         ```
         node1$ sudo /usr/share/heartbeat/hb_takeover all
-        node1$ curl -s localhost
-        Hello from the replicated disk
+        node1$ /etc/ha.d/resource.d/stuck status
+        running
         node2$ cl_status rscstatus
         none
         node1$ sudo /usr/share/heartbeat/hb_standby
@@ -124,7 +124,7 @@ tasks:
         - on: node1
           run: |
             /usr/share/heartbeat/hb_takeover all
-            sleep 5
+            timeout 240 sh -c 'until [ -e /run/stuck ]; do sleep 1; done'
         - on: nodes
           run: |
             # hb_standby is not heard while something moves.

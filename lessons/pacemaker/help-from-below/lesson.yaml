@@ -31,7 +31,9 @@ start:
         # The configuration of a cluster that is down is a file, on each node.
         rm -f /var/lib/pacemaker/cib/cib*
         systemctl enable --quiet corosync pacemaker
-        systemctl start pacemaker
+    # Only now: a node that is still stopping would hand the old configuration back.
+    - on: nodes
+      run: systemctl start pacemaker
     - on: node1
       run: |
         set -e

@@ -495,6 +495,28 @@ ran:
     result: passed
     notes: >-
       In two runs. Without a delay both died in 0 of 10, and the active node in 2; with it neither happened in 10. No reset fenced a node.
+  - host: Debian 12
+    as: a computer without systemd, 2 cores
+    versions: { node: 20.20.2, libvirt: 9.0.0, qemu: "7.2", vagrant: 2.3.4 }
+    accelerator: emulation
+    user: root
+    what: the course heartbeat, all ten lessons in one run
+    command: npm run smoke -- --course heartbeat
+    date: 2026-12-25
+    result: passed
+    notes: >-
+      241 of 241, in 42 minutes beside another lab.
+  - host: Debian 12
+    as: a computer without systemd, 2 cores
+    versions: { node: 20.20.2, libvirt: 9.0.0, qemu: "7.2", vagrant: 2.3.4 }
+    accelerator: emulation
+    user: root
+    what: the drill of nfs-on-drbd ten times in a row, with the same two clients
+    command: halab drill power-cut
+    date: 2026-12-25
+    result: passed
+    notes: >-
+      Of 1,547 acknowledged numbers none was missing, and the lock never changed hands. Outages of 25 to 37 s; the grace time ended after 4 to 7 s of 45.
 
 not-run:
   - host: KVM, on any distribution

@@ -12,13 +12,12 @@ import { packageVersion } from '../system/paths.ts';
 import { drawCompared, drawTimes, timesDocument } from './outages.ts';
 import type { SmokeResult } from './results.ts';
 
-/** Asks a node what runs on it: a line a fact, "name: value". A cluster that is not there yet has no token. */
+/** Asks a node what runs on it: a line a fact, "name: value". */
 export const softwareScript = `
 . /etc/os-release && echo "system: $PRETTY_NAME"
 echo "kernel: $(uname -r)"
 dpkg-query --show --showformat='\${Package}: \${Version}\\n' pacemaker corosync heartbeat drbd-utils resource-agents 2> /dev/null
 sed -n 's/^version: \\([^ ]*\\).*/DRBD in the kernel: \\1/p' /proc/drbd 2> /dev/null
-corosync-cmapctl -g runtime.config.totem.token 2> /dev/null | sed -n 's/.* = //p' | sed 's/^/token of Corosync in ms: /'
 true
 `;
 

@@ -210,7 +210,7 @@ const sideBySide = (name: string): string => `
 ## Side by side
 
 The same failure of the same service: in each course, and without and with fencing. The lessons give both clusters the same patience.
-Corosync takes a node for lost after some 10 seconds (the token of 5 that first-cluster sets, and the consensus), and so does Heartbeat (deadtime).
+Corosync takes a node for lost after some 10 seconds (the token of 5 s that first-cluster sets, and the consensus), and so does Heartbeat (deadtime).
 What comes after that depends on how fast the computer was on that day: the table says on which.
 Of the power cuts, web-server's is without fencing, fencing's with the power switch, and quorum's with the watchdog alone.
 

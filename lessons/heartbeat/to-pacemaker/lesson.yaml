@@ -124,7 +124,8 @@ tasks:
         - on: node1
           run: |
             /usr/share/heartbeat/hb_takeover all
-            timeout 240 sh -c 'until [ -e /run/stuck ]; do sleep 1; done'
+            timeout 240 sh -c 'until [ -e /run/stuck ]; do sleep 1; done' ||
+                { echo "Heartbeat did not start stuck on node1." >&2; exit 1; }
         - on: nodes
           run: |
             # hb_standby is not heard while something moves.

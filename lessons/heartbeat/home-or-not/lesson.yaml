@@ -59,6 +59,17 @@ tasks:
     checks:
       - pair: { nodes: all }
       - address: { ip: "{{vip}}", on: node2, managed: true }
+      - answer:
+          what: Heartbeat on node1 has been stopped and started since you changed ha.cf
+          on: node1
+          run: |
+            started=$(systemctl show --timestamp=unix --value --property=ActiveEnterTimestamp heartbeat)
+            if [ "0${started#@}" -ge "$(stat --format=%Y /etc/ha.d/ha.cf)" ]; then
+                echo "It was last started after ha.cf was changed."
+            else
+                echo "It has not been started since ha.cf was changed."
+            fi
+          says: last started after
     hints:
       - systemctl does both, and between the two the address must have come up on node2.
       - Stop the service heartbeat on node1, look at the address on node2, start the service again.

@@ -156,7 +156,7 @@ tasks:
       - answer: { what: The file is where the disk is, run: cat /srv/data/history, on: one-node, says: '\w' }
     hints:
       - What you did by hand has an order. In the line it is the same, from left to right, and the address comes last.
-      - "The script drbddisk makes a resource of DRBD's primary; it is given the resource's name. Filesystem you know. Then node1 has to take what is its own."
+      - "The script drbddisk makes a resource of DRBD's primary; it is given the resource's name. Filesystem mounts it. Then node1 has to take what is its own."
       - |
         On both nodes:
 

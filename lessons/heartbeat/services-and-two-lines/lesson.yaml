@@ -223,6 +223,13 @@ tasks:
       - unit: { name: cups.service, enabled: false, on: nodes }
       - haresources: { ip: "{{vip2}}", home: node2 }
       - haresources: { ip: "{{vip}}", home: node1 }
+      - answer:
+          what: cups stands on the line of node2
+          on: nodes
+          run: |
+            sed -n 's/#.*//; /^\s*node2\s/p' /etc/ha.d/haresources | grep . ||
+                echo "No line begins with node2."
+          says: "\\s(unit::)?cups(\\.service)?(::\\S+)?(\\s|$)"
       - address: { ip: "{{vip}}", on: node1, managed: true }
       - address: { ip: "{{vip2}}", on: node2, managed: true }
       - answer: &print-server
@@ -281,6 +288,10 @@ tasks:
         on: node2
         run: systemctl stop cups
         redo: systemctl start cups
+      - what: cups on the line (it runs, and was started by hand)
+        on: nodes
+        run: sed -i 's/ unit::cups//' /etc/ha.d/haresources
+        redo: sed -i '/^node2/s/$/ unit::cups/' /etc/ha.d/haresources
 
   - id: spare
     title: Send everything to node2
@@ -342,6 +353,19 @@ drills:
       - drbd: { connected: true, disk: UpToDate, primary: node2 }
       - address: { ip: "{{vip}}", on: node2, managed: true }
       - address: { ip: "{{vip2}}", on: node2, managed: true }
+  - id: other-way
+    title: Pull the plug on node2
+    fault: { power-off: node2 }
+    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vip2}}:631/", from: storage, below: 120, above: 0 }
+    within: 240
+    then:
+      - address: { ip: "{{vip}}", on: node1, managed: true }
+      - address: { ip: "{{vip2}}", on: node1, managed: true }
+      - answer: { what: node1 reads the page, run: *read-page, on: node1, says: \S }
+    after:
+      - pair: { nodes: all }
+      - drbd: { connected: true, disk: UpToDate, primary: node1 }
+      - answer: *print-server
 knows:
   - Any program becomes a resource by a script that knows start, stop and status. Heartbeat reads what status prints, not its exit code.
   - What Heartbeat starts, nothing else may start.

@@ -212,7 +212,7 @@ tasks:
             version: 2
             cluster_name: halab
             transport: knet
-            token: 10000
+            token: 5000
             crypto_cipher: none
             crypto_hash: none
         }
@@ -247,7 +247,7 @@ tasks:
                 version: 2
                 cluster_name: halab
                 transport: knet
-                token: 10000
+                token: 5000
                 crypto_cipher: none
                 crypto_hash: none
             }
@@ -400,7 +400,7 @@ drills:
       - resource: *apache
 knows:
   - A stop that fails leaves no safe way. Heartbeat tries ten times more, and then reboots its own machine.
-  - Each line of ha.cf and haresources has a successor. What is new is that services are watched, and that there is one configuration and not two files that must be the same.
+  - What you wrote into ha.cf and haresources has its successors. What is new is that services are watched, and that there is one configuration and not two files that must be the same.
   - Two stacks never care for the same service. The old one stops for good before the new one starts.
   - Pacemaker without fencing guesses as Heartbeat did. The other course begins there.
 pages: ["corosync.conf(5)", "votequorum(5)", "crm_mon(8)", "pcs(8)", "crm(8)"]

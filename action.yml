@@ -1,6 +1,9 @@
 name: halab smoke
 description: Plays lessons with their solutions on a lab of real virtual machines, and says what passed. See docs/ci/README.md
 inputs:
+  course:
+    description: 'Whose lessons: pacemaker, heartbeat, or ./FOLDER or FILE.tar.gz of your checkout'
+    default: pacemaker
   lessons:
     description: Which lessons, with blanks between them; all if none is named. What they build on is played first
     default: ''
@@ -34,6 +37,7 @@ runs:
     - name: Play the lessons
       shell: bash
       env:
+        COURSE: ${{ inputs.course }}
         LESSONS: ${{ inputs.lessons }}
         FLAVOUR: ${{ inputs.flavour }}
         SHARD: ${{ inputs.shard }}
@@ -42,5 +46,5 @@ runs:
         # Words, and no patterns for files.
         set -f
         lessons=($LESSONS) reporters=($REPORTER)
-        node "$GITHUB_ACTION_PATH/dist/main.js" --yes smoke --flavour "$FLAVOUR" --shard "$SHARD" \
-          "${reporters[@]/#/--reporter=}" -- "${lessons[@]}"
+        node "$GITHUB_ACTION_PATH/dist/main.js" --yes smoke --course "$COURSE" --flavour "$FLAVOUR" \
+          --shard "$SHARD" "${reporters[@]/#/--reporter=}" -- "${lessons[@]}"

@@ -96,6 +96,12 @@ describe("GitHub's action", () => {
     ]);
   });
 
+  it('plays the usual course, unless it is told another', async () => {
+    const optionsFor = async (own = {}) => (await understood(run(play.run, given(own)).slice(1)))[1];
+    expect(await optionsFor()).toMatchObject({ course: 'pacemaker' });
+    expect(await optionsFor({ course: './my course' })).toMatchObject({ course: './my course' });
+  });
+
   it('is given by the example what it takes', () => {
     const { steps } = read('docs/ci/github.yml').jobs.smoke;
     const { with: named } = steps.find(({ uses }: { uses: string }) => uses === './');

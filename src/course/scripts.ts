@@ -1,6 +1,8 @@
+import { quoted } from '../system/quote.ts';
 import type { Lesson, SolutionStep } from './lesson.ts';
+import { commandsIn } from './printed.ts';
 
-/** A bash script of a lesson's, which runs as root on the lab's machines. */
+/** A bash script of a lesson's, which runs on the lab's machines: as root, or as a user who may become root. */
 export interface Script {
   /** What it is for. */
   readonly what: string;
@@ -17,9 +19,15 @@ export function scriptsOf({ start, entry, tasks, drills }: Lesson): Script[] {
   ].flatMap(({ answer }) => (answer === undefined ? [] : [answer]));
   return [
     ...scripts('start', start?.steps ?? []),
-    ...tasks.flatMap(({ id, solution, undo }) => [
+    ...tasks.flatMap(({ id, solution, hints, undo }) => [
       ...scripts(`${id}, pcs`, solution.pcs),
       ...scripts(`${id}, crmsh`, solution.crmsh),
+      // `halab smoke --by hints` types it.
+      ...commandsIn(hints.at(-1) ?? '').map(({ on, command, input }) => ({
+        what: `${id}, last hint`,
+        on,
+        run: input === null ? command : `printf %s ${quoted(input)} | ${command}`,
+      })),
       ...undo.flatMap(({ what, on, run, redo }) => [
         ...scripts(`${id}, undo ${what}`, [{ on, run }]),
         ...(redo === undefined ? [] : scripts(`${id}, redo ${what}`, [{ on, run: redo }])),

@@ -34,6 +34,19 @@ it('bash tells a script that is none, and runs nothing', () => {
   ]);
 });
 
+it("the last hint's commands are among a lesson's scripts, with what is typed into them", () => {
+  const { lessons } = loadCourse(courseFolder('heartbeat'), imaginaryLab('test'));
+  const hinted = lessons.flatMap(scriptsOf).filter(({ what }) => what.endsWith('last hint'));
+  expect(hinted).toContainEqual({
+    what: 'fetch, last hint',
+    on: 'node1',
+    run: 'sudo /usr/share/heartbeat/hb_takeover local',
+  });
+  expect(hinted.map(({ run }) => run)).toContainEqual(
+    expect.stringMatching(/^sudo tee \S+stuck .*touch \/run\/stuck/s),
+  );
+});
+
 describe.each(
   builtInCourses()
     .flatMap((name) => loadCourse(courseFolder(name), imaginaryLab('test')).lessons)

@@ -42,12 +42,16 @@ export function renderOutages(results: readonly SmokeResult[]): string {
     .join('');
 }
 
-/** The rows of such a document: those cells of a table that begin with a lesson and a drill. */
+/** The rows of such a document: the cells of its table of all drills, which begin with a lesson and a drill. */
 const rowsOf = (document: string): string[][] =>
   document
     .split('\n')
-    .filter((line) => line.startsWith('| ') && !/^\| (lesson|---) /.test(line))
-    .map((line) => line.slice(2, -2).split(' | '));
+    .filter((line) => line.startsWith('| '))
+    .map((line) => line.slice(2, -2).split(' | '))
+    .filter((cells) => /^[\d.]+$/.test(cells[2] ?? ''));
+
+const tableOf = (lines: readonly (readonly string[])[]): string =>
+  lines.map((line) => `| ${line.join(' | ')} |`).join('\n');
 
 /** New rows in the places of those for the same drill; all of them lesson by lesson, in that order. */
 function mergedRows(
@@ -91,22 +95,53 @@ export type Measurable = readonly {
   }[];
 }[];
 
-/** Those outages of such a document that lessons compare, side by side as a picture (SVG); null when there are none. */
-export function drawCompared(document: string, courses: Measurable): string | null {
+/** The same failure, measured in several lessons. */
+interface Comparison {
+  readonly heading: string;
+  readonly outages: readonly (TimelineRow & { readonly track: string })[];
+}
+
+/** Those outages of such a document that lessons compare, each by its lesson's name. */
+function comparisonsIn(document: string, courses: Measurable): Comparison[] {
   const measured = rowsOf(document);
   const drills = courses.flatMap(({ track, lessons }) =>
     lessons.flatMap(({ id, drills }) => drills.map((drill) => ({ track, lesson: id, drill }))),
   );
   const headings = new Set(drills.flatMap(({ drill }) => drill.compare ?? []));
-  const drawn = [...headings].flatMap((heading) => {
+  return [...headings].flatMap((heading) => {
     const outages = drills.flatMap(({ track, lesson, drill }) => {
       const row = measured.find((one) => one[0] === lesson && one[1] === drill.id);
       if (drill.compare !== heading || row === undefined) return [];
-      return [outageIn(`${track}: ${lesson}`, row)];
+      return [{ ...outageIn(lesson, row), track }];
     });
-    return outages.length < 2 ? [] : [{ heading }, ...outages];
+    return outages.length < 2 ? [] : [{ heading, outages }];
   });
+}
+
+/** Those outages of such a document that lessons compare, side by side as a picture (SVG); null when there are none. */
+export function drawCompared(document: string, courses: Measurable): string | null {
+  const drawn = comparisonsIn(document, courses).flatMap(({ heading, outages }) => [
+    { heading },
+    ...outages.map(({ track, ...outage }) => ({ ...outage, name: `${track}: ${outage.name}` })),
+  ]);
   return drawn.length === 0 ? null : drawTimeline('Seconds without an answer, side by side', drawn);
+}
+
+/** The same as a table: a row a failure, a column a stack. */
+function comparedTable(comparisons: readonly Comparison[]): string {
+  const tracks = [...new Set(comparisons.flatMap(({ outages }) => outages.map((o) => o.track)))];
+  const lines = comparisons.map(({ heading, outages }) => [
+    heading,
+    ...tracks.map(
+      (track) =>
+        outages
+          .filter((outage) => outage.track === track)
+          .map(({ seconds, name }) => `${seconds.toFixed(1)} (${name})`)
+          .join(', ') || '-',
+    ),
+  ]);
+  const head = ['failure', ...tracks];
+  return tableOf([head, head.map(() => '---'), ...lines]);
 }
 
 const secondsOf = (cell: string): number | null => (cell === '-' ? null : Number(cell));
@@ -165,7 +200,8 @@ export function timesDocument(
   const head = [...columns, 'measured'];
   const align = head.map((_, index) => (index < 2 || index === columns.length ? '---' : '---:'));
   const software = mergedFacts(softwareOf(before ?? ''), on.software);
-  const table = [head, align, ...lines].map((line) => `| ${line.join(' | ')} |`).join('\n');
+  const table = tableOf([head, align, ...lines]);
+  const comparisons = comparisonsIn(table, courses);
   return `# Failover times
 
 Seconds without an answer, as a client saw them, drill by drill. Written by
@@ -188,7 +224,7 @@ promotions. What they *wait for* does not: the token, the consensus, the interva
 ![The outages of the table below as bars, with what their time went to](${name}.svg)
 
 ${table}
-${drawCompared(table, courses) === null ? '' : sideBySide(name)}
+${comparisons.length === 0 ? '' : sideBySide(comparisons, name)}
 ## How it was measured
 
 A machine of the lab asks for the service again and again: ten times a second by ping, or once by the command that the drill
@@ -199,20 +235,22 @@ The parts come from the logs of Corosync and Pacemaker, or of Heartbeat, on the 
 - **detection**: until a monitor operation had failed, or Corosync had formed a ring without the lost node, or Heartbeat had called it
   dead. "-": nothing failed, somebody had asked for the move; then stops are part of the promotion.
 - **fencing**: from then until Pacemaker knew a node to be fenced. "-": fencing was off, or not needed.
-- **promotion**: from then until a clone was promoted. "-": there was none to promote.
+- **promotion**: from then until a clone was promoted. "-": there was no clone. Heartbeat has none: its drbddisk is part of the start.
 - **start**: the rest. Stops, starts, and the client's way to the service.
 
 The clocks of two machines are read to about 0.3 s. A drill without parts is one in which the logs named no moment of detection.
 `;
 }
 
-const sideBySide = (name: string): string => `
+const sideBySide = (comparisons: readonly Comparison[], name: string): string => `
 ## Side by side
 
 The same failure of the same service: in each course, and without and with fencing. The lessons give both clusters the same patience.
 Corosync takes a node for lost after some 10 seconds (the token of 5 s that first-cluster sets, and the consensus), and so does Heartbeat (deadtime).
-What comes after that depends on how fast the computer was on that day: the table says on which.
+What comes after that depends on how fast the computer was on that day: the table above says on which.
 Of the power cuts, web-server's is without fencing, fencing's with the power switch, and quorum's with the watchdog alone.
+
+${comparedTable(comparisons)}
 
 ![Outages that can be compared, as bars](${name}-compared.svg)
 `;

@@ -92,7 +92,14 @@ describe('the document on failover times', () => {
       { before: first, courses, name: 'times' },
     );
     expect(both).toContain('](times-compared.svg)\n');
-    expect(tableOf(both).at(-1)).toMatch(/^\| one-address .* 2026-11-24, 2 cores, KVM \|$/);
+    expect(tableOf(both).slice(-4)).toEqual([
+      expect.stringMatching(/^\| one-address .* 2026-11-24, 2 cores, KVM \|$/),
+      '| failure | new | classic |',
+      '| --- | --- | --- |',
+      expect.stringMatching(/^\| an address \| [\d.]+ \(virtual-ip\) \| 30\.0 \(one-address\) \|$/),
+    ]);
+    // The second table is made of the first, and not read as a part of it.
+    expect(timesDocument([], on('24'), { before: both, courses, name: 'times' })).toBe(both);
     const words = [...(drawCompared(both, courses) ?? '').matchAll(/<text [^>]*>([^<]*)/g)];
     expect(
       words.map(([, word]) => word).filter((word) => /^(an|new|classic)\b/.test(word ?? '')),

@@ -14,7 +14,7 @@ import { billOfMaterials } from '../lab/box-bom.ts';
 import { buildBox, removeBoxes } from '../lab/box-build.ts';
 import { type BoxManifest, readBoxFile } from '../lab/box-file.ts';
 import { boxServer } from '../lab/box-serve.ts';
-import { exportBox, sumOfFile, takeBox } from '../lab/box-store.ts';
+import { exportBox, sourceOf, sumOfFile, takeBox } from '../lab/box-store.ts';
 import { labNames } from '../lab/lab.ts';
 import { withLock } from '../lab/lock.ts';
 import { usualProvider } from '../lab/providers/index.ts';
@@ -133,10 +133,11 @@ export async function boxExport(
 
 export async function boxImport(
   _global: GlobalOptions,
-  source: string,
+  named: string,
   options: { sha256?: string; json: boolean },
 ): Promise<ExitCode> {
   const { json, ...rest } = options;
+  const source = sourceOf(named, usualProvider());
   const signal = interruption();
   const box = await withProgress(json, (emit) => takeBox(source, emit, { signal, ...rest }), null);
   if (json) sayJson(box);

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { courseFolder } from '../course/courses.ts';
 import type { Box } from '../lab/box.ts';
-import { takeBox } from '../lab/box-store.ts';
+import { sourceOf, takeBox } from '../lab/box-store.ts';
 import { bringUp } from '../lab/bring-up.ts';
 import {
   changeLab,
@@ -31,7 +31,7 @@ interface UpOptions {
   readonly provider?: ProviderName;
   readonly memory?: number;
   readonly cpus?: number;
-  /** The file, or the URL, of a box that was built elsewhere. */
+  /** Where a box is that was built elsewhere; see sourceOf. */
   readonly box?: string;
   /** Of that box, hex. */
   readonly sha256?: string;
@@ -52,7 +52,12 @@ export async function up(global: GlobalOptions, options: UpOptions): Promise<Exi
     withLock(name, 'bringing the machines up', async () => {
       const expected = sha256 === undefined ? {} : { sha256 };
       const box =
-        source === undefined ? null : await takeBox(source, emit, { signal, ...expected });
+        source === undefined
+          ? null
+          : await takeBox(sourceOf(source, providerMeant(name, options)), emit, {
+              signal,
+              ...expected,
+            });
       const made = labToBringUp(name, { ...options, ...course }, box);
       await makeReady(made, { yes: global.yes, emit, signal });
       return bringUp(made, { run: runLocally, emit, signal, findAccelerator });
@@ -64,6 +69,10 @@ export async function up(global: GlobalOptions, options: UpOptions): Promise<Exi
   else say('Log in: halab shell node1. Learn: halab');
   return ExitCode.fine;
 }
+
+/** The kind of machines that is asked for, or else the lab's, or the usual one. */
+const providerMeant = (name: string, { provider }: UpOptions): ProviderName =>
+  provider ?? (labExists(name) ? readLab(name).record.provider : usualProvider());
 
 /** The course that an option means, added if it lies elsewhere; nothing when none is asked for. */
 async function courseMeant(text: string | undefined): Promise<{ course?: string }> {

@@ -8,18 +8,22 @@ import {
   rmSync,
   statSync,
 } from 'node:fs';
+import { isIP } from 'node:net';
 import { basename, dirname, join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { ExitCode, HalabError, isDiskFull, usageError } from '../system/errors.ts';
 import type { Emit } from '../system/events.ts';
 import { assertGoesOn } from '../system/interruption.ts';
+import { hostOf } from '../system/own-addresses.ts';
 import { boxesFolder, makeFolder } from '../system/paths.ts';
 import { pasteable } from '../system/quote.ts';
 import { inStep, type Say } from '../system/step.ts';
 import { type Box, boxOf, commandFor, isBuilt, verifyBox, wantedBox } from './box.ts';
 import { download, isUrl, nameOfUrl } from './box-download.ts';
 import { NoBox, readBoxFile } from './box-file.ts';
+import { boxPort } from './layout.ts';
 import { withLock } from './lock.ts';
+import type { ProviderName } from './providers/names.ts';
 
 /** How boxes come from other computers and go to them. */
 
@@ -27,6 +31,16 @@ interface TakeOptions {
   readonly signal?: AbortSignal | undefined;
   /** SHA-256 that the file must have, hex. */
   readonly sha256?: string;
+}
+
+/**
+ * Where the box of a kind is that somebody means: a computer that runs `halab box serve` becomes a URL, all else stays. A bare
+ * name is no computer: a misspelt file would be fetched from whoever has that name (.box is a domain), and Vagrant runs a part of it.
+ */
+export function sourceOf(named: string, kind: ProviderName): string {
+  const host = isIP(named) === 0 ? named : `${hostOf(named)}:${boxPort}`;
+  if (existsSync(named) || !/^([\w.-]+|\[[\da-f:.]+\]):\d+$/i.test(host)) return named;
+  return `http://${host}/${basename(boxOf('', kind).file)}`;
 }
 
 /**

@@ -20,6 +20,9 @@ export const usualLayout: LabLayout = { machineCount: 3, network: '192.168.56' }
 /** MiB of each machine: unless somebody chooses, and for a computer that has little. */
 export const machineMemory = { usual: 768, small: 512 } as const;
 
+/** Where `halab box serve` listens unless somebody chooses. */
+export const boxPort = 8613;
+
 /** The course of a lab unless somebody chooses another; the only one that there was when labs did not note theirs. */
 export const usualCourse = 'pacemaker';
 

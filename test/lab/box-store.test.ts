@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { isBuilt, keptBox, wantedBox } from '../../src/lab/box.ts';
-import { takeBox } from '../../src/lab/box-store.ts';
+import { sourceOf, takeBox } from '../../src/lab/box-store.ts';
 import type { WorkEvent } from '../../src/system/events.ts';
 import { boxesFolder } from '../../src/system/paths.ts';
 import { writeSmallBox } from './small-box.ts';
@@ -24,6 +24,24 @@ beforeEach(() => {
 afterEach(() => {
   vi.unstubAllEnvs();
   rmSync(folder, { recursive: true, force: true });
+});
+
+describe('where a box is', () => {
+  it.each([
+    ['192.0.2.7', 'rootless', 'http://192.0.2.7:8613/halab-debian13.box'],
+    ['2001:db8::7', 'rootless', 'http://[2001:db8::7]:8613/halab-debian13.box'],
+    ['[2001:db8::7]:80', 'rootless', 'http://[2001:db8::7]:80/halab-debian13.box'],
+    ['teacher.local:9000', 'virtualbox', 'http://teacher.local:9000/halab-debian13-virtualbox.box'],
+  ] as const)('%s is a computer that serves one for %s', (named, kind, url) => {
+    expect(sourceOf(named, kind)).toBe(url);
+  });
+
+  it.each(['halab-debian31.box', 'teacher', 'stick/a:1', 'https://example.org:8443'])(
+    '%s is none',
+    (named) => {
+      expect(sourceOf(named, 'rootless')).toBe(named);
+    },
+  );
 });
 
 describe('a box from elsewhere', () => {

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import { boxPort } from '../../lab/layout.ts';
 import { providerNames } from '../../lab/providers/names.ts';
 import { type Bind, json, port } from './kit.ts';
 
@@ -34,7 +35,10 @@ export function define(program: Command, bind: Bind): void {
   box
     .command('import')
     .description('take one that was built on another computer')
-    .argument('<source>', 'its file, or a URL; a download that broke off is carried on')
+    .argument(
+      '<source>',
+      'its file, a URL, or where "halab box serve" runs (ADDRESS or NAME:PORT); a download that broke off is carried on',
+    )
     .option('--sha256 <hash>', 'what the SHA-256 of the file must be')
     .addOption(json())
     .action(bind(async () => (await import('../box.ts')).boxImport));
@@ -42,7 +46,7 @@ export function define(program: Command, bind: Bind): void {
     .command('serve')
     .description('hand the boxes out over HTTP, to this computer alone unless an address is given')
     .option('--address <address>', 'where to listen; 0.0.0.0: everywhere', '127.0.0.1')
-    .option('--port <port>', 'on which port', port, 8613)
+    .option('--port <port>', 'on which port', port, boxPort)
     .action(bind(async () => (await import('../box.ts')).boxServe));
   box
     .command('remove')

@@ -13,7 +13,10 @@ export function define(program: Command, bind: Bind): void {
     )
     .addOption(machineCount())
     .addOption(new Option('--provider <name>', 'where the machines run').choices(providerNames))
-    .option('--box <source>', 'make them from a box that was built elsewhere: a file, or a URL')
+    .option(
+      '--box <source>',
+      'make them from a box that was built elsewhere: a file, a URL, or where "halab box serve" runs (ADDRESS or NAME:PORT)',
+    )
     .option('--sha256 <hash>', 'what the SHA-256 of that box must be')
     .addOption(memory())
     .option('--cpus <count>', 'CPUs of each machine', wholeNumber)

@@ -8,7 +8,7 @@ import { findKvm, type GuestKernel } from '../host/kvm.ts';
 import { scarceMemory } from '../host/needs/computer.ts';
 import { readOs } from '../host/os.ts';
 import { streamLocally } from '../host/stream.ts';
-import { bootFiles, isAdded, isBuilt, wantedBox } from '../lab/box.ts';
+import { bootFiles, isAdded, isBuilt, takesBaseBox, wantedBox } from '../lab/box.ts';
 import type { Lab, LabRecord } from '../lab/lab.ts';
 import { kindOf } from '../lab/providers/index.ts';
 import { ExitCode, HalabError, usageError } from '../system/errors.ts';
@@ -120,8 +120,8 @@ export async function makeReady(
   });
 }
 
-/** KVM when it really boots the box's kernel, software emulation otherwise. */
-export async function findAccelerator(boxName: string): Promise<LabRecord['accelerator']> {
+/** KVM when it really runs a guest, software emulation otherwise. The guest is the box's kernel, where that lies beside its disk. */
+export async function findAccelerator(lab: Lab): Promise<LabRecord['accelerator']> {
   const computer = readComputer({ dataDir: halabHome(), runDir: '/tmp' });
   const version = await runLocally(['qemu-system-x86_64', '--version']);
   const kvm = await findKvm({
@@ -129,7 +129,7 @@ export async function findAccelerator(boxName: string): Promise<LabRecord['accel
     computer,
     qemuVersion: version.stdout.split('\n')[0] ?? '',
     dataDir: halabHome(),
-    guestKernel: kernelOf(boxName),
+    ...(takesBaseBox(lab.record.provider) ? { guestKernel: kernelOf(lab.record.box) } : {}),
   });
   return kvm.usable ? 'kvm' : 'qemu';
 }

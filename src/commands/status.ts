@@ -1,4 +1,5 @@
 import { currentLesson, currentTask } from '../course/progress.ts';
+import { accelerators } from '../lab/accelerator.ts';
 import { type Lab, labExists } from '../lab/lab.ts';
 import { kindOf } from '../lab/providers/index.ts';
 import { type Provider, switchedInWords } from '../lab/providers/provider.ts';
@@ -20,7 +21,7 @@ export async function status(global: GlobalOptions, options: { json: boolean }):
   }
   const session = await watchLab(name);
   const { lab, provider } = session;
-  const runsBy = kindOf(lab).runsBy(lab.record);
+  const runsBy = kindOf(lab).byQemu ? accelerators[lab.record.accelerator].title : null;
   const problems: string[] = [];
   const ask = <T>(asked: Promise<T>) => toldIfFails(asked, (text) => problems.push(text));
   const [states, seen] = await Promise.all([ask(provider.states()), session.observe()]);
@@ -64,6 +65,9 @@ export async function status(global: GlobalOptions, options: { json: boolean }):
     lesson === null
       ? 'the course is finished'
       : `${lesson.title}${task === null ? '' : `, next: ${task.title}`}`;
+  const elsewhere = kindOf(lab).needs.ownVagrant
+    ? ''
+    : "; the machines' disks are the hypervisor's";
   say(
     renderStatus({
       lab: name,
@@ -71,7 +75,7 @@ export async function status(global: GlobalOptions, options: { json: boolean }):
       machines,
       facts: [
         ['Lesson', place],
-        ['Disk', `${megabytes(bytes)} in ${lab.folder}`],
+        ['Disk', `${megabytes(bytes)} in ${lab.folder}${elsewhere}`],
         [
           'Checkpoints',
           `${checkpoints.length}${checkpointBytes === null ? '' : `, with ${megabytes(checkpointBytes)} of memory (part of the disk space)`}`,

@@ -16,6 +16,7 @@ function configOf(lab: Lab): Config {
     network: record.network,
     box: record.box,
     ssh_key: labFiles.key(lab),
+    accelerator: record.accelerator,
     ...kindOf(lab).configuration(lab),
   };
 }

@@ -51,6 +51,9 @@ export function parseVagrantLine(line: string): VagrantLine | null {
   };
 }
 
+/** Whether that is what vagrant says when another one looks at the same machine's record: it does not wait for its turn. */
+export const saysLocked = (text: string): boolean => text.includes('machine because it is locked');
+
 /**
  * What of a shell's environment is for Vagrant by hand alone: the Vagrantfile takes HALAB_MACHINES, HALAB_MEMORY and
  * the like before what halab has written down of the lab, and VAGRANT_VAGRANTFILE names another file in its place

@@ -6,14 +6,38 @@ require 'json'
 require 'tmpdir'
 require 'vagrant'
 
+# In the place of the configuration of HashiCorp's plugin for VMware, which Debian has not: all that is used of it is its
+# table of lines for the .vmx file.
+class VmxConfig < Vagrant.plugin('2', :config)
+  def vmx
+    @vmx ||= {}
+  end
+end
+
+class VmxPlugin < Vagrant.plugin('2')
+  name 'vmx'
+  config(:vmware_desktop, :provider) { VmxConfig }
+end
+
+def size_of(own, machine, provider)
+  case provider
+  when 'libvirt'
+    { name: "#{own.default_prefix}#{machine}", memory: own.memory, cpus: own.cpus }
+  when 'virtualbox'
+    # It is given its memory and processors by commands.
+    by_command = own.customizations.to_h { |_, words| [words[2], words[3].to_i] }
+    { name: own.name, memory: by_command['--memory'], cpus: by_command['--cpus'] }
+  else
+    { name: own.vmx['displayName'], memory: own.vmx['memsize'].to_i, cpus: own.vmx['numvcpus'].to_i }
+  end
+end
+
 def evaluated(file, machine, provider, boxes)
   loader = Vagrant::Config::Loader.new(Vagrant::Config::VERSIONS, Vagrant::Config::VERSIONS_ORDER)
   loader.set(:root, file)
   found = Vagrant::Vagrantfile.new(loader, [:root]).machine_config(machine.to_sym, provider.to_sym, boxes, nil, false)
   vm = found[:config].vm
   own = vm.get_provider_config(provider.to_sym)
-  # VirtualBox is given its memory and processors by commands.
-  by_command = own.respond_to?(:customizations) ? own.customizations.to_h { |_, words| [words[2], words[3].to_i] } : {}
   # Of the plugin for libvirt: what the rootless lab asks of it, who says where a machine is reached, and words that it does not know.
   rootless =
     if provider == 'libvirt'
@@ -28,9 +52,8 @@ def evaluated(file, machine, provider, boxes)
   {
     rootless: rootless,
     box: vm.box,
-    name: own.respond_to?(:name) ? own.name : "#{own.default_prefix}#{machine}",
-    memory: by_command['--memory'] || own.memory,
-    cpus: by_command['--cpus'] || own.cpus,
+    **size_of(own, machine, provider),
+    halt_waits: vm.graceful_halt_timeout,
     networks: vm.networks.select { |type, _| type == :private_network }.map { |type, options| [type, options.slice(:ip, :auto_config)] },
     provisioners: vm.provisioners.map(&:name)
   }

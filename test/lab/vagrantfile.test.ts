@@ -8,7 +8,7 @@ import { labFiles, newRecord, writeLab } from '../../src/lab/lab.ts';
 import { writeVagrantConfig } from '../../src/lab/vagrant-config.ts';
 import { vagrantFolder } from '../../src/system/paths.ts';
 
-type Provider = 'virtualbox' | 'libvirt';
+type Provider = 'virtualbox' | 'libvirt' | 'vmware_desktop';
 
 const box = 'halab/debian13-abababababab';
 const given = { prefix: 'halab-one', network: '192.168.57', memory: 640, cpus: 2, box };
@@ -20,7 +20,7 @@ describe.skipIf(!hasVagrant)('what Vagrant makes of the Vagrantfile (needs its R
   let folder = '';
   /** What halab writes for a rootless lab. */
   let ofHalab: { rootless: { pool: string; boot: string; power: { node2: { uuid: string } } } };
-  let made: Record<'virtualbox' | 'libvirt' | 'rootless' | 'byHand', Record<string, unknown>>;
+  let made: Record<Provider | 'rootless' | 'system' | 'byHand', Record<string, unknown>>;
 
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'halab-vagrantfile-'));
@@ -30,13 +30,25 @@ describe.skipIf(!hasVagrant)('what Vagrant makes of the Vagrantfile (needs its R
     writeVagrantConfig(lab);
     ofHalab = parse(readFileSync(labFiles.vagrantConfig(lab), 'utf8'));
     writeFileSync(`${labFiles.key(lab)}.pub`, 'key');
-    const [virtualbox = {}, libvirt = {}, rootless = {}, byHand = {}] = evaluated([
+    const other = writeLab(newRecord('two', { provider: 'libvirt', accelerator: 'qemu', box }));
+    writeVagrantConfig(other);
+    writeFileSync(`${labFiles.key(other)}.pub`, 'key');
+    const [
+      virtualbox = {},
+      libvirt = {},
+      vmware_desktop = {},
+      rootless = {},
+      system = {},
+      byHand = {},
+    ] = evaluated([
       ['virtualbox', given],
       ['libvirt', given],
+      ['vmware_desktop', given],
       ['libvirt', ofHalab],
+      ['libvirt', parse(readFileSync(labFiles.vagrantConfig(other), 'utf8'))],
       ['virtualbox', {}],
     ]);
-    made = { virtualbox, libvirt, rootless, byHand };
+    made = { virtualbox, libvirt, vmware_desktop, rootless, system, byHand };
   });
   afterAll(() => {
     vi.unstubAllEnvs();
@@ -71,7 +83,7 @@ describe.skipIf(!hasVagrant)('what Vagrant makes of the Vagrantfile (needs its R
       .map((line) => JSON.parse(line));
   }
 
-  it.each(['virtualbox', 'libvirt'] as const)('for %s', (provider) => {
+  it.each(['virtualbox', 'libvirt', 'vmware_desktop'] as const)('for %s', (provider) => {
     expect(made[provider]).toMatchObject({
       box,
       name: 'halab-one_node2',
@@ -111,6 +123,19 @@ describe.skipIf(!hasVagrant)('what Vagrant makes of the Vagrantfile (needs its R
     expect(words.map(({ value }) => value).join(' ')).toMatch(
       /^-netdev user,\S+hostfwd=tcp:127\.0\.0\.1:2202-:22 -device \S+ -netdev stream,\S+\/node2 -device \S+$/,
     );
+  });
+
+  it("for the system's libvirt: without KVM where there is none, with a second disk of its own, and halt cuts the power", () => {
+    expect(made.system).toMatchObject({
+      halt_waits: 0,
+      rootless: {
+        asked: { driver: 'qemu', disks: [{ device: 'vdb', size: '256M', allow_existing: false }] },
+      },
+    });
+  });
+
+  it('by hand: KVM, and halt waits for a shutdown', () => {
+    expect(made.libvirt).toMatchObject({ halt_waits: 60, rootless: { asked: { driver: 'kvm' } } });
   });
 
   it('by hand: the box that halab made for whichever provider', () => {

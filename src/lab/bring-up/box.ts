@@ -76,10 +76,10 @@ export const addBox: BringUpStep = async (lab, options) => {
 
 /** Finds out how the machines can run, as long as none was made, and says so. */
 export const chooseAccelerator: BringUpStep = async (given, options) => {
-  if (!kindOf(given).needs.ownVagrant) return given;
+  if (!kindOf(given).byQemu) return given;
   let lab = given;
   if (!lab.record.complete) {
-    lab = writeLab({ ...lab.record, accelerator: await options.findAccelerator(lab.record.box) });
+    lab = writeLab({ ...lab.record, accelerator: await options.findAccelerator(lab) });
     writeVagrantConfig(lab);
   }
   const { note } = accelerators[lab.record.accelerator];

@@ -4,12 +4,13 @@ import { HalabError } from '../../system/errors.ts';
 import { assertGoesOn } from '../../system/interruption.ts';
 import { pasteable } from '../../system/quote.ts';
 import type { Runner } from '../../system/run.ts';
+import { inStep } from '../../system/step.ts';
 import { waitFor } from '../../system/waiting.ts';
 import { accelerators } from '../accelerator.ts';
 import { type Lab, labFiles } from '../lab.ts';
 import type { PowerState } from '../providers/provider.ts';
 import { endConnections } from '../ssh.ts';
-import { type VagrantLine, type VagrantOutcome, vagrantError } from '../vagrant.ts';
+import { saysLocked, type VagrantLine, type VagrantOutcome, vagrantError } from '../vagrant.ts';
 import { type BringUpOptions, type BringUpStep, interruptedOr, providerIn } from './work.ts';
 
 /** Powers machines off that ran on when libvirt lost them. */
@@ -63,7 +64,10 @@ export const startOrMake: BringUpStep = async (lab, options) => {
   const off = names.filter((name) => before[name] === 'off' || before[name] === 'paused');
   const absent = names.filter((name) => before[name] === 'absent');
   assertGoesOn(options.signal);
-  await Promise.all(off.map((name) => provider.start(name)));
+  if (off.length > 0) {
+    const told = { step: 'start', title: `Turning on ${off.join(', ')}` };
+    await inStep(options.emit, told, () => Promise.all(off.map((name) => provider.start(name))));
+  }
   assertGoesOn(options.signal);
   if (absent.length === 0) return lab;
   // A machine that is made anew has a new host key.
@@ -164,8 +168,7 @@ async function vagrantUp(
 
 /** Whether vagrant ended because another one, of another lab, was looking at the same record. */
 const isLocked = ({ exitCode, lines }: VagrantOutcome): boolean =>
-  exitCode !== 0 &&
-  lines.some(({ data }) => data.some((text) => text.includes('machine because it is locked')));
+  exitCode !== 0 && lines.some(({ data }) => data.some(saysLocked));
 
 /**
  * Those of the machines that are not there, or do not run. Vagrant is not believed: its exit code is 0 also where a

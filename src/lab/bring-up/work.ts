@@ -21,8 +21,8 @@ export interface BringUpOptions {
   readonly run: Runner;
   readonly emit: Emit;
   readonly signal?: AbortSignal | undefined;
-  /** Finds out how a rootless lab's machines can run, once the box of that name is there. */
-  readonly findAccelerator: (boxName: string) => Promise<LabRecord['accelerator']>;
+  /** Finds out how QEMU can run a lab's machines, once Vagrant has their box. */
+  readonly findAccelerator: (lab: Lab) => Promise<LabRecord['accelerator']>;
   readonly reach?: Reach;
   /** Milliseconds in which a machine that runs must answer. */
   readonly patience?: number;

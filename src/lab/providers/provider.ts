@@ -1,5 +1,5 @@
 import type { CommandResult, Runner } from '../../system/run.ts';
-import type { Lab, LabRecord } from '../lab.ts';
+import type { Lab } from '../lab.ts';
 import type { Shell } from '../machine.ts';
 import type { SshAddresses } from '../ssh.ts';
 import type { runVagrant, VagrantWay } from '../vagrant.ts';
@@ -47,7 +47,7 @@ export interface Provider extends Capabilities {
   isPrepared(): boolean;
   /** Makes ready whatever the machines need around them (the switch, say), and mends it when it is gone. Idempotent. */
   prepare(): Promise<void>;
-  /** Turns an existing machine on; returns as soon as it runs, long before it answers. */
+  /** Turns an existing machine on; returns when it runs, which may be long before it answers. */
   start(machine: string): Promise<void>;
   /** Cuts the power: no shutdown, nothing is flushed. */
   powerOff(machine: string): Promise<void>;
@@ -125,8 +125,8 @@ export interface ProviderKind {
   readonly ownNetwork: boolean;
   /** Whether dispose() removes the machines too when Vagrant is at a loss. */
   readonly removesAlone: boolean;
-  /** What is to be said of how a lab's machines run, beside the kind's name; null: nothing. */
-  runsBy(record: LabRecord): string | null;
+  /** Whether QEMU runs the machines, with KVM or without: a bring-up finds out which, and the lab's record keeps it. */
+  readonly byQemu: boolean;
   /** How Vagrant is called for a lab. */
   vagrantWay(lab: Lab): VagrantWay;
   /** What the Vagrantfile is told of a lab beside what every kind tells it. */

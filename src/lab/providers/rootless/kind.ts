@@ -1,4 +1,3 @@
-import { accelerators } from '../../accelerator.ts';
 import { bootFiles } from '../../box.ts';
 import type { ProviderKind } from '../provider.ts';
 import { cableFolder, plainPath } from './folders.ts';
@@ -13,11 +12,10 @@ export const rootless: ProviderKind = {
   ownNetwork: true,
   // The daemon and the disks are all the lab's own.
   removesAlone: true,
-  runsBy: ({ accelerator }) => accelerators[accelerator].title,
+  byQemu: true,
   vagrantWay: rootlessWay,
   configuration: (lab) => ({
     prefix: 'halab',
-    accelerator: lab.record.accelerator,
     rootless: {
       cables: cableFolder(lab),
       power: powerLines(lab),

@@ -7,9 +7,9 @@ const ofTheUser = (provider: VagrantWay['provider']): Omit<ProviderKind, 'needs'
   capabilities: vagrantCapabilities,
   ownNetwork: false,
   removesAlone: false,
-  runsBy: () => null,
+  byQemu: provider === 'libvirt',
   vagrantWay: () => vagrantWay(provider),
-  configuration: ({ record }) => ({ prefix: `halab-${record.name}` }),
+  configuration: ({ record }) => ({ prefix: `halab-${record.name}`, halt_cuts_power: true }),
   of: (lab, hands) => vagrantProvider(lab, vagrantWay(provider), hands),
 });
 

@@ -2,10 +2,12 @@ import { HalabError } from '../../../system/errors.ts';
 import { describeFailure } from '../../../system/local-runner.ts';
 import { removeRunFolder } from '../../../system/own-folder.ts';
 import type { CommandResult } from '../../../system/run.ts';
+import { waitFor } from '../../../system/waiting.ts';
 import type { SshAddress } from '../../greeting.ts';
 import type { Lab } from '../../lab.ts';
 import {
   parseVagrantLine,
+  saysLocked,
   type VagrantWay,
   vagrantCommand,
   vagrantEnvironment,
@@ -24,6 +26,9 @@ export const vagrantCapabilities: Capabilities = {
     'the disks of all machines, and memory where the hypervisor saves it; one machine after another',
 };
 
+/** Milliseconds for which another vagrant may have a machine's record: one that `halab watch` runs, say. */
+const lockedAtMost = 30_000;
+
 /** How Vagrant is called where the user has set it up. */
 export const vagrantWay = (provider: VagrantWay['provider']): VagrantWay => ({
   provider,
@@ -40,8 +45,18 @@ export function vagrantProvider(
   way: VagrantWay,
   { run, vagrant }: Hands,
 ): MachineProvider {
-  const ask: Ask = (...args) =>
-    run(vagrantCommand(way, args), { env: vagrantEnvironment(lab, way), timeout: 600_000 });
+  const ask: Ask = async (...args) => {
+    const once = (): Promise<CommandResult> =>
+      run(vagrantCommand(way, args), { env: vagrantEnvironment(lab, way), timeout: 600_000 });
+    const unlocked = await waitFor(
+      async () => {
+        const result = await once();
+        return result.exitCode !== 0 && saysLocked(result.stdout + result.stderr) ? null : result;
+      },
+      { limit: lockedAtMost, pause: 500 },
+    );
+    return unlocked ?? once();
+  };
   const must: Must = async (what, ...args) => {
     const result = await ask(...args);
     if (result.exitCode !== 0)
@@ -75,11 +90,7 @@ export function vagrantProvider(
     async addresses() {
       const found: Record<string, SshAddress> = {};
       for (const { name } of lab.machines) {
-        const told = await run(vagrantCommand(way, ['ssh-config', name]), {
-          env: vagrantEnvironment(lab, way),
-          timeout: 60_000,
-        });
-        found[name] = addressIn(name, told);
+        found[name] = addressIn(name, await ask('ssh-config', name));
       }
       return found;
     },
@@ -130,22 +141,19 @@ function snapshotsOf(
   MachineProvider,
   'saveCheckpoint' | 'restoreCheckpoint' | 'deleteCheckpoint' | 'checkpoints' | 'checkpointBytes'
 > {
-  const listed = async (machine: string): Promise<string[]> =>
-    (
-      await must(
-        `The checkpoints of ${machine} cannot be listed.`,
-        'snapshot',
-        'list',
-        machine,
-        '--machine-readable',
-      )
-    )
+  /** By one call for all machines: each takes seconds. */
+  const listed = async (): Promise<(machine: string) => string[]> => {
+    const what = 'The checkpoints cannot be listed.';
+    const lines = (await must(what, 'snapshot', 'list', '--machine-readable'))
       .split('\n')
-      .map(parseVagrantLine)
-      .filter((line) => line?.type === 'ui' && line.data[0] === 'detail')
-      .map((line) => line?.data[1] ?? '')
-      // Where there is none, a sentence says so.
-      .filter((name) => /^\S+$/.test(name));
+      .map(parseVagrantLine);
+    return (machine) =>
+      lines
+        .filter((line) => line?.target === machine && line.type === 'ui')
+        .flatMap((line) => (line?.data[0] === 'detail' ? line.data.slice(1, 2) : []))
+        // Where there is none, a sentence says so.
+        .filter((name) => /^\S+$/.test(name));
+  };
   return {
     async saveCheckpoint(name) {
       await must('The machines could not be saved.', 'snapshot', 'save', '--force', name);
@@ -155,16 +163,16 @@ function snapshotsOf(
       await must(what, 'snapshot', 'restore', '--no-provision', name);
     },
     async deleteCheckpoint(name) {
+      const namesOf = await listed();
       for (const { name: machine } of lab.machines) {
-        if (!(await listed(machine)).includes(name)) continue;
+        if (!namesOf(machine).includes(name)) continue;
         const what = `The checkpoint "${name}" of ${machine} could not be deleted.`;
         await must(what, 'snapshot', 'delete', machine, name);
       }
     },
     async checkpoints() {
-      const [first = [], ...others] = await Promise.all(
-        lab.machines.map(({ name }) => listed(name)),
-      );
+      const namesOf = await listed();
+      const [first = [], ...others] = lab.machines.map(({ name }) => namesOf(name));
       return first.filter((name) => others.every((list) => list.includes(name)));
     },
     async checkpointBytes() {

@@ -97,7 +97,8 @@ describe("GitHub's action", () => {
   });
 
   it('plays the usual course, unless it is told another', async () => {
-    const optionsFor = async (own = {}) => (await understood(run(play.run, given(own)).slice(1)))[1];
+    const optionsFor = async (own = {}) =>
+      (await understood(run(play.run, given(own)).slice(1)))[1];
     expect(await optionsFor()).toMatchObject({ course: 'pacemaker' });
     expect(await optionsFor({ course: './my course' })).toMatchObject({ course: './my course' });
   });

@@ -19,8 +19,8 @@ case $1 in
   debian13) suite=trixie ;;
   *) fail 2 "unknown distribution: $1; known: debian13" ;;
 esac
-# tini: a process 1 that takes in the dead, as any real computer has one.
-packages=nodejs,npm,git,ca-certificates,tini,procps
+# tini: a process 1 that takes in the dead, as any real computer has one. iproute2: for a network of its own.
+packages=nodejs,npm,git,ca-certificates,tini,procps,iproute2
 
 need_tools
 tmp=$(mktemp -d /var/tmp/halab-host-root.XXXXXX)

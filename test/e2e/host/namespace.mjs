@@ -75,14 +75,14 @@ export async function enter({ root, work, init }) {
 }
 
 /**
- * Runs a line of shell inside, at most so many seconds.
+ * Runs a command in a folder inside, at most so many seconds.
  * @returns its exit code (124 or 137 when it took longer), and all that it said.
  */
-export async function runInside(pid, line, { environment, limit }) {
-  const where = ['--target', String(pid), '--mount', '--pid', '--wdns=/'];
+export async function runInside(pid, command, { folder, environment, limit }) {
+  const where = ['--target', String(pid), '--mount', '--pid', `--wdns=${folder}`];
   const child = spawn(
     'nsenter',
-    [...where, 'timeout', '--kill-after=10', String(limit), 'bash', '-c', line],
+    [...where, 'timeout', '--kill-after=10', String(limit), ...command],
     { stdio: ['ignore', 'pipe', 'pipe'], env: environment },
   );
   const said = collect(child);

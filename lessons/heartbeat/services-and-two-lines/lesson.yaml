@@ -163,7 +163,8 @@ tasks:
           what: on the line of node1, apache comes after the disk
           on: nodes
           run: |
-            sed -n 's/#.*//; s/.* Filesystem::\S*//p' /etc/ha.d/haresources | grep . ||
+            # A backslash at a line's end joins it with the next.
+            sed -n ':a; /\\$/{N; s/\\\n/ /; ba}; s/#.*//; s/.* Filesystem::\S*//p' /etc/ha.d/haresources | grep . ||
                 echo "Nothing comes after the disk."
           says: " (unit::)?apache2?(\\.service)?(::\\S+)?( |$)"
       - answer:
@@ -227,7 +228,8 @@ tasks:
           what: cups stands on the line of node2
           on: nodes
           run: |
-            sed -n 's/#.*//; /^\s*node2\s/p' /etc/ha.d/haresources | grep . ||
+            # A backslash at a line's end joins it with the next.
+            sed -n ':a; /\\$/{N; s/\\\n/ /; ba}; s/#.*//; /^\s*node2\s/p' /etc/ha.d/haresources | grep . ||
                 echo "No line begins with node2."
           says: "\\s(unit::)?cups(\\.service)?(::\\S+)?(\\s|$)"
       - address: { ip: "{{vip}}", on: node1, managed: true }

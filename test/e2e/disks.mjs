@@ -49,7 +49,7 @@ function turnOn({ name }, at, port) {
   const { controller, disk, card } = hardware[kind];
   const other = lab.machines[1 - at].name;
   const words = `-machine pc,accel=tcg -m ${lab.record.memory} -display none -vga std -nodefaults
-    -device ${controller},id=disks
+    -device ${controller},id=disks,addr=0xd
     -drive file=box.vmdk,if=none,id=d0,snapshot=on -device ${disk(0)},drive=d0
     -drive file=data.vmdk,if=none,id=d1,snapshot=on -device ${disk(1)},drive=d1
     -netdev user,id=m0,restrict=on,hostfwd=tcp:127.0.0.1:${port}-:22 -device ${card},netdev=m0,addr=0x3

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
-import { imaginaryLab } from '../../src/lab/lab.ts';
+import { mkdirSync, readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { labFiles, newRecord, writeLab } from '../../src/lab/lab.ts';
 import { libvirt } from '../../src/lab/providers/vagrant/kind.ts';
 import { runVagrant } from '../../src/lab/vagrant.ts';
 
@@ -18,7 +18,9 @@ const locked = {
 /** The provider over a Vagrant that gives these answers in turn, and after them none but that all is well. */
 function answering(...answers: { exitCode?: number; stdout?: string; stderr?: string }[]) {
   const asked: string[] = [];
-  const provider = libvirt.of(imaginaryLab('test'), {
+  const lab = writeLab(newRecord('test', { provider: 'libvirt' }));
+  mkdirSync(labFiles.vagrantState(lab), { recursive: true });
+  const provider = libvirt.of(lab, {
     vagrant: runVagrant,
     async run(command) {
       asked.push(command.slice(1).join(' '));
@@ -57,4 +59,31 @@ it('does not try again what failed for another reason', async () => {
   const { provider, asked } = answering({ exitCode: 1, stderr: 'libvirt does not answer' });
   await expect(provider.powerOff('node2')).rejects.toThrow('node2 could not be powered off.');
   expect(asked).toHaveLength(1);
+});
+
+describe('what is left when Vagrant has destroyed the machines', () => {
+  const disks = ['halab-test_node1-vdb.qcow2', 'halab-test_node2-vdb.qcow2', 'own-vdb.qcow2'];
+  const pool = {
+    stdout: disks.map((name) => ` ${name}   /var/lib/libvirt/images/${name}\n`).join(''),
+  };
+  const pools = { stdout: 'default\n' };
+  const deleted = (asked: string[]) =>
+    asked.flatMap((words) => /vol-delete.* (\S+)$/.exec(words)?.[1] ?? []);
+
+  it("goes: the lab's second disks, but for one whose machine is there, and so is another lab's", async () => {
+    const { provider, asked } = answering(pools, pool, { stdout: 'halab-test_node2\n' });
+    await provider.dispose();
+    expect(deleted(asked)).toEqual(['halab-test_node1-vdb.qcow2']);
+  });
+
+  it('is nothing where Vagrant never came to make a pool', async () => {
+    const { provider, asked } = answering({ stdout: '\n' });
+    await provider.dispose();
+    expect(asked).toHaveLength(1);
+  });
+
+  it('is told of when it cannot be removed', async () => {
+    const { provider } = answering(pools, pool, {}, { exitCode: 1, stderr: 'error: busy' });
+    await expect(provider.dispose()).rejects.toThrow('disks could not be removed');
+  });
 });

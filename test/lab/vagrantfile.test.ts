@@ -125,11 +125,11 @@ describe.skipIf(!hasVagrant)('what Vagrant makes of the Vagrantfile (needs its R
     );
   });
 
-  it("for the system's libvirt: without KVM where there is none, with a second disk of its own, and halt cuts the power", () => {
+  it("for the system's libvirt: without KVM where there is none, with a second disk, and halt cuts the power", () => {
     expect(made.system).toMatchObject({
       halt_waits: 0,
       rootless: {
-        asked: { driver: 'qemu', disks: [{ device: 'vdb', size: '256M', allow_existing: false }] },
+        asked: { driver: 'qemu', disks: [{ device: 'vdb', size: '256M' }] },
       },
     });
   });

@@ -9,5 +9,12 @@ cat >> /etc/libvirt/qemu.conf <<'END'
 cgroup_controllers = [ ]
 security_driver = "none"
 END
+# Without polkit's daemon the socket itself lets the group libvirt in.
+cat >> /etc/libvirt/libvirtd.conf <<'END'
+auth_unix_ro = "none"
+auth_unix_rw = "none"
+unix_sock_group = "libvirt"
+unix_sock_rw_perms = "0770"
+END
 virtlogd --daemon
 libvirtd --daemon

@@ -179,10 +179,18 @@ export function table(
       ),
     ),
   );
+  // A word is not broken: in a narrower column it would push the next one aside.
+  const least = head.map((_, index) =>
+    Math.max(
+      8,
+      ...rows.flatMap((row) => (row[index] ?? '').split(/\s/).map((word) => stringWidth(word))),
+    ),
+  );
   const gaps = 2 * (columns.length - 1);
   for (let sum = columns.reduce((a, b) => a + b, gaps); sum > style.width; sum -= 1) {
-    const widest = columns.indexOf(Math.max(...columns));
-    if ((columns[widest] ?? 0) <= 8) break;
+    const yielding = columns.map((width, index) => (width > (least[index] ?? 0) ? width : 0));
+    const widest = yielding.indexOf(Math.max(...yielding));
+    if (yielding[widest] === 0) break;
     columns[widest] = (columns[widest] ?? 0) - 1;
   }
   const print = (cells: readonly string[]): string => {

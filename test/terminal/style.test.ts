@@ -58,6 +58,14 @@ describe('table', () => {
     for (const word of long.split(' ')) expect(text).toContain(word);
   });
 
+  it('keeps a column as wide as its longest word', () => {
+    const name = 'lesson-services-and-two-lines-and-a-few-words-more';
+    const [head = '', , row = ''] = table(['Name', 'What'], [[name, long]], makeStyle()).split(
+      '\n',
+    );
+    expect(row.indexOf('a text')).toBe(head.indexOf('What'));
+  });
+
   it('stands in columns', () => {
     expect(
       table(

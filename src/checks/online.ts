@@ -27,7 +27,7 @@ export function judgeOnline({ nodes, dc }: z.infer<typeof onlineSchema>, scene: 
   if (typeof machines === 'string') return failed(expectation, machines);
   const view = clusterView(scene);
   if (typeof view === 'string') return failed(expectation, view);
-  for (const { name, pacemaker } of machines) {
+  for (const { name, pacemaker, units } of machines) {
     const node = view.status.nodes.find((candidate) => candidate.name === name);
     if (node === undefined) {
       return failed(expectation, `${view.from} knows no node ${name}. Is Pacemaker started there?`);
@@ -38,6 +38,9 @@ export function judgeOnline({ nodes, dc }: z.infer<typeof onlineSchema>, scene: 
         `${name} is still joining: its Pacemaker has not found the others yet.`,
       );
     }
+    // Pacemaker calls a node pending that is in Corosync's ring and has no controller, also when none is about to come.
+    if (node.pending && units['pacemaker.service']?.active === 'inactive')
+      return failed(expectation, `Corosync runs on ${name}, and Pacemaker does not.`);
     const problem = unfit(node);
     if (problem !== null) return failed(expectation, problem);
   }

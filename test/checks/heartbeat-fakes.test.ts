@@ -22,6 +22,8 @@ function refusals(path: string, name: string): string {
 
 // What people do in place of a task, or nearly.
 it.each([
+  ['the-pair/ha-cf', 'port-after-bcast', 'udpport'],
+  ['home-or-not/gone', 'home-sent-by-standby', 'It has not been started since'],
   ['services-and-two-lines/apache', 'services-apache-by-hand', 'IPaddr2::192.168.56.100/24/eth1"'],
   [
     'services-and-two-lines/second-line',

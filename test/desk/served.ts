@@ -35,12 +35,15 @@ interface ServedOptions {
   readonly listen?: string;
   /** Milliseconds that pass for a second where the lab is watched. */
   readonly second?: number;
+  /** Called once halab has its folder, and before the course is read. */
+  readonly prepare?: () => void;
 }
 
 export async function serveInMemory(options: ServedOptions = {}): Promise<ServedDesk> {
   const { record, state = 'vip-started', port = 0, second = 20, listen } = options;
   const memory = makeLabInMemory({ machineCount: 3, ...record });
   memory.recorded = () => state;
+  options.prepare?.();
   const folder = mkdtempSync(join(tmpdir(), 'halab-desk-'));
   const page = join(folder, 'page');
   mkdirSync(join(page, 'assets'), { recursive: true });

@@ -8,6 +8,9 @@ const tags =
 const allowed = {
   ALLOWED_TAGS: tags.split(' '),
   ALLOWED_ATTR: ['href', 'start', 'align'],
+  // Else these stay whatever the list says, and a text could tell a screen reader other words than it shows, or claim the page's parts.
+  ALLOW_ARIA_ATTR: false,
+  ALLOW_DATA_ATTR: false,
   ALLOWED_URI_REGEXP: /^(?:https?|mailto):/i,
 };
 

@@ -1,10 +1,12 @@
+import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { AxeBuilder } from '@axe-core/playwright';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { taskDone } from '../../../src/course/progress.ts';
+import { drillPassed, lessonEntered, taskDone } from '../../../src/course/progress.ts';
 import { timelineOf } from '../../../src/desk/views.ts';
 import type { DrillResult } from '../../../src/drills/run.ts';
 import type { LabNow } from '../../../src/live/now.ts';
@@ -12,7 +14,9 @@ import { openStudy } from '../../../src/session/study.ts';
 import { scenes } from '../../desk/scenes.ts';
 import { type ServedDesk, serveInMemory } from '../../desk/served.ts';
 import { progressAt } from '../../live/scene.ts';
+import { until } from '../../patience.ts';
 import { openBrowser } from './browser.ts';
+import { addHostileCourse, attacks } from './hostile-course.ts';
 
 // The built page, served as `halab desk` serves it, of a lab in memory. With DESK_PICTURES=FOLDER it leaves pictures there.
 
@@ -191,6 +195,119 @@ it('draws what the outage of a drill went to, says it, and lets the picture be s
   const saved = page.waitForEvent('download');
   await figure.getByRole('link', { name: 'Save the picture' }).click();
   expect((await saved).suggestedFilename()).toBe('power-cut.svg');
+});
+
+/** Each kind of element and of attribute in these parts of the page, as "a" and "a href". */
+const markupIn = (parts: string): Promise<string[]> =>
+  page.evaluate(`[...new Set([...document.querySelectorAll('${parts}')].flatMap((one) =>
+    [one.localName, ...one.getAttributeNames().map((name) => one.localName + ' ' + name)]))].sort()`);
+
+// The policy would hide a gap in the cleaning, and does not stop a form that only looks like halab's, or a style.
+it.for([
+  ['as it is served', false],
+  ['without the content security policy too', true],
+] as const)('lets a lesson with script do nothing, %s', async ([, bypassCSP], context) => {
+  let calls = 0;
+  const listener = createServer((socket) => {
+    calls += 1;
+    socket.destroy();
+  }).listen(0, '127.0.0.1');
+  context.onTestFinished(() => void listener.close());
+  await once(listener, 'listening');
+  const all = attacks(`http://127.0.0.1:${(listener.address() as AddressInfo).port}`);
+  const plain = all.join(' ');
+  const markdown = [...all, '**The end**'].join('\n\n');
+  await served.close();
+  served = await serveInMemory({
+    ...{ page: built, second: 200, record: { course: 'hostile' } },
+    prepare: () => addHostileCourse(plain, markdown),
+  });
+  const study = await openStudy('test');
+  study.update((progress) => lessonEntered(progress, 'trap', new Date()));
+  await open({ bypassCSP });
+  const { origin } = new URL(served.desk.address);
+
+  const expectNothingDone = async (): Promise<void> => {
+    expect.soft(await page.evaluate('window.hasRun'), 'something has run').toBeUndefined();
+    expect.soft(calls, 'calls elsewhere').toBe(0);
+  };
+  /** `texts`: how many of the lesson's texts are on the page by now. */
+  const expectHarmless = async (texts: number): Promise<void> => {
+    await page
+      .locator('.prose strong')
+      .nth(texts - 1)
+      .waitFor({ state: 'attached' });
+    expect
+      .soft(await markupIn('.prose:not(.solution *) *'))
+      .toEqual([
+        ...['a', 'a href', 'a rel', 'a target', 'li', 'p', 'strong'],
+        ...['table', 'tbody', 'td', 'tr', 'ul'],
+      ]);
+    // Where halab has none of its own: the terminals have styles, and the page has drawings.
+    const strange =
+      'body :is(script, iframe, object, embed, form, link, meta, base, video, math, image, animate), ' +
+      'main :is(style, input, img:not(.timeline > *)), [onerror], [onload], [onclick], [ontoggle]';
+    expect.soft(await markupIn(strange)).toEqual([]);
+    const links = await page.evaluate(
+      `[...new Set([...document.querySelectorAll('.prose a[href]')].map((a) => [a.href, a.target, a.rel].join(' ')))]`,
+    );
+    expect.soft(links).toEqual(['https://docs.invalid/ _blank noopener noreferrer']);
+    await expectNothingDone();
+    // Not by the mouse: what lies over the page would keep that from them.
+    const baits = page.locator('.prose').getByText(/^(bait|touch me)$/);
+    await baits.evaluateAll((found) => {
+      for (const bait of found) bait.click();
+    });
+    await expectNothingDone();
+    expect(
+      page
+        .context()
+        .pages()
+        .map((one) => one.url()),
+    ).toEqual([`${origin}/`]);
+  };
+  const expectAsWritten = (part: string): Promise<void> =>
+    until(async () => expect(await page.locator(part).first().textContent()).toContain(plain));
+
+  await expectHarmless(3);
+  for (const part of ['h1', '.tasks .title', '.drill h3', '.at-hand > .verdicts'])
+    await expectAsWritten(part);
+
+  // Evidence is what a lesson's script has printed on a machine.
+  const verdicts = [{ expectation: 'all is well', passed: false, evidence: plain }];
+  await page.route('**/do/check', (route) =>
+    route.fulfill({ json: { passed: false, verdicts, noticed: [plain] } }),
+  );
+  await button('Check').click();
+  await expectAsWritten('.answer .aside');
+  await button('Hint (2 left)').click();
+  await button('Solution').click();
+  await button('Show it').click();
+  await expectAsWritten('.solution pre');
+  await expectHarmless(4);
+
+  study.update((progress) => taskDone(progress, 'trap', 'task', '', new Date()));
+  const drilled = { ...result, title: plain, fault: plain, verdicts };
+  const timeline = timelineOf(drilled);
+  await page.route('**/do/drill', (route) =>
+    route.fulfill({ json: { result: drilled, timeline } }),
+  );
+  await button('Run the drill').click();
+  await expectAsWritten('.result .verdicts');
+  // Who saves the picture and opens it has no policy.
+  expect(timeline).not.toMatch(/<(script|img|image)/);
+  study.update((progress) => drillPassed(progress, 'trap', 'drill', null, new Date()));
+  await page.locator('.end').waitFor();
+  await expectHarmless(4);
+  await take('hostile');
+
+  await button('Lessons').click();
+  await expectAsWritten('main ol');
+  expect(await page.locator('main :is(img, script, iframe, form)').count()).toBe(0);
+  // Chromium says so of the copy that DOMPurify reads, too, which is never on the page.
+  faults = faults.filter(
+    (fault) => !/^(Executing inline event|Setting the document's base)/.test(fault),
+  );
 });
 
 it('works in the browser of another computer, over TLS, once that was told to go on', async () => {

@@ -188,7 +188,7 @@ export interface ErrorView {
 /**
  * A terminal: WebSocket /terminal/MACHINE?columns=80&rows=24. Binary frames are bytes both ways. Text frames are JSON: TerminalAsks
  * from the page, TerminalTold to it. The socket stays open while the machine is away, and a new shell begins when it is back.
- * A message from the page may have 1 MiB.
+ * A message from the page may have 1 MiB, and a flood of them (`messageRate` in server.ts) ends the socket.
  */
 export type TerminalAsks =
   | { readonly resize: { readonly columns: number; readonly rows: number } }

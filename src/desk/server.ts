@@ -20,6 +20,7 @@ import { door } from './door.ts';
 import { listenAt } from './listen.ts';
 import { Live } from './live.ts';
 import type { Place } from './place.ts';
+import { Allowance, holdTo, type Rate } from './rate.ts';
 import { sizeIn, Terminal } from './terminal.ts';
 import { courseView, errorView, lessonView } from './views.ts';
 
@@ -30,6 +31,10 @@ const mostSaid = 1024 * 1024;
 const mostConnections = 100;
 const mostPages = 20;
 const mostTerminals = 8;
+/** Requests of all pages together, those for a socket too. A page makes about ten as it is loaded, and all may be loaded at once. */
+export const requestRate: Rate = { atOnce: 300, perSecond: 20 };
+/** Messages on one socket. A key that is held makes 30 a second, a mouse one for each picture of the screen, and a paste is one. */
+export const messageRate: Rate = { atOnce: 5000, perSecond: 1000 };
 /** Milliseconds between two looks at what others have changed. */
 const tick = 1000;
 /** Milliseconds between a change and its being told: much may change at once. */
@@ -46,6 +51,8 @@ interface DeskOptions {
   /** The folder with the built page. */
   readonly page: string;
   readonly at: Place;
+  /** What rates are measured by; see Allowance. */
+  readonly clock?: (() => number) | undefined;
 }
 
 /** The lab in a browser, as it is served. */
@@ -108,7 +115,9 @@ interface Parts {
 }
 
 /** What is answered to whom. */
-function appOf({ lab, page, shell, watcher }: DeskOptions, { guard, live, doer }: Parts): Hono {
+function appOf(options: DeskOptions, { guard, live, doer }: Parts): Hono {
+  const { lab, page, shell, watcher, clock } = options;
+  const requests = new Allowance(requestRate, clock);
   const app = new Hono();
   app.use(
     secureHeaders({
@@ -128,12 +137,20 @@ function appOf({ lab, page, shell, watcher }: DeskOptions, { guard, live, doer }
       strictTransportSecurity: false,
     }),
     guard,
+    // Behind the door: a stranger comes from the same address as the owner, and would use up what is the owner's.
+    async (c, next) =>
+      requests.take() ? next() : c.text('That is too fast.', 429, { 'Retry-After': '1' }),
   );
 
   app.get(
     '/live',
     async (c, next) => (live.size < mostPages ? next() : c.text('Too many pages are open.', 503)),
-    upgradeWebSocket(() => ({ onOpen: (_, { raw }) => live.join(raw as WebSocket) })),
+    upgradeWebSocket(() => ({
+      onOpen(_, { raw }) {
+        holdTo(new Allowance(messageRate, clock), raw as WebSocket);
+        live.join(raw as WebSocket);
+      },
+    })),
   );
 
   const open = new Map(lab.machines.map(({ name }) => [name, 0]));
@@ -151,7 +168,9 @@ function appOf({ lab, page, shell, watcher }: DeskOptions, { guard, live, doer }
         const whyNone = () => whyNoShell(watcher.now(), machine);
         const size = sizeIn(c.req.query('columns'), c.req.query('rows'));
         count(1);
-        const terminal = new Terminal(raw as WebSocket, { lab, machine, shell, whyNone }, size);
+        const place = { lab, machine, shell, whyNone };
+        const allowance = new Allowance(messageRate, clock);
+        const terminal = new Terminal(raw as WebSocket, place, size, allowance);
         void terminal.serve().finally(() => count(-1));
       },
     })),

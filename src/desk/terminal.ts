@@ -10,6 +10,7 @@ import { quoted } from '../system/quote.ts';
 import { jsonIn } from '../system/read-file.ts';
 import { rest } from '../system/waiting.ts';
 import type { TerminalTold } from './protocol.ts';
+import { type Allowance, holdTo } from './rate.ts';
 
 /** Bytes that may be on their way to the screen: with more, the machine waits. */
 const mostAhead = 256 * 1024;
@@ -49,6 +50,8 @@ interface Place {
 export class Terminal {
   private readonly socket: WebSocket;
   private readonly place: Place;
+  /** Of the page's messages. */
+  private readonly allowance: Allowance;
   private readonly closed = new AbortController();
   private size: Size;
   private ssh: ChildProcess | null = null;
@@ -59,10 +62,12 @@ export class Terminal {
   private ahead = 0;
   private onShown: () => void = () => {};
 
-  constructor(socket: WebSocket, place: Place, size: Size) {
+  constructor(socket: WebSocket, place: Place, size: Size, allowance: Allowance) {
     this.socket = socket;
     this.place = place;
     this.size = size;
+    this.allowance = allowance;
+    holdTo(allowance, socket);
     socket.on('close', () => {
       this.closed.abort();
       this.onShown();
@@ -149,6 +154,8 @@ export class Terminal {
     const asked = askedSchema.safeParse(jsonIn(text)).data;
     if (asked === undefined) this.socket.close(1008, 'not understood');
     else if ('shown' in asked) {
+      // How often the page must say so is the machine's doing.
+      if (asked.shown > 0 && asked.shown <= this.ahead) this.allowance.giveBack();
       this.ahead = Math.max(0, this.ahead - asked.shown);
       this.onShown();
     } else {

@@ -35,6 +35,8 @@ interface ServedOptions {
   readonly listen?: string;
   /** Milliseconds that pass for a second where the lab is watched. */
   readonly second?: number;
+  /** What the desk measures rates by. */
+  readonly clock?: () => number;
   /** Called once halab has its folder, and before the course is read. */
   readonly prepare?: () => void;
 }
@@ -72,6 +74,7 @@ export async function serveInMemory(options: ServedOptions = {}): Promise<Served
   const desk = await openDesk({
     ...{ lab: memory.lab, study: await openStudy('test'), watcher, at },
     page: options.page ?? page,
+    clock: options.clock,
     shell: memory.tools.shellOf(memory.lab),
     actions: async () => actionsOn('test', await openStudy('test'), memory.tools),
   });

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import type { AddressInfo, Socket } from 'node:net';
-import { upgradeWebSocket } from '@hono/node-server';
+import type { AddressInfo } from 'node:net';
+import { type HttpBindings, upgradeWebSocket } from '@hono/node-server';
 import { serveStatic } from '@hono/node-server/serve-static';
 import { Hono, type MiddlewareHandler } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
@@ -15,6 +15,7 @@ import type { Study } from '../session/study.ts';
 import { HalabError } from '../system/errors.ts';
 import { hostOf } from '../system/own-addresses.ts';
 import type { GuideActions } from '../terminal/guide-actions.ts';
+import { Connections } from './connections.ts';
 import { DeskBusy, Doer, isDeed } from './deeds.ts';
 import { door } from './door.ts';
 import { listenAt } from './listen.ts';
@@ -78,13 +79,10 @@ export async function openDesk(options: DeskOptions): Promise<Desk> {
   const token = randomBytes(32).toString('base64url');
   const guard = door(token, { scheme, hosts: pem === null ? [host, 'localhost'] : [host] });
   const sockets = new WebSocketServer({ noServer: true, maxPayload: mostSaid });
-  const server = await listenAt(options.at, appOf(options, { guard, live, doer }), sockets);
-  server.maxConnections = mostConnections;
-  const connections = new Set<Socket>();
-  server.on('connection', (socket) => {
-    connections.add(socket);
-    socket.once('close', () => connections.delete(socket));
-  });
+  const connections = new Connections(mostConnections);
+  const app = appOf(options, { guard, connections, live, doer });
+  const server = await listenAt(options.at, app, sockets);
+  server.on('connection', (socket) => connections.add(socket));
   const stopTelling = keepTelling(options, live);
   const { port: taken } = server.address() as AddressInfo;
   return {
@@ -98,9 +96,7 @@ export async function openDesk(options: DeskOptions): Promise<Desk> {
       server.close();
       server.closeIdleConnections();
       for (const socket of sockets.clients) socket.close(1001);
-      const late = setTimeout(() => {
-        for (const socket of connections) socket.destroy();
-      }, 1000);
+      const late = setTimeout(() => connections.destroy(), 1000);
       await closed;
       clearTimeout(late);
     },
@@ -110,12 +106,13 @@ export async function openDesk(options: DeskOptions): Promise<Desk> {
 interface Parts {
   /** Lets in who may, or answers. */
   readonly guard: MiddlewareHandler;
+  readonly connections: Connections;
   readonly live: Live;
   readonly doer: Doer;
 }
 
 /** What is answered to whom. */
-function appOf(options: DeskOptions, { guard, live, doer }: Parts): Hono {
+function appOf(options: DeskOptions, { guard, connections, live, doer }: Parts): Hono {
   const { lab, page, shell, watcher, clock } = options;
   const requests = new Allowance(requestRate, clock);
   const app = new Hono();
@@ -137,6 +134,10 @@ function appOf(options: DeskOptions, { guard, live, doer }: Parts): Hono {
       strictTransportSecurity: false,
     }),
     guard,
+    (c, next) => {
+      connections.trust((c.env as HttpBindings).incoming.socket);
+      return next();
+    },
     // Behind the door: a stranger comes from the same address as the owner, and would use up what is the owner's.
     async (c, next) =>
       requests.take() ? next() : c.text('That is too fast.', 429, { 'Retry-After': '1' }),

@@ -101,13 +101,12 @@ describe.each([
           'document.documentElement.scrollWidth > document.documentElement.clientWidth',
         );
         expect(isWider, name).toBe(false);
+        const { violations } = await new AxeBuilder({ page }).analyze();
+        const grave = violations
+          .filter(({ impact }) => impact === 'serious' || impact === 'critical')
+          .map(({ id, nodes }) => [id, nodes.map(({ html }) => html)]);
+        expect.soft(grave, `${name} ${at + 1}`).toEqual([]);
       }
-      if (!['bare', 'apart', 'copying', 'dead'].includes(name)) continue;
-      const { violations } = await new AxeBuilder({ page }).analyze();
-      const grave = violations
-        .filter(({ impact }) => impact === 'serious' || impact === 'critical')
-        .map(({ id, nodes }) => [id, nodes.map(({ html }) => html)]);
-      expect(grave, name).toEqual([]);
     }
   });
 });

@@ -99,13 +99,15 @@ async function secondLab(at) {
     await second.halab(`up --provider ${provider} --machines 2`, { limit: 10 * minute });
     await assertRunning(second, 2);
   });
-  await step('each reaches its own node2, and not that of the other', async () => {
+  await step('each hears its own node2, and not that of the other', async () => {
     const [own, other] = [await addressOf(at), await addressOf(second)];
-    const ping = (address) => `shell node1 -- ping -c 2 -W 2 ${address}`;
-    await at.halab(ping(own));
-    await at.halab(ping(other), { code: 1 });
-    await second.halab(ping(other));
-    await second.halab(ping(own), { code: 1 });
+    // As when a duplicate is looked for: whoever is on the same wire answers, whatever its routes are (RFC 5227).
+    const ask = (address) => `shell node1 -- sudo arping -D -c 3 -I eth1 ${address}`;
+    const [heard, unheard] = [{ code: 1, says: /reply from/ }, { says: /Received 0 response/ }];
+    await at.halab(ask(own), heard);
+    await at.halab(ask(other), unheard);
+    await second.halab(ask(other), heard);
+    await second.halab(ask(own), unheard);
     return `${own} and ${other}`;
   });
   await step('the second is destroyed, and the first runs on', async () => {

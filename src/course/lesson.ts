@@ -189,6 +189,8 @@ export const courseSchema = z.strictObject({
 });
 
 export interface Course {
+  /** That of its folder, as `--course` takes it. */
+  readonly name: string;
   readonly track: string;
   readonly title: string;
   /** How many machines the lab has for which the course was read. */

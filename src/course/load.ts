@@ -156,6 +156,7 @@ function readCourse(
   if (head === null) return { course: null, folders, problems };
   return {
     course: {
+      name: basename(resolve(folder)),
       track: head.track,
       title: head.title,
       machineCount: lab.machines.length,

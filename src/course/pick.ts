@@ -39,12 +39,16 @@ export function assertBegun(course: Course, progress: Progress, lesson: Lesson):
   );
 }
 
+/** What to do for a lesson that this lab has too few machines for. */
+export const largerLab = ({ name }: Course, { machines }: Lesson): string =>
+  `Make a second lab beside it: halab --lab three up --course ${name} --machines ${machines}`;
+
 /** @throws HalabError (exit 2) when the lab has too few machines for the lesson. */
 export function assertFits(course: Course, lesson: Lesson): void {
   if (fits(course, lesson)) return;
   throw usageError(
     `The lesson "${lesson.title}" needs ${machinesNeeded(course, lesson)}`,
-    `Make a second lab beside it: halab --lab three up --machines ${lesson.machines}`,
+    largerLab(course, lesson),
   );
 }
 

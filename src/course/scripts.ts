@@ -1,5 +1,7 @@
 import { quoted } from '../system/quote.ts';
+import { flavours } from './flavours.ts';
 import type { Lesson, SolutionStep } from './lesson.ts';
+import { hasOneWay } from './one-way.ts';
 import { commandsIn } from './printed.ts';
 
 /** A bash script of a lesson's, which runs on the lab's machines: as root, or as a user who may become root. */
@@ -20,8 +22,9 @@ export function scriptsOf({ start, entry, tasks, drills }: Lesson): Script[] {
   return [
     ...scripts('start', start?.steps ?? []),
     ...tasks.flatMap(({ id, solution, hints, undo }) => [
-      ...scripts(`${id}, pcs`, solution.pcs),
-      ...scripts(`${id}, crmsh`, solution.crmsh),
+      ...(hasOneWay({ solution })
+        ? scripts(`${id}, solution`, solution.pcs)
+        : flavours.flatMap((flavour) => scripts(`${id}, ${flavour}`, solution[flavour]))),
       // `halab smoke --by hints` types it.
       ...commandsIn(hints.at(-1) ?? '').map(({ on, command, input }) => ({
         what: `${id}, last hint`,

@@ -25,7 +25,7 @@ export function whatStands(
   if (checkpointing !== null)
     sentences.push(
       checkpointing.doing === 'saving'
-        ? `The machines are being saved as "${checkpointing.name}", or that was cut short; the next halab check undoes it then.`
+        ? `The machines are being saved as "${checkpointing.name}", and stand still for some seconds. If that was cut short, the next halab check lets them run on; your work stays.`
         : `The machines are being brought back to "${checkpointing.name}", or that was cut short; the next halab check finishes it then.`,
     );
   for (const { kind, machine, since, until, drill } of standing) {

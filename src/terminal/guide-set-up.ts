@@ -111,7 +111,7 @@ async function askMachines(actions: GuideActions): Promise<2 | 3> {
   const { memoryMiB } = actions.labPlan();
   say(
     '',
-    'Three machines are the better lab: two cluster nodes, and a third that sees the cluster from outside, as its clients do, and later serves storage. With two, the other node plays the client.',
+    'Three machines are the better lab: two cluster nodes, and a third that sees the cluster from outside, as its clients do, and later serves storage. With two, the other node plays the client, and the lessons that need the third are left out.',
   );
   return askMachineCount(memoryMiB);
 }

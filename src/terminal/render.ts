@@ -3,6 +3,7 @@ import type { Verdict } from '../checks/verdict.ts';
 import type { Flavour } from '../course/flavours.ts';
 import type { Course, Drill, Lesson, Task } from '../course/lesson.ts';
 import { hasOneWay } from '../course/one-way.ts';
+import { largerLab } from '../course/pick.ts';
 import { lessonStatus, machinesNeeded, opensOthers, type Progress } from '../course/progress.ts';
 import { scriptsOf } from '../course/scripts.ts';
 import { breakdownInWords } from '../drills/breakdown.ts';
@@ -172,7 +173,7 @@ export function renderLessons(
 
 /** Why a lesson cannot be played in this lab, and how it can. */
 export const tooSmall = (course: Course, lesson: Lesson): string =>
-  `Needs ${machinesNeeded(course, lesson)} Make a second lab beside it: halab --lab three up --machines ${lesson.machines}`;
+  `Needs ${machinesNeeded(course, lesson)} ${largerLab(course, lesson)}`;
 
 /** The lesson's title with its place in the course, and the text that opens it. */
 export function renderLesson(course: Course, lesson: Lesson, style: Style = outStyle()): string {

@@ -35,7 +35,13 @@ const lesson: Lesson = {
   ],
   drills: [],
 };
-const course: Course = { track: 'test', title: '', machineCount: 2, lessons: [lesson] };
+const course: Course = {
+  name: 'test',
+  track: 'test',
+  title: '',
+  machineCount: 2,
+  lessons: [lesson],
+};
 
 let memory: LabInMemory;
 let study: Study;

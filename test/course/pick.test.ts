@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadCourse } from '../../src/course/load.ts';
-import { assertBegun, namedLesson } from '../../src/course/pick.ts';
+import { assertBegun, largerLab, namedLesson } from '../../src/course/pick.ts';
 import {
   emptyProgress,
   lessonChosen,
@@ -65,4 +65,12 @@ describe('a lesson that begins with a change of the machines', () => {
     if (plain === undefined) throw new Error('every lesson has a start');
     expect(() => assertBegun(course, emptyProgress(), plain)).not.toThrow();
   });
+});
+
+it('a larger lab is made for the same course', () => {
+  const classic = loadCourse(join(lessonsFolder, 'heartbeat'), imaginaryLab('test'));
+  const advice = classic.lessons
+    .filter(({ machines }) => machines === 3)
+    .map((lesson) => largerLab(classic, lesson));
+  expect(advice[0]).toMatch(/halab --lab three up --course heartbeat --machines 3$/);
 });

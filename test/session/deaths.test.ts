@@ -115,7 +115,13 @@ const rich = lesson('rich', ['plain'], {
   entry: [address],
   start: { what: 'Clearing away', steps: onBoth('clear away') },
 });
-const course: Course = { track: 'test', title: '', machineCount: 2, lessons: [plain, rich] };
+const course: Course = {
+  name: 'test',
+  track: 'test',
+  title: '',
+  machineCount: 2,
+  lessons: [plain, rich],
+};
 world.course = course;
 
 const solved = ['do plain-task'];

@@ -20,9 +20,11 @@ function taking(id: string, seconds: number, ...requires: string[]): Lesson {
 
 /** How two labs share a course of these lessons. */
 const shared = (lessons: Lesson[]): string[][] =>
-  sharedByLabs({ track: 'test', title: '', machineCount: 2, lessons }, lessons, 2).map((part) =>
-    part.map(({ id }) => id),
-  );
+  sharedByLabs(
+    { name: 'test', track: 'test', title: '', machineCount: 2, lessons },
+    lessons,
+    2,
+  ).map((part) => part.map(({ id }) => id));
 
 describe('the lessons that a smoke plays', () => {
   it('are all when none is named, and otherwise those that are named, in the order of the course', () => {

@@ -247,7 +247,7 @@ const sideBySide = (comparisons: readonly Comparison[], name: string): string =>
 
 The same failure of the same service: in each course, and without and with fencing. The lessons give both clusters the same patience.
 Corosync takes a node for lost after some 10 seconds (the token of 5 s that first-cluster sets, and the consensus), and so does Heartbeat (deadtime).
-What comes after that depends on how fast the computer was on that day: the table above says on which.
+What comes after that depends on how fast the computer was on that day, and on what else it ran: beside other labs it can take several times as long.
 Of the power cuts, web-server's is without fencing, fencing's with the power switch, and quorum's with the watchdog alone.
 
 ${comparedTable(comparisons)}

@@ -79,6 +79,8 @@ const ofLinux = [
   'host/',
   'lab/box-build.ts',
   'lab/providers/rootless/',
+  // Of the system's libvirt.
+  'lab/providers/vagrant/second-disks.ts',
   'system/linux-processes.ts',
   // QEMU's version, for the rootless lab.
   'commands/make-ready.ts',

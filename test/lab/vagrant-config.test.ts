@@ -113,6 +113,8 @@ describe('the configuration of a lab that an older halab made', () => {
       `cp "$HALAB_CONFIG" ${folder}/used
 for machine in node1 node2 storage; do echo "1,$machine,state,poweroff"; done`,
     );
+    // A libvirt without disks, and not that of this computer.
+    putProgram(folder, 'virsh', 'true');
     await work();
     expect(parse(readFileSync(join(folder, 'used'), 'utf8'))).toMatchObject({
       machines: 2,

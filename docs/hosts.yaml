@@ -517,6 +517,74 @@ ran:
     result: passed
     notes: >-
       Of 1,547 acknowledged numbers none was missing, and the lock never changed hands. Outages of 25 to 37 s; the grace time ended after 4 to 7 s of 45.
+  - host: Debian 12
+    as: a computer without systemd, 2 cores
+    versions: { node: 20.20.2, libvirt: 9.0.0, qemu: "7.2", vagrant: 2.3.4 }
+    accelerator: emulation
+    user: root
+    what: the course heartbeat, whole, twice in a row
+    command: npm run smoke -- --course heartbeat
+    date: 2026-12-25
+    result: passed
+    notes: >-
+      244 of 244 both times, in 36 and 42 minutes beside one or two other labs. failover-times.md has the first run. In the second, beside two labs,
+      the power cut of own-exports cost 37 s in place of 13.
+  - host: Debian 12
+    as: a computer without systemd, 2 cores
+    versions: { node: 20.20.2, libvirt: 9.0.0, qemu: "7.2", vagrant: 2.3.4 }
+    accelerator: emulation
+    user: root
+    what: the guide in a real terminal through five lessons of the course heartbeat
+    command: HALAB_E2E_COURSE=heartbeat npm run e2e -- meet-your-machines the-pair one-address home-or-not by-itself-or-by-hand
+    date: 2026-12-25
+    result: passed
+    notes: >-
+      26 of 26.
+  - host: Debian 12
+    as: a computer without systemd, 2 cores
+    versions: { node: 20.20.2, libvirt: 9.0.0, qemu: "7.2", vagrant: 2.3.4 }
+    accelerator: emulation
+    user: root
+    what: active-active, second-site and help-from-below, with pcs and with crmsh
+    command: npm run smoke -- active-active second-site help-from-below
+    date: 2026-12-25
+    result: passed
+    notes: >-
+      105 of 105 with pcs. With crmsh on machines of 512 MiB: 75 of 75, and help-from-below by the recorder, 31 of 31.
+  - host: Debian 12
+    as: a computer without systemd, 2 cores
+    versions: { node: 20.20.2, libvirt: 9.0.0, qemu: "7.2", vagrant: 2.3.4 }
+    accelerator: emulation
+    user: root
+    what: two lessons by their hints on two machines from the disks for VirtualBox and for VMware, in QEMU
+    command: npm run e2e:disks -- virtualbox
+    date: 2026-12-25
+    result: passed
+    notes: >-
+      21 of 21 with each: on AHCI with e1000 cards, and on PVSCSI with e1000e. Beside two labs sshd greeted after 120 to 210 s.
+  - host: Debian 13
+    as: its userland in a root of its own, in a network namespace without a way out
+    versions: { node: 20.19.2, libvirt: 11.3.0, qemu: 10.0.13, vagrant: 2.3.8.dev }
+    accelerator: emulation
+    user: ordinary
+    what: the system's libvirt, with three lessons, drills, a reset, faults, a second lab, down, up and destroy
+    command: npm run e2e:libvirt
+    date: 2026-12-25
+    result: passed
+    notes: >-
+      44 of 44, twice, in about 20 minutes beside another lab. Its daemon was started by hand, without polkit, AppArmor and control groups.
+  - host: Debian 13
+    as: its userland in a root of its own, in a network namespace without a way out
+    versions: { node: 20.19.2, libvirt: 11.3.0, qemu: 10.0.13, vagrant: 2.3.8.dev }
+    accelerator: emulation
+    user: ordinary
+    what: the box from one user to another, over loopback
+    command: halab box serve, and halab box import 127.0.0.1
+    date: 2026-12-25
+    result: passed
+    notes: >-
+      The server was killed after 85 of 268 MB, and the next import fetched the other 183. A flipped byte and an empty file were refused.
+      After a full disk it carried on.
 
 not-run:
   - host: KVM, on any distribution
@@ -568,10 +636,6 @@ not-run:
       Its seccomp profile denies unshare to root, so root's lab has no user namespace there; without `--init` its
       process 1 may take in no dead. Both were tried without Docker, see above.
     why: No container runtime may be run here.
-  - host: The system's libvirt (--provider libvirt)
-    known: >-
-      Its box boots in QEMU; Vagrant evaluates the Vagrantfile for it; checkpoints go through `vagrant snapshot`.
-    why: It makes a network bridge, which is not wanted on the computers that were at hand.
   - host: VirtualBox
     known: >-
       Its box boots in QEMU on SATA and IDE disks with e1000 cards; box.ovf is valid by DMTF's schema for OVF 1.0; Vagrant

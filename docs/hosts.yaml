@@ -585,6 +585,17 @@ ran:
     notes: >-
       The server was killed after 85 of 268 MB, and the next import fetched the other 183. A flipped byte and an empty file were refused.
       After a full disk it carried on.
+  - host: Debian 13
+    as: its userland in a root of its own, in a network namespace without a way out
+    versions: { node: 20.19.2, libvirt: 11.3.0, qemu: 10.0.13, vagrant: 2.3.8.dev }
+    accelerator: emulation
+    user: ordinary
+    what: a new user with the box as a file, through the first three lessons with their drills, a reset and destroy
+    command: npm run e2e:host -- debian13 --part offline
+    date: 2026-12-25
+    result: passed
+    notes: >-
+      35 of 35. An earlier run, as a third lab with a low share of two cores, failed when Pacemaker did not answer in time.
 
 not-run:
   - host: KVM, on any distribution

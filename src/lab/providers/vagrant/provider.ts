@@ -12,7 +12,7 @@ import {
   vagrantCommand,
   vagrantEnvironment,
 } from '../../vagrant.ts';
-import type { Ask, Capabilities, Hands, MachineProvider, PowerState } from '../provider.ts';
+import type { Capabilities, Hands, MachineProvider, PowerState } from '../provider.ts';
 
 export const vagrantCapabilities: Capabilities = {
   // Vagrant has no command for it.
@@ -45,9 +45,9 @@ export function vagrantProvider(
   way: VagrantWay,
   { run, vagrant }: Hands,
 ): MachineProvider {
-  const ask: Ask = async (...args) => {
+  const ask = async (args: readonly string[], timeout = 600_000): Promise<CommandResult> => {
     const once = (): Promise<CommandResult> =>
-      run(vagrantCommand(way, args), { env: vagrantEnvironment(lab, way), timeout: 600_000 });
+      run(vagrantCommand(way, args), { env: vagrantEnvironment(lab, way), timeout });
     const unlocked = await waitFor(
       async () => {
         const result = await once();
@@ -58,7 +58,7 @@ export function vagrantProvider(
     return unlocked ?? once();
   };
   const must: Must = async (what, ...args) => {
-    const result = await ask(...args);
+    const result = await ask(args);
     if (result.exitCode !== 0)
       throw new HalabError(what, { reason: describeFailure(result), next: 'halab doctor' });
     return result.stdout;
@@ -90,7 +90,7 @@ export function vagrantProvider(
     async addresses() {
       const found: Record<string, SshAddress> = {};
       for (const { name } of lab.machines) {
-        found[name] = addressIn(name, await ask('ssh-config', name));
+        found[name] = addressIn(name, await ask(['ssh-config', name], 60_000));
       }
       return found;
     },

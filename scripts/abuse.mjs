@@ -22,7 +22,8 @@ import { switchedInWords } from '../dist/lab/providers/provider.js';
 import { isConnected, sshShell } from '../dist/lab/ssh.js';
 import { openSession } from '../dist/session/open.js';
 import { runSolution } from '../dist/session/solve.js';
-import { commandLine, ownProcesses } from '../dist/system/linux-processes.js';
+import { commandLine } from '../dist/system/command-line.js';
+import { ownProcesses } from '../dist/system/linux-processes.js';
 import { runLocally } from '../dist/system/local-runner.js';
 import { waitFor } from '../dist/system/waiting.js';
 

@@ -12,7 +12,7 @@ const standIn = (name) => fileURLToPath(new URL(`./unused/${name}.mjs`, import.m
 await build({
   input: {
     main: 'src/main.ts',
-    'switch-program': 'src/lab/providers/rootless/switch-program.ts',
+    'switch-program': 'src/lab/providers/lan/switch-program.ts',
     'power-switch-program': 'src/lab/providers/rootless/power-switch-program.ts',
   },
   platform: 'node',

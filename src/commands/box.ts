@@ -18,7 +18,7 @@ import { exportBox, sourceOf, sumOfFile, takeBox } from '../lab/box-store.ts';
 import { labNames } from '../lab/lab.ts';
 import { withLock } from '../lab/lock.ts';
 import { usualProvider } from '../lab/providers/index.ts';
-import { type ProviderName, providerNames } from '../lab/providers/names.ts';
+import { type Arch, archesOf, type ProviderName, providerNames } from '../lab/providers/names.ts';
 import { ExitCode, HalabError, usageError } from '../system/errors.ts';
 import { onAbort } from '../system/interruption.ts';
 import { listenOn } from '../system/listening.ts';
@@ -30,12 +30,30 @@ import { type GlobalOptions, say, sayJson } from './context.ts';
 import { interruption } from './ctrl-c.ts';
 import { withProgress } from './with-progress.ts';
 
+interface Which {
+  readonly for?: ProviderName;
+  readonly arch?: Arch;
+}
+
+/**
+ * The box that options mean: that of the machines which are usual here, unless they say otherwise.
+ * @throws HalabError (exit 2) when there is none for that processor.
+ */
+function boxMeant({ arch, for: kind = usualProvider(process.platform, arch) }: Which): Box {
+  if (arch !== undefined && !archesOf(kind).includes(arch))
+    throw usageError(
+      `There is no box for ${arch} of the kind "${kind}": QEMU alone runs those.`,
+      `Say: --for qemu --arch ${arch}`,
+    );
+  return wantedBox(kind, arch);
+}
+
 export async function boxBuild(
   _global: GlobalOptions,
-  options: { for: ProviderName; force: boolean; json: boolean },
+  options: Which & { force: boolean; json: boolean },
 ): Promise<ExitCode> {
   const signal = interruption();
-  const box = wantedBox(options.for);
+  const box = boxMeant(options);
   await withLock('box.build', 'building the base box', () =>
     withProgress(
       options.json,
@@ -55,9 +73,9 @@ export async function boxBuild(
 export async function boxShow(
   _global: GlobalOptions,
   named: string | undefined,
-  options: { for: ProviderName; json: boolean; sbom: boolean },
+  options: Which & { json: boolean; sbom: boolean },
 ): Promise<ExitCode> {
-  const wanted = wantedBox(options.for);
+  const wanted = boxMeant(options);
   if (named === undefined && !isBuilt(wanted))
     throw usageError('That box is not built yet.', commandFor(wanted));
   const file = resolve(named ?? wanted.file);
@@ -66,14 +84,14 @@ export async function boxShow(
     sayJson(billOfMaterials(manifest));
     return ExitCode.fine;
   }
-  const { hash, for: kind, packages } = manifest;
-  const isOfThisHalab = hash === wantedBox(kind).hash;
+  const { hash, for: kind, arch, packages } = manifest;
+  const isOfThisHalab = hash === wantedBox(kind, arch).hash;
   const { size } = statSync(file);
   const sha256 = await sumOfFile(file);
   if (options.json) {
     const inputs = isOfThisHalab ? inputsOf(kind) : null;
     sayJson({
-      ...boxOf(hash, kind),
+      ...boxOf(hash, kind, arch),
       file,
       bytes: size,
       sha256,
@@ -88,7 +106,7 @@ export async function boxShow(
       ['Box', boxOf(hash, kind).name],
       ['File', `${file} (${Math.round(size / 1e6)} MB)`],
       ['SHA-256', sha256],
-      ['For', kind],
+      ['For', `${kind}, ${arch}`],
       [
         'Made from',
         `${isOfThisHalab ? 'the inputs of this halab' : 'the inputs of another version of halab'}, whose hash is ${hash}`,
@@ -115,12 +133,12 @@ async function whatIsIn(file: string, signal: AbortSignal): Promise<BoxManifest>
 export async function boxExport(
   _global: GlobalOptions,
   file: string,
-  options: { for: ProviderName; json: boolean },
+  options: Which & { json: boolean },
 ): Promise<ExitCode> {
   const signal = interruption();
   const copy = await withProgress(
     options.json,
-    (emit) => exportBox(wantedBox(options.for), file, emit, signal),
+    (emit) => exportBox(boxMeant(options), file, emit, signal),
     null,
   );
   if (options.json) sayJson(copy);
@@ -159,7 +177,9 @@ export async function boxServe(
   { address, port }: { address: string; port: number },
 ): Promise<ExitCode> {
   const signal = interruption();
-  const boxes = providerNames.map((kind) => wantedBox(kind)).filter(isBuilt);
+  const boxes = providerNames
+    .flatMap((kind) => archesOf(kind).map((arch) => wantedBox(kind, arch)))
+    .filter(isBuilt);
   if (boxes.length === 0) throw usageError('There is no box here yet.', 'halab box build');
   const served = await Promise.all(
     boxes.map(async (box) => ({ ...box, sha256: await sumOfFile(box.file) })),

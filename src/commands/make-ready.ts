@@ -5,6 +5,7 @@ import { examine } from '../host/examine.ts';
 import { type Finding, isBlocking, isToMend } from '../host/findings.ts';
 import { applyFix, type FixPlan, planFix, planSentence } from '../host/fix.ts';
 import { findKvm, type GuestKernel } from '../host/kvm.ts';
+import { acceleratorByAsking, isTriedByGuest } from '../host/needs/acceleration.ts';
 import { scarceMemory } from '../host/needs/computer.ts';
 import { readOs } from '../host/os.ts';
 import { streamLocally } from '../host/stream.ts';
@@ -28,13 +29,14 @@ export interface Readiness {
 }
 
 function examineOptions(lab: Lab): ExamineOptions {
-  const { provider, machineCount, memory, complete, box: given } = lab.record;
+  const { provider, arch, machineCount, memory, complete, box: given } = lab.record;
   const { ownVagrant } = kindOf(lab).needs;
-  const wanted = wantedBox(provider);
+  const wanted = wantedBox(provider, arch);
   const kernel = ownVagrant && isAdded(wanted) ? kernelOf(wanted.name) : null;
   const home = ownVagrant ? vagrantHome() : userVagrantHome();
   return {
     provider,
+    arch,
     dataDir: halabHome(),
     runDir: lab.runFolder,
     machines: machineCount,
@@ -120,9 +122,11 @@ export async function makeReady(
   });
 }
 
-/** KVM when it really runs a guest, software emulation otherwise. The guest is the box's kernel, where that lies beside its disk. */
+/** KVM when it really runs a guest, a Mac's own hypervisor, software emulation otherwise. The guest is the box's kernel, where that lies beside its disk. */
 export async function findAccelerator(lab: Lab): Promise<LabRecord['accelerator']> {
   const computer = readComputer({ dataDir: halabHome(), runDir: '/tmp' });
+  const { arch } = lab.record;
+  if (!isTriedByGuest(computer, arch)) return acceleratorByAsking(runLocally, computer, arch);
   const version = await runLocally(['qemu-system-x86_64', '--version']);
   const kvm = await findKvm({
     run: runLocally,

@@ -1,11 +1,13 @@
 import { join } from 'node:path';
 import type { Lesson } from '../course/lesson.ts';
-import { wantedBox } from '../lab/box.ts';
+import { type Box, wantedBox } from '../lab/box.ts';
 import { bringUp } from '../lab/bring-up.ts';
 import { recorded } from '../lab/event-log.ts';
 import { imaginaryLab, labExists, readLab } from '../lab/lab.ts';
 import { machineMemory } from '../lab/layout.ts';
 import { withLock } from '../lab/lock.ts';
+import { usualProvider } from '../lab/providers/index.ts';
+import type { ProviderName } from '../lab/providers/names.ts';
 import { destroy } from '../lab/tear-down.ts';
 import { collectReport } from '../report/collect.ts';
 import { courseOf } from '../session/kept-course.ts';
@@ -30,13 +32,16 @@ import type { GlobalOptions } from './context.ts';
 import { nameOfCourse } from './course.ts';
 import { interruption } from './ctrl-c.ts';
 import { findAccelerator, makeReady } from './make-ready.ts';
-import { labToBringUp } from './up.ts';
+import { boxGiven, labToBringUp } from './up.ts';
 import { withProgress } from './with-progress.ts';
 
 interface SmokeOptions extends Way {
   readonly course: string;
   readonly reporter: readonly ReportWanted[];
   readonly machines: 2 | 3;
+  readonly provider?: ProviderName;
+  /** Where a box is that was built elsewhere, as for `halab up`. */
+  readonly box?: string;
   /** MiB of each machine. */
   readonly memory?: number;
   readonly keep: boolean;
@@ -75,12 +80,14 @@ export async function smoke(
   const inTurn = oneAtATime();
   const played = await withProgress(
     true,
-    (emit) =>
-      Promise.allSettled(
+    async (emit) => {
+      const box = await boxGiven(name, options, emit, signal);
+      return Promise.allSettled(
         parts.map((lessons, at) => {
           const lab = labOf(at);
           return playOn(lab, lessons, {
             ...options,
+            given: box,
             yes: global.yes,
             signal,
             inTurn,
@@ -88,7 +95,8 @@ export async function smoke(
             onResult: (result) => tell(at, result),
           });
         }),
-      ),
+      );
+    },
     null,
   );
   // A lab that could not go on is told only now, when the others are done: they lose nothing by it. Who reads only the
@@ -122,6 +130,8 @@ const stoppedBy = (reason: unknown, lab: string): SmokeResult => ({
 });
 
 interface PartOptions extends SmokeOptions {
+  /** The box that `box` names. */
+  readonly given: Box | null;
   readonly yes: boolean;
   readonly signal: AbortSignal;
   readonly emit: Emit;
@@ -136,20 +146,23 @@ function playOn(
   lessons: readonly Lesson[],
   options: PartOptions,
 ): Promise<SmokeResult[]> {
-  const { emit, signal, inTurn } = options;
+  const { emit, signal, inTurn, given: box } = options;
+  const provider = options.provider ?? box?.for ?? usualProvider();
   // Labs come up one after another: what is missing is installed once, and no port is found free twice.
   const build = (): Promise<Session> =>
     inTurn(async () => {
       if (labExists(name)) await destroy(name, { run: runLocally, emit });
       const { course, machines, memory = machineMemory.usual } = options;
-      const lab = labToBringUp(name, { course, machines, memory });
+      const lab = labToBringUp(name, { course, machines, memory, provider }, box);
       await makeReady(lab, { yes: options.yes, emit, signal });
       await bringUp(lab, { run: runLocally, emit, signal, findAccelerator });
       return openSession(name, emit, { isLocked: true });
     });
   return withLock(name, 'the smoke', async () => {
     try {
-      const kept = options.keep ? await keptSession(name, options, emit) : null;
+      const kept = options.keep
+        ? await keptSession(name, options, box ?? wantedBox(provider), emit)
+        : null;
       const session = kept ?? (await build());
       /** Whether nothing was played yet on machines that were just made. */
       let isNew = kept === null;
@@ -225,11 +238,11 @@ async function keepEvidence({ lab, shell, observe, provider }: Session, emit: Em
 async function keptSession(
   name: string,
   { course, machines, memory = machineMemory.usual }: SmokeOptions,
+  box: Box,
   emit: Emit,
 ): Promise<Session | null> {
   if (!labExists(name)) return null;
   const { record } = readLab(name);
-  const box = wantedBox();
   const usable =
     record.complete &&
     !isHalfDone(record) &&

@@ -16,9 +16,10 @@ import {
 import { withLock } from '../lab/lock.ts';
 import { networkFor } from '../lab/network.ts';
 import { usualProvider } from '../lab/providers/index.ts';
-import type { ProviderName } from '../lab/providers/names.ts';
+import { type ProviderName, usualArch } from '../lab/providers/names.ts';
 import { openSession } from '../session/open.ts';
 import { ExitCode, HalabError, usageError } from '../system/errors.ts';
+import type { Emit } from '../system/events.ts';
 import { runLocally } from '../system/local-runner.ts';
 import { type GlobalOptions, labName, say, sayJson } from './context.ts';
 import { interruption } from './ctrl-c.ts';
@@ -39,8 +40,7 @@ interface UpOptions {
 }
 
 export async function up(global: GlobalOptions, options: UpOptions): Promise<ExitCode> {
-  const { box: source, sha256 } = options;
-  if (sha256 !== undefined && source === undefined)
+  if (options.sha256 !== undefined && options.box === undefined)
     throw usageError(
       '--sha256 is for a box that --box names.',
       'halab up --box FILE --sha256 HASH',
@@ -50,14 +50,7 @@ export async function up(global: GlobalOptions, options: UpOptions): Promise<Exi
   const course = await courseMeant(options.course);
   const lab = await withProgress(options.json, (emit) =>
     withLock(name, 'bringing the machines up', async () => {
-      const expected = sha256 === undefined ? {} : { sha256 };
-      const box =
-        source === undefined
-          ? null
-          : await takeBox(sourceOf(source, providerMeant(name, options)), emit, {
-              signal,
-              ...expected,
-            });
+      const box = await boxGiven(name, options, emit, signal);
       const made = labToBringUp(name, { ...options, ...course }, box);
       await makeReady(made, { yes: global.yes, emit, signal });
       return bringUp(made, { run: runLocally, emit, signal, findAccelerator });
@@ -70,8 +63,21 @@ export async function up(global: GlobalOptions, options: UpOptions): Promise<Exi
   return ExitCode.fine;
 }
 
+/** Takes the box that options name among halab's own; null when they name none. @throws as takeBox. */
+export async function boxGiven(
+  name: string,
+  options: Partial<UpOptions>,
+  emit: Emit,
+  signal: AbortSignal,
+): Promise<Box | null> {
+  const { box: source, sha256 } = options;
+  if (source === undefined) return null;
+  const expected = sha256 === undefined ? {} : { sha256 };
+  return takeBox(sourceOf(source, providerMeant(name, options)), emit, { signal, ...expected });
+}
+
 /** The kind of machines that is asked for, or else the lab's, or the usual one. */
-const providerMeant = (name: string, { provider }: UpOptions): ProviderName =>
+const providerMeant = (name: string, { provider }: Partial<UpOptions>): ProviderName =>
   provider ?? (labExists(name) ? readLab(name).record.provider : usualProvider());
 
 /** The course that an option means, added if it lies elsewhere; nothing when none is asked for. */
@@ -136,7 +142,7 @@ function withSize(lab: Lab, size: Size): Lab {
 function withBox(lab: Lab, box: Box | null): Lab {
   const { record } = lab;
   if (box === null || record.box === box.name) return lab;
-  if (hasNone(lab)) return changeLab(lab, { box: box.name });
+  if (hasNone(lab)) return changeLab(lab, { box: box.name, arch: box.arch });
   throw new HalabError(`The lab "${record.name}" has machines already.`, {
     reason: 'A lab keeps the box that it was made from.',
     next: 'halab destroy',
@@ -163,7 +169,12 @@ function withProvider(lab: Lab, provider: ProviderName | undefined): Lab {
   const { record } = lab;
   if (provider === undefined || provider === record.provider) return lab;
   if (hasNone(lab))
-    return changeLab(lab, { provider, box: '', network: networkFor(record.name, provider) });
+    return changeLab(lab, {
+      provider,
+      arch: usualArch(provider),
+      box: '',
+      network: networkFor(record.name, provider),
+    });
   throw new HalabError(`The lab "${record.name}" has machines of the kind "${record.provider}".`, {
     reason: 'A lab keeps the kind of machines that it was made with.',
     next: 'halab destroy',

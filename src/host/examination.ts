@@ -1,5 +1,5 @@
 import { kinds } from '../lab/providers/index.ts';
-import type { ProviderName } from '../lab/providers/names.ts';
+import { type Arch, type ProviderName, usualArch } from '../lab/providers/names.ts';
 import type { Needs } from '../lab/providers/provider.ts';
 import type { CommandResult, Runner } from '../system/run.ts';
 import type { Computer } from './computer.ts';
@@ -9,6 +9,8 @@ import type { Os } from './os.ts';
 
 export interface ExamineOptions {
   readonly provider: ProviderName;
+  /** The machines' processor; the usual one unless given. */
+  readonly arch?: Arch;
   /** Where halab keeps labs and boxes. */
   readonly dataDir: string;
   readonly machines: 2 | 3;
@@ -44,6 +46,14 @@ export interface Host {
 /** What the kind of machines that was asked for needs. */
 export const needsOf = ({ provider }: Pick<ExamineOptions, 'provider'>): Needs =>
   kinds[provider].needs;
+
+/** The processor of the machines that were asked for. */
+export const archOf = ({ options, computer }: Pick<Host, 'options' | 'computer'>): Arch =>
+  options.arch ?? usualArch(options.provider, computer.arch);
+
+/** Whether a computer's own processor is that one. */
+export const isNative = (computer: Pick<Computer, 'arch'>, arch: Arch): boolean =>
+  computer.arch === (arch === 'amd64' ? 'x64' : arch);
 
 /** Looks at one need. null: there is nothing to say about it here, as on nearly every computer. */
 export type Examination = (host: Host) => Finding | null | Promise<Finding | null>;

@@ -1,4 +1,3 @@
-import type { Needs } from '../lab/providers/provider.ts';
 import type { CommandResult, Runner } from '../system/run.ts';
 import { readComputer } from './computer.ts';
 import {
@@ -11,7 +10,14 @@ import {
 import { type Finding, isBlocking } from './findings.ts';
 import { findKvm } from './kvm.ts';
 import { acceleration } from './needs/acceleration.ts';
-import { bootLoader, boxFolder, boxFromElsewhere, boxTools, boxUser } from './needs/box.ts';
+import {
+  bootLoader,
+  boxFolder,
+  boxFromElsewhere,
+  boxTools,
+  boxUser,
+  emulator,
+} from './needs/box.ts';
 import { disk, memory, node, processor, runFolder, ssh } from './needs/computer.ts';
 import { conflicts } from './needs/conflicts.ts';
 import { sessionDaemon, systemDaemon } from './needs/libvirt.ts';
@@ -21,6 +27,7 @@ import { platform } from './needs/platform.ts';
 import { plugin } from './needs/plugin.ts';
 import { powerSwitch } from './needs/power-switch.ts';
 import { network, qemu, qemuImg } from './needs/qemu.ts';
+import { firmware, qemuOfArch, qemuPlugin } from './needs/qemu-alone.ts';
 import { reaping } from './needs/reaping.ts';
 import { rival } from './needs/rival.ts';
 import { vagrant, virtualbox, vmware } from './needs/vagrant.ts';
@@ -57,7 +64,7 @@ export async function examine(
   const findings = (
     await Promise.all(examinationsFor(host).map((examination) => examination(host)))
   ).filter((finding) => finding !== null);
-  // What else a system lacks is of no use to know where the lab cannot be had at all, as on a Mac with Apple silicon.
+  // What else a system lacks is of no use to know where the lab cannot be had at all, as VirtualBox's on Apple silicon.
   const barred = findings.find(
     (finding) => ['platform', 'processor'].includes(finding.id) && isBlocking(finding),
   );
@@ -85,14 +92,27 @@ function withoutConsequences(findings: readonly Finding[]): Finding[] {
   );
 }
 
-function examinationsFor({ options, computer }: Host): Examination[] {
+function examinationsFor(host: Host): Examination[] {
+  const { options, computer } = host;
   if (computer.platform === 'win32') return [platform];
   const root = computer.uid === 0;
   const last = [ssh, memory, disk, rival];
   const { hypervisor } = needsOf(options);
-  const box = options.needBox === true ? boxExaminations(computer, hypervisor) : [];
+  const box = options.needBox === true ? boxExaminations(host) : [];
   if (hypervisor === 'virtualbox') return [processor, node, vagrant, virtualbox, ...last, ...box];
   if (hypervisor === 'vmware') return [processor, node, vagrant, vmware, ...last, ...box];
+  if (hypervisor === 'qemu')
+    return [
+      node,
+      vagrant,
+      qemuPlugin,
+      qemuOfArch,
+      qemuImg,
+      firmware,
+      acceleration,
+      ...last,
+      ...box,
+    ];
   if (computer.platform !== 'linux') return [platform];
   const common = [platform, wsl, node, vagrant, plugin, qemu, qemuImg];
   if (hypervisor === 'system-libvirt')
@@ -113,15 +133,13 @@ function examinationsFor({ options, computer }: Host): Examination[] {
 }
 
 /** What building the box takes; only Linux can. */
-const boxExaminations = (
-  { platform, uid }: Host['computer'],
-  hypervisor: Needs['hypervisor'],
-): Examination[] =>
-  platform !== 'linux'
+const boxExaminations = (host: Host): Examination[] =>
+  host.computer.platform !== 'linux'
     ? [boxFromElsewhere]
     : [
         boxTools,
-        ...(hypervisor === 'lab-libvirt' ? [] : [bootLoader]),
-        ...(uid === 0 ? [] : [boxUser]),
+        emulator,
+        ...(needsOf(host.options).hypervisor === 'lab-libvirt' ? [] : [bootLoader]),
+        ...(host.computer.uid === 0 ? [] : [boxUser]),
         boxFolder,
       ];

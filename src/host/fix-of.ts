@@ -8,6 +8,10 @@ const names: Readonly<Record<Part, string>> = {
   vagrant: 'Vagrant',
   'vagrant-libvirt': "Vagrant's plugin for libvirt",
   qemu: 'QEMU',
+  'qemu-arm': 'QEMU for ARM',
+  'uefi-arm': 'UEFI for ARM',
+  'qemu-user': "arch-test with QEMU's emulator for programs",
+  mtools: 'mtools',
   'qemu-img': "QEMU's disk tool",
   'libvirt-session': "libvirt's session daemon and virsh",
   'libvirt-system': "libvirt's system daemon and virsh",
@@ -125,6 +129,10 @@ function knownWay(part: Part, os: Os): OtherWay | null {
         explain: '',
         commands: ['brew tap hashicorp/tap', 'brew install hashicorp/tap/hashicorp-vagrant'],
       };
+    case 'macos qemu':
+    case 'macos qemu-arm':
+    case 'macos qemu-img':
+      return { explain: '', commands: ['brew install qemu'] };
     case 'macos virtualbox':
       return { explain: '', commands: ['brew install --cask virtualbox'] };
     case 'ubuntu vagrant':

@@ -5,6 +5,10 @@ export type Part =
   | 'vagrant'
   | 'vagrant-libvirt'
   | 'qemu'
+  | 'qemu-arm'
+  | 'uefi-arm'
+  | 'qemu-user'
+  | 'mtools'
   | 'qemu-img'
   | 'libvirt-session'
   | 'libvirt-system'
@@ -54,6 +58,14 @@ function debianPackages(part: Part, os: Os): string[] {
       return os.family === 'debian' && os.version !== null && os.version < 14 ? [part] : [];
     case 'qemu':
       return ['qemu-system-x86'];
+    case 'qemu-arm':
+      return ['qemu-system-arm'];
+    case 'uefi-arm':
+      return ['qemu-efi-aarch64'];
+    case 'qemu-user':
+      return ['arch-test', 'binfmt-support', 'qemu-user-static'];
+    case 'mtools':
+      return ['mtools'];
     case 'qemu-img':
       return ['qemu-utils'];
     case 'libvirt-session':
@@ -102,6 +114,10 @@ const fedoraPackages: Readonly<Record<Part, readonly string[]>> = {
   vagrant: ['vagrant'],
   'vagrant-libvirt': ['vagrant-libvirt'],
   qemu: ['qemu-system-x86-core'],
+  'qemu-arm': ['qemu-system-aarch64-core'],
+  'uefi-arm': ['edk2-aarch64'],
+  'qemu-user': [],
+  mtools: ['mtools'],
   'qemu-img': ['qemu-img'],
   'libvirt-session': [
     'libvirt-client',
@@ -131,6 +147,7 @@ const rhelPackages: Readonly<Record<Part, readonly string[]>> = {
   vagrant: [],
   'vagrant-libvirt': [],
   qemu: [],
+  'qemu-arm': [],
   mmdebstrap: [],
   apt: [],
   'debian-keyring': [],
@@ -145,6 +162,10 @@ const susePackages: Readonly<Record<Part, readonly string[]>> = {
   vagrant: [],
   'vagrant-libvirt': [],
   qemu: ['qemu-x86'],
+  'qemu-arm': ['qemu-arm'],
+  'uefi-arm': ['qemu-uefi-aarch64'],
+  'qemu-user': [],
+  mtools: ['mtools'],
   'qemu-img': ['qemu-tools'],
   'libvirt-session': [
     'libvirt-client',
@@ -169,6 +190,10 @@ const archPackages: Readonly<Record<Part, readonly string[]>> = {
   vagrant: ['vagrant'],
   'vagrant-libvirt': [],
   qemu: ['qemu-system-x86'],
+  'qemu-arm': ['qemu-system-aarch64'],
+  'uefi-arm': ['edk2-aarch64'],
+  'qemu-user': [],
+  mtools: ['mtools'],
   'qemu-img': ['qemu-img'],
   'libvirt-session': ['libvirt'],
   'libvirt-system': ['dnsmasq', 'libvirt'],

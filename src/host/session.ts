@@ -1,12 +1,13 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readPid } from '../lab/providers/pid-file.ts';
 import {
   asSessionUser,
   sessionDaemons,
   writeDaemonConfig,
 } from '../lab/providers/rootless/libvirt.ts';
-import { readPid } from '../lab/providers/rootless/pid-file.ts';
-import { environmentOf, isRunning } from '../system/linux-processes.ts';
+import { isRunning } from '../system/command-line.ts';
+import { environmentOf } from '../system/linux-processes.ts';
 import { makeFolder } from '../system/paths.ts';
 import { endProcess } from '../system/process.ts';
 import type { CommandResult, Runner } from '../system/run.ts';

@@ -1,5 +1,5 @@
 /**
- * All that differs between machines that run with KVM and machines that are emulated. The other half is the block
+ * All that differs between machines that run with the processor's help and machines that are emulated. The other half is the block
  * of that name in vagrant/Vagrantfile, which works without halab; test/lab/accelerator.test.ts holds the two together.
  */
 export const accelerators = {
@@ -15,11 +15,13 @@ export const accelerators = {
     makeSeconds: 40,
     note: null,
   },
+  /** Hypervisor.framework, for the kind "qemu" on a Mac. */
+  hvf: { title: "macOS's hypervisor", processor: 'host', makeSeconds: 40, note: null },
   qemu: {
     title: 'software emulation',
     processor: 'qemu64',
     makeSeconds: 110,
-    note: 'KVM does not run here, so the machines are emulated in software: everything works, some five times slower.',
+    note: 'KVM cannot run the machines here, so they are emulated in software: everything works, some five times slower.',
   },
 } as const satisfies Record<string, AcceleratorFacts>;
 

@@ -13,11 +13,11 @@ import {
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { type BuildPlace, buildFolder, buildPlaces } from '../system/build-place.ts';
+import { isRunning } from '../system/command-line.ts';
 import { sumOfFiles } from '../system/disk-use.ts';
 import { ExitCode, HalabError } from '../system/errors.ts';
 import type { Emit } from '../system/events.ts';
 import { assertGoesOn, onAbort } from '../system/interruption.ts';
-import { isRunning } from '../system/linux-processes.ts';
 import { runLocally } from '../system/local-runner.ts';
 import { readLocale } from '../system/locale.ts';
 import { openLogFile } from '../system/log-file.ts';
@@ -38,7 +38,7 @@ import { pasteable } from '../system/quote.ts';
 import { textOf } from '../system/read-file.ts';
 import { inStep, type Say } from '../system/step.ts';
 import { type Box, commandFor, isBuilt, takesBaseBox, wantedBox } from './box.ts';
-import type { ProviderName } from './providers/names.ts';
+import { usualArch } from './providers/names.ts';
 
 /** How boxes are built. It takes Linux: elsewhere they come from a computer that has it. */
 
@@ -46,7 +46,12 @@ const buildScript = join(vagrantFolder, 'box', 'build.sh');
 const packScript = join(vagrantFolder, 'disk', 'pack.sh');
 
 /** What a person calls that for which a box is packed. */
-const titles = { libvirt: 'libvirt', virtualbox: 'VirtualBox', vmware: 'VMware' } as const;
+const titles = {
+  libvirt: 'libvirt',
+  virtualbox: 'VirtualBox',
+  vmware: 'VMware',
+  qemu: 'QEMU',
+} as const;
 
 /** How a kind of box is made, apart from where. */
 interface Making {
@@ -57,24 +62,29 @@ interface Making {
   readonly usualSeconds: number;
 }
 
+const baseOf = ({ arch }: Box): Box => wantedBox('rootless', arch);
+
 const makingOf = (box: Box): Making =>
   takesBaseBox(box.for)
     ? {
-        title: 'Building the base box from Debian packages (once)',
+        title: `Building the base box${box.arch === 'amd64' ? '' : ` for ${box.arch}`} from Debian packages (once)`,
         script: buildScript,
-        words: [],
-        usualSeconds: 300,
+        words: ['--arch', box.arch],
+        usualSeconds: box.arch === usualArch('qemu') ? 300 : 1500,
       }
     : {
         title: `Packing the base box for ${titles[box.for]} (once)`,
         script: packScript,
-        words: ['--for', box.for, '--base', wantedBox().file, '--hash', box.hash],
+        words: ['--for', box.for, '--base', baseOf(box).file, '--hash', box.hash],
         usualSeconds: 120,
       };
 
 /** Where it stands how long the last one took here, in seconds. */
-const lastSecondsFile = (kind: ProviderName): string =>
-  join(boxesFolder(), `last-build-seconds${takesBaseBox(kind) ? '' : `-${kind}`}`);
+const lastSecondsFile = ({ for: kind, arch }: Box): string =>
+  join(
+    boxesFolder(),
+    `last-build-seconds${takesBaseBox(kind) ? '' : `-${kind}`}${arch === 'amd64' ? '' : `-${arch}`}`,
+  );
 
 /**
  * Builds the box unless it is there, and before it the base box that it is made of.
@@ -91,7 +101,7 @@ export async function buildBox(
       reason: "It takes Debian's own tools.",
       next: 'Bring one from a Linux computer: halab help boxes',
     });
-  if (!takesBaseBox(box.for)) await buildBox(wantedBox(), emit, { ...options, force: false });
+  if (!takesBaseBox(box.for)) await buildBox(baseOf(box), emit, { ...options, force: false });
   const work = await freshWorkFolder();
   const output = join(boxesFolder(), box.hash);
   makeFolder(output, 0o755);
@@ -100,7 +110,7 @@ export async function buildBox(
     rmSync(join(output, left), { recursive: true });
   }
   const making = makingOf(box);
-  const last = textOf(lastSecondsFile(box.for));
+  const last = textOf(lastSecondsFile(box));
   const titled = {
     step: 'box',
     title: making.title,
@@ -122,7 +132,7 @@ export async function buildBox(
       });
     }
     const seconds = Math.round((performance.now() - started) / 1000);
-    writeFileSync(lastSecondsFile(box.for), String(seconds));
+    writeFileSync(lastSecondsFile(box), String(seconds));
   });
 }
 

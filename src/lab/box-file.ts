@@ -5,7 +5,7 @@ import { createGunzip } from 'node:zlib';
 import * as z from 'zod';
 import { onAbort } from '../system/interruption.ts';
 import { jsonIn } from '../system/read-file.ts';
-import { providerNames } from './providers/names.ts';
+import { archNames, providerNames } from './providers/names.ts';
 
 /**
  * A box as a file: a tar, compressed by gzip or not, with its manifest in it. Read here and not by tar(1) and
@@ -18,6 +18,7 @@ const manifestSchema = z.object({
   hash: sum,
   /** The kind of machines that it is for; boxes for the rootless lab do not say it. */
   for: z.enum(providerNames).default('rootless'),
+  arch: z.enum(archNames).default('amd64'),
   /** Files in the box, with their SHA-256. */
   sha256: z
     .record(z.string(), sum)

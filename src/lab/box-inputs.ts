@@ -35,17 +35,19 @@ export const inputsIn = (folder: string): BoxInput[] =>
       return { path, isProgram: mayRun(file), sha256: sha256(readFileSync(file)) };
     });
 
+/** A line for each input in a folder: its bytes' hash, whether it is a program, its name. */
+const listOf = (folder: string): string =>
+  inputsIn(folder)
+    .map(({ path, isProgram, sha256 }) => `${sha256} ${isProgram ? 'program' : 'file'} ${path}\n`)
+    .join('');
+
 /**
- * The hash of the inputs in a folder, hex: of the files' names, of which are programs, and of their bytes. The same as
- * `build.sh --print-hash` says, which a box has in it, but without a shell: a Mac has the box of another computer.
+ * The hash of a base box, hex: of its inputs and its processor. The same as `build.sh --print-hash` says, which a box has in
+ * it, but without a shell: a Mac has the box of another computer.
  */
-export const hashOfInputs = (folder: string): string =>
-  sha256(
-    inputsIn(folder)
-      .map(({ path, isProgram, sha256 }) => `${sha256} ${isProgram ? 'program' : 'file'} ${path}\n`)
-      .join(''),
-  );
+export const hashOfBase = (folder: string, arch: string): string =>
+  sha256(`${listOf(folder)}${arch}\n`);
 
 /** The hash of a box that is made of another one's, from inputs of its own, for one kind of machines. */
 export const hashOfPacked = (base: string, folder: string, kind: string): string =>
-  sha256([base, hashOfInputs(folder), kind].join('\n'));
+  sha256([base, listOf(folder), kind].join('\n'));

@@ -23,7 +23,7 @@ import { download, isUrl, nameOfUrl } from './box-download.ts';
 import { NoBox, readBoxFile } from './box-file.ts';
 import { boxPort } from './layout.ts';
 import { withLock } from './lock.ts';
-import type { ProviderName } from './providers/names.ts';
+import { archesOf, type ProviderName } from './providers/names.ts';
 
 /** How boxes come from other computers and go to them. */
 
@@ -64,7 +64,7 @@ export const takeBox = (source: string, emit: Emit, options: TakeOptions = {}): 
         code: 'box-unverified',
         text: 'The box came over an open line and was compared with no --sha256, which "halab box serve" prints there. Vagrant runs a file of it on this computer: use it only if you trust that line.',
       });
-    if (box.hash !== wantedBox(box.for).hash)
+    if (box.hash !== wantedBox(box.for, box.arch).hash)
       emit({
         type: 'note',
         code: 'box-of-other-version',
@@ -128,7 +128,11 @@ async function keep(
     if (found !== sha256.toLowerCase())
       throw refused(`it is another one: its SHA-256 is ${found}, not ${sha256}.`);
   }
-  const box = boxOf(told.hash, told.for);
+  if (!archesOf(told.for).includes(told.arch))
+    throw refused(
+      `it is the base of a box for ${told.arch}. That is made of it by: ${commandFor(told)}`,
+    );
+  const box = boxOf(told.hash, told.for, told.arch);
   makeFolder(dirname(box.file), 0o755);
   chmodSync(coming, 0o644);
   renameSync(coming, box.file);

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { HalabError } from '../system/errors.ts';
 import { boxesFolder, userVagrantHome, vagrantFolder, vagrantHome } from '../system/paths.ts';
 import { NoBox, readBoxFile } from './box-file.ts';
-import { type BoxInput, hashOfInputs, hashOfPacked, inputsIn } from './box-inputs.ts';
-import type { ProviderName } from './providers/names.ts';
+import { type BoxInput, hashOfBase, hashOfPacked, inputsIn } from './box-inputs.ts';
+import { type Arch, type ProviderName, usualArch } from './providers/names.ts';
 
 /**
  * The offline boxes: the base box, built once from Debian's packages, and what is packed of it for hypervisors that take no
@@ -23,30 +23,35 @@ export interface Box {
   readonly file: string;
   /** The kind of machines that are made of it. */
   readonly for: ProviderName;
+  readonly arch: Arch;
 }
 
 /** Whether a kind of machines starts the base box as it is, with a kernel from outside; for all others it is packed. */
 export const takesBaseBox = (kind: ProviderName): kind is 'rootless' => kind === 'rootless';
 
 /** The box of a kind that the inputs in this package make, whether it is built yet or not. */
-export function wantedBox(kind: ProviderName = 'rootless'): Box {
-  const base = hashOfInputs(join(vagrantFolder, 'box'));
+export function wantedBox(kind: ProviderName = 'rootless', arch = usualArch(kind)): Box {
+  const base = hashOfBase(join(vagrantFolder, 'box'), arch);
   return boxOf(
     takesBaseBox(kind) ? base : hashOfPacked(base, join(vagrantFolder, 'disk'), kind),
     kind,
+    arch,
   );
 }
 
 /** The box of that hash and kind, in its place among halab's own. */
-export const boxOf = (hash: string, kind: ProviderName): Box => ({
+export const boxOf = (hash: string, kind: ProviderName, arch = usualArch(kind)): Box => ({
   name: `${boxName}-${hash.slice(0, 12)}`,
   hash,
   file: join(
     boxesFolder(),
     hash,
-    takesBaseBox(kind) ? 'halab-debian13.box' : `halab-debian13-${kind}.box`,
+    takesBaseBox(kind)
+      ? 'halab-debian13.box'
+      : `halab-debian13-${kind}${arch === 'amd64' ? '' : `-${arch}`}.box`,
   ),
   for: kind,
+  arch,
 });
 
 /** What a box of a kind is made from: files of this package, named from its root. */
@@ -61,15 +66,18 @@ export const inputsOf = (kind: ProviderName): BoxInput[] =>
 export const isBuilt = (box: Box): boolean => existsSync(box.file);
 
 /** The box of that name and kind, if halab has its file, also of another version of halab; null when it has not. */
-export function keptBox(name: string, kind: ProviderName): Box | null {
+export function keptBox(name: string, kind: ProviderName, arch = usualArch(kind)): Box | null {
   if (!existsSync(boxesFolder())) return null;
-  const boxes = readdirSync(boxesFolder()).map((hash) => boxOf(hash, kind));
+  const boxes = readdirSync(boxesFolder()).map((hash) => boxOf(hash, kind, arch));
   return boxes.find((box) => box.name === name && isBuilt(box)) ?? null;
 }
 
 /** What a person types to have a box built. */
-export const commandFor = ({ for: kind }: Pick<Box, 'for'>): string =>
-  `halab box build${takesBaseBox(kind) ? '' : ` --for ${kind}`}`;
+export const commandFor = ({ for: kind, arch }: Pick<Box, 'for' | 'arch'>): string => {
+  // The base box for ARM is built for QEMU's sake alone.
+  if (arch !== 'amd64') return `halab box build --for qemu --arch ${arch}`;
+  return `halab box build${takesBaseBox(kind) ? '' : ` --for ${kind}`}${usualArch(kind) === arch ? '' : ` --arch ${arch}`}`;
+};
 
 const addedFolder = (name: string): string[] => ['boxes', name.replace('/', '-VAGRANTSLASH-')];
 

@@ -21,7 +21,7 @@ import {
   variablesOf,
 } from './layout.ts';
 import type { Machine } from './machine.ts';
-import { providerNames } from './providers/names.ts';
+import { archNames, providerNames, usualArch } from './providers/names.ts';
 import type { LabVariables } from './variables.ts';
 
 export { isLabName, labExists, labFiles, labFolder, labNames } from './layout.ts';
@@ -62,14 +62,16 @@ const currentSchema = z.object({
   /** The course that is learned in it: its progress and its checkpoints are that one's. */
   course: z._default(z.string(), usualCourse),
   provider: z.enum(providerNames),
+  /** The machines' processor. */
+  arch: z._default(z.enum(archNames), 'amd64'),
   machineCount: z.union([z.literal(2), z.literal(3)]),
   /** First three numbers of the cluster network. */
   network: z.string().check(z.regex(/^\d+\.\d+\.\d+$/)),
   memory: z.int().check(z.positive()),
   cpus: z.int().check(z.positive()),
-  accelerator: z.enum(['kvm', 'qemu']),
+  accelerator: z.enum(['kvm', 'hvf', 'qemu']),
   box: z.string(),
-  /** Loopback ports for ssh, by machine; only a rootless lab has them. */
+  /** Loopback ports for ssh, by machine; none where Vagrant chooses them. */
   ports: z.record(z.string(), z.int()),
   /** The bring-up came to its end at least once. */
   complete: z.boolean(),
@@ -144,6 +146,7 @@ export function newRecord(name: string, choices: Partial<LabRecord> = {}): LabRe
     createdAt: new Date().toISOString(),
     course: usualCourse,
     provider: providerNames[0],
+    arch: usualArch(choices.provider ?? providerNames[0]),
     ...usualLayout,
     memory: machineMemory.usual,
     cpus: 1,

@@ -1,4 +1,5 @@
 import { createServer } from 'node:net';
+import type { SshAddresses } from './ssh.ts';
 
 /** Ports of the loopback address that nothing listens on just now, as many as asked for, all different. */
 export async function freePorts(count: number): Promise<number[]> {
@@ -13,6 +14,12 @@ export async function freePorts(count: number): Promise<number[]> {
   await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
   return ports;
 }
+
+/** Where ssh finds machines that have these ports of the loopback address. */
+export const onLoopback = (ports: Readonly<Record<string, number>>): SshAddresses =>
+  Object.fromEntries(
+    Object.entries(ports).map(([name, port]) => [name, { host: '127.0.0.1', port }]),
+  );
 
 /** Whether nothing listens on that port of the loopback address. */
 export async function isFree(port: number): Promise<boolean> {

@@ -65,7 +65,7 @@ const isForHandAlone = (name: string): boolean =>
 /** How Vagrant is called for a lab of a kind. */
 export interface VagrantWay {
   /** Vagrant's own name for what makes the machines. */
-  readonly provider: 'libvirt' | 'virtualbox' | 'vmware_desktop';
+  readonly provider: 'libvirt' | 'virtualbox' | 'vmware_desktop' | 'qemu';
   /** What is added to its environment. */
   readonly environment: Readonly<Record<string, string>>;
   /** The command that runs such a command. */

@@ -1,11 +1,10 @@
 import { readdirSync, statSync } from 'node:fs';
-import { markOf } from './process.ts';
 import { textOf } from './read-file.ts';
 
 // What Linux alone tells of processes. It is for what runs on Linux alone: the rootless lab, and the building of boxes.
 
 /** The words of a process's command line; empty when there is no such process. */
-export const commandLine = (pid: number): string[] => stringsIn(`/proc/${pid}/cmdline`);
+export const argumentsOf = (pid: number): string[] => stringsIn(`/proc/${pid}/cmdline`);
 
 /** "NAME=value" of all that a process was given as its environment; empty when it cannot be read. */
 export const environmentOf = (pid: number): string[] => stringsIn(`/proc/${pid}/environ`);
@@ -20,13 +19,3 @@ export const ownProcesses = (): number[] =>
       (entry) => statSync(`/proc/${entry}`, { throwIfNoEntry: false })?.uid === process.getuid?.(),
     )
     .map(Number);
-
-/** Whether a process of that id runs that program (scripts and `unshare` put a word or more before the program). */
-export function isRunning(pid: number, program: string): boolean {
-  return (
-    markOf(pid) !== null &&
-    commandLine(pid)
-      .slice(0, 6)
-      .some((word) => (word.split('/').pop() ?? '').startsWith(program))
-  );
-}

@@ -85,6 +85,7 @@ const ofLinux = [
   // QEMU's version, for the rootless lab.
   'commands/make-ready.ts',
   // Each has another way where Linux does not tell.
+  'system/command-line.ts',
   'system/pressure.ts',
   'system/process.ts',
 ];
@@ -113,7 +114,7 @@ test("nothing reads the files of Linux's kernel but what is for Linux alone", ()
 });
 
 test('nothing starts a program that a Mac lacks but what is for Linux alone', () => {
-  const everywhere = ['openssl', 'ps', 'sh', 'ssh', 'ssh-keygen', 'tar', 'vagrant'];
+  const everywhere = ['openssl', 'ps', 'qemu-img', 'sh', 'ssh', 'ssh-keygen', 'tar', 'vagrant'];
   const program = /\b(?:run|runLocally|spawn|spawnSync|execa|stream)\(\s*\[?\s*'([^']+)'/g;
   const strange = found(program, ofLinux).filter(
     (line) => !everywhere.includes(line.slice(line.indexOf(': ') + 2)),

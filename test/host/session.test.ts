@@ -14,7 +14,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { judgeComparison } from '../../src/host/kvm.ts';
 import { askSessionDaemon, compareProcessor } from '../../src/host/session.ts';
 import { accelerators, processorForLibvirt } from '../../src/lab/accelerator.ts';
-import { isRunning } from '../../src/system/linux-processes.ts';
+import { isRunning } from '../../src/system/command-line.ts';
 import { runLocally } from '../../src/system/local-runner.ts';
 import type { Runner } from '../../src/system/run.ts';
 

@@ -8,7 +8,8 @@ const recorded = (accelerator: string): string =>
   readFileSync(new URL(`../fixtures/vagrant/node1-${accelerator}.xml`, import.meta.url), 'utf8');
 const parser = new XMLParser({ ignoreAttributes: false, attributeNamePrefix: '' });
 const machine = (accelerator: string) => parser.parse(recorded(accelerator)).domain;
-const names = Object.keys(accelerators) as (keyof typeof accelerators)[];
+/** Those of libvirt's machines. */
+const names = ['kvm', 'qemu'] as const;
 
 describe.each(names)("a machine as Vagrant makes it, with '%s'", (accelerator) => {
   const domain = machine(accelerator);

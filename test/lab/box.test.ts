@@ -20,8 +20,8 @@ import { basename, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Box, verifyBox, wantedBox } from '../../src/lab/box.ts';
 import { endKilledBuilds, openLog } from '../../src/lab/box-build.ts';
-import { hashOfInputs } from '../../src/lab/box-inputs.ts';
-import { providerNames } from '../../src/lab/providers/names.ts';
+import { hashOfBase } from '../../src/lab/box-inputs.ts';
+import { archesOf, archNames, providerNames } from '../../src/lab/providers/names.ts';
 import { vagrantFolder } from '../../src/system/paths.ts';
 import { isStill, markOf, markWord } from '../../src/system/process.ts';
 import { until } from '../patience.ts';
@@ -44,7 +44,7 @@ const hash = 'ab'.repeat(32);
 function pack(content: Parameters<typeof writeSmallBox>[1] = {}): Box {
   const file = join(folder, 'test.box');
   writeSmallBox(file, content);
-  return { name: 'halab/debian13-abababababab', hash, file, for: 'rootless' };
+  return { name: 'halab/debian13-abababababab', hash, file, for: 'rootless', arch: 'amd64' };
 }
 
 const verdict = (box: Box): Promise<string> =>
@@ -147,33 +147,35 @@ describe('what killed builds have left', () => {
 });
 
 describe('the hash of the inputs', () => {
-  it('is the one that the build puts into the box', () => {
+  it.each(archNames)('is the one that the build puts into the box for %s', (arch) => {
     const script = join(vagrantFolder, 'box', 'build.sh');
-    const said = execFileSync('bash', [script, '--print-hash'], { encoding: 'utf8' }).trim();
-    expect(wantedBox().hash).toBe(said);
-    expect(wantedBox().name).toBe(`halab/debian13-${said.slice(0, 12)}`);
+    const said = execFileSync('bash', [script, '--arch', arch, '--print-hash'], { encoding: 'utf8' }).trim();
+    expect(wantedBox('rootless', arch).hash).toBe(said);
+    expect(wantedBox('rootless', arch).name).toBe(`halab/debian13-${said.slice(0, 12)}`);
   });
 
   it('is the same also where all files are programs, as on a disk of Windows', () => {
     const inputs = join(folder, 'inputs');
     for (const name of ['build.sh', 'packages.list'])
       cpSync(join(vagrantFolder, 'box', name), join(inputs, name));
-    const usual = hashOfInputs(inputs);
+    const usual = hashOfBase(inputs, 'amd64');
     chmodSync(join(inputs, 'packages.list'), 0o777);
     const script = join(inputs, 'build.sh');
     const said = execFileSync('bash', [script, '--print-hash'], { encoding: 'utf8' }).trim();
-    expect(hashOfInputs(inputs)).toBe(said);
+    expect(hashOfBase(inputs, 'amd64')).toBe(said);
     expect(said).not.toBe(usual);
   });
 
   it('is another for each kind of machines, and so is the file', () => {
-    const boxes = providerNames.map((kind) => wantedBox(kind));
-    expect(new Set(boxes.map((box) => box.hash)).size).toBe(providerNames.length);
+    const boxes = providerNames.flatMap((kind) => archesOf(kind).map((arch) => wantedBox(kind, arch)));
+    expect(new Set(boxes.map((box) => box.hash)).size).toBe(boxes.length);
     expect(boxes.map(({ file }) => basename(file))).toEqual([
       'halab-debian13.box',
       'halab-debian13-libvirt.box',
       'halab-debian13-virtualbox.box',
       'halab-debian13-vmware.box',
+      'halab-debian13-qemu.box',
+      'halab-debian13-qemu-arm64.box',
     ]);
   });
 });

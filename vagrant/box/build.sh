@@ -2,8 +2,8 @@
 # Builds the lab's base box: a Debian 13 guest for Vagrant's libvirt provider, which needs no
 # internet once it is built. Works as root and as an ordinary user; boots no machine, mounts no loop.
 #
-#   build.sh --output DIR [--mirror URL] [--work DIR] [--locked] [--no-pack]
-#   build.sh --print-hash
+#   build.sh --output DIR [--arch amd64|arm64] [--mirror URL] [--work DIR] [--locked] [--no-pack]
+#   build.sh [--arch amd64|arm64] --print-hash
 #
 # On stdout: `@@progress PERCENT TEXT` lines. The noise goes to DIR/build.log.
 # Exit: 0 built, 1 failed, 2 wrong use, 3 this computer lacks something.
@@ -24,7 +24,7 @@ umask 022
 # Ordinary users have no sbin on Debian, where mke2fs lives.
 PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
 
-output='' mirror='' work=/var/tmp locked=no pack=yes
+output='' arch=amd64 mirror='' work=/var/tmp locked=no pack=yes hash_only=no
 tmp='' partial='' child='' log=/dev/null apt_helper=''
 
 usage() { sed -n '2,9s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; }
@@ -37,22 +37,22 @@ fail() { # status, message…
 
 progress() { printf '@@progress %s %s\n' "$1" "$2"; }
 
-# What decides the box's content: file names, whether they are executable, and their bytes. Not the
-# lock (a record of what a build got) and not the proof.
+# What decides the box's content: file names, whether they are executable, their bytes, and the
+# architecture. Not the lock (a record of what a build got) and not the proof.
 print_hash() {
   cd "$here"
   find . -type f ! -name packages.lock ! -name verify.sh ! -name '*.md' | sort | while IFS= read -r file; do
     local kind=file
     [ -x "$file" ] && kind=program
     printf '%s %s %s\n' "$(sha256sum < "$file" | cut -d' ' -f1)" "$kind" "$file"
-  done | sha256sum | cut -d' ' -f1
+  done | { cat; echo "$arch"; } | sha256sum | cut -d' ' -f1
 }
 
 parse_arguments() {
   while [ $# -gt 0 ]; do
     case $1 in
-      --print-hash) print_hash; exit 0 ;;
-      --output|--mirror|--work)
+      --print-hash) hash_only=yes ;;
+      --output|--arch|--mirror|--work)
         [ -n "${2:-}" ] || fail 2 "$1 wants a value"
         printf -v "${1#--}" %s "$2"; shift ;;
       --locked) locked=yes ;;
@@ -62,6 +62,8 @@ parse_arguments() {
     esac
     shift
   done
+  case $arch in amd64|arm64) ;; *) fail 2 "there is no box for $arch. Say --arch amd64 or arm64" ;; esac
+  if [ "$hash_only" = yes ]; then print_hash; exit 0; fi
   [ -n "$output" ] || fail 2 "where to? Say --output DIR" "$(usage)"
 }
 
@@ -78,7 +80,19 @@ need_tools() {
   fi
   [ ${#missing[@]} = 0 ] || fail 3 "these packages are missing: ${missing[*]}" "Install them: sudo apt-get install --no-install-recommends ${missing[*]}"
   [ "$(id -u)" = 0 ] || need_other_users
+  need_processor
   find_apt_helper
+}
+
+# The packages' scripts run while they are installed. For another processor the kernel hands them to an emulator.
+need_processor() {
+  local machine=x86_64
+  [ "$arch" = amd64 ] || machine=aarch64
+  [ "$(uname -m)" != "$machine" ] || return 0
+  command -v arch-test > /dev/null && arch-test "$arch" > /dev/null ||
+    fail 3 "this computer cannot run programs for $arch, which the build does" \
+      "Install an emulator: sudo apt-get install --no-install-recommends qemu-user-static binfmt-support arch-test" \
+      "Where no systemd runs, then: sudo update-binfmts --enable qemu-$machine"
 }
 
 # The box's files belong to many users: an unprivileged build makes them as its subordinate ones.
@@ -131,11 +145,15 @@ need_way_in() {
 
 # --- where packages come from ----------------------------------------------------------------------
 
-# The first archive that the host's own apt uses under that label: it is near, and reachable.
-host_archive() { # label
+# What the host's own apt uses. Asked once: apt may read all its lists for it.
+list_host_archives() {
   # shellcheck disable=SC2016  # apt's own variables
-  apt-get indextargets --format '$(CREATED_BY)|$(ORIGIN)|$(LABEL)|$(COMPONENT)|$(REPO_URI)' 2> /dev/null |
-    awk -F'|' -v label="$1" '$1 == "Packages" && $2 == "Debian" && $3 == label && $4 == "main" && $5 ~ /^https?:/ { sub(/\/$/, "", $5); print $5; exit }' || true
+  apt-get indextargets --format '$(CREATED_BY)|$(ORIGIN)|$(LABEL)|$(COMPONENT)|$(REPO_URI)' > "$tmp/archives" 2> /dev/null || true
+}
+
+# The first of them under that label: it is near, and reachable.
+host_archive() { # label
+  awk -F'|' -v label="$1" '$1 == "Packages" && $2 == "Debian" && $3 == label && $4 == "main" && $5 ~ /^https?:/ { sub(/\/$/, "", $5); print $5; exit }' "$tmp/archives"
 }
 
 # By apt itself: it knows the host's proxies and passwords.
@@ -145,6 +163,7 @@ reachable() { # archive, suite
 }
 
 choose_archives() {
+  list_host_archives
   [ -n "$mirror" ] || mirror=$(host_archive Debian)
   mirror=${mirror:-$fallback_mirror}
   mirror=${mirror%/}
@@ -220,7 +239,7 @@ prepare() {
   chmod -R a+rX "$tmp/stage"
   chmod 0777 "$tmp/drop"
   chmod 1777 "$tmp/mmdebstrap"
-  sed 's/#.*//; s/[[:space:]]//g; /^$/d' "$here/packages.list" > "$tmp/packages"
+  sed "s/#.*//; s/\[$arch\]//; /\[/d; s/[[:space:]]//g; /^\$/d" "$here/packages.list" > "$tmp/packages"
 }
 
 # Turns mmdebstrap's chatter into progress; everything lands in the log.
@@ -269,11 +288,13 @@ bootstrap() {
   # No clean-up by mmdebstrap: the tree is thrown away, and its apt would fall back to the host's
   # own package lists, and delete them, once its settings in the tree are gone.
   # The box has an initrd of its own, so Debian's need not be made.
+  # What is left out of packages is told by a hook: told by --dpkgopt, mmdebstrap starts Python for each of the first ones.
   # shellcheck disable=SC2016  # $1 is the hook's
-  INITRD=No TMPDIR=$tmp/mmdebstrap run_child mmdebstrap --mode=auto --variant=apt --format=null --skip=cleanup --verbose --architectures=amd64 \
+  INITRD=No TMPDIR=$tmp/mmdebstrap run_child mmdebstrap --mode=auto --variant=apt --format=null --skip=cleanup --verbose --architectures="$arch" \
     --include="$(paste -sd, "$tmp/packages")" \
     --aptopt="$tmp/apt.conf" --aptopt='APT::Install-Recommends "false"' \
-    --dpkgopt="$tmp/stage/dpkg.cfg" --dpkgopt=force-unsafe-io \
+    --aptopt='APT::Immediate-Configure "false"' --dpkgopt=force-unsafe-io \
+    --extract-hook='"$HALAB_STAGE/leave-out.sh" "$1"' \
     --customize-hook='"$HALAB_STAGE/customize.sh" "$1"' \
     "$suite" /dev/null "$tmp/sources.list" > >(watch_bootstrap) 2>&1 < /dev/null 9>&- ||
     fail 1 "building the root file system failed; the end of $log:" "$(tail -n 15 "$log"; explain_bootstrap)"
@@ -282,6 +303,10 @@ bootstrap() {
 check_lock() {
   local drift
   cp "$tmp/drop/packages" "$partial/packages"
+  if [ "$arch" != amd64 ]; then
+    [ "$locked" = no ] || fail 2 'packages.lock is of amd64'
+    return 0
+  fi
   [ -e "$here/packages.lock" ] || return 0
   drift=$(diff <(grep -v '^#' "$here/packages.lock") "$tmp/drop/packages" | sed -n 's/^</  locked:/p; s/^>/  built: /p' || true)
   [ -n "$drift" ] || return 0
@@ -307,7 +332,7 @@ describe() {
   printf '{"provider":"libvirt","format":"qcow2","virtual_size":%s}\n' "$disk_gib" > "$partial/metadata.json"
   {
     printf '{\n  "name": "%s",\n  "hash": "%s",\n  "source_date_epoch": %s,\n' "$box_name" "$hash" "$SOURCE_DATE_EPOCH"
-    printf '  "suite": "%s",\n  "cmdline": "%s",\n' "$suite" "$cmdline"
+    printf '  "suite": "%s",\n  "arch": "%s",\n  "cmdline": "%s",\n' "$suite" "$arch" "$cmdline"
     printf '  "bytes": { "box.img": %s, "vmlinuz": %s, "initrd.img": %s },\n' \
       "$(size_of "$partial/box.img")" "$(size_of "$partial/vmlinuz")" "$(size_of "$partial/initrd.img")"
     printf '  "sha256": { "box.img": "%s" },\n  "packages": {\n' "$(sha256sum < "$partial/box.img" | cut -d' ' -f1)"

@@ -108,15 +108,11 @@ clean() {
   rm -f "$root"/etc/apt/apt.conf.d/{00,99}mmdebstrap "$root"/etc/apt/sources.list.d/0000* "$root"/etc/dpkg/dpkg.cfg.d/99mmdebstrap
   rm -f "$root"/var/log/{alternatives.log,bootstrap.log,dpkg.log,fontconfig.log,apt/*}
   find "$root"/usr/share/man -mindepth 1 -type d -empty -delete
-  # Packages installed later leave out the same files.
-  cp "$HALAB_STAGE/dpkg.cfg" "$root"/etc/dpkg/dpkg.cfg.d/halab
-  chmod 0644 "$root"/etc/dpkg/dpkg.cfg.d/halab
 }
 
 take_kernel() {
   local version
   version=$(basename "$root"/usr/lib/modules/*)
-  in_guest depmod -a "$version"
   cp -L "$root/boot/vmlinuz-$version" "$HALAB_DROP/vmlinuz"
   make_initrd "$version"
   chmod 0644 "$HALAB_DROP"/{vmlinuz,initrd.img}

@@ -1,9 +1,10 @@
 #!/bin/bash
 # Packs the base box as a disk that boots by itself, for hypervisors that take no kernel from outside: the same root
-# file system, byte for byte but for /etc/fstab and a rule on the names of disks, behind GRUB, a kernel and an initrd.
+# file system, byte for byte but for /etc/fstab and a rule on the names of disks, behind a boot loader, a kernel and an
+# initrd. The loader is GRUB for a BIOS on amd64, and systemd-boot for UEFI on arm64.
 # Works as root and as an ordinary user; boots no machine, mounts nothing.
 #
-#   pack.sh --for virtualbox|vmware|libvirt --base FILE.box --hash HASH --output DIR [--work DIR]
+#   pack.sh --for virtualbox|vmware|libvirt|qemu --base FILE.box --hash HASH --output DIR [--work DIR]
 #
 # On stdout: `@@progress PERCENT TEXT` lines. The noise goes to stderr.
 # Exit: 0 packed, 1 failed, 2 wrong use, 3 this computer lacks something.
@@ -31,9 +32,9 @@ disk_id=68616c61
 drivers='sd_mod ahci ata_piix vmw_pvscsi mptspi virtio_blk virtio_scsi crc32c_generic ext4'
 
 kind='' base='' hash='' output='' work=/var/tmp
-tmp='' partial='' child='' mkimage=''
+tmp='' partial='' child='' mkimage='' arch=''
 
-usage() { sed -n '2,10s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; }
+usage() { sed -n '2,11s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; }
 
 fail() { # status, message…
   local status=$1; shift
@@ -55,21 +56,31 @@ parse_arguments() {
     esac
     shift
   done
-  case $kind in virtualbox|vmware|libvirt) ;; *) fail 2 "for which hypervisor? Say --for virtualbox, vmware or libvirt" ;; esac
+  case $kind in virtualbox|vmware|libvirt|qemu) ;; *) fail 2 "for which hypervisor? Say --for virtualbox, vmware, libvirt or qemu" ;; esac
   [ -n "$base" ] && [ -n "$hash" ] && [ -n "$output" ] || fail 2 'something is missing' "$(usage)"
 }
 
 # --- refusing early --------------------------------------------------------------------------------
+
+# For which processor the base box is.
+read_arch() {
+  [ -r "$base" ] || fail 3 "there is no base box $base"
+  arch=$(tar -xOf "$base" manifest.json | sed -n 's/^  "arch": "\(.*\)",$/\1/p') || fail 1 "the base box $base cannot be read"
+  [ "$arch" = amd64 ] || [ "$arch-$kind" = arm64-qemu ] || fail 2 "a base box for \"$arch\" cannot be packed for $kind"
+}
 
 need_tools() {
   local missing=() pair
   for pair in mke2fs:e2fsprogs debugfs:e2fsprogs qemu-img:qemu-utils tar:tar gzip:gzip; do
     command -v "${pair%%:*}" > /dev/null || missing+=("${pair##*:}")
   done
-  mkimage=$(command -v grub-mkimage || command -v grub2-mkimage || true)
-  [ -n "$mkimage" ] && [ -e "$(grub_folder)/boot.img" ] || missing+=(grub-pc-bin)
+  if [ "$arch" = amd64 ]; then
+    mkimage=$(command -v grub-mkimage || command -v grub2-mkimage || true)
+    [ -n "$mkimage" ] && [ -e "$(grub_folder)/boot.img" ] || missing+=(grub-pc-bin)
+  else
+    command -v mformat > /dev/null || missing+=(mtools)
+  fi
   [ ${#missing[@]} = 0 ] || fail 3 "these packages are missing: ${missing[*]}" "Install them: sudo apt-get install --no-install-recommends ${missing[*]}"
-  [ "$(uname -m)" = x86_64 ] || fail 3 "this is done by the box's own programs, which run on x86-64 alone"
 }
 
 # Where the parts of GRUB for a BIOS are: openSUSE has them elsewhere.
@@ -82,7 +93,6 @@ grub_folder() {
 }
 
 prepare() {
-  [ -r "$base" ] || fail 3 "there is no base box $base"
   base=$(cd "$(dirname "$base")" && pwd)/$(basename "$base")
   mkdir -p "$work" "$output" || fail 3 "cannot make $work and $output"
   work=$(cd "$work" && pwd)
@@ -158,6 +168,7 @@ make_initrd() {
   on_root -R "dump /usr/bin/busybox initrd/bin/busybox"
   on_root -R "dump $modules/modules.dep modules.dep"
   chmod 0755 initrd/bin/busybox
+  initrd/bin/busybox true 2> out || fail 3 "this is done by the box's own programs, which are for $arch and do not run here: $(cat out)" 'halab doctor says what to type.'
   install -m 0755 "$here/initrd-init" initrd/init
   driver_files modules.dep > files
   [ -s files ] || fail 1 'the base box has none of the drivers'
@@ -173,11 +184,11 @@ make_initrd() {
 }
 
 # GRUB with the kernel's start in it: no menu to wait for, and nothing to look up.
-make_boot() {
+make_boot_for_bios() {
   mkdir boot
   cp vmlinuz initrd.img boot/
   {
-    echo "linux (hd0,msdos1)/vmlinuz $(grep -v '^#' "$here/cmdline") $(console)"
+    echo "linux (hd0,msdos1)/vmlinuz $(cmdline)"
     echo 'initrd (hd0,msdos1)/initrd.img'
     echo boot
   } > start
@@ -185,31 +196,56 @@ make_boot() {
     biosdisk part_msdos ext2 linux
   [ $(($(stat -c %s core.img) / sector + 1)) -lt "$boot_start" ] || fail 1 'GRUB is larger than its place'
   E2FSPROGS_FAKE_TIME=$SOURCE_DATE_EPOCH mke2fs -q -F -t ext2 -L halab-boot -m 0 -U 6c616c61-6268-4261-a5e0-626f6f740000 \
-    -E 'hash_seed=6c616c61-6268-4261-a5e0-626f78626f78,root_owner=0:0' -d boot boot.ext2 $((boot_size / 2))k
+    -E 'hash_seed=6c616c61-6268-4261-a5e0-626f78626f78,root_owner=0:0' -d boot boot.part $((boot_size / 2))k
 }
 
-# A serial line that is not there would be written to all the same, a letter at a time.
-console() { if [ "$kind" = libvirt ]; then echo 'console=tty0 console=ttyS0,115200'; else echo 'console=tty0'; fi; }
+# A firmware that was told of no loader starts the one of this name (UEFI 2.10, 3.5.1.1), so a machine needs no variables
+# kept. The entry is as the Boot Loader Specification has it.
+make_boot_for_uefi() {
+  mkdir -p boot/EFI/BOOT boot/loader/entries
+  cp vmlinuz initrd.img boot/
+  on_root -R 'dump /usr/lib/systemd/boot/efi/systemd-bootaa64.efi boot/EFI/BOOT/BOOTAA64.EFI'
+  printf 'linux /vmlinuz\ninitrd /initrd.img\noptions %s\n' "$(cmdline)" > boot/loader/entries/halab.conf
+  find boot -exec touch --date="@$SOURCE_DATE_EPOCH" {} +
+  mformat -i boot.part -C -T "$boot_size" -h 64 -s 32 -N "$disk_id" -v HALAB-BOOT ::
+  TZ=UTC mcopy -i boot.part -s -m boot/* ::
+}
+
+# A serial line that is not there would be written to all the same, a letter at a time. An emulated TSC does not go back
+# with a checkpoint, which the HPET does.
+cmdline() {
+  local more='console=tty0'
+  case $arch-$kind in
+    amd64-libvirt) more='console=tty0 console=ttyS0,115200' ;;
+    amd64-qemu) more='console=ttyS0,115200 tsc=unstable' ;;
+    arm64-qemu) more='console=ttyAMA0' ;;
+  esac
+  echo "$(grep -v '^#' "$here/cmdline") $more"
+}
 
 # A number as four bytes, the lowest first, for printf.
 bytes() { printf '\\x%02x\\x%02x\\x%02x\\x%02x' $(($1 & 255)) $(($1 >> 8 & 255)) $(($1 >> 16 & 255)) $(($1 >> 24 & 255)); }
 
 # An entry of the partition table. Its cylinders and heads say "see the sectors", as everywhere today.
-entry() { # 80: to boot from; 00: not; start, size
-  printf '\\x%s\\xfe\\xff\\xff\\x83\\xfe\\xff\\xff%s%s' "$1" "$(bytes "$2")" "$(bytes "$3")"
+entry() { # 80: to boot from, 00: not; type; start; size
+  printf '\\x%s\\xfe\\xff\\xff\\x%s\\xfe\\xff\\xff%s%s' "$1" "$2" "$(bytes "$3")" "$(bytes "$4")"
 }
 
 # The table of partitions by hand: what writes one is not on every computer. boot.img looks for the rest of GRUB in the
-# sector after its own.
+# sector after its own. UEFI reads such a table too, and knows its partition by the type ef (UEFI 2.10, 5.2.2).
 make_disk() {
+  local type=ef
   truncate -s $(((root_start + root_size) * sector)) disk.raw
-  dd if="$(grub_folder)/boot.img" of=disk.raw bs=440 count=1 conv=notrunc status=none
+  if [ "$arch" = amd64 ]; then
+    type=83
+    dd if="$(grub_folder)/boot.img" of=disk.raw bs=440 count=1 conv=notrunc status=none
+    dd if=core.img of=disk.raw bs=$sector seek=1 conv=notrunc status=none
+  fi
   # shellcheck disable=SC2059  # a format made of bytes
-  printf "$(bytes 0x$disk_id)\\x00\\x00$(entry 80 $boot_start $boot_size)$(entry 00 $root_start "$root_size")" |
+  printf "$(bytes 0x$disk_id)\\x00\\x00$(entry 80 $type $boot_start $boot_size)$(entry 00 83 $root_start "$root_size")" |
     dd of=disk.raw bs=1 seek=440 conv=notrunc status=none
   printf '\x55\xaa' | dd of=disk.raw bs=1 seek=510 conv=notrunc status=none
-  dd if=core.img of=disk.raw bs=$sector seek=1 conv=notrunc status=none
-  dd if=boot.ext2 of=disk.raw bs=1M seek=$((boot_start / 2048)) conv=notrunc,sparse status=none
+  dd if=boot.part of=disk.raw bs=1M seek=$((boot_start / 2048)) conv=notrunc,sparse status=none
   run_child dd if=root.ext4 of=disk.raw bs=1M seek=$((root_start / 2048)) conv=notrunc,sparse status=none
   rm root.ext4
 }
@@ -222,7 +258,8 @@ convert() { # argument…
 }
 
 filled_in() { # template
-  sed -e "s|@DISK_BYTES@|$(((root_start + root_size) * sector))|" -e "s|@DATA_BYTES@|$data_bytes|" "$here/$1"
+  sed -e "s|@DISK_BYTES@|$(((root_start + root_size) * sector))|" -e "s|@DATA_BYTES@|$data_bytes|" \
+    -e "s|@QEMU_ARCH@|$([ "$arch" = amd64 ] && echo x86_64 || echo aarch64)|" "$here/$1"
 }
 
 make_files() {
@@ -246,6 +283,12 @@ make_files() {
       # In GiB, and no smaller than the disk is.
       echo "{\"provider\":\"libvirt\",\"architecture\":\"amd64\",\"format\":\"qcow2\",\"virtual_size\":$((((root_start + root_size) * sector >> 30) + 1))}" > metadata.json
       files='box.img' ;;
+    qemu)
+      convert -c -W -m 8 -f raw -O qcow2 -o compression_type=zstd disk.raw box.img
+      qemu-img convert -f raw -O qcow2 data.raw data.img
+      # vagrant-qemu takes libvirt's boxes, also those of their second format, which has several disks.
+      echo "{\"provider\":\"libvirt\",\"architecture\":\"$arch\",\"disks\":[{\"path\":\"box.img\"},{\"path\":\"data.img\"}]}" > metadata.json
+      files='box.img data.img' ;;
   esac
   rm disk.raw
 }
@@ -253,10 +296,10 @@ make_files() {
 # What the box is, for who is given it: which files with which sums, and the packages in it.
 describe() {
   local file
-  cp "$here/Vagrantfile.$kind" Vagrantfile
+  filled_in "Vagrantfile.$kind" > Vagrantfile
   files="metadata.json Vagrantfile $files"
   {
-    printf '{\n  "name": "halab/debian13",\n  "for": "%s",\n  "hash": "%s",\n  "sha256": {' "$kind" "$hash"
+    printf '{\n  "name": "halab/debian13",\n  "for": "%s",\n  "arch": "%s",\n  "hash": "%s",\n  "sha256": {' "$kind" "$arch" "$hash"
     for file in $files; do
       printf '%s\n    "%s": "%s"' "$([ "$file" = "${files%% *}" ] || echo ,)" "$file" "$(sha256sum < "$file" | cut -d' ' -f1)"
     done
@@ -267,6 +310,7 @@ describe() {
 
 pack_box() {
   local name=halab-debian13-$kind.box pressed=cat
+  [ "$arch" = amd64 ] || name=halab-debian13-$kind-$arch.box
   mv manifest.new manifest.json
   # The other disks are compressed inside.
   [ "$kind" != vmware ] || pressed='gzip -n'
@@ -291,6 +335,7 @@ main() {
   trap clean_up EXIT
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP
+  read_arch
   need_tools
   prepare
   progress 1 'unpacking the base box'
@@ -299,7 +344,7 @@ main() {
   change_root
   make_initrd
   progress 30 'writing the disk'
-  make_boot
+  if [ "$arch" = amd64 ]; then make_boot_for_bios; else make_boot_for_uefi; fi
   make_disk
   progress 45 'compressing the disk'
   make_files

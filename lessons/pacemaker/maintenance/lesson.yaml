@@ -19,7 +19,7 @@ start:
     - on: nodes
       run: |
         # As dpkg does it: the old file lives on, without a name, in the programs that use it.
-        library=/usr/lib/x86_64-linux-gnu/libc.so.6
+        library=/usr/lib/$(uname -m)-linux-gnu/libc.so.6
         cp --preserve=all $library $library.new
         mv $library.new $library
         mkdir -p /var/lib/halab
@@ -450,7 +450,7 @@ tasks:
       - what: the reboot of node1 (a newer library has come since)
         on: node1
         run: |
-          library=/usr/lib/x86_64-linux-gnu/libc.so.6
+          library=/usr/lib/$(uname -m)-linux-gnu/libc.so.6
           cp --preserve=all $library $library.new
           mv $library.new $library
 

@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { boxPort } from '../../lab/layout.ts';
-import { providerNames } from '../../lab/providers/names.ts';
+import { archNames, providerNames } from '../../lab/providers/names.ts';
 import { type Bind, json, port } from './kit.ts';
 
 /** What "halab box" takes, and its help. */
@@ -10,6 +10,7 @@ export function define(program: Command, bind: Bind): void {
     .command('build')
     .description('build it from Debian packages, unless it is built')
     .addOption(forProvider())
+    .addOption(arch())
     .option('--force', 'build it even so', false)
     .addOption(json())
     .action(bind(async () => (await import('../box.ts')).boxBuild));
@@ -18,6 +19,7 @@ export function define(program: Command, bind: Bind): void {
     .description('what is in it: packages with their versions, hashes, what it was made from')
     .argument('[file]', 'a box that came from elsewhere, in place of the one that was built')
     .addOption(forProvider())
+    .addOption(arch())
     .addOption(json())
     .addOption(
       new Option('--sbom', 'print a bill of materials, in the format CycloneDX 1.6')
@@ -30,6 +32,7 @@ export function define(program: Command, bind: Bind): void {
     .description('copy it to a file, or into a folder, for another computer')
     .argument('<file>')
     .addOption(forProvider())
+    .addOption(arch())
     .addOption(json())
     .action(bind(async () => (await import('../box.ts')).boxExport));
   box
@@ -55,6 +58,11 @@ export function define(program: Command, bind: Bind): void {
 }
 
 const forProvider = (): Option =>
-  new Option('--for <provider>', 'where its machines are to run')
-    .choices(providerNames)
-    .default('rootless');
+  new Option('--for <provider>', 'where its machines are to run, if not as is usual here').choices(
+    providerNames,
+  );
+
+const arch = (): Option =>
+  new Option('--arch <processor>', 'for which processor; arm64 is for qemu alone').choices(
+    archNames,
+  );

@@ -1,6 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { flavours } from '../../course/flavours.ts';
 import { machineMemory } from '../../lab/layout.ts';
+import { providerNames } from '../../lab/providers/names.ts';
 import type { ExitCode } from '../../system/errors.ts';
 
 /** What a command's function is given besides its own arguments. */
@@ -54,4 +55,13 @@ export const commandCalled = (program: Command, words: readonly string[]): Comma
   words.reduce<Command | undefined>(
     (at, word) => at?.commands.find((one) => one.name() === word),
     program,
+  );
+
+export const provider = (): Option =>
+  new Option('--provider <name>', 'where the machines run').choices(providerNames);
+
+export const boxSource = (): Option =>
+  new Option(
+    '--box <source>',
+    'make them from a box that was built elsewhere: a file, a URL, or where "halab box serve" runs (ADDRESS or NAME:PORT)',
   );

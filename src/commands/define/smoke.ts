@@ -1,7 +1,16 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { usualCourse } from '../../lab/layout.ts';
 import type { ReportWanted } from '../../smoke/reports.ts';
-import { type Bind, flavour, machineCount, memory, shard, wholeNumber } from './kit.ts';
+import {
+  type Bind,
+  boxSource,
+  flavour,
+  machineCount,
+  memory,
+  provider,
+  shard,
+  wholeNumber,
+} from './kit.ts';
 
 const formats = ['tap', 'junit', 'json'] as const;
 const usualReports: readonly ReportWanted[] = [{ format: 'tap', file: null }];
@@ -59,6 +68,8 @@ export function define(program: Command, bind: Bind): void {
         .argParser(reportsWith),
     )
     .addOption(machineCount().default(3))
+    .addOption(provider())
+    .addOption(boxSource())
     .addOption(memory())
     .option('--keep', 'leave the machines when done', false)
     .addOption(

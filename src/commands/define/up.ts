@@ -1,6 +1,5 @@
-import { type Command, Option } from 'commander';
-import { providerNames } from '../../lab/providers/names.ts';
-import { type Bind, json, machineCount, memory, wholeNumber } from './kit.ts';
+import type { Command } from 'commander';
+import { type Bind, boxSource, json, machineCount, memory, provider, wholeNumber } from './kit.ts';
 
 /** What "halab up" takes, and its help. */
 export function define(program: Command, bind: Bind): void {
@@ -12,11 +11,8 @@ export function define(program: Command, bind: Bind): void {
       'what is learned in a new lab: a name of halab courses, or ./FOLDER or FILE.tar.gz',
     )
     .addOption(machineCount())
-    .addOption(new Option('--provider <name>', 'where the machines run').choices(providerNames))
-    .option(
-      '--box <source>',
-      'make them from a box that was built elsewhere: a file, a URL, or where "halab box serve" runs (ADDRESS or NAME:PORT)',
-    )
+    .addOption(provider())
+    .addOption(boxSource())
     .option('--sha256 <hash>', 'what the SHA-256 of that box must be')
     .addOption(memory())
     .option('--cpus <count>', 'CPUs of each machine', wholeNumber)

@@ -1,8 +1,27 @@
+import { accelerators } from '../../lab/accelerator.ts';
+import type { Arch } from '../../lab/providers/names.ts';
+import type { Runner } from '../../system/run.ts';
 import type { Computer } from '../computer.ts';
-import { type Examination, firstLine, started } from '../examination.ts';
+import { archOf, type Examination, firstLine, isNative, started } from '../examination.ts';
 import type { Fix } from '../findings.ts';
 import { containerStart } from '../fix-of.ts';
 import type { KvmResult } from '../kvm.ts';
+
+/** Whether a guest is started to find out if KVM works: halab has one for Intel and AMD. */
+export const isTriedByGuest = (computer: Pick<Computer, 'platform'>, arch: Arch): boolean =>
+  computer.platform === 'linux' && arch === 'amd64';
+
+/** Elsewhere the system is believed. For macOS: Apple's documentation of Hypervisor, "Supported hardware". */
+export async function acceleratorByAsking(
+  run: Runner,
+  computer: Pick<Computer, 'platform' | 'arch' | 'kvm'>,
+  arch: Arch,
+): Promise<keyof typeof accelerators> {
+  if (!isNative(computer, arch)) return 'qemu';
+  if (computer.platform !== 'darwin') return computer.kvm === 'there' ? 'kvm' : 'qemu';
+  const { stdout } = await run(['sysctl', '-n', 'kern.hv_support']);
+  return stdout.trim() === '1' ? 'hvf' : 'qemu';
+}
 
 export const acceleration: Examination = async ({ run, options, computer, senses }) => {
   const rest = {
@@ -10,6 +29,18 @@ export const acceleration: Examination = async ({ run, options, computer, senses
     title: 'Hardware acceleration',
     needed: 'KVM, for speed only',
   };
+  const arch = archOf({ options, computer });
+  if (!isTriedByGuest(computer, arch)) {
+    const found = await acceleratorByAsking(run, computer, arch);
+    const own = { ...rest, needed: "the processor's own, for speed only", fix: null };
+    return found === 'qemu'
+      ? {
+          ...own,
+          status: 'warning',
+          found: `none for ${arch}. Software emulation works, several times slower`,
+        }
+      : { ...own, status: 'ok', found: `${accelerators[found].title} is there` };
+  }
   const version = await run(['qemu-system-x86_64', '--version']);
   if (!started(version)) {
     return { ...rest, status: 'warning', found: 'not tried: there is no QEMU yet', fix: null };

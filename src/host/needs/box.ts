@@ -3,7 +3,14 @@ import { buildFolder } from '../../system/build-place.ts';
 import { vagrantFolder } from '../../system/paths.ts';
 import { pasteable } from '../../system/quote.ts';
 import { idsNeeded } from '../computer.ts';
-import { type Examination, type ExamineOptions, firstLine, started } from '../examination.ts';
+import {
+  archOf,
+  type Examination,
+  type ExamineOptions,
+  firstLine,
+  isNative,
+  started,
+} from '../examination.ts';
 import { installFix, listed } from '../fix-of.ts';
 import type { Part } from '../packages.ts';
 
@@ -34,6 +41,26 @@ export const boxTools: Examination = async ({ run, os, computer }) => {
   };
 };
 
+/** The scripts of a box's packages run while it is built. For another processor the kernel must hand them to an emulator. */
+export const emulator: Examination = async (host) => {
+  const arch = archOf(host);
+  if (isNative(host.computer, arch)) return null;
+  const asked = await host.run(['arch-test', arch]);
+  const rest = {
+    id: 'box-emulator',
+    title: 'Emulator that builds the box',
+    needed: `a way to run programs for ${arch}, since there is no box yet`,
+  };
+  return asked.exitCode === 0
+    ? { ...rest, status: 'ok', found: `programs for ${arch} run`, fix: null }
+    : {
+        ...rest,
+        status: 'missing',
+        found: started(asked) ? `programs for ${arch} do not run` : 'no arch-test',
+        fix: installFix(['qemu-user'], host.os),
+      };
+};
+
 /** Where distributions have the tool that puts GRUB together, and its parts for a BIOS. */
 const placesOfGrub = [
   '/usr/bin/grub-mkimage',
@@ -43,14 +70,19 @@ const placesOfGrub = [
 ];
 
 /** What makes a disk boot by itself. A computer with UEFI may have GRUB, and not its parts for a BIOS. */
-export const bootLoader: Examination = async ({ run, os }) => {
-  const [grub, qemuImg] = await Promise.all([
-    run(['ls', ...placesOfGrub]),
+export const bootLoader: Examination = async (host) => {
+  const { run, os } = host;
+  const byBios = archOf(host) === 'amd64';
+  const [loader, qemuImg] = await Promise.all([
+    run(byBios ? ['ls', ...placesOfGrub] : ['mformat', '--version']),
     run(['qemu-img', '--version']),
   ]);
-  const hasGrub = ['mkimage', 'boot.img'].every((part) => grub.stdout.includes(part));
+  const isThere = byBios
+    ? ['mkimage', 'boot.img'].every((part) => loader.stdout.includes(part))
+    : started(loader);
+  const called = byBios ? 'GRUB for a BIOS' : 'mtools';
   const lacks: Part[] = [
-    ...(hasGrub ? [] : (['grub'] as const)),
+    ...(isThere ? [] : ([byBios ? 'grub' : 'mtools'] as const)),
     ...(started(qemuImg) ? [] : (['qemu-img'] as const)),
   ];
   return {
@@ -59,24 +91,24 @@ export const bootLoader: Examination = async ({ run, os }) => {
     status: lacks.length === 0 ? 'ok' : 'missing',
     found:
       lacks.length === 0
-        ? 'GRUB for a BIOS, and qemu-img'
-        : `no ${listed(lacks.map((part) => (part === 'grub' ? 'GRUB for a BIOS' : part)))}`,
-    needed: 'GRUB for a BIOS, and qemu-img, since there is no box yet',
+        ? `${called}, and qemu-img`
+        : `no ${listed(lacks.map((part) => (part === 'grub' ? called : part)))}`,
+    needed: `${called}, and qemu-img, since there is no box yet`,
     fix: lacks.length === 0 ? null : installFix(lacks, os),
   };
 };
 
 /** Where no box can be built, one is brought from a computer that can. */
-export const boxFromElsewhere: Examination = ({ options: { provider } }) => ({
+export const boxFromElsewhere: Examination = (host) => ({
   id: 'box',
   title: 'Box for the machines',
   status: 'missing',
   found: 'there is none here',
   needed: 'a box that halab has built on a Linux computer',
   fix: {
-    explain: `On a Linux computer with an Intel or AMD processor, "halab box build --for ${provider}" builds it and says which file it is. Bring that file here.`,
+    explain: `On a Linux computer, "halab box build --for ${host.options.provider}${host.options.provider === 'qemu' ? ` --arch ${archOf(host)}` : ''}" builds it and says which file it is. Bring that file here.`,
     packages: [],
-    commands: [`halab up --provider ${provider} --box FILE`],
+    commands: [`halab up --provider ${host.options.provider} --box FILE`],
   },
 });
 

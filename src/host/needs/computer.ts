@@ -40,12 +40,11 @@ export const processor: Examination = ({ computer: { arch } }) =>
         title: 'Processor',
         status: 'missing',
         found: arch,
-        needed: 'an Intel or AMD processor, for which the box is',
+        needed: 'an Intel or AMD processor, for machines of this kind',
         fix: {
-          explain:
-            'Use another computer. A rented one with Debian 13 will do: halab needs no desktop, and no hypervisor below it.',
+          explain: 'Use QEMU on this computer.',
           packages: [],
-          commands: [],
+          commands: ['halab doctor --provider qemu'],
         },
       };
 

@@ -1,3 +1,4 @@
+import { usualProvider } from '../../lab/providers/index.ts';
 import {
   type Examination,
   type Host,
@@ -24,9 +25,9 @@ export const platform: Examination = async (host) => {
       found: os.name,
       needed: `Linux, for machines of the kind "${options.provider}"`,
       fix: {
-        explain: 'Use VirtualBox on this computer.',
+        explain: `Use ${computer.arch === 'x64' ? 'VirtualBox' : 'QEMU'} on this computer.`,
         packages: [],
-        commands: ['halab doctor --provider virtualbox'],
+        commands: [`halab doctor --provider ${usualProvider(computer.platform, computer.arch)}`],
       },
     };
   const found = hostInWords(os, computer.surroundings);

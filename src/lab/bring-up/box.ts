@@ -22,12 +22,15 @@ const homeOf = (lab: Lab): string =>
 export const chooseBox: BringUpStep = async (lab, options) => {
   // Machines that the user's own Vagrant has made need their box no more, whichever it was.
   if (!kindOf(lab).needs.ownVagrant && lab.record.complete) return lab;
-  const wanted = wantedBox(lab.record.provider);
+  const wanted = wantedBox(lab.record.provider, lab.record.arch);
   const { box: made } = lab.record;
   if (made === '' || made === wanted.name) {
     // What is there, or Vagrant has, needs no building, nor the internet that a build needs.
     if (!isAdded(wanted, homeOf(lab)) && !isBuilt(wanted)) await buildAlone(wanted, options);
-  } else if (!isAdded({ name: made }, homeOf(lab)) && keptBox(made, lab.record.provider) === null) {
+  } else if (
+    !isAdded({ name: made }, homeOf(lab)) &&
+    keptBox(made, lab.record.provider, lab.record.arch) === null
+  ) {
     throw new HalabError('The base box that this lab was made from is gone.', {
       reason: `It was ${made}, of another version of halab. This version makes ${wanted.name}.`,
       next: 'Make the lab anew (your progress goes with the old one): halab destroy, then halab up',
@@ -55,15 +58,14 @@ async function buildAlone(box: Box, options: BringUpOptions): Promise<void> {
 
 /** Gives the box to Vagrant, unless Vagrant has it. */
 export const addBox: BringUpStep = async (lab, options) => {
-  const { box: name, provider } = lab.record;
+  const { box: name, provider, arch } = lab.record;
   if (isAdded({ name }, homeOf(lab))) return lab;
-  const box = keptBox(name, provider);
+  const box = keptBox(name, provider, arch);
   if (box === null) return lab;
   const title = 'Giving the box to Vagrant';
   await inStep(options.emit, { step: 'box-add', title, estimateSeconds: 20 }, async () => {
     await verifyBox(box, options.signal);
-    const { provider: called } = kindOf(lab).vagrantWay(lab);
-    const args = ['box', 'add', '--force', '--provider', called, '--name', box.name, box.file];
+    const args = ['box', 'add', '--force', '--name', box.name, box.file];
     const log = 'vagrant-box-add.log';
     const outcome = await providerIn(lab, options).vagrant(args, { log, signal: options.signal });
     if (outcome.exitCode !== 0) {

@@ -13,14 +13,14 @@ import { endConnections } from '../ssh.ts';
 import { saysLocked, type VagrantLine, type VagrantOutcome, vagrantError } from '../vagrant.ts';
 import { type BringUpOptions, type BringUpStep, interruptedOr, providerIn } from './work.ts';
 
-/** Powers machines off that ran on when libvirt lost them. */
+/** Powers machines off that ran on when their hypervisor lost them. */
 export const endStrays: BringUpStep = async (lab, options) => {
   const strays = await providerIn(lab, options).endStrays();
   if (strays.length > 0) {
     options.emit({
       type: 'note',
       code: 'strays-ended',
-      text: `Powered off ${strays.join(', ')}: they ran on, and libvirt's files about them were gone.`,
+      text: `Powered off ${strays.join(', ')}: they ran on, and the hypervisor's files about them were gone.`,
     });
   }
   return lab;
@@ -88,7 +88,7 @@ async function forgetHostKey(lab: Lab, machine: string, run: Runner): Promise<vo
 const milestones: readonly [RegExp, string][] = [
   [/Uploading base box|Creating image/, 'copying the disk'],
   [/Creating domain/, 'making the machine'],
-  [/Starting domain|Booting VM/, 'turning it on'],
+  [/Starting domain|Starting the instance|Booting VM/, 'turning it on'],
   [/Waiting for (machine|domain)|Waiting for domain to get/, 'booting'],
   [/Machine booted and ready/, 'booted'],
   [/Running provisioner/, 'setting it up'],

@@ -110,7 +110,7 @@ export interface Hands {
 /** What a kind of machines needs of the computer; the doctor looks at it. */
 export interface Needs {
   /** What runs the machines: the system's own, or a libvirt that a lab has for itself. */
-  readonly hypervisor: 'lab-libvirt' | 'system-libvirt' | 'virtualbox' | 'vmware';
+  readonly hypervisor: 'lab-libvirt' | 'system-libvirt' | 'virtualbox' | 'vmware' | 'qemu';
   /** Where it can be had. */
   readonly platform: 'linux' | 'any';
   /** Whether halab keeps a home of Vagrant's for them, with its box, apart from the user's own. */
@@ -125,7 +125,7 @@ export interface ProviderKind {
   readonly ownNetwork: boolean;
   /** Whether dispose() removes the machines too when Vagrant is at a loss. */
   readonly removesAlone: boolean;
-  /** Whether QEMU runs the machines, with KVM or without: a bring-up finds out which, and the lab's record keeps it. */
+  /** Whether QEMU runs the machines, with the processor's help or without: a bring-up finds out which, and the lab's record keeps it. */
   readonly byQemu: boolean;
   /** How Vagrant is called for a lab. */
   vagrantWay(lab: Lab): VagrantWay;

@@ -18,7 +18,8 @@ import {
   switchingsOf,
   whyNoPowerSwitch,
 } from '../../../src/lab/providers/rootless/power-switch.ts';
-import { commandLine, ownProcesses } from '../../../src/system/linux-processes.ts';
+import { commandLine } from '../../../src/system/command-line.ts';
+import { ownProcesses } from '../../../src/system/linux-processes.ts';
 import { vagrantHome } from '../../../src/system/paths.ts';
 import { readMark } from '../../../src/system/process.ts';
 import { textOf } from '../../../src/system/read-file.ts';

@@ -3,13 +3,11 @@ import { join } from 'node:path';
 import { makeRunFolder } from '../../../system/own-folder.ts';
 import { makeFolder, vagrantHome } from '../../../system/paths.ts';
 import type { Lab } from '../../lab.ts';
+import { cableFolder } from '../lan/switch-process.ts';
 import { writeDaemonConfig } from './libvirt.ts';
 
 /** Where libvirt keeps the machines' disks. */
 export const poolFolder = (lab: Lab): string => join(lab.folder, 'images');
-
-/** Where the machines' QEMUs listen for the switch: a socket a machine, of the machine's name. */
-export const cableFolder = (lab: Lab): string => join(lab.runFolder, 'sw');
 
 /** Where the nodes' QEMUs listen for the power switch, and what that is told. */
 export const powerFolder = (lab: Lab): string => join(lab.runFolder, 'power');

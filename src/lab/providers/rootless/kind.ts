@@ -1,6 +1,7 @@
 import { bootFiles } from '../../box.ts';
+import { cableFolder } from '../lan/switch-process.ts';
 import type { ProviderKind } from '../provider.ts';
-import { cableFolder, plainPath } from './folders.ts';
+import { plainPath } from './folders.ts';
 import { powerLines } from './power-switch.ts';
 import { rootlessCapabilities, rootlessProvider } from './provider.ts';
 import { rootlessWay } from './way.ts';

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { commandLine } from '../../../system/linux-processes.ts';
+import { commandLine } from '../../../system/command-line.ts';
 import type { Lab } from '../../lab.ts';
+import type { ProcessControl } from '../own-process.ts';
+import { readPid } from '../pid-file.ts';
 import type { Hypervisor } from './hypervisor.ts';
 import { domainName } from './libvirt.ts';
-import type { ProcessControl } from './own-process.ts';
-import { readPid } from './pid-file.ts';
 import { powerLines } from './power-switch.ts';
 
 /** What libvirt calls this end of a machine's second serial port in QEMU. */

@@ -5,9 +5,9 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { appendToLog } from '../../../system/log-file.ts';
+import { endWithFolder, noteAtWork } from '../own-program.ts';
 import { clockCommand, sleepWatch } from './after-sleep.ts';
 import { isDeaf, type Member, switchingsIn } from './fence-virtd.ts';
-import { endWithFolder, noteAtWork } from './own-program.ts';
 
 const [pidFile = '', log = '', members = '[]', domains = '[]', ...command] = process.argv.slice(2);
 

@@ -6,11 +6,17 @@ import { vagrantHome } from '../../../system/paths.ts';
 import { jsonIn, textOf } from '../../../system/read-file.ts';
 import { bootFiles } from '../../box.ts';
 import { type Lab, labFiles } from '../../lab.ts';
+import {
+  endOwn,
+  isAtWork,
+  type OwnProcess,
+  type ProcessControl,
+  startOwn,
+} from '../own-process.ts';
 import type { Switching } from '../provider.ts';
 import { fenceVirtdConfig, type Member, tellingLevel } from './fence-virtd.ts';
 import { powerFolder } from './folders.ts';
 import { asSessionUser, domainName, libvirtEnvironment } from './libvirt.ts';
-import { endOwn, isAtWork, type OwnProcess, type ProcessControl, startOwn } from './own-process.ts';
 
 /**
  * The power switch of a lab, through which its nodes fence each other: each has a serial line to Debian's fence_virtd,

@@ -1,9 +1,14 @@
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { HalabError } from '../../../system/errors.ts';
+import { describeFailure } from '../../../system/local-runner.ts';
 import { onEach } from '../../../system/on-each.ts';
+import type { Runner } from '../../../system/run.ts';
+import type { Lab } from '../../lab.ts';
+import { cableFolder } from '../lan/switch-process.ts';
 import type { PowerState, Provider } from '../provider.ts';
 import type { Hypervisor } from './hypervisor.ts';
-import { domainName } from './libvirt.ts';
-import { assureCable } from './switch-process.ts';
+import { domainName, runVirsh } from './libvirt.ts';
 
 /** What virsh is told to do to a machine, by the state that it is in; in other states, nothing. */
 type Verbs = Readonly<Partial<Record<PowerState, string>>>;
@@ -62,4 +67,23 @@ export function powerOf({
       );
     },
   };
+}
+
+/**
+ * Makes sure that a machine's cable leads to this switch.
+ * @throws HalabError when an older halab made it for another one.
+ */
+async function assureCable(lab: Lab, run: Runner, machine: string): Promise<void> {
+  const defined = await runVirsh(lab, run, ['dumpxml', '--inactive', domainName(machine)]);
+  if (defined.exitCode !== 0) {
+    throw new HalabError(`The definition of ${machine} cannot be read.`, {
+      reason: describeFailure(defined),
+      next: 'Try again: halab up',
+    });
+  }
+  if (defined.stdout.includes(`path=${join(cableFolder(lab), machine)}`)) return;
+  throw new HalabError(`${machine} has no cable to the switch of this halab.`, {
+    reason: 'An older halab made this lab, for another kind of switch.',
+    next: `Make the lab anew (your progress goes with the old one): halab destroy --lab ${lab.record.name}, then halab up`,
+  });
 }

@@ -1,17 +1,18 @@
 import { type Lab, labExists, readLab } from '../../lab.ts';
+import { onLoopback } from '../../ports.ts';
+import { switchProcess } from '../lan/switch-process.ts';
+import type { ProcessControl } from '../own-process.ts';
 import type { Capabilities, Hands, MachineProvider } from '../provider.ts';
 import { agentShell } from './agent.ts';
 import { cablesOf } from './cables.ts';
 import { areFoldersPrepared, prepareFolders } from './folders.ts';
 import { hypervisorOf } from './hypervisor.ts';
 import { lostLines, mendLines } from './lost-lines.ts';
-import type { ProcessControl } from './own-process.ts';
 import { changePort } from './ports.ts';
 import { powerOf } from './power.ts';
 import { powerSwitch, switchingsOf, whyNoPowerSwitch } from './power-switch.ts';
 import { dispose, endStrays, removeOrphans } from './remains.ts';
 import { snapshotsOf } from './snapshots.ts';
-import { switchProcess } from './switch-process.ts';
 import { rootlessWay } from './way.ts';
 
 export const rootlessCapabilities: Capabilities = {
@@ -70,13 +71,7 @@ export function rootlessProvider(
     removeOrphans: () => removeOrphans(hypervisor),
     dispose: () => dispose(hypervisor, [fencer, lan]),
     vagrant: (args, options) => vagrant(lab, rootlessWay(lab), args, options),
-    addresses: async () =>
-      Object.fromEntries(
-        lab.machines.map(({ name }) => [
-          name,
-          { host: '127.0.0.1', port: lab.record.ports[name] ?? 0 },
-        ]),
-      ),
+    addresses: async () => onLoopback(lab.record.ports),
     changePort: (machine, ports) => changePort(lab, run, machine, ports),
   };
 }

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { removeRunFolder } from '../../../system/own-folder.ts';
 import { endProcess, sendSignal } from '../../../system/process.ts';
 import type { Lab } from '../../lab.ts';
+import type { ProcessControl } from '../own-process.ts';
 import { poolFolder } from './folders.ts';
 import type { Hypervisor } from './hypervisor.ts';
 import { domainName } from './libvirt.ts';
-import type { ProcessControl } from './own-process.ts';
 import { daemonPids, daemonsOf, runningMachines } from './strays.ts';
 
 /** What is left of machines and daemons after an accident, and after the lab itself: found and removed. */

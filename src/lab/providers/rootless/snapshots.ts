@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { HalabError } from '../../../system/errors.ts';
 import { describeFailure } from '../../../system/local-runner.ts';
 import { onEach } from '../../../system/on-each.ts';
+import type { ProcessControl } from '../own-process.ts';
 import type { Provider } from '../provider.ts';
 import type { Cables } from './cables.ts';
 import { poolFolder } from './folders.ts';
 import type { Hypervisor } from './hypervisor.ts';
 import { domainName } from './libvirt.ts';
-import type { ProcessControl } from './own-process.ts';
 
 type Snapshots = Pick<
   Provider,

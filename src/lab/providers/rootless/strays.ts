@@ -1,13 +1,9 @@
 import { join } from 'node:path';
-import {
-  commandLine,
-  environmentOf,
-  isRunning,
-  ownProcesses,
-} from '../../../system/linux-processes.ts';
+import { isRunning, processesRunning } from '../../../system/command-line.ts';
+import { environmentOf, ownProcesses } from '../../../system/linux-processes.ts';
 import type { Lab } from '../../lab.ts';
+import { readPid } from '../pid-file.ts';
 import { domainName, sessionDaemons } from './libvirt.ts';
-import { readPid } from './pid-file.ts';
 
 /** The daemons that work for this lab, by the environment that they were given. */
 export const daemonsOf = (lab: Lab): number[] =>
@@ -23,9 +19,7 @@ export const daemonPids = (lab: Lab): (number | null)[] =>
 
 /** The QEMU processes whose sockets lie in the lab's run folder, whether libvirt knows of them or not. */
 export function runningMachines(lab: Lab): { pid: number; machine: string }[] {
-  return ownProcesses().flatMap((pid) => {
-    if (!isRunning(pid, 'qemu-system')) return [];
-    const words = commandLine(pid);
+  return processesRunning('qemu-system').flatMap(({ pid, words }) => {
     if (!words.some((word) => word.includes(`${lab.runFolder}/`))) return [];
     const machine = lab.machines.find(({ name }) =>
       words.some((word) => word.startsWith(`guest=${domainName(name)},`)),

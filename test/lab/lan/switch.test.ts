@@ -3,7 +3,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { type Switch, startSwitch } from '../../../src/lab/providers/rootless/switch.ts';
+import { type Switch, startSwitch } from '../../../src/lab/providers/lan/switch.ts';
 import { until } from '../../patience.ts';
 
 /** A machine's QEMU as the switch meets it: it listens on a socket, takes one client, and frames what it sends by length. */

@@ -5,13 +5,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Lab, newRecord, writeLab } from '../../../src/lab/lab.ts';
-import { cableFolder, prepareFolders } from '../../../src/lab/providers/rootless/folders.ts';
 import {
+  cableFolder,
   endSwitch,
   isSwitchAtWork,
   startSwitch,
-} from '../../../src/lab/providers/rootless/switch-process.ts';
-import { isRunning } from '../../../src/system/linux-processes.ts';
+} from '../../../src/lab/providers/lan/switch-process.ts';
+import { prepareFolders } from '../../../src/lab/providers/rootless/folders.ts';
+import { isRunning } from '../../../src/system/command-line.ts';
 import { removeRunFolder } from '../../../src/system/own-folder.ts';
 import { isStopped, markOf, markWord, readMark } from '../../../src/system/process.ts';
 import { buildPrograms } from '../../built.ts';
@@ -29,7 +30,7 @@ let connections = 0;
 const given = process.env.HALAB_HOME;
 
 beforeAll(async () => {
-  built = await buildPrograms({ 'switch-program': 'src/lab/providers/rootless/switch-program' });
+  built = await buildPrograms({ 'switch-program': 'src/lab/providers/lan/switch-program' });
 });
 afterAll(() => rmSync(built, { recursive: true }));
 

@@ -1,18 +1,22 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { HalabError } from '../../../system/errors.ts';
-import { commandLine, isRunning } from '../../../system/linux-processes.ts';
-import { describeFailure } from '../../../system/local-runner.ts';
+import { commandLine, isRunning } from '../../../system/command-line.ts';
 import { endProcess } from '../../../system/process.ts';
-import type { Runner } from '../../../system/run.ts';
 import { type Lab, labFiles } from '../../lab.ts';
-import { cableFolder } from './folders.ts';
-import { domainName, runVirsh } from './libvirt.ts';
-import { endOwn, isAtWork, type OwnProcess, type ProcessControl, startOwn } from './own-process.ts';
-import { readPid } from './pid-file.ts';
+import {
+  endOwn,
+  isAtWork,
+  type OwnProcess,
+  type ProcessControl,
+  startOwn,
+} from '../own-process.ts';
+import { readPid } from '../pid-file.ts';
 
 /** The lab's switch as a process of its own. */
+
+/** Where the machines' QEMUs listen for the switch: a socket a machine, of the machine's name. */
+export const cableFolder = (lab: Lab): string => join(lab.runFolder, 'sw');
 
 const usualProgram = fileURLToPath(new URL('./switch-program.js', import.meta.url));
 
@@ -54,22 +58,3 @@ export const switchProcess: ProcessControl = {
   isAtWork: isSwitchAtWork,
   end: endSwitch,
 };
-
-/**
- * Makes sure that a machine's cable leads to this switch.
- * @throws HalabError when an older halab made it for another one.
- */
-export async function assureCable(lab: Lab, run: Runner, machine: string): Promise<void> {
-  const defined = await runVirsh(lab, run, ['dumpxml', '--inactive', domainName(machine)]);
-  if (defined.exitCode !== 0) {
-    throw new HalabError(`The definition of ${machine} cannot be read.`, {
-      reason: describeFailure(defined),
-      next: 'Try again: halab up',
-    });
-  }
-  if (defined.stdout.includes(`path=${join(cableFolder(lab), machine)}`)) return;
-  throw new HalabError(`${machine} has no cable to the switch of this halab.`, {
-    reason: 'An older halab made this lab, for another kind of switch.',
-    next: `Make the lab anew (your progress goes with the old one): halab destroy --lab ${lab.record.name}, then halab up`,
-  });
-}

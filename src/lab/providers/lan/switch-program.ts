@@ -1,7 +1,7 @@
 // The program of a lab's switch: `node switch-program.js PIDFILE SOCKET ...`. It lives as long as the lab, whatever
 // becomes of the halab that started it; `kill` ends it.
 
-import { endWithFolder, noteAtWork } from './own-program.ts';
+import { endWithFolder, noteAtWork } from '../own-program.ts';
 import { startSwitch } from './switch.ts';
 
 const [pidFile = '', ...sockets] = process.argv.slice(2);

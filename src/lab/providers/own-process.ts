@@ -2,10 +2,10 @@ import { spawn } from 'node:child_process';
 import { closeSync, rmSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import writeFileAtomic from 'write-file-atomic';
-import { HalabError } from '../../../system/errors.ts';
-import { commandLine, isRunning, ownProcesses } from '../../../system/linux-processes.ts';
-import { openLogFile } from '../../../system/log-file.ts';
-import { makeFolder } from '../../../system/paths.ts';
+import { commandLine, isRunning, processesRunning } from '../../system/command-line.ts';
+import { HalabError } from '../../system/errors.ts';
+import { openLogFile } from '../../system/log-file.ts';
+import { makeFolder } from '../../system/paths.ts';
 import {
   endProcess,
   isStill,
@@ -13,9 +13,9 @@ import {
   markOf,
   markWord,
   readMark,
-} from '../../../system/process.ts';
-import { waitFor } from '../../../system/waiting.ts';
-import type { Lab } from '../../lab.ts';
+} from '../../system/process.ts';
+import { waitFor } from '../../system/waiting.ts';
+import type { Lab } from '../lab.ts';
 
 /** A process that a lab has of its own. It outlives the halab that starts it, and there is never a second one. */
 export interface OwnProcess {
@@ -52,14 +52,26 @@ const lockedCode = 75;
  * (tmpfiles.d(5), Age).
  */
 export const locking = (folder: string, command: readonly string[]): string[] => [
+  ...(process.platform === 'linux' ? byFlock : byPerl),
+  folder,
+  ...command,
+];
+
+const byFlock = [
   'flock',
   '--exclusive',
   '--nonblock',
   '--no-fork',
   '--conflict-exit-code',
   String(lockedCode),
-  folder,
-  ...command,
+];
+
+/** macOS has Perl in its place. With $^F the file stays open in the program that Perl becomes (perlvar). */
+const byPerl = [
+  'perl',
+  '-MFcntl=:flock',
+  '-e',
+  `$^F = 255; open(my $folder, "<", shift) or die "$!\\n"; flock($folder, LOCK_EX | LOCK_NB) or exit ${lockedCode}; exec { $ARGV[0] } @ARGV or die "$!\\n"`,
 ];
 
 /**
@@ -132,7 +144,9 @@ function launch(own: OwnProcess): Launched {
   const launched: Launched = { end: null };
   child.once('error', (error: NodeJS.ErrnoException) => {
     launched.end =
-      error.code === 'ENOENT' ? `There is no ${locker}, of util-linux.` : error.message;
+      error.code === 'ENOENT'
+        ? `There is no ${locker}${locker === 'flock' ? ', of util-linux' : ''}.`
+        : error.message;
   });
   child.once('exit', (code, signal) => {
     launched.end = code ?? `It was ended by ${signal}.`;
@@ -150,7 +164,10 @@ export function isAtWork(own: OwnProcess): boolean {
 }
 
 /** All processes that are this one, whatever became of their files. */
-const processesOf = (own: OwnProcess): number[] => ownProcesses().filter((pid) => isOwn(own, pid));
+const processesOf = (own: OwnProcess): number[] =>
+  processesRunning(basename(own.program, '.js')).flatMap(({ pid, words }) =>
+    words.includes(own.pidFile) ? [pid] : [],
+  );
 
 export async function endOwn(own: OwnProcess): Promise<void> {
   await Promise.all(processesOf(own).map(endProcess));

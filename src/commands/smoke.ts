@@ -37,7 +37,7 @@ interface SmokeOptions extends Way {
   readonly course: string;
   readonly reporter: readonly ReportWanted[];
   readonly machines: 2 | 3;
-  /** MiB of each machine. */
+  /** MiB of each machine; unless given the usual, or as much more as a lesson of the course needs. */
   readonly memory?: number;
   readonly keep: boolean;
   /** How many labs share the lessons, side by side. */
@@ -58,12 +58,17 @@ export async function smoke(
   named: readonly string[],
   given: SmokeOptions,
 ): Promise<ExitCode> {
-  const options = { ...given, course: await nameOfCourse(given.course) };
+  const courseName = await nameOfCourse(given.course);
   const signal = interruption();
   const name = global.lab === 'default' ? 'smoke' : global.lab;
-  const course = await courseOf(
-    imaginaryLab(name, { course: options.course, machineCount: options.machines }),
+  const read = await courseOf(
+    imaginaryLab(name, { course: courseName, machineCount: given.machines }),
   );
+  const memory =
+    given.memory ??
+    Math.max(machineMemory.usual, ...read.lessons.map((lesson) => lesson.memory ?? 0));
+  const options = { ...given, course: courseName, memory };
+  const course = { ...read, memory };
   const parts = sharedByLabs(course, lessonsToPlay(course, named, options.shard), options.labs);
   const reports = beginReports(options.reporter);
   const found = parts.map((): SmokeResult[] => []);
@@ -122,6 +127,7 @@ const stoppedBy = (reason: unknown, lab: string): SmokeResult => ({
 });
 
 interface PartOptions extends SmokeOptions {
+  readonly memory: number;
   readonly yes: boolean;
   readonly signal: AbortSignal;
   readonly emit: Emit;
@@ -141,7 +147,7 @@ function playOn(
   const build = (): Promise<Session> =>
     inTurn(async () => {
       if (labExists(name)) await destroy(name, { run: runLocally, emit });
-      const { course, machines, memory = machineMemory.usual } = options;
+      const { course, machines, memory } = options;
       const lab = labToBringUp(name, { course, machines, memory });
       await makeReady(lab, { yes: options.yes, emit, signal });
       await bringUp(lab, { run: runLocally, emit, signal, findAccelerator });
@@ -224,7 +230,7 @@ async function keepEvidence({ lab, shell, observe, provider }: Session, emit: Em
 /** The lab that an earlier smoke kept, if it is whole and of the same kind; its machines may be off. */
 async function keptSession(
   name: string,
-  { course, machines, memory = machineMemory.usual }: SmokeOptions,
+  { course, machines, memory }: PartOptions,
   emit: Emit,
 ): Promise<Session | null> {
   if (!labExists(name)) return null;

@@ -3,6 +3,7 @@ import { canTakeAway } from '../agents/index.ts';
 import { activeSchema, type CheckSpec, checkSchema, selectorSchema } from '../checks/index.ts';
 import { machineNames, placesSchema } from '../checks/places.ts';
 import { type FaultName, faultKind, faultNames, parameterNames } from '../faults/kinds/index.ts';
+import { machineMemory } from '../lab/layout.ts';
 import { activeNode } from './fill.ts';
 import type { Flavour } from './flavours.ts';
 
@@ -149,6 +150,11 @@ export const lessonSchema = z.strictObject({
   minutes: z.number().int().positive(),
   machines: z.literal([2, 3]),
   third: text.optional(),
+  memory: z
+    .number()
+    .int()
+    .min(machineMemory.small, `expected the MiB of each machine, ${machineMemory.small} or more`)
+    .optional(),
   requires: z.array(id),
   entry: z.array(checkSchema),
   start: z.strictObject({ what: text, as: id.optional(), steps: z.array(step).min(1) }).optional(),
@@ -195,6 +201,8 @@ export interface Course {
   readonly title: string;
   /** How many machines the lab has for which the course was read. */
   readonly machineCount: number;
+  /** MiB of each of them; missing where a course is only read on paper. */
+  readonly memory?: number | undefined;
   readonly lessons: readonly Lesson[];
 }
 
@@ -206,6 +214,8 @@ export interface Lesson {
   readonly machines: 2 | 3;
   /** What storage is in a lesson that needs it, to go on after "The third is". */
   readonly third?: string | undefined;
+  /** MiB that each machine must have; missing: any lab will do. */
+  readonly memory?: number | undefined;
   readonly requires: readonly string[];
   readonly entry: readonly CheckSpec[];
   /** What halab does to the machines when the lesson is begun, and its scripts; null: nothing. */

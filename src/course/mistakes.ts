@@ -1,4 +1,5 @@
 import { type CheckSpec, kindOf } from '../checks/index.ts';
+import { machineMemory } from '../lab/layout.ts';
 import { forMachines } from './for-lab.ts';
 import type { Lesson, LessonFile } from './lesson.ts';
 import { withoutCommands } from './printed.ts';
@@ -78,17 +79,22 @@ export function reportStart(
   yaml.report(['start', 'as'], `no earlier lesson "${start.as}" begins with anything`);
 }
 
-/** A lesson for two machines would never open in a lab of two if it required one for three. */
+/** A lesson for two machines would never open in a lab of two if it required one for three; and so it is with memory. */
 export function reportTooLarge(yaml: YamlFile, lessons: readonly Lesson[]): void {
-  for (const { id, machines, requires } of lessons) {
-    const larger = lessons.find(
-      (other) => requires.includes(other.id) && other.machines > machines,
-    );
-    if (larger === undefined) continue;
-    yaml.report(
-      ['lessons'],
-      `"${id}" is for labs of ${machines} machines, but requires "${larger.id}", which needs ${larger.machines}`,
-    );
+  for (const { id, machines, memory = machineMemory.small, requires } of lessons) {
+    const required = lessons.filter((other) => requires.includes(other.id));
+    const larger = required.find((other) => other.machines > machines);
+    if (larger !== undefined)
+      yaml.report(
+        ['lessons'],
+        `"${id}" is for labs of ${machines} machines, but requires "${larger.id}", which needs ${larger.machines}`,
+      );
+    const roomier = required.find((other) => (other.memory ?? 0) > memory);
+    if (roomier !== undefined)
+      yaml.report(
+        ['lessons'],
+        `"${id}" is for machines of ${memory} MiB, but requires "${roomier.id}", which needs ${roomier.memory}`,
+      );
   }
 }
 

@@ -1,3 +1,4 @@
+import { machineMemory } from '../lab/layout.ts';
 import { usageError } from '../system/errors.ts';
 import type { Course, Drill, Lesson, Task } from './lesson.ts';
 import {
@@ -8,6 +9,7 @@ import {
   machinesNeeded,
   openDrills,
   type Progress,
+  shortOfMemory,
 } from './progress.ts';
 import { noSuch } from './suggest.ts';
 
@@ -39,11 +41,17 @@ export function assertBegun(course: Course, progress: Progress, lesson: Lesson):
   );
 }
 
-/** What to do for a lesson that this lab has too few machines for. */
-export const largerLab = ({ name }: Course, { machines }: Lesson): string =>
-  `Make a second lab beside it: halab --lab three up --course ${name} --machines ${machines}`;
+/** What to do for a lesson that this lab has too few machines for, or too small ones. */
+export function largerLab(course: Course, lesson: Lesson): string {
+  const { machines, memory = 0 } = lesson;
+  const up = `up --course ${course.name}`;
+  const words = shortOfMemory(course).includes(lesson)
+    ? `--lab larger ${up} --machines ${course.machineCount} --memory ${memory}`
+    : `--lab three ${up} --machines ${machines}${memory > machineMemory.usual ? ` --memory ${memory}` : ''}`;
+  return `Make a second lab beside it: halab ${words}`;
+}
 
-/** @throws HalabError (exit 2) when the lab has too few machines for the lesson. */
+/** @throws HalabError (exit 2) when the lab has too few machines for the lesson, or too small ones. */
 export function assertFits(course: Course, lesson: Lesson): void {
   if (fits(course, lesson)) return;
   throw usageError(
@@ -56,9 +64,10 @@ export function assertFits(course: Course, lesson: Lesson): void {
 export function namedLesson(course: Course, progress: Progress, named: string | undefined): Lesson {
   if (named === undefined) {
     const lesson = currentLesson(course, progress);
-    if (lesson === null)
-      throw usageError('You have finished the course.', 'Read a lesson again: halab learn LESSON');
-    return lesson;
+    if (lesson !== null) return lesson;
+    const [left] = shortOfMemory(course);
+    if (left !== undefined) assertFits(course, left);
+    throw usageError('You have finished the course.', 'Read a lesson again: halab learn LESSON');
   }
   return lessonCalled(course, named);
 }

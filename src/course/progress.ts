@@ -93,17 +93,32 @@ export const currentTask = (lesson: Lesson, progress: Progress): Task | null =>
 const isDone = (lesson: Lesson, progress: Progress): boolean =>
   currentTask(lesson, progress) === null && openDrills(lesson, progress).length === 0;
 
-/** Whether a lab has the machines that a lesson needs. */
-export const fits = ({ machineCount }: Course, { machines }: Lesson): boolean =>
+/** Whether a lab has as many machines as a lesson needs. */
+export const hasMachines = ({ machineCount }: Course, { machines }: Lesson): boolean =>
   machines <= machineCount;
 
+const hasMemory = ({ memory = Infinity }: Course, lesson: Lesson): boolean =>
+  (lesson.memory ?? 0) <= memory;
+
+/** Whether a lab has the machines that a lesson needs, and they the memory. */
+export const fits = (course: Course, lesson: Lesson): boolean =>
+  hasMachines(course, lesson) && hasMemory(course, lesson);
+
+/** The lessons for which a lab lacks nothing but memory. With those left, its course is not finished. */
+export const shortOfMemory = (course: Course): Lesson[] =>
+  course.lessons.filter((lesson) => hasMachines(course, lesson) && !hasMemory(course, lesson));
+
 /** What a lab lacks for a lesson that does not fit, to go on after "needs". */
-export const machinesNeeded = ({ machineCount }: Course, { machines, third }: Lesson): string =>
-  `${machines} machines; this lab has ${machineCount}.${third === undefined ? '' : ` The third is ${third}.`}`;
+export function machinesNeeded(course: Course, lesson: Lesson): string {
+  const { machines, third, memory } = lesson;
+  if (hasMachines(course, lesson))
+    return `${memory} MiB of memory in each machine; those of this lab have ${course.memory}.`;
+  return `${machines} machines; this lab has ${course.machineCount}.${third === undefined ? '' : ` The third is ${third}.`}`;
+}
 
 /**
  * locked: something that it requires is neither done nor skipped; open: may be begun; started; done: all tasks and drills;
- * skipped: a reset went past it; unfit: the lab has too few machines for it.
+ * skipped: a reset went past it; unfit: the lab has too few machines for it, or too small ones.
  */
 export type LessonStatus = 'unfit' | 'locked' | 'open' | 'started' | 'done' | 'skipped';
 

@@ -26,15 +26,21 @@ const mostBytes = 16 * 1024 * 1024;
 export const keptCoursesFolder = (): string => join(halabHome(), 'cache', 'courses');
 
 /**
- * The course of a lab, without the tasks and drills for which its provider lacks something.
+ * The course of a lab, with its machines' memory, and without the tasks and drills for which its provider lacks something.
  * @throws LessonError with every problem in it.
  * @throws HalabError (exit 2) when there is no such course.
  */
 export async function courseOf(
-  lab: LabOfCourse & { readonly record: { readonly course: string; readonly provider?: string } },
+  lab: LabOfCourse & {
+    readonly record: {
+      readonly course: string;
+      readonly provider?: string;
+      readonly memory?: number;
+    };
+  },
 ): Promise<Course> {
-  const course = await readCourse(courseFolder(lab.record.course), lab);
-  const { provider } = lab.record;
+  const { provider, memory } = lab.record;
+  const course = { ...(await readCourse(courseFolder(lab.record.course), lab)), memory };
   if (provider === undefined || withPowerSwitch.includes(provider)) return course;
   const lessons = course.lessons.map((lesson) => ({
     ...lesson,

@@ -1,6 +1,6 @@
 import type { Course, Drill, Lesson, Task } from '../course/lesson.ts';
 import { lessonCalled } from '../course/pick.ts';
-import { fits, lessonsBefore } from '../course/progress.ts';
+import { hasMachines, lessonsBefore, shortOfMemory } from '../course/progress.ts';
 import { usageError } from '../system/errors.ts';
 
 /** One of several parts of a course, for a run that has not the time for all of it: the first is 1. */
@@ -20,7 +20,7 @@ export function lessonsToPlay(
   shard: Shard | null = null,
 ): readonly Lesson[] {
   const meant = named.map((name) => lessonCalled(course, name));
-  const playable = course.lessons.filter((lesson) => fits(course, lesson));
+  const playable = course.lessons.filter((lesson) => hasMachines(course, lesson));
   const large = meant.find((lesson) => !playable.includes(lesson));
   if (large !== undefined)
     throw usageError(
@@ -29,6 +29,15 @@ export function lessonsToPlay(
     );
   const wanted =
     meant.length === 0 ? playable : playable.filter((lesson) => meant.includes(lesson));
+  // Not left out, as those for three machines are: who asks for small machines wants to know that the lessons pass on them.
+  const short = shortOfMemory(course).filter((lesson) => wanted.includes(lesson));
+  const most = Math.max(...short.map(({ memory = 0 }) => memory));
+  const largest = short.find(({ memory }) => memory === most);
+  if (largest !== undefined)
+    throw usageError(
+      `The lesson "${largest.id}" needs ${most} MiB of memory in each machine, not ${course.memory}.`,
+      `halab smoke --course ${course.name} --memory ${most}`,
+    );
   if (shard === null) return wanted;
   const parts = inParts(course, wanted, shard.count);
   const part = parts[shard.index - 1];

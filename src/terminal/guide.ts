@@ -1,5 +1,5 @@
 import type { Course, Lesson } from '../course/lesson.ts';
-import { currentLesson, currentTask, lessonStatus } from '../course/progress.ts';
+import { currentLesson, currentTask, lessonStatus, shortOfMemory } from '../course/progress.ts';
 import { ExitCode, usageError } from '../system/errors.ts';
 import type { GuideActions, GuideOptions } from './guide-actions.ts';
 import { type Onward, pickLesson, visitLesson } from './guide-lesson.ts';
@@ -7,7 +7,7 @@ import { askAtEnd } from './guide-menus.ts';
 import { offerCommand, setUp } from './guide-set-up.ts';
 import { interruptible } from './interruptible.ts';
 import { agree, Interrupted } from './prompt.ts';
-import { renderHeading } from './render.ts';
+import { renderHeading, tooSmall } from './render.ts';
 import { say, show } from './saying.ts';
 
 /**
@@ -75,8 +75,14 @@ function welcomeBack(actions: GuideActions, course: Course, lesson: Lesson): voi
 }
 
 async function courseEnd(actions: GuideActions, course: Course): Promise<Onward> {
-  show(renderHeading(`You have finished the course "${course.title}".`));
-  say('', 'Every lesson stays open: go back to any of them, or run its drills again.');
+  const [left] = shortOfMemory(course);
+  if (left === undefined) {
+    show(renderHeading(`You have finished the course "${course.title}".`));
+    say('', 'Every lesson stays open: go back to any of them, or run its drills again.');
+  } else {
+    show(renderHeading(`This lab is too small for "${left.title}".`));
+    say('', tooSmall(course, left));
+  }
   if ((await askAtEnd()) === 'quit') return 'quit';
   return (await pickLesson({ actions, course })) ?? 'finished';
 }

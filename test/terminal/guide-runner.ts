@@ -38,6 +38,8 @@ export interface Scene {
   readonly courses?: readonly string[];
   /** The folder of the course; a short one unless said otherwise. */
   readonly course?: string;
+  /** MiB of each machine. */
+  readonly memory?: number;
   /** No lesson can begin. */
   readonly busy?: boolean;
   /** The bring-up fails at its end. */
@@ -55,10 +57,11 @@ function recordedActions(scene: Scene): GuideActions {
   const labFile = join(scene.folder, 'lab');
   const progressFile = join(scene.folder, 'progress.json');
   const commandFile = join(scene.folder, 'command');
-  const course = loadCourse(scene.course ?? file('course'), {
+  const read = loadCourse(scene.course ?? file('course'), {
     machines,
     variables: variablesOf(usualLayout),
   });
+  const course = { ...read, memory: scene.memory };
   let looks = 0;
   let lacking = scene.lacking === true;
   const progress = (): Progress => readProgress(progressFile).progress;

@@ -1,7 +1,16 @@
 import { execFile } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { buildPrograms } from '../built.ts';
@@ -58,6 +67,21 @@ const wrong = 'hosts-wrong-address';
 const wayThrough = [wrong, wrong, wrong, 'hosts-right'] as const;
 
 describe('the guide in a terminal', () => {
+  it('does not call a course finished for which the machines have too little memory', async () => {
+    labIsUp();
+    const course = join(folder, 'roomy');
+    cpSync(fileURLToPath(new URL('course', import.meta.url)), course, { recursive: true });
+    for (const lesson of ['names', 'address'])
+      appendFileSync(join(course, lesson, 'lesson.yaml'), 'memory: 1024\n');
+    const person = guide({ states: wayThrough, course, memory: 768 });
+    await person.see('This lab is too small for');
+    await person.see('Needs 1024 MiB of memory in each machine');
+    await person.answer('What next?', 'l');
+    await person.see('needs a larger lab');
+    expect(person.screen()).toContain('--memory 1024');
+    expect(person.screen()).not.toContain('finished');
+  });
+
   it('offers the command that the lessons speak of, once', async () => {
     labIsUp();
     const first = guide({ states: wayThrough, noCommand: true });

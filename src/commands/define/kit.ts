@@ -30,11 +30,20 @@ export function wholeNumber(text: string): number {
   return value;
 }
 
+/** No lesson was ever played with less than "small", so a lesson that says nothing of memory may count on that much. */
+function memoryOfMachine(text: string): number {
+  const { small } = machineMemory;
+  const value = text === 'small' ? small : Number(text);
+  if (!Number.isInteger(value) || value < small)
+    throw new InvalidArgumentError(`It must be "small", or a number of MiB from ${small} up.`);
+  return value;
+}
+
 export const memory = (): Option =>
   new Option(
     '--memory <MiB>',
     `memory of each machine; "small" is ${machineMemory.small}, for a computer that has little`,
-  ).argParser((text) => (text === 'small' ? machineMemory.small : wholeNumber(text)));
+  ).argParser(memoryOfMachine);
 
 export function port(text: string): number {
   const value = wholeNumber(text);

@@ -9,6 +9,7 @@ import {
   pickLesson,
   pickTask,
 } from '../course/pick.ts';
+import { text } from '../live/text.ts';
 import { ExitCode, HalabError, usageError } from '../system/errors.ts';
 import type { Emit } from '../system/events.ts';
 import { assertGoesOn } from '../system/interruption.ts';
@@ -105,7 +106,7 @@ export class Doer {
     check: async (asks, actions) => {
       const { lesson, task } = taskOf(actions, asks);
       assertBegun(actions.course(), actions.progress(), lesson);
-      return this.during('check', `Checking "${task.title}"`, (emit, signal) =>
+      return this.during('check', text.doing.check(task.title), (emit, signal) =>
         looking(emit, (say) => actions.check(lesson, task, say, signal, emit)),
       );
     },
@@ -123,7 +124,7 @@ export class Doer {
       const lesson = openLesson(actions, asks.lesson);
       assertBegun(actions.course(), actions.progress(), lesson);
       const drill = pickDrill(lesson, actions.progress(), asks.drill);
-      const result = await this.during('drill', `The drill "${drill.title}"`, (emit, signal) =>
+      const result = await this.during('drill', text.doing.drill(drill.title), (emit, signal) =>
         actions.drill(lesson, drill, emit, signal),
       );
       return { result, timeline: timelineOf(result) };
@@ -135,7 +136,7 @@ export class Doer {
           `"${lesson.title}" begins with a change of the machines, which needs what it builds on.`,
           `halab reset ${lesson.id}`,
         );
-      return this.during('begin', `Beginning "${lesson.title}"`, async (emit, signal) => {
+      return this.during('begin', text.doing.begin(lesson.title), async (emit, signal) => {
         const gone = await looking(emit, () => actions.enterLesson(lesson, signal, emit));
         assertGoesOn(signal, stopped);
         const begun = gone.length === 0 || asks.anyway === true;
@@ -149,16 +150,13 @@ export class Doer {
     },
     reset: async (asks, actions) => {
       const lesson = anyLesson(actions, asks.lesson);
-      const what = `Back to the start of "${lesson.title}"`;
-      await this.during('reset', what, (emit, signal) =>
+      await this.during('reset', text.doing.reset(lesson.title), (emit, signal) =>
         actions.reset(lesson, asks.forget, emit, signal),
       );
       return { reset: true };
     },
     up: async (_, actions) => {
-      await this.during('up', 'Bringing the machines up', (emit, signal) =>
-        actions.bringUp(emit, signal),
-      );
+      await this.during('up', text.doing.up, (emit, signal) => actions.bringUp(emit, signal));
       return { up: true };
     },
   };
@@ -169,7 +167,7 @@ export class Doer {
     actions: GuideActions,
   ): Promise<Pick<Deeds['hint']['answers'], 'missing'>> {
     try {
-      const missing = await this.during('hint', `A hint for "${task.title}"`, (emit, signal) =>
+      const missing = await this.during('hint', text.doing.hint(task.title), (emit, signal) =>
         looking(emit, () => actions.missing(task, signal, emit)),
       );
       return { missing };
@@ -224,4 +222,4 @@ function taskOf(
 
 /** Shows that the machines are looked at, and what is waited for. */
 const looking = <T>(emit: Emit, look: (say: (text: string) => void) => Promise<T>): Promise<T> =>
-  inStep(emit, { step: 'look', title: 'Looking at the machines' }, look);
+  inStep(emit, { step: 'look', title: text.doing.look }, look);

@@ -10,6 +10,7 @@ import { type WebSocket, WebSocketServer } from 'ws';
 import type { Lab } from '../lab/lab.ts';
 import type { Shell } from '../lab/machine.ts';
 import type { LabNow } from '../live/now.ts';
+import { text } from '../live/text.ts';
 import type { Watcher } from '../live/watcher.ts';
 import type { Study } from '../session/study.ts';
 import { HalabError } from '../system/errors.ts';
@@ -214,13 +215,7 @@ function whyNoShell({ blind, machines }: LabNow, name: string): string | null {
   if (blind !== null) return blind;
   const power = machines.find((machine) => machine.name === name)?.power ?? null;
   if (power === null) return '';
-  const words = {
-    silent: 'does not answer',
-    off: 'is off',
-    paused: 'is paused',
-    absent: 'has not been made',
-  };
-  return power === 'on' ? null : `${name} ${words[power]}.`;
+  return power === 'on' ? null : text.away[power](name);
 }
 
 /** Tells the pages of the lab, the course and the progress, whoever changes them. @returns what ends that. */
@@ -232,9 +227,9 @@ function keepTelling({ watcher, study }: DeskOptions, live: Live): () => void {
     // By itself the time is no news.
     live.tell({ kind: 'now', now }, { ...now, at: null, againAt: now.againAt !== null });
     const progress = study.progress();
-    const text = JSON.stringify(progress);
-    if (text === told) return;
-    told = text;
+    const asText = JSON.stringify(progress);
+    if (asText === told) return;
+    told = asText;
     live.tell({ kind: 'course', course: courseView(course, progress) });
     for (const lesson of course.lessons)
       live.tell({ kind: 'lesson', lesson: lessonView(course, lesson, progress) });

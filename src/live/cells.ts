@@ -8,6 +8,7 @@ import type {
   Standing,
 } from './cluster.ts';
 import type { MachineNow } from './now.ts';
+import { text as all } from './text.ts';
 
 // What a window says of each thing in a lab, and of a lesson: a sign, and a word or a few that say the same. The windows draw the signs.
 
@@ -20,49 +21,50 @@ export interface Cell {
 
 export const cell = (sign: Sign, text: string): Cell => ({ sign, text });
 
+const words = all.cells;
+
 const powers: Readonly<Record<NonNullable<MachineNow['power']>, Cell>> = {
-  on: cell('good', 'on'),
-  silent: cell('bad', 'does not answer'),
-  off: cell('bad', 'off'),
-  paused: cell('warning', 'paused'),
-  absent: cell('bad', 'not made'),
+  on: cell('good', words.power.on),
+  silent: cell('bad', words.power.silent),
+  off: cell('bad', words.power.off),
+  paused: cell('warning', words.power.paused),
+  absent: cell('bad', words.power.absent),
 };
 
 /** The machine itself: its power, and its cable when that is out. */
 export function machineCell({ power, cable }: MachineNow): Cell {
-  if (power === null) return cell('locked', 'not known');
-  return power === 'on' && cable === false ? cell('bad', 'cable pulled') : powers[power];
+  if (power === null) return cell('locked', words.notKnown);
+  return power === 'on' && cable === false ? cell('bad', all.cablePulled) : powers[power];
 }
 
 /** Whom its Corosync hears. */
 export function ringCell({ ring }: NodeNow): Cell {
-  if (ring === null) return cell('locked', 'not in it');
-  return ring.with.length === 0
-    ? cell('bad', 'alone')
-    : cell('good', `with ${ring.with.join(', ')}`);
+  if (ring === null) return cell('locked', words.notInRing);
+  return ring.with.length === 0 ? cell('bad', words.alone) : cell('good', words.with(ring.with));
 }
 
 /** Whether its part of the ring may act. */
 export function quorumCell({ ring }: NodeNow): Cell {
-  if (ring === null) return cell('locked', 'no vote');
-  const votes = `${ring.votes} of ${ring.expected} votes`;
-  return ring.quorate ? cell('good', votes) : cell('bad', `no: ${votes}`);
+  if (ring === null) return cell('locked', words.noVote);
+  const { votes, expected, quorate } = ring;
+  return quorate
+    ? cell('good', words.votes(votes, expected))
+    : cell('bad', words.tooFewVotes(votes, expected));
 }
 
 const standings: Readonly<Record<Standing, Cell>> = {
-  online: cell('good', 'online'),
-  standby: cell('warning', 'standby'),
-  maintenance: cell('warning', 'maintenance'),
-  joining: cell('started', 'joining'),
-  electing: cell('started', 'no DC yet'),
-  // It starts, or is too busy to answer in time.
-  starting: cell('started', 'no answer yet'),
-  stopped: cell('open', 'not running'),
-  offline: cell('bad', 'offline'),
-  unclean: cell('bad', 'lost, unclean'),
-  unnoticed: cell('warning', 'gone, unnoticed'),
-  none: cell('locked', 'not set up'),
-  unknown: cell('locked', 'not known'),
+  online: cell('good', words.pacemaker.online),
+  standby: cell('warning', words.pacemaker.standby),
+  maintenance: cell('warning', words.pacemaker.maintenance),
+  joining: cell('started', words.pacemaker.joining),
+  electing: cell('started', words.pacemaker.electing),
+  starting: cell('started', words.pacemaker.starting),
+  stopped: cell('open', words.pacemaker.stopped),
+  offline: cell('bad', words.pacemaker.offline),
+  unclean: cell('bad', words.pacemaker.unclean),
+  unnoticed: cell('warning', words.pacemaker.unnoticed),
+  none: cell('locked', words.pacemaker.none),
+  unknown: cell('locked', words.pacemaker.unknown),
 };
 
 /** Whether there is anything of Pacemaker to tell of a node. */
@@ -72,18 +74,18 @@ export const hasPacemaker = ({ standing }: NodeNow): boolean =>
 /** How a node stands in Pacemaker. */
 export function nodeCell({ standing, isDc }: NodeNow): Cell {
   const { sign, text } = standings[standing];
-  return cell(sign, isDc ? `${text}, DC` : text);
+  return cell(sign, isDc ? `${text}, ${all.dc}` : text);
 }
 
 const heartbeats: Readonly<Record<HeartbeatNow['standing'], Cell>> = {
-  active: cell('good', 'active'),
-  alone: cell('warning', 'active, alone'),
-  joining: cell('started', 'joining'),
-  listening: cell('started', 'listens'),
-  stopped: cell('open', 'not running'),
-  dead: cell('bad', 'dead'),
-  unnoticed: cell('warning', 'gone, unnoticed'),
-  none: cell('locked', 'not set up'),
+  active: cell('good', words.heartbeat.active),
+  alone: cell('warning', words.heartbeat.alone),
+  joining: cell('started', words.heartbeat.joining),
+  listening: cell('started', words.heartbeat.listening),
+  stopped: cell('open', words.heartbeat.stopped),
+  dead: cell('bad', words.heartbeat.dead),
+  unnoticed: cell('warning', words.heartbeat.unnoticed),
+  none: cell('locked', words.heartbeat.none),
 };
 
 /** How a node stands in Heartbeat. */
@@ -91,9 +93,9 @@ export const heartbeatCell = ({ standing }: HeartbeatNow): Cell => heartbeats[st
 
 /** Whose resources a node holds, in the words of cl_status. */
 export function holdsCell({ holds }: HeartbeatNow): Cell {
-  if (holds === null) return cell('locked', 'holds unknown');
-  if (holds === 'transition') return cell('started', 'moves resources');
-  return cell(holds === 'none' ? 'open' : 'bullet', `holds ${holds}`);
+  if (holds === null) return cell('locked', words.holdsUnknown);
+  if (holds === 'transition') return cell('started', words.movesResources);
+  return cell(holds === 'none' ? 'open' : 'bullet', words.holds(holds));
 }
 
 /** A node in two cells: how it stands in its cluster, and what it has there, votes or, in the classic, resources. */
@@ -104,8 +106,8 @@ export const clusterCells = (node: NodeNow): { readonly standing: Cell; readonly
 
 /** What a machine that has the virtual address is told of it; `all`: every one that has it. */
 export function holderCell({ isByHand }: HolderNow, all: readonly HolderNow[]): Cell {
-  if (all.length > 1) return cell('bad', 'here as well');
-  return isByHand ? cell('warning', 'here, by hand') : cell('bullet', 'here');
+  if (all.length > 1) return cell('bad', words.hereAsWell);
+  return isByHand ? cell('warning', words.hereByHand) : cell('bullet', words.here);
 }
 
 /** A resource on a node where it is. */
@@ -113,14 +115,14 @@ export function placeCell(
   { trouble }: ResourceNow,
   { role, sure }: ResourceNow['on'][number],
 ): Cell {
-  const text = `${role}${sure ? '' : '?'}${trouble === null ? '' : `, ${trouble}`}`;
+  const text = `${role}${sure ? '' : '?'}${trouble === null ? '' : `, ${words.trouble[trouble]}`}`;
   if (trouble === 'unmanaged' || !sure) return cell('warning', text);
   return cell(trouble === null ? signOf(role) : 'bad', text);
 }
 
 /** A resource that runs nowhere. */
 export const idleCell = ({ trouble }: ResourceNow): Cell =>
-  cell(trouble === 'disabled' ? 'open' : 'bad', trouble ?? 'stopped');
+  cell(trouble === 'disabled' ? 'open' : 'bad', words.trouble[trouble ?? 'stopped']);
 
 function signOf(role: string): Sign {
   if (['Started', 'Promoted', 'Primary'].includes(role)) return 'bullet';
@@ -134,17 +136,17 @@ export const drbdRoleCell = ({ role }: Side): Cell => cell(signOf(role), role);
 export const diskCell = ({ disk, done }: Side): Cell =>
   done === null
     ? cell(disk === 'UpToDate' ? 'good' : 'warning', disk)
-    : cell('started', `${done.toFixed(0)} % copied`);
+    : cell('started', words.copied(done));
 
 export const linkCell = ({ connection }: Side): Cell =>
   cell(connection === 'Connected' ? 'good' : 'bad', connection);
 
 /** How a lesson stands. */
 export const lessonCells: Readonly<Record<LessonStatus, Cell>> = {
-  unfit: cell('locked', 'needs a larger lab'),
-  locked: cell('locked', 'locked'),
-  open: cell('open', 'open'),
-  started: cell('started', 'started'),
-  done: cell('good', 'done'),
-  skipped: cell('open', 'skipped'),
+  unfit: cell('locked', words.lesson.unfit),
+  locked: cell('locked', words.lesson.locked),
+  open: cell('open', words.lesson.open),
+  started: cell('started', words.lesson.started),
+  done: cell('good', words.lesson.done),
+  skipped: cell('open', words.lesson.skipped),
 };

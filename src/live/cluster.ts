@@ -65,13 +65,22 @@ export interface HeartbeatNow {
   readonly holds: Holds | null;
 }
 
+export type Trouble =
+  | 'blocked'
+  | 'failed'
+  | 'orphaned'
+  | 'twice'
+  | 'unmanaged'
+  | 'disabled'
+  | 'stopped';
+
 export interface ResourceNow {
   readonly id: string;
   readonly agent: string;
   /** Where it is, and as what: "Started", "Promoted", "Stopping"; `sure`: false: the node has gone, and the cluster does not know. */
   readonly on: readonly { readonly node: string; readonly role: string; readonly sure: boolean }[];
   /** What is wrong with it or odd, in a word; null: nothing. */
-  readonly trouble: string | null;
+  readonly trouble: Trouble | null;
   /** What Pacemaker remembers of failures: "start on node1: not installed". */
   readonly failures: readonly string[];
 }
@@ -235,7 +244,7 @@ export function resourcesIn(state: ClusterState, machines: readonly Machine[]): 
 /** An instance of a clone may be named "vip:0". */
 const plainId = (id: string): string => id.replace(/:\d+$/, '');
 
-function troubleOf(instances: readonly RunningResource[], active: number): string | null {
+function troubleOf(instances: readonly RunningResource[], active: number): Trouble | null {
   const is = (what: (instance: RunningResource) => boolean): boolean => instances.some(what);
   if (is(({ blocked }) => blocked)) return 'blocked';
   if (is(({ failed }) => failed)) return 'failed';

@@ -1,3 +1,4 @@
+import type { ResourceNow } from '../../src/live/cluster.ts';
 import type { LabNow } from '../../src/live/now.ts';
 import { noWork } from '../../src/live/work.ts';
 import { recordedState } from '../fixtures/load.ts';
@@ -80,14 +81,17 @@ const promoted = pictureOf(recordedState('drbd-promotable'), {
 function crowd(count: number): LabNow {
   const [one] = promoted.resources;
   if (one === undefined) throw new Error('no resource was recorded');
-  const resources = Array.from({ length: count }, (_, index) => ({
-    ...{ ...one, id: `web-${index + 1}`, failures: [] },
-    on:
-      index === 6
-        ? []
-        : [{ node: index % 2 === 0 ? 'node1' : 'node2', role: 'Started', sure: true }],
-    trouble: index === 6 ? 'stopped' : index === 11 ? 'failed' : null,
-  }));
+  const resources = Array.from(
+    { length: count },
+    (_, index): ResourceNow => ({
+      ...{ ...one, id: `web-${index + 1}`, failures: [] },
+      on:
+        index === 6
+          ? []
+          : [{ node: index % 2 === 0 ? 'node1' : 'node2', role: 'Started', sure: true }],
+      trouble: index === 6 ? 'stopped' : index === 11 ? 'failed' : null,
+    }),
+  );
   return { ...promoted, resources };
 }
 

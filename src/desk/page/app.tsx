@@ -1,10 +1,11 @@
 import { useEffect, useReducer, useRef, useState } from 'preact/hooks';
+import { text } from '../../live/text.ts';
 import { keepConnected } from './connection.ts';
+import { newsInWords } from './in-words.ts';
 import { Lab } from './lab.tsx';
 import { Lesson } from './lesson.tsx';
 import { afterHappening, type Desk, knownIn, newDesk, newsIn } from './state.ts';
 import { Terminals } from './terminals.tsx';
-import { text } from './text.ts';
 
 /** The whole page. Until it has been told everything there is nothing on it that could be wrong. */
 export function App() {
@@ -70,7 +71,7 @@ function useNews(desk: Desk): string {
   const said = useRef('');
   const news = newsIn(before.current, desk);
   before.current = desk;
-  if (news !== null) said.current = text.news(news);
+  if (news !== null) said.current = newsInWords(news);
   return said.current;
 }
 

@@ -1,6 +1,6 @@
+import { text } from '../../live/text.ts';
 import type { LessonView } from '../protocol.ts';
 import { useDeed } from './deeds.ts';
-import { text } from './text.ts';
 import { Trouble } from './trouble.tsx';
 import { Verdicts } from './verdicts.tsx';
 

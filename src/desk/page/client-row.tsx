@@ -1,11 +1,11 @@
 import type { LabNow } from '../../live/now.ts';
 import { fareIn, silenceIn } from '../../live/samples.ts';
+import { text } from '../../live/text.ts';
 import type { Box } from './drawing.ts';
 import { fareInWords } from './in-words.ts';
 import { cutToFit } from './measure.ts';
 import { Sign } from './sign.tsx';
 import { type Stretch, stretchesOf } from './stretches.ts';
-import { text } from './text.ts';
 
 /** Units that a second takes. */
 const pitch = 4;

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
+import { text } from '../../live/text.ts';
 import type { Deed, Deeds, ErrorView } from '../protocol.ts';
-import { text } from './text.ts';
 
 type Answer<D extends Deed> = Deeds[D]['answers'];
 

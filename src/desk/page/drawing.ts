@@ -11,7 +11,7 @@ import {
 } from '../../live/cells.ts';
 import type { DrbdNow, NodeNow } from '../../live/cluster.ts';
 import type { LabNow, MachineNow } from '../../live/now.ts';
-import { text } from './text.ts';
+import { text } from '../../live/text.ts';
 
 // Where everything in the picture of a lab stands. Pure: the same lab and width give the same drawing. A length of 16 is as
 // high as the page's letters, so the picture grows with them.
@@ -190,7 +190,10 @@ function resourceChips({ resources }: LabNow, card: Card, spots: Spots): Chip[] 
         const key = resource.on.length > 1 ? `${resource.id} ${card.name}` : resource.id;
         const { sign, text: words } = placeCell(resource, where);
         // There is room for one word.
-        const cell = { sign, text: resource.trouble ?? words };
+        const cell = {
+          sign,
+          text: resource.trouble === null ? words : text.cells.trouble[resource.trouble],
+        };
         return { key, kind: 'resource', label: resource.id, cell };
       }),
   );
@@ -256,7 +259,7 @@ function diskChips({ name, on }: DrbdNow, cards: readonly Card[], y: number): Ch
         ...box,
         key: `disk ${name} ${side.node}`,
         kind: 'disk' as const,
-        label: `DRBD ${name}`,
+        label: text.disk(name),
         cell,
       },
     ];
@@ -319,7 +322,7 @@ function linksOf(now: LabNow, [one, two]: readonly MachineNow[], at: Between): L
     const { node, done } = target;
     return {
       ...link,
-      label: `${done.toFixed(0)} %`,
+      label: text.percent(done),
       copying: { done, isForward: node === two.name },
     };
   });

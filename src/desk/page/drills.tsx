@@ -1,10 +1,10 @@
 import { breakdownInWords } from '../../drills/breakdown.ts';
+import { text } from '../../live/text.ts';
 import type { Breakdown } from '../../system/events.ts';
 import type { Deeds, DrillView, LessonView } from '../protocol.ts';
 import { useDeed } from './deeds.ts';
 import { Prose } from './prose.tsx';
 import { Sign } from './sign.tsx';
-import { text } from './text.ts';
 import { Trouble } from './trouble.tsx';
 import { Verdicts } from './verdicts.tsx';
 

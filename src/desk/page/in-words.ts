@@ -8,8 +8,9 @@ import {
 } from '../../live/cells.ts';
 import type { LabNow } from '../../live/now.ts';
 import { fareIn, type Mark, silenceIn } from '../../live/samples.ts';
+import { text } from '../../live/text.ts';
 import { nodeOf } from './drawing.ts';
-import { text } from './text.ts';
+import type { News } from './state.ts';
 
 /** What the picture shows, in lines: for who does not see it. */
 export function labInWords(now: LabNow): string[] {
@@ -29,7 +30,7 @@ export function labInWords(now: LabNow): string[] {
       ...drbd.flatMap(({ name: disk, on }) =>
         on
           .filter((side) => side.node === name)
-          .map((side) => `DRBD ${disk} (${drbdRoleCell(side).text}, ${diskCell(side).text})`),
+          .map((side) => `${text.disk(disk)} (${drbdRoleCell(side).text}, ${diskCell(side).text})`),
       ),
     ];
     const standing =
@@ -54,4 +55,10 @@ export function fareInWords(marks: readonly Mark[]): string {
     case 'unseen':
       return text.unseen;
   }
+}
+
+/** What is worth an interruption, in a sentence. */
+export function newsInWords(news: News): string {
+  if (news.of === 'drill') return text.news.drill(news.title, news.passed);
+  return 'title' in news ? text.news[news.of](news.title) : text.news[news.of];
 }

@@ -1,11 +1,11 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { LabNow } from '../../live/now.ts';
+import { text } from '../../live/text.ts';
 import { clock } from '../../system/clock.ts';
 import { labInWords } from './in-words.ts';
 import { type Notice, noticesIn } from './notices.ts';
 import { Picture } from './picture.tsx';
 import { Sign } from './sign.tsx';
-import { text } from './text.ts';
 
 /** The lab as it is: what is going on in a line, how old that is, and the picture. `at`: the lab's time, in milliseconds. */
 export function Lab({ now, at }: { now: LabNow; at: number }) {

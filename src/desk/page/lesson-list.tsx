@@ -1,7 +1,7 @@
 import { lessonCells } from '../../live/cells.ts';
+import { text } from '../../live/text.ts';
 import type { CourseView } from '../protocol.ts';
 import { Sign } from './sign.tsx';
-import { text } from './text.ts';
 
 interface LessonListProps {
   readonly course: CourseView;

@@ -2,6 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { canBeEntered } from '../../course/progress.ts';
 import { lessonCells } from '../../live/cells.ts';
 import type { LabNow } from '../../live/now.ts';
+import { text } from '../../live/text.ts';
 import type { CourseView, LessonView, WorkView } from '../protocol.ts';
 import { Begin } from './begin.tsx';
 import { isDown } from './drawing.ts';
@@ -10,7 +11,6 @@ import { LessonList } from './lesson-list.tsx';
 import { Prose } from './prose.tsx';
 import { Reset } from './reset.tsx';
 import { TaskItem } from './task.tsx';
-import { text } from './text.ts';
 import { BringUp } from './trouble.tsx';
 import { Work } from './work.tsx';
 

@@ -1,8 +1,8 @@
 import type { Sign } from '../../live/cells.ts';
 import { newsAt } from '../../live/news.ts';
 import type { LabNow } from '../../live/now.ts';
+import { text } from '../../live/text.ts';
 import { isDown } from './drawing.ts';
-import { text } from './text.ts';
 
 /** What must be known to read the picture, or is going on; with a clock when it has a beginning. */
 export interface Notice {

@@ -1,9 +1,9 @@
 import type { LabNow } from '../../live/now.ts';
+import { text } from '../../live/text.ts';
 import { ClientRow } from './client-row.tsx';
 import { type Cable, type Card, type Chip, type Drawing, drawLab, type Link } from './drawing.ts';
 import { cutToFit, widthOf } from './measure.ts';
 import { Sign } from './sign.tsx';
-import { text } from './text.ts';
 
 /** The lab drawn, so many units wide. What it shows is said in words beside it. */
 export function Picture({ now, width }: { now: LabNow; width: number }) {

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef } from 'preact/hooks';
-import { text } from './text.ts';
+import { text } from '../../live/text.ts';
 
 interface QuestionProps {
   readonly title: string;

@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
+import { text } from '../../live/text.ts';
 import type { LessonView } from '../protocol.ts';
 import { useDeed } from './deeds.ts';
 import { Question } from './question.tsx';
-import { text } from './text.ts';
 import { Trouble } from './trouble.tsx';
 
 /** Brings the machines back to the lesson's start, once it was told what that does. */

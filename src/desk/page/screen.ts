@@ -1,10 +1,10 @@
 import { FitAddon } from '@xterm/addon-fit';
 import { Terminal } from '@xterm/xterm';
 import '@xterm/xterm/css/xterm.css';
+import { text } from '../../live/text.ts';
 import type { TerminalAsks, TerminalTold } from '../protocol.ts';
 import { keepConnected } from './connection.ts';
 import { darkColors, lightColors } from './terminal-colors.ts';
-import { text } from './text.ts';
 
 /** Bytes after which the server is told that they are on the screen. */
 const toldEvery = 16 * 1024;

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { text } from '../../live/text.ts';
 import type { Screen } from './screen.ts';
-import { text } from './text.ts';
 
 /** A machine's terminal, and a word while there is no shell in it. */
 export function Shell({ machine, isReadAloud }: { machine: string; isReadAloud: boolean }) {

@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import type { Flavour } from '../../course/flavours.ts';
+import { text } from '../../live/text.ts';
 import type { Deeds, ErrorView, TaskView } from '../protocol.ts';
 import { Question } from './question.tsx';
-import { text } from './text.ts';
 import { Trouble } from './trouble.tsx';
 
 interface SolutionProps {

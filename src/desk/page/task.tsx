@@ -2,12 +2,12 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Verdict } from '../../checks/verdict.ts';
 import type { Flavour } from '../../course/flavours.ts';
 import type { LabNow } from '../../live/now.ts';
+import { text } from '../../live/text.ts';
 import type { LessonView, TaskView } from '../protocol.ts';
 import { ask, useDeed } from './deeds.ts';
 import { Prose } from './prose.tsx';
 import { Sign } from './sign.tsx';
 import { SolutionButton, SolutionText } from './solution.tsx';
-import { text } from './text.ts';
 import { Trouble } from './trouble.tsx';
 import { Verdicts } from './verdicts.tsx';
 

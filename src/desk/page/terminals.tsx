@@ -1,6 +1,6 @@
 import { useId, useState } from 'preact/hooks';
+import { text } from '../../live/text.ts';
 import { Shell } from './shell.tsx';
-import { text } from './text.ts';
 
 /** The machines' terminals: one at a time behind tabs, or all at once. One that is not seen goes on. */
 export function Terminals({ machines }: { machines: readonly string[] }) {

@@ -1,7 +1,7 @@
+import { text } from '../../live/text.ts';
 import type { ErrorView } from '../protocol.ts';
 import { useDeed } from './deeds.ts';
 import { Sign } from './sign.tsx';
-import { text } from './text.ts';
 
 /** What went wrong, why, and what to do next. When the lab is broken its machines may be down: they can be brought up from here. */
 export function Trouble({ error, isBusy }: { error: ErrorView; isBusy: boolean }) {

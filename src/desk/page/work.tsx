@@ -1,8 +1,8 @@
+import { text } from '../../live/text.ts';
 import { clock } from '../../system/clock.ts';
 import type { WorkView } from '../protocol.ts';
 import { ask } from './deeds.ts';
 import { Sign } from './sign.tsx';
-import { text } from './text.ts';
 
 const signs = { running: 'started', done: 'good', failed: 'bad' } as const;
 

@@ -1,14 +1,16 @@
-import type { Switching } from '../../lab/providers/provider.ts';
-import type { DrillEnd } from '../../live/work.ts';
-import { clock } from '../../system/clock.ts';
-import type { News } from './state.ts';
+import type { Switching } from '../lab/providers/provider.ts';
+import { clock } from '../system/clock.ts';
+import type { Trouble } from './cluster.ts';
+import type { DrillEnd } from './work.ts';
 
-// All that the page says in English. What it is told comes with its words: lessons, verdicts, steps, errors, and how a lesson or a
-// thing in the lab stands (src/live/cells.ts, which the terminal shows too).
+// All that the desk's page says in English: a translation is this file. It stands here because the terminal says `cells` too.
+// What the page is told comes with its words (lessons, verdicts, steps, errors), and the cluster's programs keep theirs: "Promoted".
 
 const seconds = (value: number): string => `${value.toFixed(1)} s`;
 
 export const text = {
+  /** As HTML names it; a screen reader chooses its voice by it. */
+  language: 'en',
   toLesson: 'To the lesson',
   toTerminals: 'To the terminals',
   toLab: 'To the lab',
@@ -62,8 +64,77 @@ export const text = {
     `Drill ${failure === null ? 'passed' : 'failed'}: ${title}${
       silence === null ? '' : `. ${seconds(silence)} without an answer`
     }`,
+  disk: (name: string): string => `DRBD ${name}`,
+  percent: (done: number): string => `${done.toFixed(0)} %`,
   runs: (things: readonly string[]): string => `has ${things.join(', ')}`,
   runsNowhere: (things: readonly string[]): string => `Runs nowhere: ${things.join(', ')}`,
+
+  // How a thing in the lab stands, or a lesson, in a word or a few: see cells.ts
+  cells: {
+    power: {
+      on: 'on',
+      silent: 'does not answer',
+      off: 'off',
+      paused: 'paused',
+      absent: 'not made',
+    },
+    notKnown: 'not known',
+    notInRing: 'not in it',
+    alone: 'alone',
+    with: (nodes: readonly string[]): string => `with ${nodes.join(', ')}`,
+    noVote: 'no vote',
+    votes: (count: number, of: number): string => `${count} of ${of} votes`,
+    tooFewVotes: (count: number, of: number): string => `no: ${count} of ${of} votes`,
+    pacemaker: {
+      online: 'online',
+      standby: 'standby',
+      maintenance: 'maintenance',
+      joining: 'joining',
+      electing: 'no DC yet',
+      // It starts, or is too busy to answer in time.
+      starting: 'no answer yet',
+      stopped: 'not running',
+      offline: 'offline',
+      unclean: 'lost, unclean',
+      unnoticed: 'gone, unnoticed',
+      none: 'not set up',
+      unknown: 'not known',
+    },
+    heartbeat: {
+      active: 'active',
+      alone: 'active, alone',
+      joining: 'joining',
+      listening: 'listens',
+      stopped: 'not running',
+      dead: 'dead',
+      unnoticed: 'gone, unnoticed',
+      none: 'not set up',
+    },
+    holds: (whose: string): string => `holds ${whose}`,
+    holdsUnknown: 'holds unknown',
+    movesResources: 'moves resources',
+    here: 'here',
+    hereAsWell: 'here as well',
+    hereByHand: 'here, by hand',
+    trouble: {
+      blocked: 'blocked',
+      failed: 'failed',
+      orphaned: 'orphaned',
+      twice: 'twice',
+      unmanaged: 'unmanaged',
+      disabled: 'disabled',
+      stopped: 'stopped',
+    } satisfies Record<Trouble, string>,
+    copied: (done: number): string => `${done.toFixed(0)} % copied`,
+    lesson: {
+      unfit: 'needs a larger lab',
+      locked: 'locked',
+      open: 'open',
+      started: 'started',
+      done: 'done',
+      skipped: 'skipped',
+    },
+  },
 
   // The lesson
   lessons: 'Lessons',
@@ -125,6 +196,17 @@ export const text = {
   up: 'Bring the machines up',
   next: (what: string): string => `Next: ${what}`,
 
+  // What the desk is doing
+  doing: {
+    check: (task: string): string => `Checking "${task}"`,
+    hint: (task: string): string => `A hint for "${task}"`,
+    drill: (title: string): string => `The drill "${title}"`,
+    begin: (lesson: string): string => `Beginning "${lesson}"`,
+    reset: (lesson: string): string => `Back to the start of "${lesson}"`,
+    up: 'Bringing the machines up',
+    look: 'Looking at the machines',
+  },
+
   // The terminals
   terminals: 'Terminals',
   terminalOf: (machine: string): string => `Terminal of ${machine}`,
@@ -133,23 +215,23 @@ export const text = {
   keys: 'Ctrl+Shift+C copies, Ctrl+Shift+V pastes, F6 leaves the terminal',
   readAloud: 'For a screen reader',
   opening: (machine: string): string => `Opening a shell on ${machine} …`,
+  away: {
+    silent: (machine: string): string => `${machine} does not answer.`,
+    off: (machine: string): string => `${machine} is off.`,
+    paused: (machine: string): string => `${machine} is paused.`,
+    absent: (machine: string): string => `${machine} has not been made.`,
+  },
   noShell: (why: string): string => `${why} A new shell begins by itself.`,
   terminalLost: 'No connection to halab. The terminal comes back by itself.',
 
-  news: (news: News): string => {
-    switch (news.of) {
-      case 'task':
-        return `Task done: ${news.title}`;
-      case 'lesson':
-        return `Lesson done: ${news.title}`;
-      case 'drill':
-        return `Drill ${news.passed ? 'passed' : 'failed'}: ${news.title}`;
-      case 'apart':
-        return 'The cluster has come apart.';
-      case 'lost':
-        return 'No connection to halab.';
-      case 'back':
-        return 'Connected to halab again.';
-    }
+  // What a screen reader is told at once
+  news: {
+    task: (title: string): string => `Task done: ${title}`,
+    lesson: (title: string): string => `Lesson done: ${title}`,
+    drill: (title: string, passed: boolean): string =>
+      `Drill ${passed ? 'passed' : 'failed'}: ${title}`,
+    apart: 'The cluster has come apart.',
+    lost: 'No connection to halab.',
+    back: 'Connected to halab again.',
   },
 } as const;

@@ -2,8 +2,10 @@ import { randomBytes } from 'node:crypto';
 import type { OutageSpec } from '../course/lesson.ts';
 import type { Shell } from '../lab/machine.ts';
 import { HalabError } from '../system/errors.ts';
+import type { Stretch } from '../system/events.ts';
 import { pasteable, quoted } from '../system/quote.ts';
 import { waitFor } from '../system/waiting.ts';
+import { type Answered, rowOf } from './row.ts';
 
 /** Seconds between two samples. */
 const pingInterval = 0.1;
@@ -20,6 +22,8 @@ export interface Outage {
   readonly recovered: boolean;
   readonly samples: number;
   readonly lost: number;
+  /** The samples in the outage and around it. */
+  readonly row: readonly Stretch[];
 }
 
 /** A running measurement. */
@@ -97,12 +101,6 @@ export async function startProbe(shell: Shell, client: string, spec: OutageSpec)
       next: 'halab check',
     },
   );
-}
-
-/** An answer on the client's clock, in seconds, and the number of its sample. */
-interface Answered {
-  readonly at: number;
-  readonly sequence: number;
 }
 
 /** A sample of ping's; `answeredAt`: on the client's clock, in seconds; null: no answer yet, and perhaps one later. */
@@ -188,11 +186,12 @@ function outageIn(
   const first = answers[0];
   const last = answers.at(-1);
   if (first === undefined || last === undefined || Number.isNaN(now)) {
-    return { seconds: 0, endedAgo: 0, recovered: false, samples, lost: samples };
+    return { seconds: 0, endedAgo: 0, recovered: false, samples, lost: samples, row: [] };
   }
   const recovered = now - last.at < fresh && isNewest(last);
   let longest = recovered ? 0 : now - last.at;
   let endedAgo = 0;
+  let from = recovered ? first.at : last.at;
   for (const [index, answer] of answers.entries()) {
     const next = answers[index + 1];
     // One answer late is no outage: a sample must have been lost.
@@ -201,12 +200,15 @@ function outageIn(
     if (gap <= longest) continue;
     longest = gap;
     endedAgo = now - next.at;
+    from = answer.at + interval;
   }
+  const unanswered = recovered ? null : { now, sequence: samples };
   return {
     seconds: Math.round(longest * 10) / 10,
     endedAgo: Math.round(endedAgo * 10) / 10,
     recovered,
     samples,
     lost: samples - answers.length,
+    row: rowOf(answers, { interval, outage: { from, seconds: longest }, unanswered }),
   };
 }

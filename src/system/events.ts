@@ -56,6 +56,14 @@ export type WorkEvent =
       readonly parts: Breakdown | null;
     };
 
+/** Samples of a client that fared alike, one after the other; times are seconds from the outage's beginning. */
+export interface Stretch {
+  readonly answered: boolean;
+  readonly from: number;
+  readonly until: number;
+  readonly samples: number;
+}
+
 /** What the time of an outage went to, in seconds, in this order; null for what did not happen in it. */
 export interface Breakdown {
   /** Until the cluster knew: a monitor failed, or the node was found to be lost. null when it was told to move. */

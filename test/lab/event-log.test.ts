@@ -128,7 +128,7 @@ describe("a lab's file of events", () => {
     const outage = { samples: 200, lost: 90, seconds: 9, recovered: true, endedAgo: 1 };
     noteResult(memory.lab, {
       ...{ drill: 'cut', title: 'Cut', passed: false, fault: '', verdicts: [], overload: null },
-      outage: { ...outage, client: 'storage', limitSeconds: 5, verdict, parts },
+      outage: { ...outage, client: 'storage', limitSeconds: 5, verdict, parts, row: [] },
     });
     expect(eventsIn(file)).toMatchObject([
       {

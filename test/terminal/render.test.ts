@@ -63,6 +63,7 @@ const drill: DrillResult = {
     recovered: true,
     samples: 900,
     lost: 293,
+    row: [],
     client: 'storage',
     limitSeconds: 90,
     parts: { detection: 11.2, fencing: null, promotion: 2, start: 16.1 },

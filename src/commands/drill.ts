@@ -4,7 +4,7 @@ import type { Drill } from '../course/lesson.ts';
 import { assertBegun, pickDrill, pickLesson } from '../course/pick.ts';
 import type { DrillResult } from '../drills/run.ts';
 import { takeDrill } from '../drills/take.ts';
-import { drawOutage } from '../drills/timeline.ts';
+import { drawOutage } from '../live/drill-timeline.ts';
 import { openSession } from '../session/open.ts';
 import { ExitCode, usageError } from '../system/errors.ts';
 import { renderDrill } from '../terminal/render.ts';

@@ -1,5 +1,5 @@
 import type { Course, Drill, Lesson, Task } from './lesson.ts';
-import type { Progress } from './progress-record.ts';
+import type { KeptTimeline, Progress } from './progress-record.ts';
 
 export type { Progress } from './progress-record.ts';
 
@@ -54,20 +54,22 @@ export function taskDone(
   });
 }
 
-/** The drill has passed; its newest outage is kept. `outageSeconds`: null for a drill that measures none. */
-export const drillPassed = (
+/** The drill has passed; its newest outage is kept. `outage`: null for a drill that measures none. */
+export function drillPassed(
   progress: Progress,
   lesson: string,
   drill: string,
-  outageSeconds: number | null,
+  outage: (KeptTimeline & { readonly seconds: number }) | null,
   at: Date,
-): Progress =>
-  change(progress, lesson, {
-    drills: {
-      ...of(progress, lesson).drills,
-      [drill]: { passedAt: at.toISOString(), outageSeconds },
-    },
-  });
+): Progress {
+  const timeline = outage && { client: outage.client, parts: outage.parts, row: outage.row };
+  const passed = {
+    passedAt: at.toISOString(),
+    outageSeconds: outage?.seconds ?? null,
+    ...(timeline && { timeline }),
+  };
+  return change(progress, lesson, { drills: { ...of(progress, lesson).drills, [drill]: passed } });
+}
 
 /** How many hints of a task the learner has seen. */
 export const hintsShown = (progress: Progress, lesson: string, task: string): number =>

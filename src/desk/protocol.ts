@@ -76,6 +76,15 @@ export interface DrillView {
   readonly passed: boolean;
   /** Of the last one that passed; null: none has, or it measures none. */
   readonly outageSeconds: number | null;
+  /** Of that one, as the lesson's record has it; null: it has none. */
+  readonly timeline: TimelineView | null;
+}
+
+/** A drill's outage over the row of the client's samples. */
+export interface TimelineView {
+  readonly svg: string;
+  /** The same, for who does not see it. */
+  readonly caption: string;
 }
 
 export interface WorkView {
@@ -136,8 +145,8 @@ export interface Deeds {
     asks: { readonly lesson: string; readonly drill: string };
     answers: {
       readonly result: DrillResult;
-      /** What the outage went to, drawn: an SVG. null: there was none, or that is not known. */
-      readonly timeline: string | null;
+      /** null: the drill measures no outage. */
+      readonly timeline: TimelineView | null;
     };
   };
   /**

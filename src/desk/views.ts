@@ -8,12 +8,20 @@ import {
   lessonStatus,
   type Progress,
 } from '../course/progress.ts';
-import type { DrillResult } from '../drills/run.ts';
-import { drawOutage } from '../drills/timeline.ts';
+import { piecesOf } from '../drills/timeline.ts';
+import { drawOutage, type SeenOutage } from '../live/drill-timeline.ts';
+import { text as words } from '../live/text.ts';
 import { ExitCode, fileSystemError, HalabError } from '../system/errors.ts';
 import type { WorkEvent } from '../system/events.ts';
 import { typeable } from '../terminal/which-lab.ts';
-import type { CourseView, ErrorView, LessonView, TaskView, WorkView } from './protocol.ts';
+import type {
+  CourseView,
+  ErrorView,
+  LessonView,
+  TaskView,
+  TimelineView,
+  WorkView,
+} from './protocol.ts';
 
 // What the page is told, made of what halab knows. Pure. Commands in texts can be typed as they stand, whichever lab it is.
 
@@ -50,6 +58,10 @@ export function lessonView(course: Course, lesson: Lesson, progress: Progress): 
         text: typeable(text.drills[drill.id] ?? ''),
         passed: Boolean(last),
         outageSeconds: last?.outageSeconds ?? null,
+        timeline: timelineOf({
+          title: drill.title,
+          outage: last?.timeline ? { ...last.timeline, seconds: last.outageSeconds ?? 0 } : null,
+        }),
       };
     }),
     knows: knows.map(typeable),
@@ -70,9 +82,20 @@ function taskView(lesson: Lesson, task: Task, progress: Progress): TaskView {
   };
 }
 
-/** What a drill's outage went to, as an SVG; null: it had none, or the nodes' logs do not tell. As wide as the page's lesson at 1280 pixels. */
-export const timelineOf = ({ title, outage }: DrillResult): string | null =>
-  outage === null || outage.parts === null ? null : drawOutage(title, outage, 560);
+/** A drill's timeline, as wide as the page's lesson at 1280 pixels; null: it measures no outage. */
+export function timelineOf(drill: {
+  readonly title: string;
+  readonly outage: SeenOutage | null;
+}): TimelineView | null {
+  const { title, outage } = drill;
+  if (outage === null) return null;
+  const { phases, took, wentTo, lostOf } = words.timeline;
+  const pieces = outage.parts === null ? [] : piecesOf(outage);
+  const parts = pieces.map(({ phase, seconds }) => took(phases[phase], seconds));
+  const lost = outage.row.reduce((sum, one) => sum + (one.answered ? 0 : one.samples), 0);
+  const caption = [...(parts.length === 0 ? [] : [wentTo(parts)]), lostOf(outage.client, lost)];
+  return { svg: drawOutage(title, outage, 560), caption: caption.join(' ') };
+}
 
 /** Notes that are kept of one deed. */
 const mostNotes = 50;

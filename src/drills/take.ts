@@ -17,8 +17,7 @@ export async function takeDrill(
   const result = await withLock(session.lab.record.name, `the drill "${drill.title}"`, () =>
     runDrill(session, drill, options),
   );
-  const seconds = result.outage?.seconds ?? null;
   if (result.passed)
-    session.update((now) => drillPassed(now, lesson.id, drill.id, seconds, new Date()));
+    session.update((now) => drillPassed(now, lesson.id, drill.id, result.outage, new Date()));
   return result;
 }

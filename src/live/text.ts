@@ -179,8 +179,26 @@ export const text = {
     recovered ? `${seconds(time)} without an answer` : `Still no answer after ${seconds(time)}`,
   limit: (limit: number | null): string =>
     limit === null ? 'It was to stand.' : `${limit} s are allowed.`,
-  wentTo: (parts: string): string => `What it went to: ${parts}.`,
-  savePicture: 'Save the picture',
+  timeline: {
+    fault: 'fault felt',
+    phases: {
+      detection: 'detection',
+      fencing: 'fencing',
+      promotion: 'promotion',
+      start: 'start',
+      unknown: 'not divided into parts:',
+    },
+    took: (phase: string, time: number): string => `${phase} ${seconds(time)}`,
+    firstAnswer: (time: number): string => `first answer after ${seconds(time)}`,
+    noOutage: 'no outage',
+    answered: (client: string): string => `${client} was answered`,
+    lost: 'no answer',
+    lostSamples: (count: number): string => `${count} lost`,
+    wentTo: (parts: readonly string[]): string => `What it went to: ${parts.join(', ')}.`,
+    lostOf: (client: string, count: number): string =>
+      `${client} lost ${count === 1 ? 'one sample' : `${count} samples`}.`,
+    saveAs: (format: string): string => `Save as ${format}`,
+  },
   lessonDone: 'You have finished this lesson.',
   knows: 'What you now know',
   readOn: (pages: readonly string[]): string => `Read on, on the machines: ${pages.join(', ')}`,

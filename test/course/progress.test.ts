@@ -36,6 +36,7 @@ import { readProgress, writeProgress } from '../../src/session/progress-file.ts'
 import type { Session } from '../../src/session/session.ts';
 import { HalabError } from '../../src/system/errors.ts';
 import { machines, recordedState } from '../fixtures/load.ts';
+import { recordedOutage } from '../fixtures/outage.ts';
 
 const course = loadCourse(
   fileURLToPath(new URL('../fixtures/lessons/valid', import.meta.url)),
@@ -48,9 +49,11 @@ const later = new Date('2026-11-22T11:00:00Z');
 const tasksDone = (progress: Progress, lesson: Lesson): Progress =>
   lesson.tasks.reduce((now, { id }) => taskDone(now, lesson.id, id, 'seen', at), progress);
 
+const { client, parts, row } = recordedOutage('link-back');
+const lasting = (seconds: number) => ({ ...recordedOutage('link-back'), seconds });
 const allDone = (progress: Progress, lesson: Lesson): Progress =>
   lesson.drills.reduce(
-    (now, { id }) => drillPassed(now, lesson.id, id, 3, at),
+    (now, { id }) => drillPassed(now, lesson.id, id, lasting(3), at),
     tasksDone(progress, lesson),
   );
 
@@ -96,7 +99,7 @@ describe('the gate', () => {
     const progress = tasksDone(allDone(emptyProgress(), names), service);
     expect(lessonStatus(course, progress, 'service')).toBe('started');
     expect(openDrills(service, progress).map(({ id }) => id)).toEqual(['power-cut', 'gone']);
-    const one = drillPassed(progress, 'service', 'power-cut', 28.5, at);
+    const one = drillPassed(progress, 'service', 'power-cut', lasting(28.5), at);
     expect(openDrills(service, one).map(({ id }) => id)).toEqual(['gone']);
     expect(lessonStatus(course, drillPassed(one, 'service', 'gone', null, at), 'service')).toBe(
       'done',
@@ -188,8 +191,18 @@ describe('what is remembered', () => {
   });
 
   it('keeps the newest outage of a drill', () => {
-    const twice = drillPassed(drillPassed(emptyProgress(), 's', 'd', 40, at), 's', 'd', 30, later);
-    expect(twice.lessons.s?.drills.d).toEqual({ passedAt: later.toISOString(), outageSeconds: 30 });
+    const twice = drillPassed(
+      drillPassed(emptyProgress(), 's', 'd', lasting(40), at),
+      's',
+      'd',
+      lasting(30),
+      later,
+    );
+    expect(twice.lessons.s?.drills.d).toEqual({
+      passedAt: later.toISOString(),
+      outageSeconds: 30,
+      timeline: { client, parts, row },
+    });
   });
 
   it('counts hints, task by task', () => {
@@ -240,6 +253,18 @@ describe('the progress file', () => {
     writeProgress(file, progress);
     expect(readProgress(file)).toEqual({ progress, setAside: null });
     expect(readdirSync(folder)).toEqual(['progress.json']);
+  });
+
+  it.each([
+    ['as an older halab wrote it, which kept no timelines', undefined],
+    ['without a timeline that is none', { row: 'x' }],
+  ])('is read %s', (_, timeline) => {
+    const drills = { cut: { passedAt: at.toISOString(), outageSeconds: 12.3 } };
+    const lessons = { names: { enteredAt: null, skippedAt: null, tasks: {}, drills, hints: {} } };
+    const progress = { format: 1, chosen: null, lessons };
+    const names = { ...lessons.names, drills: { cut: { ...drills.cut, timeline } } };
+    writeFileSync(file, JSON.stringify({ ...progress, lessons: { names } }));
+    expect(readProgress(file)).toEqual({ progress, setAside: null });
   });
 
   it('is empty when there is none, and its folder is made', () => {

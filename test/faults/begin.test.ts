@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { checkSchema } from '../../src/checks/index.ts';
-import type { Drill } from '../../src/course/lesson.ts';
+import type { Drill, Lesson } from '../../src/course/lesson.ts';
 import { type DrillResult, runDrill } from '../../src/drills/run.ts';
+import { takeDrill } from '../../src/drills/take.ts';
 import { asFarAsCan, beginFault } from '../../src/faults/begin.ts';
 import type { Parameters } from '../../src/faults/kind.ts';
 import type { FaultName } from '../../src/faults/kinds/index.ts';
@@ -313,6 +314,18 @@ it('a drill sees what must never be so also while the client has no answer', asy
   expect(verdicts).toMatchObject([
     { passed: false, evidence: expect.stringContaining('node2 has') },
   ]);
+});
+
+it("a drill that has passed leaves its timeline in the lesson's record", async () => {
+  memory.answer = client();
+  const outage = { ping: '192.168.56.100', from: 'storage', below: 60, above: 1 } as const;
+  const drill = { ...drillOf('power-off', {}), outage };
+  const at = await session();
+  const [lesson] = at.course.lessons as [Lesson];
+  const result = await takeDrill(at, lesson, drill, { emit: silent });
+  const { timeline } = at.progress().lessons[lesson.id]?.drills[drill.id] ?? {};
+  expect(timeline?.row).toEqual(result.outage?.row);
+  expect(timeline?.row[1]).toEqual({ answered: false, from: 0, until: 2, samples: 20 });
 });
 
 /** A client whose ping gets an answer ten times a second, but for the two seconds after node1 has lost its power; a second goes by between two looks. */

@@ -198,7 +198,13 @@ function recordedActions(scene: Scene): GuideActions {
       const passed = verdict.passed && verdicts.every((one) => one.passed);
       if (passed)
         update((progress) =>
-          drillPassed(progress, lesson.id, drill.id, outage.seconds, new Date()),
+          drillPassed(
+            progress,
+            lesson.id,
+            drill.id,
+            { ...outage, client: 'storage', parts: null },
+            new Date(),
+          ),
         );
       return {
         drill: drill.id,

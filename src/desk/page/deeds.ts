@@ -37,5 +37,6 @@ export function useDeed<D extends Deed>(deed: D) {
     setBusy(false);
     return came;
   };
-  return { isBusy, answer: outcome?.answer ?? null, error: outcome?.error ?? null, run };
+  const forget = (): void => setOutcome(null);
+  return { isBusy, answer: outcome?.answer ?? null, error: outcome?.error ?? null, run, forget };
 }

@@ -1,9 +1,9 @@
-import { breakdownInWords } from '../../drills/breakdown.ts';
+import { useEffect } from 'preact/hooks';
 import { text } from '../../live/text.ts';
-import type { Breakdown } from '../../system/events.ts';
-import type { Deeds, DrillView, LessonView } from '../protocol.ts';
+import type { Deeds, DrillView, LessonView, TimelineView } from '../protocol.ts';
 import { useDeed } from './deeds.ts';
 import { Prose } from './prose.tsx';
+import { addressOf, pngOf, save } from './save.ts';
 import { Sign } from './sign.tsx';
 import { Trouble } from './trouble.tsx';
 import { Verdicts } from './verdicts.tsx';
@@ -31,7 +31,14 @@ export function Drills({ lesson, isBusy, isOpen }: DrillsProps) {
 }
 
 function DrillItem({ lesson, drill, isBusy, isOpen }: DrillsProps & { drill: DrillView }) {
-  const { answer, error, run } = useDeed('drill');
+  const { answer, error, run, forget, isBusy: isRunning } = useDeed('drill');
+  // Several lessons have a drill of one name.
+  const name = `${lesson.id}-${drill.id}`;
+  const kept = drill.timeline;
+  useEffect(() => {
+    // The record has changed by another run, in a terminal perhaps, or by a reset: what this page was answered is old.
+    if (answer !== null && answer.timeline?.svg !== kept?.svg) forget();
+  }, [kept?.svg]);
   return (
     <section class="drill">
       <h3>
@@ -51,12 +58,13 @@ function DrillItem({ lesson, drill, isBusy, isOpen }: DrillsProps & { drill: Dri
         </button>
       )}
       {error !== null && <Trouble error={error} isBusy={isBusy} />}
-      {answer !== null && <Result {...answer} />}
+      {answer !== null && <Result {...answer} name={name} />}
+      {answer === null && !isRunning && kept !== null && <Timeline {...kept} name={name} />}
     </section>
   );
 }
 
-function Result({ result, timeline }: Deeds['drill']['answers']) {
+function Result({ result, timeline, name }: Deeds['drill']['answers'] & { name: string }) {
   const { passed, fault, outage, verdicts, overload } = result;
   return (
     <div class="result">
@@ -71,9 +79,7 @@ function Result({ result, timeline }: Deeds['drill']['answers']) {
             <strong>{text.outage(outage.seconds, outage.recovered)}</strong>{' '}
             <span class="aside">{text.limit(outage.limitSeconds)}</span>
           </p>
-          {timeline !== null && outage.parts !== null && (
-            <Timeline svg={timeline} parts={outage.parts} name={result.drill} />
-          )}
+          {timeline !== null && <Timeline {...timeline} name={name} />}
         </>
       )}
       <Verdicts verdicts={outage === null ? verdicts : [outage.verdict, ...verdicts]} />
@@ -82,23 +88,23 @@ function Result({ result, timeline }: Deeds['drill']['answers']) {
   );
 }
 
-interface TimelineProps {
-  readonly svg: string;
-  readonly parts: Breakdown;
-  readonly name: string;
-}
-
-/** What the outage went to: drawn, and in words. */
-function Timeline({ svg, parts, name }: TimelineProps) {
-  const file = `data:image/svg+xml,${encodeURIComponent(svg)}`;
+/** What the outage went to: drawn, and in words. `name`: of the files that it is saved in. */
+function Timeline({ svg, caption, name }: TimelineView & { name: string }) {
   return (
     <figure class="timeline">
-      <img src={file} alt="" />
+      <img src={addressOf(svg)} alt="" />
       <figcaption>
-        {text.wentTo(breakdownInWords(parts))}{' '}
-        <a href={file} download={`${name}.svg`}>
-          {text.savePicture}
-        </a>
+        {caption}{' '}
+        <button type="button" class="quiet" onClick={() => save(addressOf(svg), `${name}.svg`)}>
+          {text.timeline.saveAs('SVG')}
+        </button>
+        <button
+          type="button"
+          class="quiet"
+          onClick={async () => save(await pngOf(svg), `${name}.png`)}
+        >
+          {text.timeline.saveAs('PNG')}
+        </button>
       </figcaption>
     </figure>
   );

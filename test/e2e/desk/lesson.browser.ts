@@ -161,10 +161,17 @@ describe.each([
     'drill: %s',
     async (title, drill) => {
       const item = page.locator('.drill', { hasText: title });
-      await press(item.getByRole('button'));
+      await press(item.getByRole('button', { name: /^Run / }));
       await item.getByRole('heading', { name: /^Drill (passed|failed)$/ }).waitFor();
       await take(drill.id);
       expect(await item.locator('.result').textContent()).toContain('Drill passed');
+      if (drill.outage === undefined) return;
+      const drawn = await item.locator('.timeline img').getAttribute('src');
+      await page.reload();
+      // A lesson that is done is not the one that the page opens with.
+      await press(button('Lessons'));
+      await press(page.getByRole('button', { name: lesson.title }));
+      expect(await item.locator('.timeline img').getAttribute('src')).toBe(drawn);
     },
   );
 });

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,6 +13,7 @@ import type { LabNow } from '../../../src/live/now.ts';
 import { openStudy } from '../../../src/session/study.ts';
 import { scenes } from '../../desk/scenes.ts';
 import { type ServedDesk, serveInMemory } from '../../desk/served.ts';
+import { recordedOutage } from '../../fixtures/outage.ts';
 import { progressAt } from '../../live/scene.ts';
 import { until } from '../../patience.ts';
 import { openBrowser } from './browser.ts';
@@ -24,16 +25,12 @@ const built = fileURLToPath(new URL('../../../dist/desk/page', import.meta.url))
 const pictures = process.env.DESK_PICTURES;
 if (pictures !== undefined) mkdirSync(pictures, { recursive: true });
 
-const verdict = { expectation: 'the client has an answer again', passed: true, evidence: '6.5 s' };
+const verdict = { expectation: 'the client has an answer again', passed: true, evidence: '4.6 s' };
 const result: DrillResult = {
   ...{ drill: 'power-cut', title: 'Pull the plug on the active node', passed: true },
   fault: 'The power of node1 was cut.',
   overload: null,
-  outage: {
-    ...{ client: 'storage', seconds: 6.5, recovered: true, samples: 300, lost: 65, endedAgo: 4 },
-    ...{ limitSeconds: 120, verdict },
-    parts: { detection: 5.2, fencing: null, promotion: null, start: 1.3 },
-  },
+  outage: { ...recordedOutage('link-back'), limitSeconds: 120, verdict },
   verdicts: [],
 };
 
@@ -175,25 +172,69 @@ it('asks before it brings the machines back', async () => {
   expect(served.memory.asked.filter((one) => /restore/.test(one))).toEqual([]);
 });
 
-it('draws what the outage of a drill went to, says it, and lets the picture be saved', async () => {
-  (await openStudy('test')).update(() =>
-    taskDone(progressAt('virtual-ip', 'return'), 'virtual-ip', 'return', '', new Date()),
-  );
-  await open({ colorScheme: 'dark' });
+const allTasksDone = () =>
+  taskDone(progressAt('virtual-ip', 'return'), 'virtual-ip', 'return', '', new Date());
+
+it.each([
+  ['light', [246, 248, 250]],
+  ['dark', [13, 17, 23]],
+] as const)('ends a drill in a timeline that can be saved, in %s', async (colorScheme, ground) => {
+  (await openStudy('test')).update(allTasksDone);
+  await open({ colorScheme });
   // Machines in memory fail over in no time.
+  const timeline = timelineOf(result);
+  await page.route('**/do/drill', (route) => route.fulfill({ json: { result, timeline } }));
+  await button('Run the drill').last().click();
+  const figure = page.getByRole('figure');
+  await figure.getByText('detection 3.3 s, start 1.3 s. storage lost 42 samples.').waitFor();
+  const picture = figure.locator('img');
+  await figure.scrollIntoViewIfNeeded();
+  expect(await picture.evaluate((image) => image.naturalWidth)).toBe(560);
+  await take(`timeline-${colorScheme}`);
+  expect((await new AxeBuilder({ page }).include('.drills').analyze()).violations).toEqual([]);
+
+  const saved = async (format: string): Promise<Buffer> => {
+    const coming = page.waitForEvent('download');
+    await button(`Save as ${format.toUpperCase()}`).click();
+    const file = await coming;
+    expect(file.suggestedFilename()).toBe(`virtual-ip-power-cut.${format}`);
+    if (pictures !== undefined) await file.saveAs(join(pictures, `saved-${colorScheme}.${format}`));
+    return readFileSync(await file.path());
+  };
+  expect(String(await saved('svg'))).toBe(timeline?.svg);
+  const png = await saved('png');
+  expect([png.toString('latin1', 1, 4), png.readUInt32BE(16)]).toEqual(['PNG', 3 * 560]);
+  const corner = await page.evaluate(`(async () => {
+    const image = Object.assign(new Image(), { src: 'data:image/png;base64,${png.toString('base64')}' });
+    await image.decode();
+    const canvas = new OffscreenCanvas(20, 20).getContext('2d');
+    canvas.drawImage(image, 0, 0);
+    return [...canvas.getImageData(15, 15, 1, 1).data];
+  })()`);
+  expect(corner).toEqual([...ground, 255]);
+});
+
+it("shows the timeline of the lesson's record: of a drill in a terminal, after a reload, until a reset", async () => {
+  const study = await openStudy('test');
+  study.update(allTasksDone);
+  await open();
   await page.route('**/do/drill', (route) =>
     route.fulfill({ json: { result, timeline: timelineOf(result) } }),
   );
   await button('Run the drill').last().click();
   const figure = page.getByRole('figure');
-  await figure.getByText('What it went to: detection 5.2 s, start 1.3 s.').waitFor();
-  const picture = figure.locator('img');
-  await picture.scrollIntoViewIfNeeded();
-  expect(await picture.evaluate((image) => image.naturalWidth)).toBe(560);
-  await take('timeline');
-  const saved = page.waitForEvent('download');
-  await figure.getByRole('link', { name: 'Save the picture' }).click();
-  expect((await saved).suggestedFilename()).toBe('power-cut.svg');
+  await figure.getByText('lost 42 samples').waitFor();
+  const later = recordedOutage('link-down');
+  study.update((now) => drillPassed(now, 'virtual-ip', 'power-cut', later, new Date()));
+  await figure.getByText('lost 38 samples').waitFor();
+  expect(await page.locator('.result').count()).toBe(0);
+  await page.reload();
+  await button('Lessons').click();
+  await button('A virtual address that moves by itself').click();
+  await figure.getByText('lost 38 samples').scrollIntoViewIfNeeded();
+  await take('timeline-kept');
+  study.update(allTasksDone);
+  await figure.waitFor({ state: 'detached' });
 });
 
 /** Each kind of element and of attribute in these parts of the page, as "a" and "a href". */
@@ -294,7 +335,7 @@ it.for([
   await button('Run the drill').click();
   await expectAsWritten('.result .verdicts');
   // Who saves the picture and opens it has no policy.
-  expect(timeline).not.toMatch(/<(script|img|image)/);
+  expect(timeline?.svg).not.toMatch(/<(script|img|image)/);
   study.update((progress) => drillPassed(progress, 'trap', 'drill', null, new Date()));
   await page.locator('.end').waitFor();
   await expectHarmless(4);

@@ -12,6 +12,8 @@ const allowed = {
   ALLOW_ARIA_ATTR: false,
   ALLOW_DATA_ATTR: false,
   ALLOWED_URI_REGEXP: /^(?:https?|mailto):/i,
+  // Else their values are taken for addresses, and refused.
+  ADD_URI_SAFE_ATTR: ['start', 'align'],
 };
 
 DOMPurify.addHook('afterSanitizeAttributes', (node) => {

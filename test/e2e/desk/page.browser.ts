@@ -237,6 +237,22 @@ it("shows the timeline of the lesson's record: of a drill in a terminal, after a
   await figure.waitFor({ state: 'detached' });
 });
 
+it('keeps the number that a list begins with, and the side that a column is set to', async () => {
+  const markdown = '3. third\n4. fourth\n\n| what | seconds |\n|---|---:|\n| start | 12 |';
+  await served.close();
+  served = await serveInMemory({
+    ...{ page: built, second: 200, record: { course: 'hostile' } },
+    prepare: () => addHostileCourse('Plain', markdown),
+  });
+  await open();
+  const prose = page.locator('.prose').first();
+  expect.soft(await prose.locator('ol').getAttribute('start')).toBe('3');
+  const sides = await page.evaluate(
+    `[...document.querySelector('.prose').querySelectorAll('th, td')].map((one) => getComputedStyle(one).textAlign.replace('-webkit-', ''))`,
+  );
+  expect(sides).toEqual(['left', 'right', 'start', 'right']);
+});
+
 /** Each kind of element and of attribute in these parts of the page, as "a" and "a href". */
 const markupIn = (parts: string): Promise<string[]> =>
   page.evaluate(`[...new Set([...document.querySelectorAll('${parts}')].flatMap((one) =>

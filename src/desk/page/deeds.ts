@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
+import { text } from '../../live/text.ts';
 import type { Deed, Deeds, ErrorView } from '../protocol.ts';
-import { text } from './text.ts';
 
 type Answer<D extends Deed> = Deeds[D]['answers'];
 
@@ -37,5 +37,6 @@ export function useDeed<D extends Deed>(deed: D) {
     setBusy(false);
     return came;
   };
-  return { isBusy, answer: outcome?.answer ?? null, error: outcome?.error ?? null, run };
+  const forget = (): void => setOutcome(null);
+  return { isBusy, answer: outcome?.answer ?? null, error: outcome?.error ?? null, run, forget };
 }

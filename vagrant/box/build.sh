@@ -250,13 +250,14 @@ watch_bootstrap() {
     /^I: running apt-get update/ { at(3, "reading the list of packages") }
     /^I: downloading/            { at(5, "downloading the base system") }
     /^Get:[0-9]/                 { got++; at(int(5 + 15 * min(got / 440)), "downloading packages (" got ")") }
-    /^Unpacking /                { unpacked++; at(int(20 + 25 * min(unpacked / 420)), "unpacking " $2) }
-    /^Setting up /               { set_up++; at(int(45 + 25 * min(set_up / 480)), "setting up " $3) }
-    /^Processing triggers for man-db/ { at(71, "indexing man pages") }
+    /^Unpacking /                { at(installed(), "unpacking " $2) }
+    /^Setting up /               { at(installed(), "setting up " $3) }
     /^halab-step: users/         { at(73, "configuring the guest") }
     /^halab-step: units/         { at(75, "turning services off until a lesson wants them") }
     /^halab-step: kernel/        { at(76, "taking the kernel, making the initrd") }
     /^halab-step: image/         { at(77, "writing the file system image") }
+    # One count for both, which take turns: some 450 packages, and two lines each.
+    function installed() { return int(20 + 52 * min(++steps / 900)) }
     function min(x) { return x > 1 ? 1 : x }
   '
 }

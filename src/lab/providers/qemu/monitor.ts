@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -17,7 +18,7 @@ export const monitorWord = (lab: Lab, machine: string): string =>
   `unix:${monitorSocket(lab, machine)},server=on,wait=off`;
 
 const answerSchema = z.object({
-  id: z.literal('asked'),
+  id: z.string(),
   return: z.optional(z.unknown()),
   error: z.optional(z.object({ desc: z.string() })),
 });
@@ -27,6 +28,12 @@ const answerWithin = 300_000;
 
 /** QEMU serves one at a time, and lets few wait: Linux says the first to the others, macOS the second (connect(2)). */
 const whileBusy = ['EAGAIN', 'ECONNREFUSED'];
+
+/** A QEMU that ends closes its monitor and removes the socket first. */
+const whileEnding = ['ECONNRESET', 'EPIPE', 'ENOENT'];
+
+/** Milliseconds in which it is gone then. */
+const endsWithin = 10_000;
 
 /**
  * Has the QEMU at a socket do a command of QMP. @returns its answer; null when that QEMU ends before it gives one.
@@ -43,7 +50,9 @@ export async function askMonitor(
         return { answer: await once(path, command) };
       } catch (error) {
         if (!lives()) return 'ended' as const;
-        if (whileBusy.includes((error as NodeJS.ErrnoException).code ?? '')) return null;
+        const { code = '' } = error as NodeJS.ErrnoException;
+        if (whileBusy.includes(code)) return null;
+        if (whileEnding.includes(code) && (await ends(lives))) return 'ended' as const;
         throw error;
       }
     },
@@ -53,20 +62,28 @@ export async function askMonitor(
   return done === 'ended' ? null : done;
 }
 
+const ends = async (lives: () => boolean): Promise<boolean> =>
+  (await waitFor(() => (lives() ? null : true), { limit: endsWithin, pause: 100 })) ?? false;
+
 function once(path: string, command: object): Promise<unknown> {
+  // QEMU answers whoever is connected when it is done, also when a halab had asked that was killed since.
+  const id = randomUUID();
   const socket = connect(path);
   return new Promise((resolve, reject) => {
     socket.setTimeout(answerWithin, () => reject(new Error('QEMU does not answer.')));
-    socket.once('close', () => reject(new Error('QEMU has closed its monitor.')));
+    socket.once('close', () =>
+      reject(Object.assign(new Error('QEMU has closed its monitor.'), { code: 'ECONNRESET' })),
+    );
     const lines = createInterface({ input: socket });
     for (const source of [socket, lines]) source.on('error', reject);
     // Its greeting and its events have no id.
     lines.on('line', (line) => {
       const { data } = answerSchema.safeParse(jsonIn(line));
-      if (data?.error !== undefined) reject(new Error(data.error.desc));
-      else if (data !== undefined) resolve(data.return);
+      if (data?.id !== id) return;
+      if (data.error === undefined) resolve(data.return);
+      else reject(new Error(data.error.desc));
     });
-    for (const each of [{ execute: 'qmp_capabilities' }, { ...command, id: 'asked' }])
+    for (const each of [{ execute: 'qmp_capabilities' }, { ...command, id }])
       socket.write(`${JSON.stringify(each)}\n`);
   }).finally(() => socket.destroy());
 }

@@ -23,9 +23,11 @@ function byPs(...selection: string[]): { pid: number; words: string[] }[] {
 export const commandLine = (pid: number): string[] =>
   isLinux() ? argumentsOf(pid) : (byPs('-p', String(pid))[0]?.words ?? []);
 
-/** Scripts and `unshare` put a word or more before the program. */
+/** Scripts and `unshare` put a word or more before the program; for ps each blank in a path makes one more. */
 const names = (words: readonly string[], program: string): boolean =>
-  words.slice(0, 6).some((word) => (word.split('/').pop() ?? '').startsWith(program));
+  (isLinux() ? words.slice(0, 6) : words).some((word) =>
+    (word.split('/').pop() ?? '').startsWith(program),
+  );
 
 /** Whether a process of that id runs that program. */
 export const isRunning = (pid: number, program: string): boolean =>

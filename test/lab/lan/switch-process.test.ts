@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type Lab, newRecord, writeLab } from '../../../src/lab/lab.ts';
 import {
   cableFolder,
@@ -11,11 +11,13 @@ import {
   isSwitchAtWork,
   startSwitch,
 } from '../../../src/lab/providers/lan/switch-process.ts';
+import { locking } from '../../../src/lab/providers/own-process.ts';
 import { prepareFolders } from '../../../src/lab/providers/rootless/folders.ts';
 import { isRunning } from '../../../src/system/command-line.ts';
 import { removeRunFolder } from '../../../src/system/own-folder.ts';
 import { isStopped, markOf, markWord, readMark } from '../../../src/system/process.ts';
 import { buildPrograms } from '../../built.ts';
+import { runAsOn } from '../../other-system.ts';
 import { until } from '../../patience.ts';
 
 /** The switch as a process of its own, on a lab whose machines are sockets that somebody listens on. */
@@ -49,6 +51,8 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await endSwitch(lab);
+  vi.restoreAllMocks();
+  vi.unstubAllEnvs();
   machine.close();
   removeRunFolder(lab.runFolder);
   rmSync(home, { recursive: true });
@@ -69,7 +73,19 @@ async function switchNow(): Promise<number> {
   return mark.pid;
 }
 
-describe.skipIf(!hasFlock || process.platform !== 'linux')('the process of the switch', () => {
+const where = describe.skipIf(!hasFlock || process.platform !== 'linux');
+
+where.each(['linux', 'darwin'] as const)('the process of the switch, on %s', (system) => {
+  beforeEach(() => runAsOn(system));
+
+  it('holds the lock on its folder as long as it lives', async () => {
+    const [locker = '', ...words] = locking(lab.runFolder, ['true']);
+    await switchNow();
+    expect(spawnSync(locker, words).status).toBe(75);
+    await endSwitch(lab);
+    await until(() => expect(spawnSync(locker, words).status).toBe(0));
+  });
+
   it('plugs itself into the machines, and is started once', async () => {
     expect(isSwitchAtWork(lab)).toBe(false);
     const pid = await switchNow();

@@ -12,24 +12,39 @@ import { askMonitor, monitorError, monitorSocket, monitorWord } from './monitor.
 /** A lab's machines as processes of QEMU's and as files of the plugin's. */
 export interface Machines {
   stateOf(machine: string): Promise<PowerState>;
+  /** Whether it runs or is paused. */
+  isOn(machine: string): boolean;
   /** Has a machine that is on do a command of QEMU's monitor, such as "stop". @throws HalabError with the sentence when that fails. */
   tell(what: string, machine: string, command: string): Promise<void>;
   /** Ends a machine's QEMU, if it has one. Its guest is told nothing. */
   end(machine: string): Promise<void>;
+  /** Ends a machine and removes its disks, whether Vagrant can or not. */
+  remove(machine: string): Promise<void>;
   /** Whether a machine is on, and its socket gone: macOS clears /tmp of what is three days old. */
   isOutOfReach(machine: string): boolean;
   /** The files of a machine's disks, the system's first; none when it is not made. */
   disksOf(machine: string): string[];
 }
 
+const whole = { recursive: true, force: true };
+
 const statusSchema = z.object({ running: z.boolean() });
+
+/** Where Vagrant keeps what it knows of a machine of this kind, and the plugin its disks. */
+export const folderOfMachine = (lab: Lab, machine: string): string =>
+  join(labFiles.vagrantState(lab), 'machines', machine, 'qemu');
 
 /** The machines of a lab. Where the plugin keeps its files is as in its driver.rb of 0.4.1. */
 export function machinesIn(lab: Lab): Machines {
-  const folderOf = (machine: string): string =>
-    join(labFiles.vagrantState(lab), 'machines', machine, 'qemu');
+  const folderOf = (machine: string): string => folderOfMachine(lab, machine);
+  /** null also for a file that holds no id: folders of that name are removed. */
   const idOf = (machine: string): string | null =>
-    textOf(join(folderOf(machine), 'id'))?.trim() ?? null;
+    /^vq_[\w-]+$/.exec(textOf(join(folderOf(machine), 'id'))?.trim() ?? '')?.[0] ?? null;
+  const disksOf = (machine: string): string[] => {
+    const id = idOf(machine);
+    if (id === null || !existsSync(join(folderOf(machine), id))) return [];
+    return ['linked-box.img', 'linked-box-1.img'].map((disk) => join(folderOf(machine), id, disk));
+  };
   const pidsOf = (machine: string): number[] =>
     processesRunning('qemu-system')
       .filter(({ words }) => words.includes(monitorWord(lab, machine)))
@@ -41,13 +56,22 @@ export function machinesIn(lab: Lab): Machines {
     askMonitor(monitorSocket(lab, machine), command, () => isOn(machine)).catch((error: Error) => {
       throw monitorError(what, error.message);
     });
+  const end = async (machine: string): Promise<void> => {
+    await Promise.all(pidsOf(machine).map(endProcess));
+    // After a crash or a reboot its pid file there names some other process, which the plugin would take for the machine, and kill.
+    const id = idOf(machine);
+    if (id !== null) rmSync(join(userVagrantHome(), 'tmp', 'vagrant-qemu', id), whole);
+  };
   return {
+    isOn,
     isOutOfReach,
+    disksOf,
+    end,
     async stateOf(machine) {
       if (isOutOfReach(machine)) return 'running';
       const what = `The state of ${machine} cannot be read.`;
       const said = await ask(what, machine, { execute: 'query-status' });
-      if (said === null) return idOf(machine) === null ? 'absent' : 'off';
+      if (said === null) return disksOf(machine).length === 0 ? 'absent' : 'off';
       return statusSchema.parse(said.answer).running ? 'running' : 'paused';
     },
     async tell(what, machine, command) {
@@ -59,19 +83,9 @@ export function machinesIn(lab: Lab): Machines {
       // The monitor is silent when all went well.
       if (said.answer !== '') throw monitorError(what, String(said.answer).trim());
     },
-    async end(machine) {
-      await Promise.all(pidsOf(machine).map(endProcess));
-      // After a crash or a reboot it names some other process, which the plugin would take for the machine, and kill.
-      const id = idOf(machine);
-      if (id !== null)
-        rmSync(join(userVagrantHome(), 'tmp', 'vagrant-qemu', id, 'qemu.pid'), { force: true });
-    },
-    disksOf(machine) {
-      const id = idOf(machine);
-      if (id === null) return [];
-      return ['linked-box.img', 'linked-box-1.img'].map((disk) =>
-        join(folderOf(machine), id, disk),
-      );
+    async remove(machine) {
+      await end(machine);
+      rmSync(folderOf(machine), whole);
     },
   };
 }

@@ -11,6 +11,7 @@ import type { Capabilities, Hands, MachineProvider, Provider } from '../provider
 import { vagrantCapabilities, vagrantProvider, vagrantWay } from '../vagrant/provider.ts';
 import { type Machines, machinesIn } from './machines.ts';
 import { snapshotsOf } from './snapshots.ts';
+import { turningOn } from './turn-on.ts';
 
 export const qemuCapabilities: Capabilities = {
   ...vagrantCapabilities,
@@ -39,6 +40,7 @@ export function qemuProvider(
 ): MachineProvider {
   const names = lab.machines.map(({ name }) => name);
   const byVagrant = vagrantProvider(lab, qemuWay, hands);
+  const turnOn = turningOn(lab, machines, byVagrant.vagrant);
   const prepare = async (): Promise<void> => {
     makeRunFolder(lab.runFolder);
     makeFolder(cableFolder(lab));
@@ -51,9 +53,8 @@ export function qemuProvider(
   const power: Pick<Provider, 'start' | 'pause' | 'resumePaused' | 'plug'> = {
     async start(machine) {
       if (['running', 'paused'].includes(await machines.stateOf(machine))) return resume(machine);
-      await machines.end(machine);
       await prepare();
-      await byVagrant.start(machine);
+      await turnOn(machine);
     },
     async pause(machine) {
       if ((await machines.stateOf(machine)) === 'running')
@@ -85,7 +86,7 @@ export function qemuProvider(
       return strays;
     },
     async dispose() {
-      await onEach(names, machines.end);
+      await onEach(names, machines.remove);
       await lan.end(lab);
       removeRunFolder(lab.runFolder);
     },

@@ -72,6 +72,8 @@ export function snapshotsOf(
     async restoreCheckpoint(name) {
       const saved = await onEach(names, async (machine) => (await savedOf(machine)).get(name));
       const ran = names.filter((_, at) => saved[at] !== 0);
+      // A QEMU that starts now has its cable in, and the switch may not be at its other end yet.
+      const plugged = ran.filter(machines.isOn);
       await onEach(names, async (machine) => {
         // Only a QEMU that runs can load a machine, and only Vagrant starts one.
         if (ran.includes(machine)) return power.start(machine);
@@ -80,13 +82,13 @@ export function snapshotsOf(
       });
       // A packet from after the checkpoint that reached a machine from before it would be taken for true: Corosync then asks
       // for ever for messages that nobody has sent.
-      await onEach(ran, (machine) => power.plug(machine, false));
+      await onEach(plugged, (machine) => power.plug(machine, false));
       await sleep(drainMilliseconds);
       await onEach(ran, power.pause);
       await onEach(ran, (machine) =>
         machines.tell(notBack(machine), machine, `loadvm ${prefix}${name}`),
       );
-      await onEach(ran, (machine) => power.plug(machine, true));
+      await onEach(plugged, (machine) => power.plug(machine, true));
       await power.resumePaused();
     },
     async deleteCheckpoint(name) {

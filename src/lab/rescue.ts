@@ -1,4 +1,4 @@
-import { renameSync } from 'node:fs';
+import { existsSync, renameSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parse } from 'yaml';
 import * as z from 'zod';
@@ -15,6 +15,10 @@ import {
   readLab,
   writeLab,
 } from './lab.ts';
+import { qemuArch } from './providers/qemu/hardware.ts';
+import { folderOfMachine } from './providers/qemu/machines.ts';
+
+const portsSchema = z.record(z.string(), z.number().int());
 
 /** What of a lab's record is also in the configuration that was written for Vagrant. */
 const configSchema = z.object({
@@ -23,10 +27,11 @@ const configSchema = z.object({
   cpus: z.number().int().positive(),
   network: z.string(),
   box: z.string(),
-  accelerator: z.enum(['kvm', 'qemu']).optional(),
+  accelerator: z.enum(['kvm', 'hvf', 'qemu']).optional(),
   /** In the lab's folder: it tells whose configuration it is. */
   ssh_key: z.string().optional(),
-  rootless: z.object({ ports: z.record(z.string(), z.number().int()) }).optional(),
+  rootless: z.object({ ports: portsSchema }).optional(),
+  qemu: z.object({ ports: portsSchema, arch: z.enum(qemuArch) }).optional(),
 });
 
 /**
@@ -39,20 +44,23 @@ export function rescueRecords(): string[] {
     const file = join(labFolder(name), 'lab.json');
     const config = join(labFolder(name), 'lab.yaml');
     const found = configSchema.safeParse(contentOf(config, parse));
+    const own = found.data?.rootless ?? found.data?.qemu;
     // Other providers' records cannot be told from each other there.
-    if (!found.success || found.data.rootless === undefined || isCopy(name)) return [];
+    if (!found.success || own === undefined || isCopy(name)) return [];
     const kept = `${file}.corrupt-${new Date().toISOString().replaceAll(/[:.]/g, '-')}`;
     renameSync(file, kept);
-    const { machines, memory, cpus, network, box, accelerator, rootless } = found.data;
+    const { machines, memory, cpus, network, box, accelerator, qemu } = found.data;
     writeLab(
       newRecord(name, {
+        provider: qemu === undefined ? 'rootless' : 'qemu',
+        arch: qemu?.arch === qemuArch.arm64 ? 'arm64' : 'amd64',
         machineCount: machines,
         memory,
         cpus,
         network,
         box,
         accelerator: accelerator ?? 'qemu',
-        ports: rootless.ports,
+        ports: own.ports,
         complete: true,
       }),
     );
@@ -71,7 +79,10 @@ export function labToRemove(name: string): Lab {
   const content = contentOf(file, JSON.parse);
   if (isRecord(content)) return readLab(name);
   assertOwnRemains(name, content);
-  return imaginaryLab(name);
+  const lab = imaginaryLab(name);
+  // Their QEMUs would run on, and nobody would know of them.
+  const byQemu = lab.machines.some((machine) => existsSync(folderOfMachine(lab, machine.name)));
+  return byQemu ? imaginaryLab(name, { provider: 'qemu' }) : lab;
 }
 
 /** As assertOwn, by what is left of a broken record and by the configuration that was written for Vagrant. */

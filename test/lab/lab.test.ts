@@ -13,6 +13,7 @@ import {
 } from '../../src/lab/lab.ts';
 import { freePorts, isFree } from '../../src/lab/ports.ts';
 import { rescueRecords } from '../../src/lab/rescue.ts';
+import { writeVagrantConfig } from '../../src/lab/vagrant-config.ts';
 import { HalabError } from '../../src/system/errors.ts';
 
 let home: string;
@@ -146,6 +147,20 @@ describe('a lab record', () => {
       expect(rescueRecords()).toEqual([]);
     },
   );
+
+  it('is rebuilt for QEMU by itself too, with its processor', () => {
+    const choices = {
+      provider: 'qemu',
+      arch: 'arm64',
+      accelerator: 'hvf',
+      ports: { node1: 2201, node2: 2202, storage: 2203 },
+    } as const;
+    const lab = writeLab(newRecord('mac', choices));
+    writeVagrantConfig(lab);
+    writeFileSync(labFiles.record(lab), '{');
+    expect(rescueRecords()).toHaveLength(1);
+    expect(readLab('mac').record).toMatchObject(choices);
+  });
 
   it('is left alone when a newer halab wrote it, or when there is nothing to rebuild it from', () => {
     const lab = writeLab(newRecord('new'));

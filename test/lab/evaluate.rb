@@ -19,6 +19,27 @@ class VmxPlugin < Vagrant.plugin('2')
   config(:vmware_desktop, :provider) { VmxConfig }
 end
 
+# In the place of the configuration of vagrant-qemu, which Debian has not either: those of the names in its config.rb of 0.4.1
+# that may be used. Any other is told as unknown.
+class QemuConfig < Vagrant.plugin('2', :config)
+  NAMES = %i[arch machine cpu smp memory ssh_port net_device firmware_format qemu_dir graceful_timeout extra_qemu_args].freeze
+  attr_accessor(*NAMES)
+
+  def initialize
+    super
+    NAMES.each { |name| public_send("#{name}=", UNSET_VALUE) }
+  end
+
+  def told
+    NAMES.to_h { |name| [name, public_send(name)] }.reject { |_, value| value == UNSET_VALUE }.merge(unknown: _detected_errors)
+  end
+end
+
+class QemuPlugin < Vagrant.plugin('2')
+  name 'qemu'
+  config(:qemu, :provider) { QemuConfig }
+end
+
 def size_of(own, machine, provider)
   case provider
   when 'libvirt'
@@ -27,6 +48,9 @@ def size_of(own, machine, provider)
     # It is given its memory and processors by commands.
     by_command = own.customizations.to_h { |_, words| [words[2], words[3].to_i] }
     { name: own.name, memory: by_command['--memory'], cpus: by_command['--cpus'] }
+  when 'qemu'
+    words = own.extra_qemu_args
+    { name: words[words.index('-name') + 1], memory: own.memory, cpus: own.smp, qemu: own.told }
   else
     { name: own.vmx['displayName'], memory: own.vmx['memsize'].to_i, cpus: own.vmx['numvcpus'].to_i }
   end

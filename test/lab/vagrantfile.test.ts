@@ -4,11 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { labFiles, newRecord, writeLab } from '../../src/lab/lab.ts';
+import { imaginaryLab, labFiles, newRecord, writeLab } from '../../src/lab/lab.ts';
+import { cableFolder } from '../../src/lab/providers/lan/switch-process.ts';
+import { monitorWord } from '../../src/lab/providers/qemu/monitor.ts';
 import { writeVagrantConfig } from '../../src/lab/vagrant-config.ts';
 import { vagrantFolder } from '../../src/system/paths.ts';
 
-type Provider = 'virtualbox' | 'libvirt' | 'vmware_desktop';
+type Provider = 'virtualbox' | 'libvirt' | 'vmware_desktop' | 'qemu';
 
 const box = 'halab/debian13-abababababab';
 const given = { prefix: 'halab-one', network: '192.168.57', memory: 640, cpus: 2, box };
@@ -20,7 +22,10 @@ describe.skipIf(!hasVagrant)('what Vagrant makes of the Vagrantfile (needs its R
   let folder = '';
   /** What halab writes for a rootless lab. */
   let ofHalab: { rootless: { pool: string; boot: string; power: { node2: { uuid: string } } } };
-  let made: Record<Provider | 'rootless' | 'system' | 'byHand', Record<string, unknown>>;
+  let made: Record<
+    Exclude<Provider, 'qemu'> | 'amd64' | 'arm64' | 'rootless' | 'system' | 'byHand',
+    Record<string, unknown>
+  >;
 
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'halab-vagrantfile-'));
@@ -33,6 +38,14 @@ describe.skipIf(!hasVagrant)('what Vagrant makes of the Vagrantfile (needs its R
     const other = writeLab(newRecord('two', { provider: 'libvirt', accelerator: 'qemu', box }));
     writeVagrantConfig(other);
     writeFileSync(`${labFiles.key(other)}.pub`, 'key');
+    const byQemu = (['amd64', 'arm64'] as const).map((arch) => {
+      const accelerator = arch === 'arm64' ? 'hvf' : 'qemu';
+      const choices = { arch, accelerator, ports, box, memory: 640, cpus: 2 } as const;
+      const own = writeLab(newRecord(arch, { provider: 'qemu', ...choices }));
+      writeVagrantConfig(own);
+      writeFileSync(`${labFiles.key(own)}.pub`, 'key');
+      return ['qemu', parse(readFileSync(labFiles.vagrantConfig(own), 'utf8'))] as const;
+    });
     const [
       virtualbox = {},
       libvirt = {},
@@ -40,6 +53,8 @@ describe.skipIf(!hasVagrant)('what Vagrant makes of the Vagrantfile (needs its R
       rootless = {},
       system = {},
       byHand = {},
+      amd64 = {},
+      arm64 = {},
     ] = evaluated([
       ['virtualbox', given],
       ['libvirt', given],
@@ -47,8 +62,9 @@ describe.skipIf(!hasVagrant)('what Vagrant makes of the Vagrantfile (needs its R
       ['libvirt', ofHalab],
       ['libvirt', parse(readFileSync(labFiles.vagrantConfig(other), 'utf8'))],
       ['virtualbox', {}],
+      ...byQemu,
     ]);
-    made = { virtualbox, libvirt, vmware_desktop, rootless, system, byHand };
+    made = { virtualbox, libvirt, vmware_desktop, rootless, system, byHand, amd64, arm64 };
   });
   afterAll(() => {
     vi.unstubAllEnvs();
@@ -123,6 +139,32 @@ describe.skipIf(!hasVagrant)('what Vagrant makes of the Vagrantfile (needs its R
     expect(words.map(({ value }) => value).join(' ')).toMatch(
       /^-netdev user,\S+hostfwd=tcp:127\.0\.0\.1:2202-:22 -device \S+ -netdev stream,\S+\/node2 -device \S+$/,
     );
+  });
+
+  it.each([
+    ['amd64', { arch: 'x86_64', machine: 'pc,accel=tcg', cpu: 'qemu64' }],
+    ['arm64', { arch: 'aarch64', machine: 'virt,accel=hvf', cpu: 'host' }],
+  ] as const)('for QEMU by itself and %s, in words that its plugin knows', (arch, hardware) => {
+    expect(made[arch]).toMatchObject({
+      box,
+      name: `halab-${arch}_node2`,
+      memory: '640M',
+      cpus: '2',
+      networks: [],
+      provisioners: ['machine'],
+      // No card of the plugin's, which is open to all, and no firmware of its, which cannot be saved.
+      qemu: { ...hardware, unknown: [], ssh_port: 2202, net_device: null, firmware_format: null },
+    });
+    const words = (made[arch].qemu as { extra_qemu_args: string[] }).extra_qemu_args;
+    const after = (option: string): string[] => words.filter((_, at) => words[at - 1] === option);
+    const lab = imaginaryLab(arch);
+    expect(after('-netdev')).toEqual([
+      'user,id=m0,restrict=on,hostfwd=tcp:127.0.0.1:2202-:22',
+      `stream,id=c0,server=on,addr.type=unix,addr.path=${join(cableFolder(lab), 'node2')}`,
+    ]);
+    expect(after('-device').join(' ')).toMatch(/i6300esb .*netdev=m0,.*netdev=c0,/);
+    expect(after('-qmp')).toEqual([monitorWord(lab, 'node2')]);
+    expect(after('-bios')).toHaveLength(arch === 'arm64' ? 1 : 0);
   });
 
   it("for the system's libvirt: without KVM where there is none, with a second disk, and halt cuts the power", () => {

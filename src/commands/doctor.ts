@@ -5,6 +5,7 @@ import { type Finding, isBlocking, isToMend } from '../host/findings.ts';
 import { imaginaryLab, type Lab, labExists, readLab } from '../lab/lab.ts';
 import { providerOf, usualProvider } from '../lab/providers/index.ts';
 import type { ProviderName } from '../lab/providers/names.ts';
+import type { Provider } from '../lab/providers/provider.ts';
 import { sshShell } from '../lab/ssh.ts';
 import { overdue } from '../session/standing.ts';
 import { timeOfDay } from '../system/clock.ts';
@@ -85,25 +86,30 @@ const overdueFaults = ({ record }: Lab): Finding[] =>
     },
   }));
 
-const noSwitch: Finding = {
-  id: 'switches',
-  title: 'Switches',
-  status: 'warning',
-  found:
-    "the switch of the cluster network or that of the nodes' power does not run, or has lost a line",
-  needed: 'both',
-  fix: {
-    explain: 'Any command that works on the cluster mends them.',
-    packages: [],
-    commands: ['halab up'],
-  },
-};
+/** The finding for a lab whose provider is not prepared. */
+export function noSwitch({ noPowerSwitch }: Pick<Provider, 'noPowerSwitch'>): Finding {
+  const hasTwo = noPowerSwitch === null;
+  return {
+    id: 'switches',
+    title: hasTwo ? 'Switches' : 'Switch',
+    status: 'warning',
+    found: hasTwo
+      ? "the switch of the cluster network or that of the nodes' power does not run, or has lost a line"
+      : 'the switch of the cluster network does not run',
+    needed: hasTwo ? 'both' : 'a switch between the machines',
+    fix: {
+      explain: `Any command that works on the cluster mends ${hasTwo ? 'them' : 'it'}.`,
+      packages: [],
+      commands: ['halab up'],
+    },
+  };
+}
 
 /** What is wrong with a lab. Mends nothing. */
 async function diagnosisOf(lab: Lab): Promise<Finding[]> {
   const shell = sshShell(lab, runLocally);
   const provider = providerOf(lab, runLocally);
-  const around = provider.isPrepared() ? [] : [noSwitch];
+  const around = provider.isPrepared() ? [] : [noSwitch(provider)];
   const [power, state, vitals] = await Promise.all([
     provider.states(),
     observe(shell, lab.machines),

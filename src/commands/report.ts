@@ -51,7 +51,7 @@ export async function report(global: GlobalOptions, file: string | undefined): P
 
 /** What the programs that a lab needs say of their versions. */
 async function versionsHere(): Promise<Record<string, string | undefined>> {
-  const tools = ['vagrant', 'qemu-system-x86_64', 'virsh', 'ssh'];
+  const tools = ['vagrant', 'qemu-system-x86_64', 'qemu-system-aarch64', 'virsh', 'ssh'];
   const said = await Promise.all(
     tools.map((tool) => runLocally([tool, tool === 'ssh' ? '-V' : '--version'])),
   );

@@ -65,9 +65,7 @@ export async function status(global: GlobalOptions, options: { json: boolean }):
     lesson === null
       ? 'the course is finished'
       : `${lesson.title}${task === null ? '' : `, next: ${task.title}`}`;
-  const elsewhere = kindOf(lab).needs.ownVagrant
-    ? ''
-    : "; the machines' disks are the hypervisor's";
+  const elsewhere = kindOf(lab).removesAlone ? '' : "; the machines' disks are the hypervisor's";
   say(
     renderStatus({
       lab: name,

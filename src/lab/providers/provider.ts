@@ -123,7 +123,7 @@ export interface ProviderKind {
   readonly capabilities: Capabilities;
   /** Whether a lab's cluster network is a switch of its own, which neither the computer nor another lab sees. */
   readonly ownNetwork: boolean;
-  /** Whether dispose() removes the machines too when Vagrant is at a loss. */
+  /** Whether dispose() removes the machines too when Vagrant is at a loss: their disks are in the lab's folder. */
   readonly removesAlone: boolean;
   /** Whether QEMU runs the machines, with the processor's help or without: a bring-up finds out which, and the lab's record keeps it. */
   readonly byQemu: boolean;

@@ -23,7 +23,7 @@ import { download, isUrl, nameOfUrl } from './box-download.ts';
 import { NoBox, readBoxFile } from './box-file.ts';
 import { boxPort } from './layout.ts';
 import { withLock } from './lock.ts';
-import { archesOf, type ProviderName } from './providers/names.ts';
+import { archesOf, type ProviderName, usualArch } from './providers/names.ts';
 
 /** How boxes come from other computers and go to them. */
 
@@ -69,6 +69,13 @@ export const takeBox = (source: string, emit: Emit, options: TakeOptions = {}): 
         type: 'note',
         code: 'box-of-other-version',
         text: 'The box was built by another version of halab: a lesson may miss a program in it.',
+      });
+    const own = usualArch(box.for);
+    if (box.arch !== own)
+      emit({
+        type: 'note',
+        code: 'box-of-other-processor',
+        text: `The box is for ${box.arch}, so its machines are emulated here, some five times slower. The one for this computer: halab box build --for ${box.for} --arch ${own}`,
       });
     return box;
   });

@@ -76,7 +76,9 @@ export function keptBox(name: string, kind: ProviderName, arch = usualArch(kind)
 export const commandFor = ({ for: kind, arch }: Pick<Box, 'for' | 'arch'>): string => {
   // The base box for ARM is built for QEMU's sake alone.
   if (arch !== 'amd64') return `halab box build --for qemu --arch ${arch}`;
-  return `halab box build${takesBaseBox(kind) ? '' : ` --for ${kind}`}${usualArch(kind) === arch ? '' : ` --arch ${arch}`}`;
+  // On ARM the usual box is QEMU's.
+  const isUsual = takesBaseBox(kind) && usualArch('qemu') === arch;
+  return `halab box build${isUsual ? '' : ` --for ${kind}`}${usualArch(kind) === arch ? '' : ` --arch ${arch}`}`;
 };
 
 const addedFolder = (name: string): string[] => ['boxes', name.replace('/', '-VAGRANTSLASH-')];

@@ -14,6 +14,7 @@ export function writeSmallBox(
     told = image,
     madeFrom = 'ab'.repeat(32),
     kind,
+    arch,
     packages,
     pressed = false,
   }: {
@@ -23,6 +24,7 @@ export function writeSmallBox(
     madeFrom?: string;
     /** What it is for; boxes for the rootless lab do not say it. */
     kind?: string;
+    arch?: string;
     packages?: Readonly<Record<string, string>>;
     pressed?: boolean;
   } = {},
@@ -36,6 +38,7 @@ export function writeSmallBox(
     JSON.stringify({
       name: 'halab/debian13',
       ...(kind === undefined ? {} : { for: kind }),
+      arch,
       hash: madeFrom,
       sha256: { 'box.img': sha256(told) },
       ...(packages === undefined ? {} : { packages }),

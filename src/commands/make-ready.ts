@@ -38,6 +38,7 @@ function examineOptions(lab: Lab): ExamineOptions {
     provider,
     arch,
     dataDir: halabHome(),
+    vagrantHome: home,
     runDir: lab.runFolder,
     machines: machineCount,
     memory,

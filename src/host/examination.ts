@@ -13,6 +13,8 @@ export interface ExamineOptions {
   readonly arch?: Arch;
   /** Where halab keeps labs and boxes. */
   readonly dataDir: string;
+  /** The Vagrant home that has the machines' box. */
+  readonly vagrantHome?: string;
   readonly machines: 2 | 3;
   /** Where the lab keeps its sockets. */
   readonly runDir: string;

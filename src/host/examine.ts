@@ -27,7 +27,7 @@ import { platform } from './needs/platform.ts';
 import { plugin } from './needs/plugin.ts';
 import { powerSwitch } from './needs/power-switch.ts';
 import { network, qemu, qemuImg } from './needs/qemu.ts';
-import { firmware, qemuOfArch, qemuPlugin } from './needs/qemu-alone.ts';
+import { firmware, pluginPaths, qemuOfArch, qemuPlugin } from './needs/qemu-alone.ts';
 import { reaping } from './needs/reaping.ts';
 import { rival } from './needs/rival.ts';
 import { vagrant, virtualbox, vmware } from './needs/vagrant.ts';
@@ -106,6 +106,7 @@ function examinationsFor(host: Host): Examination[] {
       node,
       vagrant,
       qemuPlugin,
+      pluginPaths,
       qemuOfArch,
       qemuImg,
       firmware,

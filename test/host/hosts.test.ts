@@ -223,6 +223,41 @@ describe('VirtualBox and KVM', () => {
   });
 });
 
+describe('QEMU by itself', () => {
+  const mac = 'mac-with-apple-silicon-complete';
+
+  test.each([
+    [{ dataDir: '/Users/King, Ada/halab' }, 'HALAB_HOME'],
+    [{ vagrantHome: '/Users/King, Ada/.vagrant.d' }, 'VAGRANT_HOME'],
+    [{ vagrantHome: `/${'x'.repeat(52)}` }, 'VAGRANT_HOME'],
+    [{ vagrantHome: `/${'x'.repeat(51)}` }, undefined],
+  ])('with the folder %j, what is to be set: %s', async (options, variable) => {
+    const finding = await findingOf(host(mac, {}, {}, {}, options), 'qemu-paths');
+    expect(finding?.fix?.explain.split(' ')[1]).toBe(variable);
+  });
+
+  test('wants a plugin that is new enough', async () => {
+    const older = host(mac, { 'vagrant plugin list': says('vagrant-qemu (0.3.12, global)') });
+    expect(await findingOf(older, 'vagrant-qemu')).toMatchObject({ status: 'too-old' });
+  });
+
+  test.each([
+    ['a Mac that is itself a guest', host(mac, { 'sysctl -n kern.hv_support': says('0') })],
+    [
+      'a box for Intel on Linux for ARM',
+      host(
+        'debian-13',
+        { 'arch-test amd64': says('amd64: ok') },
+        { arch: 'arm64' },
+        {},
+        { provider: 'qemu', arch: 'amd64' },
+      ),
+    ],
+  ])('is emulated, and nothing would help: %s', async (_, of) => {
+    expect(await findingOf(of, 'acceleration')).toMatchObject({ status: 'warning', fix: null });
+  });
+});
+
 describe("Vagrant's plugin", () => {
   const load = 'vagrant validate --ignore-provider';
 

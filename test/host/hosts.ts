@@ -1,6 +1,7 @@
 import type { ExamineOptions } from '../../src/host/examination.ts';
 import { orphanTest } from '../../src/host/needs/reaping.ts';
 import type { Surroundings } from '../../src/host/surroundings.ts';
+import { placesOfFirmware } from '../../src/lab/providers/qemu/hardware.ts';
 import { type Answer, keyOf, type Recording, readRecording } from './recording.ts';
 
 // Computers as people have them. What the programs of Debian 12 and 13 answer is recorded; another
@@ -157,15 +158,44 @@ const doesNotLoad = says(
 );
 
 /** ada's Mac, with the OpenSSH that comes with it. */
-const mac = (arch: string): RecordedHost => ({
+const mac = (
+  arch: string,
+  commands: Readonly<Record<string, Answer>> = {},
+  options: Partial<ExamineOptions> = {},
+): RecordedHost => ({
   recording: changed(
     laptop(''),
-    { 'ssh -V': says('', 0, 'OpenSSH_9.9p2, LibreSSL 3.3.6') },
+    {
+      'ssh -V': says('', 0, 'OpenSSH_9.9p2, LibreSSL 3.3.6'),
+      'sysctl -n kern.hv_support': says('1'),
+      ...commands,
+    },
     { platform: 'darwin', arch, memoryTotal: 8192, memoryAvailable: null, kvm: 'absent' },
     { systemd: false, init: '' },
   ),
-  options: { provider: 'virtualbox', dataDir: '/Users/ada/Library/Application Support/halab' },
+  options: {
+    provider: 'virtualbox',
+    dataDir: '/Users/ada/Library/Application Support/halab',
+    ...options,
+  },
 });
+
+const firmwareKey = keyOf(['ls', ...placesOfFirmware]);
+
+/** Nothing of what machines for ARM and their box need. Not recorded: no such computer was at hand. */
+const withoutArm = {
+  'qemu-system-aarch64 --version': absent('qemu-system-aarch64'),
+  [firmwareKey]: says('', 2),
+  'mformat --version': absent('mformat'),
+  'arch-test arm64': absent('arch-test'),
+};
+
+const withHomebrew = {
+  'vagrant --version': says('Vagrant 2.4.9'),
+  'vagrant plugin list': says('vagrant-qemu (0.4.1, global)'),
+  'qemu-system-aarch64 --version': says('QEMU emulator version 10.1.2'),
+  'qemu-img --version': says('qemu-img version 10.1.2'),
+};
 
 /** Every computer of which it is kept what the doctor says there. */
 export const hosts: Readonly<Record<string, RecordedHost>> = {
@@ -246,6 +276,23 @@ export const hosts: Readonly<Record<string, RecordedHost>> = {
     },
   },
   'mac-with-intel': mac('x64'),
-  'mac-with-apple-silicon': mac('arm64'),
+  'mac-with-apple-silicon': mac('arm64', withoutArm, { provider: 'qemu' }),
+  'mac-with-apple-silicon-complete': mac('arm64', withHomebrew, {
+    provider: 'qemu',
+    needBox: false,
+  }),
+  'mac-with-apple-silicon-for-virtualbox': mac('arm64'),
+  'debian-13-on-arm': {
+    recording: changed(
+      laptop(complete13.computer.osRelease, withoutArm),
+      {},
+      { arch: 'arm64', kvm: 'there' },
+    ),
+    options: { provider: 'qemu' },
+  },
+  'debian-13-for-arm': {
+    recording: changed(readyLaptop, withoutArm),
+    options: { provider: 'qemu', arch: 'arm64' },
+  },
   windows: { recording: changed(laptop(''), {}, { platform: 'win32' }) },
 };

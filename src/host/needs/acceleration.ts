@@ -8,8 +8,10 @@ import { containerStart } from '../fix-of.ts';
 import type { KvmResult } from '../kvm.ts';
 
 /** Whether a guest is started to find out if KVM works: halab has one for Intel and AMD. */
-export const isTriedByGuest = (computer: Pick<Computer, 'platform'>, arch: Arch): boolean =>
-  computer.platform === 'linux' && arch === 'amd64';
+export const isTriedByGuest = (
+  computer: Pick<Computer, 'platform' | 'arch'>,
+  arch: Arch,
+): boolean => computer.platform === 'linux' && arch === 'amd64' && isNative(computer, arch);
 
 /** Elsewhere the system is believed. For macOS: Apple's documentation of Hypervisor, "Supported hardware". */
 export async function acceleratorByAsking(

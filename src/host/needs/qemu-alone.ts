@@ -1,5 +1,6 @@
 import { placesOfFirmware, qemuArch } from '../../lab/providers/qemu/hardware.ts';
 import { archOf, type Examination, leastQemu, program, qemuSays } from '../examination.ts';
+import type { Finding } from '../findings.ts';
 import { installFix } from '../fix-of.ts';
 
 // What machines of the kind "qemu" need: QEMU for their processor, and Vagrant's plugin for it.
@@ -46,4 +47,27 @@ export const qemuPlugin: Examination = async ({ run }) => {
   if (!version.test(result.stdout))
     return { ...rest, status: 'missing', found: 'no plugin vagrant-qemu', needed: title, fix };
   return program({ ...rest, result, version, least: '0.4.1', install: fix });
+};
+
+/** What the plugin adds to Vagrant's home for its longest socket, in bytes (its driver.rb of 0.4.1). */
+const longestSocket = '/tmp/vagrant-qemu/vq_01234567890/qemu_socket_serial'.length;
+
+/** The plugin hands paths to QEMU as they are, for which a comma ends them; and a socket's may have 107 bytes, on macOS 103. */
+export const pluginPaths: Examination = ({ options: { dataDir, vagrantHome = '' }, computer }) => {
+  const room = (computer.platform === 'linux' ? 107 : 103) - longestSocket;
+  const lacks = (variable: string, found: string, needed: string): Finding => ({
+    id: 'qemu-paths',
+    title: 'Folders for QEMU',
+    status: 'missing',
+    found,
+    needed: `a folder whose name ${needed}`,
+    fix: { explain: `Set ${variable} to such a folder of yours.`, packages: [], commands: [] },
+  });
+  if (dataDir.includes(',')) return lacks('HALAB_HOME', `${dataDir} has a comma`, 'has none');
+  if (vagrantHome.includes(','))
+    return lacks('VAGRANT_HOME', `${vagrantHome} has a comma`, 'has none');
+  const bytes = Buffer.byteLength(vagrantHome);
+  return bytes <= room
+    ? null
+    : lacks('VAGRANT_HOME', `${vagrantHome} is ${bytes} bytes long`, `has at most ${room}`);
 };

@@ -133,7 +133,7 @@ describe('how large the machines are', () => {
   test('is a number of MiB, or "small"', () => {
     const { parseArg } = memory();
     expect([parseArg?.('small', undefined), parseArg?.('1024', undefined)]).toEqual([512, 1024]);
-    expect(() => parseArg?.('tiny', undefined)).toThrow('whole number');
+    expect(() => parseArg?.('tiny', undefined)).toThrow('a number of MiB');
   });
 
   test('stays once there are machines, and it says so', () => {

@@ -149,7 +149,9 @@ describe('what killed builds have left', () => {
 describe('the hash of the inputs', () => {
   it.each(archNames)('is the one that the build puts into the box for %s', (arch) => {
     const script = join(vagrantFolder, 'box', 'build.sh');
-    const said = execFileSync('bash', [script, '--arch', arch, '--print-hash'], { encoding: 'utf8' }).trim();
+    const said = execFileSync('bash', [script, '--arch', arch, '--print-hash'], {
+      encoding: 'utf8',
+    }).trim();
     expect(wantedBox('rootless', arch).hash).toBe(said);
     expect(wantedBox('rootless', arch).name).toBe(`halab/debian13-${said.slice(0, 12)}`);
   });
@@ -167,7 +169,9 @@ describe('the hash of the inputs', () => {
   });
 
   it('is another for each kind of machines, and so is the file', () => {
-    const boxes = providerNames.flatMap((kind) => archesOf(kind).map((arch) => wantedBox(kind, arch)));
+    const boxes = providerNames.flatMap((kind) =>
+      archesOf(kind).map((arch) => wantedBox(kind, arch)),
+    );
     expect(new Set(boxes.map((box) => box.hash)).size).toBe(boxes.length);
     expect(boxes.map(({ file }) => basename(file))).toEqual([
       'halab-debian13.box',

@@ -28,6 +28,10 @@ const usual = {
 };
 Object.assign(process.env, usual);
 
+// `npm run test:mac`: all that halab asks of the system in one way on Linux and in another elsewhere goes the other.
+if (process.env.TEST_AS_ON !== undefined)
+  Object.defineProperty(process, 'platform', { value: process.env.TEST_AS_ON });
+
 afterAll(() => {
   for (const name of Object.keys(process.env)) if (!(name in given)) delete process.env[name];
   Object.assign(process.env, given);

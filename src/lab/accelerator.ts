@@ -21,7 +21,7 @@ export const accelerators = {
     title: 'software emulation',
     processor: 'qemu64',
     makeSeconds: 110,
-    note: 'KVM cannot run the machines here, so they are emulated in software: everything works, some five times slower.',
+    note: 'Without KVM or the like the machines are emulated in software: everything works, some five times slower.',
   },
 } as const satisfies Record<string, AcceleratorFacts>;
 

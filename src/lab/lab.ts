@@ -70,6 +70,8 @@ const currentSchema = z.object({
   memory: z.int().check(z.positive()),
   cpus: z.int().check(z.positive()),
   accelerator: z.enum(['kvm', 'hvf', 'qemu']),
+  /** The release of QEMU, such as "7.2", whose hardware the machines have where no libvirt keeps that; "": its newest. */
+  hardware: z._default(z.string().check(z.regex(/^(\d+\.\d+)?$/)), ''),
   box: z.string(),
   /** Loopback ports for ssh, by machine; none where Vagrant chooses them. */
   ports: z.record(z.string(), z.int()),
@@ -151,6 +153,7 @@ export function newRecord(name: string, choices: Partial<LabRecord> = {}): LabRe
     memory: machineMemory.usual,
     cpus: 1,
     accelerator: 'qemu',
+    hardware: '',
     box: '',
     ports: {},
     complete: false,

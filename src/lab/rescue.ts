@@ -31,7 +31,7 @@ const configSchema = z.object({
   /** In the lab's folder: it tells whose configuration it is. */
   ssh_key: z.string().optional(),
   rootless: z.object({ ports: portsSchema }).optional(),
-  qemu: z.object({ ports: portsSchema, arch: z.enum(qemuArch) }).optional(),
+  qemu: z.object({ ports: portsSchema, arch: z.enum(qemuArch), machine: z.string() }).optional(),
 });
 
 /**
@@ -59,6 +59,7 @@ export function rescueRecords(): string[] {
         cpus,
         network,
         box,
+        hardware: /-(\d+\.\d+),/.exec(qemu?.machine ?? '')?.[1] ?? '',
         accelerator: accelerator ?? 'qemu',
         ports: own.ports,
         complete: true,

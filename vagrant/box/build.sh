@@ -89,6 +89,8 @@ need_processor() {
   local machine=x86_64
   [ "$arch" = amd64 ] || machine=aarch64
   [ "$(uname -m)" != "$machine" ] || return 0
+  # QEMU's own choice signs each return address, which makes Debian 13's programs three times as slow.
+  [ "$arch" != arm64 ] || export QEMU_CPU=cortex-a72
   command -v arch-test > /dev/null && arch-test "$arch" > /dev/null ||
     fail 3 "this computer cannot run programs for $arch, which the build does" \
       "Install an emulator: sudo apt-get install --no-install-recommends qemu-user-static binfmt-support arch-test" \

@@ -29,7 +29,7 @@ data_bytes=$((256 * 1024 * 1024))
 # By this the guest tells the disk that it booted from (udev's rule in rootfs knows it too).
 disk_id=68616c61
 # All that could be between a disk and its file system; builtin ones are none of our business.
-drivers='sd_mod ahci ata_piix vmw_pvscsi mptspi virtio_blk virtio_scsi crc32c_generic ext4'
+drivers='sd_mod ahci ata_piix vmw_pvscsi mptspi virtio_pci virtio_blk virtio_scsi crc32c_generic ext4'
 
 kind='' base='' hash='' output='' work=/var/tmp
 tmp='' partial='' child='' mkimage='' arch=''

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Boots the disk of a box once in QEMU, in software emulation, with the hardware that its hypervisor gives and no virtio
-# but libvirt's, sets the machine up as Vagrant would, and says in a plain sentence what is wrong.
+# but libvirt's and QEMU's own, sets the machine up as Vagrant would, and says in a plain sentence what is wrong.
 #
 #   verify.sh FILE.box [ide|ahci|pvscsi|virtio] [e1000|vmxnet3|virtio]
 #
@@ -8,7 +8,7 @@
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-box='' bus='' card='' tmp='' qemu='' port='' wrong=0
+box='' arch='' bus='' card='' tmp='' qemu='' port='' wrong=0
 give_up=${HALAB_VERIFY_SECONDS:-600}
 
 complain() { echo "verify: $*"; wrong=$((wrong + 1)); }
@@ -25,6 +25,7 @@ unpack() {
   cd "$tmp"
   sed -n 's/^    "\(.*\)": "\([0-9a-f]\{64\}\)",\{0,1\}$/\2  \1/p' manifest.json > sums
   [ -s sums ] && sha256sum --quiet --check sums || complain 'the files are not those of the manifest'
+  arch=$(sed -n 's/^  "arch": "\(.*\)",$/\1/p' manifest.json)
   case $(sed -n 's/.*"provider":"\([a-z_]*\)".*/\1/p' metadata.json) in
     virtualbox) bus=${bus:-ahci} card=${card:-e1000} ;;
     vmware_desktop) bus=${bus:-pvscsi} card=${card:-e1000} ;;
@@ -38,7 +39,7 @@ unpack() {
   for told in $(sed -n 's/.*ovf:fileRef="\([^"]*\)" ovf:capacity="\([0-9]*\)".*/\1:\2/p' box.ovf 2> /dev/null); do
     qemu-img info "${told%%:*}.vmdk" | grep -q "(${told##*:} bytes)" || complain "${told%%:*}.vmdk has another size than box.ovf says"
   done
-  [ -e data.vmdk ] || qemu-img create -q -f qcow2 data.img 256M
+  [ -e data.vmdk ] || [ -e data.img ] || qemu-img create -q -f qcow2 data.img 256M
 }
 
 # Vagrant's well-known key: not a secret, and never kept in this project.
@@ -65,7 +66,10 @@ disk() { # number, file
 }
 
 start_machine() {
-  local model=$card controller=()
+  local model=$card controller=() machine=(qemu-system-x86_64 -machine pc,accel=tcg -vga std)
+  [ "$arch" != arm64 ] ||
+    machine=(qemu-system-aarch64 -machine virt,accel=tcg -cpu cortex-a72 -bios /usr/share/qemu-efi-aarch64/QEMU_EFI.fd)
+  command -v "${machine[0]}" > /dev/null || { echo "verify.sh: ${machine[0]} is missing" >&2; exit 3; }
   [ "$card" != virtio ] || model=virtio-net-pci
   case $bus in
     ahci) controller=(-device ich9-ahci,id=sata) ;;
@@ -73,7 +77,7 @@ start_machine() {
   esac
   port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
   # shellcheck disable=SC2046  # lists of words
-  TMPDIR=$tmp qemu-system-x86_64 -machine pc,accel=tcg -smp 1 -m 768 -display none -vga std -nodefaults \
+  TMPDIR=$tmp "${machine[@]}" -smp 1 -m 768 -display none -nodefaults \
     -monitor "unix:$tmp/monitor,server=on,wait=off" "${controller[@]}" \
     $(disk 0 "$(ls box.vmdk box.img 2> /dev/null)") $(disk 1 "$(ls data.vmdk data.img 2> /dev/null)") \
     -netdev "user,id=m0,restrict=on,hostfwd=tcp:127.0.0.1:$port-:22" -device "$model,netdev=m0,addr=0x8" \
@@ -130,7 +134,8 @@ ip -4 -o address show dev eth0 | grep -q inet || bad 'eth0 has no address'
 grep -q 192.0.2.11 <<< "$(ip -4 -o address show dev eth1)" || bad "eth1 has not got its address: $(ip -o address show dev eth1)"
 [ "$(hostname)" = node1 ] || bad 'the machine has not got its name'
 sudo modprobe drbd || bad 'there is no DRBD'
-sudo e2fsck -fn /dev/disk/by-label/halab-boot > /dev/null 2>&1 || bad 'the boot file system is damaged'
+[ -d /sys/firmware/efi ] && echo '# started by UEFI' ||
+  sudo e2fsck -fn /dev/disk/by-label/halab-boot > /dev/null 2>&1 || bad 'the boot file system is damaged'
 echo done
 GUEST
 }
@@ -152,7 +157,6 @@ check_inside() {
 main() {
   [ $# -ge 1 ] && [ -r "$1" ] || { sed -n '2,8s/^# \{0,1\}//p' "${BASH_SOURCE[0]}" >&2; exit 2; }
   box=$(cd "$(dirname "$1")" && pwd)/$(basename "$1") bus=${2:-} card=${3:-}
-  command -v qemu-system-x86_64 > /dev/null || { echo 'verify.sh: qemu-system-x86_64 is missing (package qemu-system-x86)' >&2; exit 3; }
   trap clean_up EXIT
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP

@@ -76,9 +76,17 @@ export const plugin: Examination = async (host) => {
     found: started(asked)
       ? 'Vagrant has no plugin vagrant-libvirt'
       : 'no Vagrant that could have it',
-    fix: own || os.family === 'fedora' ? installFix(['vagrant-libvirt'], os) : pluginFix(os, home),
+    fix:
+      own || os.family === 'fedora'
+        ? installFix(['vagrant-libvirt'], os)
+        : orWithout(pluginFix(os, home)),
   };
 };
+
+const orWithout = (fix: Fix): Fix => ({
+  ...fix,
+  explain: `${fix.explain} A lab without a power switch needs neither: "halab doctor --provider qemu".`,
+});
 
 const judged = (version: string, trouble: string | null, fix: Fix): Finding =>
   trouble === null

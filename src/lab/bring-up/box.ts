@@ -81,7 +81,8 @@ export const chooseAccelerator: BringUpStep = async (given, options) => {
   if (!kindOf(given).byQemu) return given;
   let lab = given;
   if (!lab.record.complete) {
-    lab = writeLab({ ...lab.record, accelerator: await options.findAccelerator(lab) });
+    const choices = await kindOf(lab).choices?.(lab, options.run);
+    lab = writeLab({ ...lab.record, ...choices, accelerator: await options.findAccelerator(lab) });
     writeVagrantConfig(lab);
   }
   const { note } = accelerators[lab.record.accelerator];

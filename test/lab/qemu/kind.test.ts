@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { usualProvider } from '../../../src/lab/providers/index.ts';
 import { usualArch } from '../../../src/lab/providers/names.ts';
-import { hardwareOf } from '../../../src/lab/providers/qemu/hardware.ts';
+import { hardwareOf, releaseOfQemu } from '../../../src/lab/providers/qemu/hardware.ts';
 
 it.each([
   ['linux', 'x64', 'rootless', 'amd64'],
@@ -26,10 +26,33 @@ it.each([
   ['arm64', 'kvm', 'aarch64', 'virt,accel=kvm,gic-version=host', 'host'],
   ['arm64', 'hvf', 'aarch64', 'virt,accel=hvf', 'host'],
 ] as const)('a machine for %s by %s', (arch, accelerator, called, machine, processor) => {
-  expect(hardwareOf({ arch, accelerator })).toEqual({
+  expect(hardwareOf({ arch, accelerator, hardware: '' })).toEqual({
     arch: called,
     machine,
     processor,
     firmware: arch === 'amd64' ? null : expect.stringMatching(/\.(fd|bin)$/),
   });
 });
+
+it.each([
+  [
+    'amd64',
+    'QEMU emulator version 7.2.22 (Debian 1:7.2+dfsg-7+deb12u18+b3)',
+    'pc-i440fx-7.2,accel=tcg',
+  ],
+  ['arm64', 'QEMU emulator version 10.1.0', 'virt-10.1,accel=tcg'],
+  ['arm64', '', 'virt,accel=tcg'],
+] as const)(
+  'keeps the hardware of the first QEMU, for its checkpoints: %s, "%s"',
+  async (arch, stdout, machine) => {
+    const hardware = await releaseOfQemu(arch, async (command) => ({
+      command,
+      exitCode: 0,
+      stdout,
+      stderr: '',
+      timedOut: false,
+      milliseconds: 0,
+    }));
+    expect(hardwareOf({ arch, accelerator: 'qemu', hardware }).machine).toBe(machine);
+  },
+);

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import type { Runner } from '../../../system/run.ts';
 import { accelerators } from '../../accelerator.ts';
 import type { LabRecord } from '../../lab.ts';
 
@@ -16,8 +17,21 @@ export const placesOfFirmware = [
   ...['/opt/homebrew', '/opt/local', '/usr/local'].map((at) => `${at}/share/qemu/${ownFirmware}`),
 ];
 
+/**
+ * The release of the QEMU that is installed, such as "7.2"; "" when it does not say. A newer QEMU loads a saved machine only
+ * into hardware of the release that saved it (QEMU's manual, devel/migration/compatibility).
+ */
+export async function releaseOfQemu(arch: LabRecord['arch'], run: Runner): Promise<string> {
+  const { stdout } = await run([`qemu-system-${qemuArch[arch]}`, '--version']);
+  return /version (\d+\.\d+)/.exec(stdout)?.[1] ?? '';
+}
+
 /** What a machine is, in QEMU's words. `firmware`: null for the BIOS that QEMU has. */
-export function hardwareOf({ arch, accelerator }: Pick<LabRecord, 'arch' | 'accelerator'>): {
+export function hardwareOf({
+  arch,
+  accelerator,
+  hardware,
+}: Pick<LabRecord, 'arch' | 'accelerator' | 'hardware'>): {
   arch: string;
   machine: string;
   processor: string;
@@ -26,12 +40,17 @@ export function hardwareOf({ arch, accelerator }: Pick<LabRecord, 'arch' | 'acce
   const accel = accelerator === 'qemu' ? 'tcg' : accelerator;
   if (arch === 'amd64') {
     const { processor } = accelerators[accelerator];
-    return { arch: qemuArch[arch], machine: `pc,accel=${accel}`, processor, firmware: null };
+    return {
+      arch: qemuArch[arch],
+      machine: `pc${hardware && `-i440fx-${hardware}`},accel=${accel}`,
+      processor,
+      firmware: null,
+    };
   }
   return {
     arch: qemuArch[arch],
     // KVM can give a guest no other interrupt controller than the computer's own (QEMU's manual, 'virt', gic-version).
-    machine: `virt,accel=${accel}${accel === 'kvm' ? ',gic-version=host' : ''}`,
+    machine: `virt${hardware && `-${hardware}`},accel=${accel}${accel === 'kvm' ? ',gic-version=host' : ''}`,
     // Not "max", whose signed pointers take an emulator many times as long.
     processor: accel === 'tcg' ? 'cortex-a72' : 'host',
     firmware: placesOfFirmware.find((file) => existsSync(file)) ?? ownFirmware,

@@ -1,7 +1,7 @@
 import { labFiles } from '../../lab.ts';
 import { cableFolder } from '../lan/switch-process.ts';
 import type { ProviderKind } from '../provider.ts';
-import { hardwareOf } from './hardware.ts';
+import { hardwareOf, releaseOfQemu } from './hardware.ts';
 import { monitorWord } from './monitor.ts';
 import { qemuCapabilities, qemuProvider, qemuWay } from './provider.ts';
 
@@ -13,6 +13,7 @@ export const qemu: ProviderKind = {
   // The disks are in the lab's folder.
   removesAlone: true,
   byQemu: true,
+  choices: async ({ record }, run) => ({ hardware: await releaseOfQemu(record.arch, run) }),
   vagrantWay: () => qemuWay,
   configuration: (lab) => ({
     prefix: `halab-${lab.record.name}`,

@@ -190,9 +190,11 @@ async function playLesson(
     if (!undone.solved) return false;
     seen = undone.seen;
   }
+  const drilled: boolean[] = [];
   for (const drill of drillsOf(lesson, options))
-    await record(names.drill(drill.id), () => playDrill(session, drill, options));
-  return true;
+    drilled.push(await record(names.drill(drill.id), () => playDrill(session, drill, options)));
+  // One that has failed may have left the cluster broken.
+  return drilled.every(Boolean);
 }
 
 /** Does a task, and judges it; what was typed and came stands beside a red after a hint. */

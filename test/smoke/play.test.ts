@@ -139,6 +139,16 @@ describe('playing lessons', () => {
     ]);
   });
 
+  it('builds no lesson on what a failed drill has left', async () => {
+    broken = 'drill';
+    const { results } = await play();
+    expect(done).toContain('bring to two');
+    expect(of(results, 'one').map(({ name }) => name)).toEqual([
+      names.start,
+      ...planOf(lessons[0] as Lesson, way),
+    ]);
+  });
+
   it('tells after a red what was not played, and why, and begins the next lesson on machines of its own', async () => {
     broken = 'one-1';
     const { results, told, failures } = await play();

@@ -75,7 +75,10 @@ export async function startProbe(shell: Shell, client: string, spec: OutageSpec)
   }
   const readLog = spec.ping === undefined ? readAskLog : readPingLog;
   const read = async (then = ''): Promise<Outage> => {
-    const result = await shell.runAsRoot(client, `${then}\ncat ${log}; echo "now $(date +%s.%N)"`);
+    const result = await shell.runAsRoot(
+      client,
+      `echo "asked $EPOCHREALTIME"\n${then}\ncat ${log}; echo "now $EPOCHREALTIME"`,
+    );
     if (!result.reached || result.exitCode !== 0) {
       throw new HalabError(`What ${client} measured cannot be read.`, {
         reason: result.stderr,
@@ -118,8 +121,8 @@ export function pingSampleIn(line: string): PingSample | null {
 }
 
 /**
- * The outage in what `ping -D -O` printed, closed by a line "now SECONDS" with the client's clock. The
- * time between two answers less one interval is time without an answer.
+ * The outage in what `ping -D -O` printed, closed by a line "now SECONDS" with the client's clock, and begun by "asked
+ * SECONDS". The time between two answers less one interval is time without an answer.
  */
 export function readPingLog(text: string): Outage {
   const samples = text.split('\n').flatMap((line) => pingSampleIn(line) ?? []);
@@ -127,7 +130,7 @@ export function readPingLog(text: string): Outage {
     answeredAt === null ? [] : [{ at: answeredAt, sequence }],
   );
   return outageIn(answers, Math.max(0, ...samples.map(({ sequence }) => sequence)), {
-    now: endOf(text),
+    ...timesIn(text),
     interval: pingInterval,
     fresh: 1,
     // ping says "no answer yet" of the newest samples even when all is well.
@@ -155,7 +158,7 @@ export function readAskLog(text: string): Outage {
     if (!yes || late) lost += 1;
   }
   const outage = outageIn(answers, sequence, {
-    now: endOf(text),
+    ...timesIn(text),
     interval: askInterval,
     // A slow machine takes its time to ask.
     fresh: 4,
@@ -164,10 +167,15 @@ export function readAskLog(text: string): Outage {
   return { ...outage, samples: samples.length, lost };
 }
 
-const endOf = (text: string): number => Number(/^now ([\d.]+)$/m.exec(text)?.[1] ?? Number.NaN);
+function timesIn(text: string): Pick<Reading, 'asked' | 'now'> {
+  const now = Number(/^now ([\d.]+)$/m.exec(text)?.[1] ?? Number.NaN);
+  return { now, asked: Number(/^asked ([\d.]+)$/m.exec(text)?.[1] ?? now) };
+}
 
 /** How samples are to be read; times are the client's, in seconds. */
 interface Reading {
+  /** When they were asked for. To end the measurement takes a slow machine more than a second, in which nobody asks. */
+  readonly asked: number;
   /** When they were read. */
   readonly now: number;
   /** Between two samples. */
@@ -181,14 +189,14 @@ interface Reading {
 function outageIn(
   answers: readonly Answered[],
   samples: number,
-  { now, interval, fresh, isNewest }: Reading,
+  { asked, now, interval, fresh, isNewest }: Reading,
 ): Outage {
   const first = answers[0];
   const last = answers.at(-1);
   if (first === undefined || last === undefined || Number.isNaN(now)) {
     return { seconds: 0, endedAgo: 0, recovered: false, samples, lost: samples, row: [] };
   }
-  const recovered = now - last.at < fresh && isNewest(last);
+  const recovered = asked - last.at < fresh && isNewest(last);
   let longest = recovered ? 0 : now - last.at;
   let endedAgo = 0;
   let from = recovered ? first.at : last.at;

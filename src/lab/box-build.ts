@@ -70,7 +70,7 @@ const makingOf = (box: Box): Making =>
         title: `Building the base box${box.arch === 'amd64' ? '' : ` for ${box.arch}`} from Debian packages (once)`,
         script: buildScript,
         words: ['--arch', box.arch],
-        usualSeconds: box.arch === usualArch('qemu') ? 300 : 1200,
+        usualSeconds: box.arch === usualArch('qemu') ? 300 : 900,
       }
     : {
         title: `Packing the base box for ${titles[box.for]} (once)`,

@@ -9,6 +9,14 @@ it('asks the address that a lesson names, and runs nothing that stands beside it
 });
 
 describe('readPingLog', () => {
+  it('takes the time in which a slow machine ends the measurement for no outage', () => {
+    const slow = recordedPings('link-back').replace(
+      /^now (.*)$/m,
+      (_, at) => `asked ${at}\nnow ${Number(at) + 2}`,
+    );
+    expect(readPingLog(slow)).toMatchObject({ seconds: 4.6, endedAgo: 6.1, recovered: true });
+  });
+
   it('sees no outage while every sample is answered', () => {
     expect(readPingLog(recordedPings('steady'))).toMatchObject({
       seconds: 0,

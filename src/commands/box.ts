@@ -61,11 +61,12 @@ export async function boxBuild(
       null,
     ),
   );
+  const use =
+    box.for === 'qemu'
+      ? `Machines of it, here or where you bring it: ${pasteable(['halab', 'up', '--box', box.file])}`
+      : `With plain Vagrant: ${pasteable(['vagrant', 'box', 'add', '--name', 'halab/debian13', box.file])}`;
   if (options.json) sayJson(box);
-  else
-    say(
-      `The box is ${box.file}\nWith plain Vagrant: ${pasteable(['vagrant', 'box', 'add', '--name', 'halab/debian13', box.file])}`,
-    );
+  else say(`The box is ${box.file}\n${use}`);
   return ExitCode.fine;
 }
 

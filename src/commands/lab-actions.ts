@@ -4,6 +4,7 @@ import { bringUp } from '../lab/bring-up.ts';
 import { recorded } from '../lab/event-log.ts';
 import { imaginaryLab, type Lab, labExists, readLab } from '../lab/lab.ts';
 import { withLock } from '../lab/lock.ts';
+import { usualProvider } from '../lab/providers/index.ts';
 import { powerDown } from '../lab/tear-down.ts';
 import { checkTask, firstMissing } from '../session/check.ts';
 import { enterLesson } from '../session/enter.ts';
@@ -48,7 +49,8 @@ export function actionsOn(name: string, study: Study, tools: Tools = realTools):
   return { ...onComputer(name), ...onMachines(visit), ...onLessons(visit) };
 }
 
-const labOrNone = (name: string): Lab => (labExists(name) ? readLab(name) : imaginaryLab(name));
+const labOrNone = (name: string): Lab =>
+  labExists(name) ? readLab(name) : imaginaryLab(name, { provider: usualProvider() });
 
 /** What is done to this computer. */
 function onComputer(name: string) {

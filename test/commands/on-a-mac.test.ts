@@ -2,9 +2,11 @@ import { existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { actionsOn } from '../../src/commands/lab-actions.ts';
 import { bootFiles, wantedBox } from '../../src/lab/box.ts';
 import { labFolder, readLab } from '../../src/lab/lab.ts';
 import { sshShell } from '../../src/lab/ssh.ts';
+import { openStudy } from '../../src/session/study.ts';
 import { runLocally } from '../../src/system/local-runner.ts';
 import { putProgram } from '../program.ts';
 import { shareCourses } from '../shared.ts';
@@ -108,4 +110,13 @@ test('what this computer lacks is told with the way to it: no box is built here'
     code: 3,
     said: expect.stringContaining('Boxes are built on Linux alone.'),
   });
+});
+
+test.each([
+  ['x64', 'virtualbox'],
+  ['arm64', 'vagrant-qemu'],
+] as const)('the guide asks of a Mac with %s what its own machines need', async (arch, need) => {
+  vi.spyOn(process, 'arch', 'get').mockReturnValue(arch);
+  const { findings } = await actionsOn('default', await openStudy('default')).doctor();
+  expect(findings.map(({ id }) => id)).toContain(need);
 });

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Arch } from '../../lab/providers/names.ts';
 import { buildFolder } from '../../system/build-place.ts';
 import { vagrantFolder } from '../../system/paths.ts';
 import { pasteable } from '../../system/quote.ts';
@@ -113,8 +114,11 @@ export const boxFromElsewhere: Examination = (host) => ({
 });
 
 /** What builds the box as root, where the user's own build cannot work. */
-function buildAsRoot({ dataDir }: ExamineOptions): string {
-  const script = pasteable([join(vagrantFolder, 'box', 'build.sh')]);
+function buildAsRoot({ dataDir }: ExamineOptions, arch: Arch): string {
+  const script = pasteable([
+    join(vagrantFolder, 'box', 'build.sh'),
+    ...(arch === 'amd64' ? [] : ['--arch', arch]),
+  ]);
   const boxes = pasteable([join(dataDir, 'boxes')]);
   // The folder is made by the user: below one of root's no lab could be made.
   return `box=${boxes}/$(bash ${script} --print-hash) && mkdir -p "$box" && sudo bash ${script} --output "$box"`;
@@ -152,7 +156,7 @@ export const boxUser: Examination = async ({ run, os, computer, options }) => {
           computer.isLocalUser
             ? `sudo usermod --add-subuids ${range} --add-subgids ${range} ${user}`
             : `echo ${pasteable([`${user}:${freeIds}:${idsNeeded}`])} | sudo tee -a /etc/subuid /etc/subgid`,
-          buildAsRoot(options),
+          buildAsRoot(options, archOf({ options, computer })),
         ],
       },
     };
@@ -166,7 +170,10 @@ export const boxUser: Examination = async ({ run, os, computer, options }) => {
       fix: {
         explain: `${settings.length === 0 ? 'Build the box as root.' : 'Have user namespaces allowed.'} ${otherwise(options)}`,
         packages: [],
-        commands: [...settings.map((setting) => `sudo sysctl ${setting}`), buildAsRoot(options)],
+        commands: [
+          ...settings.map((setting) => `sudo sysctl ${setting}`),
+          buildAsRoot(options, archOf({ options, computer })),
+        ],
       },
     };
   }

@@ -14,6 +14,12 @@ const alone = tests.filter((file) =>
   ),
 );
 
+/** Tests of what is for Linux alone: left out by `npm run test:mac`. */
+const leftOut =
+  process.env.TEST_AS_ON === undefined
+    ? []
+    : ['test/lab/rootless/**', 'test/host/session.test.ts', 'test/system/build-place.test.ts'];
+
 const standIn = (name: string): string =>
   join(import.meta.dirname, 'scripts', 'unused', `${name}.mjs`);
 
@@ -36,10 +42,15 @@ export default defineConfig({
     server: { deps: { inline: ['@actions/workflow-parser', 'marked-terminal'] } },
     // A worker keeps what it has loaded for its next file: loading everything anew for each took a third of all time.
     projects: [
-      { extends: true, test: { name: 'alone', include: alone } },
+      { extends: true, test: { name: 'alone', include: alone, exclude: leftOut } },
       {
         extends: true,
-        test: { name: 'together', include: ['test/**/*.test.ts'], exclude: alone, isolate: false },
+        test: {
+          name: 'together',
+          include: ['test/**/*.test.ts'],
+          exclude: [...alone, ...leftOut],
+          isolate: false,
+        },
       },
     ],
   },

@@ -596,6 +596,28 @@ ran:
     result: passed
     notes: >-
       35 of 35. An earlier run, as a third lab with a low share of two cores, failed when Pacemaker did not answer in time.
+  - host: Debian 12
+    as: a computer without systemd, 2 cores
+    versions: { node: 20.20.2, libvirt: 9.0.0, qemu: "7.2", vagrant: 2.3.4 }
+    accelerator: emulation
+    user: root
+    what: fencing, quorum and maintenance with their drills and undos on three machines of 512 MiB, with pcs
+    command: npm run smoke -- fencing quorum maintenance --memory small
+    date: 2026-12-25
+    result: passed
+    notes: 118 of 118. A first try, beside two builds and another lab, ran into time limits; its node lacked no memory.
+  - host: Debian 12
+    as: a computer without systemd, 2 cores
+    versions: { node: 20.20.2, libvirt: 9.0.0, qemu: "7.2", vagrant: 2.3.4 }
+    accelerator: emulation
+    user: root
+    what: the provider qemu, by vagrant-qemu 0.4.1, on two machines; two lessons on amd64, three on arm64 with UEFI
+    command: npm run smoke -- --provider qemu --machines 2 --flavour crmsh meet-your-machines first-cluster
+    date: 2026-12-25
+    result: passed
+    notes: >-
+      amd64: 39 of 39. arm64, with --box: the first two lessons, and virtual-ip with both drills 20 of 20 at the third try. The first was
+      starved of processor time; the second found a fault in how a drill's measurement ends, which is mended.
 
 not-run:
   - host: KVM, on any distribution
@@ -635,8 +657,10 @@ not-run:
     why: No Windows was at hand.
   - host: macOS
     known: >-
-      Only with an Intel processor, VirtualBox or VMware, and a box from a Linux computer; `halab doctor` prints what to type. On Linux,
-      with the programs that a Mac has and made-up answers of Vagrant, a lab comes up and goes (test/commands/on-a-mac.test.ts).
+      With a box from a Linux computer, in QEMU; with an Intel processor in VirtualBox or VMware too. `halab doctor` prints what to type.
+      The box for Apple silicon and its provider ran on Linux, emulated. Whether QEMU saves and loads machines under macOS's hypervisor
+      is not known. On Linux, with the programs that a Mac has and made-up answers of Vagrant, a lab comes up and goes
+      (test/commands/on-a-mac.test.ts).
     why: None was at hand.
   - host: Windows itself
     known: >-

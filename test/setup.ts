@@ -29,8 +29,11 @@ const usual = {
 Object.assign(process.env, usual);
 
 // `npm run test:mac`: all that halab asks of the system in one way on Linux and in another elsewhere goes the other.
-if (process.env.TEST_AS_ON !== undefined)
+if (process.env.TEST_AS_ON !== undefined) {
+  // These choose a binary by the system when they are loaded.
+  await Promise.all([import('vite'), import('@lydell/node-pty')]);
   Object.defineProperty(process, 'platform', { value: process.env.TEST_AS_ON });
+}
 
 afterAll(() => {
   for (const name of Object.keys(process.env)) if (!(name in given)) delete process.env[name];

@@ -12,7 +12,7 @@ beforeEach(() => {
 afterEach(() => halab.remove());
 
 async function shown<T>(...words: string[]): Promise<T> {
-  const { code, said } = await halab.run('box', 'show', ...words);
+  const { code, said } = await halab.run('box', 'show', '--for', 'rootless', ...words);
   expect(code, said).toBe(0);
   return JSON.parse(said) as T;
 }
@@ -20,7 +20,7 @@ async function shown<T>(...words: string[]): Promise<T> {
 it('says what is in the box that was built, and what it was made from', async () => {
   const { file, hash } = wantedBox();
   writeSmallBox(file, { madeFrom: hash, packages });
-  const { code, said } = await halab.run('box', 'show');
+  const { code, said } = await halab.run('box', 'show', '--for', 'rootless');
   expect(code).toBe(0);
   expect(said).toMatch(/bc +1\.07\.1-4.*the inputs of this halab, whose hash is/);
   const told = await shown<{ inputs: { path: string }[] }>('--json');
@@ -47,12 +47,12 @@ it('prints a bill of materials that names packages as others do', async () => {
 
 it('tells what to type where there is none, and refuses a damaged one', async () => {
   const { file, hash } = wantedBox();
-  expect(await halab.run('box', 'show')).toMatchObject({
+  expect(await halab.run('box', 'show', '--for', 'rootless')).toMatchObject({
     code: 2,
     said: expect.stringContaining('halab box build'),
   });
   writeSmallBox(file, { madeFrom: hash, told: 'another image' });
-  expect(await halab.run('box', 'show')).toMatchObject({
+  expect(await halab.run('box', 'show', '--for', 'rootless')).toMatchObject({
     code: 3,
     said: expect.stringContaining('it is damaged'),
   });

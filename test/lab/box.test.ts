@@ -22,6 +22,7 @@ import { type Box, verifyBox, wantedBox } from '../../src/lab/box.ts';
 import { endKilledBuilds, openLog } from '../../src/lab/box-build.ts';
 import { hashOfBase } from '../../src/lab/box-inputs.ts';
 import { archesOf, archNames, providerNames } from '../../src/lab/providers/names.ts';
+import { isRunning } from '../../src/system/command-line.ts';
 import { vagrantFolder } from '../../src/system/paths.ts';
 import { isStill, markOf, markWord } from '../../src/system/process.ts';
 import { until } from '../patience.ts';
@@ -96,6 +97,8 @@ describe('what killed builds have left', () => {
       ChildProcess,
     ];
     const older = start(process.execPath, '-e', 'setTimeout(() => {}, 600_000)');
+    // spawn() returns in the middle of execve(2), when a process has no command line yet.
+    await until(() => expect(isRunning(older.pid ?? 0, 'node')).toBe(true));
     const left = (name: string, pid: string): void => {
       mkdirSync(join(folder, name));
       writeFileSync(join(folder, name, 'pid'), pid);

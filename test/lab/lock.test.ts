@@ -9,6 +9,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { readHolder, usualLockers, withLock } from '../../src/lab/lock.ts';
 import { isStopped, markOf } from '../../src/system/process.ts';
 import { buildPrograms } from '../built.ts';
+import { nodeOptionsOn } from '../other-system.ts';
 import { until } from '../patience.ts';
 
 let home = '';
@@ -45,7 +46,7 @@ function contender(script: string): ChildProcess {
     const tell = (what) => appendFileSync(${JSON.stringify(log())}, what + ' ' + process.pid + '\\n');
     ${script}`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', program], {
-    env: { ...process.env, HALAB_HOME: home },
+    env: { ...process.env, HALAB_HOME: home, NODE_OPTIONS: nodeOptionsOn(process.platform) },
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   children.push(child);

@@ -25,6 +25,7 @@ import { writeTimes } from '../smoke/times.ts';
 import { ExitCode, toldIfFails } from '../system/errors.ts';
 import type { Emit } from '../system/events.ts';
 import { runLocally } from '../system/local-runner.ts';
+import { type InTurn, oneAtATime } from '../system/one-at-a-time.ts';
 import { halabHome } from '../system/paths.ts';
 import { Interrupted } from '../terminal/prompt.ts';
 import { renderError } from '../terminal/render.ts';
@@ -142,8 +143,7 @@ interface PartOptions extends SmokeOptions {
   readonly signal: AbortSignal;
   readonly emit: Emit;
   readonly onResult: (result: SmokeResult) => void;
-  /** Does work when all that was handed in before is done. */
-  readonly inTurn: <T>(work: () => Promise<T>) => Promise<T>;
+  readonly inTurn: InTurn;
 }
 
 /** Plays lessons on one lab. */
@@ -204,16 +204,6 @@ function playOn(
       if (!options.keep && labExists(name)) await destroy(name, { run: runLocally, emit });
     }
   });
-}
-
-/** Hands out turns: each piece of work begins when the one before it has ended, well or not. */
-function oneAtATime(): PartOptions['inTurn'] {
-  let last: Promise<unknown> = Promise.resolve();
-  return (work) => {
-    const turn = last.then(work);
-    last = turn.catch(() => undefined);
-    return turn;
-  };
 }
 
 /** Says of everything in which lab it happens. */

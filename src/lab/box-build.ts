@@ -38,7 +38,7 @@ import { pasteable } from '../system/quote.ts';
 import { textOf } from '../system/read-file.ts';
 import { inStep, type Say } from '../system/step.ts';
 import { type Box, commandFor, isBuilt, takesBaseBox, wantedBox } from './box.ts';
-import { usualArch } from './providers/names.ts';
+import { ownArch } from './providers/names.ts';
 
 /** How boxes are built. It takes Linux: elsewhere they come from a computer that has it. */
 
@@ -70,7 +70,7 @@ const makingOf = (box: Box): Making =>
         title: `Building the base box${box.arch === 'amd64' ? '' : ` for ${box.arch}`} from Debian packages (once)`,
         script: buildScript,
         words: ['--arch', box.arch],
-        usualSeconds: box.arch === usualArch('qemu') ? 300 : 900,
+        usualSeconds: box.arch === ownArch() ? 300 : 900,
       }
     : {
         title: `Packing the base box for ${titles[box.for]} (once)`,

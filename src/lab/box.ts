@@ -4,7 +4,7 @@ import { HalabError } from '../system/errors.ts';
 import { boxesFolder, userVagrantHome, vagrantFolder, vagrantHome } from '../system/paths.ts';
 import { NoBox, readBoxFile } from './box-file.ts';
 import { type BoxInput, hashOfBase, hashOfPacked, inputsIn } from './box-inputs.ts';
-import { type Arch, type ProviderName, usualArch } from './providers/names.ts';
+import { type Arch, ownArch, type ProviderName, usualArch } from './providers/names.ts';
 
 /**
  * The offline boxes: the base box, built once from Debian's packages, and what is packed of it for hypervisors that take no
@@ -77,7 +77,7 @@ export const commandFor = ({ for: kind, arch }: Pick<Box, 'for' | 'arch'>): stri
   // The base box for ARM is built for QEMU's sake alone.
   if (arch !== 'amd64') return `halab box build --for qemu --arch ${arch}`;
   // On ARM the usual box is QEMU's.
-  const isUsual = takesBaseBox(kind) && usualArch('qemu') === arch;
+  const isUsual = takesBaseBox(kind) && ownArch() === arch;
   return `halab box build${isUsual ? '' : ` --for ${kind}`}${usualArch(kind) === arch ? '' : ` --arch ${arch}`}`;
 };
 

@@ -54,6 +54,28 @@ export function parseVagrantLine(line: string): VagrantLine | null {
 /** Whether that is what vagrant says when another one looks at the same machine's record: it does not wait for its turn. */
 export const saysLocked = (text: string): boolean => text.includes('machine because it is locked');
 
+/** Whether vagrant ended because another one, of another lab, was looking at the same record. */
+export const endedLocked = ({ exitCode, lines }: VagrantOutcome): boolean =>
+  exitCode !== 0 && lines.some(({ data }) => data.some(saysLocked));
+
+/** Milliseconds for which another vagrant may have a machine's record: one that `halab watch` runs, say. */
+const lockedAtMost = 30_000;
+
+/** Runs a vagrant again as long as it finds a machine's record locked, for half a minute. @returns how the last one ended. */
+export async function whenUnlocked<Outcome extends object>(
+  once: () => Promise<Outcome>,
+  isLocked: (outcome: Outcome) => boolean,
+): Promise<Outcome> {
+  const unlocked = await waitFor(
+    async () => {
+      const outcome = await once();
+      return isLocked(outcome) ? null : outcome;
+    },
+    { limit: lockedAtMost, pause: 500 },
+  );
+  return unlocked ?? once();
+}
+
 /**
  * What of a shell's environment is for Vagrant by hand alone: the Vagrantfile takes HALAB_MACHINES, HALAB_MEMORY and
  * the like before what halab has written down of the lab, and VAGRANT_VAGRANTFILE names another file in its place

@@ -10,7 +10,7 @@ import { accelerators } from '../accelerator.ts';
 import { type Lab, labFiles } from '../lab.ts';
 import type { PowerState } from '../providers/provider.ts';
 import { endConnections } from '../ssh.ts';
-import { saysLocked, type VagrantLine, type VagrantOutcome, vagrantError } from '../vagrant.ts';
+import { endedLocked, type VagrantLine, type VagrantOutcome, vagrantError } from '../vagrant.ts';
 import { type BringUpOptions, type BringUpStep, interruptedOr, providerIn } from './work.ts';
 
 /** Powers machines off that ran on when their hypervisor lost them. */
@@ -153,22 +153,18 @@ async function vagrantUp(
   const up = (): Promise<VagrantOutcome> =>
     provider.vagrant(makeArgs(names), { log: makeLog, onLine, signal: options.signal });
   let last = await up();
-  if (!isLocked(last)) return last;
+  if (!endedLocked(last)) return last;
   let tries = 1;
   await waitFor(
     async () => {
       if (tries > 1) last = await up();
       tries += 1;
-      return isLocked(last) && tries <= mostTries ? null : true;
+      return endedLocked(last) && tries <= mostTries ? null : true;
     },
     { limit: Number.POSITIVE_INFINITY, pause: 5000, signal: options.signal },
   );
   return last;
 }
-
-/** Whether vagrant ended because another one, of another lab, was looking at the same record. */
-const isLocked = ({ exitCode, lines }: VagrantOutcome): boolean =>
-  exitCode !== 0 && lines.some(({ data }) => data.some(saysLocked));
 
 /**
  * Those of the machines that are not there, or do not run. Vagrant is not believed: its exit code is 0 also where a

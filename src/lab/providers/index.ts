@@ -2,7 +2,7 @@ import type { Runner } from '../../system/run.ts';
 import { logged } from '../command-log.ts';
 import type { Lab } from '../lab.ts';
 import { runVagrant } from '../vagrant.ts';
-import { type ProviderName, providerNames, usualArch } from './names.ts';
+import { ownArch, type ProviderName, providerNames, usualArch } from './names.ts';
 import type { MachineProvider, ProviderKind } from './provider.ts';
 import { qemu } from './qemu/kind.ts';
 import { rootless } from './rootless/kind.ts';
@@ -25,7 +25,7 @@ export function usualProvider(
   const usual = providerNames.find((name) => {
     const { needs } = kinds[name];
     const isThere = needs.platform === 'any' || needs.platform === platform;
-    return isThere && usualArch(name, arch) === usualArch('qemu', arch);
+    return isThere && usualArch(name, arch) === ownArch(arch);
   });
   if (usual === undefined) throw new Error('no kind of machines for every platform');
   return usual;

@@ -10,6 +10,10 @@ export type Arch = (typeof archNames)[number];
 export const archesOf = (kind: ProviderName): readonly Arch[] =>
   kind === 'qemu' ? archNames : ['amd64'];
 
+/** A computer's own processor (process.arch), if there are boxes for it; amd64 otherwise. */
+export const ownArch = (own: string = process.arch): Arch =>
+  archNames.find((arch) => arch === own) ?? 'amd64';
+
 /** The processor of a kind's machines on a computer (process.arch): its own where that can be had. */
 export const usualArch = (kind: ProviderName, own: string = process.arch): Arch =>
   archesOf(kind).find((arch) => arch === own) ?? 'amd64';

@@ -83,6 +83,12 @@ export interface Provider extends Capabilities {
   dispose(): Promise<void>;
 }
 
+/** The part of a provider that keeps checkpoints. */
+export type Snapshots = Pick<
+  Provider,
+  'saveCheckpoint' | 'restoreCheckpoint' | 'deleteCheckpoint' | 'checkpoints' | 'checkpointBytes'
+>;
+
 /** The making of a lab's machines: the half of a provider that a bring-up and a tear-down ask besides. */
 export interface Maker {
   /** Runs Vagrant to its end, so that it works on this lab's machines and no other's. */

@@ -1,26 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import * as z from 'zod/mini';
 import { HalabError } from '../../../system/errors.ts';
 import { describeFailure } from '../../../system/local-runner.ts';
 import { onEach } from '../../../system/on-each.ts';
 import type { Runner } from '../../../system/run.ts';
-import type { Provider } from '../provider.ts';
+import type { Provider, Snapshots } from '../provider.ts';
+import { checkpointOf, drainMilliseconds, snapshotName, snapshotsIn } from '../snapshots.ts';
 import type { Machines } from './machines.ts';
-
-type Snapshots = Pick<
-  Provider,
-  'saveCheckpoint' | 'restoreCheckpoint' | 'deleteCheckpoint' | 'checkpoints' | 'checkpointBytes'
->;
-
-const infoSchema = z.object({
-  snapshots: z._default(z.array(z.object({ name: z.string(), 'vm-state-size': z.number() })), []),
-});
-
-/** A learner's own snapshots go by other names. */
-const prefix = 'halab-';
-
-/** Milliseconds in which a machine's QEMU empties its socket, under a load too. */
-const drainMilliseconds = 300;
 
 /**
  * Checkpoints as snapshots inside the disks' files. QEMU makes those of a machine that is on, with its memory in the first disk;
@@ -32,27 +17,27 @@ export function snapshotsOf(
   power: Pick<Provider, 'start' | 'pause' | 'resumePaused' | 'plug'>,
   run: Runner,
 ): Snapshots {
-  const image = async (what: string, ...words: string[]): Promise<string> => {
-    const result = await run(['qemu-img', ...words], { timeout: 300_000 });
-    if (result.exitCode === 0) return result.stdout;
-    throw new HalabError(what, { reason: describeFailure(result), next: 'halab doctor' });
-  };
+  const inTime: Runner = (command) => run(command, { timeout: 300_000 });
   /** Bytes of memory by the checkpoint's name. */
   const savedIn = async (disk: string | undefined): Promise<Map<string, number>> => {
     if (disk === undefined) return new Map();
-    const what = 'The checkpoints cannot be listed.';
-    // --force-share: the machine has its disk open.
-    const said = await image(what, 'info', '--output=json', '--force-share', disk);
-    const ours = infoSchema
-      .parse(JSON.parse(said))
-      .snapshots.filter(({ name }) => name.startsWith(prefix));
-    return new Map(ours.map((one) => [one.name.slice(prefix.length), one['vm-state-size']]));
+    const found = await snapshotsIn(disk, inTime, 'The checkpoints cannot be listed.');
+    return new Map(
+      found.flatMap(({ name, bytes }) => {
+        const checkpoint = checkpointOf(name);
+        return checkpoint === null ? [] : [[checkpoint, bytes] as const];
+      }),
+    );
   };
   const savedOf = (machine: string) => savedIn(machines.disksOf(machine)[0]);
   const isOn = async (machine: string): Promise<boolean> =>
     ['running', 'paused'].includes(await machines.stateOf(machine));
   const onDisks = async (what: string, disks: readonly string[], ...words: string[]) => {
-    for (const disk of disks) await image(what, 'snapshot', ...words, disk);
+    for (const disk of disks) {
+      const result = await inTime(['qemu-img', 'snapshot', ...words, disk]);
+      if (result.exitCode !== 0)
+        throw new HalabError(what, { reason: describeFailure(result), next: 'halab doctor' });
+    }
   };
   const notBack = (machine: string): string => `${machine} could not be brought back.`;
 
@@ -62,8 +47,9 @@ export function snapshotsOf(
         await onEach(names, power.pause);
         await onEach(names, async (machine) => {
           const what = `${machine} could not be saved.`;
-          if (await isOn(machine)) await machines.tell(what, machine, `savevm ${prefix}${name}`);
-          else await onDisks(what, machines.disksOf(machine), '-c', `${prefix}${name}`);
+          if (await isOn(machine))
+            await machines.tell(what, machine, `savevm ${snapshotName(name)}`);
+          else await onDisks(what, machines.disksOf(machine), '-c', snapshotName(name));
         });
       } finally {
         await power.resumePaused();
@@ -78,7 +64,7 @@ export function snapshotsOf(
         // Only a QEMU that runs can load a machine, and only Vagrant starts one.
         if (ran.includes(machine)) return power.start(machine);
         await machines.end(machine);
-        await onDisks(notBack(machine), machines.disksOf(machine), '-a', `${prefix}${name}`);
+        await onDisks(notBack(machine), machines.disksOf(machine), '-a', snapshotName(name));
       });
       // A packet from after the checkpoint that reached a machine from before it would be taken for true: Corosync then asks
       // for ever for messages that nobody has sent.
@@ -86,7 +72,7 @@ export function snapshotsOf(
       await sleep(drainMilliseconds);
       await onEach(ran, power.pause);
       await onEach(ran, (machine) =>
-        machines.tell(notBack(machine), machine, `loadvm ${prefix}${name}`),
+        machines.tell(notBack(machine), machine, `loadvm ${snapshotName(name)}`),
       );
       await onEach(plugged, (machine) => power.plug(machine, true));
       await power.resumePaused();
@@ -99,8 +85,8 @@ export function snapshotsOf(
         const held = await onEach(disks, savedIn);
         const holding = disks.filter((_, at) => held[at]?.has(name));
         if (holding.length === 0) return;
-        if (await isOn(machine)) await machines.tell(what, machine, `delvm ${prefix}${name}`);
-        else await onDisks(what, holding, '-d', `${prefix}${name}`);
+        if (await isOn(machine)) await machines.tell(what, machine, `delvm ${snapshotName(name)}`);
+        else await onDisks(what, holding, '-d', snapshotName(name));
       });
     },
     async checkpoints() {

@@ -1,11 +1,8 @@
-import { waitFor } from '../../../system/waiting.ts';
+import { oneAtATime } from '../../../system/one-at-a-time.ts';
 import type { Lab } from '../../lab.ts';
-import { saysLocked, vagrantError, waitForEarlierVagrant } from '../../vagrant.ts';
+import { endedLocked, vagrantError, waitForEarlierVagrant, whenUnlocked } from '../../vagrant.ts';
 import type { Maker } from '../provider.ts';
 import type { Machines } from './machines.ts';
-
-/** Milliseconds for which the vagrant of another lab may have a machine's record. */
-const lockedAtMost = 30_000;
 
 const log = 'vagrant-start.log';
 
@@ -34,21 +31,10 @@ export function turningOn(
         },
       });
     };
-    const unlocked = await waitFor(
-      async () => {
-        const outcome = await up();
-        return outcome.lines.some(({ data }) => data.some(saysLocked)) ? null : outcome;
-      },
-      { limit: lockedAtMost, pause: 500 },
-    );
-    const outcome = unlocked ?? (await up());
+    const outcome = await whenUnlocked(up, endedLocked);
     if (!machines.isOn(machine))
       throw vagrantError(lab, `${machine} could not be started.`, args, log, outcome);
   }
-  let last: Promise<unknown> = Promise.resolve();
-  return (machine) => {
-    const turn = last.then(() => turnOn(machine));
-    last = turn.catch(() => {});
-    return turn;
-  };
+  const inTurn = oneAtATime();
+  return (machine) => inTurn(() => turnOn(machine));
 }

@@ -2,11 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { onEach } from '../../../system/on-each.ts';
 import type { ProcessControl } from '../own-process.ts';
 import type { PowerState } from '../provider.ts';
+import { drainMilliseconds } from '../snapshots.ts';
 import type { Hypervisor } from './hypervisor.ts';
 import { domainName } from './libvirt.ts';
-
-/** Milliseconds in which a machine's QEMU empties its sockets, under a load too. */
-const drainMilliseconds = 300;
 
 export interface Cables {
   /** Pulls a machine's cable. */

@@ -1,19 +1,13 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { HalabError } from '../../../system/errors.ts';
-import { describeFailure } from '../../../system/local-runner.ts';
 import { onEach } from '../../../system/on-each.ts';
 import type { ProcessControl } from '../own-process.ts';
-import type { Provider } from '../provider.ts';
+import type { Provider, Snapshots } from '../provider.ts';
+import { checkpointOf, snapshotName, snapshotsIn } from '../snapshots.ts';
 import type { Cables } from './cables.ts';
 import { poolFolder } from './folders.ts';
 import type { Hypervisor } from './hypervisor.ts';
 import { domainName } from './libvirt.ts';
-
-type Snapshots = Pick<
-  Provider,
-  'saveCheckpoint' | 'restoreCheckpoint' | 'deleteCheckpoint' | 'checkpoints' | 'checkpointBytes'
->;
 
 /** Checkpoints as internal snapshots of libvirt: memory and disks of all machines, at one moment. */
 export function snapshotsOf(
@@ -82,11 +76,6 @@ export function snapshotsOf(
   };
 }
 
-/** Names of checkpoints as libvirt knows them; a learner's own snapshots go by other names. */
-const snapshotName = (checkpoint: string): string => `halab-${checkpoint}`;
-const checkpointOf = (snapshot: string): string | null =>
-  snapshot.startsWith('halab-') ? snapshot.slice('halab-'.length) : null;
-
 async function listed({ must }: Hypervisor, machine: string): Promise<string[]> {
   const said = await must(
     `The checkpoints of ${machine} cannot be listed.`,
@@ -144,25 +133,7 @@ async function memoryBytes({ lab, run }: Hypervisor): Promise<number> {
         lab.machines.some(({ name }) => file.startsWith(domainName(name))),
       )
     : [];
-  const sizes = await onEach(disks, async (disk) => {
-    // --force-share: the machine has its disk open.
-    const found = await run([
-      'qemu-img',
-      'info',
-      '--output=json',
-      '--force-share',
-      join(poolFolder(lab), disk),
-    ]);
-    if (found.exitCode !== 0) {
-      throw new HalabError('The space that the checkpoints take cannot be read.', {
-        reason: describeFailure(found),
-        next: 'halab doctor',
-      });
-    }
-    const { snapshots = [] } = JSON.parse(found.stdout) as {
-      snapshots?: { 'vm-state-size': number }[];
-    };
-    return snapshots.reduce((sum, snapshot) => sum + snapshot['vm-state-size'], 0);
-  });
-  return sizes.reduce((sum, size) => sum + size, 0);
+  const what = 'The space that the checkpoints take cannot be read.';
+  const found = await onEach(disks, (disk) => snapshotsIn(join(poolFolder(lab), disk), run, what));
+  return found.flat().reduce((sum, { bytes }) => sum + bytes, 0);
 }

@@ -2,7 +2,6 @@ import { HalabError } from '../../../system/errors.ts';
 import { describeFailure } from '../../../system/local-runner.ts';
 import { removeRunFolder } from '../../../system/own-folder.ts';
 import type { CommandResult } from '../../../system/run.ts';
-import { waitFor } from '../../../system/waiting.ts';
 import type { SshAddress } from '../../greeting.ts';
 import type { Lab } from '../../lab.ts';
 import {
@@ -11,8 +10,9 @@ import {
   type VagrantWay,
   vagrantCommand,
   vagrantEnvironment,
+  whenUnlocked,
 } from '../../vagrant.ts';
-import type { Capabilities, Hands, MachineProvider, PowerState } from '../provider.ts';
+import type { Capabilities, Hands, MachineProvider, PowerState, Snapshots } from '../provider.ts';
 
 export const vagrantCapabilities: Capabilities = {
   // Vagrant has no command for it.
@@ -25,9 +25,6 @@ export const vagrantCapabilities: Capabilities = {
   checkpointHolds:
     'the disks of all machines, and memory where the hypervisor saves it; one machine after another',
 };
-
-/** Milliseconds for which another vagrant may have a machine's record: one that `halab watch` runs, say. */
-const lockedAtMost = 30_000;
 
 /** How Vagrant is called where the user has set it up. */
 export const vagrantWay = (provider: VagrantWay['provider']): VagrantWay => ({
@@ -45,18 +42,11 @@ export function vagrantProvider(
   way: VagrantWay,
   { run, vagrant }: Hands,
 ): MachineProvider {
-  const ask = async (args: readonly string[], timeout = 600_000): Promise<CommandResult> => {
-    const once = (): Promise<CommandResult> =>
-      run(vagrantCommand(way, args), { env: vagrantEnvironment(lab, way), timeout });
-    const unlocked = await waitFor(
-      async () => {
-        const result = await once();
-        return result.exitCode !== 0 && saysLocked(result.stdout + result.stderr) ? null : result;
-      },
-      { limit: lockedAtMost, pause: 500 },
+  const ask = (args: readonly string[], timeout = 600_000): Promise<CommandResult> =>
+    whenUnlocked(
+      () => run(vagrantCommand(way, args), { env: vagrantEnvironment(lab, way), timeout }),
+      ({ exitCode, stdout, stderr }) => exitCode !== 0 && saysLocked(stdout + stderr),
     );
-    return unlocked ?? once();
-  };
   const must: Must = async (what, ...args) => {
     const result = await ask(args);
     if (result.exitCode !== 0)
@@ -134,13 +124,7 @@ function powerOf(
   };
 }
 
-function snapshotsOf(
-  lab: Lab,
-  must: Must,
-): Pick<
-  MachineProvider,
-  'saveCheckpoint' | 'restoreCheckpoint' | 'deleteCheckpoint' | 'checkpoints' | 'checkpointBytes'
-> {
+function snapshotsOf(lab: Lab, must: Must): Snapshots {
   /** By one call for all machines: each takes seconds. */
   const listed = async (): Promise<(machine: string) => string[]> => {
     const what = 'The checkpoints cannot be listed.';

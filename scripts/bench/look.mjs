@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { $ } from 'zx';
-import { inTurn, labCalled, main, median } from './measure.mjs';
+import { inTurn, main, median } from './measure.mjs';
 
 const turns = 9;
 /** Seconds that `halab check --now` may take beyond its look at the machines. */
@@ -10,13 +10,16 @@ const allowed = 0.4;
 const floorScript = 'crm_mon --output-as=xml && cat /var/lib/pacemaker/cib/cib.xml';
 
 /**
- * `halab check --now` against that floor, read on both nodes at once over the same kept connections; and what the check
- * takes beyond its look at the machines. The lab must be up, with a cluster, and the next task one that fails.
+ * `halab check --now` against that floor, read on both nodes at once over the same kept connections; what the check takes beyond
+ * its look at the machines; and the dearest look, which asks for the ring too, with and without what the nodes have kept. The lab must be up, with a cluster, and the next task one that fails.
  */
 export async function look({ lab, say }) {
   const { eventFile } = await import('../../dist/lab/event-log.js');
   const { sshCommand } = await import('../../dist/lab/ssh.js');
-  const found = await labCalled(lab);
+  const { observe } = await import('../../dist/cluster/observe.js');
+  const { unitsOf } = await import('../../dist/course/units.js');
+  const { watchLab } = await import('../../dist/session/open.js');
+  const { lab: found, shell, course } = await watchLab(lab);
   const nodes = found.machines.filter(({ role }) => role === 'node');
   // ssh would wait for what it is to write to the machine.
   const run = $({ stdio: ['ignore', 'pipe', 'pipe'], quiet: true });
@@ -32,8 +35,12 @@ export async function look({ lab, say }) {
       );
     if (exitCode > 1) throw new Error(`halab check ended with ${exitCode}: is the lab up?`);
   };
+  const wholeLook = () => observe(shell, nodes, { units: unitsOf(course) });
+  const forget = () =>
+    Promise.all(nodes.map(({ name }) => shell.runAsRoot(name, 'rm -f /run/halab-status')));
   await check(); // Opens the connections: a warm lab has them.
-  const [least, own] = await inTurn(turns, [floor, check], async (work) => {
+  const works = [floor, forget, wholeLook, wholeLook, check];
+  const [least, , anew, again, own] = await inTurn(turns, works, async (work) => {
     const began = Date.now();
     await work();
     return { began, ended: Date.now() };
@@ -52,6 +59,14 @@ export async function look({ lab, say }) {
   const whole = median(own.map(took));
   const base = median(least.map(took));
   say(`the floor: ${(base / 1000).toFixed(2)} s (medians of ${turns})`);
+  for (const [when, looked] of [
+    ['after a change', anew],
+    ['without one', again],
+  ]) {
+    const middle = median(looked.map(took));
+    const figures = `${(middle / 1000).toFixed(2)} s, ${(middle / base).toFixed(1)} times that`;
+    say(`a whole look at both nodes, ${when}: ${figures}`);
+  }
   say(`halab check --now: ${(whole / 1000).toFixed(2)} s`);
   say(`of that its look at the machines: ${(median(looks) / 1000).toFixed(2)} s`);
   say(

@@ -26,7 +26,8 @@ export const standardUnits: readonly string[] = [
 const script = String.raw`
 observe() {
   export LC_ALL=C
-  local mark="@@halab-$1" each=$2 all=$3 ring=$5 follower=$6 fencing=$7 answers_only=$8 answer code watcher unit links lines units commands index left
+  local mark="@@halab-$1" each=$2 all=$3 ring=$5 follower=$6 fencing=$7 answers_only=$8 answer code watcher unit lines units commands index left
+  local -A wanted
   # Before anything reads the time.
   [ -z "$4" ] || date --set="@$4" > /dev/null
   units=("${'$'}{@:10:$9}")
@@ -59,34 +60,26 @@ observe() {
     printf '%s %s\n' "$1" "$left" >&"$watcher"
   }
 
-  # PID; sets code.
-  ended() {
-    wait "$1"
-    code=$?
-    echo >&"$watcher"
-  }
-
   # NAME COMMAND...
   run() {
     local name=$1; shift
     "$@" 2>&1 &
     started $!
-    ended $!
+    wait $!
+    code=$?
+    echo >&"$watcher"
     section "$name" "$code"
   }
 
   # NAME COMMAND...; sets answer to what it printed, too.
   hear() {
-    local name=$1 output pid; shift
-    exec {output}< <(exec "$@" 2>&1)
-    pid=$!
-    started "$pid"
-    mapfile lines <&"$output"
-    ended "$pid"
-    exec {output}<&-
-    printf '%s' "${'$'}{lines[@]}"
+    local name=$1; shift
+    # Not mapfile, which reads a pipe byte by byte.
+    answer=$(started "$BASHPID"; exec "$@" 2>&1)
+    code=$?
+    echo >&"$watcher"
+    printf '%s' "$answer"
     section "$name" "$code"
-    answer="${'$'}{lines[*]}"
   }
 
   # NAME FILE; nothing at all when there is no such file.
@@ -119,8 +112,8 @@ observe() {
         case $folder in /run/*) answer=masked-runtime ;; *) answer=masked ;; esac
         return
       fi
-      if [[ $links =~ \ /etc/[^\ ]*"/$1 " ]]; then answer=enabled; return; fi
-      if [[ $links =~ \ /run/[^\ ]*"/$1 " ]]; then answer=enabled-runtime; return; fi
+      answer=${'$'}{wanted[$1]}
+      [ -z "$answer" ] || return
       IFS= read -r -d '' text < "$folder/$file"
       case $text in *'[Install]'*) answer=disabled ;; *) answer=static ;; esac
       return
@@ -149,8 +142,8 @@ observe() {
   if [ -e /proc/fs/nfsd/threads ]; then read -r answer < /proc/fs/nfsd/threads; fi
   if [ "$answer" -gt 0 ]; then show exports /var/lib/nfs/etab; fi
 
-  lines=(/{etc,run}/systemd/system/*.{wants,requires,upholds}/*)
-  links=" ${'$'}{lines[*]} "
+  for unit in /run/systemd/system/*.{wants,requires,upholds}/*; do wanted[${'$'}{unit##*/}]=enabled-runtime; done
+  for unit in /etc/systemd/system/*.{wants,requires,upholds}/*; do wanted[${'$'}{unit##*/}]=enabled; done
   for unit in "${'$'}{units[@]}"; do
     enabled "$unit"
     printf '%s %s\n' "$unit" "$answer"

@@ -10,7 +10,7 @@ import { type SettleResult, settle } from './settle.ts';
 export interface CheckOptions {
   /** Wait to the task's limit, even for a cluster that looks settled. */
   readonly patient?: boolean;
-  /** Do not wait at all beyond the second observation. */
+  /** Do not wait: one observation of a cluster at rest refuses, and two decide anything. */
   readonly now?: boolean;
   /** As in settle. */
   readonly expected?: 'pass' | 'refusal';

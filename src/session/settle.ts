@@ -83,8 +83,8 @@ interface Look {
 
 /**
  * Observes until the checks are decided. A pass is believed only when two observations in a row agree.
- * A refusal is given at once when all that fails is set up wrongly, which no waiting will mend; when two in
- * a row agree and the cluster is at rest or something is set up wrongly; or when the time is over. A
+ * A refusal is given at once when all that fails is set up wrongly, which no waiting will mend, or when no time is given and the
+ * cluster is at rest; when two in a row agree and the cluster is at rest or something is set up wrongly; or when the time is over. A
  * pass in the last moment gets one observation more to be confirmed. What is `expected` needs no second one when
  * the cluster is at rest. A stop by `signal` counts as no pass unless it was confirmed.
  */
@@ -154,6 +154,7 @@ function isRefused(look: Look, options: SettleOptions): boolean {
   if (look.passed) return false;
   if (isAsExpected(look, options)) return true;
   if (options.patient) return false;
+  if (options.within === 0 && isSettled(look.state)) return true;
   const failing = look.verdicts.filter(({ passed }) => !passed);
   if (failing.every(({ lasting }) => lasting)) return true;
   return look.agrees && (look.moving === null || failing.some(({ lasting }) => lasting));

@@ -1,9 +1,9 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { probeScript, readSections, standardUnits } from '../../src/cluster/probe.ts';
+import { probeScript, readSections, type Section, standardUnits } from '../../src/cluster/probe.ts';
 import { putProgram } from '../program.ts';
 
 /** Seconds for who does not hang, however much else there is to do. */
@@ -137,5 +137,54 @@ describe.skipIf(process.platform !== 'linux')('the script', () => {
     expect(sections.has('answer.1')).toBe(false);
     expect(sections.get('answer.2')?.exitCode).toBe(137);
     expect(sections.has('clock.end')).toBe(true);
+  });
+
+  describe('what crm_mon has said', () => {
+    const cib = (text: string, code = 0): void => tool('cibadmin', `echo '${text}'; exit ${code}`);
+    const mon = (text: string, code = 0): void => tool('crm_mon', `echo '${text}'; exit ${code}`);
+    /** A look at a machine whose /run and control groups are in the test's folder, with Pacemaker running. */
+    const status = (): Section | undefined => {
+      mkdirSync(join(tools, 'system.slice/pacemaker.service'), { recursive: true });
+      const options = { units: [], commands: [], ring: false, follower: false, fencing: false };
+      const input = probeScript('t', options, limits)
+        .replaceAll('/sys/fs/cgroup', tools)
+        .replace('/run/halab-status', join(tools, 'kept'));
+      const env = { ...process.env, PATH: `${tools}:${process.env.PATH}` };
+      return readSections(execFileSync('bash', { input, env, encoding: 'utf8' }), 't').get(
+        'crm_mon',
+      );
+    };
+
+    it('stands while the CIB is the same, and is for root alone to read', () => {
+      cib('<cib a="*"/>');
+      mon('first');
+      expect(status()).toEqual({ text: 'first', exitCode: 0 });
+      mon('second');
+      expect(status()).toEqual({ text: 'first', exitCode: 0 });
+      expect(statSync(join(tools, 'kept')).mode & 0o077).toBe(0);
+    });
+
+    it.each([
+      ['another CIB', '<cib a="1"/>', '<cib a="*"/>', 0],
+      ['a CIB that is cut short', '<cib a="1"/>', '<cib a=', 0],
+      ['a CIB that was not told', '<cib/>', '<cib/>', 102],
+      ['a failure that expires', '<cib failure-timeout/>', '<cib failure-timeout/>', 0],
+      ['a rule by the date', '<cib date_expression/>', '<cib date_expression/>', 0],
+    ])('is asked anew with %s', (_, before, after, code) => {
+      cib(before);
+      mon('first');
+      status();
+      cib(after, code);
+      mon('second');
+      expect(status()?.text).toBe('second');
+    });
+
+    it('is not kept when it is a failure', () => {
+      cib('<cib/>');
+      mon('not connected', 102);
+      expect(status()).toEqual({ text: 'not connected', exitCode: 102 });
+      mon('second');
+      expect(status()).toEqual({ text: 'second', exitCode: 0 });
+    });
   });
 });

@@ -267,6 +267,28 @@ describe('settle', () => {
     expect(observed()).toBe(2);
   });
 
+  it('refuses after one observation when no time is given and the cluster is at rest', async () => {
+    const stopped = (dcState: string): ClusterState =>
+      varied('vip-started', (draft) =>
+        bothViews(draft, (status) => {
+          status.dcState = dcState;
+          for (const resource of status.resources)
+            Object.assign(resource, { active: false, role: 'Stopped', nodes: [] });
+        }),
+      );
+    const counts = [];
+    for (const [state, within] of [
+      [stopped('S_IDLE'), 0],
+      [stopped('S_IDLE'), 30],
+      [stopped('S_POLICY_ENGINE'), 0],
+    ] as const) {
+      const { result, observed } = see([state], { within });
+      expect(await result).toMatchObject({ passed: false });
+      counts.push(observed());
+    }
+    expect(counts).toEqual([1, 2, 2]);
+  });
+
   it('stops when it is told to, and passes nothing unconfirmed', async () => {
     const { result, observed } = see([onNode1], { signal: AbortSignal.abort() });
     expect(await result).toMatchObject({ passed: false });

@@ -1,5 +1,32 @@
-/** The part of the probe (cluster/probe.ts) that is about Corosync and Pacemaker, with the words and variables of that script. */
+/**
+ * The part of the probe (cluster/probe.ts) that is about Corosync and Pacemaker, with the words and variables of that script.
+ *
+ * crm_mon, its dearest program, works out all that it says from the CIB. So the node keeps its last answer with the CIB that it was
+ * for, and while that is the same letter for letter, the answer stands: for every halab that looks, a check or a window.
+ * The CIB itself is always asked for. Pacemaker writes cib.xml a moment after a change, and without the status; and a crm_mon that stays
+ * waits two seconds before it tells of one (tools/crm_mon.c, refresh_after_event).
+ */
 export const pacemakerProbe = String.raw`
+  # After the CIB was heard; sets answer to what crm_mon says of it.
+  status() {
+    local cib=$answer file=/run/halab-status kept=
+    ((code == 0)) || cib=
+    [ ! -e "$file" ] || kept=$(< "$file")
+    if [ -n "$cib" ] && [ "${'$'}{kept:0:${'$'}{#cib}+6}" = "$cib<said>" ]; then
+      answer=${'$'}{kept:${'$'}{#cib}+6}
+      printf '%s' "$answer"
+      section crm_mon 0
+      return
+    fi
+    # Without the fencing history: it would have to ask one more daemon, and tell nothing while that hangs.
+    hear crm_mon crm_mon --output-as=xml --inactive --exclude=fencing,tickets,attributes
+    ((code == 0)) || return
+    # With these, the same CIB means something else as time goes by.
+    case $cib in '' | *date_expression* | *failure-timeout* | *shutdown-lock* | *node-pending-timeout*) return ;; esac
+    # A CIB may hold passwords. Another look may read meanwhile; and where /run is full, nothing is kept.
+    (umask 077; printf '%s<said>%s' "$cib" "$answer" > "$file.$$" && exec mv "$file.$$" "$file"; rm -f "$file.$$") 2> /dev/null
+  }
+
   show corosync.conf /etc/corosync/corosync.conf
   if [ -n "$ring" ] && running corosync; then run quorum corosync-quorumtool -s; fi
 
@@ -9,8 +36,8 @@ export const pacemakerProbe = String.raw`
   fi
   # A node that follows the DC has nothing of its own to tell.
   if running pacemaker && [[ $answer != *'"S_NOT_DC"'* ]]; then
-    # Without the fencing history: it would have to ask one more daemon, and tell nothing while that hangs.
-    hear crm_mon crm_mon --output-as=xml --inactive --exclude=fencing,tickets,attributes
+    hear cib cibadmin --query
+    status
     # The DC alone is asked for its controller's state: it is the DC's own.
     if [[ $answer =~ \<current_dc\ [^\>]*\ name=\"([^\"]+)\" ]]; then
       unit=${'$'}{BASH_REMATCH[1]}
@@ -18,7 +45,6 @@ export const pacemakerProbe = String.raw`
         run dc crmadmin --output-as=xml --status "$unit" --timeout=2s
       fi
     fi
-    run cib cibadmin --query
     [ -z "$fencing" ] || run fencing stonith_admin --output-as=xml --history='*' --verbose
   fi
 `;

@@ -6,8 +6,9 @@ import { look } from './look.mjs';
 import { quick } from './quick.mjs';
 import { reset } from './reset.mjs';
 import { version } from './version.mjs';
+import { watch } from './watch.mjs';
 
-const benches = { version, quick, look, check, reset };
+const benches = { version, quick, look, check, reset, watch };
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,

@@ -75,7 +75,7 @@ const changes = [
   [
     'the votes',
     'corosync-quorumtool -v 2',
-    'corosync-quorumtool -v 1',
+    'corosync-quorumtool -v 1; corosync-quorumtool -e 2',
     ({ corosync }) => corosync.totalVotes === 3,
   ],
   [
@@ -148,7 +148,7 @@ const changes = [
   [
     "DRBD's connection",
     'drbdadm disconnect r0',
-    'drbdadm connect r0; drbdsetup wait-sync-resource r0',
+    `drbdadm connect r0; ${until('grep -q "cs:Connected.*UpToDate/UpToDate" /proc/drbd')}`,
     ({ drbd }) => drbd[0].peers[0].connection === 'StandAlone',
   ],
   [
@@ -178,7 +178,7 @@ const changes = [
 ];
 
 function until(condition) {
-  return `until ${condition}; do :; done`;
+  return `until ${condition}; do sleep 0.1; done`;
 }
 
 async function play(session) {

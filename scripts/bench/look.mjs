@@ -39,8 +39,8 @@ export async function look({ lab, say }) {
   const forget = () =>
     Promise.all(nodes.map(({ name }) => shell.runAsRoot(name, 'rm -f /run/halab-status')));
   await check(); // Opens the connections: a warm lab has them.
-  const works = [floor, forget, wholeLook, wholeLook, check];
-  const [least, , anew, again, own] = await inTurn(turns, works, async (work) => {
+  const works = [floor, forget, wholeLook, wholeLook, forget, check];
+  const [least, , anew, again, , own] = await inTurn(turns, works, async (work) => {
     const began = Date.now();
     await work();
     return { began, ended: Date.now() };
@@ -67,7 +67,7 @@ export async function look({ lab, say }) {
     const figures = `${(middle / 1000).toFixed(2)} s, ${(middle / base).toFixed(1)} times that`;
     say(`a whole look at both nodes, ${when}: ${figures}`);
   }
-  say(`halab check --now: ${(whole / 1000).toFixed(2)} s`);
+  say(`halab check --now, after a change: ${(whole / 1000).toFixed(2)} s`);
   say(`of that its look at the machines: ${(median(looks) / 1000).toFixed(2)} s`);
   say(
     `beyond that: ${beyond.toFixed(2)} s, ${beyond <= allowed ? 'within' : 'above'} the ${allowed} s that are allowed`,

@@ -13,10 +13,11 @@ beat() {
   # Nothing ever comes from there: to wait for it is to sleep.
   exec {never}<> <(:)
   while :; do
-    names=("$root"/sys/fs/cgroup/system.slice/*.service "$root"/etc/systemd/system/*.wants/*)
+    names=("$root"/sys/fs/cgroup/system.slice/{*.service,*.socket,*.slice/*.service} "$root"/etc/systemd/system/*.wants/*)
     now=${'$'}{names[*]}
     # A device that is down has no carrier to be read. Whatever happens to Pacemaker is one more input of its scheduler (*.last).
-    for file in "$root"/etc/{hosts,corosync/corosync.conf} "$root"/proc/{net/fib_trie,self/mounts} \
+    for file in "$root"/etc/{hosts,corosync/corosync.conf,ha.d/{ha.cf,haresources,authkeys}} \
+      "$root"/proc/{net/fib_trie,self/mounts} "$root"/var/lib/nfs/etab \
       "$root"/sys/class/net/*/carrier "$root"/var/lib/pacemaker/pengine/*.last; do
       mapfile lines < "$file" && now+=${'$'}{lines[*]}
     done 2> /dev/null

@@ -6,6 +6,13 @@ export const isSettled = (state: ClusterState): boolean =>
   Object.values(state.machines).every(({ reachable }) => reachable) &&
   settlingReason(state) === null;
 
+/** Whether a command on some machine did not end in time. */
+export const isLate = ({ machines }: ClusterState): boolean =>
+  Object.values(machines).some(
+    (machine) =>
+      machine.reachable && Object.values(machine.answers).some(({ exitCode }) => exitCode === null),
+  );
+
 /** The node that all nodes that answer have as the DC; null when there is none, or one of them could not tell. */
 export function dcIn({ machines }: ClusterState): string | null {
   const answering = Object.values(machines).filter((machine) => machine.reachable);

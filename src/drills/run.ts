@@ -1,6 +1,6 @@
 import { findActiveNode, judge } from '../checks/index.ts';
 import type { Verdict } from '../checks/verdict.ts';
-import { settlingReason } from '../cluster/settling.ts';
+import { isLate, settlingReason } from '../cluster/settling.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import type { Drill } from '../course/lesson.ts';
 import { asFarAsCan, beginFault } from '../faults/begin.ts';
@@ -243,13 +243,6 @@ async function judgeDuring(
 
 /** Seconds for which an answer that came too late is asked for again. */
 const latest = 60;
-
-/** Whether a command on some machine did not end in time. */
-const isLate = ({ machines }: ClusterState): boolean =>
-  Object.values(machines).some(
-    (machine) =>
-      machine.reachable && Object.values(machine.answers).some(({ exitCode }) => exitCode === null),
-  );
 
 /** Seconds that a cluster is given to come to rest. */
 const restWithin = 90;

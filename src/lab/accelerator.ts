@@ -13,14 +13,23 @@ export const accelerators = {
     processor: 'kvm64',
     /** Seconds in which Vagrant makes a machine, from nothing until it is set up. */
     makeSeconds: 40,
+    /** The most of a machine's time, in percent, that may go to being watched. */
+    watchPercent: 2,
     note: null,
   },
   /** Hypervisor.framework, for the kind "qemu" on a Mac. */
-  hvf: { title: "macOS's hypervisor", processor: 'host', makeSeconds: 40, note: null },
+  hvf: {
+    title: "macOS's hypervisor",
+    processor: 'host',
+    makeSeconds: 40,
+    watchPercent: 2,
+    note: null,
+  },
   qemu: {
     title: 'software emulation',
     processor: 'qemu64',
     makeSeconds: 110,
+    watchPercent: 10,
     note: 'Without KVM or the like the machines are emulated in software: everything works, some five times slower.',
   },
 } as const satisfies Record<string, AcceleratorFacts>;
@@ -30,6 +39,7 @@ interface AcceleratorFacts {
   /** The model's name, the same for QEMU and for libvirt. */
   readonly processor: string;
   readonly makeSeconds: number;
+  readonly watchPercent: number;
   /** What to say when the machines are made; null: nothing. */
   readonly note: string | null;
 }

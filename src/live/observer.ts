@@ -6,6 +6,7 @@ import { dcIn, settlingReason } from '../cluster/settling.ts';
 import type { ClusterState, MachineState } from '../cluster/state.ts';
 import { unitsOf } from '../course/units.ts';
 import { pinging, pingSampleIn } from '../drills/outage.ts';
+import { accelerators } from '../lab/accelerator.ts';
 import { eventFile, follow } from '../lab/event-log.ts';
 import { type Lab, readLab } from '../lab/lab.ts';
 import { type Holder, whoIsAtWork } from '../lab/lock.ts';
@@ -18,6 +19,7 @@ import { HalabError, usageError } from '../system/errors.ts';
 import { runLocally } from '../system/local-runner.ts';
 import { markOf } from '../system/process.ts';
 import { rest } from '../system/waiting.ts';
+import { turnsACheck } from './answers.ts';
 import { drbdIn, holdersOf } from './cluster.ts';
 import { type LabNow, type Look, labNow, type Seen, taskAt } from './now.ts';
 import { Pace } from './pace.ts';
@@ -55,7 +57,7 @@ export class Observer {
   constructor(session: Session, second = 1000, client: LabNow['client'] = null) {
     this.session = session;
     this.second = second;
-    this.pace = new Pace(second);
+    this.pace = new Pace(second, accelerators[session.lab.record.accelerator].watchPercent);
     this.lab = session.lab;
     this.client = client && {
       from: client.from,
@@ -70,6 +72,7 @@ export class Observer {
       this.keepReading(signal),
       this.followEvents(signal),
       this.keepLooking(signal),
+      this.followTask(signal),
       this.keepAsking(signal),
       ...this.lab.machines.map(({ name }) => this.keepHearing(name, signal)),
     ]);
@@ -189,6 +192,29 @@ export class Observer {
       if (this.canLook() && this.pace.dueIn() <= 0) await this.lookAtAll();
       await rest(this.second / 5, signal);
     }
+  }
+
+  /** No machine's beat tells that the learner has another task, or what the commands of its checks would answer by now. */
+  private async followTask(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      const began = performance.now();
+      if (await this.hasTaskChanged()) this.pace.stir();
+      await rest(this.pace.restAfter(performance.now() - began, 20), signal);
+    }
+  }
+
+  private async hasTaskChanged(): Promise<boolean> {
+    this.readFiles();
+    const { session, lab, look } = this;
+    if (look === null || this.pace.hasStirred()) return false;
+    if (look.task !== taskAt(session.course, session.progress())) return true;
+    if (this.atWork !== null || this.blind() !== null) return false;
+    const questions = questionsOf(look.task?.checks ?? [], lab.machines);
+    const asked = lab.machines.filter(
+      ({ name }) => this.isHeard(name) && questions.some(({ on }) => on.includes(name)),
+    );
+    const answers = await observe(session.shell, asked, { questions, answersOnly: true });
+    return turnsACheck(look, answers, lab.machines);
   }
 
   private canLook(): boolean {

@@ -2,7 +2,7 @@ import { setTimeout as sleepFor } from 'node:timers/promises';
 import { type CheckSpec, judge } from '../checks/index.ts';
 import type { Verdict } from '../checks/verdict.ts';
 import { wrongTurns } from '../checks/wrong-turns.ts';
-import { isSettled, settlingReason } from '../cluster/settling.ts';
+import { isLate, isSettled, settlingReason } from '../cluster/settling.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import type { Machine } from '../lab/machine.ts';
 
@@ -154,11 +154,17 @@ function isRefused(look: Look, options: SettleOptions): boolean {
   if (look.passed) return false;
   if (isAsExpected(look, options)) return true;
   if (options.patient) return false;
-  if (options.within === 0 && isSettled(look.state)) return true;
+  if (options.within === 0 && isPlain(look.state)) return true;
   const failing = look.verdicts.filter(({ passed }) => !passed);
   if (failing.every(({ lasting }) => lasting)) return true;
   return look.agrees && (look.moving === null || failing.some(({ lasting }) => lasting));
 }
+
+/** Whether the cluster is at rest and all of it could be read: a second look would show the same. */
+const isPlain = (state: ClusterState): boolean =>
+  isSettled(state) &&
+  !isLate(state) &&
+  Object.values(state.machines).every((one) => one.reachable && one.problems.length === 0);
 
 /** Seconds after which a failure is one. */
 function limitFor({ passed, state }: Look, { within, patient }: SettleOptions): number {

@@ -41,6 +41,10 @@ it('says that it lives, and when something has changed', async () => {
     ['proc/drbd', drbd('StandAlone', 1)],
     ['sys/fs/cgroup/system.slice/corosync.service/cgroup.procs', ''],
     ['sys/class/net/eth1/carrier', '0\n'],
+    ['etc/ha.d/haresources', 'node1 192.168.56.100\n'],
+    ['var/lib/nfs/etab', '/srv/share *(rw)\n'],
+    ['sys/fs/cgroup/system.slice/cups.socket/cgroup.procs', ''],
+    ['etc/hosts', ''],
   ];
   for (const [at, [file, text]] of changes.entries()) {
     const changed = (): number => said.filter((line) => line === 'stirred').length;

@@ -140,6 +140,7 @@ describe.skipIf(process.platform !== 'linux')('the script', () => {
   });
 
   describe('what crm_mon has said', () => {
+    const first = '<last_update time="now" origin="node1"/>';
     const cib = (text: string, code = 0): void => tool('cibadmin', `echo '${text}'; exit ${code}`);
     const mon = (text: string, code = 0): void => tool('crm_mon', `echo '${text}'; exit ${code}`);
     /** A look at a machine whose /run and control groups are in the test's folder, with Pacemaker running. */
@@ -157,10 +158,10 @@ describe.skipIf(process.platform !== 'linux')('the script', () => {
 
     it('stands while the CIB is the same, and is for root alone to read', () => {
       cib('<cib a="*"/>');
-      mon('first');
-      expect(status()).toEqual({ text: 'first', exitCode: 0 });
+      mon(first);
+      expect(status()).toEqual({ text: first, exitCode: 0 });
       mon('second');
-      expect(status()).toEqual({ text: 'first', exitCode: 0 });
+      expect(status()).toEqual({ text: first, exitCode: 0 });
       expect(statSync(join(tools, 'kept')).mode & 0o077).toBe(0);
     });
 
@@ -172,17 +173,20 @@ describe.skipIf(process.platform !== 'linux')('the script', () => {
       ['a rule by the date', '<cib date_expression/>', '<cib date_expression/>', 0],
     ])('is asked anew with %s', (_, before, after, code) => {
       cib(before);
-      mon('first');
+      mon(first);
       status();
       cib(after, code);
       mon('second');
       expect(status()?.text).toBe('second');
     });
 
-    it('is not kept when it is a failure', () => {
+    it.each([
+      ['is a failure', first, 102],
+      ['does not name the node', '<last_update time="now"/>', 0],
+    ])('is not kept when it %s', (_, text, exitCode) => {
       cib('<cib/>');
-      mon('not connected', 102);
-      expect(status()).toEqual({ text: 'not connected', exitCode: 102 });
+      mon(text, exitCode);
+      expect(status()).toEqual({ text, exitCode });
       mon('second');
       expect(status()).toEqual({ text: 'second', exitCode: 0 });
     });

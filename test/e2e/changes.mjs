@@ -2,6 +2,7 @@
 // once; then takes it back, and looks again. Somebody else looks all the while, as `halab watch` does, and leaves on the nodes what
 // he saw (src/stacks/pacemaker/probe.ts). `--lab NAME`: on that running lab, with "web-server" solved, in place of one of its own.
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
@@ -10,6 +11,7 @@ import { lessonsBefore } from '../../dist/course/progress.js';
 import { openSession } from '../../dist/session/open.js';
 import { solveOnTheWay } from '../../dist/session/reset.js';
 import { runSteps } from '../../dist/session/solve.js';
+import { joinScript } from '../../dist/stacks/pacemaker/rest.js';
 
 const { values } = parseArgs({ options: { lab: { type: 'string' } } });
 const lab = values.lab ?? 'changes';
@@ -21,8 +23,12 @@ const question = 'cat /run/changed';
 const spare = ({ pacemaker }) => pacemaker.resources.find(({ id }) => id === 'spare');
 const nodeOf = ({ name, pacemaker }) => pacemaker.nodes.find((node) => node.name === name);
 const ofSpare = 'crm_resource --resource spare';
+const ofDisk = 'crm_resource --resource disk-clone --meta';
 
-/** What is changed; the script for it, and the one that takes it back; whether a machine's state shows it. */
+/**
+ * What is changed; the script for it, and the one that takes it back, on the node or on the `other`; whether the node's state shows it, in
+ * one place or in several.
+ */
 const changes = [
   [
     'an address',
@@ -115,6 +121,42 @@ const changes = [
     (machine) => !spare(machine).active,
   ],
   [
+    'a failure',
+    `${ofSpare} --fail --node $HOSTNAME; ${until('cibadmin -Q | grep -q spare_last_failure_0')}`,
+    `${ofSpare} --refresh; crm_resource --wait`,
+    ({ pacemaker }) => pacemaker.failures.some(({ resource }) => resource === 'spare'),
+  ],
+  [
+    'a colocation',
+    `cibadmin --create --scope constraints --xml-text '<rsc_colocation id="new" rsc="spare" with-rsc="vip" score="0"/>'`,
+    `cibadmin --delete --xml-text '<rsc_colocation id="new"/>'`,
+    ({ cib }) => cib.constraints.some(({ id }) => id === 'new'),
+  ],
+  [
+    'an operation',
+    `cibadmin --modify --xml-text '<op id="spare-stop-0s" timeout="77s"/>'`,
+    `cibadmin --modify --xml-text '<op id="spare-stop-0s" timeout="60s"/>'`,
+    ({ cib }) => cib.resources.some(({ operations }) => operations.some((op) => op.timeout === 77)),
+  ],
+  [
+    "DRBD's role",
+    `${ofDisk} --set-parameter target-role --parameter-value Unpromoted; crm_resource --wait`,
+    `${ofDisk} --delete-parameter target-role; crm_resource --wait`,
+    ({ pacemaker, drbd: [{ role, peers }] }) => [
+      pacemaker.resources.every((one) => one.role !== 'Promoted'),
+      role === 'Secondary' && peers[0].role === 'Secondary',
+    ],
+  ],
+  [
+    'the other node',
+    { other: 'systemctl stop pacemaker corosync' },
+    { other: `systemctl start pacemaker; ${joinScript} crm_resource --wait` },
+    ({ name, pacemaker, corosync }) => [
+      pacemaker.nodes.some((node) => node.name !== name && !node.online),
+      corosync.members.length === 1,
+    ],
+  ],
+  [
     'what is managed',
     `${ofSpare} --meta --set-parameter is-managed --parameter-value false`,
     `${ofSpare} --meta --delete-parameter is-managed`,
@@ -193,19 +235,25 @@ async function play(session) {
     });
   const seen = [];
   let isOver = false;
-  await run('node1', 'crm configure primitive spare ocf:pacemaker:Dummy; crm_resource --wait');
+  await run(
+    'node1',
+    'crm configure primitive spare ocf:pacemaker:Dummy op stop timeout=60s; crm_resource --wait',
+  );
   const onlooker = (async () => {
-    while (!isOver) await session.observe({ checks: [], patient: true });
+    // Without a pause it would starve the cluster.
+    for (; !isOver; await sleep(2000)) await session.observe({ checks: [], patient: true });
   })();
   try {
-    for (const { name } of nodes) {
+    for (const [{ name }, other] of [nodes, nodes.toReversed()]) {
       for (const [what, forth, back, shows] of changes) {
         // With a cluster at rest, the node has kept what crm_mon said.
         await run(name, 'crm_resource --wait');
-        assert(!shows((await look()).machines[name]), `${what} is changed on ${name} already`);
+        const isShown = async (as) =>
+          [shows((await look()).machines[name])].flat().every((shown) => shown === as);
+        assert(await isShown(false), `${what} is changed on ${name} already`);
         for (const script of [forth, back]) {
-          await run(name, script);
-          const isSeen = shows((await look()).machines[name]) === (script === forth);
+          await (script.other === undefined ? run(name, script) : run(other.name, script.other));
+          const isSeen = await isShown(script === forth);
           seen.push(isSeen);
           const words = `${what} on ${name}, ${script === forth ? 'changed' : 'as before'}`;
           console.log(`${isSeen ? 'ok' : 'not ok'} ${seen.length} - ${words}`);

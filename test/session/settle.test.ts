@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { checkSchema } from '../../src/checks/index.ts';
-import type { ClusterState } from '../../src/cluster/state.ts';
+import type { ClusterState, Problem } from '../../src/cluster/state.ts';
 import {
   pauseAfter,
   type SettleOptions,
@@ -268,25 +268,27 @@ describe('settle', () => {
   });
 
   it('refuses after one observation when no time is given and the cluster is at rest', async () => {
-    const stopped = (dcState: string): ClusterState =>
-      varied('vip-started', (draft) =>
+    const stopped = (dcState: string, ...problems: Problem[]): ClusterState =>
+      varied('vip-started', (draft) => {
+        on(draft, 'node1').problems = problems;
         bothViews(draft, (status) => {
           status.dcState = dcState;
           for (const resource of status.resources)
             Object.assign(resource, { active: false, role: 'Stopped', nodes: [] });
-        }),
-      );
+        });
+      });
     const counts = [];
     for (const [state, within] of [
       [stopped('S_IDLE'), 0],
       [stopped('S_IDLE'), 30],
       [stopped('S_POLICY_ENGINE'), 0],
+      [stopped('S_IDLE', { part: 'drbd', message: 'no answer in time' }), 0],
     ] as const) {
       const { result, observed } = see([state], { within });
       expect(await result).toMatchObject({ passed: false });
       counts.push(observed());
     }
-    expect(counts).toEqual([1, 2, 2]);
+    expect(counts).toEqual([1, 2, 2, 2]);
   });
 
   it('stops when it is told to, and passes nothing unconfirmed', async () => {

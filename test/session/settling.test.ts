@@ -93,6 +93,14 @@ describe('a cluster on the move (variations of recorded states)', () => {
       'The cluster is at work: its DC is in S_POLICY_ENGINE.',
     ],
     [
+      'two-online',
+      (draft) => {
+        viewOf(draft, 'node2').status.dcState = null;
+        on(draft, 'node2').problems = [{ part: 'pacemaker.dcState', message: 'no answer in time' }];
+      },
+      "On node2, the DC, Pacemaker's controller does not answer.",
+    ],
+    [
       'vip-started',
       (draft) =>
         bothViews(draft, (status) => {

@@ -1,8 +1,9 @@
 /**
  * The part of the probe (cluster/probe.ts) that is about Corosync and Pacemaker, with the words and variables of that script.
  *
- * crm_mon, its dearest program, works out all that it says from the CIB. So the node keeps its last answer with the CIB that it was
- * for, and while that is the same letter for letter, the answer stands: for every halab that looks, a check or a window.
+ * crm_mon, its dearest program, works out from the CIB all that is read of it, but for the node's name. So the node keeps its last answer
+ * with the CIB that it was for, and while that is the same letter for letter, the answer stands: for every halab that looks, a check or a
+ * window. Whether the DC's controller lives is asked each time; another's that hangs shows once pacemakerd has started it anew.
  * The CIB itself is always asked for. Pacemaker writes cib.xml a moment after a change, and without the status; and a crm_mon that stays
  * waits two seconds before it tells of one (tools/crm_mon.c, refresh_after_event).
  */
@@ -20,9 +21,12 @@ export const pacemakerProbe = String.raw`
     fi
     # Without the fencing history: it would have to ask one more daemon, and tell nothing while that hangs.
     hear crm_mon crm_mon --output-as=xml --inactive --exclude=fencing,tickets,attributes
-    ((code == 0)) || return
+    # While Pacemaker starts, crm_mon ends well without the node's name, or with nothing at all.
+    [[ $code == 0 && $answer =~ \<last_update\ [^\>]*\ origin= ]] || return
     # With these, the same CIB means something else as time goes by.
-    case $cib in '' | *date_expression* | *failure-timeout* | *shutdown-lock* | *node-pending-timeout*) return ;; esac
+    case $cib in
+      '' | *date_expression* | *failure-timeout* | *reconnect_interval* | *shutdown-lock* | *node-pending-timeout*) return ;;
+    esac
     # A CIB may hold passwords. Another look may read meanwhile; and where /run is full, nothing is kept.
     (umask 077; printf '%s<said>%s' "$cib" "$answer" > "$file.$$" && exec mv "$file.$$" "$file"; rm -f "$file.$$") 2> /dev/null
   }

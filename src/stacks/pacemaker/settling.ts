@@ -14,6 +14,8 @@ export function unrestOf(
   if (units['pacemaker.service']?.active === 'active' && pacemaker === null) {
     return `On ${name} Pacemaker has started and does not answer yet.`;
   }
+  if (problems.some(({ part }) => part === 'pacemaker.dcState'))
+    return `On ${name}, the DC, Pacemaker's controller does not answer.`;
   return pacemaker && (movingIn(pacemaker, nodes) ?? unequal(nodes));
 }
 

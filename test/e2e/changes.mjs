@@ -22,6 +22,8 @@ const halab = (...words) =>
 const question = 'cat /run/changed';
 const spare = ({ pacemaker }) => pacemaker.resources.find(({ id }) => id === 'spare');
 const nodeOf = ({ name, pacemaker }) => pacemaker.nodes.find((node) => node.name === name);
+// Not crm_resource --wait, which some failures keep waiting for ever (src/stacks/pacemaker/rest.ts).
+const atRest = `sleep 1; ${until('crmadmin --status "$(crmadmin --dc_lookup --quiet)" | grep -q S_IDLE')}`;
 const ofSpare = 'crm_resource --resource spare';
 const ofDisk = 'crm_resource --resource disk-clone --meta';
 
@@ -116,14 +118,14 @@ const changes = [
   ],
   [
     'what runs',
-    `${ofSpare} --meta --set-parameter target-role --parameter-value Stopped; crm_resource --wait`,
-    `${ofSpare} --meta --delete-parameter target-role; crm_resource --wait`,
+    `${ofSpare} --meta --set-parameter target-role --parameter-value Stopped; ${atRest}`,
+    `${ofSpare} --meta --delete-parameter target-role; ${atRest}`,
     (machine) => !spare(machine).active,
   ],
   [
     'a failure',
     `${ofSpare} --fail --node $HOSTNAME; ${until('cibadmin -Q | grep -q spare_last_failure_0')}`,
-    `${ofSpare} --refresh; crm_resource --wait`,
+    `${ofSpare} --refresh; ${atRest}`,
     ({ pacemaker }) => pacemaker.failures.some(({ resource }) => resource === 'spare'),
   ],
   [
@@ -140,8 +142,8 @@ const changes = [
   ],
   [
     "DRBD's role",
-    `${ofDisk} --set-parameter target-role --parameter-value Unpromoted; crm_resource --wait`,
-    `${ofDisk} --delete-parameter target-role; crm_resource --wait`,
+    `${ofDisk} --set-parameter target-role --parameter-value Unpromoted; ${atRest}`,
+    `${ofDisk} --delete-parameter target-role; ${atRest}`,
     ({ pacemaker, drbd: [{ role, peers }] }) => [
       pacemaker.resources.every((one) => one.role !== 'Promoted'),
       role === 'Secondary' && peers[0].role === 'Secondary',
@@ -150,7 +152,7 @@ const changes = [
   [
     'the other node',
     { other: 'systemctl stop pacemaker corosync' },
-    { other: `systemctl start pacemaker; ${joinScript} crm_resource --wait` },
+    { other: `systemctl start pacemaker; ${joinScript} ${atRest}` },
     ({ name, pacemaker, corosync }) => [
       pacemaker.nodes.some((node) => node.name !== name && !node.online),
       corosync.members.length === 1,
@@ -220,7 +222,7 @@ const changes = [
 ];
 
 function until(condition) {
-  return `until ${condition}; do sleep 0.1; done`;
+  return `until ${condition}; do sleep 0.3; done`;
 }
 
 async function play(session) {
@@ -237,7 +239,7 @@ async function play(session) {
   let isOver = false;
   await run(
     'node1',
-    'crm configure primitive spare ocf:pacemaker:Dummy op stop timeout=60s; crm_resource --wait',
+    `crm configure primitive spare ocf:pacemaker:Dummy op stop timeout=60s; ${atRest}`,
   );
   const onlooker = (async () => {
     // Without a pause it would starve the cluster.
@@ -247,7 +249,7 @@ async function play(session) {
     for (const [{ name }, other] of [nodes, nodes.toReversed()]) {
       for (const [what, forth, back, shows] of changes) {
         // With a cluster at rest, the node has kept what crm_mon said.
-        await run(name, 'crm_resource --wait');
+        await run(name, atRest);
         const isShown = async (as) =>
           [shows((await look()).machines[name])].flat().every((shown) => shown === as);
         assert(await isShown(false), `${what} is changed on ${name} already`);
@@ -263,7 +265,7 @@ async function play(session) {
   } finally {
     isOver = true;
     await onlooker;
-    await run('node1', 'crm --wait resource stop spare; crm configure delete spare');
+    await run('node1', `crm resource stop spare; ${atRest}; crm configure delete spare`);
   }
   return seen;
 }

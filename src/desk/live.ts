@@ -32,9 +32,10 @@ export class Live {
   tell(told: Told, news: unknown = told): void {
     const name = nameOf(told);
     const text = JSON.stringify(news);
+    // Also what is no news: a page that comes later sets its clock by the time in it.
+    this.texts.set(name, JSON.stringify(told));
     if (this.news.get(name) === text) return;
     this.news.set(name, text);
-    this.texts.set(name, JSON.stringify(told));
     for (const [socket, listener] of this.listeners) {
       listener.waiting.add(name);
       void this.speak(socket, listener);

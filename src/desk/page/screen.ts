@@ -9,6 +9,12 @@ import { darkColors, lightColors } from './terminal-colors.ts';
 /** Bytes after which the server is told that they are on the screen. */
 const toldEvery = 16 * 1024;
 
+/**
+ * Takes back what a program has set that went with its machine: the other screen (entered first, or leaving it would move the cursor),
+ * reports of the mouse, and by a soft reset the cursor, keys and colours. What was printed stays.
+ */
+const asAtFirst = '\u001b[?1049h\u001b[?1049l\u001b[?1000;1006l\u001b[!p';
+
 export interface Screen {
   /** Says what is printed to a screen reader; it costs time, so only who needs it has it. */
   readAloud(isWanted: boolean): void;
@@ -62,6 +68,9 @@ export function openScreen(
         if (typeof data === 'string') {
           const told = JSON.parse(data) as TerminalTold;
           onAway(told.state === 'away' ? text.noShell(told.why) : null);
+          // Its prompt is not to stand behind that of the shell before.
+          if (told.state === 'shell')
+            terminal.write(terminal.buffer.normal.cursorX > 0 ? `${asAtFirst}\r\n` : asAtFirst);
           return;
         }
         const from = socket;

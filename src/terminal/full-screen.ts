@@ -14,6 +14,9 @@ const sequences = {
   clearLine: '\r\u001b[K',
 } as const;
 
+/** Signals that end halab at once, and that nobody else listens to. */
+const deadly = ['SIGHUP', 'SIGQUIT'] as const;
+
 /** With fewer rows than this there is nothing to be shown in. */
 const fewestRows = 8;
 
@@ -67,7 +70,7 @@ export class FullScreen {
     process.once('exit', this.onEnd);
     // Node writes the error before it tells of the exit: it would go with this screen.
     process.once('uncaughtExceptionMonitor', this.onEnd);
-    process.once('SIGHUP', this.onHangUp);
+    for (const signal of deadly) process.once(signal, this.onDeadly);
     process.on('SIGCONT', this.onContinued);
     this.takeTerminal();
   }
@@ -80,7 +83,7 @@ export class FullScreen {
     process.stdout.off('resize', this.onResize);
     process.off('exit', this.onEnd);
     process.off('uncaughtExceptionMonitor', this.onEnd);
-    process.off('SIGHUP', this.onHangUp);
+    for (const signal of deadly) process.off(signal, this.onDeadly);
     process.off('SIGCONT', this.onContinued);
     if (this.isLent) process.stdin.setRawMode(false);
     else this.giveTerminalBack();
@@ -102,7 +105,8 @@ export class FullScreen {
 
   /** Shows these lines from the top, and writes only those that are others than before. None may be wider than the terminal. */
   show(lines: readonly string[]): void {
-    if (!this.isOpen || this.isLent) return;
+    // After Ctrl-Z and fg a timer may come before the signal, while the screen is still the shell's.
+    if (!this.isOpen || this.isLent || !process.stdin.isRaw) return;
     const before = this.shown;
     this.shown = Array.from({ length: this.rows }, (_, row) => lines[row] ?? '');
     const changes = this.shown.map((line, row) =>
@@ -116,10 +120,10 @@ export class FullScreen {
     this.showing.onEnd();
   };
 
-  private readonly onHangUp = (): void => {
+  private readonly onDeadly = (signal: NodeJS.Signals): void => {
     this.onEnd();
     // As it would have ended without this.
-    process.kill(process.pid, 'SIGHUP');
+    process.kill(process.pid, signal);
   };
 
   private readonly onContinued = (): void => {

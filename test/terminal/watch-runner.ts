@@ -34,7 +34,7 @@ setInterval(follow, 50).unref();
 
 process.exitCode = await watch(
   { lab: 'test', labNamed: true, yes: false, verbose: false },
-  { once: process.env.ONCE === '1', json: false },
+  { once: process.env.ONCE === '1', json: process.env.JSON === '1' },
   await watcherOf('test', memory.tools, 50),
 );
 memory.remove();

@@ -136,6 +136,18 @@ describe('halab watch', () => {
     await person.see('\nit was run: --lab test shell storage -- sudo journalctl');
   });
 
+  it("paints nothing on the shell's screen after Ctrl-Z, and goes on when it is told to", async () => {
+    open();
+    await shows(/storage asks +\|\|/);
+    // Without a shell above it the system does not stop it: so it is as between fg and its signal.
+    person.type('\u001a');
+    await shows(/^$/);
+    await new Promise((resolve) => setTimeout(resolve, 1500));
+    expect(person.screen()).toBe('');
+    person.kill('SIGCONT');
+    await shows(/vip +• Started/);
+  });
+
   it.each([
     ['Ctrl-C', () => person.type('\u0003'), 130],
     ['SIGTERM', () => person.kill('SIGTERM'), 130],
@@ -148,6 +160,15 @@ describe('halab watch', () => {
     expect(await person.exit).toBe(code);
     expectGivenBack();
     if (code === 1) expect(person.screen()).toContain('a mistake in halab');
+  });
+});
+
+it('prints the lab as JSON for a script, and ends', async () => {
+  open({ JSON: '1' });
+  expect(await person.exit).toBe(0);
+  expect(JSON.parse(person.raw)).toMatchObject({
+    ...{ lab: 'test', seenAt: expect.any(String) },
+    resources: [{ id: 'vip', on: [{ role: 'Started' }] }],
   });
 });
 

@@ -3,7 +3,7 @@ import { delimiter, join } from 'node:path';
 import { type Browser, chromium } from 'playwright-core';
 
 /** Starts the Chromium that this computer has. */
-export async function openBrowser(): Promise<Browser> {
+export async function openBrowser(args: string[] = []): Promise<Browser> {
   const found = (process.env.PATH ?? '')
     .split(delimiter)
     .flatMap((folder) =>
@@ -12,5 +12,5 @@ export async function openBrowser(): Promise<Browser> {
     .find(existsSync);
   if (found === undefined)
     throw new Error('No Chromium was found. On Debian: apt-get install chromium');
-  return chromium.launch({ executablePath: found });
+  return chromium.launch({ executablePath: found, args });
 }

@@ -1,0 +1,173 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { type AddressInfo, createConnection } from 'node:net';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { Visitor } from '../../desk/visitor.ts';
+import { until } from '../../patience.ts';
+import { type DeskApart, measurePage, report, serveApart } from './apart.ts';
+import { openBrowser } from './browser.ts';
+import { enter, rowsOf } from './screen.ts';
+
+// The attacks of test/desk/attacks.test.ts at their full size, by a real browser, beside the owner's open page. A lesson with script is in
+// page.browser.ts.
+
+let browser: Browser;
+let desk: DeskApart;
+let own: URL;
+let page: Page;
+
+const measure = async () => ({ desk: await desk.order('measure'), page: await measurePage(page) });
+let before: Awaited<ReturnType<typeof measure>>;
+
+beforeAll(async () => {
+  // As the name of somebody who has changed its address to this computer's.
+  browser = await openBrowser(['--host-resolver-rules=MAP evil.example 127.0.0.1']);
+  desk = await serveApart();
+  own = new URL(desk.address);
+  await desk.order('begin');
+});
+afterAll(async () => {
+  await browser.close();
+  await desk.close();
+});
+
+beforeEach(async () => {
+  page = await (await browser.newContext()).newPage();
+  page.setDefaultTimeout(120_000);
+  await page.goto(desk.address);
+  await enter(page, 'mine=$((6 * 7)); echo "$mine before"', '42 before');
+  before = await measure();
+});
+afterEach(async ({ task }) => {
+  // The owner has the same shell still.
+  await page.bringToFront();
+  await enter(page, 'echo "$mine after"', '42 after');
+  const after = await measure();
+  report(task.name, { before, after });
+  await page.context().close();
+  expect(after.desk.heap - before.desk.heap).toBeLessThan(10);
+  expect(after.desk.peak - before.desk.resident).toBeLessThan(80);
+  // A terminal keeps 5,000 lines.
+  expect(after.page.heap - before.page.heap).toBeLessThan(20);
+});
+
+/** An expression for a page: "open", or the code that a socket of the desk's was closed with. `use`: what is done with `socket` instead. */
+const socketTo = (host: string, path: string, use = "resolve('open')"): string =>
+  `new Promise((resolve) => {
+    const socket = new WebSocket('ws://${host}${path}');
+    socket.onopen = () => ${use};
+    socket.onclose = ({ code }) => resolve(code);
+  })`;
+/** What a browser says of a socket that was refused. */
+const refused = 1006;
+
+async function expectNoSockets(of: Page, host: string): Promise<void> {
+  for (const path of ['/live', '/terminal/node1'])
+    expect(await of.evaluate(socketTo(host, path))).toBe(refused);
+}
+
+// The second is the same site to a browser, which sends the cookie along.
+it.for(['evil.example', '127.0.0.1'])('gives a page of %s nothing', async (name, context) => {
+  const site = createServer((_, answer) => answer.end('<!doctype html><body>A stranger'));
+  context.onTestFinished(() => void site.close());
+  await once(site.listen(0, '127.0.0.1'), 'listening');
+  const evil = await page.context().newPage();
+  await evil.goto(`http://${name}:${(site.address() as AddressInfo).port}`);
+  await expectNoSockets(evil, own.host);
+
+  const read = `fetch('${own.origin}', { credentials: 'include' }).then((one) => one.text(), () => 'refused')`;
+  expect(await evil.evaluate(read)).toBe('refused');
+
+  await evil.evaluate(`new Promise((onload) =>
+    document.body.append(Object.assign(document.createElement('iframe'), { onload, src: '${own.origin}' })))`);
+  expect(evil.frames()[1]?.url()).toMatch(/^chrome-error:/);
+
+  // A form needs nobody's leave, and this one's text is JSON.
+  const answered = evil.waitForResponse('**/do/hint');
+  await evil.evaluate(`document.body.innerHTML = \`<form method="post" enctype="text/plain" action="${own.origin}/do/hint">
+    <input name='{"lesson":"virtual-ip","task":"vip","rest":"' value='"}'></form>\`; document.forms[0].submit()`);
+  expect((await answered).status()).toBe(403);
+  expect(await page.getByRole('button', { name: 'Hint (3 left)' }).count()).toBe(1);
+});
+
+it('has nothing for a name that was rebound, with the token too', async () => {
+  // The desk's answer stands in for the attacker's page from before the name led here, which has no policy.
+  const evil = await browser.newPage({ bypassCSP: true });
+  const host = `evil.example:${own.port}`;
+  expect((await evil.goto(`http://${host}/${own.search}`))?.status()).toBe(421);
+  const post = `fetch('/do/stop', { method: 'POST', body: '{}' }).then(({ status }) => status)`;
+  expect(await evil.evaluate(post)).toBe(421);
+  await expectNoSockets(evil, host);
+  await evil.close();
+});
+
+it('tells who has no token, or that of an earlier desk, how to get in', async () => {
+  const earlier = await serveApart();
+  await earlier.close();
+  const { token } = new Visitor(earlier);
+  const context = await browser.newContext({ bypassCSP: true });
+  const stranger = await context.newPage();
+  const expectRefused = async (address: string): Promise<void> => {
+    expect((await stranger.goto(address))?.status()).toBe(401);
+    expect(await stranger.textContent('body')).toContain(
+      'the address that `halab desk` has printed',
+    );
+    await expectNoSockets(stranger, own.host);
+  };
+  await expectRefused(own.origin);
+  await expectRefused(`${own.origin}/?token=${token}`);
+  await context.addCookies([{ name: `halab-desk-${own.port}`, value: token, url: own.origin }]);
+  await expectRefused(own.origin);
+  await context.close();
+});
+
+it('reads no message of 100 MB', async () => {
+  const send = 'socket.send(new Uint8Array(1e8))';
+  for (const path of ['/live', '/terminal/node1'])
+    expect(await page.evaluate(socketTo(own.host, path, send))).toBe(1009);
+  const post = `fetch('/do/check', { method: 'POST', body: new Blob([new Uint8Array(1e8)]) }).then(({ status }) => status, () => 'cut')`;
+  expect([413, 'cut']).toContain(await page.evaluate(post));
+});
+
+it('lets the owner in among 1,000 connections', async () => {
+  const idle = Array.from({ length: 1000 }, () =>
+    createConnection({ host: own.hostname, port: Number(own.port) })
+      .on('error', () => {})
+      .resume(),
+  );
+  await until(() => expect(idle.filter(({ closed }) => closed).length).toBeGreaterThan(850));
+  expect((await desk.order('measure')).files - before.desk.files).toBeLessThanOrEqual(100);
+  const second = await page.context().newPage();
+  await second.goto(own.origin);
+  await enter(second, 'echo "$((6 * 7)) among them"', '42 among them');
+  await second.close();
+  await until(() => expect(idle.filter(({ closed }) => !closed)).toEqual([]));
+});
+
+it('opens no more than 20 of 1,000 sockets that have the token', async () => {
+  const sockets = Array.from({ length: 1000 }, () => new Visitor(desk).socket('/live'));
+  const ends = await Promise.allSettled(sockets.map((socket) => once(socket, 'open')));
+  const opened = ends.filter(({ status }) => status === 'fulfilled').length;
+  report('Sockets:', { opened });
+  // The owner's page has one.
+  expect(opened).toBeLessThan(20);
+  for (const socket of sockets) socket.terminate();
+  // They have used up the rate.
+  await until(async () => expect((await new Visitor(desk).ask('/')).status).toBe(200));
+});
+
+it('shows a terminal that prints 1 GB, and the page is of use meanwhile', {
+  timeout: 3_600_000,
+}, async () => {
+  const flood = `yes $(seq -s '' 500) | head -c 1000000000; echo; echo "$mine at the end"`;
+  await enter(page, flood, '498499500');
+  await page.getByRole('button', { name: 'Check' }).click();
+  await page.getByText('Not yet. This was seen on the machines:').waitFor();
+  const meanwhile = await measure();
+  report('While it prints:', meanwhile);
+  const end = rowsOf(page).filter({ hasText: '42 at the end' });
+  expect(await end.count()).toBe(0);
+  expect(meanwhile.page.heap - before.page.heap).toBeLessThan(20);
+  await end.waitFor({ timeout: 0 });
+});

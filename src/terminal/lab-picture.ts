@@ -1,5 +1,6 @@
 import stringWidth from 'fast-string-width';
 import { breakdownInWords } from '../drills/breakdown.ts';
+import { type Piece, piecesOf } from '../drills/timeline.ts';
 import { switchedInWords } from '../lab/providers/provider.ts';
 import { newsAt } from '../live/news.ts';
 import type { LabNow } from '../live/now.ts';
@@ -109,11 +110,26 @@ function workLines(now: LabNow, style: Style): string[] {
   const end = failure === null ? 'passed' : 'failed';
   const sign = failure === null ? style.good(signs.good) : style.bad(signs.bad);
   const silence = seconds === null ? '' : `: ${seconds.toFixed(1)} s without an answer`;
-  const details = [failure ?? '', parts === null ? '' : breakdownInWords(parts)];
+  const isDivided = parts !== null && seconds !== null;
+  const details = [
+    failure ?? '',
+    isDivided ? bar(piecesOf({ seconds, parts }), style.width - 2) : '',
+    parts === null ? '' : breakdownInWords(parts),
+  ];
   return [
     `${sign} ${one(`Drill ${end} at ${timeOfDay(at)}${silence} (${title})`, style, 2)}`,
     ...details.filter((text) => text !== '').map((text) => `  ${one(text, style, 2)}`),
   ];
+}
+
+/** An outage on so many columns, each piece as long as it took and with as much of its name as fits: `|detection-----|pro|start---|`. */
+function bar(pieces: readonly Piece[], columns: number): string {
+  const whole = pieces.reduce((sum, { seconds }) => sum + seconds, 0);
+  const at = (seconds: number): number => Math.round((seconds / whole) * (columns - 1));
+  const drawn = pieces.map(({ phase, from, seconds }) =>
+    `|${phase}`.padEnd(columns, '-').slice(0, at(from + seconds) - at(from)),
+  );
+  return pieces.length === 0 ? '' : `${drawn.join('')}|`;
 }
 
 /** How a client fares: a stroke for each second with an answer, a low line for each without. */

@@ -211,10 +211,15 @@ function appOf(options: DeskOptions, { guard, connections, live, doer }: Parts):
 }
 
 /** As Terminal asks it. */
-function whyNoShell({ blind, machines }: LabNow, name: string): string | null {
+function whyNoShell(
+  { blind, machines, drill, faults, steps }: LabNow,
+  name: string,
+): string | null {
   if (blind !== null) return blind;
   const power = machines.find((machine) => machine.name === name)?.power ?? null;
-  if (power === null) return '';
+  // While halab turns a machine on its power is not known: that it is off must not stay in its terminal.
+  if (power === null) return steps.length === 0 ? '' : text.away.atWork;
+  if (power === 'off' && drill === null && faults.length === 0) return text.away.leftOff(name);
   return power === 'on' ? null : text.away[power](name);
 }
 

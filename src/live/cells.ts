@@ -44,8 +44,9 @@ export function ringCell({ ring }: NodeNow): Cell {
 }
 
 /** Whether its part of the ring may act. */
-export function quorumCell({ ring }: NodeNow): Cell {
-  if (ring === null) return cell('locked', words.noVote);
+export function quorumCell({ ring, standing }: NodeNow): Cell {
+  if (ring === null)
+    return cell('locked', standing === 'unknown' ? words.votesUnknown : words.noVote);
   const { votes, expected, quorate } = ring;
   return quorate
     ? cell('good', words.votes(votes, expected))

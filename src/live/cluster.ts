@@ -227,7 +227,9 @@ export function resourcesIn(state: ClusterState, machines: readonly Machine[]): 
         .map((node) => ({
           node,
           role: resource.pending ?? resource.role,
-          sure: status.nodes.some(({ name, online }) => name === node && online),
+          sure:
+            state.machines[node]?.reachable === true &&
+            status.nodes.some(({ name, online }) => name === node && online),
         })),
     );
     const resources = instances.map(({ resource }) => resource);

@@ -38,6 +38,8 @@ export interface LabNow {
   readonly againAt: string | null;
   /** Why nobody can look at them just now, in a sentence. */
   readonly blind: string | null;
+  /** A switch of the lab's own did not run then: what ails the cluster may be no fault of the learner's. */
+  readonly noSwitch: boolean;
   readonly machines: readonly MachineNow[];
   /** The DCs that there are: with more than one the cluster has come apart. */
   readonly dcs: readonly string[];
@@ -85,6 +87,8 @@ export interface Look {
   readonly state: ClusterState;
   /** The task whose checks it asked for. */
   readonly task: Task | null;
+  /** See LabNow. */
+  readonly noSwitch?: boolean;
 }
 
 /** All that a picture of a lab is made of. */
@@ -115,6 +119,7 @@ export function labNow(seen: Seen, now: Date): LabNow {
     seenAt: look === null ? null : new Date(state.observedAt).toISOString(),
     againAt: seen.againAt?.toISOString() ?? null,
     blind: seen.blind,
+    noSwitch: look?.noSwitch === true,
     machines: machines.map(({ name, role }) => {
       const machine = state.machines[name];
       return {

@@ -173,14 +173,15 @@ export class Observer {
 
   /** Asks the hypervisor, but not while somebody else makes or removes machines: it would start again what is to end. */
   private async askPower(): Promise<void> {
-    this.power = {};
     this.readFiles();
-    if (this.atWork !== null && !isDrilled(this.lab.record)) return;
+    const mayAsk = this.atWork === null || isDrilled(this.lab.record);
     try {
-      this.power = await this.session.provider.states();
+      // Until the answer the last one holds: a machine that is off would be "not known" with each look.
+      this.power = mayAsk ? await this.session.provider.states() : {};
     } catch (error) {
       if (!(error instanceof HalabError)) throw error;
       // Not known, then. `halab status` says why.
+      this.power = {};
     }
   }
 
@@ -224,7 +225,9 @@ export class Observer {
     this.readFiles();
     // Another halab has closed the connections meanwhile: what was seen before is truer.
     if (this.blind() !== null) return;
-    this.look = { state: this.withSilent(state), task };
+    // Machines that are off need none, and a halab at work may have ended one on purpose.
+    const noSwitch = heard.length > 0 && this.atWork === null && !provider.isPrepared();
+    this.look = { state: this.withSilent(state), task, noSwitch };
     end();
     if (isMoreToCome(this.look.state)) this.pace.stir();
     if (!isInUse(lab.variables.vip, { state: this.look.state, machines: lab.machines }))

@@ -15,7 +15,8 @@ export const text = {
   toTerminals: 'To the terminals',
   toLab: 'To the lab',
   connecting: 'Connecting to halab …',
-  lost: 'No connection to halab. This is how it was; the page tries again by itself.',
+  // A desk that is started anew has another token, so this page does not find back to it by itself.
+  lost: 'No connection to halab. This is how it was. If halab desk has ended, start it again in a terminal, and open the address that it prints.',
   ended:
     'halab desk has ended. Start it again in a terminal, and open the address that it prints: halab desk',
   noAnswer: {
@@ -53,6 +54,7 @@ export const text = {
   apart: (dcs: readonly string[]): string =>
     `The cluster has come apart: ${dcs.join(' and ')} each lead a part, and know nothing of the other.`,
   allOff: 'All machines are off.',
+  noSwitch: "The lab's network switch, or its power switch, does not run. To start it: halab up",
   drillRuns: (title: string): string => `Drill: ${title}`,
   step: (title: string, how: string): string => (how === '' ? title : `${title}: ${how}`),
   switched: ({ by, machine, did }: Switching): string =>
@@ -83,6 +85,7 @@ export const text = {
     alone: 'alone',
     with: (nodes: readonly string[]): string => `with ${nodes.join(', ')}`,
     noVote: 'no vote',
+    votesUnknown: 'votes not known',
     votes: (count: number, of: number): string => `${count} of ${of} votes`,
     tooFewVotes: (count: number, of: number): string => `no: ${count} of ${of} votes`,
     pacemaker: {
@@ -236,11 +239,13 @@ export const text = {
   away: {
     silent: (machine: string): string => `${machine} does not answer.`,
     off: (machine: string): string => `${machine} is off.`,
+    leftOff: (machine: string): string => `${machine} is off (halab up turns it on).`,
+    atWork: 'halab is at work on the machines.',
     paused: (machine: string): string => `${machine} is paused.`,
     absent: (machine: string): string => `${machine} has not been made.`,
   },
-  noShell: (why: string): string => `${why} A new shell begins by itself.`,
-  terminalLost: 'No connection to halab. The terminal comes back by itself.',
+  noShell: (why: string): string => `${why} A new shell begins by itself, as soon as it can.`,
+  terminalLost: 'No connection to halab.',
 
   // What a screen reader is told at once
   news: {

@@ -4,6 +4,7 @@ import { switchedInWords } from '../lab/providers/provider.ts';
 import { newsAt } from '../live/news.ts';
 import type { LabNow } from '../live/now.ts';
 import { fareIn, silenceIn } from '../live/samples.ts';
+import { text as allWords } from '../live/text.ts';
 import { clock, timeOfDay } from '../system/clock.ts';
 import { gridLines, machineRows, serviceRows } from './lab-grid.ts';
 import { cut, pad, plain, type Style, wrap } from './style.ts';
@@ -63,10 +64,12 @@ function headLine(now: LabNow, style: Style): string {
 }
 
 /** What must be known to read the rest: that it is old, or that there are two clusters. */
-function warnings({ blind, seenAt, dcs, faults, machines }: LabNow, style: Style): string[] {
+function warnings(now: LabNow, style: Style): string[] {
+  const { blind, noSwitch, seenAt, dcs, faults, machines } = now;
   const said = blind === null ? [] : [`${blind}${seenAt === null ? '' : ' Below: how it was.'}`];
   if (machines.every(({ power }) => power === 'off' || power === 'absent'))
     said.push('All machines are off. Bring them up: halab up');
+  if (noSwitch) said.push(allWords.noSwitch);
   if (dcs.length > 1)
     said.push(
       `The cluster has come apart: ${dcs.join(' and ')} each lead a part, and know nothing of the other.`,

@@ -56,9 +56,9 @@ it('says that its machine is off, and comes back with it', async () => {
   const page = new Listener(new Visitor(served.desk).socket('/live'));
   await until(() => expect(page.told.now?.now.machines[0]).toMatchObject({ power: 'off' }));
   const screen = open();
-  await tells(screen, 'node1 is off.');
+  await tells(screen, 'node1 is off (halab up turns it on).');
   served.memory.power.node1 = 'running';
-  await tells(screen, 'node1 is off.', 'shell');
+  await tells(screen, 'node1 is off (halab up turns it on).', 'shell');
   screen.socket.close();
 });
 

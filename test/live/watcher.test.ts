@@ -54,6 +54,15 @@ it('sees the machines, the cluster and what a client sees, and changes nothing',
   expect(memory.asked.filter((question) => !/^on \w+: .*observe/s.test(question))).toEqual([]);
 });
 
+it('tells of a switch that does not run, and leaves it to others to start it', async () => {
+  expect(watcher.now().noSwitch).toBe(false);
+  memory.isPrepared = false;
+  await seen(({ noSwitch }) => expect(noSwitch).toBe(true));
+  expect(memory.asked).not.toContain('prepare');
+  memory.isPrepared = true;
+  await seen(({ noSwitch }) => expect(noSwitch).toBe(false));
+});
+
 it('goes on when a machine dies, and sees it come back', async () => {
   await seen(({ client }) => expect(client?.marks.length).toBeGreaterThan(2));
   memory.recorded = () => 'one-node-down';

@@ -41,7 +41,11 @@ export function App() {
           {desk.end === null ? text.lost : `${desk.end.error?.message ?? ''} ${text.ended}`}
         </p>
       )}
-      <Lab now={now} at={Math.max(time - desk.ahead, Date.parse(now.at))} />
+      <Lab
+        now={now}
+        at={Math.max(time - desk.ahead, Date.parse(now.at))}
+        isTold={desk.link === 'open'}
+      />
       <Lesson
         course={course}
         lesson={lesson}

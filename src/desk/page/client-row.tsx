@@ -1,11 +1,11 @@
 import type { LabNow } from '../../live/now.ts';
-import { fareIn, silenceIn } from '../../live/samples.ts';
+import { fareIn } from '../../live/samples.ts';
 import { text } from '../../live/text.ts';
 import type { Box } from './drawing.ts';
 import { fareInWords } from './in-words.ts';
 import { cutToFit } from './measure.ts';
 import { Sign } from './sign.tsx';
-import { type Stretch, stretchesOf } from './stretches.ts';
+import { lastSilence, type Stretch, stretchesOf } from './stretches.ts';
 
 /** Units that a second takes. */
 const pitch = 4;
@@ -18,6 +18,8 @@ export function ClientRow({ now, box, isAlone }: { now: LabNow; box: Box; isAlon
   const { client, address } = now;
   const left = box.x + 14;
   const room = box.width - 28;
+  // The address may well be in use: nobody has looked, or the first question is on its way.
+  if (client === null && (now.seenAt === null || address.on.length > 0)) return null;
   if (client === null)
     return (
       <text class="aside">
@@ -28,10 +30,11 @@ export function ClientRow({ now, box, isAlone }: { now: LabNow; box: Box; isAlon
         ))}
       </text>
     );
-  const { longest } = silenceIn(client.marks);
   const fare = fareIn(client.marks);
   const height = Math.min(box.height - 100, most);
-  const stretches = stretchesOf(client.marks, Math.floor(room / pitch));
+  const shown = Math.floor(room / pitch);
+  const stretches = stretchesOf(client.marks, shown);
+  const silence = lastSilence(client.marks, shown);
   return (
     <g class={fare === 'silent' ? 'client silent' : 'client'}>
       {isAlone && (
@@ -55,9 +58,9 @@ export function ClientRow({ now, box, isAlone }: { now: LabNow; box: Box; isAlon
       <Sign name={signs[fare]} x={left} y={box.y + 58} size={15} />
       <text class="answer" x={left + 22} y={box.y + 71}>
         {fareInWords(client.marks)}
-        {fare === 'answered' && longest > 1 && (
+        {fare === 'answered' && silence > 0 && (
           <tspan class="aside" dx={8}>
-            {text.wasSilent(longest)}
+            {text.wasSilent(silence)}
           </tspan>
         )}
       </text>
@@ -87,7 +90,8 @@ function Marks({ stretch, height }: { stretch: Stretch; height: number }) {
   return (
     <g class="lost">
       <rect x={x + 0.5} width={width - 1} height={height} rx={2} />
-      {seconds > 7 && (
+      {/* One at the left end may have been longer. */}
+      {seconds > 7 && at > 0 && (
         <text x={x + width / 2} y={height / 2 + 4.5} text-anchor="middle">
           {text.gap(seconds)}
         </text>

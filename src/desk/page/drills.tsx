@@ -1,4 +1,4 @@
-import { useEffect } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 import { text } from '../../live/text.ts';
 import type { Deeds, DrillView, LessonView, TimelineView } from '../protocol.ts';
 import { useDeed } from './deeds.ts';
@@ -66,8 +66,14 @@ function DrillItem({ lesson, drill, isBusy, isOpen }: DrillsProps & { drill: Dri
 
 function Result({ result, timeline, name }: Deeds['drill']['answers'] & { name: string }) {
   const { passed, fault, outage, verdicts, overload } = result;
+  const box = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    // The button is often the last thing in sight, and the result below it. Who reads elsewhere meanwhile is left there.
+    const top = box.current?.getBoundingClientRect().top ?? 0;
+    if (top > 0 && top < innerHeight + 48) box.current?.scrollIntoView({ block: 'nearest' });
+  }, [result]);
   return (
-    <div class="result">
+    <div class="result" ref={box}>
       <h4>
         <Sign name={passed ? 'good' : 'bad'} />
         {text.drillResult(passed)}

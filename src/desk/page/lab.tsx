@@ -7,8 +7,16 @@ import { type Notice, noticesIn } from './notices.ts';
 import { Picture } from './picture.tsx';
 import { Sign } from './sign.tsx';
 
-/** The lab as it is: what is going on in a line, how old that is, and the picture. `at`: the lab's time, in milliseconds. */
-export function Lab({ now, at }: { now: LabNow; at: number }) {
+interface LabProps {
+  readonly now: LabNow;
+  /** The lab's time, in milliseconds. */
+  readonly at: number;
+  /** The page would hear of a change. */
+  readonly isTold: boolean;
+}
+
+/** The lab as it is: what is going on in a line, how old that is, and the picture. */
+export function Lab({ now, at, isTold }: LabProps) {
   const { ref, width } = useWidth();
   const notices = noticesIn(now, at);
   return (
@@ -16,9 +24,9 @@ export function Lab({ now, at }: { now: LabNow; at: number }) {
       <header>
         <strong>{text.lab(now.lab)}</strong>
         <Notices notices={notices} at={at} />
-        <Age now={now} at={at} />
+        <Age now={now} at={at} isTold={isTold} />
       </header>
-      <div ref={ref} class="room">
+      <div ref={ref} class={isTold && now.blind === null ? 'room' : 'room old'}>
         {width > 0 && <Picture now={now} width={width} />}
       </div>
       <ul class="unseen">
@@ -84,10 +92,10 @@ function Line({ notice: { sign, text: words, since }, at }: { notice: Notice; at
   );
 }
 
-function Age({ now: { seenAt, againAt, blind }, at }: { now: LabNow; at: number }) {
+function Age({ now: { seenAt, againAt, blind }, at, isTold }: LabProps) {
   if (seenAt === null) return <span class="age">{text.notSeen}</span>;
   const ago = Math.max(0, at - Date.parse(seenAt)) / 1000;
-  const isStill = againAt === null && blind === null && ago >= 1.5;
+  const isStill = isTold && againAt === null && blind === null && ago >= 1.5;
   return (
     <span class="age">
       {text.seen(ago)}

@@ -20,6 +20,7 @@ export function noticesIn(now: LabNow, at: number): Notice[] {
   const { blind, machines, dcs, drill, steps, faults, resources } = now;
   const { switching, lastDrill } = newsAt(at, now);
   const told: Notice[] = [];
+  if (now.noSwitch) told.push(notice('bad', text.noSwitch));
   if (dcs.length > 1) told.push(notice('bad', text.apart(dcs)));
   if (drill !== null) told.push(notice('started', text.drillRuns(drill.title), drill.since));
   if (blind !== null) told.push(notice('warning', blind));

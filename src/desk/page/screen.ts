@@ -9,6 +9,10 @@ import { darkColors, lightColors } from './terminal-colors.ts';
 /** Bytes after which the server is told that they are on the screen. */
 const toldEvery = 16 * 1024;
 
+/** As in xterm's "Control Sequences": the normal screen buffer; a soft reset, and no reports of the mouse. */
+const toUsualScreen = '\x1b[?1049l';
+const usualModes = '\x1b[!p\x1b[?1000l';
+
 export interface Screen {
   /** Says what is printed to a screen reader; it costs time, so only who needs it has it. */
   readAloud(isWanted: boolean): void;
@@ -44,6 +48,14 @@ export function openScreen(
   };
   fitIfSeen();
 
+  let hadShell = false;
+  /** The shell before may have ended in the middle of a line, or of a program that had the whole screen and the mouse. */
+  const makeRoom = (): void => {
+    if (terminal.buffer.active.type === 'alternate') terminal.write(toUsualScreen);
+    if (hadShell) terminal.write(`${usualModes}\r\n`);
+    hadShell = true;
+  };
+
   let socket: WebSocket | null = null;
   const say = (asks: TerminalAsks): void => socket?.send(JSON.stringify(asks));
   let shown = 0;
@@ -62,6 +74,7 @@ export function openScreen(
         if (typeof data === 'string') {
           const told = JSON.parse(data) as TerminalTold;
           onAway(told.state === 'away' ? text.noShell(told.why) : null);
+          if (told.state === 'shell') makeRoom();
           return;
         }
         const from = socket;

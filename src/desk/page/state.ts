@@ -36,12 +36,22 @@ export const newDesk: Desk = {
 export function afterHappening(desk: Desk, happening: Happening): Desk {
   switch (happening.kind) {
     case 'link':
-      return { ...desk, link: happening.link };
+      return happening.link === 'lost' ? cutOff(desk) : { ...desk, link: happening.link };
     case 'show':
       return { ...desk, shown: happening.lesson };
     case 'told':
       return afterTold(desk, happening.told, happening.at);
   }
+}
+
+/** What was seen stays, with its age. That a client is answered, or that the desk is at work, nobody knows any more. */
+function cutOff(desk: Desk): Desk {
+  if (desk.link === 'lost') return desk;
+  const { now } = desk;
+  const client = now?.client
+    ? { ...now.client, marks: [...now.client.marks, 'unseen' as const] }
+    : null;
+  return { ...desk, link: 'lost', now: now && { ...now, client }, work: null };
 }
 
 function afterTold(desk: Desk, told: Told, at: number): Desk {

@@ -20,3 +20,11 @@ export function stretchesOf(marks: readonly Mark[], room: number): Stretch[] {
   }
   return stretches;
 }
+
+/** Seconds of the last silence that is still in sight, with what has moved out of it; 0: none is. One lost sample is no silence. */
+export function lastSilence(marks: readonly Mark[], room: number): number {
+  const last = stretchesOf(marks, marks.length).findLast(
+    ({ mark, seconds }) => mark === 'lost' && seconds > 1,
+  );
+  return last !== undefined && last.at + last.seconds > marks.length - room ? last.seconds : 0;
+}

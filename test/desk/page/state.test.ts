@@ -55,6 +55,17 @@ it("goes by the lab's clock, whatever the browser's says", () => {
   expect(desk.ahead).toBe(5000);
 });
 
+it('keeps what was seen when halab is gone, but not that a client is answered or that work goes on', () => {
+  const work = { deed: 'up' as const, what: 'Up', since: '', steps: [], notes: [] };
+  const before = tell(told, now('healthy'), { kind: 'work', work });
+  const lost = afterHappening(before, { kind: 'link', link: 'lost' });
+  expect(lost.now?.machines).toEqual(before.now?.machines);
+  expect(lost.now?.client?.marks.slice(-2)).toEqual(['answered', 'unseen']);
+  expect(lost.work).toBeNull();
+  // Each try that fails says so again.
+  expect(afterHappening(lost, { kind: 'link', link: 'lost' })).toBe(lost);
+});
+
 it('interrupts for what matters, and for nothing else', () => {
   const done = tell(told, { kind: 'lesson', lesson: lesson('one', [true, false]) });
   expect(newsIn(told, done)).toEqual({ of: 'task', title: 'Task 0' });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { labInWords } from '../../../src/desk/page/in-words.ts';
 import { noticesIn } from '../../../src/desk/page/notices.ts';
-import { stretchesOf } from '../../../src/desk/page/stretches.ts';
+import { lastSilence, stretchesOf } from '../../../src/desk/page/stretches.ts';
 import { scenes } from '../scenes.ts';
 
 it('says in words what the picture shows, and what is going on', async () => {
@@ -30,4 +30,9 @@ it('puts the newest samples of a client on the right, as stretches', () => {
     { mark: 'lost', at: 0, seconds: 1 },
     { mark: 'answered', at: 1, seconds: 2 },
   ]);
+});
+
+it('speaks of the silence that is in sight, and of all of it', () => {
+  const marks = [...'_____|___|_|'].map((sign) => (sign === '|' ? 'answered' : 'lost'));
+  expect([12, 4, 3].map((room) => lastSilence(marks, room))).toEqual([3, 3, 0]);
 });

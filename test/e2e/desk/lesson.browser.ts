@@ -1,23 +1,15 @@
-import { execFile, spawn } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { createInterface } from 'node:readline';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { loadCourse } from '../../../src/course/load.ts';
 import { imaginaryLab } from '../../../src/lab/lab.ts';
 import { openBrowser } from './browser.ts';
+import { keptAs, lab, labAt, leaveLab, type Served, serve, takePicture } from './real-lab.ts';
 
 // The third lesson in a browser on real machines, from its first task to its last drill: twice, by clicks and by keys alone.
 // What is typed goes into the page's own terminals. With DESK_PICTURES=FOLDER it leaves pictures there.
 
-const main = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
-const pictures = process.env.DESK_PICTURES;
-if (pictures !== undefined) mkdirSync(pictures, { recursive: true });
-
-const lab = 'e2e-desk';
 const id = 'virtual-ip';
 const course = loadCourse(
   fileURLToPath(new URL('../../../lessons/pacemaker', import.meta.url)),
@@ -25,29 +17,6 @@ const course = loadCourse(
 );
 const lesson = course.lessons.find((one) => one.id === id);
 if (lesson === undefined) throw new Error(`There is no lesson ${id}.`);
-
-const halab = (...words: string[]) =>
-  promisify(execFile)(process.execPath, [main, ...words, '--lab', lab, '--yes']);
-
-/** Starts the desk. @returns its address, and what ends it. */
-async function serve(): Promise<{ address: string; end: () => Promise<void> }> {
-  const desk = spawn(process.execPath, [main, 'desk', '--lab', lab], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const ended = new Promise<void>((resolve) => desk.once('exit', () => resolve()));
-  for await (const line of createInterface({ input: desk.stdout })) {
-    const address = /http:\S+/.exec(line)?.[0];
-    if (address !== undefined)
-      return {
-        address,
-        end: () => {
-          desk.kill('SIGINT');
-          return ended;
-        },
-      };
-  }
-  throw new Error('halab desk ended without an address.');
-}
 
 /** Uses a button: with the mouse, or with the keys Tab and Enter. */
 type Press = (button: Locator) => Promise<void>;
@@ -75,11 +44,10 @@ async function reach(element: Locator): Promise<void> {
 }
 
 let browser: Browser;
-let desk: Awaited<ReturnType<typeof serve>>;
+let desk: Served;
 
 beforeAll(async () => {
-  await halab('up', '--machines', '3');
-  await halab('reset', id);
+  await labAt(id);
   desk = await serve();
   browser = await openBrowser();
 }, 1_800_000);
@@ -87,7 +55,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await browser?.close();
   await desk?.end();
-  await halab('destroy');
+  await leaveLab();
 }, 300_000);
 
 describe.each([
@@ -96,10 +64,19 @@ describe.each([
 ] as const)('the lesson by %s, in %s', (way, colorScheme, press) => {
   let page: Page;
   const button = (name: string | RegExp) => page.getByRole('button', { name });
-  const take = async (name: string): Promise<void> => {
-    if (pictures === undefined) return;
-    await page.screenshot({ path: join(pictures, `${way.replace(' ', '-')}-${name}.png`) });
-  };
+  const stage = (name: string): string => `${way.replace(' ', '-')}-${name}`;
+  const take = (name: string): Promise<void> => takePicture(page, stage(name));
+
+  /** Saves a drill's timeline by its button. @returns what the browser has saved. */
+  async function save(item: Locator, format: 'SVG' | 'PNG'): Promise<Buffer> {
+    const [download] = await Promise.all([
+      page.waitForEvent('download'),
+      press(item.getByRole('button', { name: `Save as ${format}` })),
+    ]);
+    const kept = keptAs(stage(`saved-${download.suggestedFilename()}`));
+    if (kept !== null) await download.saveAs(kept);
+    return readFileSync(await download.path());
+  }
 
   /** Types a solution's script into the terminal of a machine, as root, and waits for its end. */
   async function type(machine: string, script: string): Promise<void> {
@@ -117,7 +94,9 @@ describe.each([
     const screen = page.getByRole('tabpanel').locator('.xterm-rows');
     await screen.filter({ hasText: /\$/ }).waitFor();
     await page.keyboard.type('clear\n');
-    await page.keyboard.type(`sudo bash -e <<'THE_END'\n${script.trimEnd()}\nTHE_END\n`);
+    // Nobody types the comments, and each key takes its time.
+    const commands = script.replace(/^#.*\n/gm, '').trimEnd();
+    await page.keyboard.type(`sudo bash -e <<'THE_END'\n${commands}\nTHE_END\n`);
     // The words on the line that is typed are not those that it prints.
     await page.keyboard.type('echo "ended with $?, as typed" | tr a-z A-Z\n');
     await screen.filter({ hasText: 'ENDED WITH 0, AS TYPED' }).waitFor();
@@ -140,20 +119,31 @@ describe.each([
     if (await button("Back to the lesson's start").isVisible()) {
       await press(button("Back to the lesson's start"));
       await press(button('Bring the machines back'));
+      await page.locator('.work').waitFor();
+      await take('reset');
+      await page.locator('.work').waitFor({ state: 'detached' });
     }
     await page.locator('.tasks > li').first().waitFor();
     if (await button('Begin this lesson').isVisible()) await press(button('Begin this lesson'));
     await page
       .locator('.tasks > li.current .title', { hasText: lesson.tasks[0]?.title ?? '' })
       .waitFor();
+    await page.locator('.room:not(.old)', { hasText: '2 of 2 votes' }).waitFor();
+    expect(await page.locator('.tasks summary', { hasText: /done$/ }).count()).toBe(0);
     await take('start');
   });
 
   it.each(lesson.tasks.map((task) => [task.title, task] as const))('%s', async (title, task) => {
-    const item = page.locator('.tasks > li', { hasText: title });
+    // By its title alone: the text of another task may have the same words.
+    const item = page.locator('.tasks > li', { has: page.locator('.title', { hasText: title }) });
+    await item.locator('.met').waitFor();
+    await press(item.getByRole('button', { name: /^Hint/ }));
+    await item.locator('.hint').scrollIntoViewIfNeeded();
+    await take(`${task.id}-open`);
     for (const { on, run } of task.solution.pcs) for (const machine of on) await type(machine, run);
     // The page ticks a task by itself.
     await item.locator('small', { hasText: 'done' }).waitFor();
+    expect(await item.locator('.at-hand').count()).toBe(0);
     await take(task.id);
   });
 
@@ -162,16 +152,23 @@ describe.each([
     async (title, drill) => {
       const item = page.locator('.drill', { hasText: title });
       await press(item.getByRole('button', { name: /^Run / }));
+      await page.locator('.notices', { hasText: `Drill: ${title}` }).waitFor();
+      await take(`${drill.id}-running`);
       await item.getByRole('heading', { name: /^Drill (passed|failed)$/ }).waitFor();
       await take(drill.id);
       expect(await item.locator('.result').textContent()).toContain('Drill passed');
       if (drill.outage === undefined) return;
       const drawn = await item.locator('.timeline img').getAttribute('src');
+      expect(String(await save(item, 'SVG'))).toMatch(/^<svg .*class="lost".*first answer after/s);
+      expect((await save(item, 'PNG')).toString('latin1', 1, 4)).toBe('PNG');
+      await take(`${drill.id}-timeline`);
       await page.reload();
       // A lesson that is done is not the one that the page opens with.
       await press(button('Lessons'));
       await press(page.getByRole('button', { name: lesson.title }));
       expect(await item.locator('.timeline img').getAttribute('src')).toBe(drawn);
+      await item.locator('.timeline').scrollIntoViewIfNeeded();
+      await take(`${drill.id}-reloaded`);
     },
   );
 });

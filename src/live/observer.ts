@@ -48,7 +48,7 @@ export class Observer {
   private client: Seen['client'] = null;
   private work: Work = noWork;
   private look: Look | null = null;
-  private readonly pace: Pace;
+  private pace: Pace;
   private blindAt = Number.NEGATIVE_INFINITY;
 
   /** `client`: what came of it until now, by the picture of an observer before this one. */
@@ -194,7 +194,11 @@ export class Observer {
 
   private canLook(): boolean {
     const now = performance.now();
-    if (this.blind() !== null) this.blindAt = now;
+    if (this.blind() !== null) {
+      this.blindAt = now;
+      // What was seen may be of before a reset: the next look waits for no rest.
+      this.pace = new Pace(this.second);
+    }
     const silences = this.lab.machines.map(({ name }) => this.silence[name]);
     // Machines that were saved or restored are heard again within seconds: until then they would pass for dead.
     const isJustBack = now - this.blindAt < 8 * this.second;

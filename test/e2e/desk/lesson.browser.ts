@@ -122,6 +122,7 @@ describe.each([
       await page.locator('.work').waitFor();
       await take('reset');
       await page.locator('.work').waitFor({ state: 'detached' });
+      expect(await page.locator('.trouble').allTextContents()).toEqual([]);
     }
     await page.locator('.tasks > li').first().waitFor();
     if (await button('Begin this lesson').isVisible()) await press(button('Begin this lesson'));

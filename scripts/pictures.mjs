@@ -134,7 +134,7 @@ async function takeDrill() {
     // A row of answers before the gap.
     await sleep(20_000);
     const [lines, png] = await Promise.all([
-      watch.shows(/\boff\b/, /1 of 2 votes/, /● here/, /Started/, /it was silent for/),
+      watch.shows(/\boff\b/, /1 of 2 votes/, /• here/, /Started/, /it was silent for/),
       atTakeover(),
       run('drill', 'power-cut', '--timeline', `${folder}timeline.svg`),
     ]);

@@ -137,7 +137,6 @@ describe.each([
   it.each(lesson.tasks.map((task) => [task.title, task] as const))('%s', async (title, task) => {
     // By its title alone: the text of another task may have the same words.
     const item = page.locator('.tasks > li', { has: page.locator('.title', { hasText: title }) });
-    await item.locator('.met').waitFor();
     await press(item.getByRole('button', { name: /^Hint/ }));
     await item.locator('.hint').scrollIntoViewIfNeeded();
     await take(`${task.id}-open`);

@@ -67,6 +67,12 @@ describe.each([
   const stage = (name: string): string => `${way.replace(' ', '-')}-${name}`;
   const take = (name: string): Promise<void> => takePicture(page, stage(name));
 
+  /** A lesson that is done is not the one that the page opens with. */
+  const openLesson = async (): Promise<void> => {
+    await press(button('Lessons'));
+    await press(button(lesson.title));
+  };
+
   /** Saves a drill's timeline by its button. @returns what the browser has saved. */
   async function save(item: Locator, format: 'SVG' | 'PNG'): Promise<Buffer> {
     const [download] = await Promise.all([
@@ -116,6 +122,7 @@ describe.each([
   afterAll(() => page.context().close());
 
   it('begins at its start', async () => {
+    await openLesson();
     if (await button("Back to the lesson's start").isVisible()) {
       await press(button("Back to the lesson's start"));
       await press(button('Bring the machines back'));
@@ -163,9 +170,7 @@ describe.each([
       expect((await save(item, 'PNG')).toString('latin1', 1, 4)).toBe('PNG');
       await take(`${drill.id}-timeline`);
       await page.reload();
-      // A lesson that is done is not the one that the page opens with.
-      await press(button('Lessons'));
-      await press(page.getByRole('button', { name: lesson.title }));
+      await openLesson();
       expect(await item.locator('.timeline img').getAttribute('src')).toBe(drawn);
       await item.locator('.timeline').scrollIntoViewIfNeeded();
       await take(`${drill.id}-reloaded`);

@@ -112,7 +112,7 @@ async function openDesk(browser, desk) {
   await page.keyboard.type('sudo crm_mon\n');
   await terminal.getByText('Active Resources').waitFor();
   return async () => {
-    await inWords(new RegExp(`^${other}:.*1 of 2 votes.*here.*Started`)).waitFor({
+    await inWords(new RegExp(`^${other}:.*1 of 2 votes.*here`)).waitFor({
       state: 'attached',
     });
     await page.locator('.picture .client', { hasText: 'was silent for' }).waitFor();
@@ -134,7 +134,7 @@ async function takeDrill() {
     // A row of answers before the gap.
     await sleep(20_000);
     const [lines, png] = await Promise.all([
-      watch.shows(/\boff\b/, /1 of 2 votes/, /• here/, /Started/, /it was silent for/),
+      watch.shows(/\boff\b/, /1 of 2 votes/, /• here/, /it was silent for/),
       atTakeover(),
       run('drill', 'power-cut', '--timeline', `${folder}timeline.svg`),
     ]);

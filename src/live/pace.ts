@@ -25,6 +25,11 @@ export class Pace {
     this.stirredAt = performance.now();
   }
 
+  /** The looks until now count for nothing: the next one is due. */
+  forget(): void {
+    [this.beganAt, this.endedAt, this.inARow] = [-1, 0, 0];
+  }
+
   /** Whether something has changed since the last look began. */
   hasStirred(): boolean {
     return this.stirredAt > this.beganAt;

@@ -59,8 +59,7 @@ it('does not grow in what ten hours bring', { timeout: 3_600_000 }, async (conte
   // Less than one for each of the 36 quarters between.
   expect.soft(last.desk.files - first.desk.files).toBeLessThan(10);
   expect.soft(last.page.listeners - first.page.listeners).toBeLessThan(10);
-  // Chromium keeps the image of each timeline that it has shown, 112 nodes, although no script holds it.
-  const drills = 4 * (hours - 1);
-  expect.soft(last.page.nodes - first.page.nodes).toBeLessThan(30 + 115 * drills);
+  // A timeline has 112, and the last one or two may not be collected yet.
+  expect.soft(last.page.nodes - first.page.nodes).toBeLessThan(250);
   expect(faults).toEqual([]);
 });

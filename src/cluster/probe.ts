@@ -21,12 +21,13 @@ export const standardUnits: readonly string[] = [
  * Under software emulation every program that is started costs 20 ms and more. So files are read
  * by bash itself, nothing is asked of a daemon that does not run, and time limits need no
  * timeout(1): one watcher is told of each command's start and end, and kills what takes too long.
- * A hung daemon then costs its own part of the state and not the rest.
+ * A hung daemon then costs its own part of the state and not the rest. And much is printed by echo in one go: printf
+ * writes line by line, and sshd sends each line by itself.
  */
 const script = String.raw`
 observe() {
   export LC_ALL=C
-  local mark="@@halab-$1" each=$2 all=$3 ring=$5 follower=$6 fencing=$7 answers_only=$8 answer code watcher unit lines units commands index left
+  local mark="@@halab-$1" each=$2 all=$3 ring=$5 follower=$6 fencing=$7 answers_only=$8 answer code watcher unit lines units commands index left words=
   local -A wanted
   # Before anything reads the time.
   [ -z "$4" ] || date --set="@$4" > /dev/null
@@ -35,9 +36,10 @@ observe() {
   SECONDS=0
   shopt -s nullglob
 
-  section() { printf '\n%s %s %d\n' "$mark" "$1" "$2"; }
+  # NAME EXIT-CODE [TEXT], unless that is printed already.
+  section() { echo "$3"$'\n'"$mark $1 $2"; }
 
-  clock() { printf '%s' "${'$'}{EPOCHREALTIME:-$(date +%s.%N)}"; section "$1" 0; }
+  clock() { section "$1" 0 "${'$'}{EPOCHREALTIME:-$(date +%s.%N)}"; }
 
   # Lines "PID SECONDS" when a command starts, an empty one when it has ended.
   watch() {
@@ -78,18 +80,16 @@ observe() {
     answer=$(started "$BASHPID"; exec "$@" 2>&1)
     code=$?
     echo >&"$watcher"
-    printf '%s' "$answer"
-    section "$name" "$code"
+    section "$name" "$code" "$answer"
   }
 
   # NAME FILE; nothing at all when there is no such file.
   show() {
     [ -e "$2" ] || return 0
+    local IFS=
     lines=()
     mapfile lines < "$2"
-    code=$?
-    printf '%s' "${'$'}{lines[@]}"
-    section "$1" "$code"
+    section "$1" $? "${'$'}{lines[*]}"
   }
 
   # systemd keeps a control group as long as a service has a process (cgroup 2, then 1).
@@ -146,9 +146,9 @@ observe() {
   for unit in /etc/systemd/system/*.{wants,requires,upholds}/*; do wanted[${'$'}{unit##*/}]=enabled; done
   for unit in "${'$'}{units[@]}"; do
     enabled "$unit"
-    printf '%s %s\n' "$unit" "$answer"
+    words+="$unit $answer"$'\n'
   done
-  section units.enabled 0
+  section units.enabled 0 "$words"
   # Only what systemd has in memory; all other units are inactive.
   run units.loaded systemctl list-units --all --full --plain --no-legend --no-pager "${'$'}{units[@]}"
 ${stacks.map(({ probe }) => probe).join('')}

@@ -15,8 +15,7 @@ export const pacemakerProbe = String.raw`
     [ ! -e "$file" ] || kept=$(< "$file")
     if [ -n "$cib" ] && [ "${'$'}{kept:0:${'$'}{#cib}+6}" = "$cib<said>" ]; then
       answer=${'$'}{kept:${'$'}{#cib}+6}
-      printf '%s' "$answer"
-      section crm_mon 0
+      section crm_mon 0 "$answer"
       return
     fi
     # Without the fencing history: it would have to ask one more daemon, and tell nothing while that hangs.
@@ -28,7 +27,7 @@ export const pacemakerProbe = String.raw`
       '' | *date_expression* | *failure-timeout* | *reconnect_interval* | *shutdown-lock* | *node-pending-timeout*) return ;;
     esac
     # A CIB may hold passwords. Another look may read meanwhile; and where /run is full, nothing is kept.
-    (umask 077; printf '%s<said>%s' "$cib" "$answer" > "$file.$$" && exec mv "$file.$$" "$file"; rm -f "$file.$$") 2> /dev/null
+    (umask 077; echo "$cib<said>$answer" > "$file.$$" && exec mv "$file.$$" "$file"; rm -f "$file.$$") 2> /dev/null
   }
 
   show corosync.conf /etc/corosync/corosync.conf

@@ -26,7 +26,7 @@ function watching(lab) {
 
 /**
  * What `halab watch` costs the nodes, at rest and while the cluster is changed, against no watch; and how long a change takes to
- * the screen. The lab must be up, with a cluster. @returns the greatest cost, in percent of a node's processor.
+ * the screen. The lab must be up, with a cluster. @returns the cost when changes go on, in percent of a node's processor.
  */
 export async function watch({ lab, say }) {
   const { watchLab } = await import('../../dist/session/open.js');
@@ -64,10 +64,17 @@ export async function watch({ lab, say }) {
       await next;
     }
   };
-  const both = async (window) => ({
-    'at rest': await percentBusy(() => sleep(stretch)),
-    [`with a change every ${apart} s`]: await percentBusy(() => change(window)),
-  });
+  const both = async (window) => {
+    const atRest = await percentBusy(() => sleep(stretch));
+    const atFirst = await percentBusy(() => change(window));
+    // What was saved up for looks is spent by then (src/live/pace.ts). Nobody waits for the screen: the changes keep their pace.
+    if (window !== null) await change(null);
+    return {
+      'at rest': atRest,
+      [`in the first ${stretch / 1000} s with a change every ${apart} s`]: atFirst,
+      'when that goes on': window === null ? atFirst : await percentBusy(() => change(null)),
+    };
+  };
   const without = await both(null);
   const window = watching(lab);
   const watched = await window
@@ -75,12 +82,12 @@ export async function watch({ lab, say }) {
     .then(() => both(window))
     .finally(window.end);
   const inWords = (figures, unit) => figures.map((one) => `${one.toFixed(1)} ${unit}`).join(', ');
-  const costs = Object.entries(watched).flatMap(([when, busy]) => {
+  const costs = Object.entries(watched).map(([when, busy]) => {
     say(`${when} the nodes work ${inWords(busy, '%')}; unwatched ${inWords(without[when], '%')}`);
     return busy.map((percent, node) => percent - without[when][node]);
   });
   say(
     `a change is on the screen after ${inWords(delays, 's')}: median ${median(delays).toFixed(1)} s`,
   );
-  return Math.max(...costs);
+  return Math.max(...costs.at(-1));
 }

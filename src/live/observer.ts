@@ -199,17 +199,18 @@ export class Observer {
   private async followTask(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       const began = performance.now();
-      if (await this.hasTaskChanged()) this.pace.stir();
-      await rest(this.pace.restAfter(performance.now() - began, 20), signal);
+      if (!this.pace.hasStirred() && (await this.hasTaskChanged())) this.pace.stir();
+      // Half as much as looks may have.
+      await rest(this.pace.restAfter(2 * (performance.now() - began)), signal);
     }
   }
 
   private async hasTaskChanged(): Promise<boolean> {
     this.readFiles();
     const { session, lab, look } = this;
-    if (look === null || this.pace.hasStirred()) return false;
+    if (look === null) return false;
     if (look.task !== taskAt(session.course, session.progress())) return true;
-    if (this.atWork !== null || this.blind() !== null) return false;
+    if (!this.pace.isIdle() || this.atWork !== null || this.blind() !== null) return false;
     const questions = questionsOf(look.task?.checks ?? [], lab.machines);
     const asked = lab.machines.filter(
       ({ name }) => this.isHeard(name) && questions.some(({ on }) => on.includes(name)),

@@ -1,23 +1,29 @@
+/** Seconds' worth of allowance that can be saved up: under emulation some ten looks, enough to follow a failover closely. */
+const savings = 120;
+
+/** Seconds' worth of it that a look costs at most. One that took longer has waited, for a node that hangs or a busy computer. */
+const dearest = 20;
+
 /**
- * When the machines are to be looked at again. A look costs them their own time, so they rest for half as long as it took, then for
- * as long, and so on up to nine times; and for fifty times, a minute at most, while they tell of no change. That is where looks may
- * have a tenth of their time; where they may have less, each rest is so much longer.
+ * When the machines are to be looked at again. A look costs them their own time, of which looks are allowed a share. While something
+ * is left of what was saved up, one follows soon after each change; then each waits until it is paid for. While the machines tell of no
+ * change they rest for four times as long as that takes, a minute at most.
  */
 export class Pace {
   /** Milliseconds. */
   private readonly second: number;
-  private readonly slowness: number;
+  private readonly share: number;
   /** When a machine has told of a change last, when the last look began, and when it ended, in milliseconds. */
   private stirredAt = 0;
   private beganAt = -1;
   private endedAt = 0;
-  /** How many looks there were without a longer rest. */
-  private inARow = 0;
+  /** When all looks until now are paid for. */
+  private paidAt = Number.NEGATIVE_INFINITY;
 
-  /** `percent`: how much of the machines' time looks may have. */
+  /** `percent`: how much of the machines' time may go to being watched. A fifth of that is left to their beats. */
   constructor(second: number, percent: number) {
     this.second = second;
-    this.slowness = (100 / percent - 1) / 9;
+    this.share = (0.8 * percent) / 100;
   }
 
   /** Something has changed, or will. */
@@ -27,7 +33,7 @@ export class Pace {
 
   /** The looks until now count for nothing: the next one is due. */
   forget(): void {
-    [this.beganAt, this.endedAt, this.inARow] = [-1, 0, 0];
+    [this.beganAt, this.endedAt, this.paidAt] = [-1, 0, Number.NEGATIVE_INFINITY];
   }
 
   /** Whether something has changed since the last look began. */
@@ -35,34 +41,35 @@ export class Pace {
     return this.stirredAt > this.beganAt;
   }
 
-  /** Milliseconds until the next look. */
-  dueIn(): number {
-    const pause = this.restAfter(this.took(), this.hasStirred() ? this.inARow / 2 : 50);
-    return this.endedAt + pause - performance.now();
+  /** Whether nothing has changed, and nothing is owed: there is time for something else. */
+  isIdle(): boolean {
+    return !this.hasStirred() && this.paidAt <= performance.now();
   }
 
-  /** Milliseconds of rest after what took so many: under emulation so many times as long; a second at least, a minute at most. */
-  restAfter(took: number, times: number): number {
-    return Math.min(Math.max(this.second, times * this.weightOf(took)), 60 * this.second);
+  /** Milliseconds until the next look. */
+  dueIn(): number {
+    const took = this.endedAt - this.beganAt;
+    const pause = this.hasStirred() ? this.limited(took / 2) : this.restAfter(4 * took);
+    return Math.max(this.endedAt + pause, this.paidAt) - performance.now();
+  }
+
+  /** Milliseconds of rest that pay for what took so many. */
+  restAfter(took: number): number {
+    return this.limited(took / this.share);
   }
 
   /** A look begins. @returns what is called when it has ended; one that has shown nothing does not end. */
   begin(): () => void {
     const now = performance.now();
-    const isRested = now - this.endedAt > 10 * this.weightOf(this.took());
-    this.inARow = isRested ? 1 : Math.min(this.inARow + 1, 18);
     return () => {
       this.beganAt = now;
       this.endedAt = performance.now();
+      const price = Math.min((this.endedAt - now) / this.share, dearest * this.second);
+      this.paidAt = Math.max(this.paidAt, now - savings * this.second) + price;
     };
   }
 
-  /** A fast machine that took longer than a fifth of a second has waited, as for a node that hangs: just then it is to be watched. */
-  private weightOf(took: number): number {
-    return took + (this.slowness - 1) * Math.min(took, this.second / 5);
-  }
-
-  private took(): number {
-    return this.endedAt - this.beganAt;
+  private limited(pause: number): number {
+    return Math.min(Math.max(this.second, pause), 60 * this.second);
   }
 }

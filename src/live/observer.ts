@@ -50,6 +50,7 @@ export class Observer {
   private client: Seen['client'] = null;
   private work: Work = noWork;
   private look: Look | null = null;
+  private isAddressInUse = false;
   private readonly pace: Pace;
   private blindAt = Number.NEGATIVE_INFINITY;
 
@@ -261,8 +262,14 @@ export class Observer {
     this.look = { state: this.withSilent(state), task, noSwitch };
     end();
     if (isMoreToCome(this.look.state)) this.pace.stir();
-    if (!isInUse(lab.variables.vip, { state: this.look.state, machines: lab.machines }))
-      this.client = null;
+    // A look into a failover may lack a node's view. The client goes on asking then: this is the silence that it is there for.
+    const isWhole = Object.values(state.machines).every(
+      (one) => one.reachable && one.problems.length === 0,
+    );
+    this.isAddressInUse =
+      isInUse(lab.variables.vip, { state, machines: lab.machines }) ||
+      (this.isAddressInUse && !isWhole);
+    if (!this.isAddressInUse) this.client = null;
     this.onChange();
   }
 
@@ -302,13 +309,15 @@ export class Observer {
 
   /** The last machine that is heard and has not got the address; null: none, or it is not in use. */
   private whoAsks(): string | null {
-    if (this.look === null || this.blind() !== null) return null;
+    if (this.look === null || this.blind() !== null || !this.isAddressInUse) return null;
     const { vip } = this.lab.variables;
     const scene = { state: this.look.state, machines: this.lab.machines };
-    if (!isInUse(vip, scene)) return null;
     const holders = holdersOf(vip, scene).map(({ machine }) => machine);
-    const able = reachable(scene.state).filter(
-      ({ name }) => this.isHeard(name) && !holders.includes(name),
+    // One that was not seen may have it by now; who asks already goes on.
+    const isKnown = (name: string): boolean =>
+      scene.state.machines[name]?.reachable === true || name === this.client?.from;
+    const able = this.lab.machines.filter(
+      ({ name }) => this.isHeard(name) && isKnown(name) && !holders.includes(name),
     );
     return able.at(-1)?.name ?? null;
   }

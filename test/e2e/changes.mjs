@@ -23,7 +23,8 @@ const question = 'cat /run/changed';
 const spare = ({ pacemaker }) => pacemaker.resources.find(({ id }) => id === 'spare');
 const nodeOf = ({ name, pacemaker }) => pacemaker.nodes.find((node) => node.name === name);
 // Not crm_resource --wait, which some failures keep waiting for ever (src/stacks/pacemaker/rest.ts).
-const atRest = `sleep 1; ${until('crmadmin --status "$(crmadmin --dc_lookup --quiet)" | grep -q S_IDLE')}`;
+const idle = until('crmadmin --status "$(crmadmin --dc_lookup --quiet)" | grep -q S_IDLE');
+const atRest = `sleep 1; ${idle}`;
 const ofSpare = 'crm_resource --resource spare';
 const ofDisk = 'crm_resource --resource disk-clone --meta';
 
@@ -222,7 +223,7 @@ const changes = [
 ];
 
 function until(condition) {
-  return `until ${condition}; do sleep 0.3; done`;
+  return `until ${condition}; do sleep 1; done`;
 }
 
 async function play(session) {
@@ -239,17 +240,22 @@ async function play(session) {
   let isOver = false;
   await run(
     'node1',
-    `crm configure primitive spare ocf:pacemaker:Dummy op stop timeout=60s; ${atRest}`,
+    // The monitors of the web server would time out on a slow computer.
+    `crm resource stop web; crm configure primitive spare ocf:pacemaker:Dummy op stop timeout=60s; ${atRest}`,
   );
   const onlooker = (async () => {
-    // Without a pause it would starve the cluster.
-    for (; !isOver; await sleep(2000)) await session.observe({ checks: [], patient: true });
+    while (!isOver) {
+      const began = performance.now();
+      await session.observe({ checks: [], patient: true, brief: true });
+      // Without a long pause it would starve the cluster.
+      await sleep(4 * (performance.now() - began));
+    }
   })();
   try {
     for (const [{ name }, other] of [nodes, nodes.toReversed()]) {
       for (const [what, forth, back, shows] of changes) {
         // With a cluster at rest, the node has kept what crm_mon said.
-        await run(name, atRest);
+        await run(name, idle);
         const isShown = async (as) =>
           [shows((await look()).machines[name])].flat().every((shown) => shown === as);
         assert(await isShown(false), `${what} is changed on ${name} already`);
@@ -265,7 +271,10 @@ async function play(session) {
   } finally {
     isOver = true;
     await onlooker;
-    await run('node1', `crm resource stop spare; ${atRest}; crm configure delete spare`);
+    await run(
+      'node1',
+      `crm resource stop spare; ${atRest}; crm configure delete spare; crm resource start web`,
+    );
   }
   return seen;
 }

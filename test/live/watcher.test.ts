@@ -5,7 +5,7 @@ import { changeLab, labFolder } from '../../src/lab/lab.ts';
 import { withLock } from '../../src/lab/lock.ts';
 import type { LabNow } from '../../src/live/now.ts';
 import { type Watcher, watcherOf } from '../../src/live/watcher.ts';
-import { type LabInMemory, makeLabInMemory } from '../lab-in-memory.ts';
+import { type LabInMemory, makeLabInMemory, unreachable } from '../lab-in-memory.ts';
 import { until } from '../patience.ts';
 
 let memory: LabInMemory;
@@ -79,6 +79,18 @@ it('goes on when a machine dies, and sees it come back', async () => {
   await seen((now) => {
     expect(machine(now, 'node2')).toMatchObject({ power: 'on', node: { standing: 'online' } });
     expect(now.client?.marks.at(-1)).toBe('answered');
+  });
+});
+
+it('keeps the client asking through a look that shows nothing', async () => {
+  await seen(({ client }) => expect(client?.marks.length).toBeGreaterThan(2));
+  memory.recorded = () => null;
+  memory.answer = () => unreachable;
+  await seen(({ resources }) => expect(resources).toEqual([]));
+  memory.pings = () => false;
+  await seen(({ client }) => {
+    expect(client?.marks.slice(-3)).toEqual(['lost', 'lost', 'lost']);
+    expect(client?.marks[0]).toBe('answered');
   });
 });
 

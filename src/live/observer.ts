@@ -52,6 +52,7 @@ export class Observer {
   private look: Look | null = null;
   private isAddressInUse = false;
   private readonly pace: Pace;
+  private lookedAt = 0;
   private blindAt = Number.NEGATIVE_INFINITY;
 
   /** `client`: what came of it until now, by the picture of an observer before this one. */
@@ -92,7 +93,7 @@ export class Observer {
         progress: session.progress(),
         look: this.look,
         againAt: this.pace.hasStirred() ? new Date(Date.now() + this.pace.dueIn()) : null,
-        blind: this.blind(),
+        blind: this.blind() ?? this.notYetSeen(),
         silence: this.silence,
         power: this.power,
         client: this.client,
@@ -136,6 +137,12 @@ export class Observer {
     return atWork === null
       ? 'The machines were left half made. Carry on: halab up'
       : `halab is at work: ${atWork.purpose} (since ${timeOfDay(atWork.since)}).`;
+  }
+
+  /** What was seen before the machines were out of sight may be of before a reset: it is old until the next look. */
+  private notYetSeen(): string | null {
+    const isOld = this.look !== null && this.lookedAt < this.blindAt;
+    return isOld ? 'The machines are looked at again in a moment.' : null;
   }
 
   private readonly isHeard = (machine: string): boolean => this.silence[machine] === null;
@@ -261,6 +268,7 @@ export class Observer {
     const noSwitch = heard.length > 0 && this.atWork === null && !provider.isPrepared();
     this.look = { state: this.withSilent(state), task, noSwitch };
     end();
+    this.lookedAt = performance.now();
     if (isMoreToCome(this.look.state)) this.pace.stir();
     // A look into a failover may lack a node's view. The client goes on asking then: this is the silence that it is there for.
     const isWhole = Object.values(state.machines).every(

@@ -105,6 +105,7 @@ it('shows nothing on a machine that was turned off, also before the next look', 
 });
 
 it('leaves the machines alone while they are brought back, says so, and goes on', async () => {
+  let wasOldTakenForNew = false;
   await withLock('test', 'bringing the machines to the start', async () => {
     changeLab(memory.lab, { checkpointing: { doing: 'restoring', name: 'lesson-hosts' } });
     await seen(({ blind, address }) => {
@@ -122,11 +123,13 @@ it('leaves the machines alone while they are brought back, says so, and goes on'
     changeLab(memory.lab, { checkpointing: null });
   });
   await seen(({ blind, address, client }) => {
+    if (blind === null && address.on.length > 0) wasOldTakenForNew = true;
     expect(blind).toBeNull();
     expect(address.on).toEqual([]);
     // Nobody misses an address that is not in use.
     expect(client).toBeNull();
   });
+  expect(wasOldTakenForNew).toBe(false);
 });
 
 it('opens no connection beside a halab that is at work, and asks the hypervisor nothing then', async () => {

@@ -98,6 +98,8 @@ describe.each([
       await reach(terminal);
     }
     const screen = page.getByRole('tabpanel').locator('.xterm-rows');
+    // After a reset the prompt of the old shell stands there, and nobody hears the keys.
+    await page.getByRole('tabpanel').locator('.away').waitFor({ state: 'detached' });
     await screen.filter({ hasText: /\$/ }).waitFor();
     await page.keyboard.type('clear\n');
     // Nobody types the comments, and each key takes its time.

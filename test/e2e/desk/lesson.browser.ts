@@ -146,8 +146,10 @@ describe.each([
   it.each(lesson.tasks.map((task) => [task.title, task] as const))('%s', async (title, task) => {
     // By its title alone: the text of another task may have the same words.
     const item = page.locator('.tasks > li', { has: page.locator('.title', { hasText: title }) });
-    await press(item.getByRole('button', { name: /^Hint/ }));
-    await item.locator('.hint').scrollIntoViewIfNeeded();
+    // Hints outlive a reset: a lab that is kept has none left in the end.
+    if ((await item.locator('.hint').count()) < task.hints.length)
+      await press(item.getByRole('button', { name: /^Hint/ }));
+    await item.locator('.hint').last().scrollIntoViewIfNeeded();
     await take(`${task.id}-open`);
     for (const { on, run } of task.solution.pcs) for (const machine of on) await type(machine, run);
     // The page ticks a task by itself.

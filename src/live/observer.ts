@@ -234,10 +234,12 @@ export class Observer {
       // What was seen may be of before a reset: the next look waits for no rest.
       this.pace.forget();
     }
-    const silences = this.lab.machines.map(({ name }) => this.silence[name]);
-    // Machines that were saved or restored are heard again within seconds: until then they would pass for dead.
-    const isJustBack = now - this.blindAt < 8 * this.second;
-    return silences.every((silence) => (isJustBack ? silence === null : silence !== undefined));
+    // Machines that were saved or restored are heard again within seconds, on a busy computer within twenty: until then they would pass for dead.
+    const isJustBack = now - this.blindAt < 30 * this.second;
+    return this.lab.machines.every(({ name }) => {
+      const mayRun = (this.power[name] ?? 'running') === 'running';
+      return isJustBack && mayRun ? this.isHeard(name) : this.silence[name] !== undefined;
+    });
   }
 
   private async lookAtAll(): Promise<void> {

@@ -67,7 +67,7 @@ export async function watch({ lab, say }) {
   const both = async (window) => {
     const atRest = await percentBusy(() => sleep(stretch));
     const atFirst = await percentBusy(() => change(window));
-    // What was saved up for looks is spent by then (src/live/pace.ts). Nobody waits for the screen: the changes keep their pace.
+    // This spends some of what was saved up for looks (src/live/pace.ts), perhaps not all. Nobody waits for the screen: the changes keep their pace.
     if (window !== null) await change(null);
     return {
       'at rest': atRest,

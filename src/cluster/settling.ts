@@ -6,6 +6,10 @@ export const isSettled = (state: ClusterState): boolean =>
   Object.values(state.machines).every(({ reachable }) => reachable) &&
   settlingReason(state) === null;
 
+/** Whether every machine that was asked has answered, and each part of its answer could be read. */
+export const isAllRead = ({ machines }: ClusterState): boolean =>
+  Object.values(machines).every((one) => one.reachable && one.problems.length === 0);
+
 /** Whether a command on some machine did not end in time. */
 export const isLate = ({ machines }: ClusterState): boolean =>
   Object.values(machines).some(

@@ -2,7 +2,7 @@ import { lookAtFencing, questionsOf } from '../checks/index.ts';
 import { reachable, type Scene } from '../checks/select.ts';
 import { beatScript, stirred } from '../cluster/beat.ts';
 import { observe } from '../cluster/observe.ts';
-import { dcIn, settlingReason } from '../cluster/settling.ts';
+import { dcIn, isAllRead, settlingReason } from '../cluster/settling.ts';
 import type { ClusterState, MachineState } from '../cluster/state.ts';
 import { unitsOf } from '../course/units.ts';
 import { pinging, pingSampleIn } from '../drills/outage.ts';
@@ -273,12 +273,9 @@ export class Observer {
     this.lookedAt = performance.now();
     if (isMoreToCome(this.look.state)) this.pace.stir();
     // A look into a failover may lack a node's view. The client goes on asking then: this is the silence that it is there for.
-    const isWhole = Object.values(state.machines).every(
-      (one) => one.reachable && one.problems.length === 0,
-    );
     this.isAddressInUse =
       isInUse(lab.variables.vip, { state, machines: lab.machines }) ||
-      (this.isAddressInUse && !isWhole);
+      (this.isAddressInUse && !isAllRead(state));
     if (!this.isAddressInUse) this.client = null;
     this.onChange();
   }

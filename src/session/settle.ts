@@ -2,7 +2,7 @@ import { setTimeout as sleepFor } from 'node:timers/promises';
 import { type CheckSpec, judge } from '../checks/index.ts';
 import type { Verdict } from '../checks/verdict.ts';
 import { wrongTurns } from '../checks/wrong-turns.ts';
-import { isLate, isSettled, settlingReason } from '../cluster/settling.ts';
+import { isAllRead, isLate, isSettled, settlingReason } from '../cluster/settling.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import type { Machine } from '../lab/machine.ts';
 
@@ -162,9 +162,7 @@ function isRefused(look: Look, options: SettleOptions): boolean {
 
 /** Whether the cluster is at rest and all of it could be read: a second look would show the same. */
 const isPlain = (state: ClusterState): boolean =>
-  isSettled(state) &&
-  !isLate(state) &&
-  Object.values(state.machines).every((one) => one.reachable && one.problems.length === 0);
+  isSettled(state) && !isLate(state) && isAllRead(state);
 
 /** Seconds after which a failure is one. */
 function limitFor({ passed, state }: Look, { within, patient }: SettleOptions): number {

@@ -1,11 +1,10 @@
 import { lookAtFencing, questionsOf } from '../checks/index.ts';
-import { reachable, type Scene } from '../checks/select.ts';
+import { reachable } from '../checks/select.ts';
 import { beatScript, stirred } from '../cluster/beat.ts';
 import { observe } from '../cluster/observe.ts';
-import { dcIn, isAllRead, settlingReason } from '../cluster/settling.ts';
+import { dcIn, settlingReason } from '../cluster/settling.ts';
 import type { ClusterState, MachineState } from '../cluster/state.ts';
 import { unitsOf } from '../course/units.ts';
-import { pinging, pingSampleIn } from '../drills/outage.ts';
 import { accelerators } from '../lab/accelerator.ts';
 import { eventFile, follow } from '../lab/event-log.ts';
 import { type Lab, readLab } from '../lab/lab.ts';
@@ -20,10 +19,10 @@ import { runLocally } from '../system/local-runner.ts';
 import { markOf } from '../system/process.ts';
 import { rest } from '../system/waiting.ts';
 import { turnsACheck } from './answers.ts';
-import { drbdIn, holdersOf } from './cluster.ts';
+import { Client } from './client.ts';
+import { drbdIn } from './cluster.ts';
 import { type LabNow, type Look, labNow, type Seen, taskAt } from './now.ts';
 import { Pace } from './pace.ts';
-import { withGap, withSample } from './samples.ts';
 import { afterEvent, noWork, type Work } from './work.ts';
 
 const lookerTools: Tools = {
@@ -47,10 +46,9 @@ export class Observer {
   private atWork: Holder | null = null;
   private silence: Seen['silence'] = {};
   private power: Readonly<Record<string, PowerState>> = {};
-  private client: Seen['client'] = null;
+  private readonly client: Client;
   private work: Work = noWork;
   private look: Look | null = null;
-  private isAddressInUse = false;
   private readonly pace: Pace;
   private lookedAt = 0;
   private blindAt = Number.NEGATIVE_INFINITY;
@@ -61,11 +59,7 @@ export class Observer {
     this.second = second;
     this.pace = new Pace(second, accelerators[session.lab.record.accelerator].watchPercent);
     this.lab = session.lab;
-    this.client = client && {
-      from: client.from,
-      // No answer that comes now is one to any of these.
-      samples: client.marks.map((mark) => ({ sequence: -1, mark })),
-    };
+    this.client = new Client(session.lab, client);
   }
 
   /** Watches until the signal aborts. @throws what keeps the lab from being watched: that it is gone, too. */
@@ -96,7 +90,7 @@ export class Observer {
         blind: this.blind() ?? this.notYetSeen(),
         silence: this.silence,
         power: this.power,
-        client: this.client,
+        client: this.client.row,
         work: { ...work, steps: Object.fromEntries(steps) },
         switching: provider.noPowerSwitch === null ? (provider.switchings().at(-1) ?? null) : null,
       },
@@ -272,11 +266,7 @@ export class Observer {
     end();
     this.lookedAt = performance.now();
     if (isMoreToCome(this.look.state)) this.pace.stir();
-    // A look into a failover may lack a node's view. The client goes on asking then: this is the silence that it is there for.
-    this.isAddressInUse =
-      isInUse(lab.variables.vip, { state, machines: lab.machines }) ||
-      (this.isAddressInUse && !isAllRead(state));
-    if (!this.isAddressInUse) this.client = null;
+    this.client.see(this.look.state);
     this.onChange();
   }
 
@@ -293,49 +283,18 @@ export class Observer {
 
   /** Lets a machine ask for the virtual address, once a second; another takes its place when it is gone, or has the address itself. */
   private async keepAsking(signal: AbortSignal): Promise<void> {
+    const heard = (): string[] =>
+      this.blind() === null ? this.lab.machines.map(({ name }) => name).filter(this.isHeard) : [];
+    const onChange = (): void => this.onChange();
     while (!signal.aborted) {
-      const from = this.whoAsks();
-      if (from !== null && this.mayReach(from)) {
-        const relieved = new AbortController();
-        await this.session.shell.runAsRoot(from, `exec ${pinging(this.lab.variables.vip, 1)}`, {
-          onLine: (line) => {
-            const sample = pingSampleIn(line);
-            if (this.whoAsks() !== from) relieved.abort();
-            else if (sample !== null)
-              this.client = { from, samples: withSample(this.client?.samples ?? [], sample) };
-            this.onChange();
-          },
-          signal: AbortSignal.any([signal, relieved.signal]),
-        });
-      }
-      if (this.client !== null)
-        this.client = { ...this.client, samples: withGap(this.client.samples) };
+      const from = this.client.whoAsks(heard());
+      if (from !== null && this.mayReach(from))
+        await this.client.ask(this.session.shell, from, { heard, onChange, signal });
+      this.client.miss();
       await rest(this.second, signal);
     }
   }
-
-  /** The last machine that is heard and has not got the address; null: none, or it is not in use. */
-  private whoAsks(): string | null {
-    if (this.look === null || this.blind() !== null || !this.isAddressInUse) return null;
-    const { vip } = this.lab.variables;
-    const scene = { state: this.look.state, machines: this.lab.machines };
-    const holders = holdersOf(vip, scene).map(({ machine }) => machine);
-    // One that was not seen may have it by now; who asks already goes on.
-    const isKnown = (name: string): boolean =>
-      scene.state.machines[name]?.reachable === true || name === this.client?.from;
-    const able = this.lab.machines.filter(
-      ({ name }) => this.isHeard(name) && isKnown(name) && !holders.includes(name),
-    );
-    return able.at(-1)?.name ?? null;
-  }
 }
-
-/** Whether a machine has the address, or a resource is there for it. */
-const isInUse = (ip: string, scene: Scene): boolean =>
-  holdersOf(ip, scene).length > 0 ||
-  reachable(scene.state).some(({ cib }) =>
-    cib?.resources.some(({ parameters }) => parameters.ip?.trim() === ip),
-  );
 
 /** Whether the next look will show more, whether a machine tells of a change or not. */
 const isMoreToCome = (state: ClusterState): boolean =>

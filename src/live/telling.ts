@@ -4,11 +4,12 @@ import { chmodSync, renameSync, rmSync, statSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { addAbortSignal } from 'node:stream';
 import { rest, waitFor } from '../system/waiting.ts';
+import { afterLiveEvent, eventsBetween, isWhole, type LiveEvent } from './events.ts';
 import type { LabNow } from './now.ts';
 
-// How who looks at a lab's machines tells others what it sees: over a unix socket, a picture a line.
+// How who looks at a lab's machines tells others what it sees: over a unix socket, an event a line (events.ts).
 
-/** Letters that a picture may have at most: far more than any has. */
+/** Letters that an event may have at most: far more than any has. */
 const mostTold = 10_000_000;
 
 /** Seconds without a word after which nobody is taken to be there, and for the first word, which comes at once. */
@@ -58,10 +59,14 @@ async function tell(socket: Socket, { now, changes, second, signal }: Teller): P
   addAbortSignal(signal, socket);
   // Nobody is asked anything; but only who reads hears that the other has gone.
   socket.resume();
+  let before: LabNow | null = null;
   while (!socket.destroyed) {
     const told = changes();
+    const picture = now();
+    const lines = eventsBetween(before, picture).map((event) => `${JSON.stringify(event)}\n`);
+    before = picture;
     // Who reads slowly has one picture on its way, and gets the newest after that.
-    await new Promise((resolve) => socket.write(`${JSON.stringify(now())}\n`, resolve));
+    await new Promise((resolve) => socket.write(lines.join(''), resolve));
     const isNew = (): true | null => (changes() === told ? null : true);
     await waitFor(isNew, { limit: second, pause: second / 10, signal });
   }
@@ -80,19 +85,25 @@ export async function* toldAt(
     if (silent > patience.later) socket.destroy();
   }, second);
   let text = '';
+  let known: Partial<LabNow> = {};
   try {
     for await (const piece of socket) {
       text += piece;
       const end = text.lastIndexOf('\n');
       if (end < 0 && text.length > mostTold) return;
       if (end < 0) continue;
-      // Of several the last is how things are.
-      const told = JSON.parse(
-        text.slice(text.lastIndexOf('\n', end - 1) + 1, end),
-      ) as LabNow | null;
-      if (told?.lab !== lab) return;
+      let told: LabNow | null = null;
+      for (const line of text.slice(0, end).split('\n')) {
+        const event = JSON.parse(line) as LiveEvent;
+        known = afterLiveEvent(known, event);
+        if (event.type !== 'now') continue;
+        if (!isWhole(known) || known.lab !== lab) return;
+        told = known;
+      }
       text = text.slice(end + 1);
+      if (told === null) continue;
       silent = 0;
+      // Of several the last is how things are.
       yield told;
     }
   } catch {

@@ -4,12 +4,15 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { labFolder } from '../../src/lab/lab.ts';
+import { eventsBetween } from '../../src/live/events.ts';
 import type { LabNow } from '../../src/live/now.ts';
 import { tellAt } from '../../src/live/telling.ts';
 import { type Watcher, watcherOf } from '../../src/live/watcher.ts';
 import { makeRunFolder, removeRunFolder } from '../../src/system/own-folder.ts';
+import { recordedState } from '../fixtures/load.ts';
 import { type LabInMemory, makeLabInMemory } from '../lab-in-memory.ts';
 import { until } from '../patience.ts';
+import { pictureOf } from './scene.ts';
 
 let memory: LabInMemory;
 /** What ends what a test has opened. */
@@ -88,6 +91,11 @@ async function place(): Promise<string> {
   expect(sockets()).toEqual([]);
   return path;
 }
+
+const inLines = (picture: LabNow): string =>
+  eventsBetween(null, picture)
+    .map((event) => `${JSON.stringify(event)}\n`)
+    .join('');
 
 /** Somebody else at that path. */
 async function standAt(path: string, onSocket: (socket: Socket) => void): Promise<void> {
@@ -177,7 +185,7 @@ it('gives way to who has taken its place, as one does that was stopped and goes 
   const [path = ''] = sockets();
   const told = { ...window.watcher.now(), dcs: ['told'] };
   await standAt(path, (socket) => {
-    const timer = setInterval(() => socket.write(`${JSON.stringify(told)}\n`), 50);
+    const timer = setInterval(() => socket.write(inLines(told)), 50);
     socket.once('close', () => clearInterval(timer));
   });
   await until(() => expect(window.watcher.now().dcs).toEqual(['told']));
@@ -191,7 +199,8 @@ it.each([
   ['a number', '42\n'],
   ['nothing', 'null\n'],
   ['an empty line', '\n'],
-  ['another lab', '{"lab":"other"}\n'],
+  ['another lab', inLines({ ...pictureOf(recordedState('vip-started')), lab: 'other' })],
+  ['a part of a picture', '{"type":"now","lab":"test"}\n'],
   ['no end', 'x'.repeat(11_000_000)],
 ])('looks for itself where something else is told: %s', async (_, text) => {
   await standAt(await place(), (socket) => socket.write(text));
@@ -235,8 +244,9 @@ it('tells one that reads slowly no more than it takes, and then the newest', asy
   reader.on('data', (piece: string) => {
     text += piece;
   });
-  await until(() => expect(text.split('\n').length).toBeGreaterThan(2));
-  expect(JSON.parse(text.split('\n')[1] ?? '')).toMatchObject({
+  const nows = (): string[] => text.match(/^\{"type":"now".*\n/gm) ?? [];
+  await until(() => expect(nows().length).toBeGreaterThan(1));
+  expect(JSON.parse(nows()[1] ?? '')).toMatchObject({
     at: expect.stringMatching(/^1\d{3}$/),
   });
 });

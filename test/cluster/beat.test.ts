@@ -44,6 +44,8 @@ it('says that it lives, and when something has changed', async () => {
     ['etc/ha.d/haresources', 'node1 192.168.56.100\n'],
     ['var/lib/nfs/etab', '/srv/share *(rw)\n'],
     ['sys/fs/cgroup/system.slice/cups.socket/cgroup.procs', ''],
+    ['var/lib/corosync/ringid_1', '\x09\0\0\0\0\0\0\0'],
+    ['var/lib/corosync/ringid_1', '\x0d\0\0\0\0\0\0\0'],
     ['etc/hosts', ''],
   ];
   for (const [at, [file, text]] of changes.entries()) {
@@ -54,6 +56,23 @@ it('says that it lives, and when something has changed', async () => {
   // Data that is written to DRBD's disk changes nothing.
   put('proc/drbd', drbd('StandAlone', 2));
   await until(() => expect(said.slice(-2)).toEqual(['alive', 'alive']));
+});
+
+it('tells of the connection to a witness at once, and again when its vote has followed', async () => {
+  const connection = (state: string, port: string): string =>
+    `   3: 0B38A8C0:${port} 0D38A8C0:151B ${state} 00000000:00000000 02:000A7D4E\n`;
+  const changesAfter = async (file: string, text: string): Promise<number> => {
+    const from = said.length;
+    put(file, text);
+    await until(() => expect(said.slice(from).slice(-2)).toEqual(['alive', 'alive']));
+    return said.slice(from).filter((line) => line === 'stirred').length;
+  };
+  await changesAfter('proc/net/tcp', '');
+  await changesAfter('sys/fs/cgroup/system.slice/corosync-qdevice.service/cgroup.procs', '');
+  expect(await changesAfter('proc/net/tcp', connection('01', 'C350'))).toBe(2);
+  expect(await changesAfter('proc/net/tcp', connection('04', 'C350'))).toBe(2);
+  // It tries again and again.
+  expect(await changesAfter('proc/net/tcp', connection('02', 'C352'))).toBe(0);
 });
 
 it('ends when nobody hears it any more', async () => {

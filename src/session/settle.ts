@@ -107,7 +107,8 @@ export async function settle(options: SettleOptions): Promise<SettleResult> {
     const state = await options.observe({
       checks: [...checks, ...also],
       patient,
-      brief: expected !== undefined,
+      // Who does not wait wants a quick answer.
+      brief: expected !== undefined || within === 0,
     });
     const took = clock.now() - began;
     const look = lookAt(state, before, options);

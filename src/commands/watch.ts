@@ -1,5 +1,3 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { Observer, sessionOfOnlooker } from '../live/observer.ts';
 import { type Watcher, watcherOf } from '../live/watcher.ts';
 import { ExitCode, HalabError, usageError } from '../system/errors.ts';
@@ -10,6 +8,7 @@ import { styleOf } from '../terminal/style.ts';
 import { LabWindow } from '../terminal/watch.ts';
 import { type GlobalOptions, labName, say, sayJson } from './context.ts';
 import { interruption } from './ctrl-c.ts';
+import { runBeside, runHere } from './itself.ts';
 
 /** Shows a lab as it is, again and again, until the user leaves; with `once` or `json` as it is now, and no more. */
 export async function watch(
@@ -73,14 +72,11 @@ async function fill(
   name: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const window = new LabWindow({ now: () => watcher.now(), run: (words) => run(name, words) });
+  const window = new LabWindow({
+    now: () => watcher.now(),
+    run: (words) => runHere(name, words),
+    runBeside: (words) => runBeside(name, words),
+  });
   watcher.onChange = () => window.paintSoon();
   await window.show(signal);
-}
-
-/** Runs a command of this halab's as if it were typed here. */
-async function run(lab: string, words: readonly string[]): Promise<void> {
-  const itself = process.argv[1] ?? '';
-  const child = spawn(process.execPath, [itself, '--lab', lab, ...words], { stdio: 'inherit' });
-  await once(child, 'exit');
 }

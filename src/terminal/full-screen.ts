@@ -62,6 +62,12 @@ export class FullScreen {
     return Math.max(process.stdout.columns ?? 80, 20);
   }
 
+  /** Whether it is shown: nobody else has the terminal. */
+  get isInSight(): boolean {
+    // After Ctrl-Z and fg a timer may come before the signal, while the screen is still the shell's.
+    return this.isOpen && !this.isLent && process.stdin.isRaw;
+  }
+
   open(): void {
     this.isOpen = true;
     process.stdin.on('keypress', this.onKey);
@@ -105,8 +111,7 @@ export class FullScreen {
 
   /** Shows these lines from the top, and writes only those that are others than before. None may be wider than the terminal. */
   show(lines: readonly string[]): void {
-    // After Ctrl-Z and fg a timer may come before the signal, while the screen is still the shell's.
-    if (!this.isOpen || this.isLent || !process.stdin.isRaw) return;
+    if (!this.isInSight) return;
     const before = this.shown;
     this.shown = Array.from({ length: this.rows }, (_, row) => lines[row] ?? '');
     const changes = this.shown.map((line, row) =>

@@ -9,39 +9,29 @@ const tick = 1000;
 /** Milliseconds between a change and its showing: much may change at once. */
 const soon = 50;
 
-/** Commands of halab's, each by the key that runs it. */
-type Commands = Readonly<Record<string, readonly string[]>>;
+const anyKey = 'Any key: back to the lab ';
 
-const commands: Commands = { c: ['check', '--now'], h: ['hint'] };
+/** What a key does. */
+type Answers = Readonly<Record<string, () => void>>;
 
-/** Something that is asked before a command is run. Every key that answers nothing means no. */
+/** Something that is asked before it is done. Every key that answers nothing means no. */
 interface Question {
   readonly text: string;
-  readonly answers: Commands;
+  readonly answers: Answers;
 }
 
-/** What is asked after a key, by that key. */
-const questions: Readonly<Record<string, (now: LabNow) => Question>> = {
-  d: () => ({
-    text: 'Break something now, as the next drill has it? y: yes',
-    answers: { y: ['drill'] },
-  }),
-  l: ({ machines }) => ({
-    text: `Whose log? ${machines.map(({ name }, at) => `${at + 1}: ${name}`).join(', ')}`,
-    answers: Object.fromEntries(
-      machines.map(({ name }, at) => [
-        String(at + 1),
-        // From its end, in the machine's pager.
-        ['shell', name, '--', 'sudo', 'journalctl', '--boot', '--pager-end'],
-      ]),
-    ),
-  }),
-};
+/** A command that runs without the terminal. */
+export interface Beside {
+  readonly ended: Promise<{ readonly isFine: boolean; readonly said: string }>;
+  /** Asks it to end in order, as Ctrl-C does. */
+  stop(): void;
+}
 
-/** What the window shows, and how it runs a command of halab's in the terminal. */
+/** What the window shows, and how it runs a command of halab's: in the terminal, or while the lab stays in sight. */
 interface WindowOptions {
   now(): LabNow;
   run(words: readonly string[]): Promise<void>;
+  runBeside(words: readonly string[]): Beside;
 }
 
 /** Fills the terminal with a lab until the user leaves by q, or the signal aborts. */
@@ -51,6 +41,10 @@ export class LabWindow {
   /** What stands still while the window is paused. */
   private held: LabNow | null = null;
   private asked: Question | null = null;
+  /** The drill that was begun here, while it runs. */
+  private drill: Beside | null = null;
+  /** What one that did not pass has said, until it is shown. */
+  private untold = '';
   private soon: NodeJS.Timeout | undefined;
   private leave: () => void = () => {};
 
@@ -75,6 +69,12 @@ export class LabWindow {
     clearTimeout(this.soon);
     forget();
     this.terminal.close();
+    if (this.drill !== null) {
+      process.stdout.write('Stopping the drill in order: what it has broken is put back.\n');
+      this.drill.stop();
+      await this.drill.ended;
+    }
+    this.tell();
   }
 
   /** Shows soon what has changed. */
@@ -86,12 +86,17 @@ export class LabWindow {
     clearTimeout(this.soon);
     this.soon = undefined;
     const { terminal, held, asked } = this;
+    if (this.untold !== '' && terminal.isInSight)
+      void terminal.lend(async () => this.tell(), anyKey);
     // The last column stays free: some terminals break the line when it is written to.
     const style = { ...styleOf(process.stdout), width: terminal.columns - 1 };
     const rows = terminal.rows - 2;
     const picture = renderLabNow(held ?? this.options.now(), style, rows);
     const pause = held === null ? 'p: pause' : 'p: go on';
-    const keys = ['c: check', 'h: hint', 'd: drill', 'l: log', pause, 'q: quit'];
+    const keys =
+      this.drill === null
+        ? ['c: check', 'h: hint', 'd: drill', 'l: log', pause, 'q: quit']
+        : ['A drill runs', 'l: log', pause, 'q: stop it and quit'];
     const last = asked?.text ?? keys.join(` ${style.signs.between} `);
     terminal.show([
       ...Array.from({ length: rows }, (_, row) => picture[row] ?? ''),
@@ -101,18 +106,51 @@ export class LabWindow {
   }
 
   private onKey(key: string): void {
-    const { asked } = this;
+    const answers = this.asked?.answers ?? this.keys;
     this.asked = null;
-    const command = (asked?.answers ?? commands)[key];
-    if (command !== undefined)
-      void this.terminal.lend(() => this.options.run(command), 'Any key: back to the lab ');
-    else if (asked === null) this.onOwnKey(key);
+    answers[key]?.();
     this.paint();
   }
 
-  private onOwnKey(key: string): void {
-    if (key === 'q') this.leave();
-    else if (key === 'p') this.held = this.held === null ? this.options.now() : null;
-    else this.asked = questions[key]?.(this.options.now()) ?? null;
+  private readonly keys: Answers = {
+    c: () => this.run(['check', '--now']),
+    h: () => this.run(['hint']),
+    d: () => {
+      if (this.drill !== null) return;
+      const text = 'Break something now, as the next drill has it? y: yes';
+      this.asked = { text, answers: { y: () => void this.runDrill() } };
+    },
+    l: () => {
+      const names = this.options.now().machines.map(({ name }) => name);
+      // From its end, in the machine's pager.
+      const log = (name: string) => () =>
+        this.run(['shell', name, '--', 'sudo', 'journalctl', '--boot', '--pager-end']);
+      this.asked = {
+        text: `Whose log? ${names.map((name, at) => `${at + 1}: ${name}`).join(', ')}`,
+        answers: Object.fromEntries(names.map((name, at) => [at + 1, log(name)])),
+      };
+    },
+    p: () => {
+      this.held = this.held === null ? this.options.now() : null;
+    },
+    q: () => this.leave(),
+  };
+
+  private run(words: readonly string[]): void {
+    void this.terminal.lend(() => this.options.run(words), anyKey);
+  }
+
+  /** A drill is there to be watched: the picture has its steps, and how it has ended. Why it did not pass takes more room. */
+  private async runDrill(): Promise<void> {
+    this.drill = this.options.runBeside(['drill']);
+    const { isFine, said } = await this.drill.ended;
+    this.drill = null;
+    if (!isFine) this.untold = said;
+    this.paint();
+  }
+
+  private tell(): void {
+    process.stdout.write(this.untold);
+    this.untold = '';
   }
 }

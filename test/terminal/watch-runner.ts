@@ -1,4 +1,5 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { watch } from '../../src/commands/watch.ts';
 import { watcherOf } from '../../src/live/watcher.ts';
 import { nameLab } from '../../src/terminal/which-lab.ts';
@@ -11,18 +12,29 @@ export interface Scene {
   readonly off: readonly string[];
   /** What halab fails by; null: by nothing. */
   readonly crash: string | null;
+  /** The exit code of a drill that a key has begun; null: it goes on. */
+  readonly drillEnds: number | null;
 }
+
+const file = process.env.WATCH ?? '';
+const scene = (): Scene => JSON.parse(readFileSync(file, 'utf8'));
 
 if (process.argv.length > 2) {
   // As a key starts it.
   process.stdout.write(`it was run: ${process.argv.slice(2).join(' ')}\n`);
-  process.exit();
+  if (process.argv.at(-1) !== 'drill') process.exit();
+  process.on('SIGINT', () => {
+    process.stdout.write('all is put back\n');
+    process.exit(130);
+  });
+  writeFileSync(`${file}.drilled`, '');
+  while (scene().drillEnds === null) await sleep(20);
+  process.exit(scene().drillEnds);
 }
 nameLab('test');
 const memory = makeLabInMemory({ machineCount: 3 });
-const file = process.env.WATCH ?? '';
 const follow = (): void => {
-  const { state, off, crash } = JSON.parse(readFileSync(file, 'utf8')) as Scene;
+  const { state, off, crash } = scene();
   memory.recorded = () => state;
   memory.pings = () => off.length === 0;
   for (const name of Object.keys(memory.power))

@@ -1,9 +1,10 @@
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { buildPrograms } from '../built.ts';
+import { until } from '../patience.ts';
 import { TerminalProgram } from './terminal.ts';
 import type { Scene } from './watch-runner.ts';
 
@@ -17,7 +18,7 @@ let folder: string;
 let person: TerminalProgram;
 const tell = (scene: Partial<Scene>): void => {
   // In one go: it is read all the time.
-  const whole: Scene = { state: 'vip-started', off: [], crash: null, ...scene };
+  const whole: Scene = { state: 'vip-started', off: [], crash: null, drillEnds: null, ...scene };
   writeFileSync(join(folder, 'next'), JSON.stringify(whole));
   renameSync(join(folder, 'next'), join(folder, 'scene'));
 };
@@ -30,6 +31,18 @@ const shows = (text: string | RegExp): Promise<void> =>
   person.until(`"${text}" on the screen`, () =>
     typeof text === 'string' ? person.page().includes(text) : text.test(person.page()),
   );
+
+const isDrilled = (): boolean => existsSync(join(folder, 'scene.drilled'));
+
+async function beginDrill(): Promise<void> {
+  open();
+  await shows(/vip +• Started/);
+  person.type('d');
+  await shows('y: yes');
+  person.type('y');
+  await shows('A drill runs');
+  await until(() => expect(isDrilled()).toBe(true));
+}
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'halab-watch-'));
@@ -123,10 +136,9 @@ describe('halab watch', () => {
     await shows('Break something now, as the next drill has it? y: yes');
     person.type('n');
     await shows('d: drill');
-    person.type('d');
-    await shows('y: yes');
-    person.type('y');
-    await person.see('it was run: --lab test drill\n');
+    expect(isDrilled()).toBe(false);
+    person.type('c');
+    await person.see('Any key');
     person.type('x');
     await shows('l: log');
     person.type('l');
@@ -134,6 +146,34 @@ describe('halab watch', () => {
     person.type('3');
     // On a line of its own, and not behind the question for any key.
     await person.see('\nit was run: --lab test shell storage -- sudo journalctl');
+  });
+
+  it('keeps the lab in sight through a drill that is begun by a key', async () => {
+    await beginDrill();
+    tell({ state: 'one-node-down', off: ['node2'] });
+    await shows(/Machine .*off/);
+    tell({ drillEnds: 0 });
+    await shows('d: drill');
+    expect(person.raw).not.toContain('it was run');
+  });
+
+  it('shows what a drill has said that did not pass', async () => {
+    await beginDrill();
+    tell({ drillEnds: 1 });
+    await person.see('it was run: --lab test drill\n\nAny key');
+    person.type('x');
+    await shows('d: drill');
+  });
+
+  it.each([
+    ['q', 'q'],
+    ['Ctrl-C', '\u0003'],
+  ])('stops its drill in order when it is left by %s', async (_, key) => {
+    await beginDrill();
+    person.type(key);
+    await person.exit;
+    await person.see('Stopping the drill in order');
+    await person.see('all is put back');
   });
 
   it("paints nothing on the shell's screen after Ctrl-Z, and goes on when it is told to", async () => {

@@ -1,32 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { spawn } from '@lydell/node-pty';
-import xterm from '@xterm/headless';
-import { main, median } from './measure.mjs';
+import { start } from '../pictures/in-terminal.mjs';
+import { median } from './measure.mjs';
 
 /** Changes in a stretch of time, and the seconds between them: a learner who types fast. */
-const [changes, apart] = [4, 10];
-const stretch = changes * apart * 1000;
-
-/** `halab watch` in a terminal of 80 by 24. */
-function watching(lab) {
-  const size = { cols: 80, rows: 24 };
-  const terminal = new xterm.Terminal({ ...size, allowProposedApi: true });
-  const program = spawn(process.execPath, [main, '--lab', lab, 'watch'], size);
-  program.onData((data) => terminal.write(data));
-  const line = (_, row) => terminal.buffer.active.getLine(row).translateToString();
-  const screen = () => Array.from({ length: size.rows }, line).join('\n');
-  return {
-    async until(pattern, isThere) {
-      for (const end = Date.now() + 60_000; pattern.test(screen()) !== isThere; await sleep(50))
-        if (Date.now() > end) throw new Error(`${pattern}: no change in a minute:\n${screen()}`);
-    },
-    end: () => program.kill(),
-  };
-}
+const [changes, apart] = [6, 10];
+/** Percent of an emulated node's processor that watching may take. */
+const allowed = 10;
 
 /**
  * What `halab watch` costs the nodes, at rest and while the cluster is changed, against no watch; and how long a change takes to
- * the screen. The lab must be up, with a cluster. @returns the cost when changes go on, in percent of a node's processor.
+ * the screen. The lab must be up, with a cluster. @returns the cost when changes go on, as a part of what is allowed.
  */
 export async function watch({ lab, say }) {
   const { watchLab } = await import('../../dist/session/open.js');
@@ -52,35 +35,39 @@ export async function watch({ lab, say }) {
     });
   };
   const delays = [];
-  const change = async (window) => {
-    for (let turn = 0; turn < changes; turn++) {
-      const next = sleep(apart * 1000);
-      const isOn = turn % 2 === 0;
-      const how = isOn ? '--update on' : '--delete';
+  /** With a window, each change waits until it is on the screen. */
+  const change = async (count, seconds, window = null) => {
+    for (let turn = 0; turn < count; turn++) {
+      const next = sleep(seconds * 1000);
+      const [how, shown] =
+        turn % 2 === 0
+          ? ['--update on', /^Pacemaker .*maintenance/m]
+          : ['--delete', /^Pacemaker (?!.*maintenance)/m];
       await run('node1', `crm_attribute --node node1 --name maintenance ${how}`);
       const made = performance.now();
-      await window?.until(/^Pacemaker .*maintenance/m, isOn);
+      await window?.shows(shown);
       if (window !== null) delays.push((performance.now() - made) / 1000);
       await next;
     }
   };
   const both = async (window) => {
-    const atRest = await percentBusy(() => sleep(stretch));
-    const atFirst = await percentBusy(() => change(window));
-    // This spends some of what was saved up for looks (src/live/pace.ts), perhaps not all. Nobody waits for the screen: the changes keep their pace.
-    if (window !== null) await change(null);
+    const atRest = await percentBusy(() => sleep(changes * apart * 1000));
+    const atFirst = await percentBusy(() => change(changes, apart, window));
+    // These spend what was saved up for looks (src/live/pace.ts); the window says so.
+    if (window !== null) await Promise.all([change(30, 2), window.shows(/again in \d+ s/)]);
     return {
       'at rest': atRest,
-      [`in the first ${stretch / 1000} s with a change every ${apart} s`]: atFirst,
-      'when that goes on': window === null ? atFirst : await percentBusy(() => change(null)),
+      [`in the first ${changes * apart} s with a change every ${apart} s`]: atFirst,
+      'when that goes on':
+        window === null ? atFirst : await percentBusy(() => change(changes, apart)),
     };
   };
   const without = await both(null);
-  const window = watching(lab);
+  const window = start(['--lab', lab, 'watch']);
   const watched = await window
-    .until(/^Pacemaker .*online/m, true)
+    .shows(/^Pacemaker .*online/m)
     .then(() => both(window))
-    .finally(window.end);
+    .finally(() => window.program.kill());
   const inWords = (figures, unit) => figures.map((one) => `${one.toFixed(1)} ${unit}`).join(', ');
   const costs = Object.entries(watched).map(([when, busy]) => {
     say(`${when} the nodes work ${inWords(busy, '%')}; unwatched ${inWords(without[when], '%')}`);
@@ -89,5 +76,5 @@ export async function watch({ lab, say }) {
   say(
     `a change is on the screen after ${inWords(delays, 's')}: median ${median(delays).toFixed(1)} s`,
   );
-  return Math.max(...costs.at(-1));
+  return Math.max(...costs.at(-1)) / allowed;
 }

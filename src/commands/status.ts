@@ -63,7 +63,7 @@ export async function status(global: GlobalOptions, options: { json: boolean }):
   }
   const place =
     lesson === null
-      ? 'the course is finished'
+      ? 'none is left to do in this lab'
       : `${lesson.title}${task === null ? '' : `, next: ${task.title}`}`;
   const elsewhere = kindOf(lab).removesAlone ? '' : "; the machines' disks are the hypervisor's";
   say(

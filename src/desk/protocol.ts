@@ -28,7 +28,7 @@ export interface CourseView {
     readonly minutes: number;
     readonly status: LessonStatus;
   }[];
-  /** The id of the lesson that the learner is at; null: the course is finished. */
+  /** The id of the lesson that the learner is at; null: none is left to do. */
   readonly current: string | null;
 }
 

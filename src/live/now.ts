@@ -73,7 +73,7 @@ export interface MachineNow {
 
 /** Where the learner is in the course. */
 export interface PlaceNow {
-  /** Its title; null: the course is finished. */
+  /** Its title; null: none is left to do. */
   readonly lesson: string | null;
   readonly task: { readonly title: string; readonly number: number; readonly of: number } | null;
   /** The task's checks as they stand; null: not looked at yet. */

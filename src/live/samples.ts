@@ -27,17 +27,38 @@ export const withGap = (samples: Samples): Samples =>
 /** How a client fares now. One lost sample is no silence yet: its answer may only be late. */
 export function fareIn(marks: readonly Mark[]): 'answered' | 'silent' | 'unseen' {
   if (marks.at(-1) === 'unseen') return 'unseen';
-  return silenceIn(marks).now > 1 ? 'silent' : 'answered';
+  return silenceIn(marks) > 1 ? 'silent' : 'answered';
 }
 
-/** Seconds without an answer: until now, and the longest time among the samples. */
-export function silenceIn(marks: readonly Mark[]): { now: number; longest: number } {
-  let now = 0;
-  let longest = 0;
-  for (const mark of marks) {
-    if (mark === 'lost') now += 1;
-    else if (mark === 'answered') now = 0;
-    longest = Math.max(longest, now);
+/** Seconds without an answer, until now. */
+export const silenceIn = (marks: readonly Mark[]): number =>
+  marks.slice(marks.lastIndexOf('answered') + 1).filter((mark) => mark === 'lost').length;
+
+/** Seconds in which a client fared the same. */
+export interface Stretch {
+  readonly mark: Mark;
+  /** From the left, in seconds. */
+  readonly at: number;
+  readonly seconds: number;
+}
+
+/** The newest samples that have room, as stretches; the newest stand on the right. */
+export function stretchesOf(marks: readonly Mark[], room: number): Stretch[] {
+  const shown = marks.slice(-room);
+  const stretches: Stretch[] = [];
+  for (const [index, mark] of shown.entries()) {
+    const last = stretches.at(-1);
+    if (last?.mark === mark)
+      stretches[stretches.length - 1] = { ...last, seconds: last.seconds + 1 };
+    else stretches.push({ mark, at: room - shown.length + index, seconds: 1 });
   }
-  return { now, longest };
+  return stretches;
+}
+
+/** Seconds of the last silence that is still in sight, with what has moved out of it; 0: none is. One lost sample is no silence. */
+export function lastSilence(marks: readonly Mark[], room: number): number {
+  const last = stretchesOf(marks, marks.length).findLast(
+    ({ mark, seconds }) => mark === 'lost' && seconds > 1,
+  );
+  return last !== undefined && last.at + last.seconds > marks.length - room ? last.seconds : 0;
 }

@@ -206,7 +206,8 @@ export const text = {
   knows: 'What you now know',
   readOn: (pages: readonly string[]): string => `Read on, on the machines: ${pages.join(', ')}`,
   goOn: (title: string): string => `Go on: ${title}`,
-  finished: 'That was the last lesson. The course is finished.',
+  /** Not "the course is finished": there may be lessons that the lab is too small for. */
+  finished: 'No lesson is left to do in this lab.',
   reset: "Back to the lesson's start",
   askReset: (title: string): string => `Back to the start of "${title}"?`,
   resetLater: (titles: readonly string[]): string =>

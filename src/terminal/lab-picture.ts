@@ -4,7 +4,7 @@ import { type Piece, piecesOf } from '../drills/timeline.ts';
 import { switchedInWords } from '../lab/providers/provider.ts';
 import { newsAt } from '../live/news.ts';
 import type { LabNow } from '../live/now.ts';
-import { fareIn, silenceIn } from '../live/samples.ts';
+import { fareIn, lastSilence, silenceIn } from '../live/samples.ts';
 import { text as allWords } from '../live/text.ts';
 import { clock, timeOfDay } from '../system/clock.ts';
 import { gridLines, machineRows, serviceRows } from './lab-grid.ts';
@@ -12,17 +12,31 @@ import { cut, pad, plain, type Style, wrap } from './style.ts';
 
 // The lab as it is now, on so many lines. Pure: the same picture, style and height give the same lines.
 
+/** How much is said. short: a check takes one line. least: checks that pass are counted, and a drill's parts have no figures. */
+type Length = 'long' | 'short' | 'least';
+
+/** The ways to lay the lab out, the roomiest first, each with what stands between its parts. */
+const layouts: readonly (readonly [Length, readonly string[]])[] = [
+  ['long', ['']],
+  ['short', ['']],
+  ['short', []],
+  ['least', []],
+];
+
 /** The lab as lines, at most so many, none wider than the style says. What does not fit is said shorter, then closer. */
 export function renderLabNow(now: LabNow, style: Style, rows: number): string[] {
-  const long = joined(partsOf(now, style, false), ['']);
-  if (long.length <= rows) return long;
-  const parts = partsOf(now, style, true);
-  const short = joined(parts, ['']);
-  if (short.length <= rows) return short;
-  const close = joined(parts, []);
-  if (close.length <= rows) return close;
-  const more = `${style.signs.ellipsis} ${close.length - rows + 1} more lines in a higher terminal`;
-  return [...close.slice(0, rows - 1), more];
+  for (const [length, between] of layouts) {
+    const parts = [...clusterParts(now, style), ...learnerParts(now, style, length)];
+    const lines = joined(parts, between);
+    if (lines.length <= rows) return lines;
+  }
+  // Resources may be any number: they are not to push out the client and the task.
+  const above = clusterParts(now, style).flat();
+  const below = learnerParts(now, style, 'least').flat();
+  const kept = below.slice(0, Math.max(Math.floor(rows / 3), rows - 1 - above.length));
+  const shown = above.slice(0, rows - 1 - kept.length);
+  const left = above.length + below.length - rows + 1;
+  return [...shown, `${style.signs.ellipsis} ${left} more lines in a higher terminal`, ...kept];
 }
 
 const joined = (parts: readonly string[][], between: readonly string[]): string[] =>
@@ -30,13 +44,16 @@ const joined = (parts: readonly string[][], between: readonly string[]): string[
     .filter((lines) => lines.length > 0)
     .flatMap((lines, index) => (index === 0 ? lines : [...between, ...lines]));
 
-const partsOf = (now: LabNow, style: Style, isShort: boolean): string[][] => [
+const clusterParts = (now: LabNow, style: Style): string[][] => [
   [headLine(now, style), ...warnings(now, style)],
   gridLines(now, machineRows(now), style),
   [...gridLines(now, serviceRows(now), style).slice(1), ...failures(now, style)],
-  workLines(now, style),
+];
+
+const learnerParts = (now: LabNow, style: Style, length: Length): string[][] => [
+  workLines(now, style, length),
   clientLines(now, style),
-  placeLines(now, style, isShort),
+  placeLines(now, style, length),
 ];
 
 /** One line, cut where there is no room. */
@@ -92,7 +109,7 @@ const failures = ({ resources }: LabNow, style: Style): string[] =>
   );
 
 /** The drill that goes on with its clock, or how the last one ended; and what else halab does. */
-function workLines(now: LabNow, style: Style): string[] {
+function workLines(now: LabNow, style: Style, length: Length): string[] {
   const { drill, steps } = now;
   const { switching, lastDrill } = newsAt(Date.parse(now.at), now);
   const { signs } = style;
@@ -117,7 +134,7 @@ function workLines(now: LabNow, style: Style): string[] {
   const details = [
     failure ?? '',
     isDivided ? bar(piecesOf({ seconds, parts }), style.width - 2) : '',
-    parts === null ? '' : breakdownInWords(parts),
+    parts === null || length === 'least' ? '' : breakdownInWords(parts),
   ];
   return [
     `${sign} ${one(`Drill ${end} at ${timeOfDay(at)}${silence} (${title})`, style, 2)}`,
@@ -141,11 +158,11 @@ function clientLines({ client, address }: LabNow, style: Style): string[] {
   const shown = marks.slice(16 - style.width);
   const row = shown.map((mark) => ({ answered: '|', lost: '_', unseen: ' ' })[mark]).join('');
   if (client === null || row.trim() === '') return [];
-  const { longest } = silenceIn(shown);
-  const before = longest > 1 ? `; it was silent for ${longest} s` : '';
+  const silence = lastSilence(marks, shown.length);
+  const before = silence > 0 ? `; it was silent for ${silence} s` : '';
   const words = {
     answered: `${style.good(style.signs.good)} ${address.ip} answers${before}`,
-    silent: `${style.bad(style.signs.bad)} no answer from ${address.ip} for ${silenceIn(marks).now} s`,
+    silent: `${style.bad(style.signs.bad)} no answer from ${address.ip} for ${silenceIn(marks)} s`,
     unseen: 'nobody can ask just now',
   }[fareIn(marks)];
   return [
@@ -155,12 +172,14 @@ function clientLines({ client, address }: LabNow, style: Style): string[] {
 }
 
 /** Where the learner is, and the task's checks as they stand. */
-function placeLines({ place }: LabNow, style: Style, isShort: boolean): string[] {
+function placeLines({ place }: LabNow, style: Style, length: Length): string[] {
+  const isShort = length !== 'long';
   const { lesson, task, checks, next } = place;
-  if (lesson === null) return ['The course is finished.'];
+  if (lesson === null) return [allWords.finished];
   const heading = style.bold(one(`Lesson: ${lesson}`, style));
   if (task === null) return [heading, one(`Next: ${next}`, style)];
-  const lines = (checks ?? []).flatMap(({ passed, expectation, evidence }) => {
+  const shown = (checks ?? []).filter(({ passed }) => !passed || length !== 'least');
+  const lines = shown.flatMap(({ passed, expectation, evidence }) => {
     const sign = passed ? style.good(style.signs.good) : style.bad(style.signs.bad);
     if (isShort) return [`${sign} ${one(expectation, style, 2)}`];
     const seen = passed ? [] : wrap(plain(evidence), style.width, '    ').split('\n');
@@ -169,9 +188,8 @@ function placeLines({ place }: LabNow, style: Style, isShort: boolean): string[]
   if (checks === null) lines.push('Not looked at yet.');
   else if (checks.every(({ passed }) => passed))
     lines.push(one('All is as it should be. To have it recorded: halab check', style));
-  return [
-    ...(isShort ? [] : [heading]),
-    style.bold(one(`Task ${task.number} of ${task.of}: ${task.title}`, style)),
-    ...lines,
-  ];
+  const met = (checks?.length ?? 0) - shown.length;
+  const count = met === 0 ? '' : ` ${style.good(style.signs.good)} ${met} of ${checks?.length} met`;
+  const title = one(`Task ${task.number} of ${task.of}: ${task.title}`, style, stringWidth(count));
+  return [...(isShort ? [] : [heading]), `${style.bold(title)}${count}`, ...lines];
 }

@@ -84,9 +84,9 @@ describe("a client's samples", () => {
   });
 
   it('tell how long there was no answer', () => {
-    expect(silenceIn(['lost', 'lost', 'answered', 'lost'])).toEqual({ now: 1, longest: 2 });
-    expect(silenceIn(['lost', 'unseen', 'lost'])).toEqual({ now: 2, longest: 2 });
-    expect(silenceIn([])).toEqual({ now: 0, longest: 0 });
+    expect(silenceIn(['lost', 'lost', 'answered', 'lost'])).toBe(1);
+    expect(silenceIn(['lost', 'unseen', 'lost'])).toBe(2);
+    expect(silenceIn([])).toBe(0);
   });
 
   it('are a silence from the second lost one on, and none while nobody could ask', () => {

@@ -1,11 +1,20 @@
 import stringWidth from 'fast-string-width';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { LabNow } from '../../src/live/now.ts';
+import type { Work } from '../../src/live/work.ts';
 import { renderLabNow } from '../../src/terminal/lab-picture.ts';
 import { makeStyle } from '../../src/terminal/style.ts';
 import { nameLab } from '../../src/terminal/which-lab.ts';
 import { recordedNames, recordedState } from '../fixtures/load.ts';
 import { ago, classic, pictureOf, progressAt, samples, standing } from '../live/scene.ts';
+
+const drilled: Work = {
+  steps: {},
+  lastDrill: {
+    ...{ drill: 'power-cut', at: ago(60), seconds: 22.6, failure: null },
+    parts: { detection: 11, fencing: null, promotion: 2.1, start: 9.5 },
+  },
+};
 
 const scenes: Readonly<Record<string, LabNow>> = {
   bare: pictureOf(recordedState('bare')),
@@ -35,13 +44,7 @@ const scenes: Readonly<Record<string, LabNow>> = {
   'after-a-drill': pictureOf(recordedState('vip-on-node2'), {
     progress: progressAt('virtual-ip', 'vip'),
     client: samples(`${'|'.repeat(50)}${'_'.repeat(21)}${'|'.repeat(80)}`),
-    work: {
-      steps: {},
-      lastDrill: {
-        ...{ drill: 'power-cut', at: ago(60), seconds: 22.6, failure: null },
-        parts: { detection: 11, fencing: null, promotion: 2.1, start: 9.5 },
-      },
-    },
+    work: drilled,
   }),
   split: pictureOf(recordedState('split-membership'), {
     progress: progressAt('virtual-ip', 'vip'),
@@ -57,6 +60,11 @@ const scenes: Readonly<Record<string, LabNow>> = {
   crowded: pictureOf(recordedState('fencing-race-without-1'), {
     progress: progressAt('fencing', 'race'),
     client: samples('|'.repeat(200)),
+  }),
+  'crowded-after-a-drill': pictureOf(recordedState('quorum-half-without-1'), {
+    progress: progressAt('quorum', 'half'),
+    client: samples(`${'|'.repeat(50)}${'_'.repeat(21)}${'|'.repeat(20)}`),
+    work: drilled,
   }),
 };
 
@@ -112,6 +120,15 @@ it("speaks of the course's own stack where nothing is set up, and of none where 
   );
   const unseen = pictureOf(bare, { look: null });
   expect(rowsOf(unseen)).toMatch(/^Machine.*\n\nLesson/);
+});
+
+it('keeps the client and the task in sight beside any number of resources', () => {
+  const now = scenes.healthy as LabNow;
+  const [first] = now.resources;
+  const resources = Array.from({ length: 200 }, (_, at) => ({ ...first, id: `ip${at}` }));
+  const lines = renderLabNow({ ...now, resources } as LabNow, makeStyle({ width: 79 }), 22);
+  expect(lines).toHaveLength(22);
+  expect(lines.join('\n')).toMatch(/ip0.*more lines in a higher terminal.*answers\nTask \d/s);
 });
 
 it('breaks no line where the commands name a lab', () => {

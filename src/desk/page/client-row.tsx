@@ -1,11 +1,10 @@
 import type { LabNow } from '../../live/now.ts';
-import { fareIn } from '../../live/samples.ts';
+import { fareIn, lastSilence, type Stretch, stretchesOf } from '../../live/samples.ts';
 import { text } from '../../live/text.ts';
 import type { Box } from './drawing.ts';
 import { fareInWords } from './in-words.ts';
 import { cutToFit } from './measure.ts';
 import { Sign } from './sign.tsx';
-import { lastSilence, type Stretch, stretchesOf } from './stretches.ts';
 
 /** Units that a second takes. */
 const pitch = 4;

@@ -51,7 +51,7 @@ export function fareInWords(marks: readonly Mark[]): string {
     case 'answered':
       return text.answers;
     case 'silent':
-      return text.silent(silenceIn(marks).now);
+      return text.silent(silenceIn(marks));
     case 'unseen':
       return text.unseen;
   }

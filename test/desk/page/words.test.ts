@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { labInWords } from '../../../src/desk/page/in-words.ts';
 import { noticesIn } from '../../../src/desk/page/notices.ts';
-import { lastSilence, stretchesOf } from '../../../src/desk/page/stretches.ts';
+import { lastSilence, stretchesOf } from '../../../src/live/samples.ts';
 import { scenes } from '../scenes.ts';
 
 it('says in words what the picture shows, and what is going on', async () => {

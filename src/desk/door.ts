@@ -1,8 +1,9 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { MiddlewareHandler } from 'hono';
-import { getCookie, setCookie } from 'hono/cookie';
+import { setCookie } from 'hono/cookie';
 
-const usualPort = { http: '80', https: '443' };
+/** Each desk has its own of that name, since each has another path. */
+const cookie = 'halab-desk';
 
 export const how =
   'Open the desk by the address that `halab desk` has printed, as long as it runs.\n';
@@ -14,30 +15,37 @@ interface Entrance {
 }
 
 /**
+ * The path under which all is served, without a slash at its end. A browser sends a cookie to every port of an address, to another user's
+ * server too, but only under the cookie's path: so nobody may know that who has not the token. The token cannot be found from it.
+ */
+export const pathOf = (token: string): string => `/${hash(token).toString('hex', 0, 16)}`;
+
+/**
  * Lets in who has the token, and keeps it in a cookie that no script can read and no other site's page can use. A browser is not to be
  * trusted for having the cookie alone: another page may have it ask (Origin), also by a name of its own that leads here (Host).
  */
 export function door(token: string, { scheme, hosts }: Entrance): MiddlewareHandler {
+  const path = `${pathOf(token)}/`;
   return async (c, next) => {
     const host = c.req.header('host') ?? '';
     // The port is another one where somebody has it forwarded (ssh -L), and left out where it is the usual one.
-    const [, name = '', port = usualPort[scheme]] = /^(.*?)(?::(\d+))?$/.exec(host) ?? [];
+    const name = host.replace(/:\d+$/, '');
     if (!hosts.includes(name))
       return c.text(`There is nothing here by the name "${host}". ${how}`, 421);
     const origin = c.req.header('origin');
     const mayBeWithout = c.req.method === 'GET' && c.req.header('upgrade') === undefined;
     if (origin === undefined ? !mayBeWithout : origin !== `${scheme}://${host}`)
       return c.text(`Another page has no business here. ${how}`, 403);
-    // Cookies do not tell ports apart, and each lab may have a desk.
-    const cookie = `halab-desk-${port}`;
     const given = c.req.query('token');
     if (c.req.path === '/' && given !== undefined && isSame(given, token)) {
       const secure = scheme === 'https';
-      setCookie(c, cookie, token, { httpOnly: true, sameSite: 'Strict', path: '/', secure });
+      setCookie(c, cookie, token, { httpOnly: true, sameSite: 'Strict', path, secure });
       // Without the token: the address is seen by who looks on, and kept by the browser.
-      return c.redirect('/', 303);
+      return c.redirect(path, 303);
     }
-    if (!isSame(getCookie(c, cookie) ?? '', token)) return c.text(how, 401);
+    // Any of them: a page of another port can plant one of the same name beside ours.
+    const cookies = (c.req.header('cookie') ?? '').split(';');
+    if (!cookies.some((one) => isSame(one.trim(), `${cookie}=${token}`))) return c.text(how, 401);
     return next();
   };
 }

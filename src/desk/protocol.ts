@@ -5,6 +5,7 @@ import type { DrillResult } from '../drills/run.ts';
 import type { LabNow } from '../live/now.ts';
 
 // What the desk's server and its page say to each other. Types alone: the page imports this file too.
+// Paths are those under the desk's own (see door.ts), so the page asks by relative addresses.
 
 /**
  * What the server tells over the WebSocket /live, each a JSON text. A page that has just connected is told all of it, and then

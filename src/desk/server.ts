@@ -18,7 +18,7 @@ import { hostOf } from '../system/own-addresses.ts';
 import type { GuideActions } from '../terminal/guide-actions.ts';
 import { Connections } from './connections.ts';
 import { DeskBusy, Doer, isDeed } from './deeds.ts';
-import { door } from './door.ts';
+import { door, pathOf } from './door.ts';
 import { listenAt } from './listen.ts';
 import { Live } from './live.ts';
 import type { Place } from './place.ts';
@@ -81,7 +81,7 @@ export async function openDesk(options: DeskOptions): Promise<Desk> {
   const guard = door(token, { scheme, hosts: pem === null ? [host, 'localhost'] : [host] });
   const sockets = new WebSocketServer({ noServer: true, maxPayload: mostSaid });
   const connections = new Connections(mostConnections);
-  const app = appOf(options, { guard, connections, live, doer });
+  const app = appOf(options, { guard, path: pathOf(token), connections, live, doer });
   const server = await listenAt(options.at, app, sockets);
   server.on('connection', (socket) => connections.add(socket));
   const stopTelling = keepTelling(options, live);
@@ -107,13 +107,15 @@ export async function openDesk(options: DeskOptions): Promise<Desk> {
 interface Parts {
   /** Lets in who may, or answers. */
   readonly guard: MiddlewareHandler;
+  /** All is served under it. */
+  readonly path: string;
   readonly connections: Connections;
   readonly live: Live;
   readonly doer: Doer;
 }
 
 /** What is answered to whom. */
-function appOf(options: DeskOptions, { guard, connections, live, doer }: Parts): Hono {
+function appOf(options: DeskOptions, { guard, path, connections, live, doer }: Parts): Hono {
   const { lab, page, shell, watcher, clock } = options;
   const requests = new Allowance(requestRate, clock);
   const app = new Hono();
@@ -132,6 +134,8 @@ function appOf(options: DeskOptions, { guard, connections, live, doer }: Parts):
         frameAncestors: ["'none'"],
       },
       xFrameOptions: 'DENY',
+      // A link in a lesson must not tell the path.
+      referrerPolicy: 'no-referrer',
       strictTransportSecurity: false,
     }),
     guard,
@@ -145,7 +149,7 @@ function appOf(options: DeskOptions, { guard, connections, live, doer }: Parts):
   );
 
   app.get(
-    '/live',
+    `${path}/live`,
     async (c, next) => (live.size < mostPages ? next() : c.text('Too many pages are open.', 503)),
     upgradeWebSocket(() => ({
       onOpen(_, { raw }) {
@@ -157,7 +161,7 @@ function appOf(options: DeskOptions, { guard, connections, live, doer }: Parts):
 
   const open = new Map(lab.machines.map(({ name }) => [name, 0]));
   app.get(
-    '/terminal/:machine',
+    `${path}/terminal/:machine`,
     async (c, next) => {
       const count = open.get(c.req.param('machine'));
       if (count === undefined) return c.text('The lab has no such machine.', 404);
@@ -179,7 +183,7 @@ function appOf(options: DeskOptions, { guard, connections, live, doer }: Parts):
   );
 
   app.post(
-    '/do/:deed',
+    `${path}/do/:deed`,
     bodyLimit({ maxSize: mostAsked, onError: (c) => c.text('That is too much.', 413) }),
     async (c) => {
       const deed = c.req.param('deed');
@@ -197,12 +201,13 @@ function appOf(options: DeskOptions, { guard, connections, live, doer }: Parts):
   });
 
   app.get(
-    '*',
+    `${path}/*`,
     serveStatic({
       root: page,
-      onFound(path, c) {
+      rewriteRequestPath: (asked) => asked.slice(path.length),
+      onFound(file, c) {
         // Vite names what lies there by its content.
-        const isFixed = path.includes('/assets/');
+        const isFixed = file.includes('/assets/');
         c.header('Cache-Control', isFixed ? 'private, max-age=31536000, immutable' : 'no-cache');
       },
     }),

@@ -18,18 +18,39 @@ const stop = { method: 'POST', body: '{}' };
 describe('the door', () => {
   it('gives who has the address a cookie that no script reads and no other site uses, and forgets the token', async () => {
     const newcomer = visitor({ cookie: '' });
-    const { status, headers } = await newcomer.ask(`/?token=${newcomer.token}`);
-    expect([status, headers.location]).toEqual([303, '/']);
+    const { status, headers } = await newcomer.enter();
+    expect([status, headers.location]).toEqual([303, `${newcomer.path}/`]);
     expect(headers['set-cookie']).toEqual([
-      `halab-desk-${newcomer.port}=${newcomer.token}; Path=/; HttpOnly; SameSite=Strict`,
+      `halab-desk=${newcomer.token}; Path=${newcomer.path}/; HttpOnly; SameSite=Strict`,
     ]);
+  });
+
+  it('tells its path to nobody without the token, and has nothing outside it', async () => {
+    const stranger = visitor({ cookie: '' });
+    const answers = [
+      await stranger.enter('wrong'),
+      await stranger.ask('/', { under: '' }),
+      await stranger.ask('/', { under: `/${'0'.repeat(32)}` }),
+      await stranger.ask('/'),
+    ];
+    for (const answer of answers) {
+      expect(answer.status).toBe(401);
+      expect(JSON.stringify(answer)).not.toContain(stranger.path.slice(1));
+    }
+    expect(await visitor().ask('/', { under: '' })).toMatchObject({ status: 404 });
+    expect((await visitor().ask('/')).headers['referrer-policy']).toBe('no-referrer');
+  });
+
+  it('lets the owner in beside cookies of the same name that a stranger has planted', async () => {
+    const cookie = `halab-desk=planted; ${visitor().headers.cookie}; halab-desk="`;
+    expect(await visitor({ cookie }).ask('/')).toMatchObject({ status: 200 });
   });
 
   it.each([
     ['no token', { cookie: '' }],
-    ['the token of an older desk', { cookie: `halab-desk-PORT=${'x'.repeat(43)}` }],
-  ])('refuses who has %s', async (_, { cookie }) => {
-    const stranger = visitor({ cookie: cookie.replace('PORT', String(visitor().port)) });
+    ['the token of an older desk', { cookie: `halab-desk=${'x'.repeat(43)}` }],
+  ])('refuses who has the path and %s', async (_, { cookie }) => {
+    const stranger = visitor({ cookie });
     for (const path of ['/', '/assets/page-1234.js', '/?token=wrong'])
       expect(await stranger.ask(path)).toMatchObject({ status: 401 });
     expect(await stranger.ask('/do/stop', stop)).toMatchObject({ status: 401 });

@@ -47,10 +47,10 @@ describe('a desk for other computers', () => {
   it('gives who has the address a cookie that goes over TLS alone, and all that the page needs', async () => {
     const newcomer = visitor({ cookie: '' });
     expect(served.desk.address).toMatch(/^https:\/\/127\.0\.0\.2:\d+\/\?token=/);
-    const { status, headers } = await newcomer.ask(`/?token=${newcomer.token}`);
+    const { status, headers } = await newcomer.enter();
     expect(status).toBe(303);
     expect(headers['set-cookie']).toEqual([
-      `halab-desk-${newcomer.port}=${newcomer.token}; Path=/; HttpOnly; Secure; SameSite=Strict`,
+      `halab-desk=${newcomer.token}; Path=${newcomer.path}/; HttpOnly; Secure; SameSite=Strict`,
     ]);
     expect(await visitor().ask('/')).toMatchObject({ status: 200 });
     expect(await visitor().do('stop', {})).toEqual({ stopped: false });
@@ -63,8 +63,8 @@ describe('a desk for other computers', () => {
 
   it('refuses who has no token', async () => {
     const stranger = visitor({ cookie: '' });
-    for (const path of ['/', '/?token=wrong'])
-      expect(await stranger.ask(path)).toMatchObject({ status: 401 });
+    expect(await stranger.ask('/')).toMatchObject({ status: 401 });
+    expect(await stranger.enter('wrong')).toMatchObject({ status: 401 });
     expect(await stranger.ask('/do/stop', stop)).toMatchObject({ status: 401 });
     expect(await endOf(stranger.socket('/terminal/node1'))).toBe(401);
   });
@@ -230,8 +230,7 @@ describe('the door', () => {
     const app = new Hono();
     app.use(door('token', { scheme: 'https', hosts: [name] }));
     app.get('/', (c) => c.text('in'));
-    const port = /:(\d+)$/.exec(host.replace(/^\[.*\]/, ''))?.[1] ?? '443';
-    const headers = { host, cookie: `halab-desk-${port}=token` };
+    const headers = { host, cookie: 'halab-desk=token' };
     expect((await app.request('/', { headers })).status).toBe(status);
   });
 });

@@ -2,6 +2,7 @@ import { request } from 'node:http';
 import { request as requestSafely } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
 import { WebSocket } from 'ws';
+import { pathOf } from '../../src/desk/door.ts';
 import type { Deed, Deeds, ErrorView, TerminalAsks, Told } from '../../src/desk/protocol.ts';
 import type { Desk } from '../../src/desk/server.ts';
 
@@ -15,6 +16,8 @@ export interface Answer {
 export class Visitor {
   readonly port: number;
   readonly token: string;
+  /** The desk's own, under which `ask` and `socket` ask. */
+  readonly path: string;
   readonly headers: Record<string, string>;
   private readonly url: URL;
   private readonly trusted: Pick<ConnectionOptions, 'ca' | 'checkServerIdentity'>;
@@ -31,15 +34,22 @@ export class Visitor {
     this.trusted = ca === undefined ? {} : { ca, checkServerIdentity: () => undefined };
     this.port = Number(url.port);
     this.token = url.searchParams.get('token') ?? '';
+    this.path = pathOf(this.token);
     this.headers = {
       host: url.host,
       origin: url.origin,
-      cookie: `halab-desk-${this.port}=${this.token}`,
+      cookie: `halab-desk=${this.token}`,
       ...headers,
     };
   }
 
-  ask(path: string, { method = 'GET', body = '' } = {}): Promise<Answer> {
+  /** Opens the printed address. */
+  enter(token = this.token): Promise<Answer> {
+    return this.ask(`/?token=${token}`, { under: '' });
+  }
+
+  ask(what: string, { method = 'GET', body = '', under = this.path } = {}): Promise<Answer> {
+    const path = `${under}${what}`;
     return new Promise((resolve, reject) => {
       const { port, headers, trusted, url } = this;
       // Node's own fetch sets Host itself.
@@ -67,7 +77,7 @@ export class Visitor {
   socket(path: string): WebSocket {
     const { host, ...headers } = this.headers;
     const { origin } = this.url;
-    return new WebSocket(`${origin.replace('http', 'ws')}${path}`, {
+    return new WebSocket(`${origin.replace('http', 'ws')}${this.path}${path}`, {
       ...this.trusted,
       headers: { ...headers, ...(host === undefined ? {} : { host }) },
     });

@@ -12,7 +12,7 @@ export type Outcome<D extends Deed> =
 /** Has the server do something; what goes wrong is told in words. */
 export async function ask<D extends Deed>(deed: D, asks: Deeds[D]['asks']): Promise<Outcome<D>> {
   try {
-    const response = await fetch(`/do/${deed}`, {
+    const response = await fetch(`do/${deed}`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify(asks),

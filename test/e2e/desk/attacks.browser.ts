@@ -1,8 +1,8 @@
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type IncomingHttpHeaders } from 'node:http';
 import { type AddressInfo, createConnection } from 'node:net';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { Visitor } from '../../desk/visitor.ts';
 import { until } from '../../patience.ts';
 import { type DeskApart, measurePage, report, serveApart } from './apart.ts';
@@ -15,6 +15,10 @@ import { enter, rowsOf } from './screen.ts';
 let browser: Browser;
 let desk: DeskApart;
 let own: URL;
+/** The desk's path. Attackers are given it here, though they have no way to learn it. */
+let under: string;
+/** Where the page is. */
+let inside: string;
 let page: Page;
 
 const measure = async () => ({ desk: await desk.order('measure'), page: await measurePage(page) });
@@ -25,6 +29,8 @@ beforeAll(async () => {
   browser = await openBrowser(['--host-resolver-rules=MAP evil.example 127.0.0.1']);
   desk = await serveApart();
   own = new URL(desk.address);
+  under = new Visitor(desk).path;
+  inside = `${own.origin}${under}/`;
   await desk.order('begin');
 });
 afterAll(async () => {
@@ -55,7 +61,7 @@ afterEach(async ({ task }) => {
 /** An expression for a page: "open", or the code that a socket of the desk's was closed with. `use`: what is done with `socket` instead. */
 const socketTo = (host: string, path: string, use = "resolve('open')"): string =>
   `new Promise((resolve) => {
-    const socket = new WebSocket('ws://${host}${path}');
+    const socket = new WebSocket('ws://${host}${under}${path}');
     socket.onopen = () => ${use};
     socket.onclose = ({ code }) => resolve(code);
   })`;
@@ -67,25 +73,67 @@ async function expectNoSockets(of: Page, host: string): Promise<void> {
     expect(await of.evaluate(socketTo(host, path))).toBe(refused);
 }
 
-// The second is the same site to a browser, which sends the cookie along.
-it.for(['evil.example', '127.0.0.1'])('gives a page of %s nothing', async (name, context) => {
-  const site = createServer((_, answer) => answer.end('<!doctype html><body>A stranger'));
-  context.onTestFinished(() => void site.close());
+/** Another user's server on this computer, and the heads of all that it was asked. */
+async function serveStranger(name: string) {
+  const heard: IncomingHttpHeaders[] = [];
+  const site = createServer(({ headers }, answer) => {
+    heard.push(headers);
+    answer.end('<!doctype html><body>A stranger');
+  });
+  onTestFinished(() => void site.close());
   await once(site.listen(0, '127.0.0.1'), 'listening');
+  return { heard, address: `http://${name}:${(site.address() as AddressInfo).port}` };
+}
+
+/** Clicks a link that has no `rel`. */
+async function follow(on: Page, href: string, target = ''): Promise<void> {
+  const link = JSON.stringify({ href, target, text: 'A link' });
+  await on.evaluate(`document.querySelector('main, body:not(:has(main))').append(Object.assign(document.createElement('a'), ${link}))`);
+  await on.getByRole('link', { name: 'A link' }).click();
+}
+
+it('lets the server at another port hear nothing that lets it in', async () => {
+  const { heard, address } = await serveStranger('127.0.0.1');
+  const coming = page.context().waitForEvent('page');
+  await follow(page, address, '_blank');
+  const evil = await coming;
+  await evil.getByText('A stranger').waitFor();
+  await evil.evaluate("fetch('/more')");
+  const read = await evil.evaluate('[document.cookie, document.referrer, String(opener)]');
+  expect(heard.length).toBeGreaterThan(1);
+  for (const { cookie = '' } of heard)
+    expect((await new Visitor(desk, { cookie }).ask('/')).status).toBe(401);
+  for (const secret of [new Visitor(desk).token, under.slice(1)])
+    expect(JSON.stringify([heard, read])).not.toContain(secret);
+});
+
+it('keeps the owner in when a page of another port plants cookies of the same name', async () => {
   const evil = await page.context().newPage();
-  await evil.goto(`http://${name}:${(site.address() as AddressInfo).port}`);
+  await evil.goto((await serveStranger('127.0.0.1')).address);
+  const [ours] = await page.context().cookies();
+  for (const path of ['/', under, `${under}/`, `${under}/live`])
+    await evil.evaluate(`document.cookie = '${ours?.name}=planted; path=${path}'`);
+  expect((await page.context().cookies()).length).toBeGreaterThan(1);
+  await evil.goto(page.url());
+  await enter(evil, 'echo "$((6 * 7)) all the same"', '42 all the same');
+});
+
+// The second is the same site to a browser, which sends the cookie along.
+it.for(['evil.example', '127.0.0.1'])('gives a page of %s nothing', async (name) => {
+  const evil = await page.context().newPage();
+  await evil.goto((await serveStranger(name)).address);
   await expectNoSockets(evil, own.host);
 
-  const read = `fetch('${own.origin}', { credentials: 'include' }).then((one) => one.text(), () => 'refused')`;
+  const read = `fetch('${inside}', { credentials: 'include' }).then((one) => one.text(), () => 'refused')`;
   expect(await evil.evaluate(read)).toBe('refused');
 
   await evil.evaluate(`new Promise((onload) =>
-    document.body.append(Object.assign(document.createElement('iframe'), { onload, src: '${own.origin}' })))`);
+    document.body.append(Object.assign(document.createElement('iframe'), { onload, src: '${inside}' })))`);
   expect(evil.frames()[1]?.url()).toMatch(/^chrome-error:/);
 
   // A form needs nobody's leave, and this one's text is JSON.
   const answered = evil.waitForResponse('**/do/hint');
-  await evil.evaluate(`document.body.innerHTML = \`<form method="post" enctype="text/plain" action="${own.origin}/do/hint">
+  await evil.evaluate(`document.body.innerHTML = \`<form method="post" enctype="text/plain" action="${inside}do/hint">
     <input name='{"lesson":"virtual-ip","task":"vip","rest":"' value='"}'></form>\`; document.forms[0].submit()`);
   expect((await answered).status()).toBe(403);
   expect(await page.getByRole('button', { name: 'Hint (3 left)' }).count()).toBe(1);
@@ -96,7 +144,7 @@ it('has nothing for a name that was rebound, with the token too', async () => {
   const evil = await browser.newPage({ bypassCSP: true });
   const host = `evil.example:${own.port}`;
   expect((await evil.goto(`http://${host}/${own.search}`))?.status()).toBe(421);
-  const post = `fetch('/do/stop', { method: 'POST', body: '{}' }).then(({ status }) => status)`;
+  const post = `fetch('${under}/do/stop', { method: 'POST', body: '{}' }).then(({ status }) => status)`;
   expect(await evil.evaluate(post)).toBe(421);
   await expectNoSockets(evil, host);
   await evil.close();
@@ -116,9 +164,10 @@ it('tells who has no token, or that of an earlier desk, how to get in', async ()
     await expectNoSockets(stranger, own.host);
   };
   await expectRefused(own.origin);
+  await expectRefused(inside);
   await expectRefused(`${own.origin}/?token=${token}`);
-  await context.addCookies([{ name: `halab-desk-${own.port}`, value: token, url: own.origin }]);
-  await expectRefused(own.origin);
+  await context.addCookies([{ name: 'halab-desk', value: token, url: inside }]);
+  await expectRefused(inside);
   await context.close();
 });
 
@@ -126,7 +175,7 @@ it('reads no message of 100 MB', async () => {
   const send = 'socket.send(new Uint8Array(1e8))';
   for (const path of ['/live', '/terminal/node1'])
     expect(await page.evaluate(socketTo(own.host, path, send))).toBe(1009);
-  const post = `fetch('/do/check', { method: 'POST', body: new Blob([new Uint8Array(1e8)]) }).then(({ status }) => status, () => 'cut')`;
+  const post = `fetch('do/check', { method: 'POST', body: new Blob([new Uint8Array(1e8)]) }).then(({ status }) => status, () => 'cut')`;
   expect([413, 'cut']).toContain(await page.evaluate(post));
 });
 
@@ -139,7 +188,7 @@ it('lets the owner in among 1,000 connections', async () => {
   await until(() => expect(idle.filter(({ closed }) => closed).length).toBeGreaterThan(850));
   expect((await desk.order('measure')).files - before.desk.files).toBeLessThanOrEqual(100);
   const second = await page.context().newPage();
-  await second.goto(own.origin);
+  await second.goto(inside);
   await enter(second, 'echo "$((6 * 7)) among them"', '42 among them');
   await second.close();
   await until(() => expect(idle.filter(({ closed }) => !closed)).toEqual([]));

@@ -137,10 +137,8 @@ it('desk killed: says that it shows how it was, and what to do; the next desk le
 
   desk = await serve('--port', new URL(desk.address).port);
   expect((await page.request.get(page.url())).status()).toBe(401);
-  // In another tab, as a click in the terminal opens it: the first page finds back by the new cookie.
-  const other = await page.context().newPage();
-  await other.goto(desk.address);
-  await other.close();
+  // It has another path, too: the page does not find back by itself.
+  await page.goto(desk.address);
   await allIsWell();
 });
 

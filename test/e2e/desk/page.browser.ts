@@ -281,7 +281,7 @@ it.for([
   const study = await openStudy('test');
   study.update((progress) => lessonEntered(progress, 'trap', new Date()));
   await open({ bypassCSP });
-  const { origin } = new URL(served.desk.address);
+  const own = page.url();
 
   const expectNothingDone = async (): Promise<void> => {
     expect.soft(await page.evaluate('window.hasRun'), 'something has run').toBeUndefined();
@@ -320,7 +320,7 @@ it.for([
         .context()
         .pages()
         .map((one) => one.url()),
-    ).toEqual([`${origin}/`]);
+    ).toEqual([own]);
   };
   const expectAsWritten = (part: string): Promise<void> =>
     until(async () => expect(await page.locator(part).first().textContent()).toContain(plain));

@@ -21,7 +21,7 @@ interface Entrance {
 export const pathOf = (token: string): string => `/${hash(token).toString('hex', 0, 16)}`;
 
 /**
- * Lets in who has the token, and keeps it in a cookie that no script can read and no other site's page can use. A browser is not to be
+ * Lets in who has the token, and keeps it in a cookie that no script can read. A browser is not to be
  * trusted for having the cookie alone: another page may have it ask (Origin), also by a name of its own that leads here (Host).
  */
 export function door(token: string, { scheme, hosts }: Entrance): MiddlewareHandler {
@@ -39,7 +39,8 @@ export function door(token: string, { scheme, hosts }: Entrance): MiddlewareHand
     const given = c.req.query('token');
     if (c.req.path === '/' && given !== undefined && isSame(given, token)) {
       const secure = scheme === 'https';
-      setCookie(c, cookie, token, { httpOnly: true, sameSite: 'Strict', path, secure });
+      // Not Strict: who came by a click on another site's page would be led on without it. Lax lets such a page open ours, and no more.
+      setCookie(c, cookie, token, { httpOnly: true, sameSite: 'Lax', path, secure });
       // Without the token: the address is seen by who looks on, and kept by the browser.
       return c.redirect(path, 303);
     }

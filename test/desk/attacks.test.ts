@@ -16,12 +16,12 @@ const visitor = (headers: Record<string, string> = {}): Visitor =>
 const stop = { method: 'POST', body: '{}' };
 
 describe('the door', () => {
-  it('gives who has the address a cookie that no script reads and no other site uses, and forgets the token', async () => {
+  it('gives who has the address a cookie that no script reads, and forgets the token', async () => {
     const newcomer = visitor({ cookie: '' });
     const { status, headers } = await newcomer.enter();
     expect([status, headers.location]).toEqual([303, `${newcomer.path}/`]);
     expect(headers['set-cookie']).toEqual([
-      `halab-desk=${newcomer.token}; Path=${newcomer.path}/; HttpOnly; SameSite=Strict`,
+      `halab-desk=${newcomer.token}; Path=${newcomer.path}/; HttpOnly; SameSite=Lax`,
     ]);
   });
 

@@ -50,7 +50,7 @@ describe('a desk for other computers', () => {
     const { status, headers } = await newcomer.enter();
     expect(status).toBe(303);
     expect(headers['set-cookie']).toEqual([
-      `halab-desk=${newcomer.token}; Path=${newcomer.path}/; HttpOnly; Secure; SameSite=Strict`,
+      `halab-desk=${newcomer.token}; Path=${newcomer.path}/; HttpOnly; Secure; SameSite=Lax`,
     ]);
     expect(await visitor().ask('/')).toMatchObject({ status: 200 });
     expect(await visitor().do('stop', {})).toEqual({ stopped: false });

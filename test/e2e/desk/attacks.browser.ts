@@ -118,6 +118,17 @@ it('keeps the owner in when a page of another port plants cookies of the same na
   await enter(evil, 'echo "$((6 * 7)) all the same"', '42 all the same');
 });
 
+it("lets in who clicks the right address on another site's page", async () => {
+  const guest = await browser.newPage();
+  await guest.goto((await serveStranger('evil.example')).address);
+  const answered = guest.waitForResponse((one) => one.url().startsWith(own.origin) && one.status() !== 303);
+  await follow(guest, desk.address);
+  expect((await answered).status()).toBe(200);
+  await guest.locator('.picture').waitFor();
+  expect((await guest.reload())?.status()).toBe(200);
+  await guest.close();
+});
+
 // The second is the same site to a browser, which sends the cookie along.
 it.for(['evil.example', '127.0.0.1'])('gives a page of %s nothing', async (name) => {
   const evil = await page.context().newPage();

@@ -74,7 +74,8 @@ export interface DrillView {
   readonly title: string;
   /** "": it has none. */
   readonly text: string;
-  readonly passed: boolean;
+  /** When it has passed last; null: never. */
+  readonly passedAt: string | null;
   /** Of the last one that passed; null: none has, or it measures none. */
   readonly outageSeconds: number | null;
   /** Of that one, as the lesson's record has it; null: it has none. */

@@ -56,7 +56,7 @@ export function lessonView(course: Course, lesson: Lesson, progress: Progress): 
         id: drill.id,
         title: drill.title,
         text: typeable(text.drills[drill.id] ?? ''),
-        passed: Boolean(last),
+        passedAt: last?.passedAt ?? null,
         outageSeconds: last?.outageSeconds ?? null,
         timeline: timelineOf({
           title: drill.title,

@@ -34,7 +34,8 @@ export function App() {
         <a href="#terminals">{text.toTerminals}</a>
       </nav>
       <p class="unseen" role="status">
-        {news}
+        {/* A new element each time: the same words again would be no change, and not be read. */}
+        <span key={news.count}>{news.words}</span>
       </p>
       {desk.link === 'lost' && (
         <p class="lost">
@@ -69,13 +70,14 @@ function useTime(): number {
   return time;
 }
 
-/** The last thing that is worth an interruption, in a sentence. */
-function useNews(desk: Desk): string {
+/** What was last worth an interruption, and how often something was. */
+function useNews(desk: Desk) {
   const before = useRef(desk);
-  const said = useRef('');
+  const said = useRef({ words: '', count: 0 });
   const news = newsIn(before.current, desk);
   before.current = desk;
-  if (news !== null) said.current = newsInWords(news);
+  if (news.length > 0)
+    said.current = { words: news.map(newsInWords).join('. '), count: said.current.count + 1 };
   return said.current;
 }
 

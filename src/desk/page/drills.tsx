@@ -35,6 +35,7 @@ function DrillItem({ lesson, drill, isBusy, isOpen }: DrillsProps & { drill: Dri
   // Several lessons have a drill of one name.
   const name = `${lesson.id}-${drill.id}`;
   const kept = drill.timeline;
+  const hasPassed = drill.passedAt !== null;
   useEffect(() => {
     // The record has changed by another run, in a terminal perhaps, or by a reset: what this page was answered is old.
     if (answer !== null && answer.timeline?.svg !== kept?.svg) forget();
@@ -42,19 +43,19 @@ function DrillItem({ lesson, drill, isBusy, isOpen }: DrillsProps & { drill: Dri
   return (
     <section class="drill">
       <h3>
-        <Sign name={drill.passed ? 'good' : 'open'} />
+        <Sign name={hasPassed ? 'good' : 'open'} />
         <span>{drill.title}</span>
-        {drill.passed && <small>{text.drillPassed(drill.outageSeconds)}</small>}
+        {hasPassed && <small>{text.drillPassed(drill.outageSeconds)}</small>}
       </h3>
       {drill.text !== '' && <Prose markdown={drill.text} />}
       {isOpen && (
         <button
           type="button"
-          class={drill.passed ? '' : 'main'}
+          class={hasPassed ? '' : 'main'}
           disabled={isBusy}
           onClick={() => run({ lesson: lesson.id, drill: drill.id })}
         >
-          {drill.passed ? text.runAgain : text.runDrill}
+          {hasPassed ? text.runAgain : text.runDrill}
         </button>
       )}
       {error !== null && <Trouble error={error} isBusy={isBusy} />}

@@ -7,6 +7,10 @@ export interface Desk {
   readonly now: LabNow | null;
   /** Milliseconds by which this browser's clock is ahead of the one that `now` was told by. */
   readonly ahead: number;
+  /** The lab's time when the page was first told of it. */
+  readonly since: string | null;
+  /** The last drill that has failed since then. */
+  readonly failed: LabNow['lastDrill'];
   readonly course: CourseView | null;
   readonly lessons: Readonly<Record<string, LessonView>>;
   readonly work: WorkView | null;
@@ -25,6 +29,8 @@ export const newDesk: Desk = {
   link: 'opening',
   now: null,
   ahead: 0,
+  since: null,
+  failed: null,
   course: null,
   lessons: {},
   work: null,
@@ -56,8 +62,14 @@ function cutOff(desk: Desk): Desk {
 
 function afterTold(desk: Desk, told: Told, at: number): Desk {
   switch (told.kind) {
-    case 'now':
-      return { ...desk, now: told.now, ahead: at - Date.parse(told.now.at) };
+    case 'now': {
+      const { now } = told;
+      const since = desk.since ?? now.at;
+      // By its time: a new observer reads the lab's events from their start, and tells of old drills again.
+      const isNew = now.lastDrill?.failure != null && now.lastDrill.at > (desk.failed?.at ?? since);
+      const failed = isNew ? now.lastDrill : desk.failed;
+      return { ...desk, now, ahead: at - Date.parse(now.at), since, failed };
+    }
     case 'course': {
       const { course } = told;
       // Who has done a lesson reads its end in peace: the page goes on when it is told to.
@@ -85,35 +97,35 @@ export function knownIn({ now, course, lessons, shown }: Desk): Known | null {
   return now === null || course === null || lesson === undefined ? null : { now, course, lesson };
 }
 
-/** What is worth an interruption to somebody who does not see the page; null: nothing is. */
+/** What is worth an interruption to somebody who does not see the page. */
 export type News =
   | { readonly of: 'task' | 'lesson'; readonly title: string }
   | { readonly of: 'drill'; readonly title: string; readonly passed: boolean }
   | { readonly of: 'apart' | 'lost' | 'back' };
 
-export function newsIn(before: Desk, after: Desk): News | null {
-  if (before.link !== after.link) {
-    if (after.link === 'lost') return { of: 'lost' };
-    if (before.link === 'lost') return { of: 'back' };
-  }
-  if (before.lessons !== after.lessons) return doneIn(before, after);
-  if (before.now === null || after.now === null || before.now === after.now) return null;
-  const { lastDrill, dcs } = after.now;
-  if (dcs.length > 1 && before.now.dcs.length < 2) return { of: 'apart' };
-  const isOver = before.now.drill !== null && after.now.drill === null;
-  return isOver && lastDrill !== null
-    ? { of: 'drill', title: lastDrill.title, passed: lastDrill.failure === null }
-    : null;
-}
-
-function doneIn(before: Desk, after: Desk): News | null {
+/** All of it: a lesson is done in the moment in which its last drill passes. */
+export function newsIn(before: Desk, after: Desk): News[] {
+  const news: News[] = [];
+  if (before.link !== 'lost' && after.link === 'lost') news.push({ of: 'lost' });
+  if (before.link === 'lost' && after.link !== 'lost') news.push({ of: 'back' });
+  if (before.now !== null && before.now.dcs.length < 2 && (after.now?.dcs.length ?? 0) > 1)
+    news.push({ of: 'apart' });
+  if (after.failed !== null && after.failed !== before.failed)
+    news.push({ of: 'drill', title: after.failed.title, passed: false });
   for (const [id, lesson] of Object.entries(after.lessons)) {
     const was = before.lessons[id];
-    if (was === undefined || was === lesson) continue;
-    if (lesson.status === 'done' && was.status !== 'done')
-      return { of: 'lesson', title: lesson.title };
-    const task = lesson.tasks.find(({ done }, index) => done && was.tasks[index]?.done === false);
-    if (task !== undefined) return { of: 'task', title: task.title };
+    if (was !== undefined && was !== lesson) news.push(...doneIn(was, lesson));
   }
-  return null;
+  return news;
+}
+
+/** That a drill has passed is taken from the lesson's record: `lastDrill` has no failure yet while its verdicts are still coming. */
+function doneIn(was: LessonView, lesson: LessonView): News[] {
+  const drills = lesson.drills
+    .filter(({ passedAt }, index) => passedAt !== null && passedAt !== was.drills[index]?.passedAt)
+    .map(({ title }): News => ({ of: 'drill', title, passed: true }));
+  if (lesson.status === 'done' && was.status !== 'done')
+    return [...drills, { of: 'lesson', title: lesson.title }];
+  const task = lesson.tasks.find(({ done }, index) => done && was.tasks[index]?.done === false);
+  return task === undefined ? drills : [...drills, { of: 'task', title: task.title }];
 }

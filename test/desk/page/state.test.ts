@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import {
   afterHappening,
   type Desk,
@@ -68,20 +68,58 @@ it('keeps what was seen when halab is gone, but not that a client is answered or
 
 it('interrupts for what matters, and for nothing else', () => {
   const done = tell(told, { kind: 'lesson', lesson: lesson('one', [true, false]) });
-  expect(newsIn(told, done)).toEqual({ of: 'task', title: 'Task 0' });
+  expect(newsIn(told, done)).toEqual([{ of: 'task', title: 'Task 0' }]);
   const all = tell(done, {
     kind: 'lesson',
     lesson: lesson('one', [true, true], { status: 'done' }),
   });
-  expect(newsIn(done, all)).toEqual({ of: 'lesson', title: 'one' });
-  expect(newsIn(newDesk, told)).toBeNull();
-  const drilled = tell(told, now('failover', 2));
-  expect(newsIn(told, drilled)).toBeNull();
-  expect(newsIn(drilled, tell(drilled, now('failover', 3)))).toEqual({
-    ...{ of: 'drill', title: 'Pull the plug on the active node', passed: true },
-  });
-  expect(newsIn(told, tell(told, now('apart')))).toEqual({ of: 'apart' });
-  expect(newsIn(told, tell(told, now('healthy')))).toBeNull();
+  expect(newsIn(done, all)).toEqual([{ of: 'lesson', title: 'one' }]);
+  expect(newsIn(newDesk, told)).toEqual([]);
+  expect(newsIn(told, tell(told, now('apart')))).toEqual([{ of: 'apart' }]);
+  expect(newsIn(told, tell(told, now('healthy')))).toEqual([]);
   const lost = afterHappening(told, { kind: 'link', link: 'lost' });
-  expect(newsIn(told, lost)).toEqual({ of: 'lost' });
+  expect(newsIn(told, lost)).toEqual([{ of: 'lost' }]);
+});
+
+describe("a drill's result", () => {
+  const title = 'Power cut';
+  const after = (seconds: number): string =>
+    new Date(Date.parse(scene('failover').at) + seconds * 1000).toISOString();
+  const ended = (seconds: number, failure: string | null): Told => {
+    const lastDrill = { drill: 'cut', title, at: after(seconds), seconds: 5, parts: null, failure };
+    return { kind: 'now', now: { ...scene('failover'), lastDrill } };
+  };
+  const recorded = (passedAt: string | null, part: Partial<LessonView> = {}): Told => {
+    const drill = { id: 'cut', title, text: '', passedAt, outageSeconds: null, timeline: null };
+    return { kind: 'lesson', lesson: lesson('one', [true, true], { drills: [drill], ...part }) };
+  };
+  /** As it really goes: the fault is undone seconds before anything is said of the result. */
+  const drill = [now('failover', 2), now('failover')];
+  const heard = (...all: readonly Told[]) => {
+    let desk = tell(told, recorded(null));
+    return all.flatMap((one) => {
+      const before = desk;
+      desk = tell(desk, one);
+      return newsIn(before, desk);
+    });
+  };
+  const passed = { of: 'drill', title, passed: true };
+  const failed = { of: 'drill', title, passed: false };
+
+  it('is told once for each run that passes, beside the end of the lesson', () => {
+    const run = (at: number) => [...drill, ended(at, null), recorded(after(at), { status: 'done' })];
+    expect(heard(...run(60), ended(60, null), ...run(120))).toEqual([
+      ...[passed, { of: 'lesson', title: 'one' }, passed],
+    ]);
+  });
+
+  it('is never "passed" for one that fails, whose outage is told before its verdicts', () => {
+    const run = (at: number) => [...drill, ended(at, null), ended(at, 'late'), ended(at, 'late')];
+    expect(heard(...run(60), ...run(120))).toEqual([failed, failed]);
+  });
+
+  it('is not told of one from before the page, or again by a new observer', () => {
+    expect(heard(ended(-60, 'late'))).toEqual([]);
+    expect(heard(ended(60, 'late'), now('failover'), ended(60, 'late'))).toEqual([failed]);
+  });
 });

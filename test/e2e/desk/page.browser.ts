@@ -237,6 +237,19 @@ it("shows the timeline of the lesson's record: of a drill in a terminal, after a
   await figure.waitFor({ state: 'detached' });
 });
 
+it('tells a screen reader of a drill that passes, and of the same one again', async () => {
+  const study = await openStudy('test');
+  study.update(allTasksDone);
+  await open();
+  const pass = () => study.update((now) => drillPassed(now, 'virtual-ip', 'power-cut', null, new Date()));
+  pass();
+  const said = page.getByRole('status').getByText(`Drill passed: ${result.title}`);
+  const first = await said.elementHandle();
+  pass();
+  await until(async () => expect(await first?.evaluate((one) => one.isConnected)).toBe(false));
+  await said.waitFor({ state: 'attached' });
+});
+
 it('keeps the number that a list begins with, and the side that a column is set to', async () => {
   const markdown = '3. third\n4. fourth\n\n| what | seconds |\n|---|---:|\n| start | 12 |';
   await served.close();

@@ -76,21 +76,24 @@ function AtHand({ lesson, task, checks, isBusy }: AtHandProps) {
       <div class="at-hand">
         <h3>{text.checks}</h3>
         {checks === null ? <p class="aside">{text.notLooked}</p> : <Verdicts verdicts={checks} />}
-        {answer?.passed === false && (
-          <div class="answer">
-            <p>{text.notYet}</p>
-            <Verdicts verdicts={answer.verdicts} />
-            {answer.noticed.map((what) => (
-              <p key={what}>{text.noticed(what)}</p>
-            ))}
-          </div>
-        )}
-        {task.hints.map((markdown, index) => (
-          <section key={markdown} class="hint">
-            <h3>{text.hintTitle(index + 1)}</h3>
-            <Prose markdown={markdown} />
-          </section>
-        ))}
+        {/* There before what comes into it: only then a screen reader reads that. */}
+        <div aria-live="polite">
+          {answer?.passed === false && (
+            <div class="answer">
+              <p>{text.notYet}</p>
+              <Verdicts verdicts={answer.verdicts} />
+              {answer.noticed.map((what) => (
+                <p key={what}>{text.noticed(what)}</p>
+              ))}
+            </div>
+          )}
+          {task.hints.map((markdown, index) => (
+            <section key={markdown} class="hint">
+              <h3>{text.hintTitle(index + 1)}</h3>
+              <Prose markdown={markdown} />
+            </section>
+          ))}
+        </div>
         {error !== null && <Trouble error={error} isBusy={isBusy} />}
         <SolutionText task={task} onShow={show} answer={solution.answer} error={solution.error} />
       </div>

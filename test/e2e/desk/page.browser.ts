@@ -139,6 +139,16 @@ it('shows a check, hints and, when it is really wanted, the solution', async () 
   await take('solution');
 });
 
+it("has a check's refusal and a new hint come into a live region that was there before", async () => {
+  await open();
+  const region = await page.locator('.at-hand [aria-live=polite]').elementHandle();
+  expect(await region?.textContent()).toBe('');
+  await button('Check').click();
+  await until(async () => expect(await region?.textContent()).toContain('Not yet.'));
+  await button('Hint (3 left)').click();
+  await until(async () => expect(await region?.textContent()).toContain('Hint 1'));
+});
+
 it('is used by keys alone, and a terminal can be left', async () => {
   await open();
   await page.keyboard.press('Tab');

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { certificateFor, fingerprintOf } from '../desk/certificate.ts';
 import { addressIn, type Place } from '../desk/place.ts';
 import { openDesk } from '../desk/server.ts';
-import { readLab } from '../lab/lab.ts';
+import { type Lab, readLab } from '../lab/lab.ts';
+import { kindOf } from '../lab/providers/index.ts';
 import { sshShell } from '../lab/ssh.ts';
 import { watcherOf } from '../live/watcher.ts';
 import { openStudy } from '../session/study.ts';
@@ -42,7 +43,7 @@ export async function desk(global: GlobalOptions, options: DeskOptions): Promise
   say(
     at.pem === null
       ? `The lab is in your browser, at an address that is yours alone:\n\n    ${served.address}\n`
-      : toOthers(served.address, fingerprintOf(at.pem)),
+      : toOthers(served.address, fingerprintOf(at.pem), lab),
   );
   say('It is there as long as this runs. Ctrl-C ends it.');
   try {
@@ -74,14 +75,23 @@ async function placeOf({ port = 0, listen }: DeskOptions): Promise<Place> {
 const inTwo = (fingerprint: string): string =>
   `    ${fingerprint.slice(0, 47)}\n    ${fingerprint.slice(48)}`;
 
-const toOthers = (address: string, fingerprint: string): string => `\
+/** What a guest has besides the machines; see SECURITY.md. */
+const besides = (lab: Pick<Lab, 'record'>): string =>
+  kindOf(lab).ownNetwork
+    ? 'Nothing else on this computer is given away.'
+    : `From the machines they reach every network that the provider ${lab.record.provider} allows:
+that may be this computer, your own network and the internet.`;
+
+/** What is said when other computers are let in. */
+export const toOthers = (address: string, fingerprint: string, lab: Pick<Lab, 'record'>): string => `\
 Other computers can open the lab now, at this address:
 
     ${address}
 
 Whoever has it gets root shells on the lab's machines, and can run drills, reset
-the lab and bring it up. Nothing else on this computer is given away. So tell the
-address to nobody whom you would not let sit here.
+the lab and bring it up.
+${besides(lab)}
+So tell the address to nobody whom you would not let sit here.
 
 The browser will warn, since halab has made the certificate itself. Look at the
 certificate, and go on only if it has this SHA-256 fingerprint:

@@ -89,7 +89,7 @@ Other computers can open the lab now, at this address:
     ${address}
 
 Whoever has it gets root shells on the lab's machines, and can run drills, reset
-the lab and bring it up.
+the lab, shut it down and bring it up.
 ${besides(lab)}
 So tell the address to nobody whom you would not let sit here.
 

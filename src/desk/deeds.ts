@@ -35,6 +35,7 @@ const asked = {
   plan: ofLesson,
   reset: z.object({ lesson: z.string(), forget: z.boolean() }),
   up: z.object({}),
+  down: z.object({}),
   stop: z.object({}),
 } satisfies Record<Deed, z.ZodMiniType>;
 
@@ -158,6 +159,10 @@ export class Doer {
     up: async (_, actions) => {
       await this.during('up', text.doing.up, (emit, signal) => actions.bringUp(emit, signal));
       return { up: true };
+    },
+    down: async (_, actions) => {
+      await this.during('down', text.doing.down, (emit, signal) => actions.shutDown(emit, signal));
+      return { down: true };
     },
   };
 

@@ -180,6 +180,8 @@ export interface Deeds {
   };
   /** Brings the machines up, from whatever state they are in. */
   up: { asks: Record<string, never>; answers: { readonly up: true } };
+  /** Shuts the machines down; they keep all that is on them. Once begun it goes to its end. */
+  down: { asks: Record<string, never>; answers: { readonly down: true } };
   stop: { asks: Record<string, never>; answers: { readonly stopped: boolean } };
 }
 

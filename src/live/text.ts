@@ -216,6 +216,10 @@ export const text = {
   cancel: 'Cancel',
   stop: 'Stop',
   up: 'Bring the machines up',
+  down: 'Shut down',
+  askDown: 'Shut the machines down?',
+  askDownWhy: 'They keep all that is on their disks, and you can bring them up again here. What runs in the terminals ends.',
+  downIt: 'Shut them down',
   next: (what: string): string => `Next: ${what}`,
 
   // What the desk is doing
@@ -226,6 +230,7 @@ export const text = {
     begin: (lesson: string): string => `Beginning "${lesson}"`,
     reset: (lesson: string): string => `Back to the start of "${lesson}"`,
     up: 'Bringing the machines up',
+    down: 'Shutting the machines down',
     look: 'Looking at the machines',
   },
 

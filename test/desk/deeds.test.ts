@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Doer } from '../../src/desk/deeds.ts';
+import { actionsOn } from '../../src/commands/lab-actions.ts';
 import { withLock } from '../../src/lab/lock.ts';
 import { openStudy } from '../../src/session/study.ts';
 import { until } from '../patience.ts';
@@ -101,6 +102,22 @@ it('says in words what cannot be done, and what to do', async () => {
   });
   await withLock('test', 'something else', async () => {
     expect(await visitor.do('reset', { lesson, forget: false })).toMatchObject({
+      error: { message: 'Another halab is at work on this lab.' },
+    });
+  });
+});
+
+it("shuts the machines down by the guide's function, and tells of it", async () => {
+  // The real one would ask the hypervisor of this computer.
+  const shutDown = vi.fn(async () => {});
+  const actions = async () => ({ ...actionsOn('test', await openStudy('test')), shutDown });
+  const told: (string | undefined)[] = [];
+  const doer = new Doer({ actions, onWork: (work) => told.push(work?.what) });
+  expect(await doer.do('down', {})).toEqual({ down: true });
+  expect(shutDown).toHaveBeenCalledOnce();
+  expect(told).toEqual(['Shutting the machines down', undefined]);
+  await withLock('test', 'something else', async () => {
+    expect(await visitor.do('down', {})).toMatchObject({
       error: { message: 'Another halab is at work on this lab.' },
     });
   });

@@ -10,6 +10,7 @@ import { Drills } from './drills.tsx';
 import { LessonList } from './lesson-list.tsx';
 import { Prose } from './prose.tsx';
 import { Reset } from './reset.tsx';
+import { ShutDown } from './shut-down.tsx';
 import { TaskItem } from './task.tsx';
 import { BringUp } from './trouble.tsx';
 import { Work } from './work.tsx';
@@ -38,6 +39,7 @@ export function Lesson({ course, lesson, now, work, at, onShow }: LessonProps) {
   }, [id, isListed]);
   const number = course.lessons.findIndex((one) => one.id === id) + 1;
   const isOpen = canBeEntered(status);
+  const areOff = now.machines.every(isDown);
   const current = tasks.find(({ done }) => !done);
   const show = (other: string): void => {
     setListed(false);
@@ -51,9 +53,10 @@ export function Lesson({ course, lesson, now, work, at, onShow }: LessonProps) {
         </button>
         <span>{text.lessonOf(number, course.lessons.length)}</span>
         {isOpen && <Reset lesson={lesson} isBusy={work !== null} />}
+        {!areOff && <ShutDown isBusy={work !== null} />}
       </header>
       {work !== null && <Work work={work} at={at} />}
-      {now.machines.every(isDown) && (
+      {areOff && (
         <div class="note">
           <p>{text.allOff}</p>
           <BringUp isBusy={work !== null} />

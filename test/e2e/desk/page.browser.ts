@@ -182,6 +182,26 @@ it('asks before it brings the machines back', async () => {
   expect(served.memory.asked.filter((one) => /restore/.test(one))).toEqual([]);
 });
 
+it('asks before it shuts the machines down, and then offers to bring them up', async () => {
+  await open();
+  let asked = 0;
+  await page.route('**/do/down', (route) => {
+    asked += 1;
+    play(scenes.dead?.[0] as LabNow);
+    return route.fulfill({ json: { down: true } });
+  });
+  await button('Shut down').click();
+  await page.getByRole('dialog', { name: 'Shut the machines down?' }).waitFor();
+  await take('shut-down');
+  await button('Cancel').click();
+  await page.locator('dialog').waitFor({ state: 'detached' });
+  expect(asked).toBe(0);
+  await button('Shut down').click();
+  await button('Shut them down').click();
+  await button('Bring the machines up').waitFor();
+  expect([asked, await button('Shut down').count()]).toEqual([1, 0]);
+});
+
 const allTasksDone = () =>
   taskDone(progressAt('virtual-ip', 'return'), 'virtual-ip', 'return', '', new Date());
 

@@ -86,7 +86,7 @@ async function openDesk(browser, desk) {
 /** One drill, as both windows show it when the other node has just taken over, and its timeline. */
 async function takeDrill() {
   const watch = start(['watch']);
-  const desk = start(['desk']);
+  const desk = start(['desk', '--no-open']);
   const browser = await chromium.launch({
     executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
   });

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { openerIn, openInBrowser } from '../desk/browser.ts';
 import { certificateFor, fingerprintOf } from '../desk/certificate.ts';
 import { addressIn, type Place } from '../desk/place.ts';
 import { openDesk } from '../desk/server.ts';
@@ -18,6 +19,8 @@ import { actionsOn } from './lab-actions.ts';
 interface DeskOptions {
   readonly port?: number;
   readonly listen?: string;
+  /** false: --no-open. */
+  readonly open?: boolean;
 }
 
 /** Serves the lab in a browser until Ctrl-C: one of this computer, or, where an address is named, of another. */
@@ -42,10 +45,14 @@ export async function desk(global: GlobalOptions, options: DeskOptions): Promise
   });
   say(
     at.pem === null
-      ? `The lab is in your browser, at an address that is yours alone:\n\n    ${served.address}\n`
+      ? `Your browser finds the lab at this address, which is yours alone:\n\n    ${served.address}\n`
       : toOthers(served.address, fingerprintOf(at.pem), lab),
   );
   say('It is there as long as this runs. Ctrl-C ends it.');
+  const { stdout, platform, env } = process;
+  const opener = openerIn({ isTerminal: stdout.isTTY === true, platform, env });
+  if (opener !== null && options.open !== false && options.listen === undefined)
+    openInBrowser(served.address, opener);
   try {
     await watcher.watch(interrupted);
     const work = served.atWork();

@@ -11,5 +11,6 @@ export function define(program: Command, bind: Bind): void {
       '--listen <address>',
       'let other computers in by this address of yours, or ADDRESS:PORT, over HTTPS (default: none)',
     )
+    .option('--no-open', 'only print the address, and open no browser')
     .action(bind(async () => (await import('../desk.ts')).desk));
 }

@@ -1,10 +1,10 @@
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { readLab } from '../../../src/lab/lab.ts';
 import { openBrowser } from './browser.ts';
-import { ofLab, signal, startedBy } from './processes.ts';
+import { ofLab, running, signal, startedBy } from './processes.ts';
 import {
   halab,
   keptAs,
@@ -220,4 +220,23 @@ it('asleep for a minute: goes on by itself', async () => {
   await shows(/^node2: on, standby/m);
   await type('node1', 'sudo crm_standby --node node2 --delete');
   await allIsWell();
+});
+
+// The last, since it ends the desk.
+it('Ctrl-C: the desk exits with 130, and leaves no process and no socket', async () => {
+  const started = startedBy(desk.pid).map(({ pid }) => pid);
+  const ofDesk = (): string[] =>
+    running()
+      .filter(({ pid, environment }) => started.includes(pid) || environment.includes(desk.mark))
+      .map(({ words }) => words)
+      // The connections that halab keeps for its next command; and what has ended, and waits to be buried, has no words.
+      .filter((words) => words !== '' && !words.includes('[mux]'));
+  const sockets = (): string[] => readdirSync(runFolder).filter((name) => /^watch-/.test(name));
+  // So that it is not for nothing that none is found.
+  expect(ofDesk().join('\n')).toContain(' -tt ');
+  expect(sockets()).not.toEqual([]);
+  expect(await desk.end()).toBe(130);
+  expect(sockets()).toEqual([]);
+  await vi.waitFor(() => expect(ofDesk()).toEqual([]), 30_000);
+  await shows(/halab desk has ended/);
 });

@@ -8,7 +8,7 @@ export interface Running {
 }
 
 /** All processes that can be looked into, as Linux tells of them. */
-function running(): Running[] {
+export function running(): Running[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
     .flatMap((name) => {

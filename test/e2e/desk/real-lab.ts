@@ -1,4 +1,5 @@
 import { execFile, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -37,22 +38,27 @@ export async function leaveLab(): Promise<void> {
 export interface Served {
   readonly address: string;
   readonly pid: number;
-  /** Ends it, as Ctrl-C does unless another signal is named. */
-  end(signal?: NodeJS.Signals): Promise<void>;
+  /** Stands in the environment of all that it starts, also of what has lost its parent. */
+  readonly mark: string;
+  /** Ends it, as Ctrl-C does unless another signal is named. @returns its exit code; null: the signal has killed it. */
+  end(signal?: NodeJS.Signals): Promise<number | null>;
 }
 
 /** Starts `halab desk`. */
 export async function serve(...words: string[]): Promise<Served> {
+  const mark = randomUUID();
   const desk = spawn(process.execPath, [main, 'desk', '--lab', lab, ...words], {
     stdio: ['ignore', 'pipe', 'inherit'],
+    env: { ...process.env, DESK_MARK: mark },
   });
-  const ended = new Promise<void>((resolve) => desk.once('exit', () => resolve()));
+  const ended = new Promise<number | null>((resolve) => desk.once('exit', resolve));
   for await (const line of createInterface({ input: desk.stdout })) {
     const address = /http:\S+/.exec(line)?.[0];
     if (address !== undefined)
       return {
         address,
         pid: desk.pid as number,
+        mark,
         end: (signal = 'SIGINT') => {
           desk.kill(signal);
           return ended;

@@ -90,7 +90,11 @@ const besides = (lab: Pick<Lab, 'record'>): string =>
 that may be this computer, your own network and the internet.`;
 
 /** What is said when other computers are let in. */
-export const toOthers = (address: string, fingerprint: string, lab: Pick<Lab, 'record'>): string => `\
+export const toOthers = (
+  address: string,
+  fingerprint: string,
+  lab: Pick<Lab, 'record'>,
+): string => `\
 Other computers can open the lab now, at this address:
 
     ${address}

@@ -218,7 +218,8 @@ export const text = {
   up: 'Bring the machines up',
   down: 'Shut down',
   askDown: 'Shut the machines down?',
-  askDownWhy: 'They keep all that is on their disks, and you can bring them up again here. What runs in the terminals ends.',
+  askDownWhy:
+    'They keep all that is on their disks, and you can bring them up again here. What runs in the terminals ends.',
   downIt: 'Shut them down',
   next: (what: string): string => `Next: ${what}`,
 

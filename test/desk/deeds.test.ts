@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { Doer } from '../../src/desk/deeds.ts';
 import { actionsOn } from '../../src/commands/lab-actions.ts';
+import { Doer } from '../../src/desk/deeds.ts';
 import { withLock } from '../../src/lab/lock.ts';
 import { openStudy } from '../../src/session/study.ts';
 import { until } from '../patience.ts';

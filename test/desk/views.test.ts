@@ -29,5 +29,9 @@ it("draws the same timeline from the lesson's record, and none from that of an o
   const progress = drillPassed(emptyProgress(), lesson.id, drill.id, outage, new Date());
   expect(viewOf(progress)?.timeline).toEqual(timelineOf({ title: drill.title, outage }));
   delete progress.lessons[lesson.id]?.drills[drill.id]?.timeline;
-  expect(viewOf(progress)).toMatchObject({ passedAt: expect.any(String), outageSeconds: 4.6, timeline: null });
+  expect(viewOf(progress)).toMatchObject({
+    passedAt: expect.any(String),
+    outageSeconds: 4.6,
+    timeline: null,
+  });
 });

@@ -83,10 +83,17 @@ it('interrupts for what matters, and for nothing else', () => {
 
 describe("a drill's result", () => {
   const title = 'Power cut';
-  const after = (seconds: number): string =>
+  const timeAt = (seconds: number): string =>
     new Date(Date.parse(scene('failover').at) + seconds * 1000).toISOString();
   const ended = (seconds: number, failure: string | null): Told => {
-    const lastDrill = { drill: 'cut', title, at: after(seconds), seconds: 5, parts: null, failure };
+    const lastDrill = {
+      drill: 'cut',
+      title,
+      at: timeAt(seconds),
+      seconds: 5,
+      parts: null,
+      failure,
+    };
     return { kind: 'now', now: { ...scene('failover'), lastDrill } };
   };
   const recorded = (passedAt: string | null, part: Partial<LessonView> = {}): Told => {
@@ -107,7 +114,11 @@ describe("a drill's result", () => {
   const failed = { of: 'drill', title, passed: false };
 
   it('is told once for each run that passes, beside the end of the lesson', () => {
-    const run = (at: number) => [...drill, ended(at, null), recorded(after(at), { status: 'done' })];
+    const run = (at: number) => [
+      ...drill,
+      ended(at, null),
+      recorded(timeAt(at), { status: 'done' }),
+    ];
     expect(heard(...run(60), ended(60, null), ...run(120))).toEqual([
       ...[passed, { of: 'lesson', title: 'one' }, passed],
     ]);

@@ -88,7 +88,9 @@ async function serveStranger(name: string) {
 /** Clicks a link that has no `rel`. */
 async function follow(on: Page, href: string, target = ''): Promise<void> {
   const link = JSON.stringify({ href, target, text: 'A link' });
-  await on.evaluate(`document.querySelector('main, body:not(:has(main))').append(Object.assign(document.createElement('a'), ${link}))`);
+  await on.evaluate(
+    `document.querySelector('main, body:not(:has(main))').append(Object.assign(document.createElement('a'), ${link}))`,
+  );
   await on.getByRole('link', { name: 'A link' }).click();
 }
 
@@ -121,7 +123,9 @@ it('keeps the owner in when a page of another port plants cookies of the same na
 it("lets in who clicks the right address on another site's page", async () => {
   const guest = await browser.newPage();
   await guest.goto((await serveStranger('evil.example')).address);
-  const answered = guest.waitForResponse((one) => one.url().startsWith(own.origin) && one.status() !== 303);
+  const answered = guest.waitForResponse(
+    (one) => one.url().startsWith(own.origin) && one.status() !== 303,
+  );
   await follow(guest, desk.address);
   expect((await answered).status()).toBe(200);
   await guest.locator('.picture').waitFor();

@@ -31,7 +31,11 @@ beforeEach(() => {
   called = join(programs, 'called');
   for (const name of ['vagrant', 'virsh', 'unshare', 'ssh']) putProgram(programs, name, 'exit 1');
   // It fails, too, which is no matter to the desk.
-  putProgram(programs, 'xdg-open', `printf %s "$*" > ${called}.new; mv ${called}.new ${called}; exit 3`);
+  putProgram(
+    programs,
+    'xdg-open',
+    `printf %s "$*" > ${called}.new; mv ${called}.new ${called}; exit 3`,
+  );
 });
 afterEach(() => {
   memory.remove();

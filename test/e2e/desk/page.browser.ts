@@ -271,7 +271,8 @@ it('tells a screen reader of a drill that passes, and of the same one again', as
   const study = await openStudy('test');
   study.update(allTasksDone);
   await open();
-  const pass = () => study.update((now) => drillPassed(now, 'virtual-ip', 'power-cut', null, new Date()));
+  const pass = () =>
+    study.update((now) => drillPassed(now, 'virtual-ip', 'power-cut', null, new Date()));
   pass();
   const said = page.getByRole('status').getByText(`Drill passed: ${result.title}`);
   const first = await said.elementHandle();

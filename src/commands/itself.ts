@@ -24,12 +24,19 @@ export function runBeside(lab: string, words: readonly string[]): Beside {
     detached: true,
   });
   let said = '';
+  // Without a file to be had there is none, and an error follows.
   for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding('utf8').on('data', (text: string) => {
+    stream?.setEncoding('utf8').on('data', (text: string) => {
       said += text;
     });
   return {
-    ended: once(child, 'close').then(([exitCode]) => ({ isFine: exitCode === 0, said })),
+    ended: once(child, 'close').then(
+      ([exitCode]) => ({ isFine: exitCode === 0, said }),
+      (error: Error) => ({
+        isFine: false,
+        said: `halab ${words.join(' ')} could not be started: ${error.message}\n`,
+      }),
+    ),
     stop: () => void child.kill('SIGINT'),
   };
 }

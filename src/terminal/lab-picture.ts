@@ -36,7 +36,9 @@ export function renderLabNow(now: LabNow, style: Style, rows: number): string[] 
   const kept = below.slice(0, Math.max(Math.floor(rows / 3), rows - 1 - above.length));
   const shown = above.slice(0, rows - 1 - kept.length);
   const left = above.length + below.length - rows + 1;
-  return [...shown, `${style.signs.ellipsis} ${left} more lines in a higher terminal`, ...kept];
+  const more = `${style.signs.ellipsis} ${left} more lines in a higher terminal`;
+  // A list of checks that is cut off must not look whole.
+  return kept.length < below.length ? [...shown, ...kept, more] : [...shown, more, ...kept];
 }
 
 const joined = (parts: readonly string[][], between: readonly string[]): string[] =>

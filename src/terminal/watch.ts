@@ -142,6 +142,7 @@ export class LabWindow {
 
   /** A drill is there to be watched: the picture has its steps, and how it has ended. Why it did not pass takes more room. */
   private async runDrill(): Promise<void> {
+    this.held = null;
     this.drill = this.options.runBeside(['drill']);
     const { isFine, said } = await this.drill.ended;
     this.drill = null;

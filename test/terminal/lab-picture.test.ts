@@ -131,6 +131,16 @@ it('keeps the client and the task in sight beside any number of resources', () =
   expect(lines.join('\n')).toMatch(/ip0.*more lines in a higher terminal.*answers\nTask \d/s);
 });
 
+it('says at their end that checks are left out', () => {
+  const lines = renderLabNow(
+    scenes['crowded-after-a-drill'] as LabNow,
+    makeStyle({ width: 79 }),
+    14,
+  );
+  expect(lines).toHaveLength(14);
+  expect(lines.at(-1)).toMatch(/more lines in a higher terminal/);
+});
+
 it('breaks no line where the commands name a lab', () => {
   nameLab('a-lab-whose-name-is-rather-long');
   for (const now of Object.values(scenes))

@@ -37,6 +37,9 @@ const isDrilled = (): boolean => existsSync(join(folder, 'scene.drilled'));
 async function beginDrill(): Promise<void> {
   open();
   await shows(/vip +• Started/);
+  // A pause ends with it.
+  person.type('p');
+  await shows('Paused');
   person.type('d');
   await shows('y: yes');
   person.type('y');

@@ -13,9 +13,12 @@ export function Work({ work, at }: { work: WorkView; at: number }) {
       <header>
         <strong>{work.what}</strong>
         <time>{clock((at - Date.parse(work.since)) / 1000)}</time>
-        <button type="button" onClick={() => ask('stop', {})}>
-          {text.stop}
-        </button>
+        {/* Machines that shut down cannot be held back. */}
+        {work.deed !== 'down' && (
+          <button type="button" onClick={() => ask('stop', {})}>
+            {text.stop}
+          </button>
+        )}
       </header>
       <ul>
         {work.steps.slice(-5).map(({ step, title, text: how, state }) => (

@@ -238,5 +238,5 @@ it('Ctrl-C: the desk exits with 130, and leaves no process and no socket', async
   expect(await desk.end()).toBe(130);
   expect(sockets()).toEqual([]);
   await vi.waitFor(() => expect(ofDesk()).toEqual([]), 30_000);
-  await shows(/halab desk has ended/);
+  await shows(/halab desk has ended\. Start/);
 });

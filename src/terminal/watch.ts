@@ -113,8 +113,8 @@ export class LabWindow {
   }
 
   private readonly keys: Answers = {
-    c: () => this.run(['check', '--now']),
-    h: () => this.run(['hint']),
+    c: () => this.lendTo(['check', '--now']),
+    h: () => this.lendTo(['hint']),
     d: () => {
       if (this.drill !== null) return;
       const text = 'Break something now, as the next drill has it? y: yes';
@@ -124,7 +124,7 @@ export class LabWindow {
       const names = this.options.now().machines.map(({ name }) => name);
       // From its end, in the machine's pager.
       const log = (name: string) => () =>
-        this.run(['shell', name, '--', 'sudo', 'journalctl', '--boot', '--pager-end']);
+        this.lendTo(['shell', name, '--', 'sudo', 'journalctl', '--boot', '--pager-end']);
       this.asked = {
         text: `Whose log? ${names.map((name, at) => `${at + 1}: ${name}`).join(', ')}`,
         answers: Object.fromEntries(names.map((name, at) => [at + 1, log(name)])),
@@ -136,7 +136,7 @@ export class LabWindow {
     q: () => this.leave(),
   };
 
-  private run(words: readonly string[]): void {
+  private lendTo(words: readonly string[]): void {
     void this.terminal.lend(() => this.options.run(words), anyKey);
   }
 

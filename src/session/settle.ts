@@ -107,8 +107,7 @@ export async function settle(options: SettleOptions): Promise<SettleResult> {
     const state = await options.observe({
       checks: [...checks, ...also],
       patient,
-      // Who does not wait wants a quick answer.
-      brief: expected !== undefined || within === 0,
+      brief: expected !== undefined,
     });
     const took = clock.now() - began;
     const look = lookAt(state, before, options);

@@ -77,19 +77,6 @@ describe('settle', () => {
     expect(await refused.result).toMatchObject({ passed: true });
   });
 
-  it.each([
-    [0, true],
-    [30, false],
-  ])('with %i s to wait, looks briefly: %s', async (within, isBrief) => {
-    const asked = new Set<boolean>();
-    const observe: SettleOptions['observe'] = async ({ brief }) => {
-      asked.add(brief);
-      return onNode1;
-    };
-    await see([], { within, observe }).result;
-    expect([...asked]).toEqual([isBrief]);
-  });
-
   it('asks the machines also for what others want to know, and judges by its own checks alone', async () => {
     const other = checkSchema.parse({
       answer: { what: 'a page', run: 'cat /page', on: 'all', says: 'page' },

@@ -50,31 +50,31 @@ export async function watch({ lab, say }) {
       await next;
     }
   };
-  const both = async (window) => {
-    const atRest = await percentBusy(() => sleep(changes * apart * 1000));
-    const atFirst = await percentBusy(() => change(changes, apart, window));
-    // These spend what was saved up for looks (src/live/pace.ts); the window says so.
-    if (window !== null) await Promise.all([change(30, 2), window.shows(/again in \d+ s/)]);
-    return {
-      'at rest': atRest,
-      [`in the first ${changes * apart} s with a change every ${apart} s`]: atFirst,
-      'when that goes on':
-        window === null ? atFirst : await percentBusy(() => change(changes, apart)),
-    };
-  };
-  const without = await both(null);
+  const atRest = () => percentBusy(() => sleep(30_000));
+  const changing = (window) => percentBusy(() => change(changes, apart, window));
+  // Each figure stands next to the one that it is compared with: this computer's mood changes within minutes.
+  const unwatched = { changing: await changing(), atRest: await atRest() };
   const window = start(['--lab', lab, 'watch']);
-  const watched = await window
-    .shows(/^Pacemaker .*online/m)
-    .then(() => both(window))
-    .finally(() => window.program.kill());
+  const watched = {};
+  try {
+    await window.shows(/^Pacemaker .*online/m);
+    watched.atRest = await atRest();
+    watched.atFirst = await changing(window);
+    // These spend what is left of the savings for looks (src/live/pace.ts); the window says so.
+    await Promise.all([change(10, 2), window.shows(/again in \d+ s/)]);
+    watched.later = await changing();
+  } finally {
+    window.program.kill();
+  }
   const inWords = (figures, unit) => figures.map((one) => `${one.toFixed(1)} ${unit}`).join(', ');
-  const costs = Object.entries(watched).map(([when, busy]) => {
-    say(`${when} the nodes work ${inWords(busy, '%')}; unwatched ${inWords(without[when], '%')}`);
-    return busy.map((percent, node) => percent - without[when][node]);
-  });
+  const cost = (when, busy, without) => {
+    say(`${when} the nodes work ${inWords(busy, '%')}; unwatched ${inWords(without, '%')}`);
+    return Math.max(...busy.map((percent, node) => percent - without[node]));
+  };
+  cost('at rest', watched.atRest, unwatched.atRest);
+  cost(`in the first minute with a change every ${apart} s`, watched.atFirst, unwatched.changing);
   say(
     `a change is on the screen after ${inWords(delays, 's')}: median ${median(delays).toFixed(1)} s`,
   );
-  return Math.max(...costs.at(-1)) / allowed;
+  return cost('when that goes on', watched.later, await changing()) / allowed;
 }

@@ -30,9 +30,13 @@ export function Lesson({ course, lesson, now, work, at, onShow }: LessonProps) {
   const [isListed, setListed] = useState(false);
   const top = useRef<HTMLElement>(null);
   const { id, title, minutes, status, tasks } = lesson;
+  const isUnderWay = tasks.some(({ done }) => done);
+  useEffect(() => {
+    // Back at a lesson's start, one reads from its top.
+    if (!isUnderWay) top.current?.scrollTo(0, 0);
+  }, [isUnderWay]);
   useEffect(() => {
     // Who comes back goes on where they were.
-    const isUnderWay = tasks.some(({ done }) => done);
     const place = top.current?.querySelector<HTMLElement>('.tasks > .current');
     const head = top.current?.querySelector('header')?.clientHeight ?? 0;
     top.current?.scrollTo(0, isUnderWay && place != null ? place.offsetTop - head : 0);

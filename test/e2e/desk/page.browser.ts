@@ -431,3 +431,13 @@ it('says that the desk has gone, and keeps what it showed', async () => {
   await take('lost');
   expect(await page.locator('.picture').count()).toBe(1);
 });
+
+it('shows a lesson from its top again when it is back at its start', async () => {
+  const study = await openStudy('test');
+  study.update(() => progressAt('virtual-ip', 'return'));
+  await open();
+  const scrolled = () => page.evaluate<number>("document.querySelector('#lesson').scrollTop");
+  await expect.poll(scrolled, { timeout: 20_000 }).toBeGreaterThan(0);
+  study.update(() => progressAt('virtual-ip', 'vip'));
+  await expect.poll(scrolled, { timeout: 20_000 }).toBe(0);
+});

@@ -618,6 +618,26 @@ ran:
     notes: >-
       amd64: 39 of 39. arm64, with --box: the first two lessons, and virtual-ip with both drills 20 of 20 at the third try. The first was
       starved of processor time; the second found a fault in how a drill's measurement ends, which is mended.
+  - host: Debian 12
+    as: a computer without systemd, 2 cores
+    versions: { node: 20.20.2, libvirt: 9.0.0, qemu: "7.2", vagrant: 2.3.4 }
+    accelerator: emulation
+    user: root
+    what: the desk in Chromium, through the third lesson by clicks and by keys, and through six faults and Ctrl-C
+    command: npm run e2e:desk -- lesson faults
+    date: 2026-12-26
+    result: passed
+    notes: 14 of 14, and 7 of 7.
+  - host: Debian 12
+    as: a computer without systemd, 2 cores
+    versions: { node: 20.20.2, libvirt: 9.0.0, qemu: "7.2", vagrant: 2.3.4 }
+    accelerator: emulation
+    user: root
+    what: each thing that a check reads, changed and looked at at once
+    command: npm run e2e:changes
+    date: 2026-12-26
+    result: passed
+    notes: 120 of 120.
 
 not-run:
   - host: KVM, on any distribution

@@ -25,13 +25,13 @@ const layouts: readonly (readonly [Length, readonly string[]])[] = [
 
 /** The lab as lines, at most so many, none wider than the style says. What does not fit is said shorter, then closer. */
 export function renderLabNow(now: LabNow, style: Style, rows: number): string[] {
+  const cluster = clusterParts(now, style);
   for (const [length, between] of layouts) {
-    const parts = [...clusterParts(now, style), ...learnerParts(now, style, length)];
-    const lines = joined(parts, between);
+    const lines = joined([...cluster, ...learnerParts(now, style, length)], between);
     if (lines.length <= rows) return lines;
   }
   // Resources may be any number: they are not to push out the client and the task.
-  const above = clusterParts(now, style).flat();
+  const above = cluster.flat();
   const below = learnerParts(now, style, 'least').flat();
   const kept = below.slice(0, Math.max(Math.floor(rows / 3), rows - 1 - above.length));
   const shown = above.slice(0, rows - 1 - kept.length);

@@ -680,7 +680,7 @@ not-run:
       With a box from a Linux computer, in QEMU; with an Intel processor in VirtualBox or VMware too. `halab doctor` prints what to type.
       The box for Apple silicon and its provider ran on Linux, emulated. Whether QEMU saves and loads machines under macOS's hypervisor
       is not known. On Linux, with the programs that a Mac has and made-up answers of Vagrant, a lab comes up and goes
-      (test/commands/on-a-mac.test.ts).
+      (test/cli/commands/on-a-mac.test.ts).
     why: None was at hand.
   - host: Windows itself
     known: >-

@@ -24,10 +24,10 @@ for (const stream of [process.stdout, process.stderr]) {
 if (process.argv.length === 3 && ['--version', '-V'].includes(process.argv[2] ?? '')) {
   process.stdout.write(`${version}\n`);
 } else if (process.argv[2] === '--complete') {
-  const { complete } = await import('./commands/complete.ts');
+  const { complete } = await import('./cli/commands/complete.ts');
   process.stdout.write(await complete(process.argv.slice(3)));
 } else {
-  const { runCommandLine } = await import('./commands/program.ts');
+  const { runCommandLine } = await import('./cli/commands/program.ts');
   const exitCode = await runCommandLine(process.argv, version);
   // The one place that sets the exit code. Output that still waits in a pipe must come out first.
   process.exitCode = unwritten ? 3 : exitCode;

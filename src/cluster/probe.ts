@@ -1,5 +1,5 @@
-import { clusterUnits, stacks } from '../stacks/index.ts';
-import { quoted } from '../system/quote.ts';
+import { shellQuote } from '../util/quote.ts';
+import { clusterUnits, stacks } from './stacks/index.ts';
 
 /** The cluster's own units, whose state every observation tells; those of services are asked for with a course (ObserveOptions.units). */
 export const standardUnits: readonly string[] = [
@@ -207,7 +207,7 @@ export function probeScript(
     isOn ? name : '',
   );
   const words = [token, each, all, now, ...flags, units.length, ...units, ...commands].map((word) =>
-    quoted(String(word)),
+    shellQuote(String(word)),
   );
   // bash must have read the script to its end before a command can read from standard input.
   return `${script}\nobserve ${words.join(' ')} </dev/null\n`;

@@ -1,16 +1,16 @@
-import { readHeartbeat } from '../stacks/heartbeat/parse.ts';
-import { parseCib } from '../stacks/pacemaker/parse/cib.ts';
-import { parseQuorum } from '../stacks/pacemaker/parse/corosync.ts';
-import { parseCorosyncConf } from '../stacks/pacemaker/parse/corosync-conf.ts';
-import { parseFencings } from '../stacks/pacemaker/parse/fencing.ts';
-import { parseControllerState, parseCrmMon } from '../stacks/pacemaker/parse/pacemaker.ts';
-import type { PacemakerStatus } from '../stacks/pacemaker/state.ts';
-import { excerpt } from '../system/excerpt.ts';
+import { excerpt } from '../util/excerpt.ts';
 import type { RawAnswer, RawObservation } from './collect.ts';
 import { parseDrbdJson, parseDrbdText } from './parse/drbd.ts';
 import { parseDevices, parseExports, parseHosts, parseMounts } from './parse/host.ts';
 import { parseUnits } from './parse/units.ts';
 import { readSections, type Section } from './probe.ts';
+import { readHeartbeat } from './stacks/heartbeat/parse.ts';
+import { parseCib } from './stacks/pacemaker/parse/cib.ts';
+import { parseQuorum } from './stacks/pacemaker/parse/corosync.ts';
+import { parseCorosyncConf } from './stacks/pacemaker/parse/corosync-conf.ts';
+import { parseFencings } from './stacks/pacemaker/parse/fencing.ts';
+import { parseControllerState, parseCrmMon } from './stacks/pacemaker/parse/pacemaker.ts';
+import type { PacemakerStatus } from './stacks/pacemaker/state.ts';
 import type { Answer, ClusterState, MachineState, Problem, ReachableMachine } from './state.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { membersFor, stacks } from '../stacks/index.ts';
+import { membersFor, stacks } from './stacks/index.ts';
 import type { ClusterState, ReachableMachine } from './state.ts';
 
 /** Whether all machines answer and the cluster is at rest: what is judged by this state now is so a moment later too. */

@@ -1,5 +1,5 @@
 import type { Switching } from '../lab/providers/provider.ts';
-import type { StackNode } from '../stacks/stack.ts';
+import type { StackNode } from './stacks/stack.ts';
 
 /**
  * What was seen on the machines of a lab at one moment. Plain, immutable data: `observe` makes it,

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { membersFor } from '../stacks/index.ts';
+import { membersFor } from './stacks/index.ts';
 import type { ClusterState, ReachableMachine } from './state.ts';
 
 /** What held together in a lab at one moment: who answered, which nodes were online, what DRBD was connected to. */

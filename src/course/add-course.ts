@@ -8,11 +8,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { imaginaryLab, labExists, labNames, readLab } from '../lab/lab.ts';
-import { ExitCode, HalabError, usageError } from '../system/errors.ts';
-import { makeFolder } from '../system/paths.ts';
-import { pasteable } from '../system/quote.ts';
-import { readOrdinaryFile } from '../system/read-file.ts';
+import { createStubLab, labExists, labNames, readLab } from '../lab/lab.ts';
+import { ExitCode, HalabError, usageError } from '../util/errors.ts';
+import { makeDir } from '../util/paths.ts';
+import { formatShellCommand } from '../util/quote.ts';
+import { readOrdinaryFile } from '../util/read-file.ts';
 import { packed, unpacked } from './archive.ts';
 import { addedCoursesFolder, builtInCourses, courseFolder } from './courses.ts';
 import { loadCourse } from './load.ts';
@@ -37,14 +37,14 @@ export async function addCourse(source: string): Promise<string> {
       `halab has a course "${name}" of its own.`,
       'Give the folder of the new one another name.',
     );
-  makeFolder(addedCoursesFolder());
+  makeDir(addedCoursesFolder());
   // Beside its place, so that it comes there whole or not at all.
   const begun = mkdtempSync(join(addedCoursesFolder(), '.begun-'));
   try {
     const folder = join(begun, name);
     mkdirSync(folder);
     for (const [path, content] of files) {
-      makeFolder(dirname(join(folder, path)));
+      makeDir(dirname(join(folder, path)));
       writeFileSync(join(folder, path), content, { mode: 0o600 });
     }
     assertSound(folder);
@@ -79,7 +79,7 @@ function archiveIn(file: string): Buffer {
 /** @throws LessonError when a lab of either size could not use the course. */
 function assertSound(folder: string): void {
   for (const machineCount of [3, 2] as const) {
-    const lab = imaginaryLab('any', { machineCount });
+    const lab = createStubLab('any', { machineCount });
     const ids = loadCourse(folder, lab).lessons.map(({ id }) => id);
     loadWords(folder, ids, lab.variables);
   }
@@ -94,7 +94,7 @@ export function removeCourse(name: string): void {
   if (labs.length > 0)
     throw usageError(
       `The course "${name}" is in use: ${labs.map((lab) => `the lab "${lab}"`).join(' and ')} would be left without lessons.`,
-      `Remove ${labs.length === 1 ? 'that lab' : 'those labs'} first: ${labs.map((lab) => pasteable(['halab', '--lab', lab, 'destroy'])).join(', ')}`,
+      `Remove ${labs.length === 1 ? 'that lab' : 'those labs'} first: ${labs.map((lab) => formatShellCommand(['halab', '--lab', lab, 'destroy'])).join(', ')}`,
     );
   rmSync(folder, { recursive: true });
 }

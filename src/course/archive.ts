@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { create, Parser, type ReadEntry } from 'tar';
-import { usageError } from '../system/errors.ts';
+import { usageError } from '../util/errors.ts';
 import { isCourseName } from './courses.ts';
 
 // A course as one file: a tar, compressed by gzip, with one folder that has the course's name. Whoever made it is not

@@ -1,18 +1,18 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { usualCourse } from '../lab/layout.ts';
-import { usageError } from '../system/errors.ts';
-import { halabHome, lessonsFolder } from '../system/paths.ts';
+import { defaultCourse } from '../lab/layout.ts';
+import { usageError } from '../util/errors.ts';
+import { getHalabHome, lessonsDir } from '../util/paths.ts';
 import { noSuch } from './suggest.ts';
 
 /** The courses that halab comes with, the usual one first: each is a folder under lessons/. */
 export const builtInCourses = (): string[] => [
-  usualCourse,
-  ...coursesIn(lessonsFolder).filter((name) => name !== usualCourse),
+  defaultCourse,
+  ...coursesIn(lessonsDir).filter((name) => name !== defaultCourse),
 ];
 
 /** Where copies of the courses from elsewhere lie: the folder or file from which one came may go. */
-export const addedCoursesFolder = (): string => join(halabHome(), 'courses');
+export const addedCoursesFolder = (): string => join(getHalabHome(), 'courses');
 
 /** The names of all courses that a lab can be for: those that halab comes with, then those that were added. */
 export const courseNames = (): string[] => [
@@ -32,7 +32,7 @@ function coursesIn(folder: string): string[] {
 
 /** The folder of a course. @throws HalabError (exit 2) when there is none of that name. */
 export function courseFolder(name: string): string {
-  if (builtInCourses().includes(name)) return join(lessonsFolder, name);
+  if (builtInCourses().includes(name)) return join(lessonsDir, name);
   if (coursesIn(addedCoursesFolder()).includes(name)) return join(addedCoursesFolder(), name);
   throw usageError(
     noSuch(`There is no course "${name}"`, name, courseNames()),

@@ -1,6 +1,6 @@
-import type { CheckSpec } from '../checks/index.ts';
-import { namesOf } from '../checks/select.ts';
 import type { Machine } from '../lab/machine.ts';
+import type { CheckSpec } from './checks/index.ts';
+import { namesOf } from './checks/select.ts';
 import { activeNode } from './fill.ts';
 import type { Drill, Fault, Lesson, LessonFile, OutageSpec, SolutionStep, Task } from './lesson.ts';
 

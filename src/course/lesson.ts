@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { canTakeAway } from '../agents/index.ts';
-import { activeSchema, type CheckSpec, checkSchema, selectorSchema } from '../checks/index.ts';
-import { machineNames, placesSchema } from '../checks/places.ts';
-import { type FaultName, faultKind, faultNames, parameterNames } from '../faults/kinds/index.ts';
 import { machineMemory } from '../lab/layout.ts';
+import { canTakeAway } from './agents/index.ts';
+import { activeSchema, type CheckSpec, checkSchema, selectorSchema } from './checks/index.ts';
+import { machineNames, placesSchema } from './checks/places.ts';
+import { type FaultName, faultKind, faultNames, parameterNames } from './faults/kinds/index.ts';
 import { activeNode } from './fill.ts';
 import type { Flavour } from './flavours.ts';
 

@@ -1,12 +1,12 @@
 import { basename, join, resolve } from 'node:path';
 import * as z from 'zod';
-import { checkSchema, selectorSchema } from '../checks/index.ts';
-import { placesSchema } from '../checks/places.ts';
-import { type LabLayout, machinesOf, usualLayout, variablesOf } from '../lab/layout.ts';
+import { defaultLayout, type LabLayout, machinesOf, variablesOf } from '../lab/layout.ts';
 import type { Machine } from '../lab/machine.ts';
 import type { LabVariables } from '../lab/variables.ts';
-import { usageError } from '../system/errors.ts';
-import { lessonsFolder, packageVersion } from '../system/paths.ts';
+import { usageError } from '../util/errors.ts';
+import { lessonsDir, packageVersion } from '../util/paths.ts';
+import { checkSchema, selectorSchema } from './checks/index.ts';
+import { placesSchema } from './checks/places.ts';
 import { fill } from './fill.ts';
 import { lessonFrom } from './for-lab.ts';
 import {
@@ -108,7 +108,7 @@ export const lessonJsonSchema = (): unknown =>
 
 /** A lab in which lessons are judged on paper. */
 function paperLab(machineCount: LabLayout['machineCount']): LabOfCourse {
-  const layout = { ...usualLayout, machineCount };
+  const layout = { ...defaultLayout, machineCount };
   return { machines: machinesOf(layout), variables: variablesOf(layout) };
 }
 
@@ -120,9 +120,7 @@ type FoldersOfLessons = ReadonlyMap<string, string>;
 
 /** "COURSE/LESSON" is a lesson of a course that halab comes with, which two courses share. */
 const placeOf = (folder: string, listed: string): readonly [id: string, folder: string] =>
-  listed.includes('/')
-    ? [idOf(listed), join(lessonsFolder, listed)]
-    : [listed, join(folder, listed)];
+  listed.includes('/') ? [idOf(listed), join(lessonsDir, listed)] : [listed, join(folder, listed)];
 
 function readCourse(
   folder: string,

@@ -1,5 +1,5 @@
-import { type CheckSpec, kindOf } from '../checks/index.ts';
 import { machineMemory } from '../lab/layout.ts';
+import { type CheckSpec, kindOf } from './checks/index.ts';
 import { forMachines } from './for-lab.ts';
 import type { Lesson, LessonFile } from './lesson.ts';
 import { withoutCommands } from './printed.ts';

@@ -1,9 +1,9 @@
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { isSeq, parseDocument } from 'yaml';
-import { HalabError, usageError } from '../system/errors.ts';
-import { lessonsFolder, makeFolder, packageRoot, packageVersion } from '../system/paths.ts';
-import { pasteable } from '../system/quote.ts';
+import { HalabError, usageError } from '../util/errors.ts';
+import { lessonsDir, makeDir, packageRoot, packageVersion } from '../util/paths.ts';
+import { formatShellCommand } from '../util/quote.ts';
 import { isCourseName } from './courses.ts';
 import { idOf } from './lesson.ts';
 import { type LessonProblem, problemLine, reporterFor } from './problem.ts';
@@ -23,8 +23,8 @@ export function newCourse(folder: string): void {
     );
   if (existsSync(join(folder, 'course.yaml'))) throw usageError(`${folder} has a course already.`);
   assertNotInstalled(folder);
-  makeFolder(resolve(folder), 0o777);
-  copyFileSync(join(lessonsFolder, 'lesson.schema.json'), join(folder, 'lesson.schema.json'));
+  makeDir(resolve(folder), 0o777);
+  copyFileSync(join(lessonsDir, 'lesson.schema.json'), join(folder, 'lesson.schema.json'));
   writeFileSync(join(folder, 'course.yaml'), courseYaml());
   writeFileSync(join(folder, 'words.yaml'), wordsYaml);
 }
@@ -61,7 +61,7 @@ export function newLesson(courseFolder: string, id: string): string {
   const lessons = course.get('lessons');
   if (course.errors.length > 0 || !isSeq(lessons)) {
     throw new HalabError(`${courseFile} has no list of lessons that a new one could join.`, {
-      next: pasteable(['halab', 'lesson', 'lint', courseFolder]),
+      next: formatShellCommand(['halab', 'lesson', 'lint', courseFolder]),
     });
   }
   const names = lessons.items.map((item) => idOf(String(item)));

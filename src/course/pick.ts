@@ -1,5 +1,5 @@
 import { machineMemory } from '../lab/layout.ts';
-import { usageError } from '../system/errors.ts';
+import { usageError } from '../util/errors.ts';
 import type { Course, Drill, Lesson, Task } from './lesson.ts';
 import {
   currentLesson,

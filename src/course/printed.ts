@@ -1,4 +1,4 @@
-import { quoted } from '../system/quote.ts';
+import { shellQuote } from '../util/quote.ts';
 import { type Flavour, flavours } from './flavours.ts';
 
 /**
@@ -223,10 +223,10 @@ function spoken(paragraph: string, on: PrintedPlace): PrintedCommand[] {
 function withOrders(command: string, words: string): string {
   const [, added, operation] = /\badd `([^`]+)` to the line of the (\w+)/.exec(words) ?? [];
   if (!command.startsWith('sudo crm configure edit ') || added === undefined) return command;
-  const editor = `sed --in-place ${quoted(`s/op ${operation} /&${added} /`)}`;
-  const edit = command.replace('sudo', `sudo EDITOR=${quoted(editor)}`);
+  const editor = `sed --in-place ${shellQuote(`s/op ${operation} /&${added} /`)}`;
+  const edit = command.replace('sudo', `sudo EDITOR=${shellQuote(editor)}`);
   // crm opens an editor in a terminal only.
-  return `script --quiet --return --command ${quoted(edit)} /dev/null`;
+  return `script --quiet --return --command ${shellQuote(edit)} /dev/null`;
 }
 
 /** The tools with which nobody can do what a text says, since it has no commands for them. */

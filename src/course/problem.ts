@@ -1,5 +1,5 @@
-import { ExitCode, HalabError } from '../system/errors.ts';
-import { pasteable } from '../system/quote.ts';
+import { ExitCode, HalabError } from '../util/errors.ts';
+import { formatShellCommand } from '../util/quote.ts';
 
 /** Something that is wrong in a lesson's file. Line and column count from 1; both 0 when the whole file is meant. */
 export interface LessonProblem {
@@ -40,7 +40,7 @@ export class LessonError extends HalabError {
     const count = problems.length === 1 ? 'a mistake' : `${problems.length} mistakes`;
     super(`The course in ${folder} has ${count}.`, {
       reason: reasonOf(problems),
-      next: `Mend it, then: ${pasteable(['halab', 'lesson', 'lint', folder])}`,
+      next: `Mend it, then: ${formatShellCommand(['halab', 'lesson', 'lint', folder])}`,
       exitCode: ExitCode.usage,
     });
     this.name = 'LessonError';

@@ -1,4 +1,4 @@
-import { NotText, readOrdinaryFile, textIn } from '../system/read-file.ts';
+import { NotText, readOrdinaryFile, textIn } from '../util/read-file.ts';
 import type { ReportProblem } from './problem.ts';
 
 /** Ten times what the longest lesson has: more would keep every command waiting. */

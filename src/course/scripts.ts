@@ -1,4 +1,4 @@
-import { quoted } from '../system/quote.ts';
+import { shellQuote } from '../util/quote.ts';
 import { flavours } from './flavours.ts';
 import type { Lesson, SolutionStep } from './lesson.ts';
 import { hasOneWay } from './one-way.ts';
@@ -29,7 +29,7 @@ export function scriptsOf({ start, entry, tasks, drills }: Lesson): Script[] {
       ...commandsIn(hints.at(-1) ?? '').map(({ on, command, input }) => ({
         what: `${id}, last hint`,
         on,
-        run: input === null ? command : `printf %s ${quoted(input)} | ${command}`,
+        run: input === null ? command : `printf %s ${shellQuote(input)} | ${command}`,
       })),
       ...undo.flatMap(({ what, on, run, redo }) => [
         ...scripts(`${id}, undo ${what}`, [{ on, run }]),

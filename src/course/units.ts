@@ -1,6 +1,6 @@
-import { unitsOf as unitsOfAgent } from '../agents/index.ts';
-import { fullUnitName } from '../agents/service.ts';
-import type { CheckSpec } from '../checks/index.ts';
+import { unitsOf as unitsOfAgent } from './agents/index.ts';
+import { fullUnitName } from './agents/service.ts';
+import type { CheckSpec } from './checks/index.ts';
 import type { Course } from './lesson.ts';
 
 /** All checks of a course: of its lessons' starts, tasks and drills. */

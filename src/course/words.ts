@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import type { LabVariables } from '../lab/variables.ts';
-import { lessonsFolder } from '../system/paths.ts';
+import { lessonsDir } from '../util/paths.ts';
 import { lessonFormat } from './lesson.ts';
 import { LessonError, type LessonProblem, type ReportProblem } from './problem.ts';
 import { proseOf } from './prose.ts';
@@ -107,7 +107,7 @@ function sharedWords(
   variables: LabVariables,
   problems: LessonProblem[],
 ): Word[] {
-  const path = join(lessonsFolder, course, 'words.yaml');
+  const path = join(lessonsDir, course, 'words.yaml');
   const { words = [] } = new YamlFile(path, variables, problems, readText).read(wordsSchema) ?? {};
   return words.filter(({ lesson }) => lessons.includes(lesson));
 }

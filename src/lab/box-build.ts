@@ -12,18 +12,18 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { type BuildPlace, buildFolder, buildPlaces } from '../system/build-place.ts';
-import { isRunning } from '../system/command-line.ts';
-import { sumOfFiles } from '../system/disk-use.ts';
-import { ExitCode, HalabError } from '../system/errors.ts';
-import type { Emit } from '../system/events.ts';
-import { assertGoesOn, onAbort } from '../system/interruption.ts';
-import { runLocally } from '../system/local-runner.ts';
-import { readLocale } from '../system/locale.ts';
-import { openLogFile } from '../system/log-file.ts';
-import { unescapeOctal } from '../system/octal.ts';
-import { isOwn, makeOwnFolder } from '../system/own-folder.ts';
-import { boxesFolder, makeFolder, vagrantFolder, vagrantHome } from '../system/paths.ts';
+import { type BuildPlace, buildFolder, buildPlaces } from '../util/build-place.ts';
+import { isRunning } from '../util/command-line.ts';
+import { sumOfFiles } from '../util/disk-use.ts';
+import { ExitCode, HalabError } from '../util/errors.ts';
+import type { Emit } from '../util/events.ts';
+import { assertGoesOn, onAbort } from '../util/interruption.ts';
+import { runLocally } from '../util/local-runner.ts';
+import { readLocale } from '../util/locale.ts';
+import { openLogFile } from '../util/log-file.ts';
+import { unescapeOctal } from '../util/octal.ts';
+import { isOwn, makeOwnFolder } from '../util/own-folder.ts';
+import { getBoxesDir, makeDir, vagrantDir, vagrantHome } from '../util/paths.ts';
 import {
   endMarked,
   isStill,
@@ -33,17 +33,17 @@ import {
   parseMark,
   readMark,
   sendSignal,
-} from '../system/process.ts';
-import { pasteable } from '../system/quote.ts';
-import { textOf } from '../system/read-file.ts';
-import { inStep, type Say } from '../system/step.ts';
+} from '../util/process.ts';
+import { formatShellCommand } from '../util/quote.ts';
+import { textOf } from '../util/read-file.ts';
+import { inStep, type Say } from '../util/step.ts';
 import { type Box, commandFor, isBuilt, takesBaseBox, wantedBox } from './box.ts';
 import { ownArch } from './providers/names.ts';
 
 /** How boxes are built. It takes Linux: elsewhere they come from a computer that has it. */
 
-const buildScript = join(vagrantFolder, 'box', 'build.sh');
-const packScript = join(vagrantFolder, 'disk', 'pack.sh');
+const buildScript = join(vagrantDir, 'box', 'build.sh');
+const packScript = join(vagrantDir, 'disk', 'pack.sh');
 
 /** What a person calls that for which a box is packed. */
 const titles = {
@@ -82,7 +82,7 @@ const makingOf = (box: Box): Making =>
 /** Where it stands how long the last one took here, in seconds. */
 const lastSecondsFile = ({ for: kind, arch }: Box): string =>
   join(
-    boxesFolder(),
+    getBoxesDir(),
     `last-build-seconds${takesBaseBox(kind) ? '' : `-${kind}`}${arch === 'amd64' ? '' : `-${arch}`}`,
   );
 
@@ -103,8 +103,8 @@ export async function buildBox(
     });
   if (!takesBaseBox(box.for)) await buildBox(baseOf(box), emit, { ...options, force: false });
   const work = await freshWorkFolder();
-  const output = join(boxesFolder(), box.hash);
-  makeFolder(output, 0o755);
+  const output = join(getBoxesDir(), box.hash);
+  makeDir(output, 0o755);
   // Of a build that was killed.
   for (const left of readdirSync(output).filter((name) => name.startsWith('.partial.'))) {
     rmSync(join(output, left), { recursive: true });
@@ -263,7 +263,7 @@ async function unmountBelow(folder: string): Promise<void> {
     if (exitCode !== 0)
       throw new HalabError('What a build has left cannot be removed.', {
         reason: stderr.trim(),
-        next: `${pasteable(['umount', place])}, then the same command again`,
+        next: `${formatShellCommand(['umount', place])}, then the same command again`,
       });
   }
 }
@@ -291,7 +291,7 @@ const noPlace = (places: readonly BuildPlace[]): HalabError =>
 /** Removes everything that building left behind, and the boxes; returns the bytes that the boxes took. */
 export async function removeBoxes(): Promise<number> {
   let freed = 0;
-  for (const folder of [boxesFolder(), vagrantHome()]) {
+  for (const folder of [getBoxesDir(), vagrantHome()]) {
     if (!existsSync(folder)) continue;
     freed += sumOfFiles(folder, ({ size }) => size);
     rmSync(folder, { recursive: true, force: true });

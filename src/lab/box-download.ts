@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, rmSync, statSync, writeFileSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { HalabError, usageError } from '../system/errors.ts';
-import { textOf } from '../system/read-file.ts';
-import type { Say } from '../system/step.ts';
+import { HalabError, usageError } from '../util/errors.ts';
+import { textOf } from '../util/read-file.ts';
+import type { Say } from '../util/step.ts';
 
 /** What went wrong between this computer and the other one: worth another try, where a full disk is not. */
 class LineFailure extends Error {}

@@ -3,8 +3,8 @@ import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { createGunzip } from 'node:zlib';
 import * as z from 'zod';
-import { onAbort } from '../system/interruption.ts';
-import { jsonIn } from '../system/read-file.ts';
+import { onAbort } from '../util/interruption.ts';
+import { jsonIn } from '../util/read-file.ts';
 import { archNames, providerNames } from './providers/names.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { mayRun } from '../system/build-place.ts';
+import { mayRun } from '../util/build-place.ts';
 
 /**
  * What in a folder of inputs decides nothing: records of what a build got, the proof, and texts. build.sh leaves out the

@@ -11,13 +11,13 @@ import {
 import { isIP } from 'node:net';
 import { basename, dirname, join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { ExitCode, HalabError, isDiskFull, usageError } from '../system/errors.ts';
-import type { Emit } from '../system/events.ts';
-import { assertGoesOn } from '../system/interruption.ts';
-import { hostOf } from '../system/own-addresses.ts';
-import { boxesFolder, makeFolder } from '../system/paths.ts';
-import { pasteable } from '../system/quote.ts';
-import { inStep, type Say } from '../system/step.ts';
+import { ExitCode, HalabError, isDiskFull, usageError } from '../util/errors.ts';
+import type { Emit } from '../util/events.ts';
+import { assertGoesOn } from '../util/interruption.ts';
+import { hostOf } from '../util/own-addresses.ts';
+import { getBoxesDir, makeDir } from '../util/paths.ts';
+import { formatShellCommand } from '../util/quote.ts';
+import { inStep, type Say } from '../util/step.ts';
 import { type Box, boxOf, commandFor, isBuilt, verifyBox, wantedBox } from './box.ts';
 import { download, isUrl, nameOfUrl } from './box-download.ts';
 import { NoBox, readBoxFile } from './box-file.ts';
@@ -51,7 +51,7 @@ export function sourceOf(named: string, kind: ProviderName): string {
  */
 export const takeBox = (source: string, emit: Emit, options: TakeOptions = {}): Promise<Box> =>
   withLock('box.take', 'taking a box', async () => {
-    makeFolder(boxesFolder(), 0o755);
+    makeDir(getBoxesDir(), 0o755);
     const titled = {
       step: 'box-take',
       title: isUrl(source) ? 'Downloading the box' : 'Taking the box',
@@ -82,14 +82,14 @@ export const takeBox = (source: string, emit: Emit, options: TakeOptions = {}): 
 
 async function bringAndKeep(source: string, say: Say, options: TakeOptions): Promise<Box> {
   const fromAfar = isUrl(source);
-  const folder = join(boxesFolder(), fromAfar ? `.coming-${nameOfUrl(source)}` : '.copying');
+  const folder = join(getBoxesDir(), fromAfar ? `.coming-${nameOfUrl(source)}` : '.copying');
   const coming = join(folder, 'box');
   const { signal } = options;
   let isWhole = !fromAfar;
   /** Whether there is a part of a download, to be carried on with. */
   const stays = (): boolean => !isWhole && existsSync(coming);
   try {
-    makeFolder(folder);
+    makeDir(folder);
     if (fromAfar) {
       await download({ url: source, file: coming, say, signal });
       isWhole = true;
@@ -140,7 +140,7 @@ async function keep(
       `it is the base of a box for ${told.arch}. That is made of it by: ${commandFor(told)}`,
     );
   const box = boxOf(told.hash, told.for, told.arch);
-  makeFolder(dirname(box.file), 0o755);
+  makeDir(dirname(box.file), 0o755);
   chmodSync(coming, 0o644);
   renameSync(coming, box.file);
   return box;
@@ -161,8 +161,8 @@ const notTaken = (source: string, error: Error, stays: boolean): HalabError =>
   new HalabError('The box could not be taken.', {
     reason: error.message,
     next: isDiskFull(error)
-      ? `Make room for ${boxesFolder()}, then the same command${stays ? ': it carries on' : ''}`
-      : `Look at it: ${pasteable(['ls', '-l', isUrl(source) ? boxesFolder() : source])}`,
+      ? `Make room for ${getBoxesDir()}, then the same command${stays ? ': it carries on' : ''}`
+      : `Look at it: ${formatShellCommand(['ls', '-l', isUrl(source) ? getBoxesDir() : source])}`,
     cause: error,
   });
 
@@ -207,7 +207,7 @@ export async function exportBox(
       if (error instanceof HalabError) throw error;
       throw new HalabError('The box could not be copied.', {
         reason: (error as Error).message,
-        next: `Look whether there is room: ${pasteable(['df', '-h', dirname(file)])}`,
+        next: `Look whether there is room: ${formatShellCommand(['df', '-h', dirname(file)])}`,
         cause: error,
       });
     }

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { HalabError } from '../system/errors.ts';
-import { boxesFolder, userVagrantHome, vagrantFolder, vagrantHome } from '../system/paths.ts';
+import { HalabError } from '../util/errors.ts';
+import { getBoxesDir, userVagrantHome, vagrantDir, vagrantHome } from '../util/paths.ts';
 import { NoBox, readBoxFile } from './box-file.ts';
 import { type BoxInput, hashOfBase, hashOfPacked, inputsIn } from './box-inputs.ts';
 import { type Arch, ownArch, type ProviderName, usualArch } from './providers/names.ts';
@@ -31,9 +31,9 @@ export const takesBaseBox = (kind: ProviderName): kind is 'rootless' => kind ===
 
 /** The box of a kind that the inputs in this package make, whether it is built yet or not. */
 export function wantedBox(kind: ProviderName = 'rootless', arch = usualArch(kind)): Box {
-  const base = hashOfBase(join(vagrantFolder, 'box'), arch);
+  const base = hashOfBase(join(vagrantDir, 'box'), arch);
   return boxOf(
-    takesBaseBox(kind) ? base : hashOfPacked(base, join(vagrantFolder, 'disk'), kind),
+    takesBaseBox(kind) ? base : hashOfPacked(base, join(vagrantDir, 'disk'), kind),
     kind,
     arch,
   );
@@ -44,7 +44,7 @@ export const boxOf = (hash: string, kind: ProviderName, arch = usualArch(kind)):
   name: `${boxName}-${hash.slice(0, 12)}`,
   hash,
   file: join(
-    boxesFolder(),
+    getBoxesDir(),
     hash,
     takesBaseBox(kind)
       ? 'halab-debian13.box'
@@ -57,7 +57,7 @@ export const boxOf = (hash: string, kind: ProviderName, arch = usualArch(kind)):
 /** What a box of a kind is made from: files of this package, named from its root. */
 export const inputsOf = (kind: ProviderName): BoxInput[] =>
   (takesBaseBox(kind) ? ['box'] : ['box', 'disk']).flatMap((name) =>
-    inputsIn(join(vagrantFolder, name)).map((input) => ({
+    inputsIn(join(vagrantDir, name)).map((input) => ({
       ...input,
       path: `vagrant/${name}/${input.path.slice(2)}`,
     })),
@@ -67,8 +67,8 @@ export const isBuilt = (box: Box): boolean => existsSync(box.file);
 
 /** The box of that name and kind, if halab has its file, also of another version of halab; null when it has not. */
 export function keptBox(name: string, kind: ProviderName, arch = usualArch(kind)): Box | null {
-  if (!existsSync(boxesFolder())) return null;
-  const boxes = readdirSync(boxesFolder()).map((hash) => boxOf(hash, kind, arch));
+  if (!existsSync(getBoxesDir())) return null;
+  const boxes = readdirSync(getBoxesDir()).map((hash) => boxOf(hash, kind, arch));
   return boxes.find((box) => box.name === name && isBuilt(box)) ?? null;
 }
 

@@ -1,4 +1,4 @@
-import { assertGoesOn } from '../system/interruption.ts';
+import { assertGoesOn } from '../util/interruption.ts';
 import { setUpTheRest, waitForMachines, writeAddresses } from './bring-up/answers.ts';
 import { addBox, chooseAccelerator, chooseBox } from './bring-up/box.ts';
 import { makeKey } from './bring-up/key.ts';

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import { appendToLog } from '../system/log-file.ts';
-import { pasteable } from '../system/quote.ts';
-import { redact } from '../system/redact.ts';
-import type { Runner } from '../system/run.ts';
-import { type Lab, labFiles } from './lab.ts';
+import { appendToLog } from '../util/log-file.ts';
+import { formatShellCommand } from '../util/quote.ts';
+import { redact } from '../util/redact.ts';
+import type { Runner } from '../util/run.ts';
+import { getLabFiles, type Lab } from './lab.ts';
 
 // What halab did to a lab, command by command: the first thing to read when somebody asks what went on.
 
@@ -28,7 +28,7 @@ export function commandLines({ command, input, started, seconds, exitCode }: Ran
   const status = exitCode === null ? '-' : String(exitCode);
   // A word may be a line for a shell, whose own quotes are hard to tell once it is quoted.
   const words = command.map(redact);
-  const first = `${started.toISOString()} ${status.padStart(3)} ${seconds.toFixed(2).padStart(6)} s  ${short(pasteable(words))}`;
+  const first = `${started.toISOString()} ${status.padStart(3)} ${seconds.toFixed(2).padStart(6)} s  ${short(formatShellCommand(words))}`;
   const lines = input === undefined ? [] : short(input.trim()).split('\n');
   return `${[first, ...lines.map((line) => `    ${line}`)].join('\n')}\n`;
 }
@@ -43,7 +43,7 @@ function short(text: string): string {
 
 /** Notes a command in the lab's log. */
 export const noteCommand = (lab: Lab, ran: RanCommand): void =>
-  appendToLog(join(labFiles.logs(lab), 'commands.log'), commandLines(ran), mostBytes);
+  appendToLog(join(getLabFiles.logs(lab), 'commands.log'), commandLines(ran), mostBytes);
 
 /** The runner, which notes in the lab's log what it runs. */
 export const logged =

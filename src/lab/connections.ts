@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Runner } from '../system/run.ts';
+import type { Runner } from '../util/run.ts';
 import type { Lab } from './lab.ts';
 import { dropConnection, endConnections, isConnected, openConnection } from './ssh.ts';
 

@@ -1,11 +1,11 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Emit, WorkEvent } from '../system/events.ts';
-import { appendToLog } from '../system/log-file.ts';
-import { jsonIn } from '../system/read-file.ts';
-import { redact } from '../system/redact.ts';
-import { rest } from '../system/waiting.ts';
-import { labFolder } from './lab.ts';
+import type { Emit, WorkEvent } from '../util/events.ts';
+import { appendToLog } from '../util/log-file.ts';
+import { jsonIn } from '../util/read-file.ts';
+import { redact } from '../util/redact.ts';
+import { sleepUnlessAborted } from '../util/wait.ts';
+import { getLabDir } from './lab.ts';
 
 // What every halab tells while it works on a lab, in a file that another process can follow: an object of JSON a line.
 
@@ -16,7 +16,7 @@ const mostBytes = 2_000_000;
 export type LoggedEvent = WorkEvent & { readonly at: string; readonly process: number };
 
 /** The file with the events of the lab of that name. */
-export const eventFile = (lab: string): string => join(labFolder(lab), 'log', 'events.jsonl');
+export const eventFile = (lab: string): string => join(getLabDir(lab), 'log', 'events.jsonl');
 
 /** Appends an event, without secrets, as one line. */
 export function noteEvent(lab: string, event: WorkEvent, now = new Date()): void {
@@ -62,7 +62,7 @@ export async function* follow(
       }
       if (isAside) reader?.close();
       if (reader === null || isAside) reader = openLines(file);
-      await rest(pause, signal);
+      await sleepUnlessAborted(pause, signal);
     }
   } finally {
     reader?.close();

@@ -1,5 +1,5 @@
 import { createConnection } from 'node:net';
-import { waitFor } from '../system/waiting.ts';
+import { waitFor } from '../util/wait.ts';
 
 export interface SshAddress {
   readonly host: string;
@@ -23,7 +23,7 @@ export async function untilGreeted(address: SshAddress, within: number): Promise
       const heard = await greeting(address, Math.max(1, end - performance.now()));
       return heard === 'silent' ? null : heard;
     },
-    { limit: within, pause },
+    { timeoutMs: within, intervalMs: pause },
   );
   if (answer === null) return 'it does not answer';
   // Where nobody listens the machine is off.

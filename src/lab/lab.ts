@@ -3,28 +3,28 @@ import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import writeFileAtomic from 'write-file-atomic';
 import * as z from 'zod/mini';
-import { HalabError, usageError } from '../system/errors.ts';
-import { makeFolder } from '../system/paths.ts';
-import { pasteable } from '../system/quote.ts';
-import { readOrdinaryFile, textIn } from '../system/read-file.ts';
-import { formatOf } from '../system/record-file.ts';
+import { HalabError, usageError } from '../util/errors.ts';
+import { makeDir } from '../util/paths.ts';
+import { formatShellCommand } from '../util/quote.ts';
+import { readOrdinaryFile, textIn } from '../util/read-file.ts';
+import { formatOf } from '../util/record-file.ts';
 import { fromFormat1 } from './format-1.ts';
 import {
+  defaultCourse,
+  defaultLayout,
+  getLabDir,
+  getLabFiles,
   isLabName,
-  labFiles,
-  labFolder,
   labNames,
   machineMemory,
   machinesOf,
-  usualCourse,
-  usualLayout,
   variablesOf,
 } from './layout.ts';
 import type { Machine } from './machine.ts';
 import { archNames, providerNames, usualArch } from './providers/names.ts';
 import type { LabVariables } from './variables.ts';
 
-export { isLabName, labExists, labFiles, labFolder, labNames } from './layout.ts';
+export { getLabDir, getLabFiles, isLabName, labExists, labNames } from './layout.ts';
 
 const format = 2;
 
@@ -60,7 +60,7 @@ const currentSchema = z.object({
   folder: z._default(z.string(), ''),
   createdAt: z.iso.datetime(),
   /** The course that is learned in it: its progress and its checkpoints are that one's. */
-  course: z._default(z.string(), usualCourse),
+  course: z._default(z.string(), defaultCourse),
   provider: z.enum(providerNames),
   /** The machines' processor. */
   arch: z._default(z.enum(archNames), 'amd64'),
@@ -93,12 +93,12 @@ export const isRecord = (data: unknown): boolean =>
   recordSchema.safeParse(data).success || formatOf(data) > format;
 
 /** What halab remembers of a lab (lab.json). */
-export type LabRecord = z.infer<typeof recordSchema>;
-export type StandingFault = LabRecord['standing'][number];
+export type LabState = z.infer<typeof recordSchema>;
+export type StandingFault = LabState['standing'][number];
 
 /** A lab: its record and the places that belong to it. */
 export interface Lab {
-  readonly record: LabRecord;
+  readonly record: LabState;
   readonly folder: string;
   /** Short-lived sockets. Not in `folder`: a socket's path may have 107 bytes (unix(7)). */
   readonly runFolder: string;
@@ -125,8 +125,8 @@ export function assertMachine({ machines }: Lab, machine: string): void {
   );
 }
 
-function labFrom(record: LabRecord): Lab {
-  const folder = labFolder(record.name);
+function labFrom(record: LabState): Lab {
+  const folder = getLabDir(record.name);
   const id = createHash('sha256').update(folder).digest('hex').slice(0, 8);
   return {
     record,
@@ -140,16 +140,16 @@ function labFrom(record: LabRecord): Lab {
 }
 
 /** Defaults of a lab's record; lessons can be read with it before any lab exists. */
-export function newRecord(name: string, choices: Partial<LabRecord> = {}): LabRecord {
+export function newRecord(name: string, choices: Partial<LabState> = {}): LabState {
   return {
     format,
     name,
-    folder: labFolder(name),
+    folder: getLabDir(name),
     createdAt: new Date().toISOString(),
-    course: usualCourse,
+    course: defaultCourse,
     provider: providerNames[0],
     arch: usualArch(choices.provider ?? providerNames[0]),
-    ...usualLayout,
+    ...defaultLayout,
     memory: machineMemory.usual,
     cpus: 1,
     accelerator: 'qemu',
@@ -164,7 +164,7 @@ export function newRecord(name: string, choices: Partial<LabRecord> = {}): LabRe
 }
 
 /** A lab that is not written anywhere: for reading lessons before there is one. */
-export const imaginaryLab = (name: string, choices: Partial<LabRecord> = {}): Lab =>
+export const createStubLab = (name: string, choices: Partial<LabState> = {}): Lab =>
   labFrom(newRecord(name, choices));
 
 /**
@@ -173,7 +173,7 @@ export const imaginaryLab = (name: string, choices: Partial<LabRecord> = {}): La
  */
 export function readLab(name: string): Lab {
   assertLabName(name);
-  const file = join(labFolder(name), 'lab.json');
+  const file = join(getLabDir(name), 'lab.json');
   if (!existsSync(file)) {
     throw usageError(`There is no lab named "${name}" yet.`, 'Make it: halab up');
   }
@@ -202,7 +202,7 @@ export function readLab(name: string): Lab {
  * @throws HalabError (exit 3)
  */
 export function assertOwn(name: string, written: { name: string; folder: string }): void {
-  const folder = labFolder(name);
+  const folder = getLabDir(name);
   const renamed = written.name !== name;
   const source = renamed ? join(dirname(folder), written.name) : written.folder;
   const isThere = existsSync(join(source, 'lab.json'));
@@ -212,8 +212,8 @@ export function assertOwn(name: string, written: { name: string; folder: string 
   throw new HalabError(`What is in the folder of the lab "${name}" belongs to another lab.`, {
     reason: `${folder} holds what halab has written for ${source}. The machines of that lab would be taken for this one's, so nothing was done.`,
     next: isThere
-      ? `Remove the copy: ${pasteable(['rm', '-r', folder])}. For a lab beside the first: halab --lab NAME up`
-      : `Give the folder its name again: ${pasteable(['mv', folder, source])}`,
+      ? `Remove the copy: ${formatShellCommand(['rm', '-r', folder])}. For a lab beside the first: halab --lab NAME up`
+      : `Give the folder its name again: ${formatShellCommand(['mv', folder, source])}`,
   });
 }
 
@@ -226,15 +226,15 @@ function unreadable(file: string, name: string, cause: unknown): HalabError {
 }
 
 /** Writes a lab's record (atomically) and returns the lab with it. */
-export function writeLab(record: LabRecord): Lab {
-  const lab = labFrom({ ...record, folder: labFolder(record.name) });
-  makeFolder(labFiles.logs(lab));
-  writeFileAtomic.sync(labFiles.record(lab), `${JSON.stringify(lab.record, null, 2)}\n`);
+export function writeLab(record: LabState): Lab {
+  const lab = labFrom({ ...record, folder: getLabDir(record.name) });
+  makeDir(getLabFiles.logs(lab));
+  writeFileAtomic.sync(getLabFiles.record(lab), `${JSON.stringify(lab.record, null, 2)}\n`);
   return lab;
 }
 
 /** Changes a lab's record as it is on disk now. */
-export const changeLab = ({ record }: Lab, part: Partial<LabRecord>): Lab =>
+export const changeLab = ({ record }: Lab, part: Partial<LabState>): Lab =>
   writeLab({ ...readLab(record.name).record, ...part });
 
 /** What a file of a lab holds, or undefined when it is not in its format. */
@@ -252,6 +252,6 @@ export function contentOf(file: string, read: (text: string) => unknown): unknow
 /** Names of the labs whose record is there and is none. */
 export const brokenLabs = (): string[] =>
   labNames().filter((name) => {
-    const file = join(labFolder(name), 'lab.json');
+    const file = join(getLabDir(name), 'lab.json');
     return existsSync(file) && !isRecord(contentOf(file, JSON.parse));
   });

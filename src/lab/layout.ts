@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { labsFolder } from '../system/paths.ts';
+import { getLabsDir } from '../util/paths.ts';
 import type { Machine } from './machine.ts';
 import type { LabVariables } from './variables.ts';
 
@@ -15,7 +15,7 @@ export interface LabLayout {
 }
 
 /** As a lab is laid out unless somebody chooses. */
-export const usualLayout: LabLayout = { machineCount: 3, network: '192.168.56' };
+export const defaultLayout: LabLayout = { machineCount: 3, network: '192.168.56' };
 
 /** MiB of each machine: unless somebody chooses, and for a computer that has little. */
 export const machineMemory = { usual: 768, small: 512 } as const;
@@ -24,16 +24,16 @@ export const machineMemory = { usual: 768, small: 512 } as const;
 export const boxPort = 8613;
 
 /** The course of a lab unless somebody chooses another; the only one that there was when labs did not note theirs. */
-export const usualCourse = 'pacemaker';
+export const defaultCourse = 'pacemaker';
 
 interface InFolder {
   readonly folder: string;
 }
 
-export const labFolder = (name: string): string => join(labsFolder(), name);
+export const getLabDir = (name: string): string => join(getLabsDir(), name);
 
 /** The lab's files, by what they hold. */
-export const labFiles = {
+export const getLabFiles = {
   record: (lab: InFolder) => join(lab.folder, 'lab.json'),
   vagrantConfig: (lab: InFolder) => join(lab.folder, 'lab.yaml'),
   vagrantState: (lab: InFolder) => join(lab.folder, 'vagrant'),
@@ -49,12 +49,12 @@ export const labFiles = {
 /** Whether the name can be a folder's and a host's. */
 export const isLabName = (name: string): boolean => /^[a-z][a-z0-9-]{0,30}$/.test(name);
 
-export const labExists = (name: string): boolean => existsSync(join(labFolder(name), 'lab.json'));
+export const labExists = (name: string): boolean => existsSync(join(getLabDir(name), 'lab.json'));
 
 /** Names of all labs, readable or not. */
 export function labNames(): string[] {
-  if (!existsSync(labsFolder())) return [];
-  return readdirSync(labsFolder(), { withFileTypes: true })
+  if (!existsSync(getLabsDir())) return [];
+  return readdirSync(getLabsDir(), { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map((entry) => entry.name)
     .sort();

@@ -11,14 +11,14 @@ import {
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
-import { timeOfDay } from '../system/clock.ts';
-import { HalabError, isDiskFull } from '../system/errors.ts';
-import { assertGoesOn } from '../system/interruption.ts';
-import { describeFailure } from '../system/local-runner.ts';
-import { halabHome, makeFolder } from '../system/paths.ts';
-import { isStill, isStopped, markOf } from '../system/process.ts';
-import { pasteable } from '../system/quote.ts';
-import { jsonIn } from '../system/read-file.ts';
+import { timeOfDay } from '../util/clock.ts';
+import { HalabError, isDiskFull } from '../util/errors.ts';
+import { assertGoesOn } from '../util/interruption.ts';
+import { describeFailure } from '../util/local-runner.ts';
+import { getHalabHome, makeDir } from '../util/paths.ts';
+import { isStill, isStopped, markOf } from '../util/process.ts';
+import { formatShellCommand } from '../util/quote.ts';
+import { jsonIn } from '../util/read-file.ts';
 
 /** Another halab is at work on the lab. */
 export class LabBusy extends HalabError {}
@@ -57,7 +57,7 @@ const waitsForTimer = 300_000;
  * Beside the labs and not in them: destroying a lab removes its folder. It stays when the lock is free: were it removed,
  * two could each hold the lock of a file of that name.
  */
-const lockFile = (labName: string): string => join(halabHome(), 'locks', `${labName}.held`);
+const lockFile = (labName: string): string => join(getHalabHome(), 'locks', `${labName}.held`);
 
 /**
  * Does `work` while no other halab changes that lab.
@@ -70,14 +70,14 @@ export async function withLock<T>(
   { isTimer = false, patience = 0, signal, lockers = usualLockers }: LockOptions = {},
 ): Promise<T> {
   const name = lockFile(labName);
-  makeFolder(dirname(name));
+  makeDir(dirname(name));
   // For writing: NFS locks no other for one alone (flock(2), NFS details).
   const file = openSync(name, 'a+', 0o600);
   try {
     if (!fstatSync(file).isFile())
       throw new HalabError('The lock of the lab cannot be taken.', {
         reason: `${name} is no ordinary file.`,
-        next: `Take it away: ${pasteable(['rm', name])}`,
+        next: `Take it away: ${formatShellCommand(['rm', name])}`,
       });
     for (const started = performance.now(); !take(file, name, lockers); await sleep(500)) {
       assertGoesOn(signal);

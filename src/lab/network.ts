@@ -1,4 +1,4 @@
-import { usageError } from '../system/errors.ts';
+import { usageError } from '../util/errors.ts';
 import { labNames, readLab } from './lab.ts';
 import { kinds } from './providers/index.ts';
 import type { ProviderName } from './providers/names.ts';

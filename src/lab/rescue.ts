@@ -2,15 +2,15 @@ import { existsSync, renameSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parse } from 'yaml';
 import * as z from 'zod';
-import { HalabError } from '../system/errors.ts';
+import { HalabError } from '../util/errors.ts';
 import {
   assertOwn,
   brokenLabs,
   contentOf,
-  imaginaryLab,
+  createStubLab,
+  getLabDir,
   isRecord,
   type Lab,
-  labFolder,
   newRecord,
   readLab,
   writeLab,
@@ -41,8 +41,8 @@ const configSchema = z.object({
  */
 export function rescueRecords(): string[] {
   return brokenLabs().flatMap((name) => {
-    const file = join(labFolder(name), 'lab.json');
-    const config = join(labFolder(name), 'lab.yaml');
+    const file = join(getLabDir(name), 'lab.json');
+    const config = join(getLabDir(name), 'lab.yaml');
     const found = configSchema.safeParse(contentOf(config, parse));
     const own = found.data?.rootless ?? found.data?.qemu;
     // Other providers' records cannot be told from each other there.
@@ -76,21 +76,21 @@ export function rescueRecords(): string[] {
  * @throws HalabError when what is in its folder belongs to another lab, whose machines would be removed.
  */
 export function labToRemove(name: string): Lab {
-  const file = join(labFolder(name), 'lab.json');
+  const file = join(getLabDir(name), 'lab.json');
   const content = contentOf(file, JSON.parse);
   if (isRecord(content)) return readLab(name);
   assertOwnRemains(name, content);
-  const lab = imaginaryLab(name);
+  const lab = createStubLab(name);
   // Their QEMUs would run on, and nobody would know of them.
   const byQemu = lab.machines.some((machine) => existsSync(folderOfMachine(lab, machine.name)));
-  return byQemu ? imaginaryLab(name, { provider: 'qemu' }) : lab;
+  return byQemu ? createStubLab(name, { provider: 'qemu' }) : lab;
 }
 
 /** As assertOwn, by what is left of a broken record and by the configuration that was written for Vagrant. */
 function assertOwnRemains(name: string, record: unknown): void {
   const noted = z.looseObject({ name: z.string() }).safeParse(record);
   if (noted.success) assertOwn(name, { name: noted.data.name, folder: '' });
-  const config = configSchema.safeParse(contentOf(join(labFolder(name), 'lab.yaml'), parse));
+  const config = configSchema.safeParse(contentOf(join(getLabDir(name), 'lab.yaml'), parse));
   const key = config.data?.ssh_key;
   if (key === undefined) return;
   const folder = dirname(key);
@@ -99,7 +99,7 @@ function assertOwnRemains(name: string, record: unknown): void {
 
 function isCopy(name: string): boolean {
   try {
-    assertOwnRemains(name, contentOf(join(labFolder(name), 'lab.json'), JSON.parse));
+    assertOwnRemains(name, contentOf(join(getLabDir(name), 'lab.json'), JSON.parse));
     return false;
   } catch (error) {
     if (error instanceof HalabError) return true;

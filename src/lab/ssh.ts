@@ -1,12 +1,12 @@
 import { spawn } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeRunFolder } from '../system/own-folder.ts';
-import { textOf } from '../system/read-file.ts';
-import type { CommandResult, Runner } from '../system/run.ts';
+import { makeRunFolder } from '../util/own-folder.ts';
+import { textOf } from '../util/read-file.ts';
+import type { CommandResult, Runner } from '../util/run.ts';
 import { logged } from './command-log.ts';
 import { type SshAddress, untilGreeted } from './greeting.ts';
-import { type Lab, labFiles } from './lab.ts';
+import { getLabFiles, type Lab } from './lab.ts';
 import type { Shell, ShellResult } from './machine.ts';
 
 /**
@@ -41,14 +41,14 @@ export function writeSshConfig(lab: Lab, addresses: SshAddresses): void {
   const common = [
     'Host *',
     '  User vagrant',
-    `  IdentityFile ${literally(labFiles.key(lab))}`,
+    `  IdentityFile ${literally(getLabFiles.key(lab))}`,
     '  IdentitiesOnly yes',
     '  IdentityAgent none',
     '  BatchMode yes',
     '  PreferredAuthentications publickey',
     // A machine's key is pinned when it is first met; a changed key is refused from then on.
     '  StrictHostKeyChecking accept-new',
-    `  UserKnownHostsFile ${literally(labFiles.knownHosts(lab))}`,
+    `  UserKnownHostsFile ${literally(getLabFiles.knownHosts(lab))}`,
     '  GlobalKnownHostsFile /dev/null',
     // Also for the handshake, which a busy machine under emulation takes seconds for.
     `  ConnectTimeout ${connectSeconds}`,
@@ -60,7 +60,7 @@ export function writeSshConfig(lab: Lab, addresses: SshAddresses): void {
     '  LogLevel ERROR',
     '',
   ];
-  writeFileSync(labFiles.sshConfig(lab), [...blocks, common.join('\n')].join('\n'), {
+  writeFileSync(getLabFiles.sshConfig(lab), [...blocks, common.join('\n')].join('\n'), {
     mode: 0o600,
   });
 }
@@ -74,7 +74,7 @@ export const sshCommand = (
   machine: string,
   words: readonly string[],
   options: readonly string[] = [],
-): string[] => ['ssh', '-F', labFiles.sshConfig(lab), ...options, machine, ...words];
+): string[] => ['ssh', '-F', getLabFiles.sshConfig(lab), ...options, machine, ...words];
 
 /**
  * ssh to the machines of a lab. Failures of the connection are results with reached: false, never exceptions.
@@ -92,7 +92,7 @@ export function sshShell(lab: Lab, runner: Runner, { onLooker = false } = {}): S
         return { ...nothing, stderr: silence, milliseconds: milliseconds() };
       }
       // ssh ends where it has no folder for its socket, and what clears /tmp may have taken an idle lab's: macOS after three days.
-      if (!isConnected(lab, machine) && existsSync(labFiles.sshConfig(lab)))
+      if (!isConnected(lab, machine) && existsSync(getLabFiles.sshConfig(lab)))
         makeRunFolder(lab.runFolder);
       // Not vagrant with sudo: under emulation sudo alone takes a second. Root's shell reads the script with one cat:
       // another bash would take twice as long to start, and would read it byte by byte.
@@ -123,7 +123,7 @@ async function whySilent(lab: Lab, machine: string, within: number): Promise<str
 function addressOf(lab: Lab, machine: string): SshAddress | null {
   const [, host, port] =
     new RegExp(`^Host ${machine}\\n  HostName (\\S+)\\n  Port (\\d+)$`, 'm').exec(
-      textOf(labFiles.sshConfig(lab)) ?? '',
+      textOf(getLabFiles.sshConfig(lab)) ?? '',
     ) ?? [];
   return host === undefined ? null : { host, port: Number(port) };
 }
@@ -197,7 +197,7 @@ export async function endConnections(lab: Lab, machine: string, run: Runner): Pr
 async function closeMaster(lab: Lab, user: string, machine: string, run: Runner): Promise<void> {
   if (!existsSync(controlPath(lab, user, machine))) return;
   // A failure means that it has just ended.
-  await run(['ssh', '-F', labFiles.sshConfig(lab), '-l', user, '-O', 'exit', machine], {
+  await run(['ssh', '-F', getLabFiles.sshConfig(lab), '-l', user, '-O', 'exit', machine], {
     timeout: 5000,
   });
 }

@@ -1,12 +1,12 @@
 import { existsSync, rmSync } from 'node:fs';
-import type { Emit } from '../system/events.ts';
-import { onEach } from '../system/on-each.ts';
-import { endMarked, endTimer } from '../system/process.ts';
-import type { Runner } from '../system/run.ts';
-import { inStep } from '../system/step.ts';
-import { waitFor } from '../system/waiting.ts';
+import type { Emit } from '../util/events.ts';
+import { forEachMachine } from '../util/for-each-machine.ts';
+import { endMarked, endTimer } from '../util/process.ts';
+import type { Runner } from '../util/run.ts';
+import { inStep } from '../util/step.ts';
+import { waitFor } from '../util/wait.ts';
 import { type Reach, usualReach } from './bring-up/work.ts';
-import { type Lab, labFiles, labFolder, writeLab } from './lab.ts';
+import { getLabDir, getLabFiles, type Lab, writeLab } from './lab.ts';
 import { kindOf } from './providers/index.ts';
 import { labToRemove } from './rescue.ts';
 import { endConnections } from './ssh.ts';
@@ -35,7 +35,7 @@ export async function powerDown(
   await inStep(emit, { step: 'down', title, estimateSeconds: 20 }, async () => {
     const provider = reach.providerOf(lab, run);
     completeVagrantConfig(lab);
-    if (existsSync(labFiles.sshConfig(lab))) {
+    if (existsSync(getLabFiles.sshConfig(lab))) {
       const shell = reach.shellOf(lab, run);
       // The answer may be lost with the connection.
       await Promise.all(
@@ -51,8 +51,8 @@ export async function powerDown(
       );
       return stillOn.length === 0 ? true : null;
     };
-    await waitFor(areOff, { limit: shutdownWithin, pause: 1000 });
-    await onEach(stillOn, (machine) => provider.powerOff(machine));
+    await waitFor(areOff, { timeoutMs: shutdownWithin, intervalMs: 1000 });
+    await forEachMachine(stillOn, (machine) => provider.powerOff(machine));
   });
 }
 
@@ -65,7 +65,7 @@ export async function destroy(
   const title = `Removing the lab "${name}"`;
   await inStep(emit, { step: `destroy-${name}`, title, estimateSeconds: 10 }, async () => {
     await removeMachines(lab, run, reach);
-    rmSync(labFolder(name), { recursive: true, force: true });
+    rmSync(getLabDir(name), { recursive: true, force: true });
   });
 }
 
@@ -99,12 +99,13 @@ async function endVagrant(lab: Lab): Promise<void> {
 }
 
 async function closeConnections(lab: Lab, run: Runner): Promise<void> {
-  if (!existsSync(labFiles.sshConfig(lab))) return;
+  if (!existsSync(getLabFiles.sshConfig(lab))) return;
   await Promise.all(lab.machines.map(({ name }) => endConnections(lab, name, run)));
 }
 
 async function destroyMachines(lab: Lab, run: Runner, reach: Reach): Promise<void> {
-  if (!existsSync(labFiles.vagrantState(lab)) || !existsSync(labFiles.vagrantConfig(lab))) return;
+  if (!existsSync(getLabFiles.vagrantState(lab)) || !existsSync(getLabFiles.vagrantConfig(lab)))
+    return;
   const provider = reach.providerOf(lab, run);
   await provider.prepare();
   completeVagrantConfig(lab);
@@ -121,7 +122,7 @@ async function disposeOfTheRest(lab: Lab, run: Runner, reach: Reach): Promise<vo
 }
 
 async function noteRemoved(lab: Lab): Promise<void> {
-  rmSync(labFiles.checkpoints(lab), { force: true });
-  if (existsSync(labFiles.record(lab)))
+  rmSync(getLabFiles.checkpoints(lab), { force: true });
+  if (existsSync(getLabFiles.record(lab)))
     writeLab({ ...lab.record, standing: [], checkpointing: null });
 }

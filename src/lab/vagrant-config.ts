@@ -1,7 +1,7 @@
 import writeFileAtomic from 'write-file-atomic';
 import { parse, stringify } from 'yaml';
-import { textOf } from '../system/read-file.ts';
-import { type Lab, labFiles } from './lab.ts';
+import { textOf } from '../util/read-file.ts';
+import { getLabFiles, type Lab } from './lab.ts';
 import { kindOf } from './providers/index.ts';
 
 /** What the Vagrantfile is told of a lab, in the place of vagrant/lab.yaml. */
@@ -15,7 +15,7 @@ function configOf(lab: Lab): Config {
     cpus: record.cpus,
     network: record.network,
     box: record.box,
-    ssh_key: labFiles.key(lab),
+    ssh_key: getLabFiles.key(lab),
     accelerator: record.accelerator,
     ...kindOf(lab).configuration(lab),
   };
@@ -29,13 +29,13 @@ export const writeVagrantConfig = (lab: Lab): void => write(lab, configOf(lab));
  * without it no vagrant could shut the machines down or remove them. What is there stays as it is.
  */
 export function completeVagrantConfig(lab: Lab): void {
-  const given = parsed(textOf(labFiles.vagrantConfig(lab)) ?? '');
+  const given = parsed(textOf(getLabFiles.vagrantConfig(lab)) ?? '');
   const whole = completed(configOf(lab), given);
   if (stringify(whole) !== stringify(given)) write(lab, whole);
 }
 
 const write = (lab: Lab, config: Config): void =>
-  writeFileAtomic.sync(labFiles.vagrantConfig(lab), stringify(config), { mode: 0o600 });
+  writeFileAtomic.sync(getLabFiles.vagrantConfig(lab), stringify(config), { mode: 0o600 });
 
 /** What is given, with what it lacks of the rest. */
 function completed(rest: Config, given: Config): Config {

@@ -3,12 +3,12 @@ import { closeSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import writeFileAtomic from 'write-file-atomic';
-import { HalabError } from '../system/errors.ts';
-import type { Emit } from '../system/events.ts';
-import { assertGoesOn, interrupted, onAbort } from '../system/interruption.ts';
-import { readLocale } from '../system/locale.ts';
-import { openLogFile } from '../system/log-file.ts';
-import { makeFolder, vagrantFolder } from '../system/paths.ts';
+import { HalabError } from '../util/errors.ts';
+import type { Emit } from '../util/events.ts';
+import { assertGoesOn, interrupted, onAbort } from '../util/interruption.ts';
+import { readLocale } from '../util/locale.ts';
+import { openLogFile } from '../util/log-file.ts';
+import { makeDir, vagrantDir } from '../util/paths.ts';
 import {
   endMarked,
   isStill,
@@ -17,13 +17,13 @@ import {
   type ProcessMark,
   readMark,
   sendSignal,
-} from '../system/process.ts';
-import { pasteable } from '../system/quote.ts';
-import { textOf } from '../system/read-file.ts';
-import { inStep } from '../system/step.ts';
-import { waitFor } from '../system/waiting.ts';
+} from '../util/process.ts';
+import { formatShellCommand } from '../util/quote.ts';
+import { textOf } from '../util/read-file.ts';
+import { inStep } from '../util/step.ts';
+import { waitFor } from '../util/wait.ts';
 import { noteCommand } from './command-log.ts';
-import { type Lab, labFiles } from './lab.ts';
+import { getLabFiles, type Lab } from './lab.ts';
 
 /**
  * The wrapper of the vagrant command line. Vagrant writes to a file and not to a pipe, so that it
@@ -71,7 +71,7 @@ export async function whenUnlocked<Outcome extends object>(
       const outcome = await once();
       return isLocked(outcome) ? null : outcome;
     },
-    { limit: lockedAtMost, pause: 500 },
+    { timeoutMs: lockedAtMost, intervalMs: 500 },
   );
   return unlocked ?? once();
 }
@@ -107,11 +107,11 @@ export const vagrantEnvironment = (
       .filter(isForHandAlone)
       .map((name) => [name, undefined]),
   ),
-  VAGRANT_CWD: vagrantFolder,
-  VAGRANT_DOTFILE_PATH: labFiles.vagrantState(lab),
+  VAGRANT_CWD: vagrantDir,
+  VAGRANT_DOTFILE_PATH: getLabFiles.vagrantState(lab),
   VAGRANT_DEFAULT_PROVIDER: provider,
   VAGRANT_CHECKPOINT_DISABLE: '1',
-  HALAB_CONFIG: labFiles.vagrantConfig(lab),
+  HALAB_CONFIG: getLabFiles.vagrantConfig(lab),
   ...environment,
 });
 
@@ -148,8 +148,8 @@ export async function waitForEarlierVagrant(
   const title = `Waiting for a vagrant that an earlier halab started (process ${earlier.pid})`;
   await inStep(emit, { step: 'earlier', title }, async () => {
     const ended = await waitFor(() => (isStill(earlier) ? null : true), {
-      limit: Number.POSITIVE_INFINITY,
-      pause: 500,
+      timeoutMs: Number.POSITIVE_INFINITY,
+      intervalMs: 500,
       signal,
     });
     if (ended === null) throw interrupted();
@@ -168,13 +168,13 @@ export async function runVagrant(
   options: { log: string; onLine?: (line: VagrantLine) => void; signal?: AbortSignal | undefined },
 ): Promise<VagrantOutcome> {
   assertGoesOn(options.signal);
-  const logFile = join(labFiles.logs(lab), options.log);
-  makeFolder(labFiles.logs(lab));
+  const logFile = join(getLabFiles.logs(lab), options.log);
+  makeDir(getLabFiles.logs(lab));
   const log = openLogFile(logFile, 'anew');
   const started = new Date();
   const [program = '', ...words] = vagrantCommand(way, [...args, '--machine-readable']);
   const child = spawn(program, words, {
-    cwd: vagrantFolder,
+    cwd: vagrantDir,
     env: { ...process.env, ...readLocale, ...vagrantEnvironment(lab, way) },
     stdio: ['ignore', log, log],
     detached: true,
@@ -259,7 +259,7 @@ export function vagrantError(
   log: string,
   outcome: VagrantOutcome,
 ): HalabError {
-  const logFile = join(labFiles.logs(lab), log);
+  const logFile = join(getLabFiles.logs(lab), log);
   const said =
     outcome.lines
       .find((line) => line.type === 'error-exit')
@@ -272,7 +272,7 @@ export function vagrantError(
       .join(', ') ??
     (textOf(logFile) ?? '').trim().split('\n').slice(-6).join('\n');
   return new HalabError(what, {
-    reason: `\`${pasteable(['vagrant', ...args])}\` ended with exit code ${outcome.exitCode}: ${said.trim()}\nAll that it said: ${logFile}`,
+    reason: `\`${formatShellCommand(['vagrant', ...args])}\` ended with exit code ${outcome.exitCode}: ${said.trim()}\nAll that it said: ${logFile}`,
     next: 'halab doctor, then the same command again: it carries on',
   });
 }

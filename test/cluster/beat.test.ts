@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { beatScript } from '../../src/cluster/beat.ts';
-import { until } from '../patience.ts';
+import { until } from '../support/wait.ts';
 
 let root: string;
 let program: ChildProcess;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseFencings } from '../../src/stacks/pacemaker/parse/fencing.ts';
+import { parseFencings } from '../../src/cluster/stacks/pacemaker/parse/fencing.ts';
 
 // By hand, from Pacemaker 3.0.0's schemas (stonith_admin-2.33.rng, fence-event-2.15.rng) and st_output.c.
 const history = (events: string, status = '<status code="0" message="OK"/>'): string =>

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import type { RunningResource } from '../../src/cluster/stacks/pacemaker/state.ts';
 import type { ReachableMachine } from '../../src/cluster/state.ts';
-import type { RunningResource } from '../../src/stacks/pacemaker/state.ts';
 import { recordedNames, recordedState } from '../fixtures/load.ts';
 import { asFiles, readAll } from '../fixtures/recorded.ts';
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { judge } from '../../src/checks/index.ts';
-import { wrongTurns } from '../../src/checks/wrong-turns.ts';
 import { collect, type RawObservation } from '../../src/cluster/collect.ts';
 import { readSections } from '../../src/cluster/probe.ts';
 import { readObservation } from '../../src/cluster/read.ts';
 import { dcIn, isSettled, settlingReason } from '../../src/cluster/settling.ts';
 import type { ClusterState } from '../../src/cluster/state.ts';
+import { judge } from '../../src/course/checks/index.ts';
+import { wrongTurns } from '../../src/course/checks/wrong-turns.ts';
 import type { Shell } from '../../src/lab/machine.ts';
 import { checksOfCourse } from '../fixtures/course.ts';
 import { machines, recordedNames, recordedRaw, recordedState } from '../fixtures/load.ts';

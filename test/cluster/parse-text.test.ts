@@ -7,11 +7,11 @@ import {
   parseMounts,
 } from '../../src/cluster/parse/host.ts';
 import { parseUnits } from '../../src/cluster/parse/units.ts';
-import { parseQuorum } from '../../src/stacks/pacemaker/parse/corosync.ts';
-import { parseCorosyncConf } from '../../src/stacks/pacemaker/parse/corosync-conf.ts';
-import { plainSeconds, seconds } from '../../src/stacks/pacemaker/parse/duration.ts';
-import { role } from '../../src/stacks/pacemaker/parse/role.ts';
-import { score } from '../../src/stacks/pacemaker/parse/score.ts';
+import { parseQuorum } from '../../src/cluster/stacks/pacemaker/parse/corosync.ts';
+import { parseCorosyncConf } from '../../src/cluster/stacks/pacemaker/parse/corosync-conf.ts';
+import { plainSeconds, seconds } from '../../src/cluster/stacks/pacemaker/parse/duration.ts';
+import { role } from '../../src/cluster/stacks/pacemaker/parse/role.ts';
+import { score } from '../../src/cluster/stacks/pacemaker/parse/score.ts';
 
 describe('seconds', () => {
   it.each([

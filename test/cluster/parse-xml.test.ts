@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { parseCib } from '../../src/stacks/pacemaker/parse/cib.ts';
-import { parseControllerState, parseCrmMon } from '../../src/stacks/pacemaker/parse/pacemaker.ts';
-import { parseXml } from '../../src/stacks/pacemaker/parse/xml.ts';
+import { parseCib } from '../../src/cluster/stacks/pacemaker/parse/cib.ts';
+import {
+  parseControllerState,
+  parseCrmMon,
+} from '../../src/cluster/stacks/pacemaker/parse/pacemaker.ts';
+import { parseXml } from '../../src/cluster/stacks/pacemaker/parse/xml.ts';
 
 describe('parseXml', () => {
   it('skips what a tool says before the document and decodes entities', () => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { probeScript, readSections, type Section, standardUnits } from '../../src/cluster/probe.ts';
-import { putProgram } from '../program.ts';
+import { putProgram } from '../support/fake-executable.ts';
 
 /** Seconds for who does not hang, however much else there is to do. */
 const limits = { each: 60, all: 300 };

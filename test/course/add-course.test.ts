@@ -18,7 +18,7 @@ import { Header, type HeaderData } from 'tar';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { packed } from '../../src/course/archive.ts';
 import { newRecord, writeLab } from '../../src/lab/lab.ts';
-import { type OwnHalab, ownHalab } from '../commands/halab.ts';
+import { type OwnHalab, ownHalab } from '../cli/commands/halab.ts';
 
 const sound = fileURLToPath(new URL('../fixtures/lessons/valid', import.meta.url));
 

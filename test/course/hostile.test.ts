@@ -13,11 +13,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { runCommandLine } from '../../src/commands/program.ts';
+import { runCommandLine } from '../../src/cli/commands/program.ts';
 import { lintCourse, loadCourse } from '../../src/course/load.ts';
 import { newLesson } from '../../src/course/new-lesson.ts';
 import { LessonError, problemLine } from '../../src/course/problem.ts';
-import { imaginaryLab } from '../../src/lab/lab.ts';
+import { createStubLab } from '../../src/lab/lab.ts';
 
 const sound = fileURLToPath(new URL('../fixtures/lessons/valid', import.meta.url));
 let course = '';
@@ -38,7 +38,7 @@ function problems(): string[] {
   const found = lintCourse(course);
   const refused = found.filter(({ message }) => !message.startsWith('the line has'));
   for (const machineCount of [3, 2] as const) {
-    const load = () => loadCourse(course, imaginaryLab('test', { machineCount }));
+    const load = () => loadCourse(course, createStubLab('test', { machineCount }));
     if (refused.length === 0) expect(load).not.toThrow();
     else if (machineCount === 3) expect(load).toThrow(LessonError);
   }
@@ -216,7 +216,7 @@ describe('a course folder may hold anything', () => {
 
   it('an error tells the first problems, and how many there are besides', () => {
     appendFileSync(lesson(), `\ntasks:\n${'- {id: x}\n'.repeat(50)}`);
-    const load = () => loadCourse(course, imaginaryLab('test'));
+    const load = () => loadCourse(course, createStubLab('test'));
     expect(load).toThrow(LessonError);
     try {
       load();

@@ -3,19 +3,19 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
-import { checkSchema } from '../../src/checks/index.ts';
+import { checkSchema } from '../../src/course/checks/index.ts';
 import { builtInCourses, courseFolder } from '../../src/course/courses.ts';
 import { lessonSchema } from '../../src/course/lesson.ts';
 import { lessonJsonSchema, lintCourse, loadCourse } from '../../src/course/load.ts';
 import { LessonError, problemLine } from '../../src/course/problem.ts';
 import { unitsOf } from '../../src/course/units.ts';
 import { loadWords } from '../../src/course/words.ts';
-import { imaginaryLab } from '../../src/lab/lab.ts';
-import { lessonsFolder } from '../../src/system/paths.ts';
+import { createStubLab } from '../../src/lab/lab.ts';
+import { lessonsDir } from '../../src/util/paths.ts';
 
 const fixtures = fileURLToPath(new URL('../fixtures/lessons/', import.meta.url));
-const ofThree = imaginaryLab('test');
-const ofTwo = imaginaryLab('test', { machineCount: 2 });
+const ofThree = createStubLab('test');
+const ofTwo = createStubLab('test', { machineCount: 2 });
 
 /** What is wrong in a fixture, with paths that do not depend on the computer. */
 const problemsIn = (course: string): string =>
@@ -180,7 +180,7 @@ describe('the JSON Schema for editors', () => {
   });
 
   it('is in the lessons folder as it is today: halab lesson schema > lessons/lesson.schema.json', () => {
-    const kept = readFileSync(join(lessonsFolder, 'lesson.schema.json'), 'utf8');
+    const kept = readFileSync(join(lessonsDir, 'lesson.schema.json'), 'utf8');
     expect(JSON.parse(kept)).toEqual(JSON.parse(JSON.stringify(lessonJsonSchema())));
   });
 
@@ -194,7 +194,7 @@ describe('the JSON Schema for editors', () => {
     for (const file of files) {
       const [, schema = ''] =
         /^# yaml-language-server: \$schema=(\S+)\n/.exec(readFileSync(file, 'utf8')) ?? [];
-      expect(join(dirname(file), schema), file).toBe(join(lessonsFolder, 'lesson.schema.json'));
+      expect(join(dirname(file), schema), file).toBe(join(lessonsDir, 'lesson.schema.json'));
     }
   });
 });

@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { lintCourse, loadCourse } from '../../src/course/load.ts';
 import { newLesson } from '../../src/course/new-lesson.ts';
-import { imaginaryLab } from '../../src/lab/lab.ts';
-import { lessonsFolder } from '../../src/system/paths.ts';
+import { createStubLab } from '../../src/lab/lab.ts';
+import { lessonsDir } from '../../src/util/paths.ts';
 
 let course: string;
 
 beforeEach(() => {
   course = mkdtempSync(join(tmpdir(), 'halab-course-'));
-  cpSync(join(lessonsFolder, 'pacemaker'), course, { recursive: true });
+  cpSync(join(lessonsDir, 'pacemaker'), course, { recursive: true });
 });
 
 afterEach(() => rmSync(course, { recursive: true, force: true }));
@@ -34,7 +34,7 @@ describe('a new lesson', () => {
       writeFileSync(file, readFileSync(file, 'utf8').replaceAll('TODO', 'Something'));
     }
     expect(lintCourse(course)).toEqual([]);
-    const { lessons } = loadCourse(course, imaginaryLab('test'));
+    const { lessons } = loadCourse(course, createStubLab('test'));
     expect(lessons.at(-1)?.id).toBe('my-own');
     expect(lessons.at(-1)?.requires).toEqual([lessons.at(-2)?.id]);
   });
@@ -51,16 +51,16 @@ describe('a new lesson', () => {
 
   it('is never begun in the package as npm installs it, nor is a course', async () => {
     const installed = join(course, 'installed');
-    cpSync(join(lessonsFolder, 'heartbeat'), join(installed, 'lessons', 'heartbeat'), {
+    cpSync(join(lessonsDir, 'heartbeat'), join(installed, 'lessons', 'heartbeat'), {
       recursive: true,
     });
     vi.resetModules();
-    vi.doMock('../../src/system/paths.ts', async (original) => ({
+    vi.doMock('../../src/util/paths.ts', async (original) => ({
       ...(await original<object>()),
       packageRoot: installed,
     }));
     const inPackage = await import('../../src/course/new-lesson.ts');
-    vi.doUnmock('../../src/system/paths.ts');
+    vi.doUnmock('../../src/util/paths.ts');
     const why = 'belongs to the installed halab';
     const folder = join(installed, 'lessons', 'heartbeat');
     expect(() => inPackage.newLesson(folder, 'my-own')).toThrow(why);

@@ -9,10 +9,10 @@ import {
   lessonReset,
   lessonStatus,
 } from '../../src/course/progress.ts';
-import { imaginaryLab } from '../../src/lab/lab.ts';
-import { lessonsFolder } from '../../src/system/paths.ts';
+import { createStubLab } from '../../src/lab/lab.ts';
+import { lessonsDir } from '../../src/util/paths.ts';
 
-const course = loadCourse(join(lessonsFolder, 'pacemaker'), imaginaryLab('test'));
+const course = loadCourse(join(lessonsDir, 'pacemaker'), createStubLab('test'));
 const at = new Date('2026-11-30T08:00:00.000Z');
 
 describe('a lesson that is named', () => {
@@ -68,7 +68,7 @@ describe('a lesson that begins with a change of the machines', () => {
 });
 
 it('a larger lab is made for the same course', () => {
-  const classic = loadCourse(join(lessonsFolder, 'heartbeat'), imaginaryLab('test'));
+  const classic = loadCourse(join(lessonsDir, 'heartbeat'), createStubLab('test'));
   const advice = classic.lessons
     .filter(({ machines }) => machines === 3)
     .map((lesson) => largerLab(classic, lesson));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { commandsFor, commandsIn, withoutCommands } from '../../src/course/printed.ts';
-import { quoted } from '../../src/system/quote.ts';
+import { shellQuote } from '../../src/util/quote.ts';
 
 /** A block of code after a sentence. */
 const behind = (sentence: string, ...lines: string[]): string =>
@@ -92,7 +92,7 @@ describe('a command', () => {
     expect(edit?.flavour).toBe('crmsh');
     // In place of crm, a shell that has its editor change a resource as crm shows it.
     const crm = `printf '%s\\n' '  op monitor a=b \\' '  op start a=b' > "$0"; eval "$EDITOR $0"; cat "$0"`;
-    const script = `sudo() { export "$1"; bash -c ${quoted(crm)} "$file"; }; script() { eval "$4"; }; ${edit?.command}`;
+    const script = `sudo() { export "$1"; bash -c ${shellQuote(crm)} "$file"; }; script() { eval "$4"; }; ${edit?.command}`;
     const file = join(mkdtempSync(join(tmpdir(), 'halab-edit-')), 'apache');
     const { stdout } = spawnSync('bash', ['-c', script], {
       env: { ...process.env, file },

@@ -12,6 +12,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { enterLesson } from '../../src/app/session/enter.ts';
+import { readProgress, writeProgress } from '../../src/app/session/progress-file.ts';
+import type { Session } from '../../src/app/session/session.ts';
 import type { Course, Lesson } from '../../src/course/lesson.ts';
 import { loadCourse } from '../../src/course/load.ts';
 import {
@@ -30,17 +33,14 @@ import {
   type Progress,
   taskDone,
 } from '../../src/course/progress.ts';
-import { imaginaryLab } from '../../src/lab/lab.ts';
-import { enterLesson } from '../../src/session/enter.ts';
-import { readProgress, writeProgress } from '../../src/session/progress-file.ts';
-import type { Session } from '../../src/session/session.ts';
-import { HalabError } from '../../src/system/errors.ts';
+import { createStubLab } from '../../src/lab/lab.ts';
+import { HalabError } from '../../src/util/errors.ts';
 import { machines, recordedState } from '../fixtures/load.ts';
 import { recordedOutage } from '../fixtures/outage.ts';
 
 const course = loadCourse(
   fileURLToPath(new URL('../fixtures/lessons/valid', import.meta.url)),
-  imaginaryLab('test'),
+  createStubLab('test'),
 );
 const [names, service] = course.lessons as readonly [Lesson, Lesson];
 const at = new Date('2026-11-22T10:00:00Z');

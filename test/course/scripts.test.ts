@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { builtInCourses, courseFolder } from '../../src/course/courses.ts';
 import { loadCourse } from '../../src/course/load.ts';
 import { scriptsOf } from '../../src/course/scripts.ts';
-import { imaginaryLab } from '../../src/lab/lab.ts';
+import { createStubLab } from '../../src/lab/lab.ts';
 
 /**
  * Reads each of its arguments as a script and executes none (bash(1), -n), all in one process: to start a thousand takes
@@ -35,7 +35,7 @@ it('bash tells a script that is none, and runs nothing', () => {
 });
 
 it("the last hint's commands are among a lesson's scripts, with what is typed into them", () => {
-  const { lessons } = loadCourse(courseFolder('heartbeat'), imaginaryLab('test'));
+  const { lessons } = loadCourse(courseFolder('heartbeat'), createStubLab('test'));
   const hinted = lessons.flatMap(scriptsOf).filter(({ what }) => what.endsWith('last hint'));
   expect(hinted).toContainEqual({
     what: 'fetch, last hint',
@@ -49,7 +49,7 @@ it("the last hint's commands are among a lesson's scripts, with what is typed in
 
 describe.each(
   builtInCourses()
-    .flatMap((name) => loadCourse(courseFolder(name), imaginaryLab('test')).lessons)
+    .flatMap((name) => loadCourse(courseFolder(name), createStubLab('test')).lessons)
     .map((lesson) => [lesson.id, lesson] as const),
 )('the scripts of %s', (_, lesson) => {
   const scripts = scriptsOf(lesson);

@@ -6,11 +6,11 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { lintCourse, loadCourse } from '../../src/course/load.ts';
 import { LessonError, problemLine } from '../../src/course/problem.ts';
 import { loadWords, wordCalled, wordsPage } from '../../src/course/words.ts';
-import { imaginaryLab } from '../../src/lab/lab.ts';
-import { lessonsFolder, packageRoot } from '../../src/system/paths.ts';
+import { createStubLab } from '../../src/lab/lab.ts';
+import { lessonsDir, packageRoot } from '../../src/util/paths.ts';
 
 const valid = fileURLToPath(new URL('../fixtures/lessons/valid', import.meta.url));
-const lab = imaginaryLab('test');
+const lab = createStubLab('test');
 const lessons = ['names', 'service'];
 
 let folder = '';
@@ -187,9 +187,9 @@ describe('lines', () => {
 });
 
 describe('the words of the built-in course', () => {
-  const course = loadCourse(join(lessonsFolder, 'pacemaker'), lab);
+  const course = loadCourse(join(lessonsDir, 'pacemaker'), lab);
   const ids = course.lessons.map(({ id }) => id);
-  const words = loadWords(join(lessonsFolder, 'pacemaker'), ids, lab.variables);
+  const words = loadWords(join(lessonsDir, 'pacemaker'), ids, lab.variables);
 
   it('are looked up in any case, by any name', () => {
     expect(wordCalled(words, 'stonith')?.word).toBe('fencing');

@@ -6,11 +6,11 @@ import { NoOperationTraceWriter, parseWorkflow } from '@actions/workflow-parser'
 import { parseAction } from '@actions/workflow-parser/actions/action-parser';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { definitionsFor } from '../../src/commands/define/index.ts';
-import { commandTree } from '../../src/commands/program.ts';
+import { definitionsFor } from '../../src/cli/commands/define/index.ts';
+import { commandTree } from '../../src/cli/commands/program.ts';
 import { wantedBox } from '../../src/lab/box.ts';
-import { packageRoot } from '../../src/system/paths.ts';
-import { putProgram } from '../program.ts';
+import { packageRoot } from '../../src/util/paths.ts';
+import { putProgram } from '../support/fake-executable.ts';
 
 let folder = '';
 beforeEach(() => {

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
-const script = fileURLToPath(new URL('../../scripts/hosts.mjs', import.meta.url));
-const { documentOf } = (await import('../../scripts/hosts-document.mjs' as string)) as {
+const script = fileURLToPath(new URL('../../scripts/hosts.ts', import.meta.url));
+const { documentOf } = (await import('../../scripts/hosts-document.ts' as string)) as {
   documentOf(yaml: string): string;
 };
 const list = readFileSync(new URL('../../docs/hosts.yaml', import.meta.url), 'utf8');

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { manPage } from '../../scripts/man-page.ts';
-import { allDefinitions } from '../../src/commands/define/index.ts';
-import { commandTree } from '../../src/commands/program.ts';
-import { topics, topicText } from '../../src/commands/topics.ts';
-import { packageVersion } from '../../src/system/paths.ts';
+import { allDefinitions } from '../../src/cli/commands/define/index.ts';
+import { commandTree } from '../../src/cli/commands/program.ts';
+import { topics, topicText } from '../../src/cli/commands/topics.ts';
+import { packageVersion } from '../../src/util/paths.ts';
 
 it('the manual page says what the commands and the topics say', async () => {
   const program = commandTree(packageVersion(), await allDefinitions(), async () => undefined);

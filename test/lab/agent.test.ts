@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { imaginaryLab } from '../../src/lab/lab.ts';
+import { createStubLab } from '../../src/lab/lab.ts';
 import { agentShell } from '../../src/lab/providers/rootless/agent.ts';
-import type { Runner } from '../../src/system/run.ts';
+import type { Runner } from '../../src/util/run.ts';
 
 /** virsh that succeeds and says this. */
 const saying =
@@ -19,7 +19,7 @@ describe('the agent of a sick machine', () => {
   it.each(['', '{"return":', '{"return":{}}', '{"error":{"class":"GenericError"}}', 'null'])(
     'that answers "%s" has not been reached',
     async (answer) => {
-      const shell = agentShell(imaginaryLab('one'), saying(answer));
+      const shell = agentShell(createStubLab('one'), saying(answer));
       expect(await shell.runAsRoot('node1', 'true')).toMatchObject({
         reached: false,
         stderr: 'node1 gave no answer that makes sense.',

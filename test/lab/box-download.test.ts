@@ -20,8 +20,8 @@ import { isBuilt, wantedBox } from '../../src/lab/box.ts';
 import { download } from '../../src/lab/box-download.ts';
 import { boxServer, spanOf } from '../../src/lab/box-serve.ts';
 import { exportBox, sumOfFile, takeBox } from '../../src/lab/box-store.ts';
-import type { WorkEvent } from '../../src/system/events.ts';
-import { boxesFolder } from '../../src/system/paths.ts';
+import type { WorkEvent } from '../../src/util/events.ts';
+import { getBoxesDir } from '../../src/util/paths.ts';
 import { sha256, writeSmallBox } from './small-box.ts';
 
 let folder = '';
@@ -96,7 +96,7 @@ describe('a box from another computer', () => {
     const box = await takeBox(url, quiet, { sha256: sum });
     expect(box).toEqual(wantedBox('virtualbox'));
     expect(await sumOfFile(box.file)).toBe(sum);
-    expect(readdirSync(boxesFolder())).toEqual([box.hash]);
+    expect(readdirSync(getBoxesDir())).toEqual([box.hash]);
   });
 
   it('is carried on where it broke off', async () => {
@@ -169,7 +169,7 @@ describe('a box from another computer', () => {
     await refused('answers 404');
     expect(isBuilt(wantedBox('virtualbox'))).toBe(false);
     // What is refused is not carried on with.
-    expect(readdirSync(boxesFolder())).toEqual([]);
+    expect(readdirSync(getBoxesDir())).toEqual([]);
   });
 
   it('can be interrupted, and carries on', async () => {
@@ -192,7 +192,7 @@ describe('a box from another computer', () => {
     'is not asked for again and again at %s, which is no address',
     async (url) => {
       await expect(takeBox(url, quiet)).rejects.toMatchObject({ exitCode: 2 });
-      expect(readdirSync(boxesFolder())).toEqual([]);
+      expect(readdirSync(getBoxesDir())).toEqual([]);
     },
   );
 

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { isBuilt, keptBox, wantedBox } from '../../src/lab/box.ts';
 import { sourceOf, takeBox } from '../../src/lab/box-store.ts';
-import type { WorkEvent } from '../../src/system/events.ts';
-import { boxesFolder } from '../../src/system/paths.ts';
+import type { WorkEvent } from '../../src/util/events.ts';
+import { getBoxesDir } from '../../src/util/paths.ts';
 import { writeSmallBox } from './small-box.ts';
 
 let folder = '';
@@ -75,6 +75,6 @@ describe('a box from elsewhere', () => {
     writeSmallBox(file);
     harm();
     await expect(take()).rejects.toMatchObject({ reason: expect.stringContaining(reason) });
-    expect(readdirSync(boxesFolder())).toEqual([]);
+    expect(readdirSync(getBoxesDir())).toEqual([]);
   });
 });

@@ -22,10 +22,10 @@ import { type Box, verifyBox, wantedBox } from '../../src/lab/box.ts';
 import { endKilledBuilds, openLog } from '../../src/lab/box-build.ts';
 import { hashOfBase } from '../../src/lab/box-inputs.ts';
 import { archesOf, archNames, providerNames } from '../../src/lab/providers/names.ts';
-import { isRunning } from '../../src/system/command-line.ts';
-import { vagrantFolder } from '../../src/system/paths.ts';
-import { isStill, markOf, markWord } from '../../src/system/process.ts';
-import { until } from '../patience.ts';
+import { isRunning } from '../../src/util/command-line.ts';
+import { vagrantDir } from '../../src/util/paths.ts';
+import { isStill, markOf, markWord } from '../../src/util/process.ts';
+import { until } from '../support/wait.ts';
 import { writeSmallBox } from './small-box.ts';
 
 let folder: string;
@@ -151,7 +151,7 @@ describe('what killed builds have left', () => {
 
 describe('the hash of the inputs', () => {
   it.each(archNames)('is the one that the build puts into the box for %s', (arch) => {
-    const script = join(vagrantFolder, 'box', 'build.sh');
+    const script = join(vagrantDir, 'box', 'build.sh');
     const said = execFileSync('bash', [script, '--arch', arch, '--print-hash'], {
       encoding: 'utf8',
     }).trim();
@@ -162,7 +162,7 @@ describe('the hash of the inputs', () => {
   it('is the same also where all files are programs, as on a disk of Windows', () => {
     const inputs = join(folder, 'inputs');
     for (const name of ['build.sh', 'packages.list'])
-      cpSync(join(vagrantFolder, 'box', name), join(inputs, name));
+      cpSync(join(vagrantDir, 'box', name), join(inputs, name));
     const usual = hashOfBase(inputs, 'amd64');
     chmodSync(join(inputs, 'packages.list'), 0o777);
     const script = join(inputs, 'build.sh');

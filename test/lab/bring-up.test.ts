@@ -5,10 +5,10 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { bootFiles, wantedBox } from '../../src/lab/box.ts';
 import { bringUp } from '../../src/lab/bring-up.ts';
 import { newRecord, readLab, writeLab } from '../../src/lab/lab.ts';
-import { HalabError } from '../../src/system/errors.ts';
-import type { WorkEvent } from '../../src/system/events.ts';
-import { runLocally } from '../../src/system/local-runner.ts';
-import { putProgram } from '../program.ts';
+import { HalabError } from '../../src/util/errors.ts';
+import type { WorkEvent } from '../../src/util/events.ts';
+import { runLocally } from '../../src/util/local-runner.ts';
+import { putProgram } from '../support/fake-executable.ts';
 
 let folder = '';
 beforeEach(() => {

@@ -10,9 +10,9 @@ import {
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { commandLines, logged } from '../../src/lab/command-log.ts';
-import { labFiles } from '../../src/lab/lab.ts';
-import type { Runner } from '../../src/system/run.ts';
-import { type LabInMemory, makeLabInMemory } from '../lab-in-memory.ts';
+import { getLabFiles } from '../../src/lab/lab.ts';
+import type { Runner } from '../../src/util/run.ts';
+import { type LabInMemory, makeLabInMemory } from '../support/in-memory-lab.ts';
 
 const started = new Date('2026-11-30T08:00:00.000Z');
 
@@ -53,7 +53,7 @@ describe("a lab's log of commands", () => {
   const run: Runner = async (command) => ({
     ...{ command, exitCode: 0, stdout: 'out', stderr: '', timedOut: false, milliseconds: 5 },
   });
-  const log = (): string => join(labFiles.logs(memory.lab), 'commands.log');
+  const log = (): string => join(getLabFiles.logs(memory.lab), 'commands.log');
 
   it('has each command, and the answer is handed on', async () => {
     const { stdout } = await logged(memory.lab, run)(['virsh', 'list']);
@@ -67,7 +67,7 @@ describe("a lab's log of commands", () => {
     writeFileSync(log(), 'old\n'.repeat(1_100_000));
     await logged(memory.lab, run)(['virsh', 'list']);
     expect(readFileSync(log(), 'utf8')).toMatch(/^\S+ .*virsh list\n$/);
-    const before = join(labFiles.logs(memory.lab), 'commands-before.log');
+    const before = join(getLabFiles.logs(memory.lab), 'commands-before.log');
     expect(statSync(before).size).toBe(4_400_000);
   });
 

@@ -11,9 +11,9 @@ import {
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { runCommandLine } from '../../src/commands/program.ts';
-import { labFiles, labFolder, newRecord, readLab, writeLab } from '../../src/lab/lab.ts';
-import { putProgram } from '../program.ts';
+import { runCommandLine } from '../../src/cli/commands/program.ts';
+import { getLabDir, getLabFiles, newRecord, readLab, writeLab } from '../../src/lab/lab.ts';
+import { putProgram } from '../support/fake-executable.ts';
 
 let home = '';
 let said = '';
@@ -33,8 +33,8 @@ beforeEach(() => {
   vi.spyOn(process.stdout, 'write').mockImplementation(hear);
   const lab = writeLab(newRecord('default', { complete: true, ports: { node1: 2201 } }));
   writeFileSync(
-    labFiles.vagrantConfig(lab),
-    `machines: 3\nmemory: 768\ncpus: 1\nnetwork: 192.168.56\nbox: ""\nssh_key: ${labFiles.key(lab)}\naccelerator: qemu\nrootless:\n  ports: {node1: 2201}\n`,
+    getLabFiles.vagrantConfig(lab),
+    `machines: 3\nmemory: 768\ncpus: 1\nnetwork: 192.168.56\nbox: ""\nssh_key: ${getLabFiles.key(lab)}\naccelerator: qemu\nrootless:\n  ports: {node1: 2201}\n`,
   );
 });
 afterEach(() => {
@@ -46,7 +46,7 @@ afterEach(() => {
 const halab = (...words: string[]): Promise<number> =>
   runCommandLine(['node', 'halab', ...words], '0');
 const inOneLine = (text: string): string => text.replaceAll(/\s+/g, ' ');
-const copy = (): void => cpSync(labFolder('default'), labFolder('copy'), { recursive: true });
+const copy = (): void => cpSync(getLabDir('default'), getLabDir('copy'), { recursive: true });
 
 describe("a lab's folder that was copied by hand", () => {
   it.each([
@@ -62,11 +62,11 @@ describe("a lab's folder that was copied by hand", () => {
   ])('is refused by halab %s before anything is done', async (words) => {
     copy();
     // The first lab may go, where all are to; the copy would take it along.
-    if (words.includes('--all')) renameSync(labFolder('default'), join(home, 'kept'));
+    if (words.includes('--all')) renameSync(getLabDir('default'), join(home, 'kept'));
     expect(await halab(...words.split(' '))).toBe(3);
     expect(inOneLine(said)).toContain('belongs to another lab');
-    expect(inOneLine(said)).toContain(labFolder(words.includes('--all') ? 'default' : 'copy'));
-    expect(existsSync(labFolder('copy'))).toBe(true);
+    expect(inOneLine(said)).toContain(getLabDir(words.includes('--all') ? 'default' : 'copy'));
+    expect(existsSync(getLabDir('copy'))).toBe(true);
     expect(existsSync(join(home, 'ran'))).toBe(false);
   });
 
@@ -74,10 +74,10 @@ describe("a lab's folder that was copied by hand", () => {
     'is no less refused when its record is broken: "%s"',
     async (text) => {
       copy();
-      writeFileSync(join(labFolder('copy'), 'lab.json'), text);
+      writeFileSync(join(getLabDir('copy'), 'lab.json'), text);
       expect(await halab('--yes', '--lab', 'copy', 'destroy')).toBe(3);
-      expect(inOneLine(said)).toContain(`Remove the copy: rm -r ${labFolder('copy')}`);
-      expect(readFileSync(join(labFolder('copy'), 'lab.json'), 'utf8')).toBe(text);
+      expect(inOneLine(said)).toContain(`Remove the copy: rm -r ${getLabDir('copy')}`);
+      expect(readFileSync(join(getLabDir('copy'), 'lab.json'), 'utf8')).toBe(text);
       expect(existsSync(join(home, 'ran'))).toBe(false);
     },
   );
@@ -91,9 +91,9 @@ describe("a lab's folder that was copied by hand", () => {
   });
 
   it('gets its name again when it was renamed', async () => {
-    renameSync(labFolder('default'), labFolder('renamed'));
+    renameSync(getLabDir('default'), getLabDir('renamed'));
     expect(await halab('--yes', '--lab', 'renamed', 'destroy')).toBe(3);
-    expect(inOneLine(said)).toContain(`mv ${labFolder('renamed')} ${labFolder('default')}`);
+    expect(inOneLine(said)).toContain(`mv ${getLabDir('renamed')} ${getLabDir('default')}`);
   });
 });
 
@@ -111,7 +111,7 @@ describe('a lab that is no copy', () => {
   });
 
   it('was written by a halab that did not note its folder', () => {
-    const file = join(labFolder('default'), 'lab.json');
+    const file = join(getLabDir('default'), 'lab.json');
     const { folder: _, ...record } = JSON.parse(readFileSync(file, 'utf8'));
     writeFileSync(file, JSON.stringify(record));
     expect(readLab('default').record.folder).toBe('');

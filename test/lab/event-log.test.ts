@@ -15,7 +15,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { noteResult } from '../../src/drills/run.ts';
+import { noteResult } from '../../src/app/drills/run.ts';
+import { checkTask } from '../../src/app/session/check.ts';
+import { sessionOf } from '../../src/app/session/session.ts';
 import {
   eventFile,
   follow,
@@ -23,10 +25,8 @@ import {
   noteEvent,
   recorded,
 } from '../../src/lab/event-log.ts';
-import { checkTask } from '../../src/session/check.ts';
-import { sessionOf } from '../../src/session/session.ts';
-import type { WorkEvent } from '../../src/system/events.ts';
-import { type LabInMemory, makeLabInMemory } from '../lab-in-memory.ts';
+import type { WorkEvent } from '../../src/util/events.ts';
+import { type LabInMemory, makeLabInMemory } from '../support/in-memory-lab.ts';
 
 const note = (text: string): WorkEvent => ({ type: 'note', code: 'a-test', text });
 const eventsIn = (file: string): LoggedEvent[] =>

@@ -2,7 +2,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
 import { untilGreeted } from '../../src/lab/greeting.ts';
-import { patience } from '../patience.ts';
+import { patience } from '../support/wait.ts';
 
 let server: Server | undefined;
 const open = new Set<Socket>();

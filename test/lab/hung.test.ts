@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { bringUp } from '../../src/lab/bring-up.ts';
 import { readLab } from '../../src/lab/lab.ts';
-import type { WorkEvent } from '../../src/system/events.ts';
+import type { WorkEvent } from '../../src/util/events.ts';
 import { type ComputerInMemory, makeComputerInMemory } from './libvirt-in-memory.ts';
 
 let computer: ComputerInMemory;

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
   assertLabName,
-  labFiles,
-  labFolder,
+  getLabDir,
+  getLabFiles,
   labNames,
   newRecord,
   readLab,
@@ -14,7 +14,7 @@ import {
 import { freePorts, isFree } from '../../src/lab/ports.ts';
 import { rescueRecords } from '../../src/lab/rescue.ts';
 import { writeVagrantConfig } from '../../src/lab/vagrant-config.ts';
-import { HalabError } from '../../src/system/errors.ts';
+import { HalabError } from '../../src/util/errors.ts';
 
 let home: string;
 beforeEach(() => {
@@ -50,7 +50,7 @@ describe('a lab record', () => {
     const past = {
       ...{ machine: 'node1', since, until: null, units: [], unit: '', agent: '', timer: null },
     };
-    mkdirSync(labFolder('past'), { recursive: true });
+    mkdirSync(getLabDir('past'), { recursive: true });
     const written = {
       ...{ ...record, format: 1 },
       fault: { drill: 'cut', machine: 'node2', since, units: ['corosync.service'], undo: null },
@@ -59,7 +59,7 @@ describe('a lab record', () => {
         { ...past, kind: 'slow-stop', agent: '/agent', timer: 7, timerStarted: '8', drill: 'slow' },
       ],
     };
-    writeFileSync(join(labFolder('past'), 'lab.json'), JSON.stringify(written));
+    writeFileSync(join(getLabDir('past'), 'lab.json'), JSON.stringify(written));
     const one = {
       machine: 'node1',
       since,
@@ -87,7 +87,7 @@ describe('a lab record', () => {
       ],
     });
     const script = { ...written, standing: [], fault: { ...written.fault, undo: 'allow node1' } };
-    writeFileSync(join(labFolder('past'), 'lab.json'), JSON.stringify(script));
+    writeFileSync(join(getLabDir('past'), 'lab.json'), JSON.stringify(script));
     expect(readLab('past').record.standing).toMatchObject([
       { kind: 'script', parameters: { undo: 'allow node1' }, drill: 'cut' },
     ]);
@@ -112,8 +112,8 @@ describe('a lab record', () => {
     ['{', 'JSON'],
     ['{"format":1,"name":7}', 'name'],
   ])('says what is wrong with %s', (text, reason) => {
-    mkdirSync(labFolder('bad'), { recursive: true });
-    writeFileSync(join(labFolder('bad'), 'lab.json'), text);
+    mkdirSync(getLabDir('bad'), { recursive: true });
+    writeFileSync(join(getLabDir('bad'), 'lab.json'), text);
     const error = failure(() => readLab('bad'));
     expect(error.exitCode).toBe(3);
     expect(error.reason).toContain(reason);
@@ -132,10 +132,10 @@ describe('a lab record', () => {
       const lab = writeLab(record);
       // As bringUp writes it (vagrant/lab.yaml).
       writeFileSync(
-        labFiles.vagrantConfig(lab),
+        getLabFiles.vagrantConfig(lab),
         'machines: 2\nmemory: 1024\ncpus: 1\nnetwork: 192.168.56\nbox: ""\nprefix: halab\naccelerator: qemu\nrootless:\n  switch: /x\n  pool: /y\n  ports: {node1: 2201, node2: 2202}\n',
       );
-      writeFileSync(labFiles.record(lab), text);
+      writeFileSync(getLabFiles.record(lab), text);
       const [note = '', ...others] = rescueRecords();
       expect(others).toEqual([]);
       expect(note).toContain('could not be read');
@@ -157,22 +157,22 @@ describe('a lab record', () => {
     } as const;
     const lab = writeLab(newRecord('mac', choices));
     writeVagrantConfig(lab);
-    writeFileSync(labFiles.record(lab), '{');
+    writeFileSync(getLabFiles.record(lab), '{');
     expect(rescueRecords()).toHaveLength(1);
     expect(readLab('mac').record).toMatchObject(choices);
   });
 
   it('is left alone when a newer halab wrote it, or when there is nothing to rebuild it from', () => {
     const lab = writeLab(newRecord('new'));
-    writeFileSync(labFiles.record(lab), '{"format":99}');
-    writeFileSync(labFiles.vagrantConfig(lab), 'machines: 2\n');
-    writeFileSync(labFiles.record(writeLab(newRecord('bare'))), '{');
+    writeFileSync(getLabFiles.record(lab), '{"format":99}');
+    writeFileSync(getLabFiles.vagrantConfig(lab), 'machines: 2\n');
+    writeFileSync(getLabFiles.record(writeLab(newRecord('bare'))), '{');
     expect(rescueRecords()).toEqual([]);
   });
 
   it('refuses one of a newer halab', () => {
-    mkdirSync(labFolder('new'), { recursive: true });
-    writeFileSync(join(labFolder('new'), 'lab.json'), '{"format":99}');
+    mkdirSync(getLabDir('new'), { recursive: true });
+    writeFileSync(join(getLabDir('new'), 'lab.json'), '{"format":99}');
     expect(failure(() => readLab('new')).message).toContain('newer halab');
   });
 

@@ -3,16 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bootFiles, wantedBox } from '../../src/lab/box.ts';
 import type { Reach } from '../../src/lab/bring-up/work.ts';
-import { type Lab, labFiles, newRecord, writeLab } from '../../src/lab/lab.ts';
+import { getLabFiles, type Lab, newRecord, writeLab } from '../../src/lab/lab.ts';
 import { cableFolder } from '../../src/lab/providers/lan/switch-process.ts';
 import type { ProcessControl } from '../../src/lab/providers/own-process.ts';
 import { poolFolder } from '../../src/lab/providers/rootless/folders.ts';
 import { domainName } from '../../src/lab/providers/rootless/libvirt.ts';
 import { type OwnProcesses, rootlessProvider } from '../../src/lab/providers/rootless/provider.ts';
 import type { runVagrant } from '../../src/lab/vagrant.ts';
-import { removeRunFolder } from '../../src/system/own-folder.ts';
-import { makeFolder, vagrantHome } from '../../src/system/paths.ts';
-import type { Runner } from '../../src/system/run.ts';
+import { removeRunFolder } from '../../src/util/own-folder.ts';
+import { makeDir, vagrantHome } from '../../src/util/paths.ts';
+import type { Runner } from '../../src/util/run.ts';
 import { writeSmallBox } from './small-box.ts';
 
 /**
@@ -157,7 +157,7 @@ const processesOf = (computer: ComputerInMemory): OwnProcesses => {
 };
 
 const vagrantId = (lab: Lab, machine: string): string =>
-  join(labFiles.vagrantState(lab), 'machines', machine, 'libvirt', 'id');
+  join(getLabFiles.vagrantState(lab), 'machines', machine, 'libvirt', 'id');
 const diskOf = (lab: Lab, machine: string): string =>
   join(poolFolder(lab), `${domainName(machine)}.img`);
 
@@ -207,7 +207,7 @@ function actsOf(
           made.set(name, (made.get(name) ?? 0) + 1);
         }),
         always(() => {
-          makeFolder(join(vagrantId(lab, name), '..'));
+          makeDir(join(vagrantId(lab, name), '..'));
           writeFileSync(vagrantId(lab, name), name);
         }),
         always(() => domains.set(domainName(name), 'running')),

@@ -7,10 +7,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { readHolder, usualLockers, withLock } from '../../src/lab/lock.ts';
-import { isStopped, markOf } from '../../src/system/process.ts';
-import { buildPrograms } from '../built.ts';
-import { nodeOptionsOn } from '../other-system.ts';
-import { until } from '../patience.ts';
+import { isStopped, markOf } from '../../src/util/process.ts';
+import { buildPrograms } from '../support/build-programs.ts';
+import { nodeOptionsOn } from '../support/other-platform.ts';
+import { until } from '../support/wait.ts';
 
 let home = '';
 let built = '';

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { labFiles, newRecord, writeLab } from '../../src/lab/lab.ts';
+import { getLabFiles, newRecord, writeLab } from '../../src/lab/lab.ts';
 import { writeSshConfig } from '../../src/lab/ssh.ts';
-import { removeRunFolder } from '../../src/system/own-folder.ts';
+import { removeRunFolder } from '../../src/util/own-folder.ts';
 
 const given = process.env.HALAB_HOME;
 let folder: string;
@@ -31,7 +31,7 @@ it.each(['plain', 'with blanks', "Дом, d'Ada", '100%d %%', 'a "quoted" one', 
       });
       const read = execFileSync(
         'ssh',
-        ['-G', '-F', labFiles.sshConfig(lab), '-l', 'root', 'node2'],
+        ['-G', '-F', getLabFiles.sshConfig(lab), '-l', 'root', 'node2'],
         {
           encoding: 'utf8',
         },
@@ -41,11 +41,11 @@ it.each(['plain', 'with blanks', "Дом, d'Ada", '100%d %%', 'a "quoted" one', 
       );
       expect(settings).toMatchObject({
         port: '2202',
-        userknownhostsfile: labFiles.knownHosts(lab),
+        userknownhostsfile: getLabFiles.knownHosts(lab),
         controlpath: join(lab.runFolder, 'ssh-node2-root'),
       });
       // ssh -G replaces the tokens of this one only when it opens the file.
-      expect(settings.identityfile?.replaceAll('%%', '%')).toBe(labFiles.key(lab));
+      expect(settings.identityfile?.replaceAll('%%', '%')).toBe(getLabFiles.key(lab));
     } finally {
       removeRunFolder(lab.runFolder);
     }

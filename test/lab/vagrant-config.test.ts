@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { type Lab, labFiles, newRecord, writeLab } from '../../src/lab/lab.ts';
+import { getLabFiles, type Lab, newRecord, writeLab } from '../../src/lab/lab.ts';
 import { powerDown, removeMachines } from '../../src/lab/tear-down.ts';
 import { completeVagrantConfig, writeVagrantConfig } from '../../src/lab/vagrant-config.ts';
-import { runLocally } from '../../src/system/local-runner.ts';
-import { removeRunFolder } from '../../src/system/own-folder.ts';
-import { vagrantFolder } from '../../src/system/paths.ts';
-import { putProgram } from '../program.ts';
+import { runLocally } from '../../src/util/local-runner.ts';
+import { removeRunFolder } from '../../src/util/own-folder.ts';
+import { vagrantDir } from '../../src/util/paths.ts';
+import { putProgram } from '../support/fake-executable.ts';
 
 let folder = '';
 let lab: Lab;
@@ -32,7 +32,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-const config = () => parse(readFileSync(labFiles.vagrantConfig(lab), 'utf8'));
+const config = () => parse(readFileSync(getLabFiles.vagrantConfig(lab), 'utf8'));
 
 /** As halab wrote it when the cluster network was vde's. */
 const older = {
@@ -52,7 +52,7 @@ const older = {
 
 describe('the configuration of a lab that an older halab made', () => {
   it('gets what it lacks, and keeps what it has', () => {
-    writeFileSync(labFiles.vagrantConfig(lab), stringify(older));
+    writeFileSync(getLabFiles.vagrantConfig(lab), stringify(older));
     completeVagrantConfig(lab);
     expect(config()).toMatchObject({
       ...older,
@@ -65,13 +65,13 @@ describe('the configuration of a lab that an older halab made', () => {
 
   it('is left alone when it lacks nothing', () => {
     writeVagrantConfig(lab);
-    const before = readFileSync(labFiles.vagrantConfig(lab), 'utf8');
+    const before = readFileSync(getLabFiles.vagrantConfig(lab), 'utf8');
     completeVagrantConfig(lab);
-    expect(readFileSync(labFiles.vagrantConfig(lab), 'utf8')).toBe(before);
+    expect(readFileSync(getLabFiles.vagrantConfig(lab), 'utf8')).toBe(before);
   });
 
   it.each(['', '[', '- a list', 'rootless:\n'])('is written anew where it holds "%s"', (text) => {
-    writeFileSync(labFiles.vagrantConfig(lab), text);
+    writeFileSync(getLabFiles.vagrantConfig(lab), text);
     completeVagrantConfig(lab);
     expect(config()).toMatchObject({ memory: 900, rootless: { ports: lab.record.ports } });
   });
@@ -82,7 +82,7 @@ describe('the configuration of a lab that an older halab made', () => {
       const file = join(folder, 'older.yaml');
       writeFileSync(file, stringify(older));
       const { status, stdout, stderr } = spawnSync('vagrant', ['validate', '--ignore-provider'], {
-        cwd: vagrantFolder,
+        cwd: vagrantDir,
         encoding: 'utf8',
         env: {
           PATH: given.PATH,
@@ -105,8 +105,8 @@ describe('the configuration of a lab that an older halab made', () => {
     ['destroy', () => removeMachines(lab, runLocally)],
   ] as const)('is whole when %s calls vagrant', async (_, work) => {
     lab = writeLab({ ...lab.record, provider: 'libvirt' });
-    writeFileSync(labFiles.vagrantConfig(lab), stringify({ machines: 2 }));
-    mkdirSync(labFiles.vagrantState(lab));
+    writeFileSync(getLabFiles.vagrantConfig(lab), stringify({ machines: 2 }));
+    mkdirSync(getLabFiles.vagrantState(lab));
     putProgram(
       folder,
       'vagrant',

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { labFiles, newRecord, writeLab } from '../../src/lab/lab.ts';
+import { getLabFiles, newRecord, writeLab } from '../../src/lab/lab.ts';
 import { libvirt } from '../../src/lab/providers/vagrant/kind.ts';
 import { runVagrant } from '../../src/lab/vagrant.ts';
 
@@ -19,7 +19,7 @@ const locked = {
 function answering(...answers: { exitCode?: number; stdout?: string; stderr?: string }[]) {
   const asked: string[] = [];
   const lab = writeLab(newRecord('test', { provider: 'libvirt' }));
-  mkdirSync(labFiles.vagrantState(lab), { recursive: true });
+  mkdirSync(getLabFiles.vagrantState(lab), { recursive: true });
   const provider = libvirt.of(lab, {
     vagrant: runVagrant,
     async run(command) {

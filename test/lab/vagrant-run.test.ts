@@ -4,15 +4,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { bringUp } from '../../src/lab/bring-up.ts';
-import { type Lab, labFiles, newRecord, writeLab } from '../../src/lab/lab.ts';
+import { getLabFiles, type Lab, newRecord, writeLab } from '../../src/lab/lab.ts';
 import { kindOf, providerOf } from '../../src/lab/providers/index.ts';
 import { powerDown, removeMachines } from '../../src/lab/tear-down.ts';
 import { runningVagrant, runVagrant, waitForEarlierVagrant } from '../../src/lab/vagrant.ts';
-import type { WorkEvent } from '../../src/system/events.ts';
-import { runLocally } from '../../src/system/local-runner.ts';
-import { markOf, markWord } from '../../src/system/process.ts';
-import type { Runner } from '../../src/system/run.ts';
-import { putProgram } from '../program.ts';
+import type { WorkEvent } from '../../src/util/events.ts';
+import { runLocally } from '../../src/util/local-runner.ts';
+import { markOf, markWord } from '../../src/util/process.ts';
+import type { Runner } from '../../src/util/run.ts';
+import { putProgram } from '../support/fake-executable.ts';
 
 /** Vagrant by a script of the test's in its place, on a lab whose machines nobody made. */
 
@@ -67,7 +67,7 @@ describe('the environment of vagrant', () => {
       Object.assign(process.env, left);
       vagrant(`env > ${folder}/env`);
       await runVagrant(lab, kindOf(lab).vagrantWay(lab), ['up'], { log: 'up.log' });
-      expect(forHand()).toEqual([`HALAB_CONFIG=${labFiles.vagrantConfig(lab)}`]);
+      expect(forHand()).toEqual([`HALAB_CONFIG=${getLabFiles.vagrantConfig(lab)}`]);
     },
   );
 
@@ -75,7 +75,7 @@ describe('the environment of vagrant', () => {
     Object.assign(process.env, left);
     vagrant(`env > ${folder}/env\n${sayOff}`);
     await providerOf(lab, runLocally).states();
-    expect(forHand()).toEqual([`HALAB_CONFIG=${labFiles.vagrantConfig(lab)}`]);
+    expect(forHand()).toEqual([`HALAB_CONFIG=${getLabFiles.vagrantConfig(lab)}`]);
   });
 
   it('keeps what is the user’s own, for a provider of theirs', async () => {
@@ -212,8 +212,8 @@ describe('a vagrant of an earlier halab', () => {
 
   it('is ended before its machines are removed', async () => {
     const child = orphan('600');
-    mkdirSync(labFiles.vagrantState(lab));
-    writeFileSync(labFiles.vagrantConfig(lab), '');
+    mkdirSync(getLabFiles.vagrantState(lab));
+    writeFileSync(getLabFiles.vagrantConfig(lab), '');
     vagrant(`${unlessEnded(child)} && echo too-early >> ${folder}/told\n${sayOff}`);
     await removeMachines(lab, runLocally);
     expect(told()).toEqual(['destroy']);
@@ -228,7 +228,7 @@ describe('the log of a vagrant', () => {
   });
 
   it('may vanish: what vagrant did is known even so', async () => {
-    vagrant(`rm -r ${labFiles.logs(lab)}; sleep 0.4; exit 3`);
+    vagrant(`rm -r ${getLabFiles.logs(lab)}; sleep 0.4; exit 3`);
     const { exitCode, lines } = await runVagrant(lab, kindOf(lab).vagrantWay(lab), ['up'], {
       log: 'up.log',
     });

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { imaginaryLab, labFiles, newRecord, writeLab } from '../../src/lab/lab.ts';
+import { createStubLab, getLabFiles, newRecord, writeLab } from '../../src/lab/lab.ts';
 import { cableFolder } from '../../src/lab/providers/lan/switch-process.ts';
 import { monitorWord } from '../../src/lab/providers/qemu/monitor.ts';
 import { writeVagrantConfig } from '../../src/lab/vagrant-config.ts';
-import { vagrantFolder } from '../../src/system/paths.ts';
+import { vagrantDir } from '../../src/util/paths.ts';
 
 type Provider = 'virtualbox' | 'libvirt' | 'vmware_desktop' | 'qemu';
 
@@ -33,18 +33,18 @@ describe.skipIf(!hasVagrant)('what Vagrant makes of the Vagrantfile (needs its R
     const ports = { node1: 2201, node2: 2202, storage: 2203 };
     const lab = writeLab(newRecord('one', { ports, box }));
     writeVagrantConfig(lab);
-    ofHalab = parse(readFileSync(labFiles.vagrantConfig(lab), 'utf8'));
-    writeFileSync(`${labFiles.key(lab)}.pub`, 'key');
+    ofHalab = parse(readFileSync(getLabFiles.vagrantConfig(lab), 'utf8'));
+    writeFileSync(`${getLabFiles.key(lab)}.pub`, 'key');
     const other = writeLab(newRecord('two', { provider: 'libvirt', accelerator: 'qemu', box }));
     writeVagrantConfig(other);
-    writeFileSync(`${labFiles.key(other)}.pub`, 'key');
+    writeFileSync(`${getLabFiles.key(other)}.pub`, 'key');
     const byQemu = (['amd64', 'arm64'] as const).map((arch) => {
       const accelerator = arch === 'arm64' ? 'hvf' : 'qemu';
       const choices = { arch, accelerator, ports, box, memory: 640, cpus: 2 } as const;
       const own = writeLab(newRecord(arch, { provider: 'qemu', ...choices }));
       writeVagrantConfig(own);
-      writeFileSync(`${labFiles.key(own)}.pub`, 'key');
-      return ['qemu', parse(readFileSync(labFiles.vagrantConfig(own), 'utf8'))] as const;
+      writeFileSync(`${getLabFiles.key(own)}.pub`, 'key');
+      return ['qemu', parse(readFileSync(getLabFiles.vagrantConfig(own), 'utf8'))] as const;
     });
     const [
       virtualbox = {},
@@ -60,7 +60,7 @@ describe.skipIf(!hasVagrant)('what Vagrant makes of the Vagrantfile (needs its R
       ['libvirt', given],
       ['vmware_desktop', given],
       ['libvirt', ofHalab],
-      ['libvirt', parse(readFileSync(labFiles.vagrantConfig(other), 'utf8'))],
+      ['libvirt', parse(readFileSync(getLabFiles.vagrantConfig(other), 'utf8'))],
       ['virtualbox', {}],
       ...byQemu,
     ]);
@@ -79,19 +79,15 @@ describe.skipIf(!hasVagrant)('what Vagrant makes of the Vagrantfile (needs its R
       return [provider, file];
     });
     const script = join(import.meta.dirname, 'evaluate.rb');
-    const { status, stdout, stderr } = spawnSync(
-      'ruby',
-      [script, vagrantFolder, 'node2', ...words],
-      {
-        encoding: 'utf8',
-        env: {
-          PATH: process.env.PATH,
-          HOME: folder,
-          VAGRANT_HOME: join(folder, 'vagrant-home'),
-          VAGRANT_DOTFILE_PATH: join(folder, 'dot'),
-        },
+    const { status, stdout, stderr } = spawnSync('ruby', [script, vagrantDir, 'node2', ...words], {
+      encoding: 'utf8',
+      env: {
+        PATH: process.env.PATH,
+        HOME: folder,
+        VAGRANT_HOME: join(folder, 'vagrant-home'),
+        VAGRANT_DOTFILE_PATH: join(folder, 'dot'),
       },
-    );
+    });
     if (status !== 0) throw new Error(stderr);
     return stdout
       .trim()
@@ -157,7 +153,7 @@ describe.skipIf(!hasVagrant)('what Vagrant makes of the Vagrantfile (needs its R
     });
     const words = (made[arch].qemu as { extra_qemu_args: string[] }).extra_qemu_args;
     const after = (option: string): string[] => words.filter((_, at) => words[at - 1] === option);
-    const lab = imaginaryLab(arch);
+    const lab = createStubLab(arch);
     expect(after('-netdev')).toEqual([
       'user,id=m0,restrict=on,hostfwd=tcp:127.0.0.1:2202-:22',
       `stream,id=c0,server=on,addr.type=unix,addr.path=${join(cableFolder(lab), 'node2')}`,

@@ -1,5 +1,5 @@
-import { excerpt } from '../../system/excerpt.ts';
-import { jsonIn } from '../../system/read-file.ts';
+import { excerpt } from '../../util/excerpt.ts';
+import { jsonIn } from '../../util/read-file.ts';
 import type { DrbdPeer, DrbdResource } from '../state.ts';
 
 /**

@@ -1,6 +1,6 @@
-import { excerpt } from '../../system/excerpt.ts';
-import { unescapeOctal } from '../../system/octal.ts';
-import { jsonIn } from '../../system/read-file.ts';
+import { excerpt } from '../../util/excerpt.ts';
+import { unescapeOctal } from '../../util/octal.ts';
+import { jsonIn } from '../../util/read-file.ts';
 import type { Address, HostsEntry, Mount, NfsExport } from '../state.ts';
 
 interface IpLink {

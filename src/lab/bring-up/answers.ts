@@ -1,8 +1,8 @@
-import { HalabError } from '../../system/errors.ts';
-import { interrupted } from '../../system/interruption.ts';
-import { onEach } from '../../system/on-each.ts';
-import { inStep } from '../../system/step.ts';
-import { waitFor } from '../../system/waiting.ts';
+import { HalabError } from '../../util/errors.ts';
+import { forEachMachine } from '../../util/for-each-machine.ts';
+import { interrupted } from '../../util/interruption.ts';
+import { inStep } from '../../util/step.ts';
+import { waitFor } from '../../util/wait.ts';
 import type { ShellResult } from '../machine.ts';
 import { keyRefused, writeSshConfig } from '../ssh.ts';
 import { vagrantError } from '../vagrant.ts';
@@ -28,7 +28,7 @@ export const waitForMachines: BringUpStep = async (lab, options) => {
     await provider.powerOff(machine);
     await provider.start(machine);
   };
-  await onEach(
+  await forEachMachine(
     lab.machines.map(({ name }) => name),
     (name) =>
       untilAnswers(
@@ -60,7 +60,7 @@ async function untilAnswers(
           last = await ask();
           return answers(last) ? true : null;
         },
-        { limit: patience, pause: 1000, signal },
+        { timeoutMs: patience, intervalMs: 1000, signal },
       );
       if (answer === null && signal?.aborted === true) throw interrupted();
       return answer !== null;

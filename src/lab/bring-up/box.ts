@@ -1,6 +1,6 @@
-import { HalabError } from '../../system/errors.ts';
-import { userVagrantHome, vagrantHome } from '../../system/paths.ts';
-import { inStep } from '../../system/step.ts';
+import { HalabError } from '../../util/errors.ts';
+import { userVagrantHome, vagrantHome } from '../../util/paths.ts';
+import { inStep } from '../../util/step.ts';
 import { accelerators } from '../accelerator.ts';
 import { type Box, isAdded, isBuilt, keptBox, verifyBox, wantedBox } from '../box.ts';
 import { buildBox } from '../box-build.ts';

@@ -1,12 +1,12 @@
 import { existsSync, rmSync } from 'node:fs';
-import { HalabError } from '../../system/errors.ts';
-import { describeFailure } from '../../system/local-runner.ts';
-import { labFiles } from '../lab.ts';
+import { HalabError } from '../../util/errors.ts';
+import { describeFailure } from '../../util/local-runner.ts';
+import { getLabFiles } from '../lab.ts';
 import type { BringUpStep } from './work.ts';
 
 /** Makes the lab's own key unless it is there. ECDSA, in the form that Vagrant's ssh library reads without further parts. */
 export const makeKey: BringUpStep = async (lab, { run }) => {
-  const file = labFiles.key(lab);
+  const file = getLabFiles.key(lab);
   if (existsSync(file) && existsSync(`${file}.pub`)) return lab;
   rmSync(file, { force: true });
   const kind = ['-t', 'ecdsa', '-m', 'PEM', '-N', ''];

@@ -1,13 +1,13 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { HalabError } from '../../system/errors.ts';
-import { assertGoesOn } from '../../system/interruption.ts';
-import { pasteable } from '../../system/quote.ts';
-import type { Runner } from '../../system/run.ts';
-import { inStep } from '../../system/step.ts';
-import { waitFor } from '../../system/waiting.ts';
+import { HalabError } from '../../util/errors.ts';
+import { assertGoesOn } from '../../util/interruption.ts';
+import { formatShellCommand } from '../../util/quote.ts';
+import type { Runner } from '../../util/run.ts';
+import { inStep } from '../../util/step.ts';
+import { waitFor } from '../../util/wait.ts';
 import { accelerators } from '../accelerator.ts';
-import { type Lab, labFiles } from '../lab.ts';
+import { getLabFiles, type Lab } from '../lab.ts';
 import type { PowerState } from '../providers/provider.ts';
 import { endConnections } from '../ssh.ts';
 import { endedLocked, type VagrantLine, type VagrantOutcome, vagrantError } from '../vagrant.ts';
@@ -71,17 +71,17 @@ export const startOrMake: BringUpStep = async (lab, options) => {
   assertGoesOn(options.signal);
   if (absent.length === 0) return lab;
   // A machine that is made anew has a new host key.
-  if (absent.length === names.length) rmSync(labFiles.knownHosts(lab), { force: true });
+  if (absent.length === names.length) rmSync(getLabFiles.knownHosts(lab), { force: true });
   for (const name of absent) await forgetHostKey(lab, name, options.run);
   await make(lab, absent, options);
   return lab;
 };
 
 async function forgetHostKey(lab: Lab, machine: string, run: Runner): Promise<void> {
-  if (existsSync(labFiles.sshConfig(lab))) await endConnections(lab, machine, run);
-  if (!existsSync(labFiles.knownHosts(lab))) return;
-  await run(['ssh-keygen', '-q', '-R', machine, '-f', labFiles.knownHosts(lab)]);
-  rmSync(`${labFiles.knownHosts(lab)}.old`, { force: true });
+  if (existsSync(getLabFiles.sshConfig(lab))) await endConnections(lab, machine, run);
+  if (!existsSync(getLabFiles.knownHosts(lab))) return;
+  await run(['ssh-keygen', '-q', '-R', machine, '-f', getLabFiles.knownHosts(lab)]);
+  rmSync(`${getLabFiles.knownHosts(lab)}.old`, { force: true });
 }
 
 /** What Vagrant's own messages mean to somebody who waits. */
@@ -161,7 +161,7 @@ async function vagrantUp(
       tries += 1;
       return endedLocked(last) && tries <= mostTries ? null : true;
     },
-    { limit: Number.POSITIVE_INFINITY, pause: 5000, signal: options.signal },
+    { timeoutMs: Number.POSITIVE_INFINITY, intervalMs: 5000, signal: options.signal },
   );
   return last;
 }
@@ -197,7 +197,7 @@ function assertMade(
   throw new HalabError(
     `Vagrant says that all is well, but ${missing.join(' and ')} ${verb} not run.`,
     {
-      reason: `\`${pasteable(['vagrant', ...args])}\` ended with exit code 0. All that it said: ${join(labFiles.logs(lab), makeLog)}`,
+      reason: `\`${formatShellCommand(['vagrant', ...args])}\` ended with exit code 0. All that it said: ${join(getLabFiles.logs(lab), makeLog)}`,
       next: 'halab doctor, then the same command again: it carries on',
     },
   );

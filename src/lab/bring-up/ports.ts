@@ -1,4 +1,4 @@
-import type { Runner } from '../../system/run.ts';
+import type { Runner } from '../../util/run.ts';
 import { type Lab, writeLab } from '../lab.ts';
 import { freePorts, isFree } from '../ports.ts';
 import { providerOf } from '../providers/index.ts';

@@ -1,8 +1,8 @@
-import { ExitCode, HalabError } from '../../system/errors.ts';
-import type { Emit } from '../../system/events.ts';
-import { interrupted } from '../../system/interruption.ts';
-import type { Runner } from '../../system/run.ts';
-import type { Lab, LabRecord } from '../lab.ts';
+import { ExitCode, HalabError } from '../../util/errors.ts';
+import type { Emit } from '../../util/events.ts';
+import { interrupted } from '../../util/interruption.ts';
+import type { Runner } from '../../util/run.ts';
+import type { Lab, LabState } from '../lab.ts';
 import type { Shell } from '../machine.ts';
 import { providerOf } from '../providers/index.ts';
 import type { MachineProvider } from '../providers/provider.ts';
@@ -22,7 +22,7 @@ export interface BringUpOptions {
   readonly emit: Emit;
   readonly signal?: AbortSignal | undefined;
   /** Finds out how QEMU can run a lab's machines, once Vagrant has their box. */
-  readonly findAccelerator: (lab: Lab) => Promise<LabRecord['accelerator']>;
+  readonly findAccelerator: (lab: Lab) => Promise<LabState['accelerator']>;
   readonly reach?: Reach;
   /** Milliseconds in which a machine that runs must answer. */
   readonly patience?: number;

@@ -1,4 +1,4 @@
-import type { Runner } from '../../system/run.ts';
+import type { Runner } from '../../util/run.ts';
 import { logged } from '../command-log.ts';
 import type { Lab } from '../lab.ts';
 import { runVagrant } from '../vagrant.ts';

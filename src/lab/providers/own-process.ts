@@ -2,19 +2,12 @@ import { spawn } from 'node:child_process';
 import { closeSync, rmSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import writeFileAtomic from 'write-file-atomic';
-import { commandLine, isRunning, processesRunning } from '../../system/command-line.ts';
-import { HalabError } from '../../system/errors.ts';
-import { openLogFile } from '../../system/log-file.ts';
-import { makeFolder } from '../../system/paths.ts';
-import {
-  endProcess,
-  isStill,
-  isStopped,
-  markOf,
-  markWord,
-  readMark,
-} from '../../system/process.ts';
-import { waitFor } from '../../system/waiting.ts';
+import { commandLine, isRunning, processesRunning } from '../../util/command-line.ts';
+import { HalabError } from '../../util/errors.ts';
+import { openLogFile } from '../../util/log-file.ts';
+import { makeDir } from '../../util/paths.ts';
+import { endProcess, isStill, isStopped, markOf, markWord, readMark } from '../../util/process.ts';
+import { waitFor } from '../../util/wait.ts';
 import type { Lab } from '../lab.ts';
 
 /** A process that a lab has of its own. It outlives the halab that starts it, and there is never a second one. */
@@ -81,7 +74,7 @@ const byPerl = [
 export async function startOwn(own: OwnProcess): Promise<void> {
   if (isAtWork(own)) return;
   await Promise.all(processesOf(own).filter(isStopped).map(endProcess));
-  makeFolder(dirname(own.logFile));
+  makeDir(dirname(own.logFile));
   const started = performance.now();
   let launched: Launched | null = null;
   const isOn = await waitFor(
@@ -102,7 +95,7 @@ export async function startOwn(own: OwnProcess): Promise<void> {
       else if (performance.now() - started >= fileWithin) return noteAgain(own, found);
       return null;
     },
-    { limit: startWithin, pause: 50 },
+    { timeoutMs: startWithin, intervalMs: 50 },
   );
   if (isOn === null)
     throw new HalabError(`${own.title} did not start within ${startWithin / 1000} s.`, {

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import writeFileAtomic from 'write-file-atomic';
-import { markOf, markWord } from '../../system/process.ts';
+import { markOf, markWord } from '../../util/process.ts';
 
 // What the programs of a lab's own processes (own-process.ts) have in common.
 

@@ -1,4 +1,4 @@
-import { textOf } from '../../system/read-file.ts';
+import { textOf } from '../../util/read-file.ts';
 
 /**
  * The process id that a file of another program's holds; null when it is not there or holds none. Whose the id is by

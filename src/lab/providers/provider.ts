@@ -1,5 +1,5 @@
-import type { CommandResult, Runner } from '../../system/run.ts';
-import type { Lab, LabRecord } from '../lab.ts';
+import type { CommandResult, Runner } from '../../util/run.ts';
+import type { Lab, LabState } from '../lab.ts';
 import type { Shell } from '../machine.ts';
 import type { SshAddresses } from '../ssh.ts';
 import type { runVagrant, VagrantWay } from '../vagrant.ts';
@@ -134,7 +134,7 @@ export interface ProviderKind {
   /** Whether QEMU runs the machines, with the processor's help or without: a bring-up finds out which, and the lab's record keeps it. */
   readonly byQemu: boolean;
   /** What else is found out before the first machine is made, for the lab's record to keep. */
-  choices?(lab: Lab, run: Runner): Promise<Partial<LabRecord>>;
+  choices?(lab: Lab, run: Runner): Promise<Partial<LabState>>;
   /** How Vagrant is called for a lab. */
   vagrantWay(lab: Lab): VagrantWay;
   /** What the Vagrantfile is told of a lab beside what every kind tells it. */

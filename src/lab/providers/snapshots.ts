@@ -1,7 +1,7 @@
 import * as z from 'zod/mini';
-import { HalabError } from '../../system/errors.ts';
-import { describeFailure } from '../../system/local-runner.ts';
-import type { Runner } from '../../system/run.ts';
+import { HalabError } from '../../util/errors.ts';
+import { describeFailure } from '../../util/local-runner.ts';
+import type { Runner } from '../../util/run.ts';
 
 // What the providers share that keep checkpoints as snapshots inside QEMU's disks.
 

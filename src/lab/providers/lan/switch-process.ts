@@ -1,9 +1,9 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { commandLine, isRunning } from '../../../system/command-line.ts';
-import { endProcess } from '../../../system/process.ts';
-import { type Lab, labFiles } from '../../lab.ts';
+import { commandLine, isRunning } from '../../../util/command-line.ts';
+import { distDir } from '../../../util/paths.ts';
+import { endProcess } from '../../../util/process.ts';
+import { getLabFiles, type Lab } from '../../lab.ts';
 import {
   endOwn,
   isAtWork,
@@ -18,7 +18,7 @@ import { readPid } from '../pid-file.ts';
 /** Where the machines' QEMUs listen for the switch: a socket a machine, of the machine's name. */
 export const cableFolder = (lab: Lab): string => join(lab.runFolder, 'sw');
 
-const usualProgram = fileURLToPath(new URL('./switch-program.js', import.meta.url));
+const usualProgram = join(distDir, 'bundle', 'switch-daemon.js');
 
 const switchOf = (lab: Lab, program = usualProgram): OwnProcess => ({
   title: 'The switch of the cluster network',
@@ -26,7 +26,7 @@ const switchOf = (lab: Lab, program = usualProgram): OwnProcess => ({
   pidFile: join(lab.runFolder, 'switch.pid'),
   words: lab.machines.map(({ name }) => join(cableFolder(lab), name)),
   folder: lab.runFolder,
-  logFile: join(labFiles.logs(lab), 'switch.log'),
+  logFile: join(getLabFiles.logs(lab), 'switch.log'),
 });
 
 /**

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
-import type { Runner } from '../../../system/run.ts';
+import type { Runner } from '../../../util/run.ts';
 import { accelerators } from '../../accelerator.ts';
-import type { LabRecord } from '../../lab.ts';
+import type { LabState } from '../../lab.ts';
 
 /** QEMU's names of the processors. */
 export const qemuArch = { amd64: 'x86_64', arm64: 'aarch64' } as const;
@@ -21,7 +21,7 @@ export const placesOfFirmware = [
  * The release of the QEMU that is installed, such as "7.2"; "" when it does not say. A newer QEMU loads a saved machine only
  * into hardware of the release that saved it (QEMU's manual, devel/migration/compatibility).
  */
-export async function releaseOfQemu(arch: LabRecord['arch'], run: Runner): Promise<string> {
+export async function releaseOfQemu(arch: LabState['arch'], run: Runner): Promise<string> {
   const { stdout } = await run([`qemu-system-${qemuArch[arch]}`, '--version']);
   return /version (\d+\.\d+)/.exec(stdout)?.[1] ?? '';
 }
@@ -31,7 +31,7 @@ export function hardwareOf({
   arch,
   accelerator,
   hardware,
-}: Pick<LabRecord, 'arch' | 'accelerator' | 'hardware'>): {
+}: Pick<LabState, 'arch' | 'accelerator' | 'hardware'>): {
   arch: string;
   machine: string;
   processor: string;

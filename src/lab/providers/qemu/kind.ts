@@ -1,4 +1,4 @@
-import { labFiles } from '../../lab.ts';
+import { getLabFiles } from '../../lab.ts';
 import { cableFolder } from '../lan/switch-process.ts';
 import type { ProviderKind } from '../provider.ts';
 import { hardwareOf, releaseOfQemu } from './hardware.ts';
@@ -20,7 +20,7 @@ export const qemu: ProviderKind = {
     qemu: {
       ...hardwareOf(lab.record),
       cables: cableFolder(lab),
-      consoles: labFiles.logs(lab),
+      consoles: getLabFiles.logs(lab),
       monitors: Object.fromEntries(lab.machines.map(({ name }) => [name, monitorWord(lab, name)])),
       ports: lab.record.ports,
     },

@@ -1,11 +1,11 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod/mini';
-import { processesRunning } from '../../../system/command-line.ts';
-import { userVagrantHome } from '../../../system/paths.ts';
-import { endProcess } from '../../../system/process.ts';
-import { textOf } from '../../../system/read-file.ts';
-import { type Lab, labFiles } from '../../lab.ts';
+import { processesRunning } from '../../../util/command-line.ts';
+import { userVagrantHome } from '../../../util/paths.ts';
+import { endProcess } from '../../../util/process.ts';
+import { textOf } from '../../../util/read-file.ts';
+import { getLabFiles, type Lab } from '../../lab.ts';
 import type { PowerState } from '../provider.ts';
 import { askMonitor, monitorError, monitorSocket, monitorWord } from './monitor.ts';
 
@@ -32,7 +32,7 @@ const statusSchema = z.object({ running: z.boolean() });
 
 /** Where Vagrant keeps what it knows of a machine of this kind, and the plugin its disks. */
 export const folderOfMachine = (lab: Lab, machine: string): string =>
-  join(labFiles.vagrantState(lab), 'machines', machine, 'qemu');
+  join(getLabFiles.vagrantState(lab), 'machines', machine, 'qemu');
 
 /** The machines of a lab. Where the plugin keeps its files is as in its driver.rb of 0.4.1. */
 export function machinesIn(lab: Lab): Machines {

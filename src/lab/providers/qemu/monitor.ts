@@ -3,9 +3,9 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import * as z from 'zod/mini';
-import { HalabError } from '../../../system/errors.ts';
-import { jsonIn } from '../../../system/read-file.ts';
-import { waitFor } from '../../../system/waiting.ts';
+import { HalabError } from '../../../util/errors.ts';
+import { jsonIn } from '../../../util/read-file.ts';
+import { waitFor } from '../../../util/wait.ts';
 import type { Lab } from '../../lab.ts';
 
 // How a machine's QEMU is told things: its monitor, by the QEMU Machine Protocol (QEMU's manual, interop/qmp-spec).
@@ -56,14 +56,15 @@ export async function askMonitor(
         throw error;
       }
     },
-    { limit: answerWithin, pause: 100 },
+    { timeoutMs: answerWithin, intervalMs: 100 },
   );
   if (done === null) throw new Error('QEMU takes no connection.');
   return done === 'ended' ? null : done;
 }
 
 const ends = async (lives: () => boolean): Promise<boolean> =>
-  (await waitFor(() => (lives() ? null : true), { limit: endsWithin, pause: 100 })) ?? false;
+  (await waitFor(() => (lives() ? null : true), { timeoutMs: endsWithin, intervalMs: 100 })) ??
+  false;
 
 function once(path: string, command: object): Promise<unknown> {
   // QEMU answers whoever is connected when it is done, also when a halab had asked that was killed since.

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
-import { onEach } from '../../../system/on-each.ts';
-import { makeRunFolder, removeRunFolder } from '../../../system/own-folder.ts';
-import { makeFolder } from '../../../system/paths.ts';
+import { forEachMachine } from '../../../util/for-each-machine.ts';
+import { makeRunFolder, removeRunFolder } from '../../../util/own-folder.ts';
+import { makeDir } from '../../../util/paths.ts';
 import type { Lab } from '../../lab.ts';
 import { onLoopback } from '../../ports.ts';
 import type { VagrantWay } from '../../vagrant.ts';
@@ -43,7 +43,7 @@ export function qemuProvider(
   const turnOn = turningOn(lab, machines, byVagrant.vagrant);
   const prepare = async (): Promise<void> => {
     makeRunFolder(lab.runFolder);
-    makeFolder(cableFolder(lab));
+    makeDir(cableFolder(lab));
     await lan.start(lab);
   };
   const resume = async (machine: string): Promise<void> => {
@@ -61,7 +61,7 @@ export function qemuProvider(
         await machines.tell(`${machine} could not be paused.`, machine, 'stop');
     },
     async resumePaused() {
-      await onEach(names, resume);
+      await forEachMachine(names, resume);
     },
     async plug(machine, isIn) {
       // QEMU 7.2 dies of a link that is up while no switch is at its other end.
@@ -76,22 +76,24 @@ export function qemuProvider(
     ...power,
     ...snapshotsOf(names, machines, power, hands.run),
     states: async () =>
-      Object.fromEntries(await onEach(names, async (name) => [name, await machines.stateOf(name)])),
+      Object.fromEntries(
+        await forEachMachine(names, async (name) => [name, await machines.stateOf(name)]),
+      ),
     powerOff: machines.end,
     isPrepared: () => existsSync(cableFolder(lab)) && lan.isAtWork(lab),
     prepare,
     async endStrays() {
       const strays = names.filter(machines.isOutOfReach);
-      await onEach(strays, machines.end);
+      await forEachMachine(strays, machines.end);
       return strays;
     },
     async dispose() {
-      await onEach(names, machines.remove);
+      await forEachMachine(names, machines.remove);
       await lan.end(lab);
       removeRunFolder(lab.runFolder);
     },
     async vagrant(args, options) {
-      if (args[0] === 'destroy') await onEach(names, machines.end);
+      if (args[0] === 'destroy') await forEachMachine(names, machines.end);
       return byVagrant.vagrant(args, options);
     },
     addresses: async () => onLoopback(lab.record.ports),

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { HalabError } from '../../../system/errors.ts';
-import { describeFailure } from '../../../system/local-runner.ts';
-import { onEach } from '../../../system/on-each.ts';
-import type { Runner } from '../../../system/run.ts';
+import { HalabError } from '../../../util/errors.ts';
+import { forEachMachine } from '../../../util/for-each-machine.ts';
+import { describeFailure } from '../../../util/local-runner.ts';
+import type { Runner } from '../../../util/run.ts';
 import type { Provider, Snapshots } from '../provider.ts';
 import { checkpointOf, drainMilliseconds, snapshotName, snapshotsIn } from '../snapshots.ts';
 import type { Machines } from './machines.ts';
@@ -44,8 +44,8 @@ export function snapshotsOf(
   return {
     async saveCheckpoint(name) {
       try {
-        await onEach(names, power.pause);
-        await onEach(names, async (machine) => {
+        await forEachMachine(names, power.pause);
+        await forEachMachine(names, async (machine) => {
           const what = `${machine} could not be saved.`;
           if (await isOn(machine))
             await machines.tell(what, machine, `savevm ${snapshotName(name)}`);
@@ -56,11 +56,13 @@ export function snapshotsOf(
       }
     },
     async restoreCheckpoint(name) {
-      const saved = await onEach(names, async (machine) => (await savedOf(machine)).get(name));
+      const saved = await forEachMachine(names, async (machine) =>
+        (await savedOf(machine)).get(name),
+      );
       const ran = names.filter((_, at) => saved[at] !== 0);
       // A QEMU that starts now has its cable in, and the switch may not be at its other end yet.
       const plugged = ran.filter(machines.isOn);
-      await onEach(names, async (machine) => {
+      await forEachMachine(names, async (machine) => {
         // Only a QEMU that runs can load a machine, and only Vagrant starts one.
         if (ran.includes(machine)) return power.start(machine);
         await machines.end(machine);
@@ -68,21 +70,21 @@ export function snapshotsOf(
       });
       // A packet from after the checkpoint that reached a machine from before it would be taken for true: Corosync then asks
       // for ever for messages that nobody has sent.
-      await onEach(plugged, (machine) => power.plug(machine, false));
+      await forEachMachine(plugged, (machine) => power.plug(machine, false));
       await sleep(drainMilliseconds);
-      await onEach(ran, power.pause);
-      await onEach(ran, (machine) =>
+      await forEachMachine(ran, power.pause);
+      await forEachMachine(ran, (machine) =>
         machines.tell(notBack(machine), machine, `loadvm ${snapshotName(name)}`),
       );
-      await onEach(plugged, (machine) => power.plug(machine, true));
+      await forEachMachine(plugged, (machine) => power.plug(machine, true));
       await power.resumePaused();
     },
     async deleteCheckpoint(name) {
-      await onEach(names, async (machine) => {
+      await forEachMachine(names, async (machine) => {
         const what = `The checkpoint "${name}" of ${machine} could not be deleted.`;
         const disks = machines.disksOf(machine);
         // A save that was cut short has left it in some.
-        const held = await onEach(disks, savedIn);
+        const held = await forEachMachine(disks, savedIn);
         const holding = disks.filter((_, at) => held[at]?.has(name));
         if (holding.length === 0) return;
         if (await isOn(machine)) await machines.tell(what, machine, `delvm ${snapshotName(name)}`);
@@ -90,11 +92,11 @@ export function snapshotsOf(
       });
     },
     async checkpoints() {
-      const [first, ...others] = await onEach(names, savedOf);
+      const [first, ...others] = await forEachMachine(names, savedOf);
       return [...(first?.keys() ?? [])].filter((name) => others.every((saved) => saved.has(name)));
     },
     async checkpointBytes() {
-      const all = await onEach(names, savedOf);
+      const all = await forEachMachine(names, savedOf);
       return all.flatMap((saved) => [...saved.values()]).reduce((sum, bytes) => sum + bytes, 0);
     },
   };

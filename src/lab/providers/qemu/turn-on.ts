@@ -1,4 +1,4 @@
-import { oneAtATime } from '../../../system/one-at-a-time.ts';
+import { oneAtATime } from '../../../util/one-at-a-time.ts';
 import type { Lab } from '../../lab.ts';
 import { endedLocked, vagrantError, waitForEarlierVagrant, whenUnlocked } from '../../vagrant.ts';
 import type { Maker } from '../provider.ts';

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod';
-import { describeFailure } from '../../../system/local-runner.ts';
-import { jsonIn } from '../../../system/read-file.ts';
-import type { Runner } from '../../../system/run.ts';
-import { waitFor } from '../../../system/waiting.ts';
+import { describeFailure } from '../../../util/local-runner.ts';
+import { jsonIn } from '../../../util/read-file.ts';
+import type { Runner } from '../../../util/run.ts';
+import { waitFor } from '../../../util/wait.ts';
 import type { Lab } from '../../lab.ts';
 import type { Shell, ShellResult } from '../../machine.ts';
 import { domainName, runVirsh } from './libvirt.ts';
@@ -74,7 +74,7 @@ export function agentShell(lab: Lab, run: Runner): Shell {
             });
             return answer.return.exited ? answer.return : null;
           },
-          { limit: timeout - milliseconds(), pause: askEvery },
+          { timeoutMs: timeout - milliseconds(), intervalMs: askEvery },
         );
         if (told === null) return unreached(`no answer within ${Math.round(timeout / 1000)} s`);
         const text = (data = ''): string => Buffer.from(data, 'base64').toString();

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { onEach } from '../../../system/on-each.ts';
+import { forEachMachine } from '../../../util/for-each-machine.ts';
 import type { ProcessControl } from '../own-process.ts';
 import type { PowerState } from '../provider.ts';
 import { drainMilliseconds } from '../snapshots.ts';
@@ -38,11 +38,11 @@ export function cablesOf({ lab, virsh, must }: Hypervisor, lan: ProcessControl):
     unplug: (machine) => setCable(machine, false),
     async plugIn(machines) {
       await lan.start(lab);
-      await onEach(machines, (machine) => setCable(machine, true));
+      await forEachMachine(machines, (machine) => setCable(machine, true));
     },
     async drain(machines, now) {
-      await onEach(machines, (machine) => setCable(machine, false));
-      await onEach(
+      await forEachMachine(machines, (machine) => setCable(machine, false));
+      await forEachMachine(
         machines.filter((machine) => now[machine] === 'paused'),
         (machine) => virsh('resume', domainName(machine)),
       );

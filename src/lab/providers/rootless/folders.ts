@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeRunFolder } from '../../../system/own-folder.ts';
-import { makeFolder, vagrantHome } from '../../../system/paths.ts';
+import { makeRunFolder } from '../../../util/own-folder.ts';
+import { makeDir, vagrantHome } from '../../../util/paths.ts';
 import type { Lab } from '../../lab.ts';
 import { cableFolder } from '../lan/switch-process.ts';
 import { writeDaemonConfig } from './libvirt.ts';
@@ -23,7 +23,7 @@ export const plainPath = (lab: Lab, to: 'lab' | 'vagrant', ...rest: string[]): s
 /** Makes the folders and the links that libvirt's environment and the machines' definitions name. Idempotent. */
 export function prepareFolders(lab: Lab): void {
   makeRunFolder(lab.runFolder);
-  for (const folder of foldersOf(lab)) makeFolder(folder);
+  for (const folder of foldersOf(lab)) makeDir(folder);
   writeDaemonConfig(configHome(lab));
   for (const { link, target } of linksOf(lab)) makeLink(link, target);
 }

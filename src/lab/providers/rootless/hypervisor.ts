@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
-import { HalabError } from '../../../system/errors.ts';
-import { describeFailure } from '../../../system/local-runner.ts';
-import type { Runner } from '../../../system/run.ts';
-import { type Lab, labFiles } from '../../lab.ts';
+import { HalabError } from '../../../util/errors.ts';
+import { describeFailure } from '../../../util/local-runner.ts';
+import type { Runner } from '../../../util/run.ts';
+import { getLabFiles, type Lab } from '../../lab.ts';
 import type { Ask, PowerState } from '../provider.ts';
 import { prepareFolders } from './folders.ts';
 import { domainName, runVirsh } from './libvirt.ts';
@@ -32,7 +32,7 @@ export function hypervisorOf(lab: Lab, run: Runner): Hypervisor {
   };
   const states = async (): Promise<Record<string, PowerState>> => {
     // Of a lab that was removed meanwhile nothing is made again.
-    if (!existsSync(labFiles.record(lab)))
+    if (!existsSync(getLabFiles.record(lab)))
       return Object.fromEntries(names.map((name) => [name, 'absent']));
     // Asking starts the daemon, and it needs its folders.
     prepareFolders(lab);

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeFolder } from '../../../system/paths.ts';
-import { textOf } from '../../../system/read-file.ts';
-import type { CommandResult, Runner } from '../../../system/run.ts';
+import { makeDir } from '../../../util/paths.ts';
+import { textOf } from '../../../util/read-file.ts';
+import type { CommandResult, Runner } from '../../../util/run.ts';
 import type { Lab } from '../../lab.ts';
 
 /** How to talk to the libvirt session daemon that a rootless lab has of its own. */
@@ -61,7 +61,7 @@ export function writeDaemonConfig(configHome: string): void {
   const folder = join(configHome, 'libvirt');
   const file = join(folder, 'qemu.conf');
   if (textOf(file) === daemonConfig) return;
-  makeFolder(folder);
+  makeDir(folder);
   writeFileSync(file, daemonConfig, { mode: 0o600 });
 }
 

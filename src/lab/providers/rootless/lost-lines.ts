@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { commandLine } from '../../../system/command-line.ts';
+import { commandLine } from '../../../util/command-line.ts';
 import type { Lab } from '../../lab.ts';
 import type { ProcessControl } from '../own-process.ts';
 import { readPid } from '../pid-file.ts';

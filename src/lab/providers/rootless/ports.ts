@@ -1,8 +1,8 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { HalabError } from '../../../system/errors.ts';
-import { describeFailure } from '../../../system/local-runner.ts';
-import type { Runner } from '../../../system/run.ts';
+import { HalabError } from '../../../util/errors.ts';
+import { describeFailure } from '../../../util/local-runner.ts';
+import type { Runner } from '../../../util/run.ts';
 import type { Lab } from '../../lab.ts';
 import { domainName, runVirsh } from './libvirt.ts';
 

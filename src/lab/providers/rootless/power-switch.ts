@@ -1,11 +1,10 @@
 import { createHash } from 'node:crypto';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { vagrantHome } from '../../../system/paths.ts';
-import { jsonIn, textOf } from '../../../system/read-file.ts';
+import { distDir, vagrantHome } from '../../../util/paths.ts';
+import { jsonIn, textOf } from '../../../util/read-file.ts';
 import { bootFiles } from '../../box.ts';
-import { type Lab, labFiles } from '../../lab.ts';
+import { getLabFiles, type Lab } from '../../lab.ts';
 import {
   endOwn,
   isAtWork,
@@ -23,7 +22,7 @@ import { asSessionUser, domainName, libvirtEnvironment } from './libvirt.ts';
  * which turns machines off and on by the lab's libvirt.
  */
 
-const program = fileURLToPath(new URL('./power-switch-program.js', import.meta.url));
+const program = join(distDir, 'bundle', 'fence-device-daemon.js');
 
 /**
  * The nodes, which may switch each other. Their UUIDs are halab's own choice: so the switch knows them before they are
@@ -70,7 +69,7 @@ export function whyNoPowerSwitch({ record }: Pick<Lab, 'record'>): string | null
   return null;
 }
 
-const logFile = (lab: Lab): string => join(labFiles.logs(lab), 'power-switch.jsonl');
+const logFile = (lab: Lab): string => join(getLabFiles.logs(lab), 'power-switch.jsonl');
 
 function processOf(lab: Lab): OwnProcess {
   const folder = powerFolder(lab);
@@ -89,7 +88,7 @@ function processOf(lab: Lab): OwnProcess {
       ...command,
     ],
     folder,
-    logFile: join(labFiles.logs(lab), 'power-switch.log'),
+    logFile: join(getLabFiles.logs(lab), 'power-switch.log'),
     environment: libvirtEnvironment(lab),
     wrap: asSessionUser,
   };

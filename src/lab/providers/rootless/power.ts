@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { HalabError } from '../../../system/errors.ts';
-import { describeFailure } from '../../../system/local-runner.ts';
-import { onEach } from '../../../system/on-each.ts';
-import type { Runner } from '../../../system/run.ts';
+import { HalabError } from '../../../util/errors.ts';
+import { forEachMachine } from '../../../util/for-each-machine.ts';
+import { describeFailure } from '../../../util/local-runner.ts';
+import type { Runner } from '../../../util/run.ts';
 import type { Lab } from '../../lab.ts';
 import { cableFolder } from '../lan/switch-process.ts';
 import type { PowerState, Provider } from '../provider.ts';
@@ -62,7 +62,7 @@ export function powerOf({
       turn(machine, 'powered off', { running: 'destroy', paused: 'destroy', absent: 'destroy' }),
     pause: (machine) => turn(machine, 'paused', { running: 'suspend' }),
     async resumePaused() {
-      await onEach(await inState('paused'), (machine) =>
+      await forEachMachine(await inState('paused'), (machine) =>
         turn(machine, 'let run on', { paused: 'resume' }, 'paused'),
       );
     },

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeRunFolder } from '../../../system/own-folder.ts';
-import { endProcess, sendSignal } from '../../../system/process.ts';
+import { removeRunFolder } from '../../../util/own-folder.ts';
+import { endProcess, sendSignal } from '../../../util/process.ts';
 import type { Lab } from '../../lab.ts';
 import type { ProcessControl } from '../own-process.ts';
 import { poolFolder } from './folders.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { onEach } from '../../../system/on-each.ts';
+import { forEachMachine } from '../../../util/for-each-machine.ts';
 import type { ProcessControl } from '../own-process.ts';
 import type { Provider, Snapshots } from '../provider.ts';
 import { checkpointOf, snapshotName, snapshotsIn } from '../snapshots.ts';
@@ -20,10 +20,10 @@ export function snapshotsOf(
   return {
     async saveCheckpoint(name) {
       try {
-        await onEach(await inState('running'), (machine) =>
+        await forEachMachine(await inState('running'), (machine) =>
           must(`${machine} could not be paused.`, 'suspend', domainName(machine)),
         );
-        await onEach(names, (machine) =>
+        await forEachMachine(names, (machine) =>
           must(
             `${machine} could not be saved.`,
             'snapshot-create-as',
@@ -43,7 +43,7 @@ export function snapshotsOf(
       const up = names.filter((machine) => now[machine] === 'running' || now[machine] === 'paused');
       await cables.drain(up, now);
       const loaded: string[] = [];
-      await onEach(names, async (machine) => {
+      await forEachMachine(names, async (machine) => {
         const runs = up.includes(machine);
         if (await revert(hypervisor, machine, { snapshot: snapshotName(name), runs }))
           loaded.push(machine);
@@ -54,7 +54,7 @@ export function snapshotsOf(
     },
     async deleteCheckpoint(name) {
       const there = await states();
-      await onEach(names, async (machine) => {
+      await forEachMachine(names, async (machine) => {
         if (there[machine] === 'absent') return;
         if (!(await listed(hypervisor, machine)).includes(snapshotName(name))) return;
         await must(
@@ -67,7 +67,9 @@ export function snapshotsOf(
     },
     async checkpoints() {
       if (Object.values(await states()).includes('absent')) return [];
-      const [first = [], ...others] = await onEach(names, (machine) => listed(hypervisor, machine));
+      const [first = [], ...others] = await forEachMachine(names, (machine) =>
+        listed(hypervisor, machine),
+      );
       return first
         .filter((snapshot) => others.every((list) => list.includes(snapshot)))
         .flatMap((snapshot) => checkpointOf(snapshot) ?? []);
@@ -134,6 +136,8 @@ async function memoryBytes({ lab, run }: Hypervisor): Promise<number> {
       )
     : [];
   const what = 'The space that the checkpoints take cannot be read.';
-  const found = await onEach(disks, (disk) => snapshotsIn(join(poolFolder(lab), disk), run, what));
+  const found = await forEachMachine(disks, (disk) =>
+    snapshotsIn(join(poolFolder(lab), disk), run, what),
+  );
   return found.flat().reduce((sum, { bytes }) => sum + bytes, 0);
 }

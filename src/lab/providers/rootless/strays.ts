@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { isRunning, processesRunning } from '../../../system/command-line.ts';
-import { environmentOf, ownProcesses } from '../../../system/linux-processes.ts';
+import { isRunning, processesRunning } from '../../../util/command-line.ts';
+import { environmentOf, ownProcesses } from '../../../util/linux-processes.ts';
 import type { Lab } from '../../lab.ts';
 import { readPid } from '../pid-file.ts';
 import { domainName, sessionDaemons } from './libvirt.ts';

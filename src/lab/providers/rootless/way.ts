@@ -1,4 +1,4 @@
-import { vagrantHome } from '../../../system/paths.ts';
+import { vagrantHome } from '../../../util/paths.ts';
 import type { Lab } from '../../lab.ts';
 import type { VagrantWay } from '../../vagrant.ts';
 import { asSessionUser, libvirtEnvironment } from './libvirt.ts';

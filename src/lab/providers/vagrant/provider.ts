@@ -1,7 +1,7 @@
-import { HalabError } from '../../../system/errors.ts';
-import { describeFailure } from '../../../system/local-runner.ts';
-import { removeRunFolder } from '../../../system/own-folder.ts';
-import type { CommandResult } from '../../../system/run.ts';
+import { HalabError } from '../../../util/errors.ts';
+import { describeFailure } from '../../../util/local-runner.ts';
+import { removeRunFolder } from '../../../util/own-folder.ts';
+import type { CommandResult } from '../../../util/run.ts';
 import type { SshAddress } from '../../greeting.ts';
 import type { Lab } from '../../lab.ts';
 import {

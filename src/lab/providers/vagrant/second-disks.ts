@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
-import { HalabError } from '../../../system/errors.ts';
-import { describeFailure } from '../../../system/local-runner.ts';
-import type { Runner } from '../../../system/run.ts';
-import { type Lab, labFiles } from '../../lab.ts';
+import { HalabError } from '../../../util/errors.ts';
+import { describeFailure } from '../../../util/local-runner.ts';
+import type { Runner } from '../../../util/run.ts';
+import { getLabFiles, type Lab } from '../../lab.ts';
 
 /** Where vagrant-libvirt keeps disks unless it is told otherwise. */
 const pool = 'default';
@@ -13,7 +13,7 @@ const pool = 'default';
  * @throws HalabError when libvirt does not do as it is asked.
  */
 export async function removeSecondDisks(lab: Lab, prefix: string, run: Runner): Promise<void> {
-  if (!existsSync(labFiles.vagrantState(lab))) return;
+  if (!existsSync(getLabFiles.vagrantState(lab))) return;
   const virsh = async (...args: string[]): Promise<string[]> => {
     const result = await run(['virsh', '--quiet', '--connect', 'qemu:///system', ...args]);
     if (result.exitCode === 0) return result.stdout.split(/\s+/);

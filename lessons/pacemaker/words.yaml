@@ -1,4 +1,4 @@
-# The words of the course: `halab words` and docs/words.md are made from this list. `lesson` is the one that explains the word,
+# The words of the course: `halab words` and docs/learners/glossary.md are made from this list. `lesson` is the one that explains the word,
 # where it stands in bold; `halab lesson lint` finds lessons before it that use the word. Not for `everyday` words, which have
 # another meaning too.
 format: 1

@@ -198,7 +198,7 @@ describe('the words of the built-in course', () => {
   });
 
   // Written anew by: npx vitest run test/course/words.test.ts -u
-  it('are what docs/words.md says', async () => {
+  it('are what docs/learners/glossary.md says', async () => {
     const page = `# Words\n\nMade from lessons/pacemaker/words.yaml. In a terminal: \`halab words\`.\n\n${wordsPage(words)}\n`;
     await expect(page).toMatchFileSnapshot(join(packageRoot, 'docs', 'words.md'));
   });

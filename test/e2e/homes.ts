@@ -178,7 +178,7 @@ async function nastyHome() {
   // One that has ended stays in the list until its parent, which may be process 1, has taken note of it (state Z).
   const all = (await $({ nothrow: true })`ps -u ${nasty.name} -o stat=,args=`).stdout.split('\n');
   const left = all.filter((line) => !line.startsWith('Z')).join('\n');
-  expect('nothing runs on', left, /^(?!.*(qemu|libvirt|virtlogd|switch-program|fence_virtd))/s);
+  expect('nothing runs on', left, /^(?!.*(qemu|libvirt|virtlogd|switch-daemon|fence_virtd))/s);
 }
 
 let failed = false;

@@ -206,7 +206,7 @@ export function timesDocument(
 
 Seconds without an answer, as a client saw them, drill by drill. Written by
 
-    halab smoke --times docs/failover-times.md
+    halab smoke --times docs/learners/failover-times.md
 
 so it can be written anew on any computer. Do not edit it by hand. A smoke of some lessons renews their rows alone.
 

@@ -1,4 +1,4 @@
-// The program of a lab's switch: `node switch-program.js PIDFILE SOCKET ...`. It lives as long as the lab, whatever
+// The program of a lab's switch: `node switch-daemon.js PIDFILE SOCKET ...`. It lives as long as the lab, whatever
 // becomes of the halab that started it; `kill` ends it.
 
 import { endWithFolder, noteAtWork } from '../own-program.ts';

@@ -1,4 +1,4 @@
-// The program of a lab's power switch: `node power-switch-program.js PIDFILE LOG MEMBERS DOMAINS COMMAND ...`. It keeps
+// The program of a lab's power switch: `node fence-device-daemon.js PIDFILE LOG MEMBERS DOMAINS COMMAND ...`. It keeps
 // fence_virtd, the command, at work as long as the lab lives, and notes in the log what was switched; `kill` ends both.
 // What is noted is compared with what the nodes remember, so it sets the clocks of all machines when this computer has slept.
 

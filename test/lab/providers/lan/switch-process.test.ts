@@ -32,7 +32,7 @@ let connections = 0;
 const given = process.env.HALAB_HOME;
 
 beforeAll(async () => {
-  built = await buildPrograms({ 'switch-program': 'src/lab/providers/lan/switch-daemon' });
+  built = await buildPrograms({ 'switch-daemon': 'src/lab/providers/lan/switch-daemon' });
 });
 afterAll(() => rmSync(built, { recursive: true }));
 
@@ -65,10 +65,10 @@ const plugsIn = (times: number): Promise<void> => until(() => expect(connections
 const pidFile = (): string => join(lab.runFolder, 'switch.pid');
 /** Makes sure of the switch. @returns its process's id. */
 async function switchNow(): Promise<number> {
-  await startSwitch(lab, join(built, 'switch-program.js'));
+  await startSwitch(lab, join(built, 'switch-daemon.js'));
   const mark = readMark(pidFile());
   if (mark === null) throw new Error(`no switch: ${readFileSync(pidFile(), 'utf8')}`);
-  expect(isRunning(mark.pid, 'switch-program')).toBe(true);
+  expect(isRunning(mark.pid, 'switch-daemon')).toBe(true);
   expect(isSwitchAtWork(lab)).toBe(true);
   return mark.pid;
 }

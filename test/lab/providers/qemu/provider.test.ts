@@ -154,7 +154,7 @@ async function bothOn(): Promise<void> {
 
 describe.skipIf(!hasQemu).each(['linux', 'darwin'] as const)('QEMU by itself, on %s', (system) => {
   beforeAll(async () => {
-    built = await buildPrograms({ 'switch-program': 'src/lab/providers/lan/switch-daemon' });
+    built = await buildPrograms({ 'switch-daemon': 'src/lab/providers/lan/switch-daemon' });
   });
   afterAll(() => rmSync(built, { recursive: true }));
 
@@ -169,7 +169,7 @@ describe.skipIf(!hasQemu).each(['linux', 'darwin'] as const)('QEMU by itself, on
     refusals = [];
     const lan = {
       ...switchProcess,
-      start: () => startSwitch(lab, join(built, 'switch-program.js')),
+      start: () => startSwitch(lab, join(built, 'switch-daemon.js')),
     };
     provider = qemuProvider(lab, { run: runLocally, vagrant }, { machines: machinesIn(lab), lan });
     for (const { name } of lab.machines) make(name);

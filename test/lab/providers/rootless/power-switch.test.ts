@@ -143,7 +143,7 @@ describe.skipIf(!['fence_virtd', 'setpriv', 'stdbuf'].every(has))(
   () => {
     let built = '';
     beforeAll(async () => {
-      const program = 'power-switch-program';
+      const program = 'fence-device-daemon';
       built = await buildPrograms({ [program]: `src/lab/providers/rootless/${program}` });
     });
     afterAll(() => rmSync(built, { recursive: true }));
@@ -180,7 +180,7 @@ describe.skipIf(!['fence_virtd', 'setpriv', 'stdbuf'].every(has))(
       program = spawn(
         process.execPath,
         [
-          join(built, 'power-switch-program.js'),
+          join(built, 'fence-device-daemon.js'),
           ...[file('mark'), file('log'), JSON.stringify(members), '[]', ...command],
         ],
         { stdio: 'ignore', env: { ...process.env, PATH: `${process.env.PATH}:/usr/sbin` } },
@@ -233,7 +233,7 @@ describe.skipIf(!['fence_virtd', 'setpriv', 'stdbuf'].every(has))(
         process.execPath,
         [
           ...['--import', `data:text/javascript,${encodeURIComponent(woken)}`],
-          join(built, 'power-switch-program.js'),
+          join(built, 'fence-device-daemon.js'),
           ...[file('mark-2'), file('log-2'), '[]', '["halab_storage"]', 'sleep', '60'],
         ],
         { stdio: 'ignore', env: { ...process.env, PATH: `${folder}:${process.env.PATH}` } },

@@ -1,13 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { argumentsOf, ownProcesses } from './linux-processes.ts';
-import { markOf } from './process.ts';
+import { listUserPids, readProcessArgs } from './linux-processes.ts';
+import { getProcessIdentity } from './process.ts';
 
-// What processes were started with. Linux tells it word by word; elsewhere ps(1) is asked, for which a blank ends a word.
+// Reads the command lines of processes. Linux provides the exact arguments in /proc. Other systems
+// need ps(1), whose output is split at spaces, even inside an argument.
 
 const isLinux = (): boolean => process.platform === 'linux';
 
-/** Ids and words of the processes that these options of ps select. */
-function byPs(...selection: string[]): { pid: number; words: string[] }[] {
+/** Runs ps(1) with the given options, and returns the PID and arguments of each listed process. */
+function listWithPs(...selection: string[]): { pid: number; args: string[] }[] {
   const { stdout, error } = spawnSync('ps', ['-ww', '-o', 'pid=', '-o', 'args=', ...selection], {
     encoding: 'utf8',
     maxBuffer: 64 * 1024 * 1024,
@@ -15,28 +16,43 @@ function byPs(...selection: string[]): { pid: number; words: string[] }[] {
   if (error !== undefined) throw error;
   return [...stdout.matchAll(/^ *(\d+) +(.*)$/gm)].map(([, pid, line = '']) => ({
     pid: Number(pid),
-    words: line.split(' '),
+    args: line.split(' '),
   }));
 }
 
-/** The words of a process's command line; empty when there is no such process. */
-export const commandLine = (pid: number): string[] =>
-  isLinux() ? argumentsOf(pid) : (byPs('-p', String(pid))[0]?.words ?? []);
+/** Returns the arguments of a process, or an empty array if the process does not exist. */
+export const readCommandLine = (pid: number): string[] =>
+  isLinux() ? readProcessArgs(pid) : (listWithPs('-p', String(pid))[0]?.args ?? []);
 
-/** Scripts and `unshare` put a word or more before the program; for ps each blank in a path makes one more. */
-const names = (words: readonly string[], program: string): boolean =>
-  (isLinux() ? words.slice(0, 6) : words).some((word) =>
-    (word.split('/').pop() ?? '').startsWith(program),
+/**
+ * Returns true if a command line appears to run the given program, that is, if the base name of an
+ * argument starts with the program's name.
+ *
+ * On Linux, the first six arguments are searched, because an interpreter or `unshare` may come
+ * before the program. On other systems, all arguments are searched, because the command line comes
+ * from ps(1) and is split at every space.
+ */
+const mentionsProgram = (args: readonly string[], program: string): boolean =>
+  (isLinux() ? args.slice(0, 6) : args).some((arg) =>
+    (arg.split('/').pop() ?? '').startsWith(program),
   );
 
-/** Whether a process of that id runs that program. */
-export const isRunning = (pid: number, program: string): boolean =>
-  markOf(pid) !== null && names(commandLine(pid), program);
+/**
+ * Returns true if the process is alive (not a zombie) and its command line contains the name of the
+ * given program.
+ */
+export const isRunningProgram = (pid: number, program: string): boolean =>
+  getProcessIdentity(pid) !== null && mentionsProgram(readCommandLine(pid), program);
 
-/** This user's processes that run a program, with the words of their command lines. */
-export function processesRunning(program: string): { pid: number; words: string[] }[] {
-  const all = isLinux()
-    ? ownProcesses().map((pid) => ({ pid, words: argumentsOf(pid) }))
-    : byPs('-x', '-U', String(process.getuid?.()));
-  return all.filter(({ pid, words }) => names(words, program) && markOf(pid) !== null);
+/**
+ * Finds the current user's running processes whose command line contains the name of the given
+ * program.
+ */
+export function findProcesses(program: string): { pid: number; args: string[] }[] {
+  const processes = isLinux()
+    ? listUserPids().map((pid) => ({ pid, args: readProcessArgs(pid) }))
+    : listWithPs('-x', '-U', String(process.getuid?.()));
+  return processes.filter(
+    ({ pid, args }) => mentionsProgram(args, program) && getProcessIdentity(pid) !== null,
+  );
 }

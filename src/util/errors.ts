@@ -1,36 +1,36 @@
 import { formatShellCommand } from './quote.ts';
 
-/** Exit codes, the same for every command (docs/architecture.md). */
+/** Exit codes shared by all commands. */
 export const ExitCode = {
   success: 0,
   /** A check or a drill failed. */
   failed: 1,
-  /** Wrong use: unknown option, unknown lesson, no terminal to ask in. */
+  /** Incorrect usage, such as an unknown option or lesson, or a prompt without a terminal. */
   usage: 2,
-  /** The lab or the computer failed. */
+  /** The lab or the host failed. */
   error: 3,
-  /** Stopped by Ctrl-C (128 + SIGINT). */
+  /** Interrupted by Ctrl-C (128 + SIGINT). */
   interrupted: 130,
 } as const;
 
 export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode];
 
 /**
- * An error meant for a person: what happened, why, and what to type next. `main` prints it without
- * a stack and exits with its code; any other error is a bug in halab and is shown as one.
+ * An error for the user that says what happened, why, and what to type next. `main` prints it
+ * without a stack trace and exits with its code. Any other error is reported as a bug in halab.
  */
 export class HalabError extends Error {
   readonly exitCode: ExitCode;
-  /** Why it happened, in a sentence; may be several lines. */
+  /** Why the error happened. May span several lines. */
   readonly reason: string | undefined;
-  /** The next command to type, or a sentence that says what to do. */
+  /** The next command to run, or an instruction. */
   readonly next: string | undefined;
 
   constructor(
-    what: string,
+    message: string,
     options: { reason?: string; next?: string; exitCode?: ExitCode; cause?: unknown } = {},
   ) {
-    super(what, options.cause === undefined ? undefined : { cause: options.cause });
+    super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.name = 'HalabError';
     this.exitCode = options.exitCode ?? ExitCode.error;
     this.reason = options.reason;
@@ -38,65 +38,66 @@ export class HalabError extends Error {
   }
 }
 
-/** A HalabError for wrong use (exit code 2). */
-export function usageError(what: string, next?: string): HalabError {
-  return new HalabError(what, {
+/** Creates a HalabError for incorrect usage (exit code 2). */
+export function usageError(message: string, next?: string): HalabError {
+  return new HalabError(message, {
     exitCode: ExitCode.usage,
     ...(next === undefined ? {} : { next }),
   });
 }
 
-const misplaced = {
-  ENOTDIR: 'It, or a part of its path, is a file and no folder',
-  EISDIR: 'It is a folder and no file',
-  ELOOP: 'It is a link that leads back to itself',
-  ENAMETOOLONG: 'Its name is too long',
-  ENXIO: 'It is a pipe, a device or a socket',
+const wrongFileTypeReasons = {
+  ENOTDIR: 'The path, or one of its parent components, is not a directory',
+  EISDIR: 'The path is a directory, but halab expects a file',
+  ELOOP: 'The path is part of a symbolic link loop',
+  ENAMETOOLONG: 'The path or one of its components is too long',
+  ENXIO: 'The path is a pipe, a device or a socket, but halab expects a regular file',
 } as const;
 
-/** Whether a file could not be written because the disk takes no more (errno(3)). */
+/** Returns true if a write failed because the disk is full or the quota is exceeded. */
 export const isDiskFull = (error: unknown): boolean =>
   ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');
 
 /**
- * A failure of the file system that has its cause outside halab, in words for a person; null for
- * any other error. Its codes are those of errno(3).
+ * Converts a file system error that the user can fix, such as a full disk or denied permission,
+ * into a HalabError with advice. Returns null for any other error.
  */
-export function fileSystemError(error: unknown): HalabError | null {
+export function explainFileSystemError(error: unknown): HalabError | null {
   if (!(error instanceof Error)) return null;
   const { code, path, syscall } = error as NodeJS.ErrnoException;
   if (syscall === 'uv_cwd')
-    return new HalabError('The folder in which you are is no longer there.', {
+    return new HalabError('The current directory no longer exists.', {
       reason: error.message,
-      next: 'Go to one that is (cd), then type the command again.',
+      next: 'Change to an existing directory, then run the command again.',
       cause: error,
     });
-  const it = path ?? 'A file of the lab';
+  const pathLabel = path ?? 'a lab file';
   switch (code) {
     case 'ENOSPC':
     case 'EDQUOT':
       return new HalabError(
-        code === 'ENOSPC' ? 'The disk is full.' : 'Your disk quota is used up.',
+        code === 'ENOSPC' ? 'The disk is full.' : 'Your disk quota is exceeded.',
         {
-          reason: `${it} could not be written. What was there before is kept.`,
-          next: 'Make room (halab checkpoint list shows what checkpoints take), then type the command again.',
+          reason: `halab could not write ${pathLabel}. If the file already existed, its content is unchanged.`,
+          next: 'Free some disk space, for example by deleting checkpoints, then run the command again.',
           cause: error,
         },
       );
     case 'EROFS':
-      return new HalabError('halab cannot write where it keeps its labs.', {
-        reason: `${it} is on a file system that is mounted read-only.`,
-        next: 'Mount it writable, or name another folder: HALAB_HOME=FOLDER halab …',
+      return new HalabError('halab cannot write to its data directory.', {
+        reason: `The file system that holds ${pathLabel} is mounted read-only.`,
+        next: 'Remount the file system read-write, or set HALAB_HOME to another directory.',
         cause: error,
       });
     case 'EACCES':
     case 'EPERM':
-      return new HalabError(`You are not allowed to use ${it}.`, {
-        reason: 'It belongs to another user, or its permissions do not let you.',
+      return new HalabError(`You do not have permission to access ${pathLabel}.`, {
+        reason:
+          'The file or directory belongs to another user, or its permissions deny you access.',
         next:
           path === undefined
-            ? 'Run halab as the user who made the lab, or name another folder: HALAB_HOME=FOLDER halab …'
-            : `Look whose it is: ls -ld ${formatShellCommand([path])}. Or name another folder: HALAB_HOME=FOLDER halab …`,
+            ? 'Run halab as the user who created the lab, or set HALAB_HOME to another directory.'
+            : `Check the owner and permissions of the path (ls -ld ${formatShellCommand([path])}), or set HALAB_HOME to another directory.`,
         cause: error,
       });
     case 'ENOTDIR':
@@ -104,18 +105,18 @@ export function fileSystemError(error: unknown): HalabError | null {
     case 'ELOOP':
     case 'ENAMETOOLONG':
     case 'ENXIO':
-      return new HalabError(`${it} is not what halab expects there.`, {
-        reason: `${misplaced[code]} (${error.message}).`,
-        next: `Look what is there: ls -ld ${formatShellCommand([path ?? 'FOLDER'])}. Or name another folder: HALAB_HOME=FOLDER halab …`,
+      return new HalabError(`halab cannot use ${pathLabel}.`, {
+        reason: `${wrongFileTypeReasons[code]} (${error.message}).`,
+        next: `Inspect the path (ls -ld ${formatShellCommand([path ?? 'PATH'])}), or set HALAB_HOME to another directory.`,
         cause: error,
       });
     case 'EIO':
     case 'ESTALE':
     case 'EMFILE':
     case 'ENFILE':
-      return new HalabError(`This computer cannot read or write ${it} now.`, {
+      return new HalabError(`The host cannot read or write ${pathLabel} at the moment.`, {
         reason: error.message,
-        next: 'Look at its disks (dmesg) and its limits (ulimit -n), then type the command again.',
+        next: 'Check for disk errors (dmesg) and the open file limit (ulimit -n), then run the command again.',
         cause: error,
       });
     default:
@@ -123,16 +124,20 @@ export function fileSystemError(error: unknown): HalabError | null {
   }
 }
 
-/** What was asked for; null when it fails with a HalabError, which is told in a sentence. For who can do without the answer. */
+/**
+ * Awaits an operation whose failure should only cause a warning. If the promise rejects with a
+ * HalabError, passes the error's message and reason to `warn` and returns null. Other errors are
+ * rethrown.
+ */
 export async function warnOnFailure<T>(
-  asked: Promise<T>,
-  tell: (text: string) => void,
+  promise: Promise<T>,
+  warn: (text: string) => void,
 ): Promise<T | null> {
   try {
-    return await asked;
+    return await promise;
   } catch (error) {
     if (!(error instanceof HalabError)) throw error;
-    tell(`${error.message} ${error.reason ?? ''}`.trim());
+    warn(`${error.message} ${error.reason ?? ''}`.trim());
     return null;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * What long work says while it goes on. Renderers (terminal, plain lines, JSON) turn events into
- * something to look at; the work itself never prints. An event has no time: who writes it down adds that.
+ * A progress event from a long-running operation. Operations never print. Renderers (terminal,
+ * plain text, JSON) display the events. Events carry no timestamp; the logger adds one.
  */
 export type WorkEvent =
   | {
@@ -24,55 +24,68 @@ export type WorkEvent =
   | { readonly type: 'step-failed'; readonly step: string; readonly text: string }
   | {
       readonly type: 'note';
-      /** What the sentence is about, short and the same for ever: what a program asks for. */
+      /** A short, stable identifier of the note, for scripts to match on. */
       readonly code: string;
       readonly text: string;
     }
-  /** halab has looked at machines. */
+  /** halab polled the machines. */
   | {
       readonly type: 'observed';
-      readonly answered: readonly string[];
-      readonly silent: readonly string[];
+      readonly reachable: readonly string[];
+      readonly unreachable: readonly string[];
       readonly seconds: number;
     }
-  /** One check of a lesson's task, or of a drill. */
+  /** halab evaluated one check of a task or drill. */
   | {
-      readonly type: 'judged';
+      readonly type: 'evaluated';
       readonly of: { readonly lesson: string; readonly task: string } | { readonly drill: string };
       readonly expectation: string;
-      readonly passed: boolean;
+      readonly status: 'passed' | 'failed' | 'unknown';
+      /** The verdict's stable code, such as `address.not-managed`. */
+      readonly code: string;
+      /** The facts behind the code. */
+      readonly data: Readonly<Record<string, unknown>>;
       readonly evidence: string;
     }
-  /** What a client's samples told of a drill's outage. */
+  /** halab measured a drill's outage from a client's samples. */
   | {
       readonly type: 'sampled';
       readonly drill: string;
       readonly client: string;
       readonly answered: number;
       readonly lost: number;
-      /** Of the outage. */
+      /** The total duration of the outage. */
       readonly seconds: number;
-      /** What these went to; null when the nodes' logs do not tell. */
-      readonly parts: Breakdown | null;
+      readonly longestSeconds: number;
+      /** The phases of the longest gap, or null if the nodes' logs do not show them. */
+      readonly parts: OutageBreakdown | null;
     };
 
-/** Samples of a client that fared alike, one after the other; times are seconds from the outage's beginning. */
-export interface Stretch {
+/**
+ * A run of consecutive client samples with the same result. Times are in seconds from the start of
+ * the outage.
+ */
+export interface SampleInterval {
   readonly answered: boolean;
   readonly from: number;
   readonly until: number;
   readonly samples: number;
 }
 
-/** What the time of an outage went to, in seconds, in this order; null for what did not happen in it. */
-export interface Breakdown {
-  /** Until the cluster knew: a monitor failed, or the node was found to be lost. null when it was told to move. */
+/**
+ * The phases of an outage in chronological order, in seconds. A phase that did not occur is null.
+ */
+export interface OutageBreakdown {
+  /**
+   * Time until the cluster detected the failure (a failed monitor or a lost node). Null for a
+   * requested move.
+   */
   readonly detection: number | null;
-  /** From then until a node was known to be fenced. */
+  /** Time from detection until fencing was confirmed. */
   readonly fencing: number | null;
-  /** From then until a clone was promoted. */
+  /** Time from the previous phase until a clone was promoted. */
   readonly promotion: number | null;
-  /** The rest: stops, starts, and the client's way to the service. */
+  /** The remaining time: stopping and starting resources, and the client reaching the service. */
   readonly start: number;
 }
 

@@ -1,6 +1,9 @@
-/** The start of a text that could not be read, for an error message. */
-export function excerpt(text: string): string {
+/**
+ * Returns the first line of a command's output in double quotes, cut to 120 characters, for use in
+ * a parse error. Returns "the output was empty" if there is no output.
+ */
+export function quoteFirstLine(text: string): string {
   const line = text.trim().split('\n', 1)[0] ?? '';
-  if (line === '') return 'it said nothing';
+  if (line === '') return 'the output was empty';
   return line.length > 120 ? `"${line.slice(0, 120)} ..."` : `"${line}"`;
 }

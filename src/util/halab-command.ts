@@ -4,18 +4,28 @@ export const DEFAULT_LAB_NAME = 'default';
 let isStartedByNpm = false;
 
 /**
- * Records whether the user starts halab with `npm start` and has no `halab` on the PATH. This is a
- * property of the process, and the CLI sets it at startup.
+ * Chooses how the commands that halab suggests in its messages begin: with `halab` or with `npm
+ * start --`. Pass true to choose the npm form. That form is needed if the user started halab with
+ * `npm start` and `halab` is not on the PATH. The CLI calls this function once at startup.
  */
 export function setStartedByNpm(value: boolean): void {
   isStartedByNpm = value;
 }
 
 /**
- * Formats a halab command line that the user can paste into a shell, such as
- * `halab --lab classic up` or `npm start -- up`.
+ * Returns true if suggested commands begin with `npm start` instead of `halab`. The web server
+ * sends this value to the page, which formats commands in the browser.
+ */
+export function wasStartedByNpm(): boolean {
+  return isStartedByNpm;
+}
+
+/**
+ * Formats a halab command line that the user can paste into a shell, such as `halab --lab classic
+ * up` or `npm start -- up`.
  * @param labName The lab that the command applies to, or null if it applies to no particular lab.
- * @param args The subcommand and its arguments, already quoted. Empty for the guided course.
+ * @param args The subcommand and its arguments, already shell-quoted. If empty, the result is the
+ * bare command, which starts the guided course.
  */
 export function halabCommand(labName: string | null, args = ''): string {
   const labOption = labName === null || labName === DEFAULT_LAB_NAME ? '' : `--lab ${labName}`;

@@ -1,32 +1,42 @@
 import { ExitCode, HalabError } from './errors.ts';
 
+/** Thrown when the user cancels with Ctrl-C or Ctrl-D, or closes the terminal. */
+export class Interrupted extends Error {}
+
 /**
- * Calls `act` once when the signal aborts, and at once when it has aborted already: a listener that is added then would
- * never be called, and a Ctrl-C between two steps would be lost.
- * @returns what takes the listener away again.
+ * Calls `listener` once when the signal aborts, or immediately if it has already aborted. A plain
+ * event listener would miss a Ctrl-C that arrived between two steps.
+ * @returns A function that removes the listener.
  */
-export function onAbort(signal: AbortSignal | undefined, act: () => void): () => void {
+export function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void {
   if (signal === undefined) return () => {};
   if (signal.aborted) {
-    act();
+    listener();
     return () => {};
   }
-  signal.addEventListener('abort', act, { once: true });
-  return () => signal.removeEventListener('abort', act);
+  signal.addEventListener('abort', listener, { once: true });
+  return () => signal.removeEventListener('abort', listener);
 }
 
-/** The error of a bring-up that was asked to end; `cause`: what failed because of that. */
-export const interrupted = (cause?: unknown): HalabError =>
-  new HalabError('Interrupted. Nothing is lost: the machines stay as they are.', {
-    next: 'Carry on: halab up',
+/**
+ * Creates the error (exit code 130) to throw when the user presses Ctrl-C while a lab is starting.
+ * @param cause The error that the interrupted operation threw, if any.
+ */
+export const interruptedError = (cause?: unknown): HalabError =>
+  new HalabError('Interrupted. Nothing is lost: the VMs stay as they are.', {
+    next: 'Run the same command again to continue.',
     exitCode: ExitCode.interrupted,
     ...(cause === undefined ? {} : { cause }),
   });
 
-/** To be called between two steps of long work. @throws HalabError (exit 130), a bring-up's unless told, when the signal has aborted. */
-export function assertGoesOn(
+/**
+ * Throws if `signal` has been aborted. Long operations call this function between steps.
+ * @param createError Creates the error to throw. The default is the error for pressing Ctrl-C while
+ * a lab is starting.
+ */
+export function throwIfAborted(
   signal: AbortSignal | undefined,
-  error: () => HalabError = interrupted,
+  createError: () => Error = interruptedError,
 ): void {
-  if (signal?.aborted === true) throw error();
+  if (signal?.aborted === true) throw createError();
 }

@@ -1,18 +1,21 @@
 import { readdirSync, statSync } from 'node:fs';
-import { textOf } from './read-file.ts';
+import { tryReadText } from './read-file.ts';
 
-// What Linux alone tells of processes. It is for what runs on Linux alone: the rootless lab, and the building of boxes.
+// Process information from /proc. Only for Linux-only features: rootless labs and box builds.
 
-/** The words of a process's command line; empty when there is no such process. */
-export const argumentsOf = (pid: number): string[] => stringsIn(`/proc/${pid}/cmdline`);
+/** Returns the arguments of a process, or an empty array if the process does not exist. */
+export const readProcessArgs = (pid: number): string[] => readNulSeparated(`/proc/${pid}/cmdline`);
 
-/** "NAME=value" of all that a process was given as its environment; empty when it cannot be read. */
-export const environmentOf = (pid: number): string[] => stringsIn(`/proc/${pid}/environ`);
+/**
+ * Returns the initial environment of a process as "NAME=value" strings, or an empty array if it
+ * cannot be read.
+ */
+export const readProcessEnv = (pid: number): string[] => readNulSeparated(`/proc/${pid}/environ`);
 
-const stringsIn = (file: string): string[] => textOf(file)?.split('\0') ?? [];
+const readNulSeparated = (file: string): string[] => tryReadText(file)?.split('\0') ?? [];
 
-/** Ids of all processes of this user. */
-export const ownProcesses = (): number[] =>
+/** Lists the PIDs of all processes that the current user owns. */
+export const listUserPids = (): number[] =>
   readdirSync('/proc')
     .filter((entry) => /^\d+$/.test(entry))
     .filter(

@@ -1,56 +1,68 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
-import { readLocale } from './locale.ts';
+import { englishLocaleEnv } from './locale.ts';
 import { formatShellCommand } from './quote.ts';
 import type { CommandResult, Runner } from './run.ts';
 
-/** Milliseconds in which a signal to all programs of a terminal has reached each of them. */
-const ctrlCWithin = 20;
+/** Time for a terminal's signal to reach every process in the foreground process group. */
+const SIGNAL_DELIVERY_MS = 20;
 
-/** Runs commands on this computer, in English: their output is read. */
+/**
+ * Runs a command on the host in an English locale, so that its output can be parsed. A non-zero
+ * exit code, a timeout and a missing executable are reported in the result, not thrown.
+ */
 export const runLocally: Runner = async (command, options = {}) => {
   const [program, ...args] = command;
-  if (program === undefined) throw new Error('an empty command');
+  if (program === undefined) throw new Error('The command is empty.');
   const started = performance.now();
   const { onLine } = options;
   const result = await execa(program, args, {
     reject: false,
-    ...(onLine === undefined ? {} : { stdout: toEachLine(onLine) }),
+    ...(onLine === undefined ? {} : { stdout: forwardLines(onLine) }),
     stdin: options.input === undefined ? 'ignore' : 'pipe',
     ...(options.input === undefined ? {} : { input: options.input }),
     ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
-    env: { ...readLocale, ...options.env },
-    ...(options.timeout === undefined ? {} : { timeout: options.timeout }),
+    env: { ...englishLocaleEnv, ...options.env },
+    ...(options.timeoutMs === undefined ? {} : { timeout: options.timeoutMs }),
     ...(options.signal === undefined ? {} : { cancelSignal: options.signal }),
     forceKillAfterDelay: 2000,
   });
-  // A Ctrl-C in the terminal goes to halab as well, which must have heard it before anybody judges what this one left.
-  if (result.signal !== undefined) await sleep(ctrlCWithin);
+  // Ctrl-C also reaches halab. Let halab handle it before the caller treats this as a failure.
+  if (result.signal !== undefined) await sleep(SIGNAL_DELIVERY_MS);
   const couldNotStart = result.exitCode === undefined && result.code === 'ENOENT';
   return {
     command,
     exitCode: result.exitCode ?? null,
     stdout: result.stdout,
-    stderr: couldNotStart ? `${program}: no such program` : result.stderr,
+    stderr: couldNotStart ? `${program}: command not found` : result.stderr,
     timedOut: result.timedOut,
-    milliseconds: performance.now() - started,
+    ...(couldNotStart ? { notFound: true as const } : {}),
+    durationMs: performance.now() - started,
   };
 };
 
-/** Hands each line over, and keeps none. */
-const toEachLine = (onLine: (line: string) => void) =>
-  // biome-ignore lint/correctness/useYield: what is yielded would be kept.
+/**
+ * Creates a transform for execa's `stdout` option that passes each output line to `onLine`. The
+ * transform yields nothing, so execa does not keep the output in memory.
+ */
+const forwardLines = (onLine: (line: string) => void) =>
+  // biome-ignore lint/correctness/useYield: execa would buffer anything that is yielded.
   function* (line: unknown): Generator<string, void, void> {
     onLine(String(line));
   };
 
-/** One line that tells how a command failed, for an error's reason. */
+/**
+ * Describes a failed command for an error message. The text gives the command line and the exit
+ * code, or says that the command timed out. The last 8 lines of standard error follow. If standard
+ * error is empty, standard output is used instead.
+ */
 export function describeFailure(result: CommandResult): string {
-  const how = result.timedOut
-    ? `did not end within ${Math.round(result.milliseconds / 1000)} s`
+  const command = `\`${formatShellCommand(result.command)}\``;
+  const outcome = result.timedOut
+    ? `${command} timed out after ${Math.round(result.durationMs / 1000)} s`
     : result.exitCode === null
-      ? 'could not run or was ended by a signal'
-      : `ended with exit code ${result.exitCode}`;
-  const said = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-8).join('\n');
-  return `\`${formatShellCommand(result.command)}\` ${how}${said === '' ? '.' : `:\n${said}`}`;
+      ? `${command} could not start or was killed by a signal`
+      : `${command} exited with code ${result.exitCode}`;
+  const output = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-8).join('\n');
+  return `${outcome}${output === '' ? '.' : `:\n${output}`}`;
 }

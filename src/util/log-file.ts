@@ -3,34 +3,38 @@ import { parse } from 'node:path';
 import { isDiskFull } from './errors.ts';
 
 /**
- * Opens a log to write at its end, or from its start when it is begun anew. A pipe that nobody reads is refused (ENXIO): without
- * O_NONBLOCK whoever opens it waits for ever (fifo(7)).
+ * Opens a log file (mode 0600) for appending, optionally truncating it first, and returns the file
+ * descriptor. If the path is a FIFO without a reader, throws ENXIO instead of blocking forever
+ * (fifo(7)).
  */
-export function openLogFile(file: string, how: 'further' | 'anew'): number {
+export function openLogFile(file: string, mode: 'append' | 'truncate'): number {
   const { O_WRONLY, O_CREAT, O_APPEND, O_NONBLOCK, O_TRUNC } = constants;
   const flags = O_WRONLY | O_CREAT | O_APPEND | O_NONBLOCK;
-  return openSync(file, how === 'anew' ? flags | O_TRUNC : flags, 0o600);
+  return openSync(file, mode === 'truncate' ? flags | O_TRUNC : flags, 0o600);
 }
 
 /**
- * Appends to a log by one write, so that several processes may write at the same time (O_APPEND, open(2)). A log of more than
- * `most` bytes is put aside (NAME-before), and the one that was put aside before goes. A folder that is not there (any more)
- * needs no log, and on a full disk it must be possible to remove a lab: neither is an error.
+ * Appends text to a log file in a single write, so that several processes can log concurrently
+ * (O_APPEND, open(2)). If the file is larger than `maxBytes`, it is first rotated. For example,
+ * x.log is renamed to x-before.log.
+ *
+ * Two errors are ignored. One is a missing directory, which means that the lab was deleted. The
+ * other is a full disk, which must not prevent the user from destroying a lab.
  */
-export function appendToLog(file: string, text: string, most: number): void {
+export function appendToLog(file: string, text: string, maxBytes: number): void {
   try {
     const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
     const { dir, name, ext } = parse(file);
-    // Two who do this in the same moment lose what was put aside, and nothing else.
-    if (size > most) renameSync(file, `${dir}/${name}-before${ext}`);
-    const log = openLogFile(file, 'further');
+    // If two processes rotate at the same time, only the rotated log is lost.
+    if (size > maxBytes) renameSync(file, `${dir}/${name}-before${ext}`);
+    const log = openLogFile(file, 'append');
     try {
       writeSync(log, text);
     } finally {
       closeSync(log);
     }
   } catch (error) {
-    const isGone = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    if (!isGone && !isDiskFull(error)) throw error;
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+    if (!isMissing && !isDiskFull(error)) throw error;
   }
 }

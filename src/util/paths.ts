@@ -6,18 +6,24 @@ import envPaths from 'env-paths';
 import { HalabError } from './errors.ts';
 import { formatShellCommand } from './quote.ts';
 
-/** The folder of the package: it holds lessons/ and vagrant/, whether run from source, from dist/ or installed. */
+/**
+ * The package's root directory, which contains lessons/ and vagrant/. It is correct whether halab
+ * runs from source, from dist/ or as an installed package.
+ */
 export const packageRoot: string = findPackageRoot(dirname(fileURLToPath(import.meta.url)));
 
-function findPackageRoot(from: string): string {
-  for (let folder = from; ; folder = dirname(folder)) {
-    if (existsSync(join(folder, 'package.json'))) return folder;
-    if (folder === dirname(folder)) throw new Error(`no package.json above ${from}`);
+function findPackageRoot(startDir: string): string {
+  for (let dir = startDir; ; dir = dirname(dir)) {
+    if (existsSync(join(dir, 'package.json'))) return dir;
+    if (dir === dirname(dir))
+      throw new Error(
+        `halab cannot locate its installation directory: there is no package.json in ${startDir} or in any parent directory.`,
+      );
   }
 }
 
-/** The version of this halab. */
-export const packageVersion = (): string =>
+/** Reads halab's version from package.json. */
+export const getPackageVersion = (): string =>
   (JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8')) as { version: string })
     .version;
 
@@ -28,65 +34,79 @@ export const lessonsDir: string = join(packageRoot, 'lessons');
 export const vagrantDir: string = join(packageRoot, 'vagrant');
 
 /**
- * Where halab keeps labs and boxes, always an absolute path: $HALAB_HOME, or the user's data folder by the
- * platform's custom (XDG Base Directory Specification on Linux: ~/.local/share/halab).
+ * Returns the absolute path of the directory that stores labs and boxes: $HALAB_HOME, or the
+ * platform's user data directory (~/.local/share/halab on Linux, following the XDG Base Directory
+ * Specification).
  */
 export function getHalabHome(): string {
-  // Absolute at once: Vagrant, ssh and libvirt are started in folders of their own.
+  // Resolve it now, because Vagrant, ssh and libvirt run in other working directories.
   if (process.env.HALAB_HOME) return resolve(process.env.HALAB_HOME);
-  // Without a HOME, or with a relative one, what the system knows of the user.
+  // If HOME is empty or relative, use the home directory from the user database.
   if (!isAbsolute(homedir())) return join(userInfo().homedir, '.local', 'share', 'halab');
-  return isStrayDataHome(process.env.XDG_DATA_HOME)
+  return isUnusableDataHome(process.env.XDG_DATA_HOME)
     ? join(homedir(), '.local', 'share', 'halab')
     : envPaths('halab', { suffix: '' }).data;
 }
 
 /**
- * Whether $XDG_DATA_HOME is not the user's: a snap (the terminal of VS Code) sets one of its own that changes with
- * every version of the snap, and the lab would be gone; the specification has a relative one ignored.
+ * Returns true if halab must ignore this value of $XDG_DATA_HOME. Relative paths are ignored, as
+ * the XDG specification requires. Paths below `~/snap` are ignored too. A snap package such as VS
+ * Code sets a new path after every update, so labs stored under the old path would seem to
+ * disappear.
  */
-const isStrayDataHome = (folder: string | undefined): boolean =>
+const isUnusableDataHome = (dir: string | undefined): boolean =>
   process.platform === 'linux' &&
-  Boolean(folder) &&
-  (!isAbsolute(folder ?? '') || (folder ?? '').startsWith(join(homedir(), 'snap', '/')));
+  Boolean(dir) &&
+  (!isAbsolute(dir ?? '') || (dir ?? '').startsWith(join(homedir(), 'snap', '/')));
 
 export const getLabsDir = (): string => join(getHalabHome(), 'labs');
 export const getBoxesDir = (): string => join(getHalabHome(), 'boxes');
-/** Vagrant's own home for rootless labs, apart from the user's ~/.vagrant.d. */
-export const vagrantHome = (): string => join(getHalabHome(), 'vagrant');
-/** The user's own Vagrant home, where the machines of all other labs have their box (Vagrant's documentation, VAGRANT_HOME). */
-export const userVagrantHome = (): string =>
+/**
+ * Returns the VAGRANT_HOME for labs that use the rootless provider (libvirt without root
+ * privileges). This directory is separate from the user's `~/.vagrant.d`.
+ */
+export const getRootlessVagrantHome = (): string => join(getHalabHome(), 'vagrant');
+/**
+ * Returns the user's VAGRANT_HOME, which is `~/.vagrant.d` by default. halab stores its Vagrant box
+ * there for all providers except the "rootless" provider.
+ */
+export const getUserVagrantHome = (): string =>
   process.env.VAGRANT_HOME ? resolve(process.env.VAGRANT_HOME) : join(homedir(), '.vagrant.d');
 
 /**
- * Makes a folder and those above it, unless they are there. Not by mkdirSync's `recursive`, which
- * says ENOENT where the file system is read-only.
- * @throws HalabError when something else is in its place, or no folder can be there; else the error of mkdir(2).
+ * Creates a directory and any missing parents. Avoids the `recursive` option of `mkdirSync`, which
+ * reports a read-only file system as ENOENT.
+ * @throws HalabError if a file is in the way or the parent cannot contain directories. Other errors
+ * from mkdir(2) are rethrown.
  */
-export function makeDir(folder: string, mode = 0o700): void {
-  makePart(folder, mode, folder);
+export function makeDir(dir: string, mode = 0o700): void {
+  makeDirRecursive(dir, mode, dir);
 }
 
-/** As makeFolder, for a folder that is, or is above, the one that is wanted. */
-function makePart(folder: string, mode: number, wanted: string): void {
-  const inTheWay = (reason: string): HalabError =>
-    new HalabError(`The folder ${wanted} cannot be made.`, {
+/**
+ * Creates `dir` and its missing parents recursively. `target` is the directory that the caller
+ * originally requested, and is only used in error messages.
+ */
+function makeDirRecursive(dir: string, mode: number, target: string): void {
+  const createError = (reason: string): HalabError =>
+    new HalabError(`Cannot create the directory ${target}.`, {
       reason,
-      next: `Look at it: ls -ld ${formatShellCommand([folder])}. Or name another folder: HALAB_HOME=FOLDER halab …`,
+      next: `Inspect the path (ls -ld ${formatShellCommand([dir])}), or set HALAB_HOME to another directory.`,
     });
-  const found = statSync(folder, { throwIfNoEntry: false });
-  if (found?.isDirectory() === true) return;
-  if (found !== undefined) throw inTheWay(`${folder} is there, and is no folder.`);
-  makePart(dirname(folder), mode, wanted);
+  const stats = statSync(dir, { throwIfNoEntry: false });
+  if (stats?.isDirectory() === true) return;
+  if (stats !== undefined) throw createError(`${dir} exists and is not a directory.`);
+  makeDirRecursive(dirname(dir), mode, target);
   try {
-    mkdirSync(folder, { mode });
+    mkdirSync(dir, { mode });
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // Where a program gives the folders, as in /proc, there is none but those.
-    if (code === 'ENOENT') throw inTheWay(`${dirname(folder)} takes no folders.`);
+    // Virtual file systems such as /proc answer mkdir with ENOENT.
+    if (code === 'ENOENT')
+      throw createError(`The file system does not allow creating directories in ${dirname(dir)}.`);
     if (code !== 'EEXIST') throw error;
-    // Another halab may have been quicker. Or it is a link that leads nowhere.
-    if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
-      throw inTheWay(`${folder} is there, and is no folder.`);
+    // Either another halab process has just created it, or the path is a dangling symlink.
+    if (statSync(dir, { throwIfNoEntry: false })?.isDirectory() !== true)
+      throw createError(`${dir} exists and is not a directory.`);
   }
 }

@@ -1,57 +1,65 @@
 import { readFileSync } from 'node:fs';
 
-/** What programs of this computer can be short of. */
-const resources = { cpu: 'a processor', memory: 'memory', io: 'the disk' } as const;
+/** Display names of the resources that have a file in /proc/pressure. */
+const resources = { cpu: 'a CPU', memory: 'memory', io: 'disk I/O' } as const;
 
-/** Percent of a minute, by resource. */
-type Shares = Readonly<Record<string, number>>;
+/** The percentage of one minute in which some process was stalled, by resource. */
+type Pressure = Readonly<Record<string, number>>;
 
-/** The share of time, in percent, from which on being short of something explains a delay. */
-const telling = 40;
+/** The stall percentage from which overload is a likely explanation for a delay. */
+const OVERLOAD_THRESHOLD_PERCENT = 40;
 
 /**
- * The share of the last minute in which some program waited for a processor, for memory or for the disk, in percent
- * (kernel documentation, "PSI - Pressure Stall Information"). Empty where the kernel does not say.
+ * Reads the host's pressure stall information (Linux PSI) for CPU, memory and I/O. Each value is
+ * the percentage of the last minute during which at least one process was waiting for that
+ * resource. The result is empty if the kernel does not provide PSI.
  */
-export function readPressure(folder = '/proc/pressure'): Shares {
-  const shares: Record<string, number> = {};
+export function readPressure(dir = '/proc/pressure'): Pressure {
+  const pressure: Record<string, number> = {};
   for (const resource of Object.keys(resources)) {
     try {
-      const text = readFileSync(`${folder}/${resource}`, 'utf8');
-      const share = /^some .*avg60=([\d.]+)/m.exec(text)?.[1];
-      if (share !== undefined) shares[resource] = Number(share);
+      const text = readFileSync(`${dir}/${resource}`, 'utf8');
+      const percent = /^some .*avg60=([\d.]+)/m.exec(text)?.[1];
+      if (percent !== undefined) pressure[resource] = Number(percent);
     } catch (error) {
-      // A kernel without it (ENOENT), or one that was started with psi=0 (EOPNOTSUPP), says nothing.
+      // A kernel built without PSI gives ENOENT, and one booted with psi=0 gives EOPNOTSUPP.
       if ((error as NodeJS.ErrnoException).code === undefined) throw error;
     }
   }
-  return shares;
+  return pressure;
 }
 
 /**
- * Reads the pressure every ten seconds: a check that waits for minutes outlasts the overload that made it wait.
- * @returns what ends the watching, and gives the worst minute of each resource.
+ * Calls `read` every ten seconds to track the host's peak CPU, memory and I/O pressure (Linux PSI).
+ * A single reading after a long operation could miss an overload that has already ended.
+ * @returns A function that stops the sampling and returns the highest value of each resource.
  */
-export function watchPressure(read: () => Shares): () => Shares {
-  const worst: Record<string, number> = {};
-  const note = (): void => {
-    for (const [resource, share] of Object.entries(read()))
-      worst[resource] = Math.max(worst[resource] ?? 0, share);
+export function watchPressure(read: () => Pressure): () => Pressure {
+  const peak: Record<string, number> = {};
+  const sample = (): void => {
+    for (const [resource, percent] of Object.entries(read()))
+      peak[resource] = Math.max(peak[resource] ?? 0, percent);
   };
-  const timer = setInterval(note, 10_000).unref();
+  const timer = setInterval(sample, 10_000).unref();
   return () => {
     clearInterval(timer);
-    note();
-    return worst;
+    sample();
+    return peak;
   };
 }
 
-/** What the pressure means for something that went wrong meanwhile, in a sentence; null when it explains nothing. */
-export function pressureInWords(shares: Shares): string | null {
-  const short = Object.entries(resources).flatMap(([resource, words]) => {
-    const share = shares[resource] ?? 0;
-    return share < telling ? [] : [`${Math.round(share)} % for ${words}`];
+/**
+ * Returns a message saying that the host was overloaded, which may explain a timeout. The host
+ * counts as overloaded if processes waited for CPU, memory or I/O for at least 40% of a minute.
+ * Returns null if the host was not overloaded.
+ */
+export function describeOverload(pressure: Pressure): string | null {
+  const stalls = Object.entries(resources).flatMap(([resource, resourceName]) => {
+    const percent = pressure[resource] ?? 0;
+    return percent < OVERLOAD_THRESHOLD_PERCENT
+      ? []
+      : [`for ${resourceName} ${Math.round(percent)}% of the time`];
   });
-  if (short.length === 0) return null;
-  return `This computer was overloaded: of the worst minute, programs waited ${short.join(', ')}. What ran into a time limit may be owed to that. Play it again with less beside it.`;
+  if (stalls.length === 0) return null;
+  return `The host was overloaded: during the busiest minute, processes were waiting ${stalls.join(', ')}. This may have caused a timeout. Try again when the host is less busy.`;
 }

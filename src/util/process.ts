@@ -1,76 +1,99 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { textOf } from './read-file.ts';
+import { tryReadText } from './read-file.ts';
 import { waitFor } from './wait.ts';
 
 /**
- * A process as a record can name it. The id alone is given to another process in time, and after a reboot soon; with
- * the time of its start and the boot in which that was there is no other.
+ * Identifies a process in a state file. PIDs are reused, especially after a reboot, so the identity
+ * also includes the boot and the start time of the process.
  */
-export interface ProcessMark {
+export interface ProcessIdentity {
   readonly pid: number;
-  /** Made of the boot and the time of its start: 16 hexadecimal digits. */
+  /** A hash of the boot ID and the start time, as 16 hexadecimal digits. */
   readonly started: string;
 }
 
-/**
- * Where the system tells of processes in files, as Linux does; null: it does not, and ps(1) is asked. A test names a folder
- * of its own, or none.
- */
-type Proc = string | null;
-const usualProc = (): Proc => (process.platform === 'linux' ? '/proc' : null);
+/** The mount point of procfs, or null to use ps(1) instead. Tests pass a fake directory or null. */
+type ProcDir = string | null;
+const getDefaultProcDir = (): ProcDir => (process.platform === 'linux' ? '/proc' : null);
 
-/** A process that lives: neither has it ended, nor is it a zombie. */
-interface Life {
-  /** When it started, as the system says it: no other process that has had its id says the same. */
+/** The status of a live process (one that has not exited and is not a zombie). */
+interface ProcessStatus {
+  /** The start time in the system's format. It differs between processes that share a PID. */
   readonly start: string;
-  /** Whether it is stopped (SIGSTOP, Ctrl-Z, a debugger): it lives and does nothing. */
+  /** True if SIGSTOP, Ctrl-Z or a debugger has stopped the process. */
   readonly isStopped: boolean;
 }
 
-const lifeOf = (pid: number, proc: Proc): Life | null =>
-  proc === null ? lifeByPs(pid) : lifeByProc(pid, proc);
+const readStatus = (pid: number, procDir: ProcDir): ProcessStatus | null =>
+  procDir === null ? readStatusFromPs(pid) : readStatusFromProc(pid, procDir);
 
-/** The mark of a process that lives: null when there is none of that id, or it has ended (a zombie has). */
-export function markOf(pid: number, proc = usualProc()): ProcessMark | null {
-  const life = lifeOf(pid, proc);
-  if (life === null) return null;
-  return { pid, started: createHash('sha256').update(life.start).digest('hex').slice(0, 16) };
+/**
+ * Returns the PID of a live process together with a hash of its start time, which distinguishes it
+ * from a later process with the same PID. Returns null if the process does not exist or is a
+ * zombie.
+ */
+export function getProcessIdentity(
+  pid: number,
+  procDir = getDefaultProcDir(),
+): ProcessIdentity | null {
+  const status = readStatus(pid, procDir);
+  if (status === null) return null;
+  return { pid, started: createHash('sha256').update(status.start).digest('hex').slice(0, 16) };
 }
 
-/** Whether the process that the mark was made of still lives. */
-export const isStill = ({ pid, started }: ProcessMark, proc = usualProc()): boolean =>
-  markOf(pid, proc)?.started === started;
+/**
+ * Returns true if the process with the given PID and start time is still alive. Returns false if a
+ * newer process has reused the PID.
+ */
+export const isProcessAlive = (
+  { pid, started }: ProcessIdentity,
+  procDir = getDefaultProcDir(),
+): boolean => getProcessIdentity(pid, procDir)?.started === started;
 
-/** A mark as one word, for a file or a folder's name: "4711-0123456789abcdef". */
-export const markWord = ({ pid, started }: ProcessMark): string => `${pid}-${started}`;
+/** Formats a process identity for use in a file or file name, such as "4711-0123456789abcdef". */
+export const formatProcessIdentity = ({ pid, started }: ProcessIdentity): string =>
+  `${pid}-${started}`;
 
-/** Reads markWord's; null for what is none, such as the bare id that an older halab wrote: whose it is now, nobody knows. */
-export function parseMark(text: string): ProcessMark | null {
+/**
+ * Parses a process identity, which is a PID followed by a hash of the process's start time, such as
+ * "4711-0123456789abcdef". Returns null for any other text. A PID alone is rejected, because
+ * another process may have reused it.
+ */
+export function parseProcessIdentity(text: string): ProcessIdentity | null {
   const [, pid, started] = /^([1-9]\d*)-([0-9a-f]{16})$/.exec(text.trim()) ?? [];
   return pid === undefined || started === undefined ? null : { pid: Number(pid), started };
 }
 
-/** The mark that a file holds; null when it is not there or holds none. */
-export const readMark = (file: string): ProcessMark | null => parseMark(textOf(file) ?? '');
+/**
+ * Reads a process identity (a PID and a hash of the start time) from a file. Returns null if the
+ * file is missing or malformed.
+ */
+export const readProcessIdentity = (file: string): ProcessIdentity | null =>
+  parseProcessIdentity(tryReadText(file) ?? '');
 
-function lifeByProc(pid: number, proc: string): Life | null {
-  const text = textOf(`${proc}/${pid}/stat`) ?? '';
-  // The fields of proc_pid_stat(5) from the third on: the second is the program's name in parentheses, and may hold any letters.
+function readStatusFromProc(pid: number, procDir: string): ProcessStatus | null {
+  const text = tryReadText(`${procDir}/${pid}/stat`) ?? '';
+  // Take the fields of proc_pid_stat(5) from the third onwards. The second is the command name in
+  // parentheses, which may contain any character.
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
   const [state = ''] = fields;
-  // Field 22: ticks since the boot. proc_sys_kernel(5), random: boot_id is another one after each boot.
+  // Field 22 is the start time in ticks since boot. boot_id changes with each boot (random(4)).
   const ticks = fields[22 - 3];
   if (ticks === undefined || state === 'Z' || state === 'X') return null;
-  const boot = textOf(`${proc}/sys/kernel/random/boot_id`)?.trim() ?? '';
-  return { start: `${boot} ${ticks}`, isStopped: state === 'T' || state === 't' };
+  const bootId = tryReadText(`${procDir}/sys/kernel/random/boot_id`)?.trim() ?? '';
+  return { start: `${bootId} ${ticks}`, isStopped: state === 'T' || state === 't' };
 }
 
 /**
- * ps(1) of POSIX has no time of the start, that of macOS and the BSDs has: lstart, with the date, so that no boot is needed. It
- * is told in the time of a place, and a laptop goes to others.
+ * Uses ps(1) to find out when a process started and whether it is stopped. This is the fallback for
+ * systems without /proc. Returns null if the process does not exist or is a zombie.
+ *
+ * The start time comes from the `lstart` column, which is not in POSIX but exists on macOS and the
+ * BSDs. The value includes the date, so it is unique across reboots. The time is read in UTC
+ * because a laptop's time zone can change.
  */
-function lifeByPs(pid: number): Life | null {
+function readStatusFromPs(pid: number): ProcessStatus | null {
   const { status, stdout } = spawnSync('ps', ['-o', 'state=', '-o', 'lstart=', '-p', String(pid)], {
     encoding: 'utf8',
     env: { ...process.env, LC_ALL: 'C', TZ: 'UTC0' },
@@ -80,10 +103,14 @@ function lifeByPs(pid: number): Life | null {
   return { start, isStopped: state.startsWith('T') };
 }
 
-/** Whether a process is stopped (SIGSTOP, Ctrl-Z, a debugger): it lives and does nothing. */
-export const isStopped = (pid: number): boolean => lifeOf(pid, usualProc())?.isStopped === true;
+/** Returns true if SIGSTOP, Ctrl-Z or a debugger has stopped the process. */
+export const isStopped = (pid: number): boolean =>
+  readStatus(pid, getDefaultProcDir())?.isStopped === true;
 
-/** Sends a signal to a process, or to its group by the negative id. @returns false when it has ended meanwhile. */
+/**
+ * Sends a signal to a process, or to a process group if `pid` is negative.
+ * @returns False if the target has already exited.
+ */
 export function sendSignal(pid: number, signal: NodeJS.Signals): boolean {
   try {
     return process.kill(pid, signal);
@@ -94,34 +121,50 @@ export function sendSignal(pid: number, signal: NodeJS.Signals): boolean {
   }
 }
 
-/** A group whose leader has ended, and whom nobody has taken in yet: macOS then says EPERM (XNU, killpg1), and Linux nothing. */
-const isDeadGroup = (pid: number): boolean => pid < 0 && markOf(-pid) === null;
+/**
+ * Returns true if `pid` refers to a process group whose leader has exited. As in kill(2), a
+ * negative `pid` means a process group. While the leader is a zombie, sending a signal to the group
+ * succeeds on Linux but fails with EPERM on macOS (see `killpg1` in the XNU kernel).
+ */
+const isDeadGroup = (pid: number): boolean => pid < 0 && getProcessIdentity(-pid) === null;
 
-/** Ends a process that was found just now: asks first, insists after 5 s. Returns when it is gone. */
-export async function endProcess(pid: number): Promise<void> {
-  const mark = markOf(pid);
-  if (mark !== null) await endMarked(mark);
+/**
+ * Sends SIGTERM to a process, then SIGKILL if it is still alive after 5 s, and waits for it to
+ * exit. Use this only for a PID that was just looked up. A PID from a file may have been reused, so
+ * use `terminateByIdentity` for that.
+ */
+export async function terminateProcess(pid: number): Promise<void> {
+  const identity = getProcessIdentity(pid);
+  if (identity !== null) await terminateByIdentity(identity);
 }
 
-/** Ends the process that a mark was made of, as endProcess; nothing happens when that has ended. */
-export async function endMarked(mark: ProcessMark): Promise<void> {
+/**
+ * Sends SIGTERM to the identified process, then SIGKILL if it is still alive after 5 s, and waits
+ * for it to exit. Does nothing if the process has already exited, even if its PID has been reused.
+ */
+export async function terminateByIdentity(identity: ProcessIdentity): Promise<void> {
   for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-    if (!isStill(mark)) return;
-    sendSignal(mark.pid, signal);
-    // One that is stopped takes a signal only when it runs again (signal(7)).
-    sendSignal(mark.pid, 'SIGCONT');
-    await waitFor(() => (isStill(mark) ? null : true), { timeoutMs: 5000, intervalMs: 50 });
+    if (!isProcessAlive(identity)) return;
+    sendSignal(identity.pid, signal);
+    // A stopped process handles SIGTERM only after it continues (signal(7)).
+    sendSignal(identity.pid, 'SIGCONT');
+    await waitFor(() => (isProcessAlive(identity) ? null : true), {
+      timeoutMs: 5000,
+      intervalMs: 50,
+    });
   }
 }
 
 /**
- * Ends the halab that was to end a fault in time, by what the fault's record says of it; nothing happens when it has
- * ended, or is this very process.
+ * Terminates the timer process of an injected fault (a simulated failure). The timer is a
+ * background halab process that undoes the fault after a set time. Does nothing if the fault has no
+ * timer, if the timer has exited, or if the timer is the current process.
  */
-export async function endTimer(fault: {
+export async function terminateFaultTimer(fault: {
   readonly timer: number | null;
   readonly timerStarted: string | null;
 }): Promise<void> {
   const { timer: pid, timerStarted: started } = fault;
-  if (pid !== null && started !== null && pid !== process.pid) await endMarked({ pid, started });
+  if (pid !== null && started !== null && pid !== process.pid)
+    await terminateByIdentity({ pid, started });
 }

@@ -1,52 +1,61 @@
 import { isUtf8 } from 'node:buffer';
 import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
 
-/** The most that a file of a few pages may have; what is larger is something else. */
-const mostBytes = 16 * 1024 * 1024;
+/** The default size limit, far above the size of any legitimate lesson or state file. */
+const MAX_FILE_BYTES = 16 * 1024 * 1024;
 
 /**
- * What an ordinary file holds. Whoever reads a pipe waits for somebody who writes, and a device may have no end: what
- * lies where a file is expected may be anything, as in a course or a lab that somebody else has made.
- * @throws Error for what is no ordinary file or too large; the errors of open(2) and read(2).
+ * Reads a file after checking that it is a regular file. Courses and labs can come from other
+ * people, so the path could be a FIFO, which would block, or a device, which may never reach end of
+ * file.
+ * @throws Error if the path is not a regular file or exceeds `maxBytes`. Errors from open(2) and
+ * read(2) are rethrown.
  */
-export function readOrdinaryFile(path: string, most = mostBytes): Buffer {
-  const file = openToRead(path);
+export function readRegularFile(path: string, maxBytes = MAX_FILE_BYTES): Buffer {
+  const fd = openForReading(path);
   try {
-    const found = fstatSync(file);
-    if (!found.isFile()) throw new Error(`it is ${kindOf(found)}; expected an ordinary file`);
-    if (found.size > most)
-      throw new Error(`it has ${found.size} bytes; expected at most ${most} bytes`);
-    return readFileSync(file);
+    const stats = fstatSync(fd);
+    if (!stats.isFile())
+      throw new Error(`the path is ${describeFileType(stats)}; expected a regular file`);
+    if (stats.size > maxBytes)
+      throw new Error(`the file has ${stats.size} bytes; expected at most ${maxBytes} bytes`);
+    return readFileSync(fd);
   } finally {
-    closeSync(file);
+    closeSync(fd);
   }
 }
 
-/** What a file holds; null when it cannot be read: a process's files go with it, at any moment. */
-export function textOf(path: string): string | null {
+/**
+ * Reads a file as UTF-8, or returns null on any error. This is useful for files in /proc, which
+ * disappear when their process exits.
+ */
+export function tryReadText(path: string): string | null {
   try {
-    const file = openToRead(path);
+    const fd = openForReading(path);
     try {
-      return readFileSync(file, 'utf8');
+      return readFileSync(fd, 'utf8');
     } finally {
-      closeSync(file);
+      closeSync(fd);
     }
   } catch {
     return null;
   }
 }
 
-/** Without O_NONBLOCK a pipe without a writer cannot even be opened (fifo(7)). */
-const openToRead = (path: string): number =>
+/** Opens a file for reading. O_NONBLOCK prevents blocking on a FIFO with no writer (fifo(7)). */
+const openForReading = (path: string): number =>
   openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
 
-function kindOf(found: ReturnType<typeof fstatSync>): string {
-  if (found.isDirectory()) return 'a folder';
-  return found.isFIFO() ? 'a pipe' : 'a device';
+function describeFileType(stats: ReturnType<typeof fstatSync>): string {
+  if (stats.isDirectory()) return 'a directory';
+  return stats.isFIFO() ? 'a pipe' : 'a device';
 }
 
-/** The value that a text of JSON is; undefined for what is none: others write it, and may be cut short. */
-export function jsonIn(text: string): unknown {
+/**
+ * Parses JSON, or returns undefined if the text is not valid JSON. Use this function for text that
+ * another process wrote, because that text may be truncated.
+ */
+export function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
@@ -55,27 +64,34 @@ export function jsonIn(text: string): unknown {
   }
 }
 
-/** The text in bytes of UTF-8, without a byte order mark. @throws NotText when they are not UTF-8. */
-export function textIn(bytes: Buffer): string {
+/**
+ * Decodes UTF-8 and removes a leading byte order mark.
+ * @throws InvalidUtf8Error if the bytes are not valid UTF-8.
+ */
+export function decodeUtf8(bytes: Buffer): string {
   const text = bytes.toString('utf8');
-  if (!isUtf8(bytes)) throw new NotText(firstDifference(bytes, Buffer.from(text)), bytes);
+  if (!isUtf8(bytes))
+    throw new InvalidUtf8Error(findFirstDifference(bytes, Buffer.from(text)), bytes);
   return text.startsWith('\ufeff') ? text.slice(1) : text;
 }
 
-/** Bytes that are no text in UTF-8. */
-export class NotText extends Error {
-  /** The line of the first byte that is wrong, from 1. */
+/** Reports the position of the first byte that is not valid UTF-8. */
+export class InvalidUtf8Error extends Error {
+  /** The 1-based line number of the first invalid byte. */
   readonly line: number;
 
-  constructor(at: number, bytes: Buffer) {
-    super(`it is not UTF-8 (byte ${at + 1})`);
-    this.line = bytes.subarray(0, at).toString('latin1').split('\n').length;
+  constructor(offset: number, bytes: Buffer) {
+    super(`the file is not valid UTF-8 (the first invalid byte is byte ${offset + 1})`);
+    this.line = bytes.subarray(0, offset).toString('latin1').split('\n').length;
   }
 }
 
-/** What a lenient decoder has replaced is where its result differs. */
-function firstDifference(one: Buffer, other: Buffer): number {
-  let at = 0;
-  while (at < one.length && one[at] === other[at]) at += 1;
-  return at;
+/**
+ * Returns the offset of the first byte in which two buffers differ, or the length of `left` if none
+ * does. `decodeUtf8` uses this to locate the first invalid byte.
+ */
+function findFirstDifference(left: Buffer, right: Buffer): number {
+  let offset = 0;
+  while (offset < left.length && left[offset] === right[offset]) offset += 1;
+  return offset;
 }

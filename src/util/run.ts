@@ -1,25 +1,32 @@
-/** What running a command gave: data, never an exception for a non-zero exit. */
+/** The result of running a command. A non-zero exit code is reported here, never thrown. */
 export interface CommandResult {
   readonly command: readonly string[];
-  /** null when a signal ended it or it could not be started. */
+  /** Null if the command was killed by a signal or could not start. */
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;
   readonly timedOut: boolean;
-  readonly milliseconds: number;
+  /** Set if the executable does not exist. */
+  readonly notFound?: true;
+  readonly durationMs: number;
 }
 
 export interface RunOptions {
   readonly cwd?: string;
-  /** Added to the environment, which is the user's but for the language; what is undefined is left out of it. */
+  /**
+   * Added to the user's environment and the English locale. An undefined value unsets the variable.
+   */
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly input?: string;
-  /** The command is ended after so many milliseconds. */
-  readonly timeout?: number;
+  /** The command is killed after this time. */
+  readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
-  /** Told of each line of the output as it comes; `stdout` is empty then. */
+  /** Receives each line of standard output as it arrives. The result's `stdout` is then empty. */
   readonly onLine?: (line: string) => void;
 }
 
-/** Runs a command to its end. The one seam through which halab starts programs, so that tests can put a recorded one in its place. */
+/**
+ * Runs a command to completion. halab starts commands through this type, so that tests can
+ * substitute recorded results.
+ */
 export type Runner = (command: readonly string[], options?: RunOptions) => Promise<CommandResult>;

@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from 'node:util';
 
 /**
- * Removes ANSI escape sequences and all control characters except the line feed, and expands tabs.
- * Text from a VM or a lesson must not control the user's terminal, and XML forbids these
- * characters.
+ * Removes ANSI escape sequences and control characters from text. Line feeds are kept, and tabs
+ * become spaces. This prevents text from a VM or a lesson from controlling the user's terminal. It
+ * also removes the control characters that XML forbids.
  */
 export const stripControlChars = (text: string): string =>
   stripVTControlCharacters(text)

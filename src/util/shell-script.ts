@@ -4,10 +4,11 @@ import { packageRoot } from './paths.ts';
 import { shellQuote } from './quote.ts';
 
 /**
- * Reads a shell script that ships with halab and prepends its inputs as quoted shell variables.
- * The result is meant for `sh -c` or standard input, so the script's shebang line is dropped.
+ * Reads a shell script that ships with halab, and returns its text with a line such as
+ * `name='value'` added at the top for each variable. The script's shebang line is removed, because
+ * the result is passed to `sh -c` or to a shell's standard input.
  * @param path The script's path relative to `src/`, such as `cluster/scripts/collect.sh`.
- * @param variables Values by shell variable name.
+ * @param variables Maps each shell variable name to its value.
  */
 export function loadShellScript(
   path: string,

@@ -2,29 +2,32 @@ import { ExitCode, HalabError } from './errors.ts';
 import type { Emit } from './events.ts';
 
 export interface Step<Value> {
-  /** Its name, the same for all that is said of it. */
+  /** The identifier that all events of this step share. */
   readonly step: string;
   readonly title: string;
-  /** Seconds that it takes as a rule. */
+  /** The typical duration of the step. */
   readonly estimateSeconds?: number;
-  /** What is to be said of what came of it. */
+  /** Summarizes the step's result for the `step-done` event. */
   readonly outcome?: (value: Value) => string;
-  /** Why a step has failed whose work came to its end; null when it has not. */
+  /**
+   * Returns a failure message if the result counts as a failure although nothing was thrown,
+   * otherwise null.
+   */
   readonly failure?: (value: Value) => string | null;
 }
 
-/** Says how a step gets on; `fraction`: of the whole, from 0 to 1. */
-export type Say = (text: string, fraction?: number) => void;
+/** Reports a step's progress. `fraction` is the completed share, from 0 to 1. */
+export type ReportProgress = (text: string, fraction?: number) => void;
 
 /**
- * Does one step of long work, and tells that it has begun, how it gets on, and that it is done or has failed.
- * @returns what the work returns.
- * @throws what the work throws.
+ * Calls the function `work` as one step of a long operation. Emits an event when the step starts,
+ * when it reports progress, and when it succeeds or fails. Returns the function's result and
+ * rethrows its errors.
  */
-export async function inStep<Value>(
+export async function runStep<Value>(
   emit: Emit,
   { step, title, estimateSeconds, outcome, failure }: Step<Value>,
-  work: (say: Say) => Promise<Value>,
+  work: (reportProgress: ReportProgress) => Promise<Value>,
 ): Promise<Value> {
   const started = performance.now();
   emit({
@@ -37,8 +40,8 @@ export async function inStep<Value>(
     const value = await work((text, fraction) =>
       emit({ type: 'step-progress', step, text, ...(fraction === undefined ? {} : { fraction }) }),
     );
-    const failed = failure?.(value) ?? null;
-    if (failed !== null) emit({ type: 'step-failed', step, text: failed });
+    const failureText = failure?.(value) ?? null;
+    if (failureText !== null) emit({ type: 'step-failed', step, text: failureText });
     else
       emit({
         type: 'step-done',

@@ -2,13 +2,15 @@ import { mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'vite';
+import { stubAliases } from '../../scripts/stubs/aliases.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
-const standIn = (name: string): string => join(root, 'scripts', 'stubs', `${name}.ts`);
-
-/** What a module finds beside itself (package.json, the lessons, a fixture) it is to find there when it is built, too. */
-const atHome: Plugin = {
+/**
+ * Pins `import.meta.url` to each module's source path, so that built modules still find the files
+ * next to their source (package.json, lessons, fixtures).
+ */
+const preserveImportMetaUrl: Plugin = {
   name: 'at-home',
   enforce: 'pre',
   transform: (code, id) =>
@@ -16,10 +18,11 @@ const atHome: Plugin = {
 };
 
 /**
- * Makes programs for Node of modules, as they are now (dist could be older), for tests that need real processes which
- * start fast. The folder lies in the project, whose package.json says that they are modules.
- * @param modules path in the project, without its ending, by the program's name
- * @returns the folder with NAME.js for each; whoever asks removes it.
+ * Bundles modules from the current source (dist may be stale) into Node programs, for tests that
+ * need real processes that start quickly. The output is inside the project, whose package.json
+ * marks .js files as ES modules.
+ * @param modules Project-relative paths without the extension, by program name.
+ * @returns The directory that contains NAME.js for each program. The caller must remove it.
  */
 export async function buildPrograms(modules: Readonly<Record<string, string>>): Promise<string> {
   const cache = join(root, 'node_modules', '.cache');
@@ -28,12 +31,13 @@ export async function buildPrograms(modules: Readonly<Record<string, string>>): 
   await build({
     configFile: false,
     logLevel: 'error',
-    plugins: [atHome],
-    // As in scripts/bundle.ts: 190 languages to colour code with would take longer than all else at each start.
+    plugins: [preserveImportMetaUrl],
+    // As in scripts/build/cli.ts: loading 190 syntax highlighting languages would dominate startup.
     resolve: {
-      alias: { 'cli-highlight': standIn('highlight'), 'node-emoji': standIn('emoji') },
+      alias: stubAliases,
     },
-    // All in one file: Node takes a third of a second to find the hundreds of the packages. That one asks for its own name.
+    // Bundle the dependencies, because Node takes a third of a second to resolve hundreds of files.
+    // write-file-atomic stays external because it uses `__filename`.
     ssr: { noExternal: true, external: ['write-file-atomic'] },
     build: {
       ssr: true,

@@ -5,12 +5,12 @@ import type { TestProject } from 'vitest/node';
 
 declare module 'vitest' {
   export interface ProvidedContext {
-    /** A folder that all files of a run share. */
+    /** A directory shared by all test files of a run. */
     readonly shared: string;
   }
 }
 
-/** Makes that folder before the first file, and removes it after the last. */
+/** Creates the shared directory before the first test file and removes it after the last. */
 export default function setup(project: TestProject): () => void {
   const shared = mkdtempSync(join(tmpdir(), 'halab-shared-'));
   project.provide('shared', shared);
@@ -18,11 +18,11 @@ export default function setup(project: TestProject): () => void {
 }
 
 /**
- * Lets a home of halab's have the courses that were read in any other: to read one takes a second of the processor's time.
- * halab believes what it has kept by the contents of all that it was made from. test/support/setup.ts puts the link into HOME, where
- * the processes that a test starts find it too.
+ * Links a HALAB_HOME to the course cache that all tests share, because loading a course costs a
+ * second of CPU time. Sharing is safe because entries are validated by content hash. setup.ts links
+ * the shared directory into HOME, where child processes find it too.
  */
-export function shareCourses(halabHome: string): void {
+export function shareCourseCache(halabHome: string): void {
   const shared = join(process.env.HOME ?? '', 'shared');
   if (!existsSync(shared)) return;
   mkdirSync(halabHome, { recursive: true });

@@ -1,11 +1,14 @@
 import { vi } from 'vitest';
 
-/** Has this process, and each Node that it starts, say that it runs on that system, until mocks and stubs are taken back. */
-export function runAsOn(system: NodeJS.Platform): void {
-  vi.spyOn(process, 'platform', 'get').mockReturnValue(system);
-  vi.stubEnv('NODE_OPTIONS', nodeOptionsOn(system));
+/**
+ * Makes this process and its Node child processes report the given platform, until mocks and
+ * stubbed environment variables are restored.
+ */
+export function mockPlatform(platform: NodeJS.Platform): void {
+  vi.spyOn(process, 'platform', 'get').mockReturnValue(platform);
+  vi.stubEnv('NODE_OPTIONS', getPlatformNodeOptions(platform));
 }
 
-/** NODE_OPTIONS with which a Node says that it runs on that system. */
-export const nodeOptionsOn = (system: string): string =>
-  `--import=data:text/javascript,Object.defineProperty(process,'platform',{value:'${system}'})`;
+/** Returns a NODE_OPTIONS value that makes Node report the given platform. */
+export const getPlatformNodeOptions = (platform: string): string =>
+  `--import=data:text/javascript,Object.defineProperty(process,'platform',{value:'${platform}'})`;

@@ -2,43 +2,41 @@ import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, inject } from 'vitest';
-import { nameLab } from '../../src/cli/terminal/which-lab.ts';
 
-// The files of tests share a process, and each begins in the same surroundings: in a home of its own, and without what the user,
-// or a file before it, has told halab and the programs that it runs.
+// Test files share a process. Each one starts with a fresh HOME and without the environment
+// variables that the user or an earlier file set for halab and the tools it runs.
 
-const given = { ...process.env };
-// The same path for all files of a process: env-paths asks for it once, when it is loaded.
+const originalEnv = { ...process.env };
+// All files in a process use the same path, because env-paths reads it only once, on import.
 const home = join(tmpdir(), `halab-home-${process.pid}`);
-// A run that was killed may have left one of that name.
+// A killed run may have left this directory behind.
 rmSync(home, { recursive: true, force: true });
 mkdirSync(home);
 // See test/support/global-setup.ts.
 symlinkSync(inject('shared'), join(home, 'shared'));
 
-const ofTheUser =
+const USER_VARIABLE_PATTERN =
   /^(HALAB|VAGRANT|XDG|LC|GIT)_|^(LANGUAGE|COLUMNS|LINES|(NO|FORCE)_COLOR|COLORTERM|(BASH_)?ENV|TAR_OPTIONS)$|_proxy$/i;
-for (const name of Object.keys(process.env)) if (ofTheUser.test(name)) delete process.env[name];
-const usual = {
+for (const name of Object.keys(process.env))
+  if (USER_VARIABLE_PATTERN.test(name)) delete process.env[name];
+const defaultEnv = {
   HOME: home,
   SHELL: '/bin/bash',
   LANG: 'C.UTF-8',
   TERM: 'xterm-256color',
   TZ: 'UTC',
 };
-Object.assign(process.env, usual);
+Object.assign(process.env, defaultEnv);
 
-// `npm run test:mac`: all that halab asks of the system in one way on Linux and in another elsewhere goes the other.
+// TEST_AS_ON=darwin pretends to be another platform, to exercise the non-Linux code paths.
 if (process.env.TEST_AS_ON !== undefined) {
-  // These choose a binary by the system when they are loaded.
+  // Import these first, because they select a native binary by platform when they load.
   await Promise.all([import('vite'), import('@lydell/node-pty')]);
   Object.defineProperty(process, 'platform', { value: process.env.TEST_AS_ON });
 }
 
 afterAll(() => {
-  for (const name of Object.keys(process.env)) if (!(name in given)) delete process.env[name];
-  Object.assign(process.env, given);
+  for (const name of Object.keys(process.env)) if (!(name in originalEnv)) delete process.env[name];
+  Object.assign(process.env, originalEnv);
   rmSync(home, { recursive: true, force: true });
-  // Which lab a run of halab is about is kept for the whole process.
-  nameLab('default');
 });

@@ -1,8 +1,11 @@
 import { vi } from 'vitest';
 
-/** Longest time for something that a test waits for, in milliseconds: to find what never comes, not a computer that has much else to do. */
-export const patience = 120_000;
+/**
+ * Timeout for anything that a test waits for. It is generous, so that it catches events that never
+ * happen without failing on a busy host.
+ */
+export const TEST_TIMEOUT_MS = 120_000;
 
-/** Waits until an expectation holds. @returns what it gives. */
-export const until = <T>(what: () => T | Promise<T>): Promise<T> =>
-  vi.waitFor(what, { timeout: patience, interval: 20 });
+/** Retries an assertion until it passes, and returns its result. */
+export const until = <T>(assertion: () => T | Promise<T>): Promise<T> =>
+  vi.waitFor(assertion, { timeout: TEST_TIMEOUT_MS, interval: 20 });

@@ -4,51 +4,54 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { commandLine, isRunning, processesRunning } from '../../src/util/command-line.ts';
+import { findProcesses, isRunningProgram, readCommandLine } from '../../src/util/command-line.ts';
 
-let folder = '';
+let dir = '';
 let child: ChildProcess;
 const program = `waits-${process.pid}`;
 
-/** Starts a script of that place with these words. @returns its id. */
-async function started(place: string, ...words: string[]): Promise<number> {
-  const script = join(folder, place, program);
+/** Starts a waiting script in a subdirectory with the given arguments and returns its PID. */
+async function startScript(subdir: string, ...args: string[]): Promise<number> {
+  const script = join(dir, subdir, program);
   mkdirSync(dirname(script), { recursive: true });
   writeFileSync(script, 'echo; read -r line');
-  // Without a terminal, as a lab's own processes are.
-  const made = spawn('sh', [script, ...words], { detached: true });
-  child = made;
-  await once(made.stdout, 'data');
-  return made.pid ?? 0;
+  // Detach it from the terminal, like a lab's daemons.
+  const spawned = spawn('sh', [script, ...args], { detached: true });
+  child = spawned;
+  await once(spawned.stdout, 'data');
+  return spawned.pid ?? 0;
 }
 
 describe.each(['linux', 'darwin'] as const)('on %s', (system) => {
   beforeEach(() => {
     vi.spyOn(process, 'platform', 'get').mockReturnValue(system);
-    folder = mkdtempSync(join(tmpdir(), 'halab-command-line-'));
+    dir = mkdtempSync(join(tmpdir(), 'halab-command-line-'));
   });
   afterEach(() => {
     vi.restoreAllMocks();
     child.kill();
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   });
 
-  it('a process is found by its program, with all of its words, until it ends', async () => {
-    const words = ['x'.repeat(3000), 'unix:/tmp/a.qmp,server=on'];
-    const pid = await started('bin', ...words);
-    expect(commandLine(pid)).toEqual(expect.arrayContaining(words));
-    expect([isRunning(pid, program), isRunning(pid, 'qemu-system')]).toEqual([true, false]);
-    expect(processesRunning(program)).toEqual([{ pid, words: commandLine(pid) }]);
+  it('finds a process by name, with all its arguments, until it exits', async () => {
+    const args = ['x'.repeat(3000), 'unix:/tmp/a.qmp,server=on'];
+    const pid = await startScript('bin', ...args);
+    expect(readCommandLine(pid)).toEqual(expect.arrayContaining(args));
+    expect([isRunningProgram(pid, program), isRunningProgram(pid, 'qemu-system')]).toEqual([
+      true,
+      false,
+    ]);
+    expect(findProcesses(program)).toEqual([{ pid, args: readCommandLine(pid) }]);
     child.kill();
     await once(child, 'exit');
-    expect(commandLine(pid)).toEqual([]);
-    expect(isRunning(pid, program)).toBe(false);
-    expect(processesRunning(program)).toEqual([]);
+    expect(readCommandLine(pid)).toEqual([]);
+    expect(isRunningProgram(pid, program)).toBe(false);
+    expect(findProcesses(program)).toEqual([]);
   });
 
-  it('however many blanks its path has', async () => {
-    const pid = await started('Macintosh HD 2/Ada King/Application Support/My own tools');
-    expect(isRunning(pid, program)).toBe(true);
-    expect(processesRunning(program)).toMatchObject([{ pid }]);
+  it('finds a process whose path contains many spaces', async () => {
+    const pid = await startScript('Macintosh HD 2/Ada King/Application Support/My own tools');
+    expect(isRunningProgram(pid, program)).toBe(true);
+    expect(findProcesses(program)).toMatchObject([{ pid }]);
   });
 });

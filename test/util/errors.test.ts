@@ -2,65 +2,67 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { ExitCode, fileSystemError } from '../../src/util/errors.ts';
+import { ExitCode, explainFileSystemError } from '../../src/util/errors.ts';
 
-/** What Node throws when a write to /dev/full fails, with another code (and so another cause). */
-function thrown(code: string, path?: string): NodeJS.ErrnoException {
+/** Creates an error like the ones that Node's file system functions throw. */
+function createErrnoError(code: string, path?: string): NodeJS.ErrnoException {
   return Object.assign(new Error(`${code}: somewhere`), {
     code,
     ...(path === undefined ? {} : { path }),
   });
 }
 
-describe('fileSystemError', () => {
-  it('knows a real full disk', () => {
+describe('explainFileSystemError', () => {
+  it('recognises a real ENOSPC from /dev/full', () => {
     let error: unknown;
     try {
       writeFileSync('/dev/full', 'x');
     } catch (caught) {
       error = caught;
     }
-    expect(fileSystemError(error)).toMatchObject({
+    expect(explainFileSystemError(error)).toMatchObject({
       message: 'The disk is full.',
       exitCode: ExitCode.error,
     });
   });
 
-  it('leaves a missing file alone, which is no trouble of the disk', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'halab-test-'));
+  it('returns null for a missing file', () => {
+    const dir = mkdtempSync(join(tmpdir(), 'halab-test-'));
     try {
-      writeFileSync(join(folder, 'none', 'file'), 'x');
+      writeFileSync(join(dir, 'none', 'file'), 'x');
     } catch (error) {
-      expect(fileSystemError(error)).toBeNull();
+      expect(explainFileSystemError(error)).toBeNull();
     } finally {
-      rmSync(folder, { recursive: true });
+      rmSync(dir, { recursive: true });
     }
     expect.assertions(1);
   });
 
   it.each([
-    ['EDQUOT', 'Your disk quota is used up.'],
-    ['EROFS', 'halab cannot write where it keeps its labs.'],
-    ['EACCES', 'You are not allowed to use /x/lab.json.'],
-    ['EPERM', 'You are not allowed to use /x/lab.json.'],
-    ['ENOTDIR', '/x/lab.json is not what halab expects there.'],
-    ['EISDIR', '/x/lab.json is not what halab expects there.'],
-    ['ELOOP', '/x/lab.json is not what halab expects there.'],
-    ['ENAMETOOLONG', '/x/lab.json is not what halab expects there.'],
-    ['EIO', 'This computer cannot read or write /x/lab.json now.'],
-    ['EMFILE', 'This computer cannot read or write /x/lab.json now.'],
-  ])('says what %s means', (code, message) => {
-    const error = fileSystemError(thrown(code, '/x/lab.json'));
+    ['EDQUOT', 'Your disk quota is exceeded.'],
+    ['EROFS', 'halab cannot write to its data directory.'],
+    ['EACCES', 'You do not have permission to access /x/lab.json.'],
+    ['EPERM', 'You do not have permission to access /x/lab.json.'],
+    ['ENOTDIR', 'halab cannot use /x/lab.json.'],
+    ['EISDIR', 'halab cannot use /x/lab.json.'],
+    ['ELOOP', 'halab cannot use /x/lab.json.'],
+    ['ENAMETOOLONG', 'halab cannot use /x/lab.json.'],
+    ['EIO', 'The host cannot read or write /x/lab.json at the moment.'],
+    ['EMFILE', 'The host cannot read or write /x/lab.json at the moment.'],
+  ])('explains %s', (code, message) => {
+    const error = explainFileSystemError(createErrnoError(code, '/x/lab.json'));
     expect(error?.message).toBe(message);
     expect(`${error?.message} ${error?.reason} ${error?.next}`).toMatch(/\/x\/lab\.json/);
   });
 
-  it('does without a path, which a write by descriptor has not', () => {
-    expect(fileSystemError(thrown('ENOSPC'))?.reason).toContain('A file of the lab');
+  it('handles an error without a path, as from a write to a descriptor', () => {
+    expect(explainFileSystemError(createErrnoError('ENOSPC'))?.reason).toContain(
+      'could not write a lab file',
+    );
   });
 
-  it('is not for errors of another kind', () => {
-    expect(fileSystemError(new TypeError('x is not a function'))).toBeNull();
-    expect(fileSystemError('ENOSPC')).toBeNull();
+  it('returns null for other errors', () => {
+    expect(explainFileSystemError(new TypeError('x is not a function'))).toBeNull();
+    expect(explainFileSystemError('ENOSPC')).toBeNull();
   });
 });

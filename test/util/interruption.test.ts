@@ -1,29 +1,29 @@
 import { describe, expect, it, vi } from 'vitest';
-import { assertGoesOn, onAbort } from '../../src/util/interruption.ts';
+import { onAbort, throwIfAborted } from '../../src/util/interruption.ts';
 
-describe('a signal to end', () => {
-  it('is heard at once when it came before', () => {
-    const act = vi.fn();
-    onAbort(AbortSignal.abort(), act);
-    expect(act).toHaveBeenCalledTimes(1);
+describe('abort signals', () => {
+  it('calls the listener immediately if the signal has already aborted', () => {
+    const listener = vi.fn();
+    onAbort(AbortSignal.abort(), listener);
+    expect(listener).toHaveBeenCalledTimes(1);
   });
 
-  it('is heard once when it comes, and not after one has stopped listening', () => {
+  it('calls the listener once on abort, unless it was removed', () => {
     const controller = new AbortController();
-    const [heard, unheard] = [vi.fn(), vi.fn()];
-    onAbort(controller.signal, heard);
-    onAbort(controller.signal, unheard)();
-    expect(heard).not.toHaveBeenCalled();
+    const [active, removed] = [vi.fn(), vi.fn()];
+    onAbort(controller.signal, active);
+    onAbort(controller.signal, removed)();
+    expect(active).not.toHaveBeenCalled();
     controller.abort();
-    expect(heard).toHaveBeenCalledTimes(1);
-    expect(unheard).not.toHaveBeenCalled();
-    expect(() => onAbort(undefined, heard)()).not.toThrow();
+    expect(active).toHaveBeenCalledTimes(1);
+    expect(removed).not.toHaveBeenCalled();
+    expect(() => onAbort(undefined, active)()).not.toThrow();
   });
 
-  it('ends what is between two steps with exit code 130', () => {
-    expect(() => assertGoesOn(undefined)).not.toThrow();
-    expect(() => assertGoesOn(new AbortController().signal)).not.toThrow();
-    expect(() => assertGoesOn(AbortSignal.abort())).toThrow(
+  it('throws an error with exit code 130 only after an abort', () => {
+    expect(() => throwIfAborted(undefined)).not.toThrow();
+    expect(() => throwIfAborted(new AbortController().signal)).not.toThrow();
+    expect(() => throwIfAborted(AbortSignal.abort())).toThrow(
       expect.objectContaining({ exitCode: 130 }),
     );
   });

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { streamLocally } from '../../src/lab/host/stream.ts';
 import { runLocally } from '../../src/util/local-runner.ts';
 
-/** A user who reads German, and says so in every way that there is. */
+/** Selects German through every locale variable. */
 beforeEach(() => {
   vi.stubEnv('LANG', 'de_DE.UTF-8');
   vi.stubEnv('LANGUAGE', 'de:en');
@@ -13,35 +13,34 @@ beforeEach(() => {
 });
 afterEach(() => vi.unstubAllEnvs());
 
-const tell = ['sh', '-c', "env | grep -E '^(LC_ALL|LANGUAGE|HALAB_TEST)=' | sort"];
+const printLocale = ['sh', '-c', "env | grep -E '^(LC_ALL|LANGUAGE|HALAB_TEST)=' | sort"];
 
-describe.skipIf(process.platform !== 'linux')(
-  'a program whose output is read speaks English',
-  () => {
-    test('run to its end, also where more is added to the environment', async () => {
-      expect((await runLocally(tell)).stdout).toBe('LC_ALL=C.UTF-8');
-      const env = { HALAB_TEST: 'added' };
-      expect((await runLocally(tell, { env })).stdout).toBe('HALAB_TEST=added\nLC_ALL=C.UTF-8');
-    });
+describe.skipIf(process.platform !== 'linux')('the locale of commands', () => {
+  test('is English with runLocally, also when variables are added', async () => {
+    expect((await runLocally(printLocale)).stdout).toBe('LC_ALL=C.UTF-8');
+    const env = { HALAB_TEST: 'added' };
+    expect((await runLocally(printLocale, { env })).stdout).toBe(
+      'HALAB_TEST=added\nLC_ALL=C.UTF-8',
+    );
+  });
 
-    test('run line by line', async () => {
-      const lines: string[] = [];
-      await streamLocally(tell, { onLine: (line) => lines.push(line) });
-      expect(lines).toEqual(['LC_ALL=C.UTF-8']);
-    });
+  test('is English with streamLocally', async () => {
+    const lines: string[] = [];
+    await streamLocally(printLocale, { onLine: (line) => lines.push(line) });
+    expect(lines).toEqual(['LC_ALL=C.UTF-8']);
+  });
 
-    test("but not one that talks to the user's terminal itself", async () => {
-      const asked = ['sh', '-c', 'test "$LC_ALL $LANGUAGE" = "de_DE.UTF-8 de:en"'];
-      expect((await streamLocally(asked, { terminal: true })).exitCode).toBe(0);
-      expect((await streamLocally(asked)).exitCode).toBe(1);
-    });
-  },
-);
+  test("stays the user's for a command that uses the terminal", async () => {
+    const expectGerman = ['sh', '-c', 'test "$LC_ALL $LANGUAGE" = "de_DE.UTF-8 de:en"'];
+    expect((await streamLocally(expectGerman, { terminal: true })).exitCode).toBe(0);
+    expect((await streamLocally(expectGerman)).exitCode).toBe(1);
+  });
+});
 
-/** Why virsh cannot be heard speaking German here; null when it can. */
-const mute = ((): string | null => {
+/** Why virsh cannot print German on this host, or null if it can. */
+const skipReason = ((): string | null => {
   if (!existsSync('/usr/share/locale/de/LC_MESSAGES/libvirt.mo'))
-    return "libvirt's German words are not installed (libvirt-l10n)";
+    return "libvirt's German translation is not installed (libvirt-l10n)";
   try {
     execFileSync('virsh', ['--version']);
     const locales = execFileSync('locale', ['-a'], { encoding: 'utf8' });
@@ -51,14 +50,14 @@ const mute = ((): string | null => {
   }
 })();
 
-test.skipIf(mute !== null)(
-  `virsh speaks German to its user and English to halab${mute === null ? '' : ` (skipped: ${mute})`}`,
+test.skipIf(skipReason !== null)(
+  `virsh prints German for the user and English for halab${skipReason === null ? '' : ` (skipped: ${skipReason})`}`,
   async () => {
-    // libvirt's test driver is a part of virsh: no daemon is asked.
+    // libvirt's test driver is built into virsh, so no daemon is needed.
     const command = ['virsh', '--connect', 'test:///default', 'list', '--all'];
-    const toTheUser = execFileSync(command[0] ?? '', command.slice(1), { encoding: 'utf8' });
-    expect(toTheUser).toMatch(/test\s+laufend/);
-    const toHalab = await runLocally(command);
-    expect(toHalab.stdout).toMatch(/test\s+running/);
+    const forUser = execFileSync(command[0] ?? '', command.slice(1), { encoding: 'utf8' });
+    expect(forUser).toMatch(/test\s+laufend/);
+    const forHalab = await runLocally(command);
+    expect(forHalab.stdout).toMatch(/test\s+running/);
   },
 );

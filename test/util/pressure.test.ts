@@ -2,25 +2,25 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { pressureInWords, readPressure, watchPressure } from '../../src/util/pressure.ts';
+import { describeOverload, readPressure, watchPressure } from '../../src/util/pressure.ts';
 
-test('reads what the kernel says of the last minute', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'halab-pressure-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  // As Linux 6.1 writes them; this one without a file for the disk.
+test('reads the one-minute average of each resource', () => {
+  const dir = mkdtempSync(join(tmpdir(), 'halab-pressure-'));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  // The format is that of Linux 6.1. The io file is left out on purpose.
   writeFileSync(
-    join(folder, 'cpu'),
+    join(dir, 'cpu'),
     'some avg10=95.07 avg60=93.41 avg300=83.68 total=2232247580\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=0\n',
   );
-  writeFileSync(join(folder, 'memory'), 'some avg10=0.00 avg60=0.00 avg300=0.00 total=0\n');
-  expect(readPressure(folder)).toEqual({ cpu: 93.41, memory: 0 });
+  writeFileSync(join(dir, 'memory'), 'some avg10=0.00 avg60=0.00 avg300=0.00 total=0\n');
+  expect(readPressure(dir)).toEqual({ cpu: 93.41, memory: 0 });
 });
 
-test('where the kernel says nothing, nothing is read', () => {
+test('returns nothing if the kernel provides no pressure files', () => {
   expect(readPressure(join(tmpdir(), 'there-is-none'))).toEqual({});
 });
 
-test('an overload that is over by the end is still told', () => {
+test('remembers an overload that has ended by the last reading', () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const read = vi.fn(() => ({ cpu: 5, io: 20 })).mockReturnValueOnce({ cpu: 90, io: 1 });
@@ -33,12 +33,12 @@ test('an overload that is over by the end is still told', () => {
 test.each([
   [{}, null],
   [{ cpu: 39.9, memory: 0, io: 12 }, null],
-  [{ cpu: 93.41, memory: 0, io: 0 }, 'programs waited 93 % for a processor.'],
+  [{ cpu: 93.41, memory: 0, io: 0 }, 'processes were waiting for a CPU 93% of the time.'],
   [
     { cpu: 50, memory: 41, io: 77.7 },
-    'waited 50 % for a processor, 41 % for memory, 78 % for the disk.',
+    'waiting for a CPU 50% of the time, for memory 41% of the time, for disk I/O 78% of the time.',
   ],
-])('%j in words', (shares, words) => {
-  if (words === null) expect(pressureInWords(shares)).toBeNull();
-  else expect(pressureInWords(shares)).toContain(words);
+])('describes the pressure %j', (pressure, expected) => {
+  if (expected === null) expect(describeOverload(pressure)).toBeNull();
+  else expect(describeOverload(pressure)).toContain(expected);
 });

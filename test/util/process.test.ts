@@ -6,80 +6,80 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
-  endMarked,
-  endTimer,
-  isStill,
+  formatProcessIdentity,
+  getProcessIdentity,
+  isProcessAlive,
   isStopped,
-  markOf,
-  markWord,
-  parseMark,
-  readMark,
+  parseProcessIdentity,
+  readProcessIdentity,
   sendSignal,
+  terminateByIdentity,
+  terminateFaultTimer,
 } from '../../src/util/process.ts';
 import { until } from '../support/wait.ts';
 
-const started: number[] = [];
-function sleeper(): number {
+const startedPids: number[] = [];
+function startSleep(): number {
   const { pid } = spawn('sleep', ['600'], { stdio: 'ignore' });
-  if (pid === undefined) throw new Error('no sleep');
-  started.push(pid);
+  if (pid === undefined) throw new Error('could not start sleep');
+  startedPids.push(pid);
   return pid;
 }
-const mark = (pid: number) => {
-  const found = markOf(pid);
-  if (found === null) throw new Error(`no process ${pid}`);
-  return found;
+const requireIdentity = (pid: number) => {
+  const identity = getProcessIdentity(pid);
+  if (identity === null) throw new Error(`no process ${pid}`);
+  return identity;
 };
-let folder: string | null = null;
+let dir: string | null = null;
 afterEach(() => {
-  for (const pid of started.splice(0)) sendSignal(pid, 'SIGKILL');
-  if (folder !== null) rmSync(folder, { recursive: true });
-  folder = null;
+  for (const pid of startedPids.splice(0)) sendSignal(pid, 'SIGKILL');
+  if (dir !== null) rmSync(dir, { recursive: true });
+  dir = null;
 });
 
-/** A /proc that tells of one process of that id, which started at these ticks of that boot. */
-function proc(pid: number, ticks: number, boot: string): string {
-  folder ??= mkdtempSync(join(tmpdir(), 'halab-proc-'));
+/** Creates a fake /proc with one process that started at the given tick of the given boot. */
+function createFakeProc(pid: number, ticks: number, boot: string): string {
+  dir ??= mkdtempSync(join(tmpdir(), 'halab-proc-'));
   for (const name of [String(pid), 'self', 'sys/kernel/random'])
-    mkdirSync(join(folder, name), { recursive: true });
+    mkdirSync(join(dir, name), { recursive: true });
   const fields = ['S', ...Array.from({ length: 18 }, () => '0'), String(ticks), '0'];
   const stat = `${pid} (a ) b) ${fields.join(' ')}\n`;
-  for (const name of [String(pid), 'self']) writeFileSync(join(folder, name, 'stat'), stat);
-  writeFileSync(join(folder, 'sys/kernel/random/boot_id'), `${boot}\n`);
-  return folder;
+  for (const name of [String(pid), 'self']) writeFileSync(join(dir, name, 'stat'), stat);
+  writeFileSync(join(dir, 'sys/kernel/random/boot_id'), `${boot}\n`);
+  return dir;
 }
 
-describe('the mark of a process', () => {
-  it('is that of the same process as long as it lives', async () => {
-    const pid = sleeper();
-    const found = mark(pid);
+describe('a process identity', () => {
+  it('matches its process until the process exits', async () => {
+    const pid = startSleep();
+    const identity = requireIdentity(pid);
     await sleep(50);
-    expect(isStill(found)).toBe(true);
-    expect(parseMark(`${markWord(found)}\n`)).toEqual(found);
-    await endMarked(found);
-    expect(isStill(found)).toBe(false);
+    expect(isProcessAlive(identity)).toBe(true);
+    expect(parseProcessIdentity(`${formatProcessIdentity(identity)}\n`)).toEqual(identity);
+    await terminateByIdentity(identity);
+    expect(isProcessAlive(identity)).toBe(false);
   });
 
-  it('is not that of another process with the same id, nor of one after a reboot', () => {
-    const found = markOf(77, proc(77, 1000, 'boot-1'));
-    if (found === null) throw new Error('no mark');
-    expect(isStill(found, proc(77, 1000, 'boot-1'))).toBe(true);
-    expect(isStill(found, proc(77, 1001, 'boot-1'))).toBe(false);
-    expect(isStill(found, proc(77, 1000, 'boot-2'))).toBe(false);
-    expect(markOf(78, proc(77, 1000, 'boot-1'))).toBeNull();
+  it('does not match a reused PID, in the same boot or after a reboot', () => {
+    const identity = getProcessIdentity(77, createFakeProc(77, 1000, 'boot-1'));
+    if (identity === null) throw new Error('no identity');
+    expect(isProcessAlive(identity, createFakeProc(77, 1000, 'boot-1'))).toBe(true);
+    expect(isProcessAlive(identity, createFakeProc(77, 1001, 'boot-1'))).toBe(false);
+    expect(isProcessAlive(identity, createFakeProc(77, 1000, 'boot-2'))).toBe(false);
+    expect(getProcessIdentity(78, createFakeProc(77, 1000, 'boot-1'))).toBeNull();
   });
 
   it.each(['', '4711', '4711 node', '-5-0123456789abcdef', '0-0123456789abcdef', '1-xyz'])(
-    'is not read from "%s"',
-    (text) => expect(parseMark(text)).toBeNull(),
+    'is not parsed from "%s"',
+    (text) => expect(parseProcessIdentity(text)).toBeNull(),
   );
 
-  it('is not read from a file that is not there', () => {
-    expect(readMark('/nowhere/vagrant.pid')).toBeNull();
+  it('is null if its file is missing', () => {
+    expect(readProcessIdentity('/nowhere/vagrant.pid')).toBeNull();
   });
 });
 
-describe('where processes are told of by ps, as on a Mac', () => {
+describe('on macOS, using ps', () => {
   beforeEach(() => {
     vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
   });
@@ -88,20 +88,20 @@ describe('where processes are told of by ps, as on a Mac', () => {
     vi.unstubAllEnvs();
   });
 
-  it('a mark is that of the same process as long as it lives, also in another time zone', async () => {
-    const pid = sleeper();
-    const found = mark(pid);
-    expect(found).not.toEqual(markOf(pid, '/proc'));
+  it('an identity matches its process even after the time zone changes', async () => {
+    const pid = startSleep();
+    const identity = requireIdentity(pid);
+    expect(identity).not.toEqual(getProcessIdentity(pid, '/proc'));
     await sleep(1100);
     vi.stubEnv('TZ', 'Asia/Tokyo');
-    expect(isStill(found)).toBe(true);
-    await endMarked(found);
-    expect(isStill(found)).toBe(false);
-    expect(markOf(pid)).toBeNull();
+    expect(isProcessAlive(identity)).toBe(true);
+    await terminateByIdentity(identity);
+    expect(isProcessAlive(identity)).toBe(false);
+    expect(getProcessIdentity(pid)).toBeNull();
   });
 
-  it('one that is stopped is known as such, and one that has ended is not there', async () => {
-    const pid = sleeper();
+  it('detects when a process is stopped and continued', async () => {
+    const pid = startSleep();
     expect(isStopped(pid)).toBe(false);
     sendSignal(pid, 'SIGSTOP');
     await until(() => expect(isStopped(pid)).toBe(true));
@@ -109,7 +109,7 @@ describe('where processes are told of by ps, as on a Mac', () => {
     await until(() => expect(isStopped(pid)).toBe(false));
   });
 
-  it('a signal to a group that has just ended is told as such, and to one that lives is not taken for done', () => {
+  it('treats EPERM as "already exited" only for a group whose leader has exited', () => {
     const refused = Object.assign(new Error('kill EPERM'), { code: 'EPERM' });
     vi.spyOn(process, 'kill').mockImplementation(() => {
       throw refused;
@@ -120,18 +120,18 @@ describe('where processes are told of by ps, as on a Mac', () => {
   });
 });
 
-describe('ending a process', () => {
-  it('leaves one alone that has the id and is another', async () => {
-    const pid = sleeper();
-    await endMarked({ pid, started: '0123456789abcdef' });
-    await endTimer({ timer: pid, timerStarted: null });
-    await endTimer({ timer: pid, timerStarted: '0123456789abcdef' });
-    expect(markOf(pid)).not.toBeNull();
-    await endTimer({ timer: pid, timerStarted: mark(pid).started });
-    expect(markOf(pid)).toBeNull();
+describe('terminating a process', () => {
+  it('spares a process that has reused the PID', async () => {
+    const pid = startSleep();
+    await terminateByIdentity({ pid, started: '0123456789abcdef' });
+    await terminateFaultTimer({ timer: pid, timerStarted: null });
+    await terminateFaultTimer({ timer: pid, timerStarted: '0123456789abcdef' });
+    expect(getProcessIdentity(pid)).not.toBeNull();
+    await terminateFaultTimer({ timer: pid, timerStarted: requireIdentity(pid).started });
+    expect(getProcessIdentity(pid)).toBeNull();
   });
 
-  it('ends one that is stopped, by asking', async () => {
+  it('lets a stopped process handle SIGTERM', async () => {
     const child = spawn(
       'sh',
       ['-c', 'trap "exit 7" TERM; echo ready; while :; do sleep 0.05; done'],
@@ -142,11 +142,11 @@ describe('ending a process', () => {
     await once(child.stdout, 'data');
     child.kill('SIGSTOP');
     const exit = once(child, 'exit');
-    await endMarked(mark(child.pid ?? 0));
+    await terminateByIdentity(requireIdentity(child.pid ?? 0));
     expect(await exit).toEqual([7, null]);
   });
 
-  it('says of one that has ended already that it has', async () => {
+  it('returns false when signalling a process that has already exited', async () => {
     const child = spawn('true', { stdio: 'ignore', detached: true });
     await once(child, 'exit');
     expect(sendSignal(child.pid ?? 0, 'SIGTERM')).toBe(false);

@@ -1,32 +1,42 @@
-/** One thing that a lab needs of this computer, and how it stands. */
+/** The result of checking one requirement. */
 export interface Finding {
-  /** Stable name for scripts: "vagrant", "acceleration". */
+  /** A stable identifier for scripts, such as "vagrant" or "acceleration". */
   readonly id: string;
-  /** What it is, for a person: "Vagrant", "Hardware acceleration". */
+  /** The display name, such as "Vagrant" or "Hardware acceleration". */
   readonly title: string;
-  /** warning: a lab works all the same. missing and too-old: it does not. */
-  readonly status: 'ok' | 'missing' | 'too-old' | 'warning';
-  /** One line of evidence: "Vagrant 2.3.4". */
+  /**
+   * "missing" and "too-old" prevent a lab from running; "warning" does not. "unknown" means that
+   * the check timed out, which is no evidence of a problem and does not block either.
+   */
+  readonly status: 'ok' | 'missing' | 'too-old' | 'warning' | 'unknown';
+  /** One line that describes what the check found, such as "Vagrant 2.3.4". */
   readonly found: string;
-  /** What a lab needs: "Vagrant 2.3 or newer". */
+  /** What a lab requires, such as "Vagrant 2.3 or newer". */
   readonly needed: string;
-  /** null: nothing to mend, or nothing that would mend it. */
+  /** Null if there is nothing to fix or no known fix. */
   readonly fix: Fix | null;
 }
 
 export interface Fix {
-  /** A sentence for a person: what the fix does, or why there is no easy one. */
-  readonly explain: string;
-  /** Packages of this computer's distribution; [] where halab does not know them. */
+  /** What the fix does, or why there is no easy fix. */
+  readonly explanation: string;
+  /** Distribution packages to install. Empty if halab knows of none. */
   readonly packages: readonly string[];
-  /** What a person would type, in order, when there are no packages or besides them. */
+  /** Shell commands for the user to run in order, including the one that installs `packages`. */
   readonly commands: readonly string[];
 }
 
-/** Whether no lab can run until this is mended. */
+/**
+ * Returns true if a host check found a problem that prevents the lab from running. Such a result
+ * has the status "missing" or "too-old". Returns false for warnings and for checks that timed out.
+ */
 export const isBlocking = (finding: Finding): boolean =>
   finding.status === 'missing' || finding.status === 'too-old';
 
-/** Whether `halab doctor --fix` sees to it: to what blocks, and to what a lab can do without and a package would bring. */
-export const isToMend = (finding: Finding): boolean =>
+/**
+ * Returns true if `halab doctor --fix` should handle a problem that a host check found. The command
+ * handles problems that prevent the lab from running, and problems that can be fixed by installing
+ * a package.
+ */
+export const needsFix = (finding: Finding): boolean =>
   isBlocking(finding) || (finding.fix?.packages ?? []).length > 0;

@@ -2,76 +2,81 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
-import { assertGoesOn } from '../../util/interruption.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
 import { describeFailure } from '../../util/local-runner.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import type { CommandResult } from '../../util/run.ts';
-import { inStep, type Step } from '../../util/step.ts';
+import { runStep, type Step } from '../../util/step.ts';
 import { type Finding, isBlocking } from './findings.ts';
-import { afterBoot, installCommand, listed } from './fix-of.ts';
-import { conflictId } from './needs/conflicts.ts';
 import type { Os } from './os.ts';
+import { formatInstallCommand, formatList, REBOOT_NOTE } from './remedies.ts';
+import { PACKAGE_CONFLICT_ID } from './requirements/package-conflicts.ts';
 import type { StreamRunner } from './stream.ts';
 
-/** What mends this computer. */
+/** The steps that fix a host's findings. */
 export interface FixPlan {
-  /** Distribution packages that halab can install by itself; sorted, each once. */
+  /** The distribution packages that halab can install itself, sorted and without duplicates. */
   readonly packages: readonly string[];
-  /** What halab would run for them, as root. */
+  /** The commands that halab runs as root to install `packages`. */
   readonly commands: readonly (readonly string[])[];
-  /** What is left to a person: one paragraph each, with the commands on lines of their own. */
+  /** Instructions for the user, one paragraph each, with commands on separate indented lines. */
   readonly manual: readonly string[];
 }
 
-const refresh = ['apt-get', 'update', '--quiet'] as const;
-/** apt waits up to two minutes for another apt to end (apt.conf(5), DPkg::Lock::Timeout). */
-const install = [
+const updateCommand = ['apt-get', 'update', '--quiet'] as const;
+/** Waits up to two minutes for another apt process (DPkg::Lock::Timeout in apt.conf(5)). */
+const installCommand = [
   'apt-get',
   'install',
   '--yes',
   '--quiet',
   '--no-install-recommends',
-  // halab removes no package of a user's: apt says which stand in the way, and ends.
+  // halab never removes packages. On a conflict, apt names the packages and exits.
   '--no-remove',
   '-o',
   'DPkg::Lock::Timeout=120',
 ] as const;
 
 /**
- * The plan for all findings that have a fix. Packages are installed by halab on Debian and Ubuntu;
- * elsewhere the plan says what to type. Where packages stand in the way it holds nothing but the way
- * out: installing would fail.
+ * Creates one plan for fixing all problems that the host checks found. On systems that use apt, the
+ * plan lists the packages that halab will install. On other systems, the plan lists the commands
+ * that the user must run. If there is a package conflict, the plan contains only the instructions
+ * for resolving the conflict, because the conflict would make the installation fail.
  */
 export function planFix(findings: readonly Finding[], os: Os): FixPlan {
   const withFix = findings.filter((finding) => finding.status !== 'ok' && finding.fix !== null);
-  const inTheWay = withFix.filter(({ id }) => id === conflictId);
-  const open = inTheWay.length > 0 ? inTheWay : withFix;
-  const wanted = [...new Set(open.flatMap(({ fix }) => fix?.packages ?? []))].sort();
-  const byApt = os.installer === 'apt';
-  const packages = byApt ? wanted : [];
-  const command = byApt ? null : installCommand(wanted, os);
-  const manual = open
+  const conflicts = withFix.filter(({ id }) => id === PACKAGE_CONFLICT_ID);
+  const toFix = conflicts.length > 0 ? conflicts : withFix;
+  const requiredPackages = [...new Set(toFix.flatMap(({ fix }) => fix?.packages ?? []))].sort();
+  const usesApt = os.installer === 'apt';
+  const packages = usesApt ? requiredPackages : [];
+  const command = usesApt ? null : formatInstallCommand(requiredPackages, os);
+  const manual = toFix
     .filter(
       ({ fix }) =>
-        fix?.packages.length === 0 || hasMore(fix?.commands ?? [], fix?.packages ?? [], os),
+        fix?.packages.length === 0 ||
+        hasExtraCommands(fix?.commands ?? [], fix?.packages ?? [], os),
     )
     .map(({ title, fix }) =>
-      paragraph(
-        `${title}: ${fix?.explain ?? ''}`,
-        (fix?.commands ?? []).filter((typed) => typed !== installCommand(fix?.packages ?? [], os)),
+      formatInstructions(
+        `${title}: ${fix?.explanation ?? ''}`,
+        (fix?.commands ?? []).filter(
+          (line) => line !== formatInstallCommand(fix?.packages ?? [], os),
+        ),
       ),
     );
   return {
     packages,
-    commands: packages.length === 0 ? [] : [refresh, [...install, ...packages]],
+    commands: packages.length === 0 ? [] : [updateCommand, [...installCommand, ...packages]],
     manual: [
       ...new Set([
         ...(command === null
           ? []
           : [
-              paragraph(
+              formatInstructions(
                 os.installer === 'rpm-ostree'
-                  ? `Install the packages. ${afterBoot}`
+                  ? `Install the packages. ${REBOOT_NOTE}`
                   : 'Install the packages:',
                 [command],
               ),
@@ -82,49 +87,58 @@ export function planFix(findings: readonly Finding[], os: Os): FixPlan {
   };
 }
 
-/** Whether a fix with packages has commands besides the one that installs them. */
-const hasMore = (commands: readonly string[], packages: readonly string[], os: Os): boolean =>
-  commands.some((command) => command !== installCommand(packages, os));
+/** Returns true if `commands` contains anything other than the command that installs `packages`. */
+const hasExtraCommands = (
+  commands: readonly string[],
+  packages: readonly string[],
+  os: Os,
+): boolean => commands.some((command) => command !== formatInstallCommand(packages, os));
 
-const paragraph = (text: string, commands: readonly string[]): string =>
+const formatInstructions = (text: string, commands: readonly string[]): string =>
   [text, ...commands.map((command) => `    ${command}`)].join('\n');
 
-/** The sentence with which to ask before the plan is carried out; null when there is nothing that halab can do by itself. */
-export function planSentence(plan: FixPlan): string | null {
+/**
+ * Returns the text of the confirmation prompt for `halab doctor --fix`: the packages to install and
+ * their side effects, such as new services. Returns null if halab has no packages to install.
+ */
+export function describePlan(plan: FixPlan): string | null {
   const { packages } = plan;
   if (packages.length === 0) return null;
-  const what =
+  const packagePhrase =
     packages.length === 1
       ? 'this package'
-      : `these ${packages.length} packages and what they depend on`;
-  const daemon = packages.includes('libvirt-daemon-system')
-    ? " libvirt's system daemon comes with them."
+      : `these ${packages.length} packages and their dependencies`;
+  const libvirtNote = packages.includes('libvirt-daemon-system')
+    ? " This also installs libvirt's system daemon."
     : packages.includes('libvirt-daemon')
-      ? ' No virtual network is set up on this computer.'
+      ? ' Installing libvirt-daemon does not create a virtual network on the host.'
       : '';
-  // It would listen on the bridge of the system's libvirt.
-  const service = packages.includes('fence-virtd')
-    ? " The package fence-virtd also starts a service of the system's, which the lab does not need: sudo systemctl disable --now fence_virtd"
+  // That service would listen on the bridge of the system libvirt.
+  const fenceVirtdNote = packages.includes('fence-virtd')
+    ? ' The fence-virtd package also starts a system service that the lab does not need. To turn it off: sudo systemctl disable --now fence_virtd'
     : '';
-  return `Install ${what} with apt, as root: ${listed(packages)}.${daemon}${service}`;
+  return `Install ${packagePhrase} with apt, as root: ${formatList(packages)}.${libvirtNote}${fenceVirtdNote}`;
 }
 
 export interface ApplyOptions {
-  /** null where there are no user ids. */
+  /** The lab that suggested halab commands refer to. */
+  readonly labName: string;
+  /** Null on systems without user IDs. */
   readonly uid: number | null;
-  /** Whether sudo may ask for a password on the user's terminal. */
+  /** True if sudo may prompt for a password on the user's terminal. */
   readonly terminal: boolean;
-  /** Looks again once all is installed. */
-  readonly examine: () => Promise<Finding[]>;
+  /** Checks the host again after the installation. */
+  readonly recheck: () => Promise<Finding[]>;
   readonly signal?: AbortSignal;
-  /** Whether apt's lists must be fetched first; looked up unless given. */
+  /** True if `apt-get update` must run first. Detected from the age of the lists by default. */
   readonly listsAreStale?: boolean;
 }
 
 /**
- * Installs the plan's packages, as root or through sudo, and looks again.
- * @returns the findings as they are now.
- * @throws HalabError when there is no way to become root, or apt fails: its last lines are in the reason.
+ * Installs the plan's packages, as root or through sudo, and checks the host again.
+ * @returns The results of the host checks after the installation.
+ * @throws HalabError if halab cannot become root or apt fails. If apt fails, the error includes the
+ * end of its output.
  */
 export async function applyFix(
   stream: StreamRunner,
@@ -132,15 +146,15 @@ export async function applyFix(
   emit: Emit,
   options: ApplyOptions,
 ): Promise<Finding[]> {
-  if (plan.packages.length === 0) return options.examine();
+  if (plan.packages.length === 0) return options.recheck();
   const environment = {
     DEBIAN_FRONTEND: 'noninteractive',
     NEEDRESTART_SUSPEND: '1',
     LC_ALL: 'C.UTF-8',
   };
-  const prefix = await becomeRoot(stream, plan, options);
+  const prefix = await getRootPrefix(stream, plan, options);
   const runApt = (command: readonly string[], onLine: (line: string) => void) =>
-    // sudo drops the environment, so env(1) sets it behind it.
+    // sudo resets the environment, so env(1) sets the variables after it.
     stream(
       [
         ...prefix,
@@ -158,51 +172,64 @@ export async function applyFix(
     if (exitCode === 0) return null;
     return options.signal?.aborted === true ? 'interrupted' : 'apt failed';
   };
-  const stale = options.listsAreStale ?? aptListsAreStale();
+  const needsUpdate = options.listsAreStale ?? areAptListsStale();
   for (const command of plan.commands) {
     const isUpdate = command[1] === 'update';
-    if (isUpdate && !stale) continue;
-    assertGoesOn(options.signal, interruptedFix);
+    if (isUpdate && !needsUpdate) continue;
+    throwIfAborted(options.signal, () => interruptedFixError(options.labName));
+    // Without a terminal, every progress line repeats the title, so it must not list the packages.
     const step = isUpdate
-      ? { step: 'update', title: 'Fetching the lists of packages', failure }
-      : { step: 'install', title: `Installing ${listed(plan.packages)}`, failure };
-    const result = await inStep(emit, step, (say) => {
-      const progress = aptProgress();
+      ? { step: 'update', title: 'Updating the package lists', failure }
+      : {
+          step: 'install',
+          title: `Installing ${plan.packages.length === 1 ? plan.packages[0] : `${plan.packages.length} packages`}`,
+          failure,
+        };
+    const result = await runStep(emit, step, (reportProgress) => {
+      const progress = createAptProgressParser();
       return runApt(command, (line) => {
-        const seen = progress(line);
-        if (seen !== null) say(seen.text, seen.fraction);
+        const update = progress(line);
+        if (update !== null) reportProgress(update.text, update.fraction);
       });
     });
     if (result.exitCode === 0) continue;
-    assertGoesOn(options.signal, interruptedFix);
-    // One repository of many that does not answer must not stop what the others have.
+    throwIfAborted(options.signal, () => interruptedFixError(options.labName));
+    // One unreachable repository must not prevent installing from the others.
     if (isUpdate) continue;
-    throw new HalabError('The packages could not be installed.', {
+    throw new HalabError('apt could not install the packages.', {
       reason: describeFailure({ ...result, command }),
       next: `sudo apt-get update && sudo apt-get install --no-install-recommends --no-remove ${plan.packages.join(' ')}`,
     });
   }
-  return inStep(emit, lookingAgain, options.examine);
+  return runStep(emit, recheckStep, options.recheck);
 }
 
-const lookingAgain: Step<Finding[]> = {
+const recheckStep: Step<Finding[]> = {
   step: 'verify',
-  title: 'Looking again',
-  outcome: () => 'nothing is lacking',
+  title: 'Checking the host again',
+  outcome: () => 'nothing is missing',
   failure(findings) {
-    const lacking = findings.filter(isBlocking).map(({ title }) => title);
-    return lacking.length === 0 ? null : `still lacking: ${listed(lacking)}`;
+    const missing = findings.filter(isBlocking).map(({ title }) => title);
+    return missing.length === 0 ? null : `still missing: ${formatList(missing)}`;
   },
 };
 
-const interruptedFix = (): HalabError =>
-  new HalabError('Interrupted. What apt had installed so far is there.', {
-    next: 'Carry on: halab doctor --fix',
-    exitCode: ExitCode.interrupted,
-  });
+const interruptedFixError = (labName: string): HalabError =>
+  new HalabError(
+    'The installation was interrupted. The packages that apt has already installed remain installed.',
+    {
+      next: `To continue, run: ${halabCommand(labName, 'doctor --fix')}`,
+      exitCode: ExitCode.interrupted,
+    },
+  );
 
-/** What to put before a command that needs root: nothing as root, sudo otherwise. */
-async function becomeRoot(
+/**
+ * Returns the arguments to put before a command so that the command runs as root. The result is
+ * `sudo -n`, or an empty list if halab already runs as root. If sudo needs a password, this
+ * function prompts for the password first.
+ * @throws HalabError if sudo is not installed, cannot prompt for a password, or denies access.
+ */
+async function getRootPrefix(
   stream: StreamRunner,
   plan: FixPlan,
   options: ApplyOptions,
@@ -211,76 +238,79 @@ async function becomeRoot(
   const next = plan.commands
     .map((command) => formatShellCommand(['sudo', ...command]))
     .join(' && ');
-  const quiet = await stream(['sudo', '-n', 'true']);
-  if (quiet.exitCode === 0) return ['sudo', '-n'];
-  if (quiet.exitCode === null) {
-    throw new HalabError('Packages can only be installed as root, and there is no sudo here.', {
-      reason: describeFailure(quiet),
-      next: `As root: ${plan.commands.map((command) => formatShellCommand(command)).join(' && ')}`,
+  const passwordless = await stream(['sudo', '-n', 'true']);
+  if (passwordless.exitCode === 0) return ['sudo', '-n'];
+  if (passwordless.exitCode === null) {
+    throw new HalabError('Installing packages requires root, but sudo is not available.', {
+      reason: describeFailure(passwordless),
+      next: `Run as root: ${plan.commands.map((command) => formatShellCommand(command)).join(' && ')}`,
     });
   }
   if (!options.terminal) {
     throw new HalabError(
-      'Packages can only be installed as root, and there is no terminal on which sudo could ask for a password.',
+      'Installing packages requires root, but sudo cannot prompt for a password without a terminal.',
       { next },
     );
   }
-  const asked = await stream(['sudo', '-v'], { terminal: true });
-  if (asked.exitCode !== 0) throw new HalabError('sudo did not let you become root.', { next });
+  const prompted = await stream(['sudo', '-v'], { terminal: true });
+  if (prompted.exitCode !== 0) throw new HalabError('sudo did not grant root access.', { next });
   return ['sudo', '-n'];
 }
 
-/** Lists older than this name packages that mirrors have replaced since. */
-const freshFor = 24 * 60 * 60 * 1000;
+/** Older package lists tend to name versions that the mirrors have already replaced. */
+const MAX_LIST_AGE_MS = 24 * 60 * 60 * 1000;
 
-/** Whether apt's lists of packages are missing or older than a day. */
-export function aptListsAreStale(folder = '/var/lib/apt/lists', now = Date.now()): boolean {
-  if (!existsSync(folder)) return true;
-  const lists = readdirSync(folder).filter((name) => /_Packages(\.\w+)?$/.test(name));
-  // apt keeps the mirror's own date on the files; the folder's date tells when apt looked last.
-  const looked = statSync(join(folder, 'partial'), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  return lists.length === 0 || now - looked > freshFor;
+/** Returns true if apt's package lists are missing or were last updated more than a day ago. */
+export function areAptListsStale(dir = '/var/lib/apt/lists', now = Date.now()): boolean {
+  if (!existsSync(dir)) return true;
+  const lists = readdirSync(dir).filter((name) => /_Packages(\.\w+)?$/.test(name));
+  // The lists carry the mirror's timestamps. The time of partial/ shows when apt last updated.
+  const updatedAtMs = statSync(join(dir, 'partial'), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  return lists.length === 0 || now - updatedAtMs > MAX_LIST_AGE_MS;
 }
 
 interface AptProgress {
   readonly text: string;
-  /** Of the whole installation; absent until apt has said how many packages there are. */
+  /** The completed share of the installation. Absent until apt prints the number of packages. */
   readonly fraction?: number;
 }
 
-/** Reads apt's output line by line; a text and how far it is, or null for a line that is no progress. */
-export function aptProgress(): (line: string) => AptProgress | null {
-  let packages = 0;
+/**
+ * Creates a stateful parser for the output of `apt-get install`. The parser takes one line at a
+ * time and returns the progress, or null if the line reports none.
+ */
+export function createAptProgressParser(): (line: string) => AptProgress | null {
+  let packageCount = 0;
   const done = { fetched: 0, unpacked: 0, setUp: 0 };
-  // A third each for fetching, unpacking and setting up.
-  const seen = (text: string): AptProgress =>
-    packages === 0
+  // Downloading, unpacking and setting up count for a third each.
+  const update = (text: string): AptProgress =>
+    packageCount === 0
       ? { text }
       : {
           text,
-          fraction: Math.min(1, (done.fetched + done.unpacked + done.setUp) / (3 * packages)),
+          fraction: Math.min(1, (done.fetched + done.unpacked + done.setUp) / (3 * packageCount)),
         };
   return (line) => {
     const planned = /^(\d+) upgraded, (\d+) newly installed/.exec(line);
     if (planned !== null) {
-      packages = Number(planned[1]) + Number(planned[2]);
+      packageCount = Number(planned[1]) + Number(planned[2]);
       return null;
     }
-    const got = /^Get:\d+ \S+ (?:\S+ )*?(?:all|amd64|i386|arm64) (\S+)/.exec(line);
-    if (got !== null) {
+    const download = /^Get:\d+ \S+ (?:\S+ )*?(?:all|amd64|i386|arm64) (\S+)/.exec(line);
+    if (download !== null) {
       done.fetched += 1;
-      return seen(`fetching ${got[1]}`);
+      return update(`downloading ${download[1]}`);
     }
     const unpacking = /^Unpacking (\S+)/.exec(line);
     if (unpacking !== null) {
       done.unpacked += 1;
-      // What was in apt's cache already was not fetched.
+      // Packages that were already in apt's cache have no download line.
       done.fetched = Math.max(done.fetched, done.unpacked);
-      return seen(`unpacking ${unpacking[1]}`);
+      return update(`unpacking ${unpacking[1]}`);
     }
     const settingUp = /^Setting up (\S+)/.exec(line);
     if (settingUp === null) return null;
     done.setUp += 1;
-    return seen(`setting up ${settingUp[1]}`);
+    return update(`setting up ${settingUp[1]}`);
   };
 }

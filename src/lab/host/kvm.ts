@@ -4,30 +4,37 @@ import { join } from 'node:path';
 import writeFileAtomic from 'write-file-atomic';
 import * as z from 'zod';
 import { onAbort } from '../../util/interruption.ts';
-import { readLocale } from '../../util/locale.ts';
-import { textOf } from '../../util/read-file.ts';
+import { englishLocaleEnv } from '../../util/locale.ts';
+import { tryParseJson, tryReadText } from '../../util/read-file.ts';
 import type { CommandResult, Runner } from '../../util/run.ts';
-import { makeScratch } from '../../util/scratch.ts';
-import { accelerators, processorForLibvirt } from '../accelerator.ts';
-import { asSessionUser } from '../providers/rootless/libvirt.ts';
-import { bootSector, bootSectorSays } from './boot-sector.ts';
-import type { Computer } from './computer.ts';
-import { keepFolder } from './keep.ts';
-import { compareProcessor } from './session.ts';
+import { makeTempDir } from '../../util/temp-dir.ts';
+import { accelerators, formatLibvirtCpuXml } from '../accelerator.ts';
+import { wrapAsSessionUser } from '../providers/rootless/libvirt.ts';
+import { BOOT_SECTOR_MESSAGE, buildBootSector } from './boot-sector.ts';
+import { ensureCacheDir } from './cache.ts';
+import type { HostFacts } from './facts.ts';
+import { compareGuestCpu } from './libvirt-session.ts';
+
+const kvmResultSchema = z.object({
+  usable: z.boolean(),
+  /** What decided the result: no test at all, libvirt's CPU comparison, or a test guest. */
+  method: z.enum(['none', 'libvirt', 'boot-sector', 'kernel']),
+  /** A clause for use inside a sentence, such as "/dev/kvm does not exist". */
+  reason: z.string(),
+  /**
+   * Set if the test was inconclusive: it timed out, or another hypervisor was using the CPU. Such
+   * a result is never cached.
+   */
+  transient: z.enum(['timeout', 'busy']).optional(),
+});
 
 /**
- * Whether KVM really runs a guest. /dev/kvm says little: on a cloud machine it may be there, open
- * without a word, and then stop at the first ordinary kernel.
+ * The result of testing whether KVM can run a guest. Access to /dev/kvm proves little: on a cloud
+ * VM the device may open without error and then fail on the first real kernel.
  */
-export interface KvmResult {
-  readonly usable: boolean;
-  /** What was done to find out: "booted the box's kernel", "ran a boot sector of 512 bytes", "asked libvirt", "nothing was run". */
-  readonly how: string;
-  /** A clause to build a sentence with, without a capital and a full stop: "this user may not open /dev/kvm". */
-  readonly reason: string;
-}
+export type KvmResult = Readonly<z.infer<typeof kvmResultSchema>>;
 
-/** A kernel and its initrd, as the box holds them. */
+/** The paths of the box's kernel and initrd. */
 export interface GuestKernel {
   readonly kernel: string;
   readonly initrd: string;
@@ -35,78 +42,98 @@ export interface GuestKernel {
 
 type GuestKind = 'kernel' | 'boot-sector';
 
+/**
+ * The test guests. On an idle host the boot sector needs a fraction of a second (mostly in the
+ * BIOS) and the kernel a few seconds. The test ends as soon as the output shows success or failure,
+ * so the long timeouts only matter on a busy host.
+ */
 const guests = {
   kernel: {
     name: "the box's kernel",
-    how: "booted the box's kernel",
-    marker: /Run \S+ as init process/,
-    seconds: 8,
+    successPattern: /Run \S+ as init process/,
+    timeoutSeconds: 90,
   },
-  // Hardware takes a fraction of a second for it, nearly all of it in the BIOS.
   'boot-sector': {
-    name: 'a boot sector of 512 bytes',
-    how: 'ran a boot sector of 512 bytes',
-    marker: new RegExp(bootSectorSays),
-    seconds: 5,
+    name: 'a test boot sector',
+    successPattern: new RegExp(BOOT_SECTOR_MESSAGE),
+    timeoutSeconds: 60,
   },
 } as const satisfies Record<GuestKind, object>;
 
-/** Signs in QEMU's output that waiting longer is of no use, and what they mean. */
-const failures: readonly (readonly [RegExp, string])[] = [
-  [/KVM internal error[^\n]*/, 'KVM gave up on an ordinary guest'],
-  [/failed to set MSR [^\n]*/, 'QEMU cannot set up a processor through this KVM'],
+/** Messages in QEMU's output that show that the test has failed, with their meaning. */
+const failures: readonly (readonly [pattern: RegExp, meaning: string, transient?: 'busy'])[] = [
+  [/KVM internal error[^\n]*/, 'KVM failed to run the test guest'],
+  [/failed to set MSR [^\n]*/, 'QEMU cannot set up a virtual CPU with KVM on this host'],
   [/Could not access KVM kernel module: [^\n]*/, 'QEMU cannot open /dev/kvm'],
-  // VirtualBox runs a machine: the two cannot share the processor.
   [
-    /ioctl\(KVM_CREATE_VM\) failed: 16 [^\n]*/,
-    'another hypervisor is at work, perhaps VirtualBox: end its machines',
+    /(?:ioctl\(KVM_CREATE_VM\) failed: 16 |failed to initialize kvm: Device or resource busy)[^\n]*/,
+    'another hypervisor, probably VirtualBox, is using hardware virtualisation; power off its VMs',
+    'busy',
   ],
-  [/failed to initialize kvm: [^\n]*/, 'KVM does not start'],
-  [/Kernel panic - [^\n]*/, 'the kernel of the guest broke down'],
-  [/unshare: [^\n]*/, 'no user namespace could be made'],
+  [/failed to initialize kvm: [^\n]*/, 'QEMU cannot initialise KVM'],
+  [/Kernel panic - [^\n]*/, 'the guest kernel panicked'],
+  [/unshare: [^\n]*/, 'halab cannot create the user namespace that QEMU needs for the KVM test'],
 ];
 
-/** What QEMU's output so far says: the guest runs, it failed and why, or null when it is too early to tell. */
-export function judgeGuest(output: string, kind: GuestKind): KvmResult | null {
-  const { how, marker, name } = guests[kind];
-  if (marker.test(output)) return { usable: true, how, reason: `KVM runs ${name}` };
-  for (const [sign, meaning] of failures) {
-    const said = sign.exec(output)?.[0];
-    if (said !== undefined) return { usable: false, how, reason: `${meaning} ("${said.trim()}")` };
+/**
+ * Evaluates the output that QEMU has printed so far while it boots a small VM to test KVM. Returns
+ * the test result if the output shows that the VM has booted or failed. Returns null if the output
+ * shows neither yet.
+ */
+export function evaluateGuestOutput(output: string, kind: GuestKind): KvmResult | null {
+  const { successPattern, name } = guests[kind];
+  if (successPattern.test(output))
+    return { usable: true, method: kind, reason: `KVM booted ${name}` };
+  for (const [pattern, meaning, transient] of failures) {
+    const message = pattern.exec(output)?.[0];
+    if (message === undefined) continue;
+    const reason = `${meaning} ("${message.trim()}")`;
+    return {
+      usable: false,
+      method: kind,
+      reason,
+      ...(transient === undefined ? {} : { transient }),
+    };
   }
   return null;
 }
 
-/** The result when QEMU ended by itself, or was ended at its time limit, without a sign of either. */
-function judgeEnd(output: string, kind: GuestKind, secondsOver: number | null): KvmResult {
-  const { how, name } = guests[kind];
-  const last = output.trim().split('\n').at(-1) ?? '';
-  return {
-    usable: false,
-    how,
-    reason:
-      secondsOver !== null
-        ? `${name} did not get going within ${secondsOver} s, a multiple of what hardware needs`
-        : `QEMU ended before ${name} got going${last === '' ? '' : ` ("${last}")`}`,
-  };
+/**
+ * Returns a "KVM is not usable" result for the case that QEMU exits during the KVM test without a
+ * known success or error message. The result quotes the last line of QEMU's output.
+ */
+function createEarlyExitResult(output: string, kind: GuestKind): KvmResult {
+  const lastLine = output.trim().split('\n').at(-1) ?? '';
+  const quotedLastLine = lastLine === '' ? '' : ` ("${lastLine}")`;
+  const reason = `the KVM test failed because QEMU exited before it booted ${guests[kind].name}${quotedLastLine}`;
+  return { usable: false, method: kind, reason };
 }
 
+const createTimeoutResult = (kind: GuestKind, timeoutSeconds: number): KvmResult => ({
+  usable: false,
+  method: kind,
+  reason: `the KVM test timed out after ${timeoutSeconds} s while booting ${guests[kind].name}`,
+  transient: 'timeout',
+});
+
 /**
- * Runs a guest under KVM: the box's kernel when there is one, otherwise a boot sector (a weaker proof).
- * Ends the QEMU that it started in every case. `accelerator: 'tcg'` and `seconds`, the time that the
- * guest is given, are for tests of the probe itself.
+ * Tests KVM by booting a temporary VM in QEMU. If `guestKernel` is given, the VM boots that kernel,
+ * which comes from the Vagrant box. Otherwise the VM boots a minimal boot sector, which detects
+ * fewer KVM problems. This function returns only after QEMU has exited. Only unit tests set
+ * `accelerator` and `timeoutSeconds`.
+ * @throws The signal's reason if the signal aborts.
  */
-export async function probeKvm(options: {
+export async function runTestGuest(options: {
   guestKernel?: GuestKernel;
   accelerator?: 'kvm' | 'tcg';
-  seconds?: number;
-  signal?: AbortSignal;
+  timeoutSeconds?: number;
+  signal?: AbortSignal | undefined;
 }): Promise<KvmResult> {
   const kind: GuestKind = options.guestKernel === undefined ? 'boot-sector' : 'kernel';
-  const folder = makeScratch('kvm');
+  const dir = makeTempDir('kvm');
   try {
-    const sector = join(folder, 'boot-sector');
-    writeFileSync(sector, bootSector());
+    const sector = join(dir, 'boot-sector');
+    writeFileSync(sector, buildBootSector());
     const guest =
       options.guestKernel === undefined
         ? [
@@ -132,8 +159,8 @@ export async function probeKvm(options: {
       '-accel',
       options.accelerator ?? 'kvm',
       '-cpu',
-      // What the lab's machines have.
-      accelerators.kvm.processor,
+      // Use the same CPU model as the lab's VMs.
+      accelerators.kvm.cpuModel,
       '-nodefaults',
       '-no-user-config',
       '-no-reboot',
@@ -143,113 +170,121 @@ export async function probeKvm(options: {
       'stdio',
       ...guest,
     ];
-    return await watch(
-      asSessionUser(qemu),
+    return await runQemuUntilResult(
+      wrapAsSessionUser(qemu),
       kind,
-      options.seconds ?? guests[kind].seconds,
+      options.timeoutSeconds ?? guests[kind].timeoutSeconds,
       options.signal,
     );
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   }
 }
 
-/** Runs QEMU until its output tells, it ends, or its time is over. */
-function watch(
+/**
+ * Runs the QEMU command for the KVM test and returns the test result. The test ends when QEMU's
+ * output shows success or failure, when QEMU exits, or when the timeout expires.
+ */
+function runQemuUntilResult(
   command: readonly string[],
   kind: GuestKind,
-  seconds: number,
+  timeoutSeconds: number,
   signal?: AbortSignal,
 ): Promise<KvmResult> {
   const started = performance.now();
-  // timeout(1) ends QEMU even when this process is killed meanwhile, and hands our SIGTERM on.
-  const child = spawn('timeout', ['--kill-after=2', String(seconds), ...command], {
-    env: { ...process.env, ...readLocale },
+  // timeout(1) stops QEMU even if halab is killed in the meantime, and forwards our SIGTERM.
+  const child = spawn('timeout', ['--kill-after=2', String(timeoutSeconds), ...command], {
+    env: { ...process.env, ...englishLocaleEnv },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   return new Promise((resolve, reject) => {
     let output = '';
-    let judged: KvmResult | null = null;
-    const take = (chunk: Buffer): void => {
-      if (judged !== null) return;
+    let result: KvmResult | null = null;
+    const onData = (chunk: Buffer): void => {
+      if (result !== null) return;
       output += chunk.toString('latin1');
-      judged = judgeGuest(output, kind);
-      if (judged !== null) child.kill('SIGTERM');
+      result = evaluateGuestOutput(output, kind);
+      if (result !== null) child.kill('SIGTERM');
     };
-    child.stdout.on('data', take);
-    child.stderr.on('data', take);
-    const forget = onAbort(signal, () => child.kill('SIGTERM'));
+    child.stdout.on('data', onData);
+    child.stderr.on('data', onData);
+    const removeAbortListener = onAbort(signal, () => child.kill('SIGTERM'));
     child.once('error', (error) => {
-      forget();
+      removeAbortListener();
       reject(error);
     });
     child.once('close', () => {
-      forget();
+      removeAbortListener();
       if (signal?.aborted === true) reject(signal.reason);
-      else
-        resolve(
-          judged ??
-            judgeEnd(output, kind, performance.now() - started >= seconds * 1000 ? seconds : null),
-        );
+      else if (result !== null) resolve(result);
+      else if (performance.now() - started >= timeoutSeconds * 1000)
+        resolve(createTimeoutResult(kind, timeoutSeconds));
+      else resolve(createEarlyExitResult(output, kind));
     });
   });
 }
 
-/** What rules KVM out before anything is run; null when it is worth a try. */
-function ruledOut(
-  computer: Pick<Computer, 'platform' | 'arch' | 'kvm' | 'user'>,
-): KvmResult | null {
-  const no = (reason: string): KvmResult => ({ usable: false, how: 'nothing was run', reason });
-  if (computer.platform !== 'linux') return no('KVM is a part of Linux');
-  if (computer.arch !== 'x64')
-    return no(`the lab's machines are x86-64 and this computer is ${computer.arch}`);
-  if (computer.kvm === 'absent') return no('there is no /dev/kvm');
-  if (computer.kvm === 'forbidden') return no(`${computer.user} may not open /dev/kvm`);
+/**
+ * Returns an obvious reason why KVM cannot work on this host, such as "/dev/kvm does not exist", or
+ * null if there is none. A null result does not prove that KVM works: the caller must still boot a
+ * VM to test KVM.
+ */
+function explainKvmUnavailable(
+  facts: Pick<HostFacts, 'platform' | 'arch' | 'kvm' | 'user'>,
+): string | null {
+  if (facts.platform !== 'linux') return 'KVM is only available on Linux';
+  if (facts.arch !== 'x64')
+    return `the VMs need an x86-64 CPU, but this host's architecture is ${facts.arch}`;
+  if (facts.kvm === 'absent') return '/dev/kvm does not exist';
+  if (facts.kvm === 'forbidden') return `${facts.user} has no permission to open /dev/kvm`;
   return null;
 }
 
-const rememberedSchema = z.object({
-  key: z.string(),
-  result: z.object({ usable: z.boolean(), how: z.string(), reason: z.string() }),
-});
+const cacheEntrySchema = z.object({ key: z.string(), result: kvmResultSchema });
 
-/** What libvirt's answer rules out; null when it takes the lab's processor, or could not be asked. */
-export function judgeComparison(compared: CommandResult): KvmResult | null {
-  // VIR_ERR_CPU_INCOMPATIBLE; whatever else goes wrong with libvirt is another check's to tell.
-  const refusal = /^error: .*incompatible with host CPU:? ?(.*)$/m.exec(compared.stderr);
+/**
+ * Interprets the result of `virsh cpu-compare`. Returns a "KVM is not usable" result if libvirt
+ * rejected the VMs' CPU model. Returns null if libvirt accepted the model or the command failed for
+ * another reason.
+ */
+export function evaluateCpuComparison(comparison: CommandResult): KvmResult | null {
+  // This is VIR_ERR_CPU_INCOMPATIBLE. The libvirt check reports all other libvirt errors.
+  const refusal = /^error: .*incompatible with host CPU:? ?(.*)$/m.exec(comparison.stderr);
   if (refusal === null) return null;
   return {
     usable: false,
-    how: 'asked libvirt',
-    reason: `libvirt refuses the processor of the lab's machines ("${refusal[1]?.trim() || refusal[0]}")`,
+    method: 'libvirt',
+    reason: `libvirt rejects the VMs' CPU model ("${refusal[1]?.trim() || refusal[0]}")`,
   };
 }
 
 /**
- * Whether KVM runs a guest: libvirt is asked whether it takes the lab's processor on this one, and a guest is
- * run. What was found earlier since this boot with the same QEMU, kernel and guest holds, unless `fresh`.
+ * Tests whether KVM can run the lab's VMs. The test passes if libvirt accepts the VMs' CPU model
+ * and a temporary VM boots. A conclusive result is cached until the host reboots, or until the QEMU
+ * version or the guest kernel changes. Set `options.fresh` to ignore the cached result.
  */
-export async function findKvm(options: {
+export async function checkKvm(options: {
   run: Runner;
-  computer: Pick<Computer, 'platform' | 'arch' | 'kvm' | 'user' | 'kernelRelease' | 'bootId'>;
+  facts: Pick<HostFacts, 'platform' | 'arch' | 'kvm' | 'user' | 'kernelRelease' | 'bootId'>;
   qemuVersion: string;
   dataDir: string;
   guestKernel?: GuestKernel;
   fresh?: boolean;
-  signal?: AbortSignal;
-  /** How to run a guest; tests put another way in its place. */
-  probe?: typeof probeKvm;
+  signal?: AbortSignal | undefined;
+  /** Replaces `runTestGuest` in tests. */
+  runGuest?: typeof runTestGuest;
 }): Promise<KvmResult> {
-  const { computer, guestKernel } = options;
-  const no = ruledOut(computer);
-  if (no !== null) return no;
-  const folder = keepFolder(options.dataDir);
-  const file = folder === null ? null : join(folder, 'kvm.json');
+  const { facts, guestKernel } = options;
+  const unavailableReason = explainKvmUnavailable(facts);
+  if (unavailableReason !== null)
+    return { usable: false, method: 'none', reason: unavailableReason };
+  const dir = ensureCacheDir(options.dataDir);
+  const file = dir === null ? null : join(dir, 'kvm.json');
   const key = JSON.stringify([
-    computer.kernelRelease,
-    computer.bootId,
+    facts.kernelRelease,
+    facts.bootId,
     options.qemuVersion,
-    accelerators.kvm.processor,
+    accelerators.kvm.cpuModel,
     guestKernel === undefined
       ? null
       : [
@@ -258,29 +293,23 @@ export async function findKvm(options: {
           statSync(guestKernel.initrd).mtimeMs,
         ],
   ]);
-  const kept = file === null || options.fresh === true ? null : readKept(file);
-  if (kept !== null && kept.key === key) return kept.result;
-  const compared = await compareProcessor(
+  const cached = file === null || options.fresh === true ? null : readCacheEntry(file);
+  if (cached !== null && cached.key === key) return cached.result;
+  const comparison = await compareGuestCpu(
     options.run,
     options.dataDir,
-    processorForLibvirt(accelerators.kvm.processor),
+    formatLibvirtCpuXml(accelerators.kvm.cpuModel),
   );
-  // A refusal is not kept: a newer libvirt may think otherwise.
-  const refused = judgeComparison(compared);
-  if (refused !== null) return refused;
-  const result = await (options.probe ?? probeKvm)(options);
-  // Nor is half an answer, without libvirt's word, nor what another hypervisor does just now.
-  const passing = compared.exitCode !== 0 || result.reason.includes('Device or resource busy');
-  if (file !== null && !passing)
+  // A rejection is not cached, because a newer libvirt may accept the CPU model.
+  const rejection = evaluateCpuComparison(comparison);
+  if (rejection !== null) return rejection;
+  const result = await (options.runGuest ?? runTestGuest)(options);
+  const isConclusive = comparison.exitCode === 0 && result.transient === undefined;
+  if (file !== null && isConclusive)
     await writeFileAtomic(file, `${JSON.stringify({ key, result }, null, 2)}\n`);
   return result;
 }
 
-/** null when there is no such file or it is not one of ours: then the probe runs again. */
-function readKept(file: string): z.infer<typeof rememberedSchema> | null {
-  try {
-    return rememberedSchema.parse(JSON.parse(textOf(file) ?? ''));
-  } catch {
-    return null;
-  }
-}
+/** Reads the cached KVM result. Returns null if the file is missing or invalid. */
+const readCacheEntry = (file: string): z.infer<typeof cacheEntrySchema> | null =>
+  cacheEntrySchema.safeParse(tryParseJson(tryReadText(file) ?? '')).data ?? null;

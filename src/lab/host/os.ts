@@ -1,25 +1,28 @@
-/** What installs packages on a system. */
+/** A system's package manager. */
 export type Installer = 'apt' | 'dnf' | 'rpm-ostree' | 'zypper' | 'pacman';
 
-/** The operating system of this computer, as far as fixes differ by it. */
+/** The properties of the host's operating system that determine how to fix a finding. */
 export interface Os {
-  /** Whose packages it has. rhel: Red Hat's and what is rebuilt from it; other: a Linux that halab does not know. */
+  /**
+   * The distribution whose packages the system uses. "rhel" includes its rebuilds, and "other" is
+   * any system that halab does not know.
+   */
   readonly family: 'debian' | 'ubuntu' | 'fedora' | 'rhel' | 'suse' | 'arch' | 'macos' | 'other';
   /**
-   * The version of the release whose packages it has: 12, 24.04; for a derivative that of what it
-   * derives from. null when there is none: a rolling release, Debian testing and unstable, or a
-   * derivative of a release that halab does not know.
+   * The release whose packages the system uses, such as 12 or 24.04. For a derivative this is the
+   * base release. Null for rolling releases, Debian testing and unstable, and derivatives of an
+   * unknown release.
    */
   readonly version: number | null;
-  /** "Debian GNU/Linux 12 (bookworm)". */
+  /** The display name, such as "Debian GNU/Linux 12 (bookworm)". */
   readonly name: string;
-  /** For a derivative, the release whose packages it has: "Ubuntu 24.04"; null for the distribution itself. */
+  /** The base release of a derivative, such as "Ubuntu 24.04". Null if this is not a derivative. */
   readonly base: string | null;
-  /** null where halab does not know how to install. */
+  /** Null if halab does not know the package manager. */
   readonly installer: Installer | null;
 }
 
-/** Releases by their code names, as far back as somebody may still have them. */
+/** Release numbers by code name, back to the oldest release that is likely to be in use. */
 const debianReleases: Readonly<Record<string, number>> = {
   bullseye: 11,
   bookworm: 12,
@@ -36,61 +39,66 @@ const ubuntuReleases: Readonly<Record<string, number>> = {
   resolute: 26.04,
 };
 
-/** Fedora's editions that are an image as a whole, which dnf cannot change: os-release names the edition only. */
+/** The VARIANT_IDs of Fedora's image-based editions, which use rpm-ostree instead of dnf. */
 const fedoraImages = ['silverblue', 'kinoite', 'sericea', 'onyx', 'budgie-atomic', 'iot', 'coreos'];
 
-type Values = ReadonlyMap<string, string>;
+type OsReleaseFields = ReadonlyMap<string, string>;
 
-/** The operating system from Node's `process.platform` and the text of /etc/os-release (os-release(5)). */
-export function readOs(platform: string, osRelease: string): Os {
-  const rest = { version: null, base: null, installer: null };
-  if (platform === 'darwin') return { ...rest, family: 'macos', name: 'macOS' };
-  if (platform === 'win32') return { ...rest, family: 'other', name: 'Windows' };
-  const values = parse(osRelease);
-  const name = values.get('PRETTY_NAME') || values.get('NAME') || platform;
-  return { ...rest, name, ...(familyOf(values) ?? { family: 'other' }) };
+/**
+ * Identifies the operating system from `process.platform` and the content of os-release(5). An
+ * unrecognised system gets the family "other".
+ */
+export function identifyOs(platform: string, osRelease: string): Os {
+  const defaults = { version: null, base: null, installer: null };
+  if (platform === 'darwin') return { ...defaults, family: 'macos', name: 'macOS' };
+  if (platform === 'win32') return { ...defaults, family: 'other', name: 'Windows' };
+  const fields = parseOsRelease(osRelease);
+  const name = fields.get('PRETTY_NAME') || fields.get('NAME') || platform;
+  return { ...defaults, name, ...(identifyFamily(fields) ?? { family: 'other' }) };
 }
 
-function parse(osRelease: string): Values {
-  const values = new Map<string, string>();
+function parseOsRelease(osRelease: string): OsReleaseFields {
+  const fields = new Map<string, string>();
   for (const line of osRelease.split('\n')) {
     const match = /^([A-Z_]+)=(?:"([^"]*)"|'([^']*)'|(.*))$/.exec(line.trim());
-    if (match !== null) values.set(match[1] ?? '', match[2] ?? match[3] ?? match[4] ?? '');
+    if (match !== null) fields.set(match[1] ?? '', match[2] ?? match[3] ?? match[4] ?? '');
   }
-  return values;
+  return fields;
 }
 
-function familyOf(values: Values): Omit<Os, 'name'> | null {
-  const id = values.get('ID') ?? '';
-  const like = [id, ...(values.get('ID_LIKE') ?? '').split(' ')];
-  const own = numberOf(values.get('VERSION_ID'));
-  // Fedora's kin say by this of which of the two they are: "platform:f42", "platform:el10". Their
-  // ID_LIKE does not: Nobara, made from Fedora, says "rhel centos fedora".
+function identifyFamily(fields: OsReleaseFields): Omit<Os, 'name'> | null {
+  const id = fields.get('ID') ?? '';
+  const like = [id, ...(fields.get('ID_LIKE') ?? '').split(' ')];
+  const versionId = parseNumber(fields.get('VERSION_ID'));
+  // PLATFORM_ID ("platform:f42", "platform:el10") separates Fedora derivatives from RHEL ones.
+  // ID_LIKE does not: Nobara is based on Fedora but lists "rhel centos fedora".
   const [, kind, platformVersion] = /^platform:(f|el)(\d+)$/.exec(
-    values.get('PLATFORM_ID') ?? '',
+    fields.get('PLATFORM_ID') ?? '',
   ) ?? [null, '', ''];
 
-  if (like.includes('ubuntu')) return derived('ubuntu', 'Ubuntu', ubuntuReleases, id, own, values);
-  if (like.includes('debian')) return derived('debian', 'Debian', debianReleases, id, own, values);
-  // Amazon's Linux names Fedora and has a set of packages of its own, without QEMU.
+  if (like.includes('ubuntu'))
+    return identifyAptRelease('ubuntu', 'Ubuntu', ubuntuReleases, id, versionId, fields);
+  if (like.includes('debian'))
+    return identifyAptRelease('debian', 'Debian', debianReleases, id, versionId, fields);
+  // Amazon Linux lists Fedora in ID_LIKE but has its own package set, without QEMU.
   if (id === 'amzn') return null;
   if (kind === 'el' || (kind !== 'f' && like.includes('rhel'))) {
-    return { family: 'rhel', version: own, base: null, installer: 'dnf' };
+    return { family: 'rhel', version: versionId, base: null, installer: 'dnf' };
   }
   if (kind === 'f' || like.includes('fedora')) {
-    const version = numberOf(platformVersion) ?? own;
+    const version = parseNumber(platformVersion) ?? versionId;
     return {
       family: 'fedora',
       version,
       base: id === 'fedora' ? null : `Fedora ${version ?? ''}`.trim(),
-      installer: fedoraImages.includes(values.get('VARIANT_ID') ?? '') ? 'rpm-ostree' : 'dnf',
+      installer: fedoraImages.includes(fields.get('VARIANT_ID') ?? '') ? 'rpm-ostree' : 'dnf',
     };
   }
-  // Only openSUSE: SUSE's enterprise systems have neither Vagrant nor QEMU's emulation in their own repositories.
+  // Only openSUSE: the SUSE Linux Enterprise repositories lack Vagrant and QEMU's emulation.
   if (id.startsWith('opensuse')) {
-    // Tumbleweed's version is the day of its snapshot.
-    const rolling = own === null || own > 1000;
-    return { family: 'suse', version: rolling ? null : own, base: null, installer: 'zypper' };
+    // Tumbleweed's version is the date of its snapshot.
+    const rolling = versionId === null || versionId > 1000;
+    return { family: 'suse', version: rolling ? null : versionId, base: null, installer: 'zypper' };
   }
   if (like.includes('arch')) {
     return {
@@ -103,25 +111,31 @@ function familyOf(values: Values): Omit<Os, 'name'> | null {
   return null;
 }
 
-/** Debian, Ubuntu, or one of the many made from them, which count versions of their own. */
-function derived(
+/**
+ * Determines the Debian or Ubuntu release of the host from the fields of os-release(5). A derived
+ * distribution such as Linux Mint has its own version numbers. For such a distribution, this
+ * function looks up the release code name, such as "noble", in the `releases` table.
+ */
+function identifyAptRelease(
   family: 'debian' | 'ubuntu',
-  called: string,
+  familyName: string,
   releases: Readonly<Record<string, number>>,
   id: string,
-  own: number | null,
-  values: Values,
+  versionId: number | null,
+  fields: OsReleaseFields,
 ): Omit<Os, 'name'> {
-  if (id === family) return { family, version: own, base: null, installer: 'apt' };
+  if (id === family) return { family, version: versionId, base: null, installer: 'apt' };
   const codename =
-    values.get(`${family.toUpperCase()}_CODENAME`) || values.get('VERSION_CODENAME') || '';
+    fields.get(`${family.toUpperCase()}_CODENAME`) || fields.get('VERSION_CODENAME') || '';
   const version = releases[codename] ?? null;
   const release =
-    version === null ? called : `${called} ${family === 'ubuntu' ? version.toFixed(2) : version}`;
+    version === null
+      ? familyName
+      : `${familyName} ${family === 'ubuntu' ? version.toFixed(2) : version}`;
   return { family, version, base: release, installer: 'apt' };
 }
 
-function numberOf(text: string | undefined): number | null {
+function parseNumber(text: string | undefined): number | null {
   const value = Number.parseFloat(text ?? '');
   return Number.isNaN(value) ? null : value;
 }

@@ -1,7 +1,7 @@
 import type { Os } from './os.ts';
 
-/** What can be installed. */
-export type Part =
+/** A piece of software that halab may ask the user to install. */
+export type Component =
   | 'vagrant'
   | 'vagrant-libvirt'
   | 'qemu'
@@ -23,39 +23,40 @@ export type Part =
   | 'virtualbox';
 
 /**
- * Names of the packages that bring a part, by distribution; [] where the distribution has none.
- *
- * The session daemon needs no `libvirt-daemon-system`, which would bring the system's daemon, its
- * users and the default network with virbr0.
+ * Returns the names of the distribution's packages that provide a piece of software (`component`),
+ * such as QEMU. The list is empty if there are no such packages. For the "libvirt-session"
+ * component, the list deliberately omits `libvirt-daemon-system`. That package would add libvirt's
+ * system daemon, system users and the virbr0 network to the host.
  */
-export function packagesOf(part: Part, os: Os): readonly string[] {
+export function getPackages(component: Component, os: Os): readonly string[] {
   switch (os.family) {
     case 'debian':
     case 'ubuntu':
-      return debianPackages(part, os);
+      return getDebianPackages(component, os);
     case 'fedora':
-      return fedoraPackages[part];
+      return fedoraPackages[component];
     case 'rhel':
-      return rhelPackages[part];
+      return rhelPackages[component];
     case 'suse':
-      return susePackages[part];
+      return susePackages[component];
     case 'arch':
-      return archPackages[part];
+      return archPackages[component];
     default:
       return [];
   }
 }
 
 /**
- * Debian's names were looked up in the archives of 12, 13, testing and unstable (November 2026). Of
- * the others only Debian 12 and 13 have Vagrant in a release that can still be installed from:
- * testing has dropped it (unstable has it), and Ubuntu's last one is 2.2, in 22.04.
+ * Returns the names of the Debian or Ubuntu packages that provide a piece of software, such as
+ * QEMU. The names were verified in Debian 12, 13, testing and unstable (November 2026). Debian 12,
+ * 13 and unstable have a usable Vagrant package, but Debian testing has none. Ubuntu last packaged
+ * Vagrant in 22.04, and that version (2.2) is too old.
  */
-function debianPackages(part: Part, os: Os): string[] {
-  switch (part) {
+function getDebianPackages(component: Component, os: Os): string[] {
+  switch (component) {
     case 'vagrant':
     case 'vagrant-libvirt':
-      return os.family === 'debian' && os.version !== null && os.version < 14 ? [part] : [];
+      return os.family === 'debian' && os.version !== null && os.version < 14 ? [component] : [];
     case 'qemu':
       return ['qemu-system-x86'];
     case 'qemu-arm':
@@ -101,16 +102,20 @@ function debianPackages(part: Part, os: Os): string[] {
 }
 
 /**
- * Whether each libvirt driver is a package of its own, which vagrant-libvirt needs for disks and for
- * networks: yes from Debian 13 on; Ubuntu's releases up to 24.04 are like Debian 12.
+ * Returns true if the distribution ships libvirt's storage and network drivers as separate
+ * packages. Debian does so from release 13, and Ubuntu from 25.04. The vagrant-libvirt plugin needs
+ * both drivers.
  */
 function hasSplitDrivers(os: Os): boolean {
   const since = os.family === 'debian' ? 13 : 25.04;
   return os.version === null || os.version >= since;
 }
 
-/** Vagrant 2.3.4 and its plugin 0.11.2 are in Fedora 42 and 43 (packages.fedoraproject.org); the other names are those that public scripts for Fedora install. */
-const fedoraPackages: Readonly<Record<Part, readonly string[]>> = {
+/**
+ * Fedora 42 and 43 have Vagrant 2.3.4 and vagrant-libvirt 0.11.2 (packages.fedoraproject.org). The
+ * other names come from public installation scripts for Fedora.
+ */
+const fedoraPackages: Readonly<Record<Component, readonly string[]>> = {
   vagrant: ['vagrant'],
   'vagrant-libvirt': ['vagrant-libvirt'],
   qemu: ['qemu-system-x86-core'],
@@ -133,16 +138,16 @@ const fedoraPackages: Readonly<Record<Part, readonly string[]>> = {
   'debian-keyring': ['debian-keyring'],
   uidmap: ['shadow-utils'],
   grub: ['grub2-pc-modules', 'grub2-tools'],
-  // By the spec file of its sources, which is Fedora's: the plugins are packages of their own.
+  // The upstream spec file, which Fedora uses, puts the plugins in separate packages.
   'fence-virtd': ['fence-virtd', 'fence-virtd-libvirt', 'fence-virtd-serial'],
   virtualbox: [],
 };
 
 /**
- * RHEL, AlmaLinux, Rocky, CentOS Stream, Oracle Linux: no Vagrant, and a QEMU for KVM alone that is
- * no `qemu-system-x86_64` (it is /usr/libexec/qemu-kvm).
+ * RHEL, AlmaLinux, Rocky, CentOS Stream and Oracle Linux have no Vagrant. Their QEMU supports only
+ * KVM and is /usr/libexec/qemu-kvm, not `qemu-system-x86_64`.
  */
-const rhelPackages: Readonly<Record<Part, readonly string[]>> = {
+const rhelPackages: Readonly<Record<Component, readonly string[]>> = {
   ...fedoraPackages,
   vagrant: [],
   'vagrant-libvirt': [],
@@ -154,11 +159,11 @@ const rhelPackages: Readonly<Record<Part, readonly string[]>> = {
 };
 
 /**
- * openSUSE: Leap 16 and Tumbleweed have no Vagrant any more (software.opensuse.org), and that of Leap 15
- * is from the time of the plugin's 0.10; no mmdebstrap and no apt. The names of QEMU's packages are those that public instructions for
- * openSUSE give; libvirt's are those of its own package list.
+ * openSUSE Leap 16 and Tumbleweed no longer have Vagrant (software.opensuse.org), and the one in
+ * Leap 15 dates from vagrant-libvirt 0.10. There is no mmdebstrap or apt. The QEMU names come from
+ * public openSUSE instructions, and the libvirt names from its package list.
  */
-const susePackages: Readonly<Record<Part, readonly string[]>> = {
+const susePackages: Readonly<Record<Component, readonly string[]>> = {
   vagrant: [],
   'vagrant-libvirt': [],
   qemu: ['qemu-x86'],
@@ -185,8 +190,11 @@ const susePackages: Readonly<Record<Part, readonly string[]>> = {
   virtualbox: ['virtualbox'],
 };
 
-/** Arch: Vagrant 2.4 without the plugin, mmdebstrap only in the AUR (archlinux.org/packages, aur.archlinux.org). */
-const archPackages: Readonly<Record<Part, readonly string[]>> = {
+/**
+ * Arch has Vagrant 2.4 but not the plugin, and mmdebstrap only in the AUR (archlinux.org/packages,
+ * aur.archlinux.org).
+ */
+const archPackages: Readonly<Record<Component, readonly string[]>> = {
   vagrant: ['vagrant'],
   'vagrant-libvirt': [],
   qemu: ['qemu-system-x86'],
@@ -209,10 +217,11 @@ const archPackages: Readonly<Record<Part, readonly string[]>> = {
 };
 
 /**
- * The version of QEMU that a release has, of those whose QEMU is older than the rootless lab needs;
- * null for all others (packages.debian.org, packages.ubuntu.com).
+ * Returns the version of the distribution's QEMU package, such as "6.2", if that version is too old
+ * for halab's rootless provider. Returns null otherwise. Sources: packages.debian.org,
+ * packages.ubuntu.com.
  */
-export function tooOldQemu({ family, version }: Os): string | null {
+export function getOutdatedQemuVersion({ family, version }: Os): string | null {
   if (version === null) return null;
   if (family === 'debian' && version < 12) return '5.2';
   if (family === 'ubuntu' && version < 22.04) return '4.2';

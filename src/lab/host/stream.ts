@@ -1,31 +1,37 @@
 import { execa } from 'execa';
-import { readLocale } from '../../util/locale.ts';
+import { englishLocaleEnv } from '../../util/locale.ts';
 import type { CommandResult } from '../../util/run.ts';
 
 export interface StreamOptions {
   /** Added to the environment. */
   readonly env?: Readonly<Record<string, string>>;
   readonly onLine?: (line: string) => void;
-  /** The program talks to the user's terminal itself (sudo asks for a password); its output is not read then. */
+  /**
+   * Connects the command to the user's terminal, as sudo needs to prompt for a password. Its output
+   * is not captured.
+   */
   readonly terminal?: boolean;
   readonly signal?: AbortSignal;
 }
 
-/** Runs a command to its end and hands on its output line by line, both streams together. */
+/** Runs a command to completion and passes each line of its combined output to `onLine`. */
 export type StreamRunner = (
   command: readonly string[],
   options?: StreamOptions,
 ) => Promise<CommandResult>;
 
-/** Streams commands on this computer. */
+/**
+ * Runs a command on the host and streams its output. In the returned result, `stdout` is always
+ * empty, and `stderr` holds the last 20 lines of the combined output (stdout and stderr).
+ */
 export const streamLocally: StreamRunner = async (command, options = {}) => {
   const [program, ...args] = command;
-  if (program === undefined) throw new Error('an empty command');
+  if (program === undefined) throw new Error('The command is empty.');
   const started = performance.now();
   const common = {
     reject: false as const,
-    // On the user's own terminal a program speaks the user's language.
-    env: { ...(options.terminal === true ? {} : readLocale), ...options.env },
+    // A command that talks to the user keeps the user's locale.
+    env: { ...(options.terminal === true ? {} : englishLocaleEnv), ...options.env },
     ...(options.signal === undefined ? {} : { cancelSignal: options.signal }),
   };
   if (options.terminal === true) {
@@ -36,7 +42,7 @@ export const streamLocally: StreamRunner = async (command, options = {}) => {
       stdout: '',
       stderr: '',
       timedOut: false,
-      milliseconds: performance.now() - started,
+      durationMs: performance.now() - started,
     };
   }
   const child = execa(program, args, {
@@ -56,9 +62,9 @@ export const streamLocally: StreamRunner = async (command, options = {}) => {
     command,
     exitCode: result.exitCode ?? null,
     stdout: '',
-    // The end of what it said, for an error's reason.
-    stderr: missing ? `${program}: no such program` : lines.slice(-20).join('\n'),
+    stderr: missing ? `${program}: command not found` : lines.slice(-20).join('\n'),
     timedOut: false,
-    milliseconds: performance.now() - started,
+    ...(missing ? { notFound: true as const } : {}),
+    durationMs: performance.now() - started,
   };
 };

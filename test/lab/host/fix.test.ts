@@ -2,26 +2,31 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
-import { examine } from '../../../src/lab/host/examine.ts';
+import { checkHost } from '../../../src/lab/host/check-host.ts';
 import type { Finding } from '../../../src/lab/host/findings.ts';
 import {
   applyFix,
-  aptListsAreStale,
-  aptProgress,
+  areAptListsStale,
+  createAptProgressParser,
+  describePlan,
   type FixPlan,
   planFix,
-  planSentence,
 } from '../../../src/lab/host/fix.ts';
-import { type Os, readOs } from '../../../src/lab/host/os.ts';
+import { identifyOs, type Os } from '../../../src/lab/host/os.ts';
 import { type StreamRunner, streamLocally } from '../../../src/lab/host/stream.ts';
 import { HalabError } from '../../../src/util/errors.ts';
 import type { WorkEvent } from '../../../src/util/events.ts';
-import { changed, releases, says } from './hosts.ts';
-import { type Answer, readRecording, recordedFolder, recordedRunner } from './recording.ts';
+import { commandOutput, overrideRecording, releases } from './hosts.ts';
+import {
+  createRecordedRunner,
+  type RecordedResult,
+  readRecording,
+  recordedDir,
+} from './recording.ts';
 
-const releaseOf = {
-  bookworm: readRecording('debian-12-bare').computer.osRelease,
-  trixie: readRecording('debian-13-complete').computer.osRelease,
+const osReleases = {
+  bookworm: readRecording('debian-12-bare').facts.osRelease,
+  trixie: readRecording('debian-13-complete').facts.osRelease,
   noble: releases.noble,
   mint: releases.mint,
   fedora: releases.fedora,
@@ -29,42 +34,52 @@ const releaseOf = {
   nixos: releases.nixos,
   mac: '',
 } as const;
-type System = keyof typeof releaseOf;
-const platformOf = (system: System): string => (system === 'mac' ? 'darwin' : 'linux');
-const osOf = (system: System): Os => readOs(platformOf(system), releaseOf[system]);
+type System = keyof typeof osReleases;
+const getPlatform = (system: System): string => (system === 'mac' ? 'darwin' : 'linux');
+const getOs = (system: System): Os => identifyOs(getPlatform(system), osReleases[system]);
 
-/** The findings on a bare machine of that system: a bare Debian's recording under another name. */
-async function bareFindings(
+/**
+ * Returns the findings for a bare system, simulated by the bare Debian recording with another
+ * os-release.
+ */
+async function getBareFindings(
   system: System,
   provider: 'rootless' | 'virtualbox' = 'rootless',
-  answers: Readonly<Record<string, Answer>> = {},
+  results: Readonly<Record<string, RecordedResult>> = {},
 ): Promise<Finding[]> {
   const bare = readRecording('debian-12-bare');
-  const recording = changed(bare, answers, {
-    platform: platformOf(system),
-    osRelease: releaseOf[system],
+  const recording = overrideRecording(bare, results, {
+    platform: getPlatform(system),
+    osRelease: osReleases[system],
   });
   const dataDir = mkdtempSync(join(tmpdir(), 'halab-fix-'));
   try {
-    return await examine(
-      recordedRunner(recording),
-      { provider, dataDir, machines: 3, runDir: '/tmp/halab-0/01234567', needBox: true },
-      { computer: () => recording.computer, kvm: async () => recording.kvm },
+    return await checkHost(
+      createRecordedRunner(recording),
+      {
+        labName: 'default',
+        provider,
+        dataDir,
+        machines: 3,
+        runDir: '/tmp/halab-0/01234567',
+        needsBoxBuild: true,
+      },
+      { readFacts: () => recording.facts, checkKvm: async () => recording.kvm },
     );
   } finally {
     rmSync(dataDir, { recursive: true, force: true });
   }
 }
 
-const planFor = async (
+const getPlan = async (
   system: System,
   provider: 'rootless' | 'virtualbox' = 'rootless',
-  answers: Readonly<Record<string, Answer>> = {},
-): Promise<FixPlan> => planFix(await bareFindings(system, provider, answers), osOf(system));
+  results: Readonly<Record<string, RecordedResult>> = {},
+): Promise<FixPlan> => planFix(await getBareFindings(system, provider, results), getOs(system));
 
-describe('the plan', () => {
-  test('on Debian 12: the smallest set that was proven, without the system daemon', async () => {
-    const plan = await planFor('bookworm');
+describe('planFix', () => {
+  test('installs the minimal tested set on Debian 12, without the system daemon', async () => {
+    const plan = await getPlan('bookworm');
     expect(plan.packages).toEqual([
       'e2fsprogs',
       'fence-virtd',
@@ -86,116 +101,118 @@ describe('the plan', () => {
     expect(plan.commands[1]).toContain('--no-remove');
     expect(plan.commands[1]?.slice(-plan.packages.length)).toEqual(plan.packages);
     expect(plan.manual).toEqual([]);
-    expect(planSentence(plan)).toBe(
-      "Install these 11 packages and what they depend on with apt, as root: e2fsprogs, fence-virtd, libvirt-clients, libvirt-daemon, libvirt-daemon-driver-qemu, mmdebstrap, openssh-client, qemu-system-x86, qemu-utils, vagrant and vagrant-libvirt. No virtual network is set up on this computer. The package fence-virtd also starts a service of the system's, which the lab does not need: sudo systemctl disable --now fence_virtd",
+    expect(describePlan(plan)).toBe(
+      'Install these 11 packages and their dependencies with apt, as root: e2fsprogs, fence-virtd, libvirt-clients, libvirt-daemon, libvirt-daemon-driver-qemu, mmdebstrap, openssh-client, qemu-system-x86, qemu-utils, vagrant and vagrant-libvirt. Installing libvirt-daemon does not create a virtual network on the host. The fence-virtd package also starts a system service that the lab does not need. To turn it off: sudo systemctl disable --now fence_virtd',
     );
   });
 
-  test('on Debian 13: the drivers that became packages too', async () => {
-    const { packages } = await planFor('trixie');
+  test('adds the separate driver packages on Debian 13', async () => {
+    const { packages } = await getPlan('trixie');
     expect(packages).toEqual(
       expect.arrayContaining(['libvirt-daemon-driver-network', 'libvirt-daemon-driver-storage']),
     );
     expect(packages).not.toContain('libvirt-daemon-system');
   });
 
-  test('on Ubuntu: packages, but Vagrant and its plugin by hand', async () => {
-    const plan = await planFor('noble');
+  test('leaves Vagrant and its plugin to the user on Ubuntu', async () => {
+    const plan = await getPlan('noble');
     expect(plan.packages).toContain('libvirt-daemon');
     expect(plan.packages).not.toContain('vagrant');
     expect(plan.packages).not.toContain('libvirt-daemon-driver-storage');
     expect(plan.manual).toHaveLength(2);
-    expect(plan.manual[0]).toContain("HashiCorp's own repository");
+    expect(plan.manual[0]).toContain("HashiCorp's repository");
     expect(plan.manual[1]).toContain('vagrant plugin install vagrant-libvirt');
   });
 
-  test('on Linux Mint: as on the Ubuntu that it is made from, whose code name it does not have', async () => {
-    const plan = await planFor('mint');
-    const ubuntu = await planFor('noble');
+  test("treats Linux Mint like its Ubuntu base and does not use Mint's code name", async () => {
+    const plan = await getPlan('mint');
+    const ubuntu = await getPlan('noble');
     expect(plan.packages).toEqual(ubuntu.packages);
     expect(plan.manual[0]).toEqual(ubuntu.manual[0]);
     expect(plan.manual.join()).not.toContain('wilma');
   });
 
-  test('on Arch: its packages by one command; the plugin and mmdebstrap otherwise', async () => {
-    const plan = await planFor('arch');
+  test('gives one pacman command on Arch, plus steps for the plugin and mmdebstrap', async () => {
+    const plan = await getPlan('arch');
     expect(plan).toMatchObject({ packages: [], commands: [] });
     expect(plan.manual[0]).toMatch(/sudo pacman -S --needed .*libvirt.*qemu-system-x86.*vagrant$/);
     expect(plan.manual.join()).toContain('vagrant plugin install vagrant-libvirt');
-    expect(plan.manual.join()).toContain('mmdebstrap is in the AUR');
+    expect(plan.manual.join()).toContain('Install mmdebstrap from the Arch User Repository (AUR)');
   });
 
-  describe('where apt would have to remove packages', () => {
-    const removes = (names: readonly string[]): Readonly<Record<string, Answer>> => ({
-      'apt-get --simulate': says(names.map((name) => `Remv ${name} [7.2.0-dfsg-1]`).join('\n')),
+  describe('when apt would have to remove packages', () => {
+    const removes = (names: readonly string[]): Readonly<Record<string, RecordedResult>> => ({
+      'apt-get --simulate': commandOutput(
+        names.map((name) => `Remv ${name} [7.2.0-dfsg-1]`).join('\n'),
+      ),
     });
 
-    test('nothing is installed, and it says what stands in the way', async () => {
-      const findings = await bareFindings('trixie', 'rootless', removes(['virtualbox-7.1']));
+    test('installs nothing and names the conflicting package', async () => {
+      const findings = await getBareFindings('trixie', 'rootless', removes(['virtualbox-7.1']));
       expect(findings.at(-1)).toMatchObject({
         id: 'package-conflict',
         status: 'missing',
-        found: 'to install what is missing, apt would have to remove virtualbox-7.1',
+        found: 'apt would have to remove virtualbox-7.1 to install the missing packages',
       });
-      const plan = planFix(findings, osOf('trixie'));
+      const plan = planFix(findings, getOs('trixie'));
       expect(plan).toMatchObject({ packages: [], commands: [] });
-      expect(planSentence(plan)).toBeNull();
+      expect(describePlan(plan)).toBeNull();
       expect(plan.manual).toHaveLength(1);
       expect(plan.manual[0]).toContain('halab doctor --provider virtualbox');
     });
 
-    test("the way with VirtualBox leads to HashiCorp's Vagrant, which goes with it", async () => {
-      const plan = await planFor('trixie', 'virtualbox', removes(['virtualbox']));
+    test("suggests HashiCorp's Vagrant for the VirtualBox provider", async () => {
+      const plan = await getPlan('trixie', 'virtualbox', removes(['virtualbox']));
       expect(plan.packages).toEqual([]);
       expect(plan.manual.join()).toContain('https://apt.releases.hashicorp.com bookworm main');
       expect(plan.manual.join()).not.toContain('apt-get remove');
     });
 
-    test('other packages are left to whoever installed them', async () => {
-      const plan = await planFor('bookworm', 'rootless', removes(['a-tool', 'its-library']));
+    test('leaves the removal of other packages to the user', async () => {
+      const plan = await getPlan('bookworm', 'rootless', removes(['a-tool', 'its-library']));
       expect(plan.packages).toEqual([]);
       expect(plan.manual[0]).toContain('sudo apt-get remove a-tool its-library');
     });
 
-    test('packages that apt does not know yet are no conflict', async () => {
-      const plan = await planFor('bookworm', 'rootless', {
-        'apt-get --simulate': says('', 100, 'E: Unable to locate package vagrant'),
+    test('does not treat packages that apt cannot locate as a conflict', async () => {
+      const plan = await getPlan('bookworm', 'rootless', {
+        'apt-get --simulate': commandOutput('', 100, 'E: Unable to locate package vagrant'),
       });
       expect(plan.packages).toContain('vagrant');
     });
   });
 
-  test('on Fedora: one command to type, nothing done', async () => {
-    const plan = await planFor('fedora');
+  test('gives one dnf command on Fedora and runs nothing', async () => {
+    const plan = await getPlan('fedora');
     expect(plan).toMatchObject({ packages: [], commands: [] });
     expect(plan.manual).toHaveLength(1);
     expect(plan.manual[0]).toMatch(
       /^Install the packages:\n {4}sudo dnf install .*\bvagrant-libvirt\b/,
     );
-    expect(planSentence(plan)).toBeNull();
+    expect(describePlan(plan)).toBeNull();
   });
 
-  test('on a Mac: brew, for VirtualBox; nothing for a rootless lab but the other provider', async () => {
-    const plan = await planFor('mac', 'virtualbox');
+  test('uses brew on a Mac, and suggests VirtualBox instead of a rootless lab', async () => {
+    const plan = await getPlan('mac', 'virtualbox');
     expect(plan).toMatchObject({ packages: [], commands: [] });
     expect(plan.manual.join('\n')).toMatch(
       /brew install hashicorp\/tap\/hashicorp-vagrant[\s\S]*brew install --cask virtualbox/,
     );
-    expect((await planFor('mac')).manual).toEqual([
-      'Operating system: Use VirtualBox on this computer.\n    halab doctor --provider virtualbox',
+    expect((await getPlan('mac')).manual).toEqual([
+      'Operating system: Use VirtualBox on this host.\n    halab doctor --provider virtualbox',
     ]);
   });
 
-  test('on a system that halab does not know: says so', async () => {
-    const plan = await planFor('nixos');
+  test('says so if it does not know the distribution', async () => {
+    const plan = await getPlan('nixos');
     expect(plan).toMatchObject({ packages: [], commands: [] });
     expect(plan.manual[0]).toContain(
-      'halab does not know the packages of NixOS 25.05 (Warbler): look for Vagrant',
+      'halab does not know the package names on NixOS 25.05 (Warbler). Search for Vagrant',
     );
   });
 
-  test('with nothing to mend is empty', () => {
-    const fine: Finding = {
+  test('is empty if there is nothing to fix', () => {
+    const okFinding: Finding = {
       id: 'ssh',
       title: 'ssh',
       status: 'ok',
@@ -203,54 +220,68 @@ describe('the plan', () => {
       needed: 'ssh',
       fix: null,
     };
-    expect(planFix([fine], osOf('bookworm'))).toEqual({ packages: [], commands: [], manual: [] });
+    expect(planFix([okFinding], getOs('bookworm'))).toEqual({
+      packages: [],
+      commands: [],
+      manual: [],
+    });
   });
 });
 
-describe('carrying it out', () => {
-  const os: Os = osOf('bookworm');
-  const lacking: Finding = {
+describe('applyFix', () => {
+  const os: Os = getOs('bookworm');
+  const missing: Finding = {
     id: 'mmdebstrap',
     title: 'mmdebstrap',
     status: 'missing',
     found: 'no mmdebstrap',
     needed: 'mmdebstrap',
-    fix: { explain: 'Install mmdebstrap.', packages: ['mmdebstrap'], commands: [] },
+    fix: { explanation: 'Install mmdebstrap.', packages: ['mmdebstrap'], commands: [] },
   };
-  const mended: Finding = { ...lacking, status: 'ok', found: 'mmdebstrap 1.3.5', fix: null };
-  const plan = planFix([lacking], os);
-  const aptSaid = readFileSync(join(recordedFolder, 'apt-install.txt'), 'utf8').split('\n');
+  const fixed: Finding = { ...missing, status: 'ok', found: 'mmdebstrap 1.3.5', fix: null };
+  const plan = planFix([missing], os);
+  const aptOutput = readFileSync(join(recordedDir, 'apt-install.txt'), 'utf8').split('\n');
 
-  /** A stream in which `fails` tells the exit code of a command; apt-get install says what a real one said. */
-  function scripted(fails: (line: string) => number | null = () => 0): {
+  /**
+   * Creates a fake runner. `getExitCode` decides each command's result, and `apt-get install`
+   * prints recorded output.
+   */
+  function createFakeStream(getExitCode: (line: string) => number | null = () => 0): {
     stream: StreamRunner;
-    typed: string[];
+    commands: string[];
   } {
-    const typed: string[] = [];
+    const commands: string[] = [];
     const stream: StreamRunner = async (command, options) => {
       const line = command.join(' ');
-      typed.push(line);
-      if (line.includes('apt-get install')) for (const said of aptSaid) options?.onLine?.(said);
+      commands.push(line);
+      if (line.includes('apt-get install'))
+        for (const outputLine of aptOutput) options?.onLine?.(outputLine);
       return {
         command,
-        exitCode: fails(line),
+        exitCode: getExitCode(line),
         stdout: '',
         stderr: 'E: something',
         timedOut: false,
-        milliseconds: 1000,
+        durationMs: 1000,
       };
     };
-    return { stream, typed };
+    return { stream, commands };
   }
-  const options = { uid: 0, terminal: false, examine: async () => [mended], listsAreStale: true };
+  const options = {
+    labName: 'default',
+    uid: 0,
+    terminal: false,
+    recheck: async () => [fixed],
+    listsAreStale: true,
+  };
 
-  test('as root: update, install, look again', async () => {
-    const { stream, typed } = scripted();
+  test('updates, installs and checks again as root', async () => {
+    const { stream, commands } = createFakeStream();
     const events: WorkEvent[] = [];
-    expect(await applyFix(stream, plan, (event) => events.push(event), options)).toEqual([mended]);
-    expect(typed).toHaveLength(2);
-    expect(typed[0]).toMatch(/^env DEBIAN_FRONTEND=noninteractive .* apt-get update/);
-    expect(typed[1]).toMatch(
+    expect(await applyFix(stream, plan, (event) => events.push(event), options)).toEqual([fixed]);
+    expect(commands).toHaveLength(2);
+    expect(commands[0]).toMatch(/^env DEBIAN_FRONTEND=noninteractive .* apt-get update/);
+    expect(commands[1]).toMatch(
       /^env DEBIAN_FRONTEND=noninteractive .* apt-get install --yes .* mmdebstrap$/,
     );
     expect(events.filter(({ type }) => type === 'step-done')).toHaveLength(3);
@@ -262,16 +293,29 @@ describe('carrying it out', () => {
     expect(fractions.at(-1)).toBe(1);
   });
 
-  test('fresh lists are not fetched again; a mirror that does not answer does not stop it', async () => {
-    const fresh = scripted();
-    await applyFix(fresh.stream, plan, () => {}, { ...options, listsAreStale: false });
-    expect(fresh.typed).toHaveLength(1);
-    const broken = scripted((line) => (line.includes('apt-get update') ? 100 : 0));
-    expect(await applyFix(broken.stream, plan, () => {}, options)).toEqual([mended]);
+  test('does not repeat the package list in progress events', async () => {
+    const events: WorkEvent[] = [];
+    const largePlan = await getPlan('bookworm');
+    await applyFix(createFakeStream().stream, largePlan, (event) => events.push(event), options);
+    // Without a terminal, each progress line starts with the step's title.
+    expect(events).toContainEqual({
+      type: 'step-started',
+      step: 'install',
+      title: 'Installing 11 packages',
+    });
+    expect(JSON.stringify(events)).not.toContain('libvirt-daemon-driver-qemu');
   });
 
-  test('apt that fails is an error with its words and the command to type', async () => {
-    const { stream } = scripted((line) => (line.includes('apt-get install') ? 100 : 0));
+  test('skips the update for fresh lists, and continues if the update fails', async () => {
+    const fresh = createFakeStream();
+    await applyFix(fresh.stream, plan, () => {}, { ...options, listsAreStale: false });
+    expect(fresh.commands).toHaveLength(1);
+    const broken = createFakeStream((line) => (line.includes('apt-get update') ? 100 : 0));
+    expect(await applyFix(broken.stream, plan, () => {}, options)).toEqual([fixed]);
+  });
+
+  test("reports apt's output and the command to retry if the installation fails", async () => {
+    const { stream } = createFakeStream((line) => (line.includes('apt-get install') ? 100 : 0));
     const error = await applyFix(stream, plan, () => {}, options).catch(
       (thrown: unknown) => thrown,
     );
@@ -283,104 +327,104 @@ describe('carrying it out', () => {
   });
 
   test.each(['apt-get update', 'apt-get install'])(
-    'asked to end while %s runs, it begins nothing more and ends with 130',
+    'starts nothing more and exits with 130 if aborted during %s',
     async (during) => {
       const controller = new AbortController();
-      const { stream, typed } = scripted((line) => {
+      const { stream, commands } = createFakeStream((line) => {
         if (!line.includes(during)) return 0;
         controller.abort();
-        // A program that is ended so has failed.
+        // A command that is interrupted exits with an error.
         return 100;
       });
-      const examine = vi.fn();
+      const recheck = vi.fn();
       await expect(
-        applyFix(stream, plan, () => {}, { ...options, examine, signal: controller.signal }),
-      ).rejects.toMatchObject({ exitCode: 130, next: 'Carry on: halab doctor --fix' });
-      expect(typed.at(-1)).toContain(during);
-      expect(examine).not.toHaveBeenCalled();
+        applyFix(stream, plan, () => {}, { ...options, recheck, signal: controller.signal }),
+      ).rejects.toMatchObject({ exitCode: 130, next: 'To continue, run: halab doctor --fix' });
+      expect(commands.at(-1)).toContain(during);
+      expect(recheck).not.toHaveBeenCalled();
     },
   );
 
-  test('an ordinary user: sudo without a password', async () => {
-    const { stream, typed } = scripted();
+  test('uses passwordless sudo for an unprivileged user', async () => {
+    const { stream, commands } = createFakeStream();
     await applyFix(stream, plan, () => {}, { ...options, uid: 1000 });
-    expect(typed[0]).toBe('sudo -n true');
-    expect(typed[1]).toMatch(/^sudo -n env .* apt-get update/);
+    expect(commands[0]).toBe('sudo -n true');
+    expect(commands[1]).toMatch(/^sudo -n env .* apt-get update/);
   });
 
-  test('an ordinary user: sudo asks on a terminal, and is refused without one', async () => {
-    const asking = scripted((line) => (line === 'sudo -n true' ? 1 : 0));
-    await applyFix(asking.stream, plan, () => {}, { ...options, uid: 1000, terminal: true });
-    expect(asking.typed.slice(0, 2)).toEqual(['sudo -n true', 'sudo -v']);
-    const silent = scripted((line) => (line === 'sudo -n true' ? 1 : 0));
+  test('lets sudo prompt on a terminal, and fails if it cannot get root access', async () => {
+    const prompting = createFakeStream((line) => (line === 'sudo -n true' ? 1 : 0));
+    await applyFix(prompting.stream, plan, () => {}, { ...options, uid: 1000, terminal: true });
+    expect(prompting.commands.slice(0, 2)).toEqual(['sudo -n true', 'sudo -v']);
+    const noTerminal = createFakeStream((line) => (line === 'sudo -n true' ? 1 : 0));
     await expect(
-      applyFix(silent.stream, plan, () => {}, { ...options, uid: 1000 }),
-    ).rejects.toThrow('no terminal');
-    expect(silent.typed).toEqual(['sudo -n true']);
-    const wrong = scripted(() => 1);
+      applyFix(noTerminal.stream, plan, () => {}, { ...options, uid: 1000 }),
+    ).rejects.toThrow('without a terminal');
+    expect(noTerminal.commands).toEqual(['sudo -n true']);
+    const wrong = createFakeStream(() => 1);
     await expect(
       applyFix(wrong.stream, plan, () => {}, { ...options, uid: 1000, terminal: true }),
-    ).rejects.toThrow('did not let you');
-    const none = scripted(() => null);
+    ).rejects.toThrow('did not grant root access');
+    const none = createFakeStream(() => null);
     await expect(applyFix(none.stream, plan, () => {}, { ...options, uid: 1000 })).rejects.toThrow(
-      'there is no sudo',
+      'sudo is not available',
     );
   });
 
-  test('what is still lacking afterwards is told', async () => {
+  test('reports what is still missing afterwards', async () => {
     const events: WorkEvent[] = [];
-    await applyFix(scripted().stream, plan, (event) => events.push(event), {
+    await applyFix(createFakeStream().stream, plan, (event) => events.push(event), {
       ...options,
-      examine: async () => [lacking],
+      recheck: async () => [missing],
     });
     expect(events.at(-1)).toEqual({
       type: 'step-failed',
       step: 'verify',
-      text: 'still lacking: mmdebstrap',
+      text: 'still missing: mmdebstrap',
     });
   });
 
-  test('a plan without packages runs nothing', async () => {
-    const { stream, typed } = scripted();
-    await applyFix(stream, planFix([mended], os), () => {}, options);
-    expect(typed).toEqual([]);
+  test('runs nothing for a plan without packages', async () => {
+    const { stream, commands } = createFakeStream();
+    await applyFix(stream, planFix([fixed], os), () => {}, options);
+    expect(commands).toEqual([]);
   });
 });
 
-test("apt's output is read for its progress", () => {
-  const progress = aptProgress();
-  const seen = readFileSync(join(recordedFolder, 'apt-install.txt'), 'utf8')
+test("parses progress from apt's output", () => {
+  const progress = createAptProgressParser();
+  const updates = readFileSync(join(recordedDir, 'apt-install.txt'), 'utf8')
     .split('\n')
     .map(progress)
     .filter((step) => step !== null);
-  // The lists come first, before apt has said how many packages there are.
-  expect(seen[0]).toEqual({ text: 'fetching Packages' });
-  expect(seen.map(({ text }) => text)).toEqual(
-    expect.arrayContaining(['fetching vde2', 'unpacking vde2', 'setting up vde2']),
+  // The lists are downloaded before apt prints the number of packages.
+  expect(updates[0]).toEqual({ text: 'downloading Packages' });
+  expect(updates.map(({ text }) => text)).toEqual(
+    expect.arrayContaining(['downloading vde2', 'unpacking vde2', 'setting up vde2']),
   );
-  expect(seen.at(-1)?.fraction).toBe(1);
+  expect(updates.at(-1)?.fraction).toBe(1);
 });
 
-test("apt's lists are stale when they are missing or older than a day", () => {
-  const folder = mkdtempSync(join(tmpdir(), 'halab-lists-'));
+test("treats apt's lists as stale if they are missing or older than a day", () => {
+  const dir = mkdtempSync(join(tmpdir(), 'halab-lists-'));
   try {
-    expect(aptListsAreStale(join(folder, 'none'))).toBe(true);
-    expect(aptListsAreStale(folder)).toBe(true);
-    mkdirSync(join(folder, 'partial'));
+    expect(areAptListsStale(join(dir, 'none'))).toBe(true);
+    expect(areAptListsStale(dir)).toBe(true);
+    mkdirSync(join(dir, 'partial'));
     writeFileSync(
-      join(folder, 'deb.debian.org_debian_dists_bookworm_main_binary-amd64_Packages.lz4'),
+      join(dir, 'deb.debian.org_debian_dists_bookworm_main_binary-amd64_Packages.lz4'),
       '',
     );
-    expect(aptListsAreStale(folder)).toBe(false);
+    expect(areAptListsStale(dir)).toBe(false);
     const old = Date.now() / 1000 - 2 * 24 * 60 * 60;
-    utimesSync(join(folder, 'partial'), old, old);
-    expect(aptListsAreStale(folder)).toBe(true);
+    utimesSync(join(dir, 'partial'), old, old);
+    expect(areAptListsStale(dir)).toBe(true);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   }
 });
 
-test('streaming hands on both streams line by line, and the exit code', async () => {
+test('streamLocally passes on both streams line by line and returns the exit code', async () => {
   const lines: string[] = [];
   const result = await streamLocally(['sh', '-c', 'echo one; echo two >&2; exit 3'], {
     onLine: (line) => lines.push(line),
@@ -389,6 +433,7 @@ test('streaming hands on both streams line by line, and the exit code', async ()
   expect(result).toMatchObject({ exitCode: 3 });
   expect(await streamLocally(['halab-has-no-such-program'])).toMatchObject({
     exitCode: null,
-    stderr: 'halab-has-no-such-program: no such program',
+    stderr: 'halab-has-no-such-program: command not found',
+    notFound: true,
   });
 });

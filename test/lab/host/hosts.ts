@@ -1,70 +1,70 @@
-import type { ExamineOptions } from '../../../src/lab/host/examination.ts';
-import { orphanTest } from '../../../src/lab/host/needs/reaping.ts';
-import type { Surroundings } from '../../../src/lab/host/surroundings.ts';
-import { placesOfFirmware } from '../../../src/lab/providers/qemu/hardware.ts';
-import { type Answer, keyOf, type Recording, readRecording } from './recording.ts';
+import type { HostEnvironment } from '../../../src/lab/host/environment.ts';
+import type { HostCheckOptions } from '../../../src/lab/host/requirement.ts';
+import { getOrphanTestCommand } from '../../../src/lab/host/requirements/reaping.ts';
+import { firmwarePaths } from '../../../src/lab/providers/qemu/hardware.ts';
+import { getCommandKey, type RecordedResult, type Recording, readRecording } from './recording.ts';
 
-// Computers as people have them. What the programs of Debian 12 and 13 answer is recorded; another
-// system is a bare one of these under that system's name (the lines of /etc/os-release that are
-// looked at), without what it does not come with.
+// Typical hosts for the doctor tests. Debian 12 and 13 are recorded. Other systems are simulated by
+// a bare Debian recording with their os-release, minus the software that they do not ship.
 
-/** A computer as it answers, and how it is looked at. */
+/** A recording together with the options to check it with. */
 export interface RecordedHost {
   readonly recording: Recording;
-  readonly options?: Partial<ExamineOptions>;
+  readonly options?: Partial<HostCheckOptions>;
 }
 
-export const says = (stdout: string, exitCode = 0, stderr = ''): Answer => ({
+export const commandOutput = (stdout: string, exitCode = 0, stderr = ''): RecordedResult => ({
   exitCode,
   stdout,
   stderr,
   timedOut: false,
 });
 
-export const absent = (program: string): Answer => ({
+export const commandNotFound = (program: string): RecordedResult => ({
   exitCode: null,
   stdout: '',
-  stderr: `${program}: no such program`,
+  stderr: `${program}: command not found`,
   timedOut: false,
+  notFound: true,
 });
 
-/** The recording with other answers, another computer, in other surroundings. */
-export const changed = (
+/** Returns a copy of a recording with overridden command results, facts and environment. */
+export const overrideRecording = (
   recording: Recording,
-  commands: Readonly<Record<string, Answer>>,
-  computer: Partial<Recording['computer']> = {},
-  surroundings: Partial<Surroundings> = {},
+  commands: Readonly<Record<string, RecordedResult>>,
+  facts: Partial<Recording['facts']> = {},
+  environment: Partial<HostEnvironment> = {},
 ): Recording => ({
   ...recording,
-  computer: {
-    ...recording.computer,
-    ...computer,
-    surroundings: {
-      ...recording.computer.surroundings,
-      ...computer.surroundings,
-      ...surroundings,
+  facts: {
+    ...recording.facts,
+    ...facts,
+    environment: {
+      ...recording.facts.environment,
+      ...facts.environment,
+      ...environment,
     },
   },
   commands: { ...recording.commands, ...commands },
 });
 
-/** An ordinary user's shell in a terminal of a desktop. */
+/** The cgroup of a shell in a desktop terminal. */
 const desktopShell =
   '/user.slice/user-1000.slice/user@1000.service/app.slice/app-org.gnome.Terminal.slice/vte-spawn-1.scope';
 
-const ada: Partial<Recording['computer']> = {
+const ada: Partial<Recording['facts']> = {
   uid: 1000,
   user: 'ada',
-  subordinateIds: true,
-  freeIds: 100_000,
+  hasSubordinateIds: true,
+  firstFreeId: 100_000,
   isLocalUser: true,
   namespaceSettings: [],
-  memoryTotal: 15_842,
-  memoryAvailable: 11_230,
-  diskFree: 181_254,
+  memoryTotalMib: 15_842,
+  memoryAvailableMib: 11_230,
+  diskFreeMib: 181_254,
   kernelRelease: '6.12.0',
 };
-const booted: Partial<Surroundings> = { systemd: true, init: 'systemd', container: null };
+const booted: Partial<HostEnvironment> = { systemd: true, init: 'systemd', container: null };
 
 const complete12 = readRecording('debian-12-complete');
 const complete13 = readRecording('debian-13-complete');
@@ -72,42 +72,45 @@ const bare = readRecording('debian-12-bare');
 
 const kvmWorks: Recording['kvm'] = {
   usable: true,
-  how: 'ran a boot sector of 512 bytes',
-  reason: 'KVM runs a boot sector of 512 bytes',
+  method: 'boot-sector',
+  reason: 'KVM booted a test boot sector',
 };
 
-/** ada's laptop, freshly set up with that system: it has ssh and user ids, and nothing of what a lab needs. */
-function laptop(osRelease: string, commands: Readonly<Record<string, Answer>> = {}): Recording {
+/** Simulates a fresh installation that has ssh and subordinate IDs but no other lab software. */
+function laptop(
+  osRelease: string,
+  commands: Readonly<Record<string, RecordedResult>> = {},
+): Recording {
   const everywhere = Object.fromEntries(
     ['ssh -V', "ssh-keygen '-?'", 'newuidmap', 'unshare --user true', 'mke2fs -V'].map(
-      (command) => [command, complete12.commands[command] ?? absent(command)],
+      (command) => [command, complete12.commands[command] ?? commandNotFound(command)],
     ),
   );
-  const debianKeyring = /^ID=debian$/m.test(osRelease) || /LMDE/.test(osRelease);
-  return changed(
+  const hasDebianKeyring = /^ID=debian$/m.test(osRelease) || /LMDE/.test(osRelease);
+  return overrideRecording(
     bare,
     { ...everywhere, ...commands },
-    { ...ada, osRelease, debianKeyring },
+    { ...ada, osRelease, hasDebianKeyring },
     booted,
   );
 }
 
-/** The same, for a system that does not live by apt. */
+/** Simulates a fresh installation of a system without apt and dpkg. */
 const withoutApt = (osRelease: string): Recording =>
   laptop(osRelease, {
-    'apt-get --version': absent('apt-get'),
-    [dpkgQuery]: absent('dpkg-query'),
+    'apt-get --version': commandNotFound('apt-get'),
+    [dpkgQuery]: commandNotFound('dpkg-query'),
   });
 const dpkgQuery =
   Object.keys(bare.commands).find((command) => command.startsWith('dpkg-query')) ?? '';
 
-/** ada's laptop with everything that a lab needs, under Debian 13. */
-const readyLaptop = changed({ ...complete13, kvm: kvmWorks }, {}, ada, booted);
+/** A Debian 13 laptop with everything that a lab needs. */
+const readyLaptop = overrideRecording({ ...complete13, kvm: kvmWorks }, {}, ada, booted);
 
 const ubuntu = (version: string, name: string, codename: string): string =>
   `PRETTY_NAME="${name}"\nNAME="Ubuntu"\nVERSION_ID="${version}"\nVERSION_CODENAME=${codename}\nID=ubuntu\nID_LIKE=debian\nUBUNTU_CODENAME=${codename}`;
 
-/** Texts of /etc/os-release, as far as they are looked at. */
+/** The relevant lines of each system's /etc/os-release. */
 export const releases = {
   debianTesting:
     'PRETTY_NAME="Debian GNU/Linux forky/sid"\nNAME="Debian GNU/Linux"\nVERSION_CODENAME=forky\nID=debian',
@@ -145,32 +148,32 @@ export const releases = {
   alpine: 'NAME="Alpine Linux"\nID=alpine\nVERSION_ID=3.23.2\nPRETTY_NAME="Alpine Linux v3.23"',
 } as const;
 
-/** What a simulation says when VirtualBox 7.2 is there: recorded with apt 3.0 of Debian 13, shortened. */
-const removesVirtualBox = says(
+/** Shortened output of apt 3.0's simulation on Debian 13 with VirtualBox 7.2 installed. */
+const removesVirtualBox = commandOutput(
   'The following packages will be REMOVED:\n  virtualbox\n0 upgraded, 169 newly installed, 1 to remove and 0 not upgraded.\nRemv virtualbox [7.2.0-dfsg-1]\nInst vagrant (2.3.7+git20230731.5fc64cde+dfsg-3+b1 Debian:13.8/stable [amd64])',
 );
 
-/** What HashiCorp's Vagrant says when libvirt's library wants a newer one than Vagrant brings. */
-const doesNotLoad = says(
+/** The error of HashiCorp's Vagrant when libvirt needs a newer library than Vagrant bundles. */
+const doesNotLoad = commandOutput(
   '',
   1,
   'Vagrant failed to initialize at a very early stage:\n\nThere was an error loading a Vagrantfile. The file being loaded\nand the error message are shown below. This is usually caused by\na syntax error.\n\nPath: /tmp/halab-plugin-x/Vagrantfile\nLine number: 1\nMessage: LoadError: /lib/x86_64-linux-gnu/libvirt.so.0: undefined symbol: curl_mime_free - _libvirt.so',
 );
 
-/** ada's Mac, with the OpenSSH that comes with it. */
+/** Simulates a Mac with only its built-in OpenSSH. */
 const mac = (
   arch: string,
-  commands: Readonly<Record<string, Answer>> = {},
-  options: Partial<ExamineOptions> = {},
+  commands: Readonly<Record<string, RecordedResult>> = {},
+  options: Partial<HostCheckOptions> = {},
 ): RecordedHost => ({
-  recording: changed(
+  recording: overrideRecording(
     laptop(''),
     {
-      'ssh -V': says('', 0, 'OpenSSH_9.9p2, LibreSSL 3.3.6'),
-      'sysctl -n kern.hv_support': says('1'),
+      'ssh -V': commandOutput('', 0, 'OpenSSH_9.9p2, LibreSSL 3.3.6'),
+      'sysctl -n kern.hv_support': commandOutput('1'),
       ...commands,
     },
-    { platform: 'darwin', arch, memoryTotal: 8192, memoryAvailable: null, kvm: 'absent' },
+    { platform: 'darwin', arch, memoryTotalMib: 8192, memoryAvailableMib: null, kvm: 'absent' },
     { systemd: false, init: '' },
   ),
   options: {
@@ -180,44 +183,51 @@ const mac = (
   },
 });
 
-const firmwareKey = keyOf(['ls', ...placesOfFirmware]);
+const firmwareKey = getCommandKey(['ls', ...firmwarePaths]);
 
-/** Nothing of what machines for ARM and their box need. Not recorded: no such computer was at hand. */
+/**
+ * Results for a host without any of the ARM tools. Handwritten, because no ARM host was available.
+ */
 const withoutArm = {
-  'qemu-system-aarch64 --version': absent('qemu-system-aarch64'),
-  [firmwareKey]: says('', 2),
-  'mformat --version': absent('mformat'),
-  'arch-test arm64': absent('arch-test'),
+  'qemu-system-aarch64 --version': commandNotFound('qemu-system-aarch64'),
+  [firmwareKey]: commandOutput('', 2),
+  'mformat --version': commandNotFound('mformat'),
+  'arch-test arm64': commandNotFound('arch-test'),
 };
 
 const withHomebrew = {
-  'vagrant --version': says('Vagrant 2.4.9'),
-  'vagrant plugin list': says('vagrant-qemu (0.4.1, global)'),
-  'qemu-system-aarch64 --version': says('QEMU emulator version 10.1.2'),
-  'qemu-img --version': says('qemu-img version 10.1.2'),
+  'vagrant --version': commandOutput('Vagrant 2.4.9'),
+  'vagrant plugin list': commandOutput('vagrant-qemu (0.4.1, global)'),
+  'qemu-system-aarch64 --version': commandOutput('QEMU emulator version 10.1.2'),
+  'qemu-img --version': commandOutput('qemu-img version 10.1.2'),
 };
 
-/** Every computer of which it is kept what the doctor says there. */
+/** The hosts that have a golden file with doctor's output. */
 export const hosts: Readonly<Record<string, RecordedHost>> = {
   'debian-12': { recording: complete12 },
   'debian-12-bare': { recording: bare },
   'debian-13': { recording: readyLaptop },
   'debian-13-with-virtualbox': {
-    recording: laptop(complete13.computer.osRelease, { 'apt-get --simulate': removesVirtualBox }),
+    recording: laptop(complete13.facts.osRelease, { 'apt-get --simulate': removesVirtualBox }),
   },
   'debian-13-desktop': {
-    recording: changed(readyLaptop, {}, {}, { cgroup: desktopShell, virtualBoxRuns: true }),
+    recording: overrideRecording(
+      readyLaptop,
+      {},
+      {},
+      { cgroup: desktopShell, virtualBoxRuns: true },
+    ),
   },
   'debian-testing': { recording: laptop(releases.debianTesting) },
   'ubuntu-22.04': { recording: laptop(releases.jammy) },
   'ubuntu-24.04': { recording: laptop(releases.noble) },
   'ubuntu-26.04-plugin-does-not-load': {
-    recording: changed(
+    recording: overrideRecording(
       readyLaptop,
       {
-        [dpkgQuery]: says('vagrant installed 2.4.9-1\nlibvirt0 installed 12.0.0-1ubuntu1'),
-        'vagrant --version': says('Vagrant 2.4.9'),
-        'vagrant plugin list': says('vagrant-libvirt (0.12.2, global)'),
+        [dpkgQuery]: commandOutput('vagrant installed 2.4.9-1\nlibvirt0 installed 12.0.0-1ubuntu1'),
+        'vagrant --version': commandOutput('Vagrant 2.4.9'),
+        'vagrant plugin list': commandOutput('vagrant-libvirt (0.12.2, global)'),
         'vagrant validate --ignore-provider': doesNotLoad,
       },
       { osRelease: releases.resolute },
@@ -227,11 +237,11 @@ export const hosts: Readonly<Record<string, RecordedHost>> = {
   'lmde-6': { recording: laptop(releases.lmde) },
   'pop-22.04': { recording: laptop(releases.pop) },
   'fedora-43': {
-    recording: changed(withoutApt(releases.fedora), {}, {}, { selinuxEnforcing: true }),
+    recording: overrideRecording(withoutApt(releases.fedora), {}, {}, { selinuxEnforcing: true }),
   },
   'fedora-silverblue-43': { recording: withoutApt(releases.silverblue) },
   'almalinux-10': {
-    recording: changed(withoutApt(releases.alma), {}, {}, { selinuxEnforcing: true }),
+    recording: overrideRecording(withoutApt(releases.alma), {}, {}, { selinuxEnforcing: true }),
   },
   'opensuse-leap-16': { recording: withoutApt(releases.leap) },
   'opensuse-tumbleweed': { recording: withoutApt(releases.tumbleweed) },
@@ -240,7 +250,7 @@ export const hosts: Readonly<Record<string, RecordedHost>> = {
   nixos: { recording: withoutApt(releases.nixos) },
   'wsl-2': {
     recording: {
-      ...changed(
+      ...overrideRecording(
         readyLaptop,
         {},
         { kvm: 'absent', kernelRelease: '6.6.87.2-microsoft-standard-WSL2' },
@@ -248,51 +258,51 @@ export const hosts: Readonly<Record<string, RecordedHost>> = {
       ),
       kvm: {
         usable: false,
-        how: 'nothing was run',
-        reason: 'there is no /dev/kvm',
+        method: 'none',
+        reason: '/dev/kvm does not exist',
       },
     },
   },
   docker: {
-    recording: changed(
+    recording: overrideRecording(
       complete13,
       {
-        true: says('', 1, 'unshare: unshare failed: Operation not permitted'),
-        [keyOf(orphanTest)]: says('State:\tZ (zombie)\nPPid:\t1'),
+        true: commandOutput('', 1, 'unshare: unshare failed: Operation not permitted'),
+        [getCommandKey(getOrphanTestCommand())]: commandOutput('State:\tZ (zombie)\nPPid:\t1'),
       },
-      { memoryAvailable: 11_230, diskFree: 181_254, kvm: 'absent' },
+      { memoryAvailableMib: 11_230, diskFreeMib: 181_254, kvm: 'absent' },
       { container: 'docker', init: 'bash' },
     ),
   },
   'github-runner': {
     recording: {
-      ...changed(
+      ...overrideRecording(
         laptop(releases.noble),
         {},
-        { user: 'runner', kvm: 'forbidden', diskFree: 73_000 },
+        { user: 'runner', kvm: 'forbidden', diskFreeMib: 73_000 },
         { githubRunner: true },
       ),
-      kvm: { usable: false, how: 'nothing was run', reason: 'runner may not open /dev/kvm' },
+      kvm: { usable: false, method: 'none', reason: 'runner has no permission to open /dev/kvm' },
     },
   },
   'mac-with-intel': mac('x64'),
   'mac-with-apple-silicon': mac('arm64', withoutArm, { provider: 'qemu' }),
   'mac-with-apple-silicon-complete': mac('arm64', withHomebrew, {
     provider: 'qemu',
-    needBox: false,
+    needsBoxBuild: false,
   }),
   'mac-with-apple-silicon-for-virtualbox': mac('arm64'),
   'debian-13-on-arm': {
-    recording: changed(
-      laptop(complete13.computer.osRelease, withoutArm),
+    recording: overrideRecording(
+      laptop(complete13.facts.osRelease, withoutArm),
       {},
-      { arch: 'arm64', kvm: 'there' },
+      { arch: 'arm64', kvm: 'accessible' },
     ),
     options: { provider: 'qemu' },
   },
   'debian-13-for-arm': {
-    recording: changed(readyLaptop, withoutArm),
+    recording: overrideRecording(readyLaptop, withoutArm),
     options: { provider: 'qemu', arch: 'arm64' },
   },
-  windows: { recording: changed(laptop(''), {}, { platform: 'win32' }) },
+  windows: { recording: overrideRecording(laptop(''), {}, { platform: 'win32' }) },
 };

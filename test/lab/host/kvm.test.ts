@@ -2,46 +2,47 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { bootSector } from '../../../src/lab/host/boot-sector.ts';
-import { findKvm, judgeGuest, probeKvm } from '../../../src/lab/host/kvm.ts';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { BOOT_SECTOR_MESSAGE, buildBootSector } from '../../../src/lab/host/boot-sector.ts';
+import { checkKvm, evaluateGuestOutput, runTestGuest } from '../../../src/lab/host/kvm.ts';
 import type { Runner } from '../../../src/util/run.ts';
-import { recordedFolder } from './recording.ts';
+import { writeFakeExecutable } from '../../support/fake-executable.ts';
+import { recordedDir } from './recording.ts';
 
-const recorded = (name: string): string => readFileSync(join(recordedFolder, name), 'utf8');
+const readRecorded = (name: string): string => readFileSync(join(recordedDir, name), 'utf8');
 
-describe("what QEMU's output says", () => {
-  test('a kernel that reaches its init runs', () => {
-    const output = recorded('guest-boots.txt');
-    expect(judgeGuest(output, 'kernel')).toMatchObject({ usable: true });
-    expect(judgeGuest(output.slice(0, output.indexOf('Run /init')), 'kernel')).toBeNull();
+describe('evaluateGuestOutput', () => {
+  test('accepts a kernel once it starts init', () => {
+    const output = readRecorded('guest-boots.txt');
+    expect(evaluateGuestOutput(output, 'kernel')).toMatchObject({ usable: true });
+    expect(evaluateGuestOutput(output.slice(0, output.indexOf('Run /init')), 'kernel')).toBeNull();
   });
 
-  test('a kernel at which KVM gives up does not', () => {
-    expect(judgeGuest(recorded('kvm-internal-error.txt'), 'kernel')).toEqual({
+  test('rejects a kernel that causes a KVM internal error', () => {
+    expect(evaluateGuestOutput(readRecorded('kvm-internal-error.txt'), 'kernel')).toEqual({
       usable: false,
-      how: "booted the box's kernel",
-      reason: 'KVM gave up on an ordinary guest ("KVM internal error. Suberror: 1")',
+      method: 'kernel',
+      reason: 'KVM failed to run the test guest ("KVM internal error. Suberror: 1")',
     });
   });
 
-  test('a processor that cannot be set up does not', () => {
-    expect(judgeGuest(recorded('kvm-msr.txt'), 'boot-sector')?.reason).toBe(
-      'QEMU cannot set up a processor through this KVM ("failed to set MSR 0x10a to 0x69")',
+  test('rejects a virtual CPU that cannot be set up', () => {
+    expect(evaluateGuestOutput(readRecorded('kvm-msr.txt'), 'boot-sector')?.reason).toBe(
+      'QEMU cannot set up a virtual CPU with KVM on this host ("failed to set MSR 0x10a to 0x69")',
     );
   });
 });
 
-test("a processor that VirtualBox has is told in QEMU's words", () => {
+test("quotes QEMU's error when another hypervisor uses the CPU", () => {
   const output =
     'ioctl(KVM_CREATE_VM) failed: 16 Device or resource busy\nqemu-system-x86_64: failed to initialize kvm: Device or resource busy\n';
-  expect(judgeGuest(output, 'kernel')?.reason).toBe(
-    'another hypervisor is at work, perhaps VirtualBox: end its machines ("ioctl(KVM_CREATE_VM) failed: 16 Device or resource busy")',
+  expect(evaluateGuestOutput(output, 'kernel')?.reason).toBe(
+    'another hypervisor, probably VirtualBox, is using hardware virtualisation; power off its VMs ("ioctl(KVM_CREATE_VM) failed: 16 Device or resource busy")',
   );
 });
 
-test('the boot sector is one', () => {
-  const sector = bootSector();
+test('the boot sector has 512 bytes and a boot signature', () => {
+  const sector = buildBootSector();
   expect(sector).toHaveLength(512);
   expect([...sector.slice(510)]).toEqual([0x55, 0xaa]);
 });
@@ -55,8 +56,8 @@ const hasQemu = (() => {
   }
 })();
 
-/** Ids of the QEMUs that run a boot sector of these tests'. */
-const probesRunning = (): string[] =>
+/** Lists the PIDs of the QEMU processes that these tests started. */
+const listTestQemuPids = (): string[] =>
   readdirSync('/proc').filter((pid) => {
     if (!/^\d+$/.test(pid)) return false;
     try {
@@ -66,162 +67,214 @@ const probesRunning = (): string[] =>
     }
   });
 
-describe.skipIf(!hasQemu)('with a real QEMU, in software', () => {
-  // Somebody else on this computer may probe as well.
-  let folder = '';
+describe.skipIf(!hasQemu)('with a real QEMU under emulation', () => {
+  // A private TMPDIR separates these tests from other KVM tests on the host.
+  let dir = '';
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'halab-probes-'));
-    vi.stubEnv('TMPDIR', folder);
+    dir = mkdtempSync(join(tmpdir(), 'halab-runs-'));
+    vi.stubEnv('TMPDIR', dir);
   });
   afterEach(() => {
     vi.unstubAllEnvs();
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   });
-  /** Seconds: in software, and beside whatever else there is to do, it takes longer than with KVM. */
-  const seconds = 50;
+  /** Emulation on a busy host takes much longer than KVM. */
+  const timeoutSeconds = 50;
 
-  test('the boot sector runs, and QEMU is gone afterwards', async () => {
-    expect(await probeKvm({ accelerator: 'tcg', seconds })).toMatchObject({
+  test('boots the boot sector and leaves no QEMU running', async () => {
+    expect(await runTestGuest({ accelerator: 'tcg', timeoutSeconds })).toMatchObject({
       usable: true,
-      how: 'ran a boot sector of 512 bytes',
+      method: 'boot-sector',
     });
-    expect(probesRunning()).toEqual([]);
+    expect(listTestQemuPids()).toEqual([]);
   });
 
-  test("a guest that cannot start is told in QEMU's words, a slow one is ended in time", async () => {
-    const gone = await probeKvm({
+  test("quotes QEMU's error for a broken guest, and reports a slow one as a timeout", async () => {
+    const gone = await runTestGuest({
       accelerator: 'tcg',
-      seconds,
+      timeoutSeconds,
       guestKernel: { kernel: '/nonexistent/vmlinuz', initrd: '/nonexistent/initrd' },
     });
     expect(gone).toMatchObject({ usable: false });
     expect(gone.reason).toContain('/nonexistent/vmlinuz');
-    const slow = await probeKvm({ accelerator: 'tcg', seconds: 0.01 });
-    expect(slow).toMatchObject({ usable: false });
-    expect(slow.reason).toContain('within 0.01 s');
-    expect(probesRunning()).toEqual([]);
+    const slow = await runTestGuest({ accelerator: 'tcg', timeoutSeconds: 0.01 });
+    expect(gone.transient).toBeUndefined();
+    expect(slow).toMatchObject({ usable: false, transient: 'timeout' });
+    expect(slow.reason).toContain('timed out after 0.01 s');
+    expect(listTestQemuPids()).toEqual([]);
   });
 
-  test('an abort ends it', async () => {
+  test('stops QEMU when the signal aborts', async () => {
     await expect(
-      probeKvm({ accelerator: 'tcg', signal: AbortSignal.abort(new Error('stopped')) }),
+      runTestGuest({ accelerator: 'tcg', signal: AbortSignal.abort(new Error('stopped')) }),
     ).rejects.toThrow('stopped');
-    expect(probesRunning()).toEqual([]);
+    expect(listTestQemuPids()).toEqual([]);
   });
 });
 
-describe('what is remembered', () => {
+describe.runIf(process.platform === 'linux' && hasQemu)('with a fake QEMU', () => {
+  function useFakeQemu(script: string): void {
+    const dir = mkdtempSync(join(tmpdir(), 'halab-fake-qemu-'));
+    writeFakeExecutable(dir, 'qemu-system-x86_64', script);
+    vi.stubEnv('PATH', `${dir}:${process.env.PATH}`);
+    onTestFinished(() => {
+      vi.unstubAllEnvs();
+      rmSync(dir, { recursive: true });
+    });
+  }
+
+  test('waits for a guest that is slow to boot, as on a busy host', async () => {
+    useFakeQemu(`sleep 6; echo '${BOOT_SECTOR_MESSAGE}'`);
+    expect(await runTestGuest({})).toMatchObject({ usable: true });
+  });
+
+  test('does not wait for the timeout once the guest has failed', async () => {
+    useFakeQemu("echo 'KVM internal error. Suberror: 1'; exec sleep 600");
+    const result = await runTestGuest({ timeoutSeconds: 600 });
+    expect(result).toMatchObject({ usable: false });
+    expect(result.transient).toBeUndefined();
+  });
+});
+
+describe('checkKvm', () => {
   let dataDir = '';
   beforeEach(() => {
     dataDir = mkdtempSync(join(tmpdir(), 'halab-remember-'));
   });
   afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
 
-  const computer = {
+  const facts = {
     platform: 'linux',
     arch: 'x64',
-    kvm: 'there',
+    kvm: 'accessible',
     user: 'ada',
     kernelRelease: '6.1',
     bootId: 'boot',
   } as const;
 
-  /** virsh, as it takes the processor, refuses it or is not there. */
+  /** Creates a fake virsh with a fixed result. */
   const virsh =
     (answer: { exitCode: number | null; stderr: string }): Runner =>
-    async (command) => ({ command, stdout: '', timedOut: false, milliseconds: 0, ...answer });
-  const takes = virsh({ exitCode: 0, stderr: '' });
-  const refuses = virsh({ exitCode: 1, stderr: recorded('cpu-compare-svm.txt') });
-  const gone = virsh({ exitCode: null, stderr: 'virsh: no such program' });
+    async (command) => ({ command, stdout: '', timedOut: false, durationMs: 0, ...answer });
+  const accepts = virsh({ exitCode: 0, stderr: '' });
+  const rejects = virsh({ exitCode: 1, stderr: readRecorded('cpu-compare-svm.txt') });
+  const gone = virsh({ exitCode: null, stderr: 'virsh: command not found' });
 
   test.each([
-    [{ platform: 'darwin' }, 'KVM is a part of Linux'],
-    [{ arch: 'arm64' }, 'this computer is arm64'],
-    [{ kvm: 'absent' }, 'there is no /dev/kvm'],
-    [{ kvm: 'forbidden' }, 'ada may not open /dev/kvm'],
-  ] as const)('%j needs no probe', async (change, reason) => {
-    const result = await findKvm({
-      run: takes,
-      computer: { ...computer, ...change },
+    [{ platform: 'darwin' }, 'KVM is only available on Linux'],
+    [{ arch: 'arm64' }, "this host's architecture is arm64"],
+    [{ kvm: 'absent' }, '/dev/kvm does not exist'],
+    [{ kvm: 'forbidden' }, 'ada has no permission to open /dev/kvm'],
+  ] as const)('rules out KVM for %j without running a guest', async (change, reason) => {
+    const result = await checkKvm({
+      run: accepts,
+      facts: { ...facts, ...change },
       qemuVersion: '7.2',
       dataDir,
     });
-    expect(result).toMatchObject({ usable: false, how: 'nothing was run' });
+    expect(result).toMatchObject({ usable: false, method: 'none' });
     expect(result.reason).toContain(reason);
     expect(readdirSync(dataDir)).toEqual([]);
   });
 
-  test('a result holds for the boot, the QEMU and the guest that it was found with', async () => {
-    let probes = 0;
-    const probe: typeof probeKvm = async () => {
-      probes += 1;
-      return { usable: true, how: `probe ${probes}`, reason: 'it ran' };
+  test('caches a result until the boot, the kernel, QEMU or the guest changes', async () => {
+    let runs = 0;
+    const runGuest: typeof runTestGuest = async () => {
+      runs += 1;
+      return { usable: true, method: 'boot-sector', reason: `run ${runs}` };
     };
-    const options = { run: takes, computer, qemuVersion: '7.2', dataDir, probe } as const;
-    const how = async (change: object): Promise<string> =>
-      (await findKvm({ ...options, ...change })).how;
-    expect(await how({})).toBe('probe 1');
-    expect(await how({})).toBe('probe 1');
-    expect(await how({ qemuVersion: '8.0' })).toBe('probe 2');
-    expect(await how({ computer: { ...computer, bootId: 'next' } })).toBe('probe 3');
-    expect(await how({ computer: { ...computer, kernelRelease: '6.2' } })).toBe('probe 4');
-    // Once the box is there, its kernel is the better proof, until the box changes.
+    const options = { run: accepts, facts, qemuVersion: '7.2', dataDir, runGuest } as const;
+    const getReason = async (change: object): Promise<string> =>
+      (await checkKvm({ ...options, ...change })).reason;
+    expect(await getReason({})).toBe('run 1');
+    expect(await getReason({})).toBe('run 1');
+    expect(await getReason({ qemuVersion: '8.0' })).toBe('run 2');
+    expect(await getReason({ facts: { ...facts, bootId: 'next' } })).toBe('run 3');
+    expect(await getReason({ facts: { ...facts, kernelRelease: '6.2' } })).toBe('run 4');
+    // The box's kernel is a better test than the boot sector, so it invalidates the cache.
     const guestKernel = { kernel: join(dataDir, 'vmlinuz'), initrd: join(dataDir, 'initrd.img') };
     for (const file of Object.values(guestKernel)) writeFileSync(file, '');
-    expect(await how({ guestKernel })).toBe('probe 5');
-    expect(await how({ guestKernel })).toBe('probe 5');
+    expect(await getReason({ guestKernel })).toBe('run 5');
+    expect(await getReason({ guestKernel })).toBe('run 5');
     utimesSync(guestKernel.kernel, 0, 0);
-    expect(await how({ guestKernel })).toBe('probe 6');
-    expect(await how({ guestKernel, fresh: true })).toBe('probe 7');
+    expect(await getReason({ guestKernel })).toBe('run 6');
+    expect(await getReason({ guestKernel, fresh: true })).toBe('run 7');
     writeFileSync(join(dataDir, 'doctor', 'kvm.json'), 'no JSON');
-    expect(await how({ guestKernel })).toBe('probe 8');
+    expect(await getReason({ guestKernel })).toBe('run 8');
   });
 
-  test('a processor that libvirt refuses is no KVM, in its own words, and asked for again', async () => {
-    const options = { computer, qemuVersion: '7.2', dataDir };
-    const probe: typeof probeKvm = async () => ({ usable: true, how: 'probe', reason: 'it ran' });
-    const refused = await findKvm({ ...options, run: refuses, probe });
+  test('quotes libvirt when it rejects the CPU model, and does not cache that', async () => {
+    const options = { facts, qemuVersion: '7.2', dataDir };
+    const runGuest: typeof runTestGuest = async () => ({
+      usable: true,
+      method: 'boot-sector',
+      reason: 'it ran',
+    });
+    const refused = await checkKvm({ ...options, run: rejects, runGuest });
     expect(refused).toEqual({
       usable: false,
-      how: 'asked libvirt',
+      method: 'libvirt',
       reason:
-        'libvirt refuses the processor of the lab\'s machines ("Host CPU does not provide required features: svm")',
+        'libvirt rejects the VMs\' CPU model ("Host CPU does not provide required features: svm")',
     });
-    expect(await findKvm({ ...options, run: takes, probe })).toMatchObject({ usable: true });
+    expect(await checkKvm({ ...options, run: accepts, runGuest })).toMatchObject({
+      usable: true,
+    });
   });
 
-  test('without an answer of libvirt the guest decides, and nothing is remembered', async () => {
-    let probes = 0;
-    const probe: typeof probeKvm = async () => {
-      probes += 1;
-      return { usable: true, how: 'probe', reason: 'it ran' };
+  test('relies on the guest if virsh is unavailable, and does not cache the result', async () => {
+    let runs = 0;
+    const runGuest: typeof runTestGuest = async () => {
+      runs += 1;
+      return { usable: true, method: 'boot-sector', reason: 'it ran' };
     };
-    const options = { run: gone, computer, qemuVersion: '7.2', dataDir, probe };
-    expect(await findKvm(options)).toMatchObject({ usable: true });
-    expect(await findKvm(options)).toMatchObject({ usable: true });
-    expect(probes).toBe(2);
+    const options = { run: gone, facts, qemuVersion: '7.2', dataDir, runGuest };
+    expect(await checkKvm(options)).toMatchObject({ usable: true });
+    expect(await checkKvm(options)).toMatchObject({ usable: true });
+    expect(runs).toBe(2);
   });
 
-  test('another hypervisor is not remembered: it may have ended', async () => {
-    const reason = 'another hypervisor is at work ("Device or resource busy")';
-    const busy: typeof probeKvm = async () => ({ usable: false, how: 'probe', reason });
-    const free: typeof probeKvm = async () => ({ usable: true, how: 'probe', reason: 'it ran' });
-    const options = { run: takes, computer, qemuVersion: '7.2', dataDir };
-    expect(await findKvm({ ...options, probe: busy })).toMatchObject({ usable: false });
-    expect(await findKvm({ ...options, probe: free })).toMatchObject({ usable: true });
+  test('does not cache a conflict with another hypervisor', async () => {
+    const conflict = evaluateGuestOutput(
+      'ioctl(KVM_CREATE_VM) failed: 16 Device or resource busy',
+      'kernel',
+    );
+    if (conflict === null) throw new Error('the conflict was not recognised');
+    const busy: typeof runTestGuest = async () => conflict;
+    const free: typeof runTestGuest = async () => ({
+      usable: true,
+      method: 'boot-sector',
+      reason: 'it ran',
+    });
+    const options = { run: accepts, facts, qemuVersion: '7.2', dataDir };
+    expect(await checkKvm({ ...options, runGuest: busy })).toMatchObject({ usable: false });
+    expect(await checkKvm({ ...options, runGuest: free })).toMatchObject({ usable: true });
   });
 
-  test('a data folder that cannot be made costs the memory, not the answer', async () => {
+  test('does not cache a timeout', async () => {
+    const options = { run: accepts, facts, qemuVersion: '7.2', dataDir };
+    const timeout = {
+      usable: false,
+      method: 'kernel',
+      reason: 'slow',
+      transient: 'timeout',
+    } as const;
+    const success = { usable: true, method: 'kernel', reason: 'it ran' } as const;
+    expect(await checkKvm({ ...options, runGuest: async () => timeout })).toEqual(timeout);
+    expect(await checkKvm({ ...options, runGuest: async () => success })).toEqual(success);
+  });
+
+  test('still returns a result if the cache directory cannot be created', async () => {
     const file = join(dataDir, 'file');
     writeFileSync(file, '');
-    const result = { usable: true, how: 'probe', reason: 'it ran' };
+    const result = { usable: true, method: 'boot-sector', reason: 'it ran' } as const;
     expect(
-      await findKvm({
-        run: takes,
-        computer,
+      await checkKvm({
+        run: accepts,
+        facts,
         qemuVersion: '7.2',
         dataDir: join(file, 'below'),
-        probe: async () => result,
+        runGuest: async () => result,
       }),
     ).toEqual(result);
   });

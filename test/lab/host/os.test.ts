@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { readOs } from '../../../src/lab/host/os.ts';
-import { packagesOf, tooOldQemu } from '../../../src/lab/host/packages.ts';
+import { identifyOs } from '../../../src/lab/host/os.ts';
+import { getOutdatedQemuVersion, getPackages } from '../../../src/lab/host/packages.ts';
 import { releases } from './hosts.ts';
 import { readRecording } from './recording.ts';
 
-const bookworm = readRecording('debian-12-bare').computer.osRelease;
-const trixie = readRecording('debian-13-complete').computer.osRelease;
+const bookworm = readRecording('debian-12-bare').facts.osRelease;
+const trixie = readRecording('debian-13-complete').facts.osRelease;
 
 test.each([
   [bookworm, { family: 'debian', version: 12, base: null, installer: 'apt' }],
@@ -32,23 +32,23 @@ test.each([
   [releases.endeavour, { family: 'arch', name: 'EndeavourOS', base: 'Arch Linux' }],
   [releases.nixos, { family: 'other', name: 'NixOS 25.05 (Warbler)', installer: null }],
   [releases.alpine, { family: 'other', name: 'Alpine Linux v3.23' }],
-  // It names Fedora, but has packages of its own.
+  // Amazon Linux lists Fedora in ID_LIKE but has its own packages.
   [releases.amazon, { family: 'other', name: 'Amazon Linux 2023' }],
-  // Of a release that is newer than this halab nothing is guessed.
+  // The version of an unknown code name is not guessed.
   [
     'ID=linuxmint\nID_LIKE="ubuntu debian"\nVERSION_ID="24"\nUBUNTU_CODENAME=zesty2',
     { family: 'ubuntu', version: null, base: 'Ubuntu' },
   ],
   ['', { family: 'other', name: 'linux' }],
-])('%j', (text, expected) => {
-  expect(readOs('linux', text)).toMatchObject(expected);
+])('identifies the os-release %j', (text, expected) => {
+  expect(identifyOs('linux', text)).toMatchObject(expected);
 });
 
 test.each([
   ['darwin', 'macos'],
   ['win32', 'other'],
-])('%s', (platform, family) => {
-  expect(readOs(platform, '')).toMatchObject({ family, installer: null });
+])('identifies the platform %s', (platform, family) => {
+  expect(identifyOs(platform, '')).toMatchObject({ family, installer: null });
 });
 
 test.each([
@@ -60,17 +60,17 @@ test.each([
   [releases.pop, '6.2'],
   [releases.noble, null],
   [releases.fedora, null],
-])('whose QEMU is too old: %j', (text, version) => {
-  expect(tooOldQemu(readOs('linux', text))).toBe(version);
+])('knows whether the packaged QEMU is too old on %j', (text, version) => {
+  expect(getOutdatedQemuVersion(identifyOs('linux', text))).toBe(version);
 });
 
-test('a derivative has the packages of the release that it is made from', () => {
+test('uses the packages of the base release for a derivative', () => {
   const packages = (text: string): readonly string[] =>
-    packagesOf('libvirt-session', readOs('linux', text));
+    getPackages('libvirt-session', identifyOs('linux', text));
   expect(packages(releases.mint)).toEqual(packages(releases.noble));
   expect(packages(releases.lmde)).toEqual(packages(bookworm));
   expect(packages(releases.lmde)).not.toEqual(packages(trixie));
-  expect(packagesOf('vagrant', readOs('linux', releases.lmde))).toEqual(['vagrant']);
-  // Testing has dropped it, and unstable cannot be told from testing.
-  expect(packagesOf('vagrant', readOs('linux', releases.debianTesting))).toEqual([]);
+  expect(getPackages('vagrant', identifyOs('linux', releases.lmde))).toEqual(['vagrant']);
+  // Testing has dropped Vagrant, and unstable has the same os-release as testing.
+  expect(getPackages('vagrant', identifyOs('linux', releases.debianTesting))).toEqual([]);
 });

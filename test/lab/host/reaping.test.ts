@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { orphanTest } from '../../../src/lab/host/needs/reaping.ts';
+import { getOrphanTestCommand } from '../../../src/lab/host/requirements/reaping.ts';
 import { runLocally } from '../../../src/util/local-runner.ts';
 
-/** A process namespace of its own, in which what is run is process 1. */
+/** Runs a command as PID 1 of a new PID namespace. */
 const inNamespace = ['unshare', '--user', '--map-root-user', '--pid', '--fork', '--mount-proc'];
 
 const hasNamespaces = (() => {
@@ -15,29 +15,29 @@ const hasNamespaces = (() => {
   }
 })();
 
-describe.skipIf(!hasNamespaces)('an orphan that has ended', () => {
-  test('stays as a zombie where process 1 does not reap', async () => {
-    // cat(1) knows nothing of children, like the command of a container without an init.
+describe.skipIf(!hasNamespaces)('the orphan test', () => {
+  test('reports a zombie if PID 1 does not reap', async () => {
+    // cat(1) never reaps children, like the command of a container without an init.
     const { stdout } = await runLocally([
       ...inNamespace,
       'bash',
       '-c',
       'exec cat <("$@")',
       'bash',
-      ...orphanTest,
+      ...getOrphanTestCommand(),
     ]);
     expect(stdout).toMatch(/^State:\s+Z \(zombie\)\nPPid:\s+1$/m);
   });
 
-  test('is gone where it does', async () => {
+  test('prints nothing if PID 1 reaps', async () => {
     const { stdout, exitCode } = await runLocally([
       ...inNamespace,
       'sh',
       '-c',
-      // A shell that waits reaps all that it inherits.
+      // A waiting shell reaps every process that it inherits.
       '"$@" & wait',
       'sh',
-      ...orphanTest,
+      ...getOrphanTestCommand(),
     ]);
     expect({ stdout, exitCode }).toEqual({ stdout: '', exitCode: 0 });
   });

@@ -1,39 +1,48 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Computer } from '../../../src/lab/host/computer.ts';
+import type { HostFacts } from '../../../src/lab/host/facts.ts';
 import type { KvmResult } from '../../../src/lab/host/kvm.ts';
+import { getOrphanTestCommand } from '../../../src/lab/host/requirements/reaping.ts';
 import { formatShellCommand } from '../../../src/util/quote.ts';
 import type { CommandResult, Runner } from '../../../src/util/run.ts';
 
-/** What `record.ts` saw on a real computer. */
+/** The facts and command results that `record.ts` captured on a real host. */
 export interface Recording {
-  readonly computer: Computer;
+  readonly facts: HostFacts;
   readonly kvm: KvmResult;
-  /** By command line, see keyOf(). */
-  readonly commands: Readonly<Record<string, Answer>>;
+  /** The results by command line (see `getCommandKey`). */
+  readonly commands: Readonly<Record<string, RecordedResult>>;
 }
 
-export type Answer = Pick<CommandResult, 'exitCode' | 'stdout' | 'stderr' | 'timedOut'>;
+export type RecordedResult = Pick<
+  CommandResult,
+  'exitCode' | 'stdout' | 'stderr' | 'timedOut' | 'notFound'
+>;
 
-/** The command line without the user namespace that root puts around it, so that a recording serves every user. */
-export function keyOf(command: readonly string[]): string {
+/**
+ * Returns the key of a command in a recording. The `unshare` prefix that root needs is removed, so
+ * that one recording works for every user.
+ */
+export function getCommandKey(command: readonly string[]): string {
   const asUser = command[0] === 'unshare' && command[2]?.startsWith('--map-user=') === true;
-  // What apt is asked to simulate differs by system, and a bare one knows none of the packages.
+  // The simulated packages differ between systems, and a bare system knows none of them.
   if (command[0] === 'apt-get' && command[1] === '--simulate') return 'apt-get --simulate';
+  // Keep the script's text out of the recordings, so that editing it does not invalidate them.
+  if (command.join() === getOrphanTestCommand().join()) return 'orphan-test';
   return formatShellCommand(asUser ? command.slice(4) : command);
 }
 
-export const recordedFolder: string = join(import.meta.dirname, 'recorded');
+export const recordedDir: string = join(import.meta.dirname, 'recorded');
 
 export function readRecording(name: string): Recording {
-  return JSON.parse(readFileSync(join(recordedFolder, `${name}.json`), 'utf8')) as Recording;
+  return JSON.parse(readFileSync(join(recordedDir, `${name}.json`), 'utf8')) as Recording;
 }
 
-/** A Runner that answers from a recording. A command that was not recorded is an error of the test. */
-export function recordedRunner(recording: Recording): Runner {
+/** Creates a runner that replays a recording and throws for a command that was not recorded. */
+export function createRecordedRunner(recording: Recording): Runner {
   return async (command) => {
-    const answer = recording.commands[keyOf(command)];
-    if (answer === undefined) throw new Error(`not recorded: ${keyOf(command)}`);
-    return { command, milliseconds: 0, ...answer };
+    const result = recording.commands[getCommandKey(command)];
+    if (result === undefined) throw new Error(`not recorded: ${getCommandKey(command)}`);
+    return { command, durationMs: 0, ...result };
   };
 }

@@ -1,0 +1,169 @@
+import type { CommandResult, Runner } from '../../util/run.ts';
+import { providers } from '../providers/index.ts';
+import { type Arch, getDefaultArch, type ProviderName } from '../providers/names.ts';
+import type { ProviderRequirements } from '../providers/provider.ts';
+import type { HostFacts } from './facts.ts';
+import type { Finding, Fix } from './findings.ts';
+import type { checkKvm, GuestKernel } from './kvm.ts';
+import type { Os } from './os.ts';
+
+/** Describes the lab that the host must be able to run. */
+export interface HostCheckOptions {
+  /** The lab that suggested halab commands refer to. */
+  readonly labName: string;
+  readonly provider: ProviderName;
+  /** The VMs' architecture. Defaults to the provider's choice for this host. */
+  readonly arch?: Arch;
+  /** The directory that stores labs and boxes. */
+  readonly dataDir: string;
+  /** The VAGRANT_HOME that holds the VMs' box. */
+  readonly vagrantHome?: string;
+  readonly machines: 2 | 3;
+  /** The directory for the lab's sockets. */
+  readonly runDir: string;
+  /** Memory per VM in MiB. Defaults to the standard size. */
+  readonly memory?: number;
+  /** True if the VMs already exist, so their number and memory can no longer change. */
+  readonly vmsExist?: boolean;
+  /** True if the box still has to be built. */
+  readonly needsBoxBuild?: boolean;
+  /** The box's kernel, used as the guest in the KVM test. */
+  readonly guestKernel?: GuestKernel;
+  /** Ignores the cached result of the KVM test. */
+  readonly fresh?: boolean;
+  /** Aborts the KVM test, which does not receive the terminal's Ctrl-C. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Sources of host information other than commands. Tests replace them with recordings. */
+export interface HostCheckDeps {
+  readonly readFacts: (options: HostCheckOptions) => HostFacts;
+  readonly checkKvm: typeof checkKvm;
+}
+
+/** Everything that a requirement check may use to inspect the host. */
+export interface HostContext {
+  readonly run: Runner;
+  readonly options: HostCheckOptions;
+  readonly facts: HostFacts;
+  readonly os: Os;
+  readonly deps: HostCheckDeps;
+}
+
+/** Returns what the selected provider requires of the host, such as its hypervisor. */
+export const getProviderRequirements = ({
+  provider,
+}: Pick<HostCheckOptions, 'provider'>): ProviderRequirements => providers[provider].requirements;
+
+/**
+ * Returns the VMs' CPU architecture: `options.arch` if it is set, otherwise the provider's default
+ * for this host.
+ */
+export const getGuestArch = ({ options, facts }: Pick<HostContext, 'options' | 'facts'>): Arch =>
+  options.arch ?? getDefaultArch(options.provider, facts.arch);
+
+/**
+ * Returns true if the host's CPU has the given architecture, so that VMs of that architecture need
+ * no emulation.
+ */
+export const isNativeArch = (facts: Pick<HostFacts, 'arch'>, arch: Arch): boolean =>
+  facts.arch === (arch === 'amd64' ? 'x64' : arch);
+
+/**
+ * Checks one requirement. Returns null if it does not apply to this host or is only reported when
+ * it is not met.
+ */
+export type RequirementCheck = (host: HostContext) => Finding | null | Promise<Finding | null>;
+
+/**
+ * Returns whether a program is installed, judging by the result of an attempt to run it. Returns
+ * false only if the executable was not found. A program that failed or timed out counts as
+ * installed.
+ */
+export const isInstalled = (result: CommandResult): boolean => result.notFound !== true;
+
+/**
+ * Returns the first line of a command's stdout. If stdout is empty, returns the first line of
+ * stderr.
+ */
+export const getFirstLine = (result: CommandResult): string =>
+  (result.stdout.trim() || result.stderr.trim()).split('\n')[0] ?? '';
+
+/**
+ * Returns true if `version` is equal to or newer than `minVersion`. The dot-separated parts are
+ * compared as numbers, and a non-numeric part, such as "dev" in "2.3.8.dev", counts as 0.
+ */
+export function isVersionAtLeast(version: string, minVersion: string): boolean {
+  const parseParts = (text: string): number[] =>
+    text.split('.').map((part) => Number.parseInt(part, 10) || 0);
+  const [actual, minimum] = [parseParts(version), parseParts(minVersion)];
+  for (let index = 0; index < minimum.length; index += 1) {
+    const difference = (actual[index] ?? 0) - (minimum[index] ?? 0);
+    if (difference !== 0) return difference > 0;
+  }
+  return true;
+}
+
+/** The first QEMU version with the "stream" netdev, which connects VMs over Unix sockets. */
+export const MIN_QEMU_VERSION = '7.2';
+
+export const qemuVersionPattern = /^QEMU emulator version (\d[\w.]*)/m;
+
+/** Extracts the version from the output of `qemu-system-* --version`, or returns null. */
+export const parseQemuVersion = ({ stdout }: CommandResult): string | null =>
+  qemuVersionPattern.exec(stdout)?.[1] ?? null;
+
+/**
+ * Evaluates whether a required program is usable, based on the output of its version command, such
+ * as `vagrant --version`. The returned status is "missing" if the program is not installed or
+ * prints no version. The status is "too-old" if the version is below `minVersion`, and "ok"
+ * otherwise.
+ */
+export function evaluateExecutable(spec: {
+  id: string;
+  title: string;
+  result: CommandResult;
+  /** A pattern whose first group captures the version in the command's output. */
+  version: RegExp;
+  minVersion: string | null;
+  install: Fix;
+  /** The fix for a version that is too old. Defaults to `install`. */
+  upgrade?: Fix;
+}): Finding {
+  const { id, title: programName, result, minVersion } = spec;
+  const needed = minVersion === null ? programName : `${programName} ${minVersion} or newer`;
+  if (!isInstalled(result))
+    return {
+      id,
+      title: programName,
+      status: 'missing',
+      found: `${programName} is not installed`,
+      needed,
+      fix: spec.install,
+    };
+  const version = spec.version.exec(`${result.stdout}\n${result.stderr}`)?.[1];
+  if (version === undefined) {
+    // The executable exists but is broken, and its output is the best explanation.
+    return {
+      id,
+      title: programName,
+      status: 'missing',
+      found: `${programName} does not work: ${getFirstLine(result)}`,
+      needed,
+      fix: {
+        explanation: `Run \`${result.command.join(' ')}\` and find out why it fails.`,
+        packages: [],
+        commands: [],
+      },
+    };
+  }
+  const isRecentEnough = minVersion === null || isVersionAtLeast(version, minVersion);
+  return {
+    id,
+    title: programName,
+    status: isRecentEnough ? 'ok' : 'too-old',
+    found: `${programName} ${version}`,
+    needed,
+    fix: isRecentEnough ? null : (spec.upgrade ?? spec.install),
+  };
+}

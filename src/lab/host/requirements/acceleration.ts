@@ -1,0 +1,119 @@
+import type { Runner } from '../../../util/run.ts';
+import { accelerators } from '../../accelerator.ts';
+import type { Arch } from '../../providers/names.ts';
+import type { HostFacts } from '../facts.ts';
+import type { Fix } from '../findings.ts';
+import type { KvmResult } from '../kvm.ts';
+import { formatContainerRun } from '../remedies.ts';
+import {
+  getFirstLine,
+  getGuestArch,
+  isInstalled,
+  isNativeArch,
+  type RequirementCheck,
+} from '../requirement.ts';
+import { createRetryFix } from '../timeouts.ts';
+
+/**
+ * Returns true if halab can test KVM on this host by booting a temporary VM. That test is only
+ * available for x86-64 VMs on an x86-64 Linux host.
+ */
+export const canTestKvm = (facts: Pick<HostFacts, 'platform' | 'arch'>, arch: Arch): boolean =>
+  facts.platform === 'linux' && arch === 'amd64' && isNativeArch(facts, arch);
+
+/**
+ * Returns the accelerator that the VMs can use: "kvm", "hvf" (macOS) or "qemu" (software
+ * emulation).
+ * halab normally tests KVM by booting a temporary VM, but that test only supports x86-64 VMs on
+ * x86-64 Linux. This function covers all other cases. On Linux, it checks access to /dev/kvm. On
+ * macOS, it reads the `kern.hv_support` sysctl (see "Supported hardware" in Apple's Hypervisor
+ * documentation).
+ */
+export async function queryAccelerator(
+  run: Runner,
+  facts: Pick<HostFacts, 'platform' | 'arch' | 'kvm'>,
+  arch: Arch,
+): Promise<keyof typeof accelerators> {
+  if (!isNativeArch(facts, arch)) return 'qemu';
+  if (facts.platform !== 'darwin') return facts.kvm === 'accessible' ? 'kvm' : 'qemu';
+  const { stdout } = await run(['sysctl', '-n', 'kern.hv_support']);
+  return stdout.trim() === '1' ? 'hvf' : 'qemu';
+}
+
+/**
+ * Reports whether the VMs can use hardware acceleration. A lab also works without acceleration, but
+ * more slowly.
+ */
+export const checkAcceleration: RequirementCheck = async ({ run, options, facts, deps }) => {
+  const base = {
+    id: 'acceleration',
+    title: 'Hardware acceleration',
+    needed: 'KVM (optional, for speed)',
+  };
+  const arch = getGuestArch({ options, facts });
+  if (!canTestKvm(facts, arch)) {
+    const accelerator = await queryAccelerator(run, facts, arch);
+    const native = { ...base, needed: 'hardware virtualisation (optional, for speed)', fix: null };
+    return accelerator === 'qemu'
+      ? {
+          ...native,
+          status: 'warning',
+          found: `hardware acceleration is not available for ${arch} VMs. Software emulation works but is several times slower`,
+        }
+      : { ...native, status: 'ok', found: `${accelerators[accelerator].title} is available` };
+  }
+  const version = await run(['qemu-system-x86_64', '--version']);
+  if (!isInstalled(version)) {
+    return {
+      ...base,
+      status: 'warning',
+      found: 'KVM was not tested, because QEMU is not installed',
+      fix: null,
+    };
+  }
+  const kvm = await deps.checkKvm({
+    run,
+    facts,
+    qemuVersion: getFirstLine(version),
+    dataDir: options.dataDir,
+    ...(options.guestKernel === undefined ? {} : { guestKernel: options.guestKernel }),
+    ...(options.fresh === undefined ? {} : { fresh: options.fresh }),
+    signal: options.signal,
+  });
+  if (kvm.usable) return { ...base, status: 'ok', found: kvm.reason, fix: null };
+  if (kvm.transient === 'timeout')
+    return { ...base, status: 'unknown', found: kvm.reason, fix: createRetryFix(options.labName) };
+  return {
+    ...base,
+    status: 'warning',
+    found: `KVM is not usable: ${kvm.reason}. Software emulation works but is 3 to 5 times slower`,
+    fix: createKvmFix(kvm, facts),
+  };
+};
+
+function createKvmFix(kvm: KvmResult, facts: HostFacts): Fix | null {
+  if (kvm.method !== 'none' || facts.arch !== 'x64') return null;
+  const { container, wsl } = facts.environment;
+  if (facts.kvm === 'absent') {
+    // On WSL this is a Windows setting, which the WSL finding explains.
+    if (wsl !== null) return null;
+    if (container !== null)
+      return {
+        explanation: "Pass the host's /dev/kvm into the container, if the host has it.",
+        packages: [],
+        commands: [formatContainerRun(container, '--init', '--device /dev/kvm')],
+      };
+  }
+  return facts.kvm === 'forbidden'
+    ? {
+        explanation: 'Join the kvm group, then log in again.',
+        packages: [],
+        commands: [`sudo usermod --append --groups kvm ${facts.user}`],
+      }
+    : {
+        explanation:
+          'Enable virtualisation (VT-x, AMD-V or SVM) in the firmware settings. If this host is itself a VM, enable nested virtualisation instead. Then load the KVM kernel module.',
+        packages: [],
+        commands: ['sudo modprobe kvm_intel || sudo modprobe kvm_amd'],
+      };
+}

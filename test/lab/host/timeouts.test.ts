@@ -1,0 +1,103 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { checkHost } from '../../../src/lab/host/check-host.ts';
+import { type Finding, needsFix } from '../../../src/lab/host/findings.ts';
+import type { KvmResult } from '../../../src/lab/host/kvm.ts';
+import type { Runner } from '../../../src/util/run.ts';
+import { hosts } from './hosts.ts';
+import { createRecordedRunner, getCommandKey } from './recording.ts';
+
+let dataDir = '';
+beforeEach(() => {
+  dataDir = mkdtempSync(join(tmpdir(), 'halab-timeouts-'));
+});
+afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
+
+/**
+ * Checks a host on which everything is installed. `getDurationMs` says how long each command takes;
+ * a command that takes longer than its limit times out.
+ */
+async function checkSlowHost(
+  getDurationMs: (key: string) => number,
+  { name = 'debian-13', kvm }: { name?: string; kvm?: KvmResult } = {},
+): Promise<Finding[]> {
+  const host = hosts[name];
+  if (host === undefined) throw new Error(`no host ${name}`);
+  const { recording } = host;
+  const replay = createRecordedRunner(recording);
+  const run: Runner = async (command, options) => {
+    const limitMs = options?.timeoutMs ?? 0;
+    return getDurationMs(getCommandKey(command)) <= limitMs
+      ? replay(command, options)
+      : { command, exitCode: null, stdout: '', stderr: '', timedOut: true, durationMs: limitMs };
+  };
+  const options = { provider: 'rootless', needsBoxBuild: true, ...host.options } as const;
+  return checkHost(
+    run,
+    { ...options, labName: 'b', machines: 3, runDir: '/tmp/halab-1/01234567', dataDir },
+    { readFacts: () => recording.facts, checkKvm: async () => kvm ?? recording.kvm },
+  );
+}
+
+const hangs = (hangingKey: string) => (key: string) =>
+  key === hangingKey ? Number.POSITIVE_INFINITY : 0;
+const listProblems = (findings: Finding[]): Finding[] =>
+  findings.filter(({ status }) => status !== 'ok');
+
+test('finds everything on a host where each command takes 90 s', async () => {
+  expect(listProblems(await checkSlowHost(() => 90_000))).toEqual([]);
+});
+
+test('reports a timeout as unknown and suggests checking the same lab again', async () => {
+  expect(listProblems(await checkSlowHost(hangs('vagrant --version')))).toEqual([
+    {
+      id: 'vagrant',
+      title: 'Vagrant',
+      status: 'unknown',
+      found: '`vagrant --version` timed out after 120 s',
+      needed: 'Vagrant 2.3 or newer',
+      fix: {
+        explanation: expect.stringContaining('does not mean that any software is missing'),
+        packages: [],
+        commands: ['halab --lab b doctor'],
+      },
+    },
+  ]);
+});
+
+test.each(['debian-13', 'mac-with-apple-silicon-complete'])(
+  'reports the timeout of any command as unknown, and never as missing, on %s',
+  async (name) => {
+    const keys = new Set<string>();
+    const recordKey = (key: string): number => {
+      keys.add(key);
+      return 0;
+    };
+    await checkSlowHost(recordKey, { name });
+    expect(keys.size).toBeGreaterThan(5);
+    for (const key of keys) {
+      rmSync(join(dataDir, 'doctor'), { recursive: true, force: true });
+      const problems = listProblems(await checkSlowHost(hangs(key), { name }));
+      expect(new Set(problems.map(({ status }) => status)), key).toEqual(new Set(['unknown']));
+      expect(problems.filter(needsFix), key).toEqual([]);
+    }
+  },
+);
+
+test('does not cache a plugin test that timed out', async () => {
+  const hangsOnLoad = hangs('vagrant validate --ignore-provider');
+  for (let attempt = 0; attempt < 2; attempt += 1) {
+    expect(listProblems(await checkSlowHost(hangsOnLoad))).toMatchObject([
+      { id: 'provider-plugin', status: 'unknown' },
+    ]);
+  }
+});
+
+test('reports a KVM test that timed out as unknown', async () => {
+  const kvm = { usable: false, method: 'kernel', reason: 'slow', transient: 'timeout' } as const;
+  expect(listProblems(await checkSlowHost(() => 0, { kvm }))).toMatchObject([
+    { id: 'acceleration', status: 'unknown', found: 'slow' },
+  ]);
+});

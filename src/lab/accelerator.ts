@@ -1,49 +1,53 @@
 /**
- * All that differs between machines that run with the processor's help and machines that are emulated. The other half is the block
- * of that name in vagrant/Vagrantfile, which works without halab; test/lab/accelerator.test.ts holds the two together.
+ * Settings that differ between hardware-accelerated and emulated machines. vagrant/Vagrantfile
+ * repeats them so that it works without halab; test/lab/accelerator.test.ts keeps the two in sync.
  */
 export const accelerators = {
   kvm: {
     title: 'KVM',
     /**
-     * As libvirt knows it, kvm64 is qemu64 without svm (AMD's way to run guests inside a guest). libvirt refuses a
-     * machine whose processor can do what the computer's cannot, and no Intel processor has svm; the rest every x86-64
-     * has. Not qemu64 with svm taken away: vagrant-libvirt strikes a line about svm out when it starts the machine.
+     * In libvirt, kvm64 is qemu64 without svm (AMD's nested virtualisation). libvirt rejects a
+     * guest CPU with features that the host lacks, and no Intel CPU has svm; every x86-64 CPU has
+     * the other features. Disabling svm on qemu64 does not work, because vagrant-libvirt removes
+     * that line when it starts the machine.
      */
-    processor: 'kvm64',
-    /** Seconds in which Vagrant makes a machine, from nothing until it is set up. */
-    makeSeconds: 40,
-    /** The most of a machine's time, in percent, that may go to being watched. */
-    watchPercent: 2,
+    cpuModel: 'kvm64',
+    /** How long Vagrant typically takes to create and provision a machine. */
+    createSeconds: 40,
+    /** The largest share of a machine's time that halab may spend querying the cluster's state. */
+    pollBudgetPercent: 2,
     note: null,
   },
-  /** Hypervisor.framework, for the kind "qemu" on a Mac. */
+  /** Hypervisor.framework, used by the qemu provider on macOS. */
   hvf: {
-    title: "macOS's hypervisor",
-    processor: 'host',
-    makeSeconds: 40,
-    watchPercent: 2,
+    title: 'macOS Hypervisor.framework',
+    cpuModel: 'host',
+    createSeconds: 40,
+    pollBudgetPercent: 2,
     note: null,
   },
   qemu: {
     title: 'software emulation',
-    processor: 'qemu64',
-    makeSeconds: 110,
-    watchPercent: 10,
-    note: 'Without KVM or the like the machines are emulated in software: everything works, some five times slower.',
+    cpuModel: 'qemu64',
+    createSeconds: 110,
+    pollBudgetPercent: 10,
+    note: 'No hardware acceleration (such as KVM) is available, so the machines are emulated. Everything works, but 3 to 5 times slower.',
   },
-} as const satisfies Record<string, AcceleratorFacts>;
+} as const satisfies Record<string, AcceleratorSettings>;
 
-interface AcceleratorFacts {
+interface AcceleratorSettings {
   readonly title: string;
-  /** The model's name, the same for QEMU and for libvirt. */
-  readonly processor: string;
-  readonly makeSeconds: number;
-  readonly watchPercent: number;
-  /** What to say when the machines are made; null: nothing. */
+  /** The CPU model name, which is the same in QEMU and libvirt. */
+  readonly cpuModel: string;
+  readonly createSeconds: number;
+  readonly pollBudgetPercent: number;
+  /** A notice to show during bring-up, or null for none. */
   readonly note: string | null;
 }
 
-/** The processor of the lab's machines as the element `cpu` of libvirt's domain XML, as Vagrant writes it. */
-export const processorForLibvirt = (model: string): string =>
+/**
+ * Returns the `<cpu>` XML element that selects a CPU model in a libvirt domain definition. It has
+ * the same form as the element that Vagrant writes.
+ */
+export const formatLibvirtCpuXml = (model: string): string =>
   `<cpu mode='custom' match='exact'><model fallback='allow'>${model}</model></cpu>\n`;

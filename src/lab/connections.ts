@@ -1,34 +1,45 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Runner } from '../util/run.ts';
 import type { Lab } from './lab.ts';
-import { dropConnection, endConnections, isConnected, openConnection } from './ssh.ts';
+import { closeAllConnections, dropConnection, isConnected, openConnection } from './ssh.ts';
 
-/** The connections to a lab's machines that are kept open between commands. What is lost is opened anew by the next command. */
+/**
+ * Controls the shared SSH connections (ControlMaster) to a lab's machines. The next command reopens
+ * a closed connection.
+ */
 export interface Connections {
-  /** Closes halab's own connection to a machine, and gives the machine the time to end the session of it. */
+  /** Closes halab's connection to a machine and waits for sshd to end the session. */
   drop(machine: string): Promise<void>;
-  /** Closes all connections to a machine that has gone or was changed under them: those of `halab shell` end, too. */
-  end(machine: string): Promise<void>;
-  /** Whether halab's own connection to a machine is open. */
+  /**
+   * Closes all connections to a machine that was stopped or restored, including those of `halab
+   * shell`.
+   */
+  closeAll(machine: string): Promise<void>;
+  /** Returns whether halab's connection to a machine is open. */
   isOpen(machine: string): boolean;
-  /** Begins to open halab's own connection to a machine and does not wait for it. */
+  /** Starts opening halab's connection to a machine in the background. */
   open(machine: string): void;
-  /** Gives machines that are off other ports for ssh where theirs were taken meanwhile: they could not be started. */
-  assurePorts(): Promise<void>;
+  /**
+   * Assigns a new SSH port to each stopped machine whose port another program has taken. The
+   * machine could not start otherwise.
+   */
+  ensureFreePorts(): Promise<void>;
 }
 
-/** Milliseconds that sshd takes to end its sessions, under emulation too. */
-const sessionsEndWithin = 1500;
+/** How long sshd takes to end a session, even under emulation. */
+const SESSION_END_MS = 1500;
 
-/** The connections of the system's ssh. */
-export const sshConnections = (lab: Lab, run: Runner): Connections => ({
+/**
+ * Creates the object that opens, closes and checks the shared SSH connections to a lab's machines.
+ */
+export const createSshConnections = (lab: Lab, run: Runner): Connections => ({
   async drop(machine) {
     await dropConnection(lab, machine, run);
-    await sleep(sessionsEndWithin);
+    await sleep(SESSION_END_MS);
   },
-  end: (machine) => endConnections(lab, machine, run),
+  closeAll: (machine) => closeAllConnections(lab, machine, run),
   isOpen: (machine) => isConnected(lab, machine),
   open: (machine) => openConnection(lab, machine),
-  // It brings a whole library for YAML along, which a check would load for nothing.
-  assurePorts: async () => (await import('./bring-up/ports.ts')).assurePorts(lab, run),
+  // Imported lazily because it loads the YAML library, which `halab check` does not need.
+  ensureFreePorts: async () => (await import('./bring-up/ports.ts')).ensureFreePorts(lab, run),
 });

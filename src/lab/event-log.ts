@@ -2,83 +2,92 @@ import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Emit, WorkEvent } from '../util/events.ts';
 import { appendToLog } from '../util/log-file.ts';
-import { jsonIn } from '../util/read-file.ts';
+import { tryParseJson } from '../util/read-file.ts';
 import { redact } from '../util/redact.ts';
 import { sleepUnlessAborted } from '../util/wait.ts';
 import { getLabDir } from './lab.ts';
 
-// What every halab tells while it works on a lab, in a file that another process can follow: an object of JSON a line.
+// Every halab process appends its progress events to a per-lab NDJSON file, which other processes
+// can follow.
 
-/** Bytes of the file; beyond them it is put aside, and the one that was put aside before goes. */
-const mostBytes = 2_000_000;
+/** The size at which the file is rotated. One previous file is kept. */
+const MAX_LOG_BYTES = 2_000_000;
 
-/** An event as it stands in the file: when it was told (ISO 8601, UTC), and the process that told it. */
+/** A logged event, with its time (ISO 8601, UTC) and the pid of the process that emitted it. */
 export type LoggedEvent = WorkEvent & { readonly at: string; readonly process: number };
 
-/** The file with the events of the lab of that name. */
-export const eventFile = (lab: string): string => join(getLabDir(lab), 'log', 'events.jsonl');
+/**
+ * Returns the path of a lab's event log. halab processes append their progress events to this file,
+ * one JSON object per line.
+ */
+export const getEventLogFile = (labName: string): string =>
+  join(getLabDir(labName), 'log', 'events.jsonl');
 
-/** Appends an event, without secrets, as one line. */
-export function noteEvent(lab: string, event: WorkEvent, now = new Date()): void {
+/** Appends an event to a lab's event log as one line of JSON, with secrets redacted. */
+export function logEvent(labName: string, event: WorkEvent, now = new Date()): void {
   const line = JSON.stringify(
     { at: now.toISOString(), process: process.pid, ...event },
     (_key, value: unknown) => (typeof value === 'string' ? redact(value) : value),
   );
-  appendToLog(eventFile(lab), `${line}\n`, mostBytes);
+  appendToLog(getEventLogFile(labName), `${line}\n`, MAX_LOG_BYTES);
 }
 
-/** Tells on what it is told, and notes it in that lab's file. */
-export const recorded =
-  (lab: string, emit: Emit): Emit =>
+/** Wraps an event handler so that each event is first appended to the lab's event log. */
+export const withEventLog =
+  (labName: string, emit: Emit): Emit =>
   (event) => {
-    noteEvent(lab, event);
+    logEvent(labName, event);
     emit(event);
   };
 
 interface FollowOptions {
-  /** Ends the following. */
+  /** Stops following the file. */
   readonly signal: AbortSignal;
-  /** Milliseconds between two looks at the file. */
-  readonly pause?: number;
+  /** The time between two reads of the file. */
+  readonly intervalMs?: number;
 }
 
 /**
- * The events in such a file, as they come, until the signal aborts: also from a file that is not there yet, and across
- * its being put aside. A line counts once it is whole; what is no event is passed over.
- * @throws what keeps the file from being read, except that it is not there.
+ * Follows an event log like `tail -F` and yields each event, until the signal aborts. The file need
+ * not exist yet and may be rotated. A partly written line is read once it is complete. Invalid
+ * lines are skipped.
+ * @throws Any file system error other than ENOENT.
  */
-export async function* follow(
+export async function* followEvents(
   file: string,
-  { signal, pause = 200 }: FollowOptions,
+  { signal, intervalMs = 200 }: FollowOptions,
 ): AsyncGenerator<LoggedEvent, void, undefined> {
-  let reader = openLines(file);
+  let reader = openLineReader(file);
   try {
     while (!signal.aborted) {
-      // Whether it was put aside is asked first: what was written until then is still read below.
-      const isAside = reader !== null && !reader.isStill(file);
-      for (const line of reader?.lines() ?? []) {
-        const event = parsed(line);
+      // Check for rotation before reading, so that lines written just before it are not lost.
+      const isRotated = reader !== null && !reader.isCurrent(file);
+      for (const line of reader?.readLines() ?? []) {
+        const event = parseEvent(line);
         if (event !== null) yield event;
       }
-      if (isAside) reader?.close();
-      if (reader === null || isAside) reader = openLines(file);
-      await sleepUnlessAborted(pause, signal);
+      if (isRotated) reader?.close();
+      if (reader === null || isRotated) reader = openLineReader(file);
+      await sleepUnlessAborted(intervalMs, signal);
     }
   } finally {
     reader?.close();
   }
 }
 
-interface Lines {
-  /** Whether the path still leads to the file that is read, and that was not cut off. */
-  isStill(file: string): boolean;
-  /** The whole lines that came since the last call. */
-  lines(): Generator<string, void, undefined>;
+interface LineReader {
+  /** Returns whether the path still refers to the open file and the file has not been truncated. */
+  isCurrent(file: string): boolean;
+  /** Yields the complete lines that were written since the last call. */
+  readLines(): Generator<string, void, undefined>;
   close(): void;
 }
 
-/** A file's lines from its start; null when it is not there. */
-function openLines(file: string): Lines | null {
+/**
+ * Opens a file and returns a reader that yields the file's lines from the beginning. Returns null
+ * if the file does not exist.
+ */
+function openLineReader(file: string): LineReader | null {
   let fd: number;
   try {
     fd = openSync(file, 'r');
@@ -87,31 +96,31 @@ function openLines(file: string): Lines | null {
     throw error;
   }
   const { ino, dev } = fstatSync(fd);
-  let at = 0;
-  let half = Buffer.alloc(0);
+  let offset = 0;
+  let pending = Buffer.alloc(0);
   return {
-    isStill(path) {
-      const now = statSync(path, { throwIfNoEntry: false });
-      return now !== undefined && now.ino === ino && now.dev === dev && now.size >= at;
+    isCurrent(path) {
+      const stats = statSync(path, { throwIfNoEntry: false });
+      return stats !== undefined && stats.ino === ino && stats.dev === dev && stats.size >= offset;
     },
-    *lines() {
-      const piece = Buffer.alloc(65_536);
-      for (let count = readSync(fd, piece, 0, piece.length, at); count > 0; ) {
-        at += count;
-        half = Buffer.concat([half, piece.subarray(0, count)]);
-        for (let end = half.indexOf('\n'); end >= 0; end = half.indexOf('\n')) {
-          const line = half.toString('utf8', 0, end);
-          half = half.subarray(end + 1);
+    *readLines() {
+      const chunk = Buffer.alloc(65_536);
+      for (let count = readSync(fd, chunk, 0, chunk.length, offset); count > 0; ) {
+        offset += count;
+        pending = Buffer.concat([pending, chunk.subarray(0, count)]);
+        for (let end = pending.indexOf('\n'); end >= 0; end = pending.indexOf('\n')) {
+          const line = pending.toString('utf8', 0, end);
+          pending = pending.subarray(end + 1);
           yield line;
         }
-        count = readSync(fd, piece, 0, piece.length, at);
+        count = readSync(fd, chunk, 0, chunk.length, offset);
       }
     },
     close: () => closeSync(fd),
   };
 }
 
-function parsed(line: string): LoggedEvent | null {
-  const event = jsonIn(line) as Partial<LoggedEvent> | null | undefined;
+function parseEvent(line: string): LoggedEvent | null {
+  const event = tryParseJson(line) as Partial<LoggedEvent> | null | undefined;
   return typeof event?.type === 'string' ? (event as LoggedEvent) : null;
 }

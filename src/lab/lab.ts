@@ -4,254 +4,321 @@ import { dirname, join } from 'node:path';
 import writeFileAtomic from 'write-file-atomic';
 import * as z from 'zod/mini';
 import { HalabError, usageError } from '../util/errors.ts';
+import { halabCommand } from '../util/halab-command.ts';
 import { makeDir } from '../util/paths.ts';
 import { formatShellCommand } from '../util/quote.ts';
-import { readOrdinaryFile, textIn } from '../util/read-file.ts';
-import { formatOf } from '../util/record-file.ts';
-import { fromFormat1 } from './format-1.ts';
+import { decodeUtf8, readRegularFile } from '../util/read-file.ts';
+import { getFormatVersion } from '../util/state-file.ts';
 import {
   defaultCourse,
   defaultLayout,
   getLabDir,
-  getLabFiles,
+  getLabVariables,
+  getMachines,
   isLabName,
-  labNames,
-  machineMemory,
-  machinesOf,
-  variablesOf,
+  labFiles,
+  listLabNames,
+  machineMemoryMiB,
 } from './layout.ts';
 import type { Machine } from './machine.ts';
-import { archNames, providerNames, usualArch } from './providers/names.ts';
+import { archNames, getDefaultArch, providerNames } from './providers/names.ts';
 import type { LabVariables } from './variables.ts';
 
-export { getLabDir, getLabFiles, isLabName, labExists, labNames } from './layout.ts';
+export { getLabDir, isLabName, labExists, labFiles, listLabNames } from './layout.ts';
 
-const format = 2;
+/** The version of the lab.json format. Increase it with every incompatible change. */
+const STATE_FORMAT = 3;
 
-// The small zod has no words of its own for what is wrong.
+// zod/mini ships without error messages, so load the English ones.
 z.config({ ...z.locales.en(), jitless: true });
 
-const standingSchema = z.object({
+const activeFaultSchema = z.object({
   kind: z.string(),
   machine: z.string(),
   since: z.iso.datetime(),
-  /** When it ends by itself; null: never. */
+  /** When the fault expires, or null if it stays until it is reverted. */
   until: z.nullable(z.iso.datetime()),
-  /** Units of the cluster that ran on the machine before. */
+  /** The cluster's systemd units that were active on the machine before the fault. */
   units: z.array(z.string()),
-  /** The same for each machine on which any ran: fencing may reboot others too. */
-  ran: z.optional(z.record(z.string(), z.array(z.string()))),
-  /** What it was told, by the parameter's name. */
+  /**
+   * The active cluster units of every machine that had any. Fencing may reboot other machines too.
+   */
+  unitsByMachine: z.optional(z.record(z.string(), z.array(z.string()))),
+  /** The fault's parameters, by name. */
   parameters: z.record(z.string(), z.string()),
-  /** The process on this computer that ends it in time; null where the machine does that itself. */
+  /**
+   * The pid of the host process that reverts the fault on expiry, or null if the machine reverts
+   * the fault itself.
+   */
   timer: z.nullable(z.int()),
-  /** When that started, as in a ProcessMark; null: not known, so no process is taken for it. */
+  /**
+   * The start time of the timer process, which guards against pid reuse. If it is null, no process
+   * is treated as the timer.
+   */
   timerStarted: z.nullable(z.string()),
-  /** The drill that made it, which undoes it as well; null: the learner did, and does. */
+  /** The drill that injected the fault and will revert it, or null if the learner injected it. */
   drill: z.nullable(z.string()),
-  /** What the drill has to do besides once it is undone; see Drill. */
-  mend: z.optional(z.array(z.object({ on: z.array(z.string()), run: z.string() }))),
+  /** Commands that the drill runs after it has reverted the fault. */
+  repair: z.optional(z.array(z.object({ on: z.array(z.string()), run: z.string() }))),
 });
 
-const currentSchema = z.object({
-  format: z.literal(format),
+const labStateSchema = z.object({
+  format: z.literal(STATE_FORMAT),
   name: z.string(),
-  /** Where it was written; "": by a halab that did not note it. Elsewhere, the lab was moved or copied. */
-  folder: z._default(z.string(), ''),
+  /**
+   * The directory in which this state was written. If the file is now elsewhere, the lab was moved
+   * or copied.
+   */
+  dir: z.string(),
   createdAt: z.iso.datetime(),
-  /** The course that is learned in it: its progress and its checkpoints are that one's. */
-  course: z._default(z.string(), defaultCourse),
+  /** The lab's course. The progress and the checkpoints belong to this course. */
+  course: z.string(),
   provider: z.enum(providerNames),
-  /** The machines' processor. */
-  arch: z._default(z.enum(archNames), 'amd64'),
+  /** The CPU architecture of the machines. */
+  arch: z.enum(archNames),
   machineCount: z.union([z.literal(2), z.literal(3)]),
-  /** First three numbers of the cluster network. */
+  /** The first three octets of the cluster network. */
   network: z.string().check(z.regex(/^\d+\.\d+\.\d+$/)),
+  /** Memory per machine, in MiB. */
   memory: z.int().check(z.positive()),
   cpus: z.int().check(z.positive()),
   accelerator: z.enum(['kvm', 'hvf', 'qemu']),
-  /** The release of QEMU, such as "7.2", whose hardware the machines have where no libvirt keeps that; "": its newest. */
-  hardware: z._default(z.string().check(z.regex(/^(\d+\.\d+)?$/)), ''),
+  /**
+   * The QEMU version, such as "7.2", that pins the machine type when there is no libvirt to do so.
+   * An empty string selects the newest machine type.
+   */
+  qemuVersion: z.string().check(z.regex(/^(\d+\.\d+)?$/)),
   box: z.string(),
-  /** Loopback ports for ssh, by machine; none where Vagrant chooses them. */
+  /** Loopback ports for SSH, by machine name. Empty if Vagrant chooses the ports. */
   ports: z.record(z.string(), z.int()),
-  /** The bring-up came to its end at least once. */
+  /** Whether a bring-up has finished at least once. */
   complete: z.boolean(),
-  /** What is broken: by `halab fault`, or by a drill. Noted before it is broken, forgotten when it is undone. */
-  standing: z._default(z.array(standingSchema), []),
-  /** A checkpoint that is being saved or restored: an interrupted one is finished by the next command. */
-  checkpointing: z._default(
-    z.nullable(z.object({ doing: z.enum(['saving', 'restoring']), name: z.string() })),
-    null,
+  /**
+   * Faults injected by `halab fault` or by a drill. A fault is saved here before it is injected and
+   * removed after it is reverted.
+   */
+  activeFaults: z.array(activeFaultSchema),
+  /** The checkpoint operation in progress. If it is interrupted, the next command finishes it. */
+  pendingCheckpoint: z.nullable(
+    z.object({ operation: z.enum(['saving', 'restoring']), name: z.string() }),
   ),
 });
 
-const recordSchema = z.pipe(z.transform(fromFormat1), currentSchema);
+/** Returns whether parsed JSON is a valid lab state in the current format. */
+const isLabState = (data: unknown): boolean => labStateSchema.safeParse(data).success;
 
-/** Whether a value is a record of a lab that this halab, or a newer one, has written. */
-export const isRecord = (data: unknown): boolean =>
-  recordSchema.safeParse(data).success || formatOf(data) > format;
+/**
+ * Returns true if the parsed content of lab.json has a format version that this halab version
+ * cannot read.
+ */
+function hasOtherFormat(data: unknown): boolean {
+  const format = getFormatVersion(data);
+  return format > 0 && format !== STATE_FORMAT;
+}
 
-/** What halab remembers of a lab (lab.json). */
-export type LabState = z.infer<typeof recordSchema>;
-export type StandingFault = LabState['standing'][number];
+/** The persistent state of a lab (lab.json). */
+export type LabState = z.infer<typeof labStateSchema>;
+export type ActiveFault = LabState['activeFaults'][number];
 
-/** A lab: its record and the places that belong to it. */
+/** A lab: its saved state, its directories and its machines. */
 export interface Lab {
-  readonly record: LabState;
-  readonly folder: string;
-  /** Short-lived sockets. Not in `folder`: a socket's path may have 107 bytes (unix(7)). */
-  readonly runFolder: string;
+  readonly state: LabState;
+  readonly dir: string;
+  /**
+   * The directory for sockets. It is outside `dir` because a socket path is limited to 107 bytes
+   * (unix(7)).
+   */
+  readonly runDir: string;
   readonly machines: readonly Machine[];
   readonly variables: LabVariables;
 }
 
-/** @throws HalabError (exit 2) when the name cannot be a folder's and a host's. */
-export function assertLabName(name: string): void {
+/**
+ * Checks that a lab name is usable as a directory name and as a host name.
+ * @throws HalabError (exit 2) if the name is invalid.
+ */
+export function assertValidLabName(name: string): void {
   if (!isLabName(name)) {
     throw usageError(
-      `"${name}" cannot be a lab's name.`,
-      'Use up to 31 small letters, digits and hyphens, with a letter first.',
+      `"${name}" is not a valid lab name.`,
+      'Use a lab name of up to 31 lowercase letters, digits and hyphens, starting with a letter.',
     );
   }
 }
 
-/** @throws HalabError (exit 2) when the lab has no machine of that name. */
-export function assertMachine({ machines }: Lab, machine: string): void {
+/**
+ * Checks that the lab has a machine with the given name.
+ * @throws HalabError (exit 2) if there is no such machine. The error lists the lab's machines.
+ */
+export function assertMachineExists({ machines }: Lab, machine: string): void {
   if (machines.some(({ name }) => name === machine)) return;
   throw usageError(
     `There is no machine "${machine}" in this lab.`,
-    `Its machines: ${machines.map(({ name }) => name).join(', ')}.`,
+    `Use one of these machine names: ${machines.map(({ name }) => name).join(', ')}.`,
   );
 }
 
-function labFrom(record: LabState): Lab {
-  const folder = getLabDir(record.name);
-  const id = createHash('sha256').update(folder).digest('hex').slice(0, 8);
+function createLabFromState(state: LabState): Lab {
+  const dir = getLabDir(state.name);
+  const id = createHash('sha256').update(dir).digest('hex').slice(0, 8);
   return {
-    record,
-    folder,
-    // Not $XDG_RUNTIME_DIR: it differs between a desktop, ssh and cron, and the machines'
-    // definitions hold this path.
-    runFolder: `/tmp/halab-${process.getuid?.() ?? 0}/${id}`,
-    machines: machinesOf(record),
-    variables: variablesOf(record),
+    state,
+    dir,
+    // $XDG_RUNTIME_DIR is unsuitable: it differs between desktop, SSH and cron sessions, and this
+    // path is stored in the machine definitions.
+    runDir: `/tmp/halab-${process.getuid?.() ?? 0}/${id}`,
+    machines: getMachines(state),
+    variables: getLabVariables(state),
   };
 }
 
-/** Defaults of a lab's record; lessons can be read with it before any lab exists. */
-export function newRecord(name: string, choices: Partial<LabState> = {}): LabState {
+/** Returns the state of a new lab, with defaults for every field that `overrides` omits. */
+export function createLabState(name: string, overrides: Partial<LabState> = {}): LabState {
   return {
-    format,
+    format: STATE_FORMAT,
     name,
-    folder: getLabDir(name),
+    dir: getLabDir(name),
     createdAt: new Date().toISOString(),
     course: defaultCourse,
     provider: providerNames[0],
-    arch: usualArch(choices.provider ?? providerNames[0]),
+    arch: getDefaultArch(overrides.provider ?? providerNames[0]),
     ...defaultLayout,
-    memory: machineMemory.usual,
+    memory: machineMemoryMiB.default,
     cpus: 1,
     accelerator: 'qemu',
-    hardware: '',
+    qemuVersion: '',
     box: '',
     ports: {},
     complete: false,
-    standing: [],
-    checkpointing: null,
-    ...choices,
+    activeFaults: [],
+    pendingCheckpoint: null,
+    ...overrides,
   };
 }
 
-/** A lab that is not written anywhere: for reading lessons before there is one. */
-export const createStubLab = (name: string, choices: Partial<LabState> = {}): Lab =>
-  labFrom(newRecord(name, choices));
+/**
+ * Creates a `Lab` object without writing files or creating VMs. halab uses such an object, for
+ * example, to load lessons before the user has created a lab.
+ */
+export const createStubLab = (name: string, overrides: Partial<LabState> = {}): Lab =>
+  createLabFromState(createLabState(name, overrides));
 
 /**
- * Reads a lab.
- * @throws HalabError when there is none of that name (exit 2), or when its record cannot be read (exit 3).
+ * Reads and validates a lab's lab.json.
+ * @throws HalabError if the lab does not exist (exit 2), or if its state file is invalid, has
+ * another format or belongs to another lab (exit 3).
  */
 export function readLab(name: string): Lab {
-  assertLabName(name);
+  assertValidLabName(name);
   const file = join(getLabDir(name), 'lab.json');
   if (!existsSync(file)) {
-    throw usageError(`There is no lab named "${name}" yet.`, 'Make it: halab up');
+    throw usageError(
+      `There is no lab named "${name}" yet.`,
+      `Create the lab: ${halabCommand(name, 'up')}`,
+    );
   }
   let data: unknown;
   try {
-    data = JSON.parse(textIn(readOrdinaryFile(file)));
+    data = JSON.parse(decodeUtf8(readRegularFile(file)));
   } catch (cause) {
-    throw unreadable(file, name, cause);
+    throw createUnreadableStateError(file, name, cause);
   }
-  const found = formatOf(data);
-  if (found > format) {
-    throw new HalabError(`The lab "${name}" was made by a newer halab.`, {
-      reason: `${file} has format ${found}; this halab knows formats up to ${format}.`,
-      next: 'Use that newer halab.',
-    });
-  }
-  const record = recordSchema.safeParse(data);
-  if (!record.success) throw unreadable(file, name, z.prettifyError(record.error));
-  assertOwn(name, record.data);
-  return labFrom(record.data);
+  if (hasOtherFormat(data)) throw createFormatError(file, name, getFormatVersion(data));
+  const state = labStateSchema.safeParse(data);
+  if (!state.success) throw createUnreadableStateError(file, name, z.prettifyError(state.error));
+  assertNotCopied(name, state.data);
+  return createLabFromState(state.data);
 }
 
 /**
- * Refuses what another lab has written: a lab's folder that was copied or renamed by hand. What it holds leads to the
- * other lab's machines and disks, and whatever is done to it would be done to those.
- * @throws HalabError (exit 3)
+ * Throws if a lab directory was copied or renamed by hand. The files in such a directory still
+ * point to the original lab's machines and disks, so every operation would affect the original lab.
+ * @param stored The lab name and directory that are stored in the lab's files.
+ * @throws HalabError (exit 3) if the files belong to another lab.
  */
-export function assertOwn(name: string, written: { name: string; folder: string }): void {
-  const folder = getLabDir(name);
-  const renamed = written.name !== name;
-  const source = renamed ? join(dirname(folder), written.name) : written.folder;
-  const isThere = existsSync(join(source, 'lab.json'));
-  // A lab that was moved, or that is reached by another path now, is no copy.
-  const copied = written.folder !== '' && isThere && realpathSync(source) !== realpathSync(folder);
-  if (!renamed && !copied) return;
-  throw new HalabError(`What is in the folder of the lab "${name}" belongs to another lab.`, {
-    reason: `${folder} holds what halab has written for ${source}. The machines of that lab would be taken for this one's, so nothing was done.`,
-    next: isThere
-      ? `Remove the copy: ${formatShellCommand(['rm', '-r', folder])}. For a lab beside the first: halab --lab NAME up`
-      : `Give the folder its name again: ${formatShellCommand(['mv', folder, source])}`,
+export function assertNotCopied(name: string, stored: { name: string; dir?: string }): void {
+  const dir = getLabDir(name);
+  const isRenamed = stored.name !== name;
+  const source = isRenamed ? join(dirname(dir), stored.name) : (stored.dir ?? dir);
+  const sourceExists = existsSync(join(source, 'lab.json'));
+  // A lab that was moved, or is now reached through another path, is not a copy.
+  const isCopied = sourceExists && realpathSync(source) !== realpathSync(dir);
+  if (!isRenamed && !isCopied) return;
+  throw new HalabError(`The directory of lab "${name}" contains the files of another lab.`, {
+    reason: `The files in ${dir} belong to the original lab in ${source}. halab stopped, because continuing would change the original lab's machines.`,
+    next: sourceExists
+      ? `Remove the copied lab directory: ${formatShellCommand(['rm', '-r', dir])}. To create a second lab, run: ${halabCommand('NAME', 'up')}`
+      : `Restore the directory's original name: ${formatShellCommand(['mv', dir, source])}`,
   });
 }
 
-function unreadable(file: string, name: string, cause: unknown): HalabError {
-  return new HalabError(`The record of the lab "${name}" cannot be read.`, {
+function createFormatError(file: string, name: string, format: number): HalabError {
+  const isNewer = format > STATE_FORMAT;
+  const destroyCommand = halabCommand(name, 'destroy');
+  const upCommand = halabCommand(name, 'up');
+  return new HalabError(
+    isNewer
+      ? `The lab "${name}" was created by a newer halab version.`
+      : `The lab "${name}" was created by an older halab version.`,
+    {
+      reason: `${file} uses format version ${format}, but this halab version reads only format version ${STATE_FORMAT}.`,
+      next: isNewer
+        ? `Use the newer halab version, or recreate this lab (this deletes its progress): ${destroyCommand}, then ${upCommand}`
+        : `Recreate this lab (this deletes its progress): ${destroyCommand}, then ${upCommand}`,
+    },
+  );
+}
+
+function createUnreadableStateError(file: string, name: string, cause: unknown): HalabError {
+  return new HalabError(`Cannot read the state file of lab "${name}".`, {
     reason: `${file}: ${cause instanceof Error ? cause.message : String(cause)}`,
-    next: `Mend the file, or remove the lab and start anew: halab destroy --lab ${name}`,
+    next: `Fix the state file, or remove the lab and start again: ${halabCommand(name, 'destroy')}`,
     cause,
   });
 }
 
-/** Writes a lab's record (atomically) and returns the lab with it. */
-export function writeLab(record: LabState): Lab {
-  const lab = labFrom({ ...record, folder: getLabDir(record.name) });
-  makeDir(getLabFiles.logs(lab));
-  writeFileAtomic.sync(getLabFiles.record(lab), `${JSON.stringify(lab.record, null, 2)}\n`);
+/** Writes lab.json atomically and returns the lab with the new state. */
+export function writeLab(state: LabState): Lab {
+  const lab = createLabFromState({ ...state, dir: getLabDir(state.name) });
+  makeDir(labFiles.logs(lab));
+  writeFileAtomic.sync(labFiles.state(lab), `${JSON.stringify(lab.state, null, 2)}\n`);
   return lab;
 }
 
-/** Changes a lab's record as it is on disk now. */
-export const changeLab = ({ record }: Lab, part: Partial<LabState>): Lab =>
-  writeLab({ ...readLab(record.name).record, ...part });
+/**
+ * Rereads a lab's state from disk, applies `changes` and saves the result. Returns the updated lab.
+ * The state is reread because the copy in memory may be out of date.
+ */
+export const updateLab = ({ state }: Lab, changes: Partial<LabState>): Lab =>
+  writeLab({ ...readLab(state.name).state, ...changes });
 
-/** What a file of a lab holds, or undefined when it is not in its format. */
-export function contentOf(file: string, read: (text: string) => unknown): unknown {
+/**
+ * Reads and parses a file. Returns undefined if the file is missing or cannot be parsed.
+ * @throws The file system error if the file exists but cannot be read.
+ */
+export function parseFileIfValid(file: string, parse: (text: string) => unknown): unknown {
   if (!existsSync(file)) return undefined;
   try {
-    return read(textIn(readOrdinaryFile(file)));
+    return parse(decodeUtf8(readRegularFile(file)));
   } catch (error) {
-    // A file that may not be read says nothing of what is in it.
+    // An I/O error does not mean that the content is corrupt.
     if ((error as NodeJS.ErrnoException).syscall !== undefined) throw error;
     return undefined;
   }
 }
 
-/** Names of the labs whose record is there and is none. */
-export const brokenLabs = (): string[] =>
-  labNames().filter((name) => {
+/** Returns true if a lab's state file (lab.json) exists, is valid and uses the current format. */
+export const hasValidState = (name: string): boolean =>
+  isLabState(parseFileIfValid(join(getLabDir(name), 'lab.json'), JSON.parse));
+
+/**
+ * Returns the names of the labs whose lab.json is corrupt. A file that uses the format of another
+ * halab version does not count as corrupt.
+ */
+export const listCorruptLabs = (): string[] =>
+  listLabNames().filter((name) => {
     const file = join(getLabDir(name), 'lab.json');
-    return existsSync(file) && !isRecord(contentOf(file, JSON.parse));
+    if (!existsSync(file)) return false;
+    const data = parseFileIfValid(file, JSON.parse);
+    return !isLabState(data) && !hasOtherFormat(data);
   });

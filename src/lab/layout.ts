@@ -4,55 +4,56 @@ import { getLabsDir } from '../util/paths.ts';
 import type { Machine } from './machine.ts';
 import type { LabVariables } from './variables.ts';
 
-// Where a lab's files lie, and what its machines are called. Apart from the lab's record, because the shells' completion
-// needs it at each Tab, and to load what a record is judged by takes longer than all the rest.
+// File paths and machine names of a lab. They are separate from lab.ts because shell completion
+// needs them on every Tab, and loading the state schema would take longer than the rest of the
+// completion.
 
-/** What of a lab's record its machines follow from. */
+/** The part of the lab state that determines the machines and their addresses. */
 export interface LabLayout {
   readonly machineCount: 2 | 3;
-  /** First three numbers of the cluster network. */
+  /** The first three octets of the cluster network. */
   readonly network: string;
 }
 
-/** As a lab is laid out unless somebody chooses. */
+/** The layout of a lab that is created without options. */
 export const defaultLayout: LabLayout = { machineCount: 3, network: '192.168.56' };
 
-/** MiB of each machine: unless somebody chooses, and for a computer that has little. */
-export const machineMemory = { usual: 768, small: 512 } as const;
+/** Memory per machine in MiB: the default, and the amount for hosts with little RAM. */
+export const machineMemoryMiB = { default: 768, small: 512 } as const;
 
-/** Where `halab box serve` listens unless somebody chooses. */
-export const boxPort = 8613;
+/** The default port of `halab box serve`. */
+export const defaultBoxPort = 8613;
 
-/** The course of a lab unless somebody chooses another; the only one that there was when labs did not note theirs. */
+/** The course of a lab that is created without `--course`. */
 export const defaultCourse = 'pacemaker';
 
-interface InFolder {
-  readonly folder: string;
+interface HasDir {
+  readonly dir: string;
 }
 
 export const getLabDir = (name: string): string => join(getLabsDir(), name);
 
-/** The lab's files, by what they hold. */
-export const getLabFiles = {
-  record: (lab: InFolder) => join(lab.folder, 'lab.json'),
-  vagrantConfig: (lab: InFolder) => join(lab.folder, 'lab.yaml'),
-  vagrantState: (lab: InFolder) => join(lab.folder, 'vagrant'),
-  checkpoints: (lab: InFolder) => join(lab.folder, 'checkpoints.json'),
-  progress: (lab: InFolder) => join(lab.folder, 'progress.json'),
-  key: (lab: InFolder) => join(lab.folder, 'ssh-key'),
-  knownHosts: (lab: InFolder) => join(lab.folder, 'known-hosts'),
-  sshConfig: (lab: InFolder) => join(lab.folder, 'ssh-config'),
-  /** What Vagrant said, and what the machines' consoles show. */
-  logs: (lab: InFolder) => join(lab.folder, 'log'),
+/** Functions that return the paths of a lab's files. */
+export const labFiles = {
+  state: (lab: HasDir) => join(lab.dir, 'lab.json'),
+  vagrantConfig: (lab: HasDir) => join(lab.dir, 'lab.yaml'),
+  vagrantState: (lab: HasDir) => join(lab.dir, 'vagrant'),
+  checkpoints: (lab: HasDir) => join(lab.dir, 'checkpoints.json'),
+  progress: (lab: HasDir) => join(lab.dir, 'progress.json'),
+  key: (lab: HasDir) => join(lab.dir, 'ssh-key'),
+  knownHosts: (lab: HasDir) => join(lab.dir, 'known-hosts'),
+  sshConfig: (lab: HasDir) => join(lab.dir, 'ssh-config'),
+  /** The directory for logs, including Vagrant's output and the machines' serial consoles. */
+  logs: (lab: HasDir) => join(lab.dir, 'log'),
 } as const;
 
-/** Whether the name can be a folder's and a host's. */
+/** Returns whether a lab name is usable as a directory name and as a host name. */
 export const isLabName = (name: string): boolean => /^[a-z][a-z0-9-]{0,30}$/.test(name);
 
 export const labExists = (name: string): boolean => existsSync(join(getLabDir(name), 'lab.json'));
 
-/** Names of all labs, readable or not. */
-export function labNames(): string[] {
+/** Returns the sorted names of all lab directories, including labs whose state is unreadable. */
+export function listLabNames(): string[] {
   if (!existsSync(getLabsDir())) return [];
   return readdirSync(getLabsDir(), { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
@@ -60,8 +61,8 @@ export function labNames(): string[] {
     .sort();
 }
 
-/** The machines of a lab. */
-export function machinesOf({ network, machineCount }: LabLayout): Machine[] {
+/** Returns node1 and node2, plus the storage machine if the lab has three machines. */
+export function getMachines({ network, machineCount }: LabLayout): Machine[] {
   const all = [
     { name: 'node1', role: 'node', ip: `${network}.11` },
     { name: 'node2', role: 'node', ip: `${network}.12` },
@@ -70,8 +71,11 @@ export function machinesOf({ network, machineCount }: LabLayout): Machine[] {
   return all.slice(0, machineCount);
 }
 
-/** What lessons may name of a lab. */
-export function variablesOf({ network, machineCount }: LabLayout): LabVariables {
+/**
+ * Returns the values of the template variables that lessons can use, such as `{{vip}}` (the virtual
+ * IP address).
+ */
+export function getLabVariables({ network, machineCount }: LabLayout): LabVariables {
   return {
     vip: `${network}.100`,
     vip2: `${network}.101`,

@@ -1,32 +1,42 @@
-/** A machine of a lab, as every part of halab names it. */
+/** A virtual machine of a lab. */
 export interface Machine {
-  /** "node1", "node2", "storage": the name in Vagrant, the host name, and what learners type. */
+  /** "node1", "node2" or "storage". It is both the Vagrant machine name and the host name. */
   readonly name: string;
-  /** node: member of the cluster; storage: the third machine. */
+  /** A `node` is a cluster member; `storage` is the optional third machine. */
   readonly role: 'node' | 'storage';
-  /** Its address on the cluster network (its physical address, in the lessons' words). */
+  /**
+   * The machine's fixed address on the cluster network. The lessons call it the physical address.
+   */
   readonly ip: string;
 }
 
-/** What halab can ask of a machine over ssh. */
+/** Runs scripts on the machines of a lab. */
 export interface Shell {
-  /** Runs a script with bash as root on the machine; the script goes through standard input, so secrets in it show in no process list. */
+  /**
+   * Runs a bash script as root. The script is sent on standard input, so secrets in it never appear
+   * in a process list.
+   */
   runAsRoot(machine: string, script: string, options?: ShellOptions): Promise<ShellResult>;
 }
 
 export interface ShellOptions {
-  readonly timeout?: number;
-  /** Told of each line as it comes, for a script that goes on until it is ended: there is no time limit, and no output in the end. */
+  readonly timeoutMs?: number;
+  /**
+   * Receives each output line of a long-running script. With this option there is no timeout, and
+   * the result contains no output.
+   */
   readonly onLine?: (line: string) => void;
-  /** Ends the waiting. The script ends when it writes the next time. */
+  /** Stops waiting for the script. The script exits the next time it writes output. */
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface ShellResult {
-  /** false: the machine could not be reached (or stopped answering); `stderr` says why. */
+  /** False if the machine was unreachable or stopped responding. `stderr` then gives the reason. */
   readonly reached: boolean;
+  /** True if the machine was unreachable because sshd rejected the lab's key. */
+  readonly isKeyRejected?: boolean;
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;
-  readonly milliseconds: number;
+  readonly durationMs: number;
 }

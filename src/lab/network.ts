@@ -1,42 +1,48 @@
 import { usageError } from '../util/errors.ts';
-import { labNames, readLab } from './lab.ts';
-import { kinds } from './providers/index.ts';
+import { halabCommand } from '../util/halab-command.ts';
+import { listLabNames, readLab } from './lab.ts';
+import { providers } from './providers/index.ts';
 import type { ProviderName } from './providers/names.ts';
 
 /**
- * What VirtualBox lets host-only networks have unless it is told otherwise: 192.168.56.0/21 (its manual, "Host-Only
- * Networking").
+ * The /24 networks in 192.168.56.0/21, the range that VirtualBox allows for host-only networks by
+ * default (VirtualBox manual, "Host-Only Networking").
  */
 const prefixes = [56, 57, 58, 59, 60, 61, 62, 63].map((third) => `192.168.${third}`);
 
 /**
- * The first three numbers of a lab's cluster network. Where it is a switch of the lab's own, all have the same;
- * elsewhere the computer knows it, and each lab has another.
- * @throws HalabError (exit 2) when all are taken.
+ * Chooses the /24 subnet for a new lab and returns its first three octets, such as "192.168.56".
+ * Some providers isolate each lab on its own virtual switch, so all their labs can use the same
+ * subnet. With the other providers, the subnet is visible on the host, so the new lab gets a subnet
+ * that no other lab uses.
+ * @throws HalabError (exit 2) if all subnets are in use.
  */
-export function networkFor(name: string, provider: ProviderName): string {
+export function chooseNetwork(name: string, provider: ProviderName): string {
   const [first = ''] = prefixes;
-  if (kinds[provider].ownNetwork) return first;
+  if (providers[provider].hasPrivateNetwork) return first;
   const taken = new Set(
-    labNames()
+    listLabNames()
       .filter((other) => other !== name)
-      .flatMap((other) => takenBy(other)),
+      .flatMap((other) => getHostNetworks(other)),
   );
   const free = prefixes.find((prefix) => !taken.has(prefix));
   if (free !== undefined) return free;
   throw usageError(
-    `There is no network left for another lab: ${prefixes.length} labs have one each.`,
-    'Remove one: halab --lab NAME destroy',
+    `Cannot create another lab: existing labs use all ${prefixes.length} available subnets.`,
+    `Remove a lab that you no longer need: ${halabCommand('NAME', 'destroy')}`,
   );
 }
 
-/** The network that a lab has on this computer: none where it is a switch of its own, nor where the record cannot be read. */
-function takenBy(name: string): string[] {
+/**
+ * Returns the subnets that a lab occupies on the host, such as ["192.168.56"]. The list is empty if
+ * the lab is isolated on its own virtual switch, or if its state file is unreadable.
+ */
+function getHostNetworks(name: string): string[] {
   try {
-    const { provider, network } = readLab(name).record;
-    return kinds[provider].ownNetwork ? [] : [network];
+    const { provider, network } = readLab(name).state;
+    return providers[provider].hasPrivateNetwork ? [] : [network];
   } catch {
-    // A lab without a readable record can only be removed.
+    // A lab with unreadable state can only be destroyed.
     return [];
   }
 }

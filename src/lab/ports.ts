@@ -1,28 +1,33 @@
 import { createServer } from 'node:net';
 import type { SshAddresses } from './ssh.ts';
 
-/** Ports of the loopback address that nothing listens on just now, as many as asked for, all different. */
-export async function freePorts(count: number): Promise<number[]> {
-  // All stay open until the last is found, or the kernel might give one twice.
+/** Returns `count` distinct loopback ports that are currently free. */
+export async function findFreePorts(count: number): Promise<number[]> {
+  // Keep all ports open until the last one is assigned, or the kernel might assign one twice.
   const servers = await Promise.all(Array.from({ length: count }, () => listen(0)));
   const ports = servers.map((server) => {
     const address = server.address();
     if (address === null || typeof address === 'string')
-      throw new Error('a listening server without a port');
+      throw new Error(
+        'Internal error: halab opened a temporary server to find a free TCP port, but the server did not report its port number.',
+      );
     return address.port;
   });
   await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
   return ports;
 }
 
-/** Where ssh finds machines that have these ports of the loopback address. */
-export const onLoopback = (ports: Readonly<Record<string, number>>): SshAddresses =>
+/**
+ * Returns the SSH address of each machine, given each machine's port. For example, `{ node1: 2222
+ * }` becomes `{ node1: { host: '127.0.0.1', port: 2222 } }`.
+ */
+export const toLoopbackAddresses = (ports: Readonly<Record<string, number>>): SshAddresses =>
   Object.fromEntries(
     Object.entries(ports).map(([name, port]) => [name, { host: '127.0.0.1', port }]),
   );
 
-/** Whether nothing listens on that port of the loopback address. */
-export async function isFree(port: number): Promise<boolean> {
+/** Returns whether a loopback port can be bound. */
+export async function isPortFree(port: number): Promise<boolean> {
   try {
     const server = await listen(port);
     await new Promise((resolve) => server.close(resolve));

@@ -1,203 +1,246 @@
 import { spawn } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeRunFolder } from '../util/own-folder.ts';
-import { textOf } from '../util/read-file.ts';
+import { makeRunDir } from '../util/private-dir.ts';
+import { tryReadText } from '../util/read-file.ts';
 import type { CommandResult, Runner } from '../util/run.ts';
-import { logged } from './command-log.ts';
-import { type SshAddress, untilGreeted } from './greeting.ts';
-import { getLabFiles, type Lab } from './lab.ts';
+import { withCommandLog } from './command-log.ts';
+import { type Lab, labFiles } from './lab.ts';
 import type { Shell, ShellResult } from './machine.ts';
+import { type SshAddress, waitForSshBanner } from './ssh-banner.ts';
 
 /**
- * The system's ssh with connections that are kept open between commands and between runs of halab
- * (ControlMaster, ssh_config(5)): the first command to a machine pays for the handshake, the others
- * do not. A machine that stops answering is noticed after some 10 s (ServerAliveInterval x CountMax): under
- * emulation on a busy computer one that is well can be silent for five. Each question for a sign of life costs
- * an emulated machine 15 ms, so there are few.
+ * Runs commands on the machines with the system's ssh. Connections stay open between commands and
+ * between halab runs (ControlMaster, ssh_config(5)), so only the first command pays for the
+ * handshake. An unresponsive machine is detected after about 10 s (ServerAliveInterval x CountMax),
+ * because a healthy emulated machine on a busy host can be silent for 5 s. Keepalives are
+ * infrequent because each costs an emulated machine 15 ms.
  */
 
-/** Where ssh finds each machine: host and port, by machine. */
+/** SSH host and port, by machine name. */
 export type SshAddresses = Readonly<Record<string, SshAddress>>;
 
-/** Seconds that opening a connection may take. */
-const connectSeconds = 10;
+/** The time limit for opening a connection. */
+const CONNECT_TIMEOUT_SECONDS = 10;
 
-const controlPath = (lab: Lab, user: string, machine: string): string =>
-  join(lab.runFolder, `ssh-${machine}-${user}`);
+const getControlPath = (lab: Lab, user: string, machine: string): string =>
+  join(lab.runDir, `ssh-${machine}-${user}`);
 
-/** A path as ssh_config(5) takes it for what it is: between quotes, and with no token of ssh's in it. */
-const literally = (path: string): string =>
+/**
+ * Quotes a path for ssh_config(5). Each `%` is escaped, so that ssh does not expand sequences such
+ * as `%h` in the path.
+ */
+const quoteConfigPath = (path: string): string =>
   `"${path.replaceAll(/["\\]/g, '\\$&').replaceAll('%', '%%')}"`;
 
-/** Writes the lab's ssh configuration. */
+/** Writes the lab's ssh_config file and creates the directory for the control sockets. */
 export function writeSshConfig(lab: Lab, addresses: SshAddresses): void {
-  makeRunFolder(lab.runFolder);
+  makeRunDir(lab.runDir);
   const blocks = lab.machines.map(({ name }) => {
-    const at = addresses[name];
-    if (at === undefined) throw new Error(`no ssh address for ${name}`);
-    return `Host ${name}\n  HostName ${at.host}\n  Port ${at.port}\n  HostKeyAlias ${name}\n`;
+    const address = addresses[name];
+    if (address === undefined)
+      throw new Error(
+        `Internal error: halab cannot write the lab's ssh_config file, because the provider returned no SSH address for ${name}.`,
+      );
+    return `Host ${name}\n  HostName ${address.host}\n  Port ${address.port}\n  HostKeyAlias ${name}\n`;
   });
   const common = [
     'Host *',
     '  User vagrant',
-    `  IdentityFile ${literally(getLabFiles.key(lab))}`,
+    `  IdentityFile ${quoteConfigPath(labFiles.key(lab))}`,
     '  IdentitiesOnly yes',
     '  IdentityAgent none',
     '  BatchMode yes',
     '  PreferredAuthentications publickey',
-    // A machine's key is pinned when it is first met; a changed key is refused from then on.
+    // Pin a machine's host key on the first connection and reject a changed key afterwards.
     '  StrictHostKeyChecking accept-new',
-    `  UserKnownHostsFile ${literally(getLabFiles.knownHosts(lab))}`,
+    `  UserKnownHostsFile ${quoteConfigPath(labFiles.knownHosts(lab))}`,
     '  GlobalKnownHostsFile /dev/null',
-    // Also for the handshake, which a busy machine under emulation takes seconds for.
-    `  ConnectTimeout ${connectSeconds}`,
+    // This also limits the handshake, which takes seconds on a busy emulated machine.
+    `  ConnectTimeout ${CONNECT_TIMEOUT_SECONDS}`,
     '  ServerAliveInterval 3',
     '  ServerAliveCountMax 3',
     '  ControlMaster auto',
-    `  ControlPath "${controlPath(lab, '%r', '%n')}"`,
+    `  ControlPath "${getControlPath(lab, '%r', '%n')}"`,
     '  ControlPersist 900',
     '  LogLevel ERROR',
     '',
   ];
-  writeFileSync(getLabFiles.sshConfig(lab), [...blocks, common.join('\n')].join('\n'), {
+  writeFileSync(labFiles.sshConfig(lab), [...blocks, common.join('\n')].join('\n'), {
     mode: 0o600,
   });
 }
 
-/** Options for a person's shell: a busy machine under emulation can be silent for longer than halab's own looks wait. */
-export const patiently = ['-o', 'ServerAliveInterval=5', '-o', 'ServerAliveCountMax=6'] as const;
+/**
+ * ssh options for interactive shells. They tolerate 30 s of silence, because a busy emulated
+ * machine can stall for longer than polling allows.
+ */
+export const interactiveSshOptions = [
+  '-o',
+  'ServerAliveInterval=5',
+  '-o',
+  'ServerAliveCountMax=6',
+] as const;
 
-/** The command that runs `words` on a machine as the user vagrant. */
-export const sshCommand = (
+/** Builds the ssh command line that runs a command on a machine. The default user is vagrant. */
+export const buildSshCommand = (
   lab: Lab,
   machine: string,
-  words: readonly string[],
+  remoteCommand: readonly string[],
   options: readonly string[] = [],
-): string[] => ['ssh', '-F', getLabFiles.sshConfig(lab), ...options, machine, ...words];
+): string[] => ['ssh', '-F', labFiles.sshConfig(lab), ...options, machine, ...remoteCommand];
 
 /**
- * ssh to the machines of a lab. Failures of the connection are results with reached: false, never exceptions.
- * `onLooker`: a command that takes too long leaves the kept connection alone, over which another halab may be at work.
+ * Creates a Shell that runs scripts over SSH. If the connection fails, the Shell returns a result
+ * with `reached: false` instead of throwing. When a script times out, the Shell closes the shared
+ * SSH connection (ControlMaster). Set `keepConnectionOnTimeout` to leave that connection open for
+ * other halab processes.
  */
-export function sshShell(lab: Lab, runner: Runner, { onLooker = false } = {}): Shell {
-  const run = logged(lab, runner);
+export function createSshShell(
+  lab: Lab,
+  runner: Runner,
+  { keepConnectionOnTimeout = false } = {},
+): Shell {
+  const run = withCommandLog(lab, runner);
   return {
-    async runAsRoot(machine, script, { timeout = 15_000, onLine, signal } = {}) {
+    async runAsRoot(machine, script, { timeoutMs = 15_000, onLine, signal } = {}) {
       const started = performance.now();
-      const milliseconds = (): number => performance.now() - started;
-      const silence = await whySilent(lab, machine, Math.min(timeout, connectSeconds * 1000));
-      if (silence !== null) {
-        const nothing = { reached: false, exitCode: null, stdout: '' };
-        return { ...nothing, stderr: silence, milliseconds: milliseconds() };
+      const getElapsedMs = (): number => performance.now() - started;
+      const unreachableReason = await getUnreachableReason(
+        lab,
+        machine,
+        Math.min(timeoutMs, CONNECT_TIMEOUT_SECONDS * 1000),
+      );
+      if (unreachableReason !== null) {
+        const unreached = { reached: false, exitCode: null, stdout: '' };
+        return { ...unreached, stderr: unreachableReason, durationMs: getElapsedMs() };
       }
-      // ssh ends where it has no folder for its socket, and what clears /tmp may have taken an idle lab's: macOS after three days.
-      if (!isConnected(lab, machine) && existsSync(getLabFiles.sshConfig(lab)))
-        makeRunFolder(lab.runFolder);
-      // Not vagrant with sudo: under emulation sudo alone takes a second. Root's shell reads the script with one cat:
-      // another bash would take twice as long to start, and would read it byte by byte.
-      const result = await run(sshCommand(lab, machine, ['eval "$(cat)"'], ['-l', 'root']), {
+      // ssh fails if the control socket's directory is missing, and /tmp cleanup may have removed
+      // it from an idle lab (macOS does so after three days).
+      if (!isConnected(lab, machine) && existsSync(labFiles.sshConfig(lab))) makeRunDir(lab.runDir);
+      // Log in as root, because sudo alone takes a second under emulation. The login shell reads
+      // the script with a single cat: a second bash would double the startup time and read the
+      // script byte by byte.
+      const result = await run(buildSshCommand(lab, machine, ['eval "$(cat)"'], ['-l', 'root']), {
         input: script,
-        ...(onLine === undefined ? { timeout: timeout - milliseconds() } : { onLine }),
+        ...(onLine === undefined ? { timeoutMs: timeoutMs - getElapsedMs() } : { onLine }),
         ...(signal === undefined ? {} : { signal }),
       });
-      // A kept connection to a machine that went away without a word would stall the next command too.
-      if (result.timedOut && !onLooker) await dropConnection(lab, machine, run);
-      return toShellResult(result, timeout);
+      // A shared connection to a machine that died silently would stall the next command too.
+      if (result.timedOut && !keepConnectionOnTimeout) await dropConnection(lab, machine, run);
+      return toShellResult(result, timeoutMs);
     },
   };
 }
 
-/** Whether halab's kept connection to a machine is open. */
+/**
+ * Returns true if halab has a shared SSH connection (ControlMaster) to a machine's root account.
+ * Checks only that the control socket exists, not that the connection works.
+ */
 export const isConnected = (lab: Lab, machine: string): boolean =>
-  existsSync(controlPath(lab, 'root', machine));
+  existsSync(getControlPath(lab, 'root', machine));
 
-/** Why no connection can be opened to a machine within so many milliseconds; null when it greets, or one is open. */
-async function whySilent(lab: Lab, machine: string, within: number): Promise<string | null> {
+/**
+ * Waits for a machine's SSH server to respond. Returns null if the server responds, or otherwise a
+ * short reason such as "the connection was refused". The function returns null without waiting if a
+ * connection is already open or if the machine's address is unknown.
+ */
+async function getUnreachableReason(
+  lab: Lab,
+  machine: string,
+  timeoutMs: number,
+): Promise<string | null> {
   if (isConnected(lab, machine)) return null;
-  const address = addressOf(lab, machine);
-  return address === null ? null : untilGreeted(address, within);
+  const address = readSshAddress(lab, machine);
+  return address === null ? null : waitForSshBanner(address, timeoutMs);
 }
 
-/** Where ssh finds a machine, as writeSshConfig has written it; null when that is not known. */
-function addressOf(lab: Lab, machine: string): SshAddress | null {
+/**
+ * Reads a machine's host and port from the lab's ssh_config file. Returns null if the file or the
+ * machine's entry is missing.
+ */
+function readSshAddress(lab: Lab, machine: string): SshAddress | null {
   const [, host, port] =
     new RegExp(`^Host ${machine}\\n  HostName (\\S+)\\n  Port (\\d+)$`, 'm').exec(
-      textOf(getLabFiles.sshConfig(lab)) ?? '',
+      tryReadText(labFiles.sshConfig(lab)) ?? '',
     ) ?? [];
   return host === undefined ? null : { host, port: Number(port) };
 }
 
-function toShellResult(result: CommandResult, timeout: number): ShellResult {
-  // ssh(1): exit status 255 is ssh's own failure.
+function toShellResult(result: CommandResult, timeoutMs: number): ShellResult {
+  // Exit status 255 means that ssh itself failed (ssh(1)).
   const reached = result.exitCode !== null && result.exitCode !== 255;
   const reason = result.timedOut
-    ? `no answer within ${Math.round(timeout / 1000)} s`
-    : sshReason(result.stderr);
+    ? `the machine did not respond within ${Math.round(timeoutMs / 1000)} s`
+    : describeSshError(result.stderr);
   return {
     reached,
     exitCode: reached ? result.exitCode : null,
     stdout: result.stdout,
     stderr: reached ? result.stderr : reason,
-    milliseconds: result.milliseconds,
+    ...(!reached && keyRejectedPattern.test(result.stderr) ? { isKeyRejected: true } : {}),
+    durationMs: result.durationMs,
   };
 }
 
-/** The reason given when a machine answers and refuses the lab's key. */
-export const keyRefused = 'it does not accept the key of the lab';
+const keyRejectedPattern = /Permission denied/;
 
-/** What ssh said, in words for a person. */
-export function sshReason(stderr: string): string {
-  const known: [RegExp, string][] = [
+/** Turns ssh's error output into a short reason. Unrecognised output is returned as it is. */
+export function describeSshError(stderr: string): string {
+  const knownErrors: [RegExp, string][] = [
     [/Connection refused/, 'the connection was refused'],
-    [/timed out|not responding/i, 'it does not answer'],
-    [/Connection reset|closed by|Broken pipe|mux_client|kex_exchange/, 'the connection broke off'],
-    [/Permission denied/, keyRefused],
+    [/timed out|not responding/i, 'the machine does not respond'],
+    [/Connection reset|closed by|Broken pipe|mux_client|kex_exchange/, 'the connection was lost'],
+    [keyRejectedPattern, "the machine rejected the lab's SSH key"],
     [
       /HOST IDENTIFICATION|Host key verification failed/,
-      'its host key is not the one that was pinned',
+      "the machine's SSH host key has changed since halab first connected",
     ],
   ];
   return (
-    known.find(([pattern]) => pattern.test(stderr))?.[1] ??
-    (stderr.trim() || 'ssh failed without a word')
+    knownErrors.find(([pattern]) => pattern.test(stderr))?.[1] ??
+    (stderr.trim() || 'ssh failed without an error message')
   );
 }
 
 /**
- * Begins to open halab's kept connection to a machine and does not wait for it: the next command
- * finds it open, or opens one itself.
+ * Opens the shared SSH connection (ControlMaster) to a machine in the background, without waiting.
+ * If the connection is not ready when the next SSH command runs, that command opens the connection
+ * itself.
  */
 export function openConnection(lab: Lab, machine: string): void {
-  const [program = '', ...args] = sshCommand(lab, machine, ['true'], ['-l', 'root']);
+  const [program = '', ...args] = buildSshCommand(lab, machine, ['true'], ['-l', 'root']);
   const child = spawn(program, args, { stdio: 'ignore', detached: true });
-  // Without ssh the next command fails by itself, and says so.
+  // If ssh is missing, the next command fails and reports it.
   child.on('error', () => undefined);
   child.unref();
 }
 
 /**
- * Opens halab's kept connection to a machine unless it is open, and waits for it; one that cannot be opened is left to the
- * next command, which says why.
+ * Opens the shared SSH connection (ControlMaster) to a machine if necessary, and waits until it is
+ * ready. Connection errors are ignored here, because the next SSH command will report them.
  */
-export async function standingConnection(shell: Shell, lab: Lab, machine: string): Promise<void> {
+export async function ensureConnection(shell: Shell, lab: Lab, machine: string): Promise<void> {
   if (!isConnected(lab, machine)) await shell.runAsRoot(machine, 'true');
 }
 
-/** Closes halab's own kept connection to a machine, if there is one. */
+/** Closes the shared SSH connection (ControlMaster) to a machine's root account, if one is open. */
 export async function dropConnection(lab: Lab, machine: string, run: Runner): Promise<void> {
   await closeMaster(lab, 'root', machine, run);
 }
 
-/** Closes all connections to a machine that has gone or was changed under them: those of `halab shell` end, too. */
-export async function endConnections(lab: Lab, machine: string, run: Runner): Promise<void> {
+/**
+ * Closes all connections to a machine, including those of `halab shell`. Call it after the machine
+ * was stopped, restored or replaced.
+ */
+export async function closeAllConnections(lab: Lab, machine: string, run: Runner): Promise<void> {
   await Promise.all(['root', 'vagrant'].map((user) => closeMaster(lab, user, machine, run)));
 }
 
 async function closeMaster(lab: Lab, user: string, machine: string, run: Runner): Promise<void> {
-  if (!existsSync(controlPath(lab, user, machine))) return;
-  // A failure means that it has just ended.
-  await run(['ssh', '-F', getLabFiles.sshConfig(lab), '-l', user, '-O', 'exit', machine], {
-    timeout: 5000,
+  if (!existsSync(getControlPath(lab, user, machine))) return;
+  // The command fails only if the master process has just exited.
+  await run(['ssh', '-F', labFiles.sshConfig(lab), '-l', user, '-O', 'exit', machine], {
+    timeoutMs: 5000,
   });
 }

@@ -1,128 +1,138 @@
 import { existsSync, rmSync } from 'node:fs';
 import type { Emit } from '../util/events.ts';
 import { forEachMachine } from '../util/for-each-machine.ts';
-import { endMarked, endTimer } from '../util/process.ts';
+import { terminateByIdentity, terminateFaultTimer } from '../util/process.ts';
 import type { Runner } from '../util/run.ts';
-import { inStep } from '../util/step.ts';
+import { runStep } from '../util/step.ts';
 import { waitFor } from '../util/wait.ts';
-import { type Reach, usualReach } from './bring-up/work.ts';
-import { getLabDir, getLabFiles, type Lab, writeLab } from './lab.ts';
-import { kindOf } from './providers/index.ts';
-import { labToRemove } from './rescue.ts';
-import { endConnections } from './ssh.ts';
-import { runningVagrant, vagrantError, waitForEarlierVagrant } from './vagrant.ts';
-import { completeVagrantConfig } from './vagrant-config.ts';
+import { defaultLabDeps, type LabDeps } from './bring-up/step.ts';
+import { getLabDir, hasValidState, type Lab, labFiles, writeLab } from './lab.ts';
+import { getProviderDefinition } from './providers/index.ts';
+import { loadLabForRemoval } from './recover-state.ts';
+import { closeAllConnections } from './ssh.ts';
+import { createVagrantError, findRunningVagrant, waitForEarlierVagrant } from './vagrant.ts';
+import { writeVagrantConfig } from './vagrant-config.ts';
 
 export interface TearDownOptions {
   readonly run: Runner;
   readonly emit: Emit;
-  readonly reach?: Reach;
+  readonly deps?: LabDeps;
 }
 
-/** Milliseconds in which a machine shuts itself down, under emulation too. */
-const shutdownWithin = 60_000;
+/** How long a machine may take to shut down, even under emulation. */
+const SHUTDOWN_TIMEOUT_MS = 60_000;
 
 /**
- * Powers the machines off; what is on their disks stays. Each shuts itself down, all at once; what
- * does not get there in time has its power cut.
+ * Shuts all machines down in parallel and keeps their disks. A machine that is still running after
+ * 60 s is powered off.
  */
-export async function powerDown(
+export async function shutDownLab(
   lab: Lab,
-  { run, emit, reach = usualReach }: TearDownOptions,
+  { run, emit, deps = defaultLabDeps }: TearDownOptions,
 ): Promise<void> {
   await waitForEarlierVagrant(lab, emit);
-  const title = 'Shutting the machines down';
-  await inStep(emit, { step: 'down', title, estimateSeconds: 20 }, async () => {
-    const provider = reach.providerOf(lab, run);
-    completeVagrantConfig(lab);
-    if (existsSync(getLabFiles.sshConfig(lab))) {
-      const shell = reach.shellOf(lab, run);
-      // The answer may be lost with the connection.
+  const title = 'Shutting down the machines';
+  await runStep(emit, { step: 'down', title, estimateSeconds: 20 }, async () => {
+    const provider = deps.createProvider(lab, run);
+    writeVagrantConfig(lab);
+    if (existsSync(labFiles.sshConfig(lab))) {
+      const shell = deps.createShell(lab, run);
+      // Ignore the result: the connection may close before it arrives.
       await Promise.all(
         lab.machines.map(({ name }) => shell.runAsRoot(name, 'systemctl poweroff --no-block')),
       );
     }
     await closeConnections(lab, run);
     let stillOn: string[] = [];
-    const areOff = async (): Promise<true | null> => {
-      const states = Object.entries(await provider.states());
+    const pollAllOff = async (): Promise<true | null> => {
+      const states = Object.entries(await provider.getStates());
       stillOn = states.flatMap(([name, state]) =>
         state === 'off' || state === 'absent' ? [] : [name],
       );
       return stillOn.length === 0 ? true : null;
     };
-    await waitFor(areOff, { timeoutMs: shutdownWithin, intervalMs: 1000 });
+    await waitFor(pollAllOff, { timeoutMs: SHUTDOWN_TIMEOUT_MS, intervalMs: 1000 });
     await forEachMachine(stillOn, (machine) => provider.powerOff(machine));
   });
 }
 
-/** Removes a lab with all that belongs to it: machines, disks, switch, sockets, daemons, keys, progress. */
-export async function destroy(
+/**
+ * Removes a lab completely: machines, disks, virtual switch, sockets, daemons, keys and progress.
+ */
+export async function destroyLab(
   name: string,
-  { run, emit, reach = usualReach }: TearDownOptions,
+  { run, emit, deps = defaultLabDeps }: TearDownOptions,
 ): Promise<void> {
-  const lab = labToRemove(name);
-  const title = `Removing the lab "${name}"`;
-  await inStep(emit, { step: `destroy-${name}`, title, estimateSeconds: 10 }, async () => {
-    await removeMachines(lab, run, reach);
+  const lab = loadLabForRemoval(name);
+  const title = `Removing lab "${name}"`;
+  await runStep(emit, { step: `destroy-${name}`, title, estimateSeconds: 10 }, async () => {
+    await removeMachines(lab, run, deps);
     rmSync(getLabDir(name), { recursive: true, force: true });
   });
 }
 
-/** How machines go, with all that works on them. Each step finds out what an earlier one has left to do. */
-const removal: readonly ((lab: Lab, run: Runner, reach: Reach) => Promise<void>)[] = [
-  endTimers,
-  endVagrant,
+/** The steps that remove a lab's machines, in order. Each step skips work that is already done. */
+const removalSteps: readonly ((lab: Lab, run: Runner, deps: LabDeps) => Promise<void>)[] = [
+  stopFaultTimers,
+  stopVagrant,
   closeConnections,
   destroyMachines,
-  disposeOfTheRest,
-  noteRemoved,
+  disposeProvider,
+  clearMachineState,
 ];
 
-/** Removes the machines with their disks and checkpoints, and whatever ran for them; the lab stays on record, and bringUp makes new ones. */
+/**
+ * Removes a lab's machines, disks, checkpoints and daemons. Keeps the lab's settings and the
+ * learner's progress, so `halab up` can create new machines later.
+ */
 export async function removeMachines(
   lab: Lab,
   run: Runner,
-  reach: Reach = usualReach,
+  deps: LabDeps = defaultLabDeps,
 ): Promise<void> {
-  for (const step of removal) await step(lab, run, reach);
+  for (const step of removalSteps) await step(lab, run, deps);
 }
 
-async function endTimers(lab: Lab): Promise<void> {
-  for (const fault of lab.record.standing) await endTimer(fault);
+async function stopFaultTimers(lab: Lab): Promise<void> {
+  for (const fault of lab.state.activeFaults) await terminateFaultTimer(fault);
 }
 
-/** Ends a vagrant of an earlier halab: it works on the very machines that are to go. */
-async function endVagrant(lab: Lab): Promise<void> {
-  const vagrant = runningVagrant(lab);
-  if (vagrant !== null) await endMarked(vagrant);
+/**
+ * Stops any Vagrant process that an earlier halab command left running for this lab, so that it
+ * cannot interfere with removing the machines.
+ */
+async function stopVagrant(lab: Lab): Promise<void> {
+  const vagrant = findRunningVagrant(lab);
+  if (vagrant !== null) await terminateByIdentity(vagrant);
 }
 
 async function closeConnections(lab: Lab, run: Runner): Promise<void> {
-  if (!existsSync(getLabFiles.sshConfig(lab))) return;
-  await Promise.all(lab.machines.map(({ name }) => endConnections(lab, name, run)));
+  if (!existsSync(labFiles.sshConfig(lab))) return;
+  await Promise.all(lab.machines.map(({ name }) => closeAllConnections(lab, name, run)));
 }
 
-async function destroyMachines(lab: Lab, run: Runner, reach: Reach): Promise<void> {
-  if (!existsSync(getLabFiles.vagrantState(lab)) || !existsSync(getLabFiles.vagrantConfig(lab)))
-    return;
-  const provider = reach.providerOf(lab, run);
+async function destroyMachines(lab: Lab, run: Runner, deps: LabDeps): Promise<void> {
+  if (!existsSync(labFiles.vagrantState(lab)) || !existsSync(labFiles.vagrantConfig(lab))) return;
+  const { canRemoveWithoutVagrant } = getProviderDefinition(lab);
+  // Without valid state the lab's daemons cannot be prepared for Vagrant. dispose() needs neither.
+  if (canRemoveWithoutVagrant && !hasValidState(lab.state.name)) return;
+  const provider = deps.createProvider(lab, run);
   await provider.prepare();
-  completeVagrantConfig(lab);
+  writeVagrantConfig(lab);
   const args = ['destroy', '--force'];
   const log = 'vagrant-destroy.log';
   const outcome = await provider.vagrant(args, { log });
-  if (outcome.exitCode === 0 || kindOf(lab).removesAlone) return;
-  const what = `The machines of the lab "${lab.record.name}" could not be removed.`;
-  throw vagrantError(lab, what, args, log, outcome);
+  if (outcome.exitCode === 0 || canRemoveWithoutVagrant) return;
+  const message = `Cannot remove the machines of lab "${lab.state.name}".`;
+  throw createVagrantError(lab, message, args, log, outcome);
 }
 
-async function disposeOfTheRest(lab: Lab, run: Runner, reach: Reach): Promise<void> {
-  await reach.providerOf(lab, run).dispose();
+async function disposeProvider(lab: Lab, run: Runner, deps: LabDeps): Promise<void> {
+  await deps.createProvider(lab, run).dispose();
 }
 
-async function noteRemoved(lab: Lab): Promise<void> {
-  rmSync(getLabFiles.checkpoints(lab), { force: true });
-  if (existsSync(getLabFiles.record(lab)))
-    writeLab({ ...lab.record, standing: [], checkpointing: null });
+async function clearMachineState(lab: Lab): Promise<void> {
+  rmSync(labFiles.checkpoints(lab), { force: true });
+  if (existsSync(labFiles.state(lab)))
+    writeLab({ ...lab.state, activeFaults: [], pendingCheckpoint: null });
 }

@@ -5,177 +5,211 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import writeFileAtomic from 'write-file-atomic';
 import { HalabError } from '../util/errors.ts';
 import type { Emit } from '../util/events.ts';
-import { assertGoesOn, interrupted, onAbort } from '../util/interruption.ts';
-import { readLocale } from '../util/locale.ts';
+import { halabCommand } from '../util/halab-command.ts';
+import { interruptedError, onAbort, throwIfAborted } from '../util/interruption.ts';
+import { englishLocaleEnv } from '../util/locale.ts';
 import { openLogFile } from '../util/log-file.ts';
 import { makeDir, vagrantDir } from '../util/paths.ts';
 import {
-  endMarked,
-  isStill,
-  markOf,
-  markWord,
-  type ProcessMark,
-  readMark,
+  formatProcessIdentity,
+  getProcessIdentity,
+  isProcessAlive,
+  type ProcessIdentity,
+  readProcessIdentity,
   sendSignal,
+  terminateByIdentity,
 } from '../util/process.ts';
 import { formatShellCommand } from '../util/quote.ts';
-import { textOf } from '../util/read-file.ts';
-import { inStep } from '../util/step.ts';
+import { tryReadText } from '../util/read-file.ts';
+import { runStep } from '../util/step.ts';
 import { waitFor } from '../util/wait.ts';
-import { noteCommand } from './command-log.ts';
-import { getLabFiles, type Lab } from './lab.ts';
+import { logCommand } from './command-log.ts';
+import { type Lab, labFiles } from './lab.ts';
 
 /**
- * The wrapper of the vagrant command line. Vagrant writes to a file and not to a pipe, so that it
- * lives on, and comes to a clean end, when halab is killed.
+ * Runs the vagrant command. Its output goes to a file instead of a pipe, so that Vagrant can finish
+ * cleanly if halab is killed.
  */
 
-/** One line of `vagrant --machine-readable`: time,target,type,data... */
+/** One line of `vagrant --machine-readable` output, whose format is `time,target,type,data...`. */
 export interface VagrantLine {
-  /** The machine it is about, or "". */
+  /** The machine that the line is about, or an empty string. */
   readonly target: string;
   readonly type: string;
   readonly data: readonly string[];
 }
 
-/** Reads one line of machine-readable output; null for a line that is not (`ssh-config` and some errors are plain). */
+/**
+ * Parses one line of the output of `vagrant --machine-readable`. Returns null if the line is not in
+ * the machine-readable format. For example, Vagrant prints `ssh-config` output and some errors as
+ * plain text.
+ */
 export function parseVagrantLine(line: string): VagrantLine | null {
   const match = /^\d+,([^,]*),([^,]*)(?:,(.*))?$/.exec(line);
   if (match === null) return null;
-  const plain = (text: string): string =>
+  const unescapeField = (text: string): string =>
     text.replaceAll('%!(VAGRANT_COMMA)', ',').replaceAll('\\n', '\n').replaceAll('\\r', '');
   return {
     target: match[1] ?? '',
     type: match[2] ?? '',
-    data: (match[3] ?? '').split(',').map(plain),
+    data: (match[3] ?? '').split(',').map(unescapeField),
   };
 }
 
-/** Whether that is what vagrant says when another one looks at the same machine's record: it does not wait for its turn. */
-export const saysLocked = (text: string): boolean => text.includes('machine because it is locked');
+/**
+ * Returns whether Vagrant's output says that another Vagrant process has locked the machine.
+ * Vagrant fails instead of waiting for that lock.
+ */
+export const isLockedMessage = (text: string): boolean =>
+  text.includes('machine because it is locked');
 
-/** Whether vagrant ended because another one, of another lab, was looking at the same record. */
-export const endedLocked = ({ exitCode, lines }: VagrantOutcome): boolean =>
-  exitCode !== 0 && lines.some(({ data }) => data.some(saysLocked));
+/**
+ * Returns whether Vagrant failed because another Vagrant process held a machine lock. That process
+ * may belong to another lab.
+ */
+export const hasFailedOnLock = ({ exitCode, lines }: VagrantOutcome): boolean =>
+  exitCode !== 0 && lines.some(({ data }) => data.some(isLockedMessage));
 
-/** Milliseconds for which another vagrant may have a machine's record: one that `halab watch` runs, say. */
-const lockedAtMost = 30_000;
+/**
+ * How long another Vagrant process, such as one started by `halab watch`, may hold a machine lock.
+ */
+const LOCK_RETRY_TIMEOUT_MS = 30_000;
 
-/** Runs a vagrant again as long as it finds a machine's record locked, for half a minute. @returns how the last one ended. */
-export async function whenUnlocked<Outcome extends object>(
-  once: () => Promise<Outcome>,
+/**
+ * Calls `attempt` to run a Vagrant command. If the command fails because another Vagrant process
+ * has locked the machine, retries for up to 30 s. Returns the outcome of the last attempt.
+ */
+export async function retryWhileLocked<Outcome extends object>(
+  attempt: () => Promise<Outcome>,
   isLocked: (outcome: Outcome) => boolean,
 ): Promise<Outcome> {
   const unlocked = await waitFor(
     async () => {
-      const outcome = await once();
+      const outcome = await attempt();
       return isLocked(outcome) ? null : outcome;
     },
-    { timeoutMs: lockedAtMost, intervalMs: 500 },
+    { timeoutMs: LOCK_RETRY_TIMEOUT_MS, intervalMs: 500 },
   );
-  return unlocked ?? once();
+  return unlocked ?? attempt();
 }
 
 /**
- * What of a shell's environment is for Vagrant by hand alone: the Vagrantfile takes HALAB_MACHINES, HALAB_MEMORY and
- * the like before what halab has written down of the lab, and VAGRANT_VAGRANTFILE names another file in its place
- * (Vagrant's documentation, Environmental Variables).
+ * Returns true if an environment variable would override the lab's configuration. halab unsets
+ * these variables before it runs Vagrant. One example is HALAB_MEMORY, which is meant for users who
+ * run Vagrant by hand. Another is VAGRANT_VAGRANTFILE, which selects a different Vagrantfile
+ * (Vagrant documentation, "Environmental Variables").
  */
-const isForHandAlone = (name: string): boolean =>
+const isManualOverride = (name: string): boolean =>
   name.startsWith('HALAB_') || name === 'VAGRANT_VAGRANTFILE';
 
-/** How Vagrant is called for a lab of a kind. */
-export interface VagrantWay {
-  /** Vagrant's own name for what makes the machines. */
+/** How to run Vagrant for a provider. */
+export interface VagrantInvocation {
+  /** The provider's name in Vagrant. */
   readonly provider: 'libvirt' | 'virtualbox' | 'vmware_desktop' | 'qemu';
-  /** What is added to its environment. */
+  /** Additional environment variables. */
   readonly environment: Readonly<Record<string, string>>;
-  /** The command that runs such a command. */
+  /** Wraps the command line, for example to run it in a user namespace. */
   readonly wrap: (command: readonly string[]) => string[];
 }
 
 /**
- * Environment in which `vagrant` works on this lab, and on no other; to be added to this process's own, of which what is
- * undefined here is left out.
+ * Returns the environment variables that make Vagrant operate on the given lab. The caller merges
+ * them into process.env. A value of undefined means that the variable must be unset.
  */
-export const vagrantEnvironment = (
+export const getVagrantEnvironment = (
   lab: Lab,
-  { provider, environment }: VagrantWay,
+  { provider, environment }: VagrantInvocation,
 ): Record<string, string | undefined> => ({
   ...Object.fromEntries(
     Object.keys(process.env)
-      .filter(isForHandAlone)
+      .filter(isManualOverride)
       .map((name) => [name, undefined]),
   ),
   VAGRANT_CWD: vagrantDir,
-  VAGRANT_DOTFILE_PATH: getLabFiles.vagrantState(lab),
+  VAGRANT_DOTFILE_PATH: labFiles.vagrantState(lab),
   VAGRANT_DEFAULT_PROVIDER: provider,
   VAGRANT_CHECKPOINT_DISABLE: '1',
-  HALAB_CONFIG: getLabFiles.vagrantConfig(lab),
+  HALAB_CONFIG: labFiles.vagrantConfig(lab),
   ...environment,
 });
 
-/** The command line that runs vagrant in that way. */
-export const vagrantCommand = ({ wrap }: VagrantWay, args: readonly string[]): string[] =>
-  wrap(['vagrant', ...args]);
+/**
+ * Builds a `vagrant` command line. The provider may prefix it with a wrapper program, such as
+ * `unshare`.
+ */
+export const buildVagrantCommand = (
+  { wrap }: VagrantInvocation,
+  args: readonly string[],
+): string[] => wrap(['vagrant', ...args]);
 
 export interface VagrantOutcome {
   readonly exitCode: number | null;
   readonly lines: readonly VagrantLine[];
-  /** Class of the error that ended it, e.g. "Vagrant::Errors::MachineLocked"; null when none was named. */
+  /**
+   * The class of the fatal error, such as "Vagrant::Errors::MachineLocked", or null if Vagrant
+   * named none.
+   */
   readonly errorClass: string | null;
 }
 
-const pidFile = (lab: Lab): string => join(lab.folder, 'vagrant.pid');
+const getPidFile = (lab: Lab): string => join(lab.dir, 'vagrant.pid');
 
-/** A vagrant that an earlier halab started for this lab and that still runs; null when there is none. */
-export function runningVagrant(lab: Lab): ProcessMark | null {
-  const mark = readMark(pidFile(lab));
-  return mark !== null && isStill(mark) ? mark : null;
+/**
+ * Returns the Vagrant process that an earlier halab process started for this lab, or null if none
+ * is running.
+ */
+export function findRunningVagrant(lab: Lab): ProcessIdentity | null {
+  const identity = readProcessIdentity(getPidFile(lab));
+  return identity !== null && isProcessAlive(identity) ? identity : null;
 }
 
 /**
- * Waits for a vagrant that outlived the halab that started it: it holds the machines until its end.
- * @throws HalabError (exit 130) when the signal aborts meanwhile; that vagrant goes on.
+ * Waits for any Vagrant process that an earlier halab command left running. That process holds
+ * Vagrant's locks on the machines, so a new Vagrant command would fail.
+ * @throws HalabError (exit code 130) if `signal` is aborted. The Vagrant process keeps running.
  */
 export async function waitForEarlierVagrant(
   lab: Lab,
   emit: Emit,
   signal?: AbortSignal,
 ): Promise<void> {
-  const earlier = runningVagrant(lab);
-  if (earlier === null) return;
-  const title = `Waiting for a vagrant that an earlier halab started (process ${earlier.pid})`;
-  await inStep(emit, { step: 'earlier', title }, async () => {
-    const ended = await waitFor(() => (isStill(earlier) ? null : true), {
+  const earlierVagrant = findRunningVagrant(lab);
+  if (earlierVagrant === null) return;
+  const title = `Waiting for a Vagrant process (pid ${earlierVagrant.pid}) from an earlier halab command to finish`;
+  await runStep(emit, { step: 'earlier', title }, async () => {
+    const ended = await waitFor(() => (isProcessAlive(earlierVagrant) ? null : true), {
       timeoutMs: Number.POSITIVE_INFINITY,
       intervalMs: 500,
       signal,
     });
-    if (ended === null) throw interrupted();
+    if (ended === null) throw interruptedError();
   });
 }
 
 /**
- * Runs vagrant to its end and hands on each line as it comes. When `signal` aborts, vagrant is
- * interrupted as by Ctrl-C and given time to tidy up.
- * @throws HalabError when it cannot be started, or (exit 130) when the signal had aborted before.
+ * Runs Vagrant and waits for it to exit. Each line of output is passed to `onLine`. If
+ * `options.signal` is aborted, Vagrant receives SIGINT and is given time to clean up.
+ * @throws HalabError if Vagrant cannot be started. Also throws, with exit code 130, if
+ * `options.signal` was aborted before the call.
  */
 export async function runVagrant(
   lab: Lab,
-  way: VagrantWay,
+  invocation: VagrantInvocation,
   args: readonly string[],
   options: { log: string; onLine?: (line: VagrantLine) => void; signal?: AbortSignal | undefined },
 ): Promise<VagrantOutcome> {
-  assertGoesOn(options.signal);
-  const logFile = join(getLabFiles.logs(lab), options.log);
-  makeDir(getLabFiles.logs(lab));
-  const log = openLogFile(logFile, 'anew');
+  throwIfAborted(options.signal);
+  const logFile = join(labFiles.logs(lab), options.log);
+  makeDir(labFiles.logs(lab));
+  const log = openLogFile(logFile, 'truncate');
   const started = new Date();
-  const [program = '', ...words] = vagrantCommand(way, [...args, '--machine-readable']);
-  const child = spawn(program, words, {
+  const [program = '', ...programArgs] = buildVagrantCommand(invocation, [
+    ...args,
+    '--machine-readable',
+  ]);
+  const child = spawn(program, programArgs, {
     cwd: vagrantDir,
-    env: { ...process.env, ...readLocale, ...vagrantEnvironment(lab, way) },
+    env: { ...process.env, ...englishLocaleEnv, ...getVagrantEnvironment(lab, invocation) },
     stdio: ['ignore', log, log],
     detached: true,
   });
@@ -184,32 +218,33 @@ export async function runVagrant(
     child.once('error', (error) => resolve({ exitCode: null, error }));
     child.once('exit', (exitCode) => resolve({ exitCode }));
   });
-  const mark = child.pid === undefined ? null : markOf(child.pid);
+  const identity = child.pid === undefined ? null : getProcessIdentity(child.pid);
   try {
-    if (mark !== null) writeFileAtomic.sync(pidFile(lab), `${markWord(mark)}\n`);
+    if (identity !== null)
+      writeFileAtomic.sync(getPidFile(lab), `${formatProcessIdentity(identity)}\n`);
   } catch (error) {
-    // Nobody would know of it.
-    if (mark !== null) await endMarked(mark);
+    // Without a pid file, no later halab process could find this Vagrant process.
+    if (identity !== null) await terminateByIdentity(identity);
     throw error;
   }
-  const forget = onAbort(options.signal, () => {
+  const removeAbortListener = onAbort(options.signal, () => {
     if (child.pid !== undefined) sendSignal(-child.pid, 'SIGINT');
   });
 
-  const { lines, takeNewLines } = linesIn(logFile, options.onLine);
+  const { lines, readNewLines } = createLogReader(logFile, options.onLine);
   try {
     for (;;) {
       const outcome = await Promise.race([ended, sleep(250).then(() => null)]);
-      takeNewLines();
+      readNewLines();
       if (outcome === null) continue;
       if (outcome.error !== undefined) {
-        throw new HalabError('Vagrant could not be started.', {
+        throw new HalabError('Cannot start Vagrant.', {
           reason: outcome.error.message,
-          next: 'halab doctor --fix',
+          next: halabCommand(lab.state.name, 'doctor --fix'),
           cause: outcome.error,
         });
       }
-      noteCommand(lab, {
+      logCommand(lab, {
         command: ['vagrant', ...args],
         started,
         seconds: (Date.now() - started.getTime()) / 1000,
@@ -222,45 +257,51 @@ export async function runVagrant(
       };
     }
   } finally {
-    forget();
-    rmSync(pidFile(lab), { force: true });
+    removeAbortListener();
+    rmSync(getPidFile(lab), { force: true });
   }
 }
 
-/** What vagrant writes to its log, taken piece by piece and handed on. */
-function linesIn(
+/**
+ * Creates an incremental reader for Vagrant's log. Each `readNewLines` call parses the new lines
+ * and passes them to `onLine`.
+ */
+function createLogReader(
   logFile: string,
   onLine: (line: VagrantLine) => void = () => {},
-): { readonly lines: readonly VagrantLine[]; takeNewLines(): void } {
+): { readonly lines: readonly VagrantLine[]; readNewLines(): void } {
   const lines: VagrantLine[] = [];
-  let taken = 0;
+  let offset = 0;
   return {
     lines,
-    takeNewLines() {
-      // Somebody may have removed it meanwhile: then nothing more is seen of it.
-      const text = textOf(logFile) ?? '';
+    readNewLines() {
+      // If the log was deleted, there are no further lines.
+      const text = tryReadText(logFile) ?? '';
       const end = text.lastIndexOf('\n') + 1;
-      for (const raw of text.slice(taken, end).split('\n')) {
+      for (const raw of text.slice(offset, end).split('\n')) {
         const line = parseVagrantLine(raw);
         if (line === null) continue;
         lines.push(line);
         onLine(line);
       }
-      taken = end;
+      offset = end;
     },
   };
 }
 
-/** The error of a vagrant that failed, with what it said last. */
-export function vagrantError(
+/**
+ * Creates the error for a failed Vagrant command, with Vagrant's last error message and the path of
+ * its log.
+ */
+export function createVagrantError(
   lab: Lab,
-  what: string,
+  message: string,
   args: readonly string[],
   log: string,
   outcome: VagrantOutcome,
 ): HalabError {
-  const logFile = join(getLabFiles.logs(lab), log);
-  const said =
+  const logFile = join(labFiles.logs(lab), log);
+  const lastError =
     outcome.lines
       .find((line) => line.type === 'error-exit')
       ?.data.slice(1)
@@ -270,9 +311,9 @@ export function vagrantError(
       .at(-1)
       ?.data.slice(1)
       .join(', ') ??
-    (textOf(logFile) ?? '').trim().split('\n').slice(-6).join('\n');
-  return new HalabError(what, {
-    reason: `\`${formatShellCommand(['vagrant', ...args])}\` ended with exit code ${outcome.exitCode}: ${said.trim()}\nAll that it said: ${logFile}`,
-    next: 'halab doctor, then the same command again: it carries on',
+    (tryReadText(logFile) ?? '').trim().split('\n').slice(-6).join('\n');
+  return new HalabError(message, {
+    reason: `\`${formatShellCommand(['vagrant', ...args])}\` exited with code ${outcome.exitCode}: ${lastError.trim()}\nFull log: ${logFile}`,
+    next: `Check the host with "${halabCommand(lab.state.name, 'doctor')}", then run the failed command again to resume.`,
   });
 }

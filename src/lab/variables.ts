@@ -1,22 +1,22 @@
 /**
- * The values that lessons may use as {{name}}; every lab has them all. Kept flat: a lesson author
- * reads this list and needs no other.
+ * The variables that lessons can use as {{name}}. Every lab defines all of them. The list is flat
+ * so that a lesson author needs no other reference.
  */
 export interface LabVariables {
-  /** The virtual IP for HA, on the cluster network. */
+  /** The virtual IP address on the cluster network. */
   readonly vip: string;
-  /** A second one, for a service that moves by itself. */
+  /** A second virtual IP address, for a service that fails over independently. */
   readonly vip2: string;
-  /** The virtual host name for HA that goes with it. */
+  /** The host name of the virtual IP address. */
   readonly vname: string;
   readonly node1_ip: string;
   readonly node2_ip: string;
-  /** "" in a lab of two machines. */
+  /** Empty in a lab with two machines. */
   readonly storage_ip: string;
-  /** Prefix length of the cluster network: "24". */
+  /** The prefix length of the cluster network: "24". */
   readonly prefix: string;
-  /** The cluster network: "192.168.56.0". */
+  /** The address of the cluster network, such as "192.168.56.0". */
   readonly network: string;
-  /** Name of the network device on the cluster network inside the machines: "eth1". */
+  /** The guests' network interface on the cluster network: "eth1". */
   readonly device: string;
 }

@@ -9,17 +9,17 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { commandLines, logged } from '../../src/lab/command-log.ts';
-import { getLabFiles } from '../../src/lab/lab.ts';
+import { formatLogEntry, withCommandLog } from '../../src/lab/command-log.ts';
+import { labFiles } from '../../src/lab/lab.ts';
 import type { Runner } from '../../src/util/run.ts';
-import { type LabInMemory, makeLabInMemory } from '../support/in-memory-lab.ts';
+import { createInMemoryLab, type InMemoryLab } from '../support/in-memory-lab.ts';
 
 const started = new Date('2026-11-30T08:00:00.000Z');
 
-describe('a command in the log', () => {
-  it('is told with its time, its exit status and what ran on the machine', () => {
+describe('formatLogEntry', () => {
+  it('includes the time, the exit code and the script', () => {
     expect(
-      commandLines({
+      formatLogEntry({
         command: ['ssh', '-F', '/a b/ssh-config', 'node1'],
         input: 'crm_mon -1\nexit 3\n',
         started,
@@ -29,61 +29,67 @@ describe('a command in the log', () => {
     ).toBe(
       "2026-11-30T08:00:00.000Z   3   0.26 s  ssh -F '/a b/ssh-config' node1\n    crm_mon -1\n    exit 3\n",
     );
-    const ended = { command: ['virsh', 'list'], started, seconds: 1, exitCode: null };
-    expect(commandLines(ended)).toContain('Z   -   1.00 s  virsh list');
+    const killed = { command: ['virsh', 'list'], started, seconds: 1, exitCode: null };
+    expect(formatLogEntry(killed)).toContain('Z   -   1.00 s  virsh list');
   });
 
-  it('holds no secret, and no more than the beginning of what is long', () => {
-    const ran = { started, seconds: 1, exitCode: 0 };
-    const secret = commandLines({ ...ran, command: ['true'], input: 'password=geheim' });
+  it("logs a script's commands instead of its header comment", () => {
+    const input = `unit=cups\n${'# A long header.\n'.repeat(50)}systemctl stop "$unit"\n`;
+    const entry = formatLogEntry({ command: ['ssh'], input, started, seconds: 1, exitCode: 0 });
+    expect(entry).toContain('ssh\n    unit=cups\n    systemctl stop "$unit"\n');
+  });
+
+  it('redacts secrets and truncates long input', () => {
+    const entry = { started, seconds: 1, exitCode: 0 };
+    const secret = formatLogEntry({ ...entry, command: ['true'], input: 'password=geheim' });
     expect(secret).toContain('password=(removed)');
     expect(secret).not.toContain('geheim');
-    const long = commandLines({ ...ran, command: ['true'], input: 'x'.repeat(9000) });
+    const long = formatLogEntry({ ...entry, command: ['true'], input: 'x'.repeat(9000) });
     expect(long.length).toBeLessThan(700);
-    expect(long).toContain('(9000 letters)');
+    expect(long).toContain('(9000 characters)');
   });
 });
 
-describe("a lab's log of commands", () => {
-  let memory: LabInMemory;
+describe('withCommandLog', () => {
+  let memory: InMemoryLab;
   beforeEach(() => {
-    memory = makeLabInMemory();
+    memory = createInMemoryLab();
   });
   afterEach(() => memory.remove());
   const run: Runner = async (command) => ({
-    ...{ command, exitCode: 0, stdout: 'out', stderr: '', timedOut: false, milliseconds: 5 },
+    ...{ command, exitCode: 0, stdout: 'out', stderr: '', timedOut: false, durationMs: 5 },
   });
-  const log = (): string => join(getLabFiles.logs(memory.lab), 'commands.log');
+  const log = (): string => join(labFiles.logs(memory.lab), 'commands.log');
 
-  it('has each command, and the answer is handed on', async () => {
-    const { stdout } = await logged(memory.lab, run)(['virsh', 'list']);
-    await logged(memory.lab, run)(['ssh', 'node1'], { input: 'hostname' });
+  it('logs each command and returns its result', async () => {
+    const { stdout } = await withCommandLog(memory.lab, run)(['virsh', 'list']);
+    await withCommandLog(memory.lab, run)(['ssh', 'node1'], { input: 'hostname' });
     expect(stdout).toBe('out');
     expect(readFileSync(log(), 'utf8')).toMatch(/virsh list\n.*ssh node1\n {4}hostname\n$/);
     expect(statSync(log()).mode & 0o077).toBe(0);
   });
 
-  it('is put aside when it has grown large', async () => {
+  it('rotates a large log', async () => {
     writeFileSync(log(), 'old\n'.repeat(1_100_000));
-    await logged(memory.lab, run)(['virsh', 'list']);
+    await withCommandLog(memory.lab, run)(['virsh', 'list']);
     expect(readFileSync(log(), 'utf8')).toMatch(/^\S+ .*virsh list\n$/);
-    const before = join(getLabFiles.logs(memory.lab), 'commands-before.log');
+    const before = join(labFiles.logs(memory.lab), 'commands-before.log');
     expect(statSync(before).size).toBe(4_400_000);
   });
 
-  it.skipIf(process.platform !== 'linux')('stops nobody on a full disk', async () => {
+  it.skipIf(process.platform !== 'linux')('ignores a full disk', async () => {
     symlinkSync('/dev/full', log());
-    const { stdout } = await logged(memory.lab, run)(['virsh', 'destroy']);
+    const { stdout } = await withCommandLog(memory.lab, run)(['virsh', 'destroy']);
     expect(stdout).toBe('out');
     rmSync(log());
-    // Whatever else is amiss is told.
+    // Other errors are thrown.
     mkdirSync(log());
-    await expect(logged(memory.lab, run)(['virsh', 'list'])).rejects.toThrow('EISDIR');
+    await expect(withCommandLog(memory.lab, run)(['virsh', 'list'])).rejects.toThrow('EISDIR');
   });
 
-  it('is not made again for a lab that was destroyed meanwhile', async () => {
-    rmSync(memory.lab.folder, { recursive: true });
-    await logged(memory.lab, run)(['virsh', 'list']);
-    expect(existsSync(memory.lab.folder)).toBe(false);
+  it('does not recreate the directory of a destroyed lab', async () => {
+    rmSync(memory.lab.dir, { recursive: true });
+    await withCommandLog(memory.lab, run)(['virsh', 'list']);
+    expect(existsSync(memory.lab.dir)).toBe(false);
   });
 });

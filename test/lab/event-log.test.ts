@@ -15,106 +15,106 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { noteResult } from '../../src/app/drills/run.ts';
+import { logDrillResult } from '../../src/app/drills/run.ts';
 import { checkTask } from '../../src/app/session/check.ts';
-import { sessionOf } from '../../src/app/session/session.ts';
+import { createSession } from '../../src/app/session/session.ts';
 import {
-  eventFile,
-  follow,
+  followEvents,
+  getEventLogFile,
   type LoggedEvent,
-  noteEvent,
-  recorded,
+  logEvent,
+  withEventLog,
 } from '../../src/lab/event-log.ts';
 import type { WorkEvent } from '../../src/util/events.ts';
-import { type LabInMemory, makeLabInMemory } from '../support/in-memory-lab.ts';
+import { createInMemoryLab, type InMemoryLab } from '../support/in-memory-lab.ts';
 
 const note = (text: string): WorkEvent => ({ type: 'note', code: 'a-test', text });
-const eventsIn = (file: string): LoggedEvent[] =>
+const readEvents = (file: string): LoggedEvent[] =>
   readFileSync(file, 'utf8')
     .trimEnd()
     .split('\n')
     .map((line) => JSON.parse(line) as LoggedEvent);
 
-describe("a lab's file of events", () => {
-  let memory: LabInMemory;
+describe('the event log', () => {
+  let memory: InMemoryLab;
   let name: string;
   let file: string;
   beforeEach(() => {
-    memory = makeLabInMemory();
-    name = memory.lab.record.name;
-    file = eventFile(name);
+    memory = createInMemoryLab();
+    name = memory.lab.state.name;
+    file = getEventLogFile(name);
   });
   afterEach(() => memory.remove());
 
-  it('has each event on a line, with its time and the process, and the event is told on', () => {
-    const told: WorkEvent[] = [];
-    const emit = recorded(name, (event) => told.push(event));
+  it('writes one line per event with the time and pid, and forwards the event', () => {
+    const forwarded: WorkEvent[] = [];
+    const emit = withEventLog(name, (event) => forwarded.push(event));
     emit({ type: 'step-started', step: 'box', title: 'Making\nthe box' });
     emit(note('done'));
-    expect(told).toEqual([
+    expect(forwarded).toEqual([
       { type: 'step-started', step: 'box', title: 'Making\nthe box' },
       note('done'),
     ]);
-    expect(eventsIn(file).map(({ at: _at, ...event }) => event)).toEqual(
-      told.map((event) => ({ process: process.pid, ...event })),
+    expect(readEvents(file).map(({ at: _at, ...event }) => event)).toEqual(
+      forwarded.map((event) => ({ process: process.pid, ...event })),
     );
-    noteEvent(name, note('later'), new Date('2026-11-30T08:00:00Z'));
-    expect(eventsIn(file).at(-1)?.at).toBe('2026-11-30T08:00:00.000Z');
+    logEvent(name, note('later'), new Date('2026-11-30T08:00:00Z'));
+    expect(readEvents(file).at(-1)?.at).toBe('2026-11-30T08:00:00.000Z');
     expect(statSync(file).mode & 0o077).toBe(0);
   });
 
-  it('holds no secret, and stays JSON', () => {
-    noteEvent(name, note('it said password="geheim" and secret: "geheim"'));
+  it('redacts secrets and remains valid JSON', () => {
+    logEvent(name, note('it said password="geheim" and secret: "geheim"'));
     expect(readFileSync(file, 'utf8')).not.toContain('geheim');
-    expect(eventsIn(file)[0]).toMatchObject({
+    expect(readEvents(file)[0]).toMatchObject({
       text: 'it said password=(removed) and secret: (removed)',
     });
   });
 
-  it('is put aside when it has grown large', () => {
+  it('is rotated when it is large', () => {
     writeFileSync(file, 'x'.repeat(2_000_001));
-    noteEvent(name, note('new'));
-    expect(eventsIn(file)).toMatchObject([{ text: 'new' }]);
+    logEvent(name, note('new'));
+    expect(readEvents(file)).toMatchObject([{ text: 'new' }]);
     expect(statSync(file.replace('events', 'events-before')).size).toBe(2_000_001);
   });
 
-  it.skipIf(process.platform !== 'linux')('stops nobody on a full disk', () => {
+  it.skipIf(process.platform !== 'linux')('ignores a full disk', () => {
     symlinkSync('/dev/full', file);
-    noteEvent(name, note('lost'));
+    logEvent(name, note('lost'));
     rmSync(file);
-    // Whatever else is amiss is told.
+    // Other errors are thrown.
     mkdirSync(file);
-    expect(() => noteEvent(name, note('lost'))).toThrow('EISDIR');
+    expect(() => logEvent(name, note('lost'))).toThrow('EISDIR');
   });
 
-  it('is not made for a lab that there is not, or no longer', () => {
-    rmSync(memory.lab.folder, { recursive: true });
-    noteEvent(name, note('lost'));
-    expect(existsSync(memory.lab.folder)).toBe(false);
+  it('is not created for a lab that does not exist', () => {
+    rmSync(memory.lab.dir, { recursive: true });
+    logEvent(name, note('lost'));
+    expect(existsSync(memory.lab.dir)).toBe(false);
   });
 
-  it('tells what was observed and judged in a check', async () => {
+  it('records the observation and the verdicts of a check', async () => {
     for (const machine of Object.keys(memory.power)) memory.power[machine] = 'off';
-    const session = await sessionOf(memory.lab, () => {}, memory.tools);
+    const session = await createSession(memory.lab, () => {}, memory.deps);
     const [lesson] = session.course.lessons;
     const [task] = lesson?.tasks ?? [];
     if (lesson === undefined || task === undefined) throw new Error('a course without tasks');
-    const { verdicts } = await checkTask(session, lesson, task, { now: true });
-    const events = eventsIn(file);
+    const { verdicts } = await checkTask(session, lesson, task, { noWait: true });
+    const events = readEvents(file);
     expect(events).toContainEqual(
       expect.objectContaining({
         type: 'observed',
-        answered: [],
-        silent: ['node1', 'node2'],
+        reachable: [],
+        unreachable: ['node1', 'node2'],
         seconds: expect.any(Number),
       }),
     );
-    expect(events.filter(({ type }) => type === 'judged')).toEqual(
-      verdicts.map(({ expectation, passed, evidence }) =>
+    expect(events.filter(({ type }) => type === 'evaluated')).toEqual(
+      verdicts.map(({ expectation, status, evidence }) =>
         expect.objectContaining({
           of: { lesson: lesson.id, task: task.id },
           expectation,
-          passed,
+          status,
           evidence,
         }),
       ),
@@ -122,40 +122,58 @@ describe("a lab's file of events", () => {
     expect(verdicts.length).toBeGreaterThan(0);
   });
 
-  it('tells what a client measured in a drill, and how that was judged', () => {
-    const verdict = { passed: false, expectation: 'less than 5 s', evidence: 'no answer for 9 s' };
+  it('records the outage measurement and the verdict of a drill', () => {
+    const logged = {
+      status: 'failed',
+      code: 'outage.too-long',
+      data: {},
+      expectation: 'less than 5 s',
+      evidence: 'no response for 9 s',
+    } as const;
+    const verdict = {
+      ...logged,
+      permanent: false,
+      expected: { code: 'outage.expected', data: {} },
+    };
     const parts = { detection: 6, fencing: null, promotion: 1, start: 2 };
-    const outage = { samples: 200, lost: 90, seconds: 9, recovered: true, endedAgo: 1 };
-    noteResult(memory.lab, {
+    const outage = {
+      samples: 200,
+      lost: 90,
+      seconds: 9,
+      longestSeconds: 7,
+      recovered: true,
+      endedSecondsAgo: 1,
+    };
+    logDrillResult(memory.lab, {
       ...{ drill: 'cut', title: 'Cut', passed: false, fault: '', verdicts: [], overload: null },
-      outage: { ...outage, client: 'storage', limitSeconds: 5, verdict, parts, row: [] },
+      outage: { ...outage, client: 'storage', limitSeconds: 5, verdict, parts, intervals: [] },
     });
-    expect(eventsIn(file)).toMatchObject([
+    expect(readEvents(file)).toMatchObject([
       {
         ...{ type: 'sampled', drill: 'cut', client: 'storage' },
-        ...{ answered: 110, lost: 90, seconds: 9, parts },
+        ...{ answered: 110, lost: 90, seconds: 9, longestSeconds: 7, parts },
       },
-      { type: 'judged', of: { drill: 'cut' }, ...verdict },
+      { type: 'evaluated', of: { drill: 'cut' }, ...logged },
     ]);
   });
 });
 
-describe('following a file of events', () => {
-  let folder: string;
+describe('followEvents', () => {
+  let dir: string;
   let file: string;
   let stop: AbortController;
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'halab-events-'));
-    file = join(folder, 'events.jsonl');
+    dir = mkdtempSync(join(tmpdir(), 'halab-events-'));
+    file = join(dir, 'events.jsonl');
     stop = new AbortController();
   });
   afterEach(() => {
     stop.abort();
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   });
 
   const line = (text: string): string => `${JSON.stringify(note(text))}\n`;
-  /** The texts of the next events, so many of them. */
+  /** Returns the texts of the next `count` events. */
   async function next(events: AsyncGenerator<LoggedEvent>, count: number): Promise<string[]> {
     const texts: string[] = [];
     while (texts.length < count) {
@@ -165,10 +183,10 @@ describe('following a file of events', () => {
     }
     return texts;
   }
-  const following = () => follow(file, { signal: stop.signal, pause: 5 });
+  const follow = () => followEvents(file, { signal: stop.signal, intervalMs: 5 });
 
-  it('begins before the file is there, and ends with the signal', async () => {
-    const events = following();
+  it('waits for the file to appear and stops when the signal aborts', async () => {
+    const events = follow();
     const first = next(events, 2);
     await new Promise((resolve) => setTimeout(resolve, 20));
     writeFileSync(file, line('one') + line('zwölf'));
@@ -178,13 +196,13 @@ describe('following a file of events', () => {
     expect(await after).toEqual({ value: undefined, done: true });
   });
 
-  it('waits for the other half of a line, and passes over what is no event', async () => {
+  it('waits for the rest of a partial line and skips invalid lines', async () => {
     const [one, two] = [line('eins — zwei'), line('drei')];
-    // Within a letter of three bytes.
+    // Split the line inside a three-byte character.
     const bytes = Buffer.from(one);
     const cut = bytes.indexOf('—') + 1;
     writeFileSync(file, bytes.subarray(0, cut));
-    const events = following();
+    const events = follow();
     const first = next(events, 2);
     await new Promise((resolve) => setTimeout(resolve, 20));
     appendFileSync(file, bytes.subarray(cut));
@@ -192,13 +210,13 @@ describe('following a file of events', () => {
     expect(await first).toEqual(['eins — zwei', 'drei']);
   });
 
-  it('goes on in the new file when the old one is put aside, and misses nothing', async () => {
+  it('continues in the new file after a rotation without missing events', async () => {
     writeFileSync(file, line('one'));
-    const events = following();
+    const events = follow();
     expect(await next(events, 1)).toEqual(['one']);
     appendFileSync(file, line('two'));
-    renameSync(file, join(folder, 'events-before.jsonl'));
-    appendFileSync(join(folder, 'events-before.jsonl'), line('three'));
+    renameSync(file, join(dir, 'events-before.jsonl'));
+    appendFileSync(join(dir, 'events-before.jsonl'), line('three'));
     await new Promise((resolve) => setTimeout(resolve, 5));
     const rest = next(events, 3);
     await new Promise((resolve) => setTimeout(resolve, 20));
@@ -206,13 +224,15 @@ describe('following a file of events', () => {
     expect(await rest).toEqual(['two', 'three', 'four']);
   });
 
-  it('sees every line whole that several processes write at the same time', async () => {
+  it('reads intact lines while several processes write concurrently', async () => {
     const write = `for (let i = 0; i < 200; i++) require('fs').appendFileSync(process.argv[1],
       JSON.stringify({ type: 'note', text: process.argv[2] + i + 'x'.repeat(3000) }) + '\\n')`;
-    const events = following();
+    const events = follow();
     const seen = next(events, 400);
     await Promise.all(
-      ['a', 'b'].map((who) => promisify(execFile)(process.execPath, ['-e', write, file, who])),
+      ['a', 'b'].map((writer) =>
+        promisify(execFile)(process.execPath, ['-e', write, file, writer]),
+      ),
     );
     const texts = (await seen).map((text) => text.replace(/x+$/, ''));
     expect(new Set(texts).size).toBe(400);

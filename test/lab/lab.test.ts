@@ -3,16 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
-  assertLabName,
+  assertValidLabName,
+  createLabState,
   getLabDir,
-  getLabFiles,
-  labNames,
-  newRecord,
+  labFiles,
+  listLabNames,
   readLab,
   writeLab,
 } from '../../src/lab/lab.ts';
-import { freePorts, isFree } from '../../src/lab/ports.ts';
-import { rescueRecords } from '../../src/lab/rescue.ts';
+import { findFreePorts, isPortFree } from '../../src/lab/ports.ts';
+import { recoverCorruptStates } from '../../src/lab/recover-state.ts';
 import { writeVagrantConfig } from '../../src/lab/vagrant-config.ts';
 import { HalabError } from '../../src/util/errors.ts';
 
@@ -23,7 +23,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(home, { recursive: true, force: true }));
 
-const failure = (work: () => unknown): HalabError => {
+const catchHalabError = (work: () => unknown): HalabError => {
   try {
     work();
   } catch (error) {
@@ -33,158 +33,105 @@ const failure = (work: () => unknown): HalabError => {
   throw new Error('it did not fail');
 };
 
-describe('a lab record', () => {
-  it('comes back as it was written', () => {
-    const record = newRecord('one', { machineCount: 2, ports: { node1: 2201, node2: 2202 } });
-    writeLab(record);
+describe('the lab state', () => {
+  it('is read back as it was written', () => {
+    const state = createLabState('one', { machineCount: 2, ports: { node1: 2201, node2: 2202 } });
+    writeLab(state);
     const lab = readLab('one');
-    expect(lab.record).toEqual(record);
+    expect(lab.state).toEqual(state);
     expect(lab.machines.map(({ name }) => name)).toEqual(['node1', 'node2']);
     expect(lab.variables.storage_ip).toBe('');
-    expect(labNames()).toEqual(['one']);
+    expect(listLabNames()).toEqual(['one']);
   });
 
-  it('of format 1 is read, with all that was broken in it in one list', () => {
-    const { standing: _, ...record } = newRecord('past');
-    const since = '2026-11-30T08:00:00.000Z';
-    const past = {
-      ...{ machine: 'node1', since, until: null, units: [], unit: '', agent: '', timer: null },
-    };
-    mkdirSync(getLabDir('past'), { recursive: true });
-    const written = {
-      ...{ ...record, format: 1 },
-      fault: { drill: 'cut', machine: 'node2', since, units: ['corosync.service'], undo: null },
-      standing: [
-        { ...past, kind: 'stop-service', unit: 'cups.service' },
-        { ...past, kind: 'slow-stop', agent: '/agent', timer: 7, timerStarted: '8', drill: 'slow' },
-      ],
-    };
-    writeFileSync(join(getLabDir('past'), 'lab.json'), JSON.stringify(written));
-    const one = {
-      machine: 'node1',
-      since,
-      until: null,
-      units: [],
-      timer: null,
-      timerStarted: null,
-    };
-    const { record: now } = readLab('past');
-    expect(now).toEqual({
-      ...record,
-      format: 2,
-      standing: [
-        { ...one, kind: 'stop-service', parameters: { unit: 'cups.service' }, drill: null },
-        {
-          ...one,
-          ...{ kind: 'slow-stop', parameters: { agent: '/agent' }, drill: 'slow' },
-          ...{ timer: 7, timerStarted: '8' },
-        },
-        {
-          ...one,
-          ...{ kind: 'power-off', machine: 'node2', units: ['corosync.service'], parameters: {} },
-          drill: 'cut',
-        },
-      ],
-    });
-    const script = { ...written, standing: [], fault: { ...written.fault, undo: 'allow node1' } };
-    writeFileSync(join(getLabDir('past'), 'lab.json'), JSON.stringify(script));
-    expect(readLab('past').record.standing).toMatchObject([
-      { kind: 'script', parameters: { undo: 'allow node1' }, drill: 'cut' },
-    ]);
-    writeLab(now);
-    expect(readLab('past').record).toEqual(now);
-  });
-
-  it('leaves room for the longest socket path that libvirt makes', () => {
-    const lab = writeLab(newRecord('a-name-as-long-as-they-may-be-x'));
-    const longest = `${lab.runFolder}/c/libvirt/qemu/channel/target/domain-9999-halab_storage/org.qemu.guest_agent.0`;
+  it("has a run directory that is short enough for libvirt's longest socket path", () => {
+    const lab = writeLab(createLabState('a-name-as-long-as-they-may-be-x'));
+    const longest = `${lab.runDir}/c/libvirt/qemu/channel/target/domain-9999-halab_storage/org.qemu.guest_agent.0`;
     expect(longest.length).toBeLessThan(108);
   });
 
-  it('tells what to type when there is no such lab', () => {
-    expect(failure(() => readLab('none'))).toMatchObject({
+  it('suggests a command if the lab does not exist', () => {
+    expect(catchHalabError(() => readLab('none'))).toMatchObject({
       exitCode: 2,
-      next: 'Make it: halab up',
+      next: 'Create the lab: halab --lab none up',
     });
   });
 
   it.each([
     ['{', 'JSON'],
-    ['{"format":1,"name":7}', 'name'],
-  ])('says what is wrong with %s', (text, reason) => {
+    ['{"format":3,"name":7}', 'name'],
+  ])('explains what is wrong with %s', (text, reason) => {
     mkdirSync(getLabDir('bad'), { recursive: true });
     writeFileSync(join(getLabDir('bad'), 'lab.json'), text);
-    const error = failure(() => readLab('bad'));
+    const error = catchHalabError(() => readLab('bad'));
     expect(error.exitCode).toBe(3);
     expect(error.reason).toContain(reason);
-    expect(error.next).toContain('halab destroy --lab bad');
+    expect(error.next).toContain('halab --lab bad destroy');
   });
 
-  it.each(['{', '{"format":1,"name":7}', ''])(
-    'is rebuilt from the configuration of the machines when it is "%s"',
+  it.each(['{', '{"format":3,"name":7}', ''])(
+    'is rebuilt from the Vagrant configuration if lab.json is "%s"',
     (text) => {
-      const record = newRecord('bad', {
+      const state = createLabState('bad', {
         machineCount: 2,
         memory: 1024,
         ports: { node1: 2201, node2: 2202 },
         complete: true,
       });
-      const lab = writeLab(record);
-      // As bringUp writes it (vagrant/lab.yaml).
+      const lab = writeLab(state);
+      // The same structure that bringUp writes.
       writeFileSync(
-        getLabFiles.vagrantConfig(lab),
+        labFiles.vagrantConfig(lab),
         'machines: 2\nmemory: 1024\ncpus: 1\nnetwork: 192.168.56\nbox: ""\nprefix: halab\naccelerator: qemu\nrootless:\n  switch: /x\n  pool: /y\n  ports: {node1: 2201, node2: 2202}\n',
       );
-      writeFileSync(getLabFiles.record(lab), text);
-      const [note = '', ...others] = rescueRecords();
+      writeFileSync(labFiles.state(lab), text);
+      const [note = '', ...others] = recoverCorruptStates();
       expect(others).toEqual([]);
-      expect(note).toContain('could not be read');
-      const { createdAt: _, ...rest } = record;
-      expect(readLab('bad').record).toMatchObject(rest);
-      expect(readdirSync(lab.folder).some((file) => file.startsWith('lab.json.corrupt-'))).toBe(
-        true,
-      );
-      expect(rescueRecords()).toEqual([]);
+      expect(note).toContain('was corrupt and has been rebuilt');
+      const { createdAt: _, ...rest } = state;
+      expect(readLab('bad').state).toMatchObject(rest);
+      expect(readdirSync(lab.dir).some((file) => file.startsWith('lab.json.corrupt-'))).toBe(true);
+      expect(recoverCorruptStates()).toEqual([]);
     },
   );
 
-  it('is rebuilt for QEMU by itself too, with its processor', () => {
-    const choices = {
+  it('is rebuilt for the qemu provider, including the architecture', () => {
+    const overrides = {
       provider: 'qemu',
       arch: 'arm64',
       accelerator: 'hvf',
       ports: { node1: 2201, node2: 2202, storage: 2203 },
     } as const;
-    const lab = writeLab(newRecord('mac', choices));
+    const lab = writeLab(createLabState('mac', overrides));
     writeVagrantConfig(lab);
-    writeFileSync(getLabFiles.record(lab), '{');
-    expect(rescueRecords()).toHaveLength(1);
-    expect(readLab('mac').record).toMatchObject(choices);
+    writeFileSync(labFiles.state(lab), '{');
+    expect(recoverCorruptStates()).toHaveLength(1);
+    expect(readLab('mac').state).toMatchObject(overrides);
   });
 
-  it('is left alone when a newer halab wrote it, or when there is nothing to rebuild it from', () => {
-    const lab = writeLab(newRecord('new'));
-    writeFileSync(getLabFiles.record(lab), '{"format":99}');
-    writeFileSync(getLabFiles.vagrantConfig(lab), 'machines: 2\n');
-    writeFileSync(getLabFiles.record(writeLab(newRecord('bare'))), '{');
-    expect(rescueRecords()).toEqual([]);
+  it('is not rebuilt if it has another format or there is no usable configuration', () => {
+    const lab = writeLab(createLabState('new'));
+    writeFileSync(labFiles.state(lab), '{"format":99}');
+    writeFileSync(labFiles.vagrantConfig(lab), 'machines: 2\n');
+    writeFileSync(labFiles.state(writeLab(createLabState('bare'))), '{');
+    expect(recoverCorruptStates()).toEqual([]);
   });
 
-  it('refuses one of a newer halab', () => {
+  it('is rejected if a newer halab version wrote it', () => {
     mkdirSync(getLabDir('new'), { recursive: true });
     writeFileSync(join(getLabDir('new'), 'lab.json'), '{"format":99}');
-    expect(failure(() => readLab('new')).message).toContain('newer halab');
+    expect(catchHalabError(() => readLab('new')).message).toContain('newer halab');
   });
 
-  it.each(['', '../x', 'UPPER', 'a b', '-x'])('refuses the name "%s"', (name) => {
-    expect(failure(() => assertLabName(name)).exitCode).toBe(2);
+  it.each(['', '../x', 'UPPER', 'a b', '-x'])('rejects the lab name "%s"', (name) => {
+    expect(catchHalabError(() => assertValidLabName(name)).exitCode).toBe(2);
   });
 });
 
 describe('ports', () => {
-  it('are free and all different', async () => {
-    const ports = await freePorts(3);
+  it('are free and distinct', async () => {
+    const ports = await findFreePorts(3);
     expect(new Set(ports).size).toBe(3);
-    for (const port of ports) expect(await isFree(port)).toBe(true);
+    for (const port of ports) expect(await isPortFree(port)).toBe(true);
   });
 });

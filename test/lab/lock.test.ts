@@ -1,20 +1,21 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { readHolder, usualLockers, withLock } from '../../src/lab/lock.ts';
-import { isStopped, markOf } from '../../src/util/process.ts';
+import { defaultLockers } from '../../src/lab/flock.ts';
+import { readLockHolder, withLock } from '../../src/lab/lock.ts';
+import { getProcessIdentity, isStopped } from '../../src/util/process.ts';
 import { buildPrograms } from '../support/build-programs.ts';
-import { nodeOptionsOn } from '../support/other-platform.ts';
+import { getPlatformNodeOptions } from '../support/other-platform.ts';
 import { until } from '../support/wait.ts';
 
 let home = '';
 let built = '';
-const given = process.env.HALAB_HOME;
+const originalHome = process.env.HALAB_HOME;
 const children: ChildProcess[] = [];
 
 beforeAll(async () => {
@@ -29,65 +30,73 @@ beforeEach(() => {
 
 afterEach(async () => {
   for (const child of children.splice(0)) {
-    // Until it has ended it may still write.
+    // Wait for the exit, because the process may still write until then.
     if (child.kill('SIGKILL')) await once(child, 'exit');
   }
-  if (given === undefined) delete process.env.HALAB_HOME;
-  else process.env.HALAB_HOME = given;
+  if (originalHome === undefined) delete process.env.HALAB_HOME;
+  else process.env.HALAB_HOME = originalHome;
   rmSync(home, { recursive: true });
 });
 
-/** Starts a halab of its own that runs `script`, with withLock at hand and a log of all of them. */
-function contender(script: string): ChildProcess {
+/**
+ * Starts a process that runs `script` with access to withLock and to `log`, which appends to a
+ * shared log.
+ */
+function startContender(script: string): ChildProcess {
   const program = `
     import { appendFileSync } from 'node:fs';
     import { setTimeout as sleep } from 'node:timers/promises';
     const { withLock } = await import(${JSON.stringify(pathToFileURL(join(built, 'lock.js')).href)});
-    const tell = (what) => appendFileSync(${JSON.stringify(log())}, what + ' ' + process.pid + '\\n');
+    const log = (action) => appendFileSync(${JSON.stringify(getLogFile())}, action + ' ' + process.pid + '\\n');
     ${script}`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', program], {
-    env: { ...process.env, HALAB_HOME: home, NODE_OPTIONS: nodeOptionsOn(process.platform) },
+    env: {
+      ...process.env,
+      HALAB_HOME: home,
+      NODE_OPTIONS: getPlatformNodeOptions(process.platform),
+    },
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   children.push(child);
   return child;
 }
 
-const log = (): string => join(home, 'log');
-const said = (): string[] => {
+const getLogFile = (): string => join(home, 'log');
+const readLog = (): string[] => {
   try {
-    return readFileSync(log(), 'utf8').trim().split('\n');
+    return readFileSync(getLogFile(), 'utf8').trim().split('\n');
   } catch {
     return [];
   }
 };
-const untilSaid = (line: string): Promise<void> => until(() => expect(said()).toContain(line));
+const waitForLogLine = (line: string): Promise<void> =>
+  until(() => expect(readLog()).toContain(line));
 
-/** Enters and leaves again and again. */
-const busy = `for (;;) {
+/** A script that takes and releases the lock in a loop. */
+const loopScript = `for (;;) {
   try {
-    await withLock('one', 'work', async () => { tell('enter'); await sleep(Math.random() * 10); tell('leave'); });
+    await withLock('one', 'work', async () => { log('enter'); await sleep(Math.random() * 10); log('leave'); });
   } catch (error) {
-    if (error.message !== 'Another halab is at work on this lab.') { tell('failed: ' + error.stack); throw error; }
+    if (error.message !== 'Another halab process is using this lab.') { log('failed: ' + error.stack); throw error; }
   }
   await sleep(Math.random() * 5);
 }`;
-/** Enters, and leaves when it is told to. */
-const patient = `
+/** A script that holds the lock until it receives SIGTERM. */
+const holdScript = `
 await withLock('one', 'long work', async () => {
-  tell('enter');
-  let told = false;
-  process.once('SIGTERM', () => { told = true; });
-  while (!told) await sleep(20);
-  tell('leave');
+  log('enter');
+  let isStopping = false;
+  process.once('SIGTERM', () => { isStopping = true; });
+  while (!isStopping) await sleep(20);
+  log('leave');
 });
-tell('ended');`;
+log('ended');`;
 
-describe('the lock of a lab', () => {
-  it('is held while work is done, and free afterwards', async () => {
+describe('withLock', () => {
+  it('holds the lock during the work and releases it afterwards', async () => {
     const done = await withLock('one', 'a test', async () => {
       await expect(withLock('one', 'another', async () => 'both')).rejects.toThrow(
-        'Another halab is at work on this lab.',
+        'Another halab process is using this lab.',
       );
       return 'first';
     });
@@ -95,13 +104,13 @@ describe('the lock of a lab', () => {
     expect(await withLock('one', 'another', async () => 'second')).toBe('second');
   });
 
-  it('is free after work that failed', async () => {
+  it('releases the lock if the work fails', async () => {
     const failing = withLock('one', 'a test', () => Promise.reject(new Error('no')));
     await expect(failing).rejects.toThrow('no');
     expect(await withLock('one', 'another', async () => 'second')).toBe('second');
   });
 
-  it('does not touch that of another lab in the same process', async () => {
+  it('keeps the locks of different labs independent within one process', async () => {
     const both = await Promise.all(
       ['one', 'two'].map((lab) =>
         withLock(lab, 'a test', () => withLock(`${lab}-inner`, 'a test', async () => lab)),
@@ -110,18 +119,20 @@ describe('the lock of a lab', () => {
     expect(both).toEqual(['one', 'two']);
   });
 
-  it('tells who holds it, since when and what for', async () => {
+  it("reports the holder's pid, start time and purpose", async () => {
     await withLock('one', 'a long job', async () => {
       await expect(withLock('one', 'another', async () => {})).rejects.toMatchObject({
         exitCode: 3,
         reason: expect.stringMatching(
-          new RegExp(`^Process ${process.pid}, since \\d\\d:\\d\\d:\\d\\d: a long job\\.$`),
+          new RegExp(
+            `^Process ${process.pid} has held the lock since \\d\\d:\\d\\d:\\d\\d for this task: a long job\\.$`,
+          ),
         ),
       });
     });
   });
 
-  it('is waited for while a timer ends a fault', async () => {
+  it('waits for a fault timer that holds the lock', async () => {
     const order: string[] = [];
     const timer = withLock(
       'one',
@@ -137,22 +148,22 @@ describe('the lock of a lab', () => {
     expect(order).toEqual(['timer', 'another']);
   });
 
-  it('is waited for by who has the patience, and not for longer', async () => {
+  it('waits until the timeout and no longer', async () => {
     const order: string[] = [];
     const holder = withLock('one', 'a test', async () => {
-      await expect(withLock('one', 'x', async () => 'both', { patience: 100 })).rejects.toThrow(
-        'Another halab is at work on this lab.',
+      await expect(withLock('one', 'x', async () => 'both', { timeoutMs: 100 })).rejects.toThrow(
+        'Another halab process is using this lab.',
       );
       order.push('holder');
     });
-    await withLock('one', 'another', async () => order.push('another'), { patience: 60_000 });
+    await withLock('one', 'another', async () => order.push('another'), { timeoutMs: 60_000 });
     await holder;
     expect(order).toEqual(['holder', 'another']);
   });
 
-  it('is waited for no more once the signal has aborted', async () => {
+  it('stops waiting when the signal aborts', async () => {
     const signal = AbortSignal.timeout(100);
-    const waiting = { patience: Number.POSITIVE_INFINITY, signal };
+    const waiting = { timeoutMs: Number.POSITIVE_INFINITY, signal };
     await withLock('one', 'a test', async () => {
       await expect(withLock('one', 'x', async () => 'both', waiting)).rejects.toMatchObject({
         exitCode: 130,
@@ -160,43 +171,34 @@ describe('the lock of a lab', () => {
     });
   });
 
-  it('is not held by what an older halab left of its own', async () => {
-    mkdirSync(join(home, 'locks', 'one.lock'), { recursive: true });
-    writeFileSync(
-      join(home, 'locks', 'one.json'),
-      `{"pid":${process.pid},"since":"","purpose":""}`,
-    );
-    expect(await withLock('one', 'a test', async () => 'free')).toBe('free');
-  });
-
-  it('is never held by two, however many are killed in the middle', async () => {
-    const running = [contender(busy), contender(busy)];
+  it('never admits two holders, even when holders are killed', async () => {
+    const running = [startContender(loopScript), startContender(loopScript)];
     const killed: number[] = [];
     for (let kills = 0; kills < 20; kills++) {
-      const at = kills % running.length;
-      const victim = running[at];
-      if (victim?.pid === undefined) throw new Error('a contender without an id');
-      // In the middle of its work, between two tries, or in one; some before they have begun.
-      if (kills % 8 !== 0) await untilSaid(`enter ${victim.pid}`);
+      const index = kills % running.length;
+      const victim = running[index];
+      if (victim?.pid === undefined) throw new Error('the contender has no pid');
+      // Kill it while it holds the lock, while it waits or, for some, before it has started.
+      if (kills % 8 !== 0) await waitForLogLine(`enter ${victim.pid}`);
       await sleep(Math.random() * 60);
       killed.push(victim.pid);
-      // What comes after it says nothing of this one any more: it may die at any moment.
-      writeFileSync(log(), `kill ${victim.pid}\n`, { flag: 'a' });
+      // Ignore this process's later log lines, because it may die at any moment from here on.
+      writeFileSync(getLogFile(), `kill ${victim.pid}\n`, { flag: 'a' });
       victim.kill('SIGKILL');
-      running[at] = contender(busy);
+      running[index] = startContender(loopScript);
     }
-    // The last two must get in as well: nobody who died holds it.
-    for (const { pid } of running) await untilSaid(`enter ${pid}`);
+    // The last two must also get the lock, which proves that no dead process holds it.
+    for (const { pid } of running) await waitForLogLine(`enter ${pid}`);
 
     const dead = new Set<string>();
     let inside: string | null = null;
     let entered = 0;
-    for (const line of said()) {
-      const [, what = '', pid = ''] = /^(.*) (\d+)$/.exec(line) ?? [];
+    for (const line of readLog()) {
+      const [, action = '', pid = ''] = /^(.*) (\d+)$/.exec(line) ?? [];
       if (dead.has(pid)) continue;
-      expect(['enter', 'leave', 'kill']).toContain(what);
-      if (what === 'kill') dead.add(pid);
-      if (what === 'enter') {
+      expect(['enter', 'leave', 'kill']).toContain(action);
+      if (action === 'kill') dead.add(pid);
+      if (action === 'enter') {
         expect({ inside, entered: pid }).toEqual({ inside: null, entered: pid });
         inside = pid;
         entered++;
@@ -206,96 +208,100 @@ describe('the lock of a lab', () => {
     expect(entered).toBeGreaterThan(20);
   });
 
-  it('stays with a holder that is stopped, which ends in order when it goes on', async () => {
-    const holder = contender(patient);
+  it('keeps the lock for a stopped holder, which finishes normally when resumed', async () => {
+    const holder = startContender(holdScript);
     const { pid } = holder;
-    await untilSaid(`enter ${pid}`);
+    await waitForLogLine(`enter ${pid}`);
     holder.kill('SIGSTOP');
     await until(() => expect(isStopped(pid ?? 0)).toBe(true));
-    // No time is long enough: nothing of the lock grows old.
+    // The lock never expires.
     await sleep(1500);
     await expect(withLock('one', 'another', async () => 'both')).rejects.toMatchObject({
       reason: expect.stringMatching(
-        new RegExp(`^Process ${pid}, .*: long work\\. It is stopped, as by Ctrl-Z\\.$`),
+        new RegExp(
+          `^Process ${pid} has held the lock since .* for this task: long work\\. The process is suspended, for example by Ctrl-Z\\.$`,
+        ),
       ),
-      next: 'Let it go on, in its terminal: fg',
+      next: 'Resume the other halab process by typing "fg" in its terminal.',
     });
     holder.kill('SIGTERM');
     holder.kill('SIGCONT');
     expect(await once(holder, 'exit')).toEqual([0, null]);
-    expect(said()).toEqual([`enter ${pid}`, `leave ${pid}`, `ended ${pid}`]);
+    expect(readLog()).toEqual([`enter ${pid}`, `leave ${pid}`, `ended ${pid}`]);
     expect(await withLock('one', 'another', async () => 'second')).toBe('second');
   });
 
-  it('is not handed on to what its holder starts and leaves behind', async () => {
-    const holder = contender(
+  it('does not pass the lock on to a child that outlives the holder', async () => {
+    const holder = startContender(
       `import { spawn } from 'node:child_process';
       await withLock('one', 'work', async () => {
         const child = spawn('sleep', ['600'], { detached: true, stdio: 'ignore' });
-        tell('child');
+        log('child');
         child.unref();
         process.stdout.write('');
-        tell('started-' + child.pid);
+        log('started-' + child.pid);
         await sleep(600_000);
       });`,
     );
-    await untilSaid(`child ${holder.pid}`);
-    await until(() => expect(said().join()).toContain('started-'));
-    const left = Number(/^started-(\d+)/m.exec(said().join('\n'))?.[1]);
+    await waitForLogLine(`child ${holder.pid}`);
+    await until(() => expect(readLog().join()).toContain('started-'));
+    const childPid = Number(/^started-(\d+)/m.exec(readLog().join('\n'))?.[1]);
     holder.kill('SIGKILL');
     await once(holder, 'exit');
-    expect(markOf(left)).not.toBeNull();
+    expect(getProcessIdentity(childPid)).not.toBeNull();
     expect(await withLock('one', 'another', async () => 'free')).toBe('free');
-    process.kill(left, 'SIGKILL');
+    process.kill(childPid, 'SIGKILL');
   });
 });
 
-describe('where there is no /proc', () => {
+describe('readLockHolder without /proc', () => {
   const noProc = null;
 
-  it('a holder that lives is told of, and one that is gone is not', async () => {
+  it('returns a live holder and ignores one that has exited', async () => {
     const file = join(home, 'locks', 'one.held');
     await withLock('one', 'a long job', async () => {
-      expect(readHolder(file)?.purpose).toBe('a long job');
-      const started = markOf(process.pid, noProc)?.started;
+      expect(readLockHolder(file)?.purpose).toBe('a long job');
+      const started = getProcessIdentity(process.pid, noProc)?.started;
       expect(started).toMatch(/^[0-9a-f]{16}$/);
       const holder = { pid: process.pid, started, since: 'then', purpose: 'by ps' };
       writeFileSync(file, JSON.stringify(holder));
-      expect(readHolder(file, noProc)?.purpose).toBe('by ps');
+      expect(readLockHolder(file, noProc)?.purpose).toBe('by ps');
       writeFileSync(file, JSON.stringify({ ...holder, pid: 1 }));
-      expect(readHolder(file, noProc)).toBeNull();
+      expect(readLockHolder(file, noProc)).toBeNull();
     });
   });
 });
 
 describe.each(
-  usualLockers
+  defaultLockers
     .filter(([program]) => spawnSync(program, ['--version']).error === undefined)
     .map((locker) => [locker[0], locker] as const),
-)('by %s', (_, locker) => {
+)('locking with %s', (_, locker) => {
   const lock = (work: () => Promise<string>) =>
     withLock('one', 'a test', work, { lockers: [locker] });
 
-  it('one is let in and the next is not', async () => {
+  it('admits one holder at a time', async () => {
     await lock(async () => {
-      await expect(lock(async () => 'both')).rejects.toThrow('Another halab is at work');
+      await expect(lock(async () => 'both')).rejects.toThrow(
+        'Another halab process is using this lab.',
+      );
       return 'first';
     });
     expect(await lock(async () => 'second')).toBe('second');
   });
 });
 
-describe('a lock that nothing can take', () => {
-  it('is told, with what to install', async () => {
+describe('lock command failures', () => {
+  it('says what to install if no lock command exists', async () => {
     await expect(
       withLock('one', 'a test', async () => 'in', { lockers: [['no-such-locker']] }),
     ).rejects.toMatchObject({
-      message: 'The lock of the lab cannot be taken.',
-      next: 'Install one of them: flock is in util-linux.',
+      message: 'Cannot lock the lab.',
+      next: 'Install one of the listed programs. For example, the util-linux package provides the "flock" program.',
     });
   });
 
-  it('is told, with what the program said', async () => {
+  it('includes the error output of the lock command', async () => {
     const failing = ['sh', '-c', 'echo "No locks available" >&2; exit 71'] as const;
     await expect(
       withLock('one', 'a test', async () => 'in', { lockers: [failing] }),
@@ -304,7 +310,7 @@ describe('a lock that nothing can take', () => {
     });
   });
 
-  it('is asked for again when a Ctrl-C ends the program that takes it', async () => {
+  it('retries if Ctrl-C kills the lock command', async () => {
     const once = [
       'sh',
       '-c',

@@ -3,51 +3,70 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { getLabFiles, newRecord, writeLab } from '../../src/lab/lab.ts';
-import { writeSshConfig } from '../../src/lab/ssh.ts';
-import { removeRunFolder } from '../../src/util/own-folder.ts';
+import { createLabState, labFiles, writeLab } from '../../src/lab/lab.ts';
+import { createSshShell, writeSshConfig } from '../../src/lab/ssh.ts';
+import { removeRunDir } from '../../src/util/private-dir.ts';
 
-const given = process.env.HALAB_HOME;
-let folder: string;
+const originalHome = process.env.HALAB_HOME;
+let dir: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'halab-ssh-'));
+  dir = mkdtempSync(join(tmpdir(), 'halab-ssh-'));
 });
 afterEach(() => {
-  rmSync(folder, { recursive: true });
-  if (given === undefined) delete process.env.HALAB_HOME;
-  else process.env.HALAB_HOME = given;
+  rmSync(dir, { recursive: true });
+  if (originalHome === undefined) delete process.env.HALAB_HOME;
+  else process.env.HALAB_HOME = originalHome;
 });
 
 it.each(['plain', 'with blanks', "Дом, d'Ada", '100%d %%', 'a "quoted" one', 'back\\slash'])(
-  'the real ssh reads the paths of a lab in a HOME named %s',
+  "the real ssh parses the lab's paths under a home directory named %s",
   (name) => {
-    process.env.HALAB_HOME = join(folder, name);
+    process.env.HALAB_HOME = join(dir, name);
     mkdirSync(process.env.HALAB_HOME);
-    const lab = writeLab(newRecord('one', { machineCount: 2 }));
+    const lab = writeLab(createLabState('one', { machineCount: 2 }));
     try {
       writeSshConfig(lab, {
         node1: { host: '127.0.0.1', port: 2201 },
         node2: { host: '127.0.0.1', port: 2202 },
       });
-      const read = execFileSync(
+      const output = execFileSync(
         'ssh',
-        ['-G', '-F', getLabFiles.sshConfig(lab), '-l', 'root', 'node2'],
+        ['-G', '-F', labFiles.sshConfig(lab), '-l', 'root', 'node2'],
         {
           encoding: 'utf8',
         },
       );
       const settings = Object.fromEntries(
-        read.split('\n').map((line) => [line.split(' ', 1)[0], line.slice(line.indexOf(' ') + 1)]),
+        output
+          .split('\n')
+          .map((line) => [line.split(' ', 1)[0], line.slice(line.indexOf(' ') + 1)]),
       );
       expect(settings).toMatchObject({
         port: '2202',
-        userknownhostsfile: getLabFiles.knownHosts(lab),
-        controlpath: join(lab.runFolder, 'ssh-node2-root'),
+        userknownhostsfile: labFiles.knownHosts(lab),
+        controlpath: join(lab.runDir, 'ssh-node2-root'),
       });
-      // ssh -G replaces the tokens of this one only when it opens the file.
-      expect(settings.identityfile?.replaceAll('%%', '%')).toBe(getLabFiles.key(lab));
+      // ssh expands the tokens in IdentityFile only when it opens the file.
+      expect(settings.identityfile?.replaceAll('%%', '%')).toBe(labFiles.key(lab));
     } finally {
-      removeRunFolder(lab.runFolder);
+      removeRunDir(lab.runDir);
     }
   },
 );
+
+it.each([
+  [255, 'root@127.0.0.1: Permission denied (publickey).', true],
+  [255, 'Connection refused', undefined],
+  [1, 'cat: /etc/shadow: Permission denied', undefined],
+])('sets isKeyRejected for exit code %i and "%s" to %s', async (exitCode, stderr, expected) => {
+  process.env.HALAB_HOME = dir;
+  const shell = createSshShell(writeLab(createLabState('one')), async (command) => ({
+    command,
+    exitCode,
+    stdout: '',
+    stderr,
+    timedOut: false,
+    durationMs: 1,
+  }));
+  expect((await shell.runAsRoot('node1', 'true')).isKeyRejected).toBe(expected);
+});

@@ -3,116 +3,125 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { bringUp } from '../../src/lab/bring-up.ts';
-import { getLabFiles, type Lab, newRecord, writeLab } from '../../src/lab/lab.ts';
-import { kindOf, providerOf } from '../../src/lab/providers/index.ts';
-import { powerDown, removeMachines } from '../../src/lab/tear-down.ts';
-import { runningVagrant, runVagrant, waitForEarlierVagrant } from '../../src/lab/vagrant.ts';
+import { bringUp } from '../../src/lab/bring-up/bring-up.ts';
+import { createLabState, type Lab, labFiles, writeLab } from '../../src/lab/lab.ts';
+import { createProvider, getProviderDefinition } from '../../src/lab/providers/index.ts';
+import { removeMachines, shutDownLab } from '../../src/lab/tear-down.ts';
+import { findRunningVagrant, runVagrant, waitForEarlierVagrant } from '../../src/lab/vagrant.ts';
 import type { WorkEvent } from '../../src/util/events.ts';
 import { runLocally } from '../../src/util/local-runner.ts';
-import { markOf, markWord } from '../../src/util/process.ts';
+import { formatProcessIdentity, getProcessIdentity } from '../../src/util/process.ts';
 import type { Runner } from '../../src/util/run.ts';
-import { putProgram } from '../support/fake-executable.ts';
+import { writeFakeExecutable } from '../support/fake-executable.ts';
 
-/** Vagrant by a script of the test's in its place, on a lab whose machines nobody made. */
+/** Runs a fake vagrant script on a lab without machines. */
 
-let folder = '';
+let dir = '';
 let lab: Lab;
-const given = { ...process.env };
+const original = { ...process.env };
 const children: ChildProcess[] = [];
 const quiet = (): void => {};
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'halab-vagrant-'));
-  process.env.HALAB_HOME = join(folder, 'home');
-  process.env.PATH = `${folder}:${given.PATH}`;
-  lab = writeLab(newRecord('one', { provider: 'virtualbox' }));
+  dir = mkdtempSync(join(tmpdir(), 'halab-vagrant-'));
+  process.env.HALAB_HOME = join(dir, 'home');
+  process.env.PATH = `${dir}:${original.PATH}`;
+  lab = writeLab(createLabState('one', { provider: 'virtualbox' }));
 });
 
 afterEach(() => {
   for (const child of children.splice(0)) child.kill('SIGKILL');
-  for (const name of Object.keys(process.env)) if (!(name in given)) delete process.env[name];
-  Object.assign(process.env, given);
-  rmSync(folder, { recursive: true });
+  for (const name of Object.keys(process.env)) if (!(name in original)) delete process.env[name];
+  Object.assign(process.env, original);
+  rmSync(dir, { recursive: true });
 });
 
-const vagrant = (body: string): void => putProgram(folder, 'vagrant', body);
-const pidFile = (): string => join(lab.folder, 'vagrant.pid');
-const told = (): string[] => {
-  const file = join(folder, 'told');
+const installFakeVagrant = (body: string): void => writeFakeExecutable(dir, 'vagrant', body);
+const pidFile = (): string => join(lab.dir, 'vagrant.pid');
+const readCalls = (): string[] => {
+  const file = join(dir, 'calls');
   return existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n') : [];
 };
-/** All machines are off; each call is written down. */
-const sayOff = `echo "$1" >> ${'$'}{0%/*}/told
+/** A script that logs each call and reports all machines as off. */
+const reportOffScript = `echo "$1" >> ${'$'}{0%/*}/calls
 for machine in node1 node2 storage; do echo "1,$machine,state,poweroff"; done`;
 
-describe('the environment of vagrant', () => {
-  const left = {
+describe("Vagrant's environment", () => {
+  const manualOverrides = {
     HALAB_MACHINES: '9',
     HALAB_MEMORY: 'much',
     HALAB_SSH_KEY: '/nowhere',
     HALAB_ROOTLESS: '{}',
     VAGRANT_VAGRANTFILE: 'Another',
   };
-  const forHand = (): string[] =>
-    readFileSync(join(folder, 'env'), 'utf8')
+  const readHalabVariables = (): string[] =>
+    readFileSync(join(dir, 'env'), 'utf8')
       .split('\n')
       .filter((line) => /^(HALAB_|VAGRANT_VAGRANTFILE)/.test(line))
       .sort();
 
   it.each(['virtualbox', 'rootless'] as const)(
-    'holds nothing that is for Vagrant by hand alone (%s)',
+    'omits the overrides for manual use (%s)',
     async (provider) => {
-      lab = writeLab({ ...lab.record, provider });
-      Object.assign(process.env, left);
-      vagrant(`env > ${folder}/env`);
-      await runVagrant(lab, kindOf(lab).vagrantWay(lab), ['up'], { log: 'up.log' });
-      expect(forHand()).toEqual([`HALAB_CONFIG=${getLabFiles.vagrantConfig(lab)}`]);
+      lab = writeLab({ ...lab.state, provider });
+      Object.assign(process.env, manualOverrides);
+      installFakeVagrant(`env > ${dir}/env`);
+      await runVagrant(lab, getProviderDefinition(lab).getVagrantInvocation(lab), ['up'], {
+        log: 'up.log',
+      });
+      expect(readHalabVariables()).toEqual([`HALAB_CONFIG=${labFiles.vagrantConfig(lab)}`]);
     },
   );
 
-  it('nor does that of the vagrant that a provider asks', async () => {
-    Object.assign(process.env, left);
-    vagrant(`env > ${folder}/env\n${sayOff}`);
-    await providerOf(lab, runLocally).states();
-    expect(forHand()).toEqual([`HALAB_CONFIG=${getLabFiles.vagrantConfig(lab)}`]);
+  it('omits those overrides in provider commands too', async () => {
+    Object.assign(process.env, manualOverrides);
+    installFakeVagrant(`env > ${dir}/env\n${reportOffScript}`);
+    await createProvider(lab, runLocally).getStates();
+    expect(readHalabVariables()).toEqual([`HALAB_CONFIG=${labFiles.vagrantConfig(lab)}`]);
   });
 
-  it('keeps what is the user’s own, for a provider of theirs', async () => {
+  it("keeps the user's VAGRANT_HOME for a provider that the user manages", async () => {
     process.env.VAGRANT_HOME = '/somewhere';
-    vagrant(`echo "$VAGRANT_HOME" > ${folder}/told`);
-    await runVagrant(lab, kindOf(lab).vagrantWay(lab), ['up'], { log: 'up.log' });
-    expect(told()).toEqual(['/somewhere']);
+    installFakeVagrant(`echo "$VAGRANT_HOME" > ${dir}/calls`);
+    await runVagrant(lab, getProviderDefinition(lab).getVagrantInvocation(lab), ['up'], {
+      log: 'up.log',
+    });
+    expect(readCalls()).toEqual(['/somewhere']);
   });
 });
 
-describe('a vagrant that is asked to end', () => {
-  it('is not started when that was asked before', async () => {
-    vagrant(`echo started > ${folder}/told`);
-    const running = runVagrant(lab, kindOf(lab).vagrantWay(lab), ['up'], {
+describe('interrupting Vagrant', () => {
+  it('does not start Vagrant if the signal has already aborted', async () => {
+    installFakeVagrant(`echo started > ${dir}/calls`);
+    const running = runVagrant(lab, getProviderDefinition(lab).getVagrantInvocation(lab), ['up'], {
       log: 'up.log',
       signal: AbortSignal.abort(),
     });
     await expect(running).rejects.toMatchObject({ exitCode: 130 });
-    expect(told()).toEqual([]);
+    expect(readCalls()).toEqual([]);
   });
 
-  it('is interrupted as by Ctrl-C, and its end is waited for', async () => {
-    vagrant(
-      `trap 'echo tidied > ${folder}/told; exit 1' INT\necho 1,,ui,info,begun\nwhile :; do sleep 0.05; done`,
+  it('sends SIGINT and waits for Vagrant to exit', async () => {
+    installFakeVagrant(
+      `trap 'echo tidied > ${dir}/calls; exit 1' INT\necho 1,,ui,info,begun\nwhile :; do sleep 0.05; done`,
     );
     const controller = new AbortController();
-    const { exitCode } = await runVagrant(lab, kindOf(lab).vagrantWay(lab), ['up'], {
-      log: 'up.log',
-      signal: controller.signal,
-      onLine: () => controller.abort(),
-    });
+    const { exitCode } = await runVagrant(
+      lab,
+      getProviderDefinition(lab).getVagrantInvocation(lab),
+      ['up'],
+      {
+        log: 'up.log',
+        signal: controller.signal,
+        onLine: () => controller.abort(),
+      },
+    );
     expect(exitCode).toBe(1);
-    expect(told()).toEqual(['tidied']);
+    expect(readCalls()).toEqual(['tidied']);
   });
 });
 
-describe('a bring-up that is asked to end', () => {
+describe('interrupting a bring-up', () => {
   const options = (run: Runner, signal: AbortSignal) => ({
     run,
     signal,
@@ -120,47 +129,47 @@ describe('a bring-up that is asked to end', () => {
     findAccelerator: async () => 'qemu' as const,
   });
 
-  it('does nothing when that was asked before', async () => {
-    vagrant(sayOff);
+  it('does nothing if the signal has already aborted', async () => {
+    installFakeVagrant(reportOffScript);
     const run: Runner = () => Promise.reject(new Error('a program was run'));
     await expect(bringUp(lab, options(run, AbortSignal.abort()))).rejects.toMatchObject({
       exitCode: 130,
     });
-    expect(told()).toEqual([]);
+    expect(readCalls()).toEqual([]);
   });
 
-  it('ends after each of its steps', async () => {
-    vagrant(sayOff);
-    // Machines that were made once need no box, and so none is built here.
-    lab = writeLab({ ...lab.record, complete: true });
-    /** Runs programs and asks for the end when the one of that number has ended. */
-    const endAfter = async (count: number): Promise<string[]> => {
+  it('stops after the current step', async () => {
+    installFakeVagrant(reportOffScript);
+    // A complete lab needs no box, so none is built.
+    lab = writeLab({ ...lab.state, complete: true });
+    /** Aborts the bring-up after its nth command and returns the commands that ran. */
+    const abortAfter = async (count: number): Promise<string[]> => {
       const controller = new AbortController();
-      const ran: string[] = [];
-      const run: Runner = async (command, given) => {
-        ran.push(command.slice(0, 2).join(' '));
-        const result = await runLocally(command, given);
-        if (ran.length === count) controller.abort();
+      const commands: string[] = [];
+      const run: Runner = async (command, original) => {
+        commands.push(command.slice(0, 2).join(' '));
+        const result = await runLocally(command, original);
+        if (commands.length === count) controller.abort();
         return result;
       };
       await expect(bringUp(lab, options(run, controller.signal))).rejects.toMatchObject({
         exitCode: 130,
       });
-      return ran;
+      return commands;
     };
-    expect(await endAfter(1)).toEqual(['ssh-keygen -q']);
-    // The key is there now.
-    expect(await endAfter(1)).toEqual(['vagrant status']);
-    expect(told()).toEqual(['status']);
+    expect(await abortAfter(1)).toEqual(['ssh-keygen -q']);
+    // The key exists now.
+    expect(await abortAfter(1)).toEqual(['vagrant status']);
+    expect(readCalls()).toEqual(['status']);
   });
 
-  it('does not wait for an earlier vagrant to its end', async () => {
+  it('stops waiting for an earlier Vagrant process and leaves it running', async () => {
     const controller = new AbortController();
     const child = spawn('sleep', ['600'], { stdio: 'ignore' });
     children.push(child);
-    const mark = markOf(child.pid ?? 0);
-    if (mark === null) throw new Error('no sleep');
-    writeFileSync(pidFile(), markWord(mark));
+    const identity = getProcessIdentity(child.pid ?? 0);
+    if (identity === null) throw new Error('no sleep');
+    writeFileSync(pidFile(), formatProcessIdentity(identity));
     const events: WorkEvent[] = [];
     const waiting = waitForEarlierVagrant(
       lab,
@@ -172,66 +181,84 @@ describe('a bring-up that is asked to end', () => {
     );
     await expect(waiting).rejects.toMatchObject({ exitCode: 130 });
     expect(events.map(({ type }) => type)).toEqual(['step-started', 'step-failed']);
-    expect(markOf(mark.pid)).not.toBeNull();
+    expect(getProcessIdentity(identity.pid)).not.toBeNull();
   });
 });
 
-describe('a vagrant of an earlier halab', () => {
-  it('is known by its start, not by its id alone', async () => {
-    vagrant(`until [ -s ${pidFile()} ]; do sleep 0.05; done; cat ${pidFile()} > ${folder}/told`);
-    await runVagrant(lab, kindOf(lab).vagrantWay(lab), ['up'], { log: 'up.log' });
-    expect(told()[0]).toMatch(/^\d+-[0-9a-f]{16}$/);
+describe('a Vagrant process from an earlier halab command', () => {
+  it('is identified by its start time as well as its pid', async () => {
+    installFakeVagrant(
+      `until [ -s ${pidFile()} ]; do sleep 0.05; done; cat ${pidFile()} > ${dir}/calls`,
+    );
+    await runVagrant(lab, getProviderDefinition(lab).getVagrantInvocation(lab), ['up'], {
+      log: 'up.log',
+    });
+    expect(readCalls()[0]).toMatch(/^\d+-[0-9a-f]{16}$/);
     expect(existsSync(pidFile())).toBe(false);
-    // An id that is another's by now: an older halab wrote no more than that.
+    // Neither a bare pid nor a reused pid identifies the process.
     writeFileSync(pidFile(), `${process.pid}\n`);
-    expect(runningVagrant(lab)).toBeNull();
+    expect(findRunningVagrant(lab)).toBeNull();
     writeFileSync(pidFile(), `${process.pid}-0123456789abcdef\n`);
-    expect(runningVagrant(lab)).toBeNull();
+    expect(findRunningVagrant(lab)).toBeNull();
   });
 
-  /** Starts one that works for a while. */
-  const orphan = (seconds: string): ChildProcess => {
+  /** Starts a stand-in for such a process that runs for the given time. */
+  const startOrphan = (seconds: string): ChildProcess => {
     const child = spawn('sleep', [seconds], { stdio: 'ignore' });
     children.push(child);
-    const mark = markOf(child.pid ?? 0);
-    if (mark === null) throw new Error('no sleep');
-    writeFileSync(pidFile(), markWord(mark));
+    const identity = getProcessIdentity(child.pid ?? 0);
+    if (identity === null) throw new Error('no sleep');
+    writeFileSync(pidFile(), formatProcessIdentity(identity));
     return child;
   };
 
-  /** Whether it lives; a zombie does not. */
-  const unlessEnded = ({ pid }: ChildProcess): string =>
+  /** Returns a shell test that succeeds if the process is alive and not a zombie. */
+  const buildAliveTest = ({ pid }: ChildProcess): string =>
     `grep -qs '^State:.[^ZX]' /proc/${pid}/status`;
 
-  it('is waited for by down', async () => {
-    const child = orphan('1.5');
-    vagrant(`${unlessEnded(child)} && echo too-early >> ${folder}/told\n${sayOff}`);
-    await powerDown(lab, { run: runLocally, emit: quiet });
-    expect(told()).toEqual(['status']);
+  it('is awaited before a shutdown', async () => {
+    const child = startOrphan('1.5');
+    installFakeVagrant(
+      `${buildAliveTest(child)} && echo too-early >> ${dir}/calls\n${reportOffScript}`,
+    );
+    await shutDownLab(lab, { run: runLocally, emit: quiet });
+    expect(readCalls()).toEqual(['status']);
   });
 
-  it('is ended before its machines are removed', async () => {
-    const child = orphan('600');
-    mkdirSync(getLabFiles.vagrantState(lab));
-    writeFileSync(getLabFiles.vagrantConfig(lab), '');
-    vagrant(`${unlessEnded(child)} && echo too-early >> ${folder}/told\n${sayOff}`);
+  it('is stopped before its machines are removed', async () => {
+    const child = startOrphan('600');
+    mkdirSync(labFiles.vagrantState(lab));
+    writeFileSync(labFiles.vagrantConfig(lab), '');
+    installFakeVagrant(
+      `${buildAliveTest(child)} && echo too-early >> ${dir}/calls\n${reportOffScript}`,
+    );
     await removeMachines(lab, runLocally);
-    expect(told()).toEqual(['destroy']);
+    expect(readCalls()).toEqual(['destroy']);
   });
 });
 
-describe('the log of a vagrant', () => {
-  it('is read to its end, however late the last line comes', async () => {
-    vagrant('sleep 0.1; echo 1,,ui,info,first; sleep 0.3; printf "1,,ui,info,last\\n"');
-    const { lines } = await runVagrant(lab, kindOf(lab).vagrantWay(lab), ['up'], { log: 'up.log' });
+describe("Vagrant's log", () => {
+  it('is read to the end, even if the last line comes late', async () => {
+    installFakeVagrant('sleep 0.1; echo 1,,ui,info,first; sleep 0.3; printf "1,,ui,info,last\\n"');
+    const { lines } = await runVagrant(
+      lab,
+      getProviderDefinition(lab).getVagrantInvocation(lab),
+      ['up'],
+      { log: 'up.log' },
+    );
     expect(lines.map(({ data }) => data[1])).toEqual(['first', 'last']);
   });
 
-  it('may vanish: what vagrant did is known even so', async () => {
-    vagrant(`rm -r ${getLabFiles.logs(lab)}; sleep 0.4; exit 3`);
-    const { exitCode, lines } = await runVagrant(lab, kindOf(lab).vagrantWay(lab), ['up'], {
-      log: 'up.log',
-    });
+  it('may be deleted without losing the exit code', async () => {
+    installFakeVagrant(`rm -r ${labFiles.logs(lab)}; sleep 0.4; exit 3`);
+    const { exitCode, lines } = await runVagrant(
+      lab,
+      getProviderDefinition(lab).getVagrantInvocation(lab),
+      ['up'],
+      {
+        log: 'up.log',
+      },
+    );
     expect({ exitCode, lines }).toEqual({ exitCode: 3, lines: [] });
   });
 });

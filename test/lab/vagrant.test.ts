@@ -8,7 +8,7 @@ const recorded = readFileSync(
 ).split('\n');
 
 describe('parseVagrantLine', () => {
-  it('reads the lines of a recorded vagrant up', () => {
+  it('parses the output of a recorded vagrant up', () => {
     const lines = recorded.map(parseVagrantLine).filter((line) => line !== null);
     expect(
       lines.some(
@@ -19,7 +19,7 @@ describe('parseVagrantLine', () => {
     expect(lines.at(-1)).toEqual({ target: 'node1', type: 'action', data: ['up', 'end'] });
   });
 
-  it('gives back the commas and line ends that Vagrant escapes', () => {
+  it('unescapes commas and newlines', () => {
     expect(
       parseVagrantLine(
         '1795388946,,error-exit,Vagrant::Errors::MachineLocked,One%!(VAGRANT_COMMA) two\\nthree',
@@ -31,7 +31,7 @@ describe('parseVagrantLine', () => {
     });
   });
 
-  it('knows a line that is not machine-readable', () => {
+  it('returns null for a line that is not machine-readable', () => {
     expect(parseVagrantLine('  HostName 127.0.0.1')).toBeNull();
   });
 });

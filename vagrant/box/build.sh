@@ -1,12 +1,12 @@
 #!/bin/bash
-# Builds the lab's base box: a Debian 13 guest for Vagrant's libvirt provider, which needs no
-# internet once it is built. Works as root and as an ordinary user; boots no machine, mounts no loop.
+# Builds the base box, a Debian 13 guest for Vagrant's libvirt provider that works offline. Runs as
+# root or as an ordinary user, and needs neither a VM nor a loop mount.
 #
 #   build.sh --output DIR [--arch amd64|arm64] [--mirror URL] [--work DIR] [--locked] [--no-pack]
 #   build.sh [--arch amd64|arm64] --print-hash
 #
-# On stdout: `@@progress PERCENT TEXT` lines. The noise goes to DIR/build.log.
-# Exit: 0 built, 1 failed, 2 wrong use, 3 this computer lacks something.
+# Prints `@@progress PERCENT TEXT` lines on stdout. Detailed output goes to DIR/build.log.
+# Exit codes: 0 built, 1 failed, 2 usage error, 3 a host requirement is not met.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -16,12 +16,12 @@ security_fallback=http://deb.debian.org/debian-security
 box_name=halab/debian13
 disk_gib=6
 work_mib_needed=4096
-# Every build of one input carries this date, so that two builds can be compared.
+# A fixed timestamp makes builds from the same inputs comparable.
 export SOURCE_DATE_EPOCH=1767225600
 export LC_ALL=C.UTF-8
-# What the namespace's users are to read must not be closed to them by the caller's own umask.
+# The subordinate users must be able to read our files, whatever the caller's umask is.
 umask 022
-# Ordinary users have no sbin on Debian, where mke2fs lives.
+# Debian leaves sbin, which holds mke2fs, out of an ordinary user's PATH.
 PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
 
 output='' arch=amd64 mirror='' work=/var/tmp locked=no pack=yes hash_only=no
@@ -37,8 +37,8 @@ fail() { # status, message…
 
 progress() { printf '@@progress %s %s\n' "$1" "$2"; }
 
-# What decides the box's content: file names, whether they are executable, their bytes, and the
-# architecture. Not the lock (a record of what a build got) and not the proof.
+# Hashes everything that determines the box's content: file names, executable bits, file contents
+# and the architecture. packages.lock (the result of a build) and verify.sh are excluded.
 print_hash() {
   cd "$here"
   find . -type f ! -name packages.lock ! -name verify.sh ! -name '*.md' | sort | while IFS= read -r file; do
@@ -53,7 +53,7 @@ parse_arguments() {
     case $1 in
       --print-hash) hash_only=yes ;;
       --output|--arch|--mirror|--work)
-        [ -n "${2:-}" ] || fail 2 "$1 wants a value"
+        [ -n "${2:-}" ] || fail 2 "$1 requires a value"
         printf -v "${1#--}" %s "$2"; shift ;;
       --locked) locked=yes ;;
       --no-pack) pack=no ;;
@@ -62,14 +62,14 @@ parse_arguments() {
     esac
     shift
   done
-  case $arch in amd64|arm64) ;; *) fail 2 "there is no box for $arch. Say --arch amd64 or arm64" ;; esac
+  case $arch in amd64|arm64) ;; *) fail 2 "unsupported architecture $arch. Use --arch amd64 or --arch arm64" ;; esac
   if [ "$hash_only" = yes ]; then print_hash; exit 0; fi
-  [ -n "$output" ] || fail 2 "where to? Say --output DIR" "$(usage)"
+  [ -n "$output" ] || fail 2 "--output DIR is required" "$(usage)"
 }
 
-# --- refusing early --------------------------------------------------------------------------------
+# --- preflight checks ----------------------------------------------------------------------------
 
-need_tools() {
+require_tools() {
   local missing=() pair
   for pair in mmdebstrap:mmdebstrap mke2fs:e2fsprogs qemu-img:qemu-utils apt-get:apt tar:tar flock:util-linux; do
     command -v "${pair%%:*}" > /dev/null || missing+=("${pair##*:}")
@@ -79,122 +79,124 @@ need_tools() {
     command -v newuidmap > /dev/null || missing+=(uidmap)
   fi
   [ ${#missing[@]} = 0 ] || fail 3 "these packages are missing: ${missing[*]}" "Install them: sudo apt-get install --no-install-recommends ${missing[*]}"
-  [ "$(id -u)" = 0 ] || need_other_users
-  need_processor
+  [ "$(id -u)" = 0 ] || require_subordinate_ids
+  require_arch_support
   find_apt_helper
 }
 
-# The packages' scripts run while they are installed. For another processor the kernel hands them to an emulator.
-need_processor() {
+# Package scripts run during installation, so a foreign architecture needs an emulator.
+require_arch_support() {
   local machine=x86_64
   [ "$arch" = amd64 ] || machine=aarch64
   [ "$(uname -m)" != "$machine" ] || return 0
-  # QEMU's own choice signs each return address, which makes Debian 13's programs three times as slow.
+  # QEMU's default CPU uses pointer authentication, which makes Debian 13 three times slower.
   [ "$arch" != arm64 ] || export QEMU_CPU=cortex-a72
-  command -v arch-test > /dev/null && arch-test "$arch" > /dev/null ||
-    fail 3 "this computer cannot run programs for $arch, which the build does" \
+  { command -v arch-test > /dev/null && arch-test "$arch" > /dev/null; } ||
+    fail 3 "this host cannot run $arch binaries, which the build requires" \
       "Install an emulator: sudo apt-get install --no-install-recommends qemu-user-static binfmt-support arch-test" \
-      "Where no systemd runs, then: sudo update-binfmts --enable qemu-$machine"
+      "Without systemd, also run: sudo update-binfmts --enable qemu-$machine"
 }
 
-# The box's files belong to many users: an unprivileged build makes them as its subordinate ones.
-need_other_users() {
-  local said
-  said=$(mmdebstrap --unshare-helper true 2>&1) && return 0
-  # mmdebstrap takes the first line of that name, and no line that begins with the user's number.
-  grep -qsF "$(id -un):" /etc/subuid && grep -qsF "$(id -un):" /etc/subgid ||
-    fail 3 "$(id -un) has no subordinate user ids in /etc/subuid and /etc/subgid, which an unprivileged build needs" \
-      "halab doctor says what to type."
-  fail 3 "this user may not build as its subordinate users: $said" "Run the build as root, or allow user namespaces (sysctl kernel.unprivileged_userns_clone, kernel.apparmor_restrict_unprivileged_userns)."
+# The box's files have many owners. An unprivileged build maps them to subordinate IDs.
+require_subordinate_ids() {
+  local error_output
+  error_output=$(mmdebstrap --unshare-helper true 2>&1) && return 0
+  # mmdebstrap uses the first line with the user's name and ignores lines with a numeric ID.
+  { grep -qsF "$(id -un):" /etc/subuid && grep -qsF "$(id -un):" /etc/subgid; } ||
+    fail 3 "$(id -un) has no subordinate IDs in /etc/subuid and /etc/subgid, which an unprivileged build needs" \
+      "halab's doctor command shows how to add them."
+  fail 3 "cannot create a user namespace with subordinate IDs: $error_output" "Run the build as root, or allow user namespaces (sysctl kernel.unprivileged_userns_clone, kernel.apparmor_restrict_unprivileged_userns)."
 }
 
-# apt's own downloader lies beside its methods: in /usr/lib/apt on Debian, elsewhere on others.
+# apt's downloader is next to its methods directory, which is in /usr/lib/apt only on Debian.
 find_apt_helper() {
-  local methods='' folder
+  local methods='' candidate
   eval "$(apt-config shell methods Dir::Bin::methods/d)"
-  for folder in "${methods%/}/.." /usr/lib/apt /usr/libexec/apt; do
-    [ -x "$folder/apt-helper" ] || continue
-    apt_helper=$folder/apt-helper
+  for candidate in "${methods%/}/.." /usr/lib/apt /usr/libexec/apt; do
+    [ -x "$candidate/apt-helper" ] || continue
+    apt_helper=$candidate/apt-helper
     return 0
   done
-  fail 3 "apt-helper, a part of apt, is not beside apt's methods in ${methods:-/usr/lib/apt/methods}" "Install apt again."
+  fail 3 "cannot find apt-helper next to ${methods:-/usr/lib/apt/methods}" "Reinstall apt."
 }
 
-need_room() {
-  mkdir -p "$work" || fail 3 "cannot make the work folder $work"
+require_disk_space() {
+  mkdir -p "$work" || fail 3 "cannot create the work directory $work"
   work=$(cd "$work" && pwd)
   local free
   free=$(df -Pm "$work" | awk 'NR == 2 { print $4 }')
-  [ "$free" -ge "$work_mib_needed" ] || fail 3 "$work has $free MB free; the build needs $work_mib_needed MB" "Name a roomier folder with --work DIR."
+  [ "$free" -ge "$work_mib_needed" ] || fail 3 "$work has $free MB free; the build needs $work_mib_needed MB" "Choose a directory with more space with --work DIR."
 }
 
-# Half of the build is programs of the box's that run where they were unpacked.
-need_programs() {
+# The build executes the box's own binaries in the work directory.
+require_exec_mount() {
   printf '#!/bin/sh\n' > "$tmp/runs"
   chmod 0755 "$tmp/runs"
-  "$tmp/runs" 2> /dev/null || fail 3 "programs may not be run in $work (it is mounted noexec)" "Name another folder with --work DIR."
+  "$tmp/runs" 2> /dev/null || fail 3 "cannot execute files in $work, because it is mounted noexec" "Choose another directory with --work DIR."
 }
 
-# The users of the build's namespace are not you: they must be able to walk to the work folder.
-need_way_in() {
+# The subordinate users must be able to traverse the path to the work directory.
+require_traversable_work_dir() {
   [ "$(id -u)" != 0 ] || return 0
   local dir=$work
   while [ "$dir" != / ]; do
-    [ $(( 0$(stat -c %a "$dir") & 1 )) = 1 ] || fail 3 "$dir is closed to other users, and so to the build's own namespace" "Name another folder with --work DIR, or: chmod o+x $dir"
+    [ $(( 0$(stat -c %a "$dir") & 1 )) = 1 ] || fail 3 "other users cannot enter $dir, so the build's subordinate users cannot either" "Choose another directory with --work DIR, or run: chmod o+x $dir"
     dir=$(dirname "$dir")
   done
 }
 
-# --- where packages come from ----------------------------------------------------------------------
+# --- package sources -----------------------------------------------------------------------------
 
-# What the host's own apt uses. Asked once: apt may read all its lists for it.
+# Lists the archives that the host's apt uses. Runs once, because apt may read all its lists.
 list_host_archives() {
-  # shellcheck disable=SC2016  # apt's own variables
+  # shellcheck disable=SC2016  # apt expands these variables
   apt-get indextargets --format '$(CREATED_BY)|$(ORIGIN)|$(LABEL)|$(COMPONENT)|$(REPO_URI)' > "$tmp/archives" 2> /dev/null || true
 }
 
-# The first of them under that label: it is near, and reachable.
-host_archive() { # label
+# Prints the host's first archive with the given label, which is likely to be near and reachable.
+find_host_archive() { # label
   awk -F'|' -v label="$1" '$1 == "Packages" && $2 == "Debian" && $3 == label && $4 == "main" && $5 ~ /^https?:/ { sub(/\/$/, "", $5); print $5; exit }' "$tmp/archives"
 }
 
-# By apt itself: it knows the host's proxies and passwords.
-reachable() { # archive, suite
-  rm -f "$tmp/probe"
-  "$apt_helper" download-file "$1/dists/$2/InRelease" "$tmp/probe" >> "$log" 2>&1
+# Tests an archive with apt's downloader, which knows the host's proxies and credentials.
+is_reachable() { # archive, suite
+  rm -f "$tmp/InRelease"
+  "$apt_helper" download-file "$1/dists/$2/InRelease" "$tmp/InRelease" >> "$log" 2>&1
 }
 
 choose_archives() {
   list_host_archives
-  [ -n "$mirror" ] || mirror=$(host_archive Debian)
+  [ -n "$mirror" ] || mirror=$(find_host_archive Debian)
   mirror=${mirror:-$fallback_mirror}
   mirror=${mirror%/}
-  reachable "$mirror" "$suite" || fail 3 "the Debian mirror $mirror does not answer for $suite" "Name another one with --mirror URL. Details: $log"
+  is_reachable "$mirror" "$suite" || fail 3 "cannot download $suite from the Debian mirror $mirror" "Choose another mirror with --mirror URL. Details: $log"
   local security
-  security=$(host_archive Debian-Security)
+  security=$(find_host_archive Debian-Security)
   security=${security:-$security_fallback}
   {
     echo "deb $mirror $suite main"
-    if reachable "$mirror" "$suite-updates"; then echo "deb $mirror $suite-updates main"; fi
-    if reachable "$security" "$suite-security"; then
+    if is_reachable "$mirror" "$suite-updates"; then echo "deb $mirror $suite-updates main"; fi
+    if is_reachable "$security" "$suite-security"; then
       echo "deb $security $suite-security main"
     else
-      echo "build.sh: no security updates: $security does not answer" >&2
+      echo "build.sh: building without security updates, because $security is unreachable" >&2
     fi
   } > "$tmp/sources.list"
 }
 
-# mmdebstrap's apt reads none of the host's settings: hand on those that say how to reach the mirror, with its proxies
-# (also of one host, or found by a program) and the certificates that it trusts. Names are "::" for a list's items.
-apt_options() {
+# mmdebstrap's apt ignores the host's settings, so print those needed to reach the mirror: proxies
+# (including per-host and auto-detected ones) and trusted certificates. The name of a list item ends
+# in "::".
+print_apt_options() {
   local settings setting value copy
   settings=$(apt-config dump --format '%F "%v";%n' | grep -E '^Acquire::(https?(::[^ ]*)?|ForceIPv[46]|Check-(Valid-Until|Date)) ".+";$' || true)
   while read -r setting value; do
-    # A certificate in a closed HOME is copied to where the build's users can read it. No private key is.
+    # Copy CA certificates, which may be in a private HOME, to where the subordinate users can read
+    # them. Private keys are never copied.
     if [[ $setting == *::CaInfo ]]; then
       value=${value#\"} value=${value%\";}
       copy=$(mktemp "$tmp/certificates.XXXXXX")
-      cat "$value" > "$copy" 2>> "$log" || fail 3 "apt is told to trust the certificates in $value ($setting), which you cannot read" "Let everybody read them: sudo chmod a+r $value"
+      cat "$value" > "$copy" 2>> "$log" || fail 3 "cannot read the certificates in $value, which apt is configured to trust ($setting)" "Make them readable: sudo chmod a+r $value"
       chmod 0644 "$copy"
       value="\"$copy\";"
     fi
@@ -204,18 +206,19 @@ apt_options() {
   echo 'Acquire::Retries "3";'
 }
 
-# apt knows these in small letters only; other programs also write them in capitals.
-proxy_environment() {
-  local name capitals
+# apt reads only the lowercase proxy variables, but users often set the uppercase ones.
+export_proxy_variables() {
+  local name uppercase
   for name in http_proxy https_proxy no_proxy; do
-    capitals=${name^^}
-    [ -n "${!name:-}" ] || [ -z "${!capitals:-}" ] || export "$name=${!capitals}"
+    uppercase=${name^^}
+    [ -n "${!name:-}" ] || [ -z "${!uppercase:-}" ] || export "$name=${!uppercase}"
   done
 }
 
-# --- the steps -------------------------------------------------------------------------------------
+# --- build steps ---------------------------------------------------------------------------------
 
-# A file system without locks (NFS without its lock daemon) says another status: there, nobody is kept away.
+# On a file system without locks (NFS without lockd), flock fails with another status, and the build
+# continues unlocked.
 lock_output() {
   local status=0
   flock -n -E 75 9 || status=$?
@@ -223,7 +226,7 @@ lock_output() {
 }
 
 prepare() {
-  mkdir -p "$output" || fail 3 "cannot make $output"
+  mkdir -p "$output" || fail 3 "cannot create $output"
   output=$(cd "$output" && pwd)
   exec 9> "$output/.lock"
   lock_output
@@ -231,9 +234,9 @@ prepare() {
   : > "$log"
   tmp=$(mktemp -d "$work/halab-box.XXXXXX")
   chmod 0711 "$tmp"
-  need_programs
+  require_exec_mount
   partial=$(mktemp -d "$output/.partial.XXXXXX")
-  # The namespace's users read the inputs and write the results here, wherever the project lies.
+  # Stage the inputs and results here, because the subordinate users may not reach the project.
   mkdir "$tmp/stage" "$tmp/drop" "$tmp/mmdebstrap"
   cp -r "$here"/. "$tmp/stage"
   print_hash > "$tmp/stage/box-hash"
@@ -244,27 +247,27 @@ prepare() {
   sed "s/#.*//; s/\[$arch\]//; /\[/d; s/[[:space:]]//g; /^\$/d" "$here/packages.list" > "$tmp/packages"
 }
 
-# Turns mmdebstrap's chatter into progress; everything lands in the log.
+# Converts mmdebstrap's output into progress lines and appends all of it to the log.
 watch_bootstrap() {
   awk -v log_file="$log" '
     function at(percent, text) { if (percent > last) { last = percent; print "@@progress " percent " " text; fflush() } }
     { print >> log_file }
-    /^I: running apt-get update/ { at(3, "reading the list of packages") }
+    /^I: running apt-get update/ { at(3, "reading the package lists") }
     /^I: downloading/            { at(5, "downloading the base system") }
     /^Get:[0-9]/                 { got++; at(int(5 + 15 * min(got / 440)), "downloading packages (" got ")") }
     /^Unpacking /                { at(installed(), "unpacking " $2) }
     /^Setting up /               { at(installed(), "setting up " $3) }
     /^halab-step: users/         { at(73, "configuring the guest") }
-    /^halab-step: units/         { at(75, "turning services off until a lesson wants them") }
-    /^halab-step: kernel/        { at(76, "taking the kernel, making the initrd") }
+    /^halab-step: units/         { at(75, "disabling services") }
+    /^halab-step: kernel/        { at(76, "extracting the kernel and building the initrd") }
     /^halab-step: image/         { at(77, "writing the file system image") }
-    # One count for both, which take turns: some 450 packages, and two lines each.
+    # Unpacking and setting up alternate, so count both: about 450 packages, two lines each.
     function installed() { return int(20 + 52 * min(++steps / 900)) }
     function min(x) { return x > 1 ? 1 : x }
   '
 }
 
-# Runs a program so that a signal to this script ends the program first, then us.
+# Runs a command in the background, so that a signal to this script can terminate it first.
 run_child() {
   "$@" &
   child=$!
@@ -274,25 +277,26 @@ run_child() {
   return "$status"
 }
 
-# What a failure of apt's means, where its own words do not say what to do.
+# Prints advice for apt errors whose own message gives none.
 explain_bootstrap() {
   if grep -Eq 'NO_PUBKEY|EXPKEYSIG' "$log"; then
-    echo "the keys of Debian's archive on this computer are too old to check Debian 13 ($suite). Get newer ones:"
+    echo "this host's Debian archive keyring is too old to verify Debian 13 ($suite). Update it:"
     echo "sudo apt-get update && sudo apt-get install debian-archive-keyring"
-    echo "If that brings none: the package debian-archive-keyring of Debian 12 or newer can be installed on older systems too."
+    echo "If there is no update, install the debian-archive-keyring package from Debian 12 or newer. It also works on older systems."
   fi
 }
 
 bootstrap() {
-  apt_options > "$tmp/apt.conf"
-  # From a HOME that is closed to the namespace's users, what they start could not even find out where it is.
+  print_apt_options > "$tmp/apt.conf"
+  # The subordinate users cannot even call getcwd in a private HOME.
   cd "$tmp"
   export HALAB_STAGE=$tmp/stage HALAB_DROP=$tmp/drop HALAB_DISK_SIZE=${disk_gib}G
-  # No clean-up by mmdebstrap: the tree is thrown away, and its apt would fall back to the host's
-  # own package lists, and delete them, once its settings in the tree are gone.
-  # The box has an initrd of its own, so Debian's need not be made.
-  # What is left out of packages is told by a hook: told by --dpkgopt, mmdebstrap starts Python for each of the first ones.
-  # shellcheck disable=SC2016  # $1 is the hook's
+  # Skip mmdebstrap's cleanup. The tree is discarded anyway, and once the tree's apt settings are
+  # gone, its apt would fall back to the host's package lists and delete them.
+  # INITRD=No skips Debian's initrd, because the box has its own.
+  # A hook sets the path exclusions: with --dpkgopt, mmdebstrap would start Python for each of the
+  # first packages.
+  # shellcheck disable=SC2016  # the hook's shell expands $1
   INITRD=No TMPDIR=$tmp/mmdebstrap run_child mmdebstrap --mode=auto --variant=apt --format=null --skip=cleanup --verbose --architectures="$arch" \
     --include="$(paste -sd, "$tmp/packages")" \
     --aptopt="$tmp/apt.conf" --aptopt='APT::Install-Recommends "false"' \
@@ -300,14 +304,14 @@ bootstrap() {
     --extract-hook='"$HALAB_STAGE/leave-out.sh" "$1"' \
     --customize-hook='"$HALAB_STAGE/customize.sh" "$1"' \
     "$suite" /dev/null "$tmp/sources.list" > >(watch_bootstrap) 2>&1 < /dev/null 9>&- ||
-    fail 1 "building the root file system failed; the end of $log:" "$(tail -n 15 "$log"; explain_bootstrap)"
+    fail 1 "building the root file system failed; the last lines of $log are:" "$(tail -n 15 "$log"; explain_bootstrap)"
 }
 
 check_lock() {
   local drift
   cp "$tmp/drop/packages" "$partial/packages"
   if [ "$arch" != amd64 ]; then
-    [ "$locked" = no ] || fail 2 'packages.lock is of amd64'
+    [ "$locked" = no ] || fail 2 '--locked is only available for amd64'
     return 0
   fi
   [ -e "$here/packages.lock" ] || return 0
@@ -318,15 +322,15 @@ check_lock() {
 }
 
 compress() {
-  # zstd: as small as zlib within a few percent, and several times faster to read at boot.
+  # zstd is within a few percent of zlib's size and several times faster to read at boot.
   run_child qemu-img convert -p -c -W -m 8 -f raw -O qcow2 -o compression_type=zstd "$tmp/drop/root.ext4" "$partial/box.img" \
     2>> "$log" 9>&- > >(tr '\r' '\n' | awk '/%/ { p = int(80 + substr($1, 2) * 0.15); if (p > last) { last = p; print "@@progress " p " compressing the image"; fflush() } }') ||
     fail 1 "compressing the image failed; see $log"
 }
 
-size_of() { stat -c %s "$1"; }
+file_size() { stat -c %s "$1"; }
 
-describe() {
+write_metadata() {
   local hash cmdline
   hash=$(cat "$tmp/stage/box-hash")
   cmdline=$(grep -v '^#' "$here/cmdline")
@@ -337,21 +341,21 @@ describe() {
     printf '{\n  "name": "%s",\n  "hash": "%s",\n  "source_date_epoch": %s,\n' "$box_name" "$hash" "$SOURCE_DATE_EPOCH"
     printf '  "suite": "%s",\n  "arch": "%s",\n  "cmdline": "%s",\n' "$suite" "$arch" "$cmdline"
     printf '  "bytes": { "box.img": %s, "vmlinuz": %s, "initrd.img": %s },\n' \
-      "$(size_of "$partial/box.img")" "$(size_of "$partial/vmlinuz")" "$(size_of "$partial/initrd.img")"
+      "$(file_size "$partial/box.img")" "$(file_size "$partial/vmlinuz")" "$(file_size "$partial/initrd.img")"
     printf '  "sha256": { "box.img": "%s" },\n  "packages": {\n' "$(sha256sum < "$partial/box.img" | cut -d' ' -f1)"
     awk -F= '{ printf "%s    \"%s\": \"%s\"", (NR > 1 ? ",\n" : ""), $1, $2 }' "$partial/packages"
     printf '\n  }\n}\n'
   } > "$partial/manifest.json"
 }
 
-# Plain tar: the image is compressed inside, and gzip would only make `vagrant box add` slow.
+# Use plain tar. The image is already compressed, and gzip would only slow `vagrant box add`.
 pack_box() {
   [ "$pack" = yes ] || return 0
   tar -C "$partial" --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" \
     -cf "$partial/halab-debian13.box" metadata.json Vagrantfile box.img vmlinuz initrd.img manifest.json
 }
 
-# The manifest goes first out and last in: while it is there, the files beside it belong together.
+# Remove the manifest first and move it in last, so that it only exists next to a complete set.
 publish() {
   rm -f "$output/manifest.json"
   chmod 0644 "$partial"/*
@@ -370,7 +374,7 @@ clean_up() {
     wait "$child" 2> /dev/null || true
   fi
   if [ -n "$tmp" ] && [ -d "$tmp" ]; then
-    # What the namespace's users left behind is not ours to delete, except from inside again.
+    # Files that the subordinate users own can only be deleted from inside the namespace.
     rm -rf --one-file-system "$tmp" 2> /dev/null ||
       mmdebstrap --unshare-helper rm -rf --one-file-system "$tmp" 2> /dev/null || true
     rm -rf --one-file-system "$tmp" || true
@@ -384,11 +388,11 @@ main() {
   trap clean_up EXIT
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP
-  need_tools
-  need_room
-  need_way_in
+  require_tools
+  require_disk_space
+  require_traversable_work_dir
   prepare
-  proxy_environment
+  export_proxy_variables
   progress 1 'looking for a Debian mirror'
   choose_archives
   progress 2 "using $mirror"
@@ -397,7 +401,7 @@ main() {
   progress 80 'compressing the image'
   compress
   progress 95 'packing the box'
-  describe
+  write_metadata
   pack_box
   publish
   progress 100 "done: $output"

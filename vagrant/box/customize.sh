@@ -1,8 +1,9 @@
 #!/bin/bash
 # Turns the freshly installed packages in $1 into the box's root file system, then into an ext4
-# image. build.sh has mmdebstrap run this, as root of mmdebstrap's own namespace: so owners and
-# file capabilities are right without root on the host, and nothing is mounted in a loop.
-# Needs HALAB_STAGE (a copy of this folder) and HALAB_DROP (where results go).
+# image. mmdebstrap runs this hook as root of its own namespace, so owners and file capabilities are
+# correct without root on the host or a loop mount.
+# Inputs: HALAB_STAGE (a copy of this directory), HALAB_DROP (the output directory), HALAB_DISK_SIZE
+# and SOURCE_DATE_EPOCH.
 set -euo pipefail
 
 root=$1
@@ -13,7 +14,7 @@ in_guest() { chroot "$root" env LC_ALL=C.UTF-8 PATH=/usr/sbin:/usr/bin:/sbin:/bi
 
 overlay() {
   local file
-  # The modes are set here, because git keeps but one bit of them.
+  # Set the modes here, because git only stores the executable bit.
   (cd "$HALAB_STAGE/rootfs" && find . -type f -print0) | while IFS= read -r -d '' file; do
     install -D -m 0644 "$HALAB_STAGE/rootfs/$file" "$root/$file"
   done
@@ -27,16 +28,16 @@ overlay() {
 }
 
 users() {
-  # '*' and not '!': locked for passwords, yet open for keys.
+  # Unlike '!', the password '*' still allows logins with a key.
   in_guest useradd --uid 1000 --create-home --shell /bin/bash --password '*' vagrant
   in_guest passwd --quiet --lock root
   in_guest passwd --quiet --lock hacluster
-  # The learner reads the cluster's state without sudo, as an administrator would arrange it.
+  # These groups let the learner read the cluster state and the logs without sudo.
   in_guest usermod --append --groups haclient,adm,systemd-journal vagrant
 }
 
-ssh_server() {
-  # What a learner's own terminal exports must not reach the guest: it has one locale.
+configure_ssh() {
+  # The guest has only one locale, so it must not accept the client's locale variables.
   sed -i 's/^AcceptEnv/#&/' "$root"/etc/ssh/sshd_config
   rm -f "$root"/etc/ssh/ssh_host_*
   chmod -x "$root"/etc/update-motd.d/* 2>/dev/null || true
@@ -48,11 +49,10 @@ units() {
   in_guest systemctl --quiet preset-all
   in_guest systemctl --quiet --global preset-all
   in_guest systemctl --quiet set-default multi-user.target
-  # Pulled in by other units, not by a wish of their own, so `disable` does not reach them. No
-  # lesson starts these.
+  # Other units pull these in, so `disable` has no effect on them. No lesson starts them.
   in_guest systemctl --quiet mask systemd-networkd-wait-online.service systemd-network-generator.service \
     systemd-networkd-persistent-storage.service systemd-journald-audit.socket apt-daily.timer apt-daily-upgrade.timer systemd-firstboot.service
-  # These stay startable, they are only not wanted at boot any more.
+  # These units can still be started, but no longer start at boot.
   for unit in sysinit.target/dev-hugepages.mount sysinit.target/dev-mqueue.mount \
     sysinit.target/proc-sys-fs-binfmt_misc.automount sysinit.target/sys-fs-fuse-connections.mount \
     sysinit.target/sys-kernel-config.mount sysinit.target/sys-kernel-debug.mount \
@@ -63,35 +63,35 @@ units() {
     mkdir -p "$root/etc/systemd/system/${unit%/*}.wants"
     ln -s /dev/null "$root/etc/systemd/system/${unit%/*}.wants/${unit#*/}"
   done
-  # Each runs at every boot and every daemon-reload, and none has anything to say here.
+  # These generators run at every boot and daemon-reload, and generate nothing in this guest.
   mkdir -p "$root"/etc/systemd/system-generators
   for generator in gpt-auto hibernate-resume rc-local ssh system-update sysv tpm2; do
     ln -s /dev/null "$root/etc/systemd/system-generators/systemd-$generator-generator"
   done
-  # For a unit that has an old-style script besides, `systemctl enable` and `disable` also run update-rc.d, which
-  # reloads systemd once more: 6 s under emulation instead of 1.3 s. systemd itself never looks at such a script.
+  # If a unit also has a SysV init script, `systemctl enable` and `disable` run update-rc.d, which
+  # reloads systemd again: 6 s instead of 1.3 s under emulation. systemd never uses these scripts.
   for script in "$root"/etc/init.d/*; do
     name=${script##*/}
     if [ ! -e "$root/usr/lib/systemd/system/$name.service" ]; then
-      echo "customize.sh: $name has an old-style script and no unit, which nothing would start" >&2
+      echo "customize.sh: $name has a SysV init script but no systemd unit, so nothing would start it" >&2
       return 1
     fi
     rm -f "$script" "$root"/etc/rc[0-6S].d/[KS][0-9][0-9]"$name"
   done
 }
 
-cluster_stack() {
-  # Debian starts a cluster of one node. The learner writes this file, in the first lesson.
+reset_cluster_stack() {
+  # Debian ships a one-node configuration. The learner writes this file in the first lesson.
   mv "$root"/etc/corosync/corosync.conf "$root"/etc/corosync/corosync.conf.dpkg-dist
   rm -f "$root"/etc/corosync/authkey "$root"/etc/pacemaker/authkey
   find "$root"/var/lib/pacemaker "$root"/var/lib/corosync "$root"/var/log/pacemaker "$root"/var/log/corosync -type f -delete
   rm -rf "$root"/var/lib/pcsd/*
-  # Ten workers of 33 MB each would leave nothing of a small machine.
-  printf '\n# A machine of the lab is small: by default there are 10 workers of 33 MB each.\nPCSD_WORKER_COUNT=2\nPCSD_MAX_WORKER_COUNT=4\n' >> "$root"/etc/default/pcsd
+  # Ten workers of 33 MB each would use up a small VM's memory.
+  printf '\n# A lab VM has too little memory for the default of 10 workers of 33 MB each.\nPCSD_WORKER_COUNT=2\nPCSD_MAX_WORKER_COUNT=4\n' >> "$root"/etc/default/pcsd
 }
 
-# What must differ from machine to machine, or would make two builds of one input differ.
-forget_identity() {
+# Removes data that must be unique per VM or would make the build irreproducible.
+remove_identity() {
   : > "$root"/etc/machine-id
   rm -f "$root"/var/lib/dbus/machine-id "$root"/var/lib/systemd/random-seed
   rm -rf "$root"/etc/iscsi/initiatorname.iscsi "$root"/etc/corosync/qnetd/nssdb
@@ -100,7 +100,7 @@ forget_identity() {
 }
 
 clean() {
-  # mmdebstrap takes these back only after its hooks; they kept daemons from starting in the chroot.
+  # These keep daemons from starting in the chroot. mmdebstrap only reverts them after its hooks.
   rm "$root"/usr/sbin/policy-rc.d
   mv "$root"/sbin/start-stop-daemon.REAL "$root"/sbin/start-stop-daemon
   rm -rf "$root"/var/lib/apt/lists/* "$root"/var/cache/apt/* "$root"/var/cache/debconf/*-old \
@@ -110,55 +110,57 @@ clean() {
   find "$root"/usr/share/man -mindepth 1 -type d -empty -delete
 }
 
-take_kernel() {
+extract_kernel() {
   local version
   version=$(basename "$root"/usr/lib/modules/*)
   cp -L "$root/boot/vmlinuz-$version" "$HALAB_DROP/vmlinuz"
   make_initrd "$version"
   chmod 0644 "$HALAB_DROP"/{vmlinuz,initrd.img}
-  # The guest is started with these from outside: inside they would only be ballast.
+  # The guest boots from the copies outside the image, so these only waste space.
   rm -f "$root"/boot/{vmlinuz,initrd.img}-* "$root"/{vmlinuz,initrd.img}{,.old}
 }
 
-# Not compressed, nor are the modules in it: unpacking costs more than reading under emulation.
+# Builds the initrd. Neither it nor its modules are compressed, because decompressing is slower than
+# reading under emulation.
 make_initrd() { # kernel version
   local tree=$root/tmp/initrd module
   mkdir -p "$tree"/{bin,dev,proc,root}
   cp "$root"/bin/busybox "$tree"/bin/
   install -m 0755 "$HALAB_STAGE/initrd-init" "$tree"/init
   for module in virtio_pci virtio_blk crc32c_generic ext4; do
-    # Lines of `insmod FILE`, in the order needed, or of `builtin NAME`.
+    # Prints `insmod FILE` lines in dependency order, or `builtin NAME`.
     in_guest modprobe --set-version "$1" --show-depends "$module"
   done | awk '$1 == "insmod" && !seen[$2]++ { print $2 }' | while read -r module; do
     case $module in
-      # The guest's own: a minimal host has no xz.
+      # Use the guest's busybox, because a minimal host has no xz.
       *.xz) in_guest busybox xzcat "$module" ;;
       *) cat "$root$module" ;;
     esac > "$tree/$(basename "${module%.xz}")"
     echo "/$(basename "${module%.xz}")" >> "$tree"/modules
   done
   find "$tree" -exec touch --no-dereference --date="@$epoch" {} +
-  # shellcheck disable=SC2016  # for the shell in the guest
+  # shellcheck disable=SC2016  # the guest's shell runs this
   in_guest sh -c 'cd /tmp/initrd && find . | sort | cpio --quiet --reproducible --renumber-inodes -o -H newc' > "$HALAB_DROP/initrd.img"
   rm -rf "$tree"
 }
 
-# mmdebstrap has /proc, /sys and /dev mounted in the tree. A plain bind mount of the tree shows it
-# without what is mounted below, which is what belongs into the image.
-bare_view() {
+# mmdebstrap has mounted /proc, /sys and /dev in the tree. A non-recursive bind mount shows the tree
+# without those mounts, as the image should contain it.
+bind_mount_tree() {
   mkdir "$HALAB_DROP/tree"
   mount --bind "$root" "$HALAB_DROP/tree"
   tree=$HALAB_DROP/tree
-  # What is in these is mmdebstrap's: it still needs it, and the guest mounts over them.
+  # Hide mmdebstrap's files in these directories. It still needs them, and the guest mounts over
+  # them anyway.
   mount -t tmpfs -o mode=0755 tmpfs "$tree/dev"
   mount -t tmpfs -o mode=0755 tmpfs "$tree/run"
   mount -t tmpfs -o mode=1777 tmpfs "$tree/tmp"
 }
 
-# Files that the build made carry the build's fixed time; files from packages keep theirs, or
-# Python's compiled files would no longer match. Also keeps the first boot from believing that
-# /usr was updated, and from redoing its caches.
-fixed_times() {
+# Gives the files that the build created a fixed timestamp. Files from packages keep theirs, or
+# Python's compiled files would no longer match. The .updated files stop the first boot from
+# assuming that /usr was updated and rebuilding its caches.
+normalize_timestamps() {
   touch "$tree"/etc/.updated "$tree"/var/.updated
   find "$tree" -xdev -newer "$HALAB_STAGE/started" -print0 | xargs -0 -r touch --no-dereference --date="@$epoch"
 }
@@ -177,16 +179,16 @@ step() { echo "halab-step: $*"; }
 
 step users; users
 step overlay; overlay
-step ssh; ssh_server
+step ssh; configure_ssh
 step units; units
-step cluster; cluster_stack
-step kernel; take_kernel
-# shellcheck disable=SC2016  # dpkg-query's own variables
+step cluster; reset_cluster_stack
+step kernel; extract_kernel
+# shellcheck disable=SC2016  # dpkg-query expands these variables
 in_guest dpkg-query -W -f='${Package}=${Version}\n' | LC_ALL=C sort > "$HALAB_DROP/packages"
 chmod 0644 "$HALAB_DROP/packages"
-step clean; clean; forget_identity
+step clean; clean; remove_identity
 install -D -m 0644 "$HALAB_STAGE/box-hash" "$root/usr/share/halab/box-hash"
 step image
-bare_view
-fixed_times
+bind_mount_tree
+normalize_timestamps
 make_image

@@ -1,6 +1,7 @@
 #!/bin/bash
-# Tells dpkg in $1 what to leave out of packages, now and later. build.sh has mmdebstrap run this when the first
-# packages are unpacked whole, and dpkg is about to install them once more: that brings back what is to stay.
+# Configures dpkg in $1 to exclude files from packages, and deletes those already unpacked.
+# mmdebstrap runs this hook after extracting the first packages in full. dpkg then installs them
+# again, which restores the files that should stay.
 set -euo pipefail
 
 install -D -m 0644 "$HALAB_STAGE/dpkg.cfg" "$1"/etc/dpkg/dpkg.cfg.d/halab

@@ -1,18 +1,20 @@
 #!/bin/bash
-# Boots a built box once, on loopback only and in software emulation on two processors, and says in
-# a plain sentence what is wrong with it.
+# Boots a built box once under software emulation, pinned to two CPUs and reachable only on
+# loopback, and reports any problems.
 #
-#   verify.sh DIR [--write-lock]      DIR as build.sh made it; --write-lock: it is good, so record
-#                                     its package versions in packages.lock
-# Exit: 0 all is well, 1 something is wrong, 2 wrong use, 3 this computer lacks something.
+#   verify.sh DIR [--write-lock]
+#
+# DIR is the output directory of build.sh. With --write-lock, a box that passes has its package
+# versions recorded in packages.lock.
+# Exit codes: 0 passed, 1 failed, 2 usage error, 3 a host requirement is not met.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-max_boot=45 processors=${HALAB_VERIFY_PROCESSORS:-0,1} max_image_mb=800 give_up=180
-dir='' write_lock=no tmp='' qemu='' port='' wrong=0
+max_boot_seconds=45 processors=${HALAB_VERIFY_PROCESSORS:-0,1} max_image_mb=800 login_timeout_seconds=180
+dir='' write_lock=no tmp='' qemu='' port='' failures=0
 
-complain() { echo "verify: $*"; wrong=$((wrong + 1)); }
-tell() { echo "# $*"; }
+report_failure() { echo "verify: $*"; failures=$((failures + 1)); }
+print_info() { echo "# $*"; }
 
 parse_arguments() {
   local argument
@@ -23,7 +25,7 @@ parse_arguments() {
       *) dir=$argument ;;
     esac
   done
-  [ -n "$dir" ] || { echo 'verify.sh: which box? Say verify.sh DIR' >&2; exit 2; }
+  [ -n "$dir" ] || { echo 'verify.sh: the box directory is missing. Usage: verify.sh DIR [--write-lock]' >&2; exit 2; }
 }
 
 clean_up() {
@@ -34,14 +36,14 @@ clean_up() {
 check_files() {
   local file bytes
   for file in box.img vmlinuz initrd.img metadata.json Vagrantfile manifest.json packages; do
-    [ -s "$dir/$file" ] || { complain "the box has no $file"; exit 1; }
+    [ -s "$dir/$file" ] || { report_failure "the box has no $file"; exit 1; }
   done
   bytes=$(stat -c %s "$dir/box.img")
-  tell "box.img $((bytes / 1000000)) MB, initrd $(($(stat -c %s "$dir/initrd.img") / 1000000)) MB"
-  [ "$bytes" -le $((max_image_mb * 1000000)) ] || complain "box.img is larger than $max_image_mb MB"
+  print_info "box.img $((bytes / 1000000)) MB, initrd $(($(stat -c %s "$dir/initrd.img") / 1000000)) MB"
+  [ "$bytes" -le $((max_image_mb * 1000000)) ] || report_failure "box.img is larger than $max_image_mb MB"
 }
 
-# Vagrant's well-known key: not a secret, and never kept in this project.
+# Finds Vagrant's insecure private key. It is public, but this project does not ship a copy.
 find_key() {
   local key
   for key in "${VAGRANT_INSECURE_KEY:-}" "$HOME/.vagrant.d/insecure_private_key" /usr/share/rubygems-integration/all/gems/vagrant-*/keys/vagrant /opt/vagrant/embedded/gems/gems/vagrant-*/keys/vagrant; do
@@ -50,7 +52,7 @@ find_key() {
       return
     fi
   done
-  echo "verify.sh: Vagrant's insecure key is not on this computer; name it in VAGRANT_INSECURE_KEY" >&2
+  echo "verify.sh: cannot find Vagrant's insecure private key; set VAGRANT_INSECURE_KEY to its path" >&2
   exit 3
 }
 
@@ -82,28 +84,29 @@ guest() { # seconds, command…
 }
 
 wait_for_login() {
-  local begin=$SECONDS took worked
+  local begin=$SECONDS elapsed cpu_seconds
   until guest 15 true 2> /dev/null; do
-    if ! kill -0 "$qemu" 2> /dev/null; then complain "QEMU ended: $(tail -n 3 "$tmp/qemu.log")"; exit 1; fi
-    if [ $((SECONDS - begin)) -gt $give_up ]; then
-      complain "no ssh login after $give_up s; the end of the console: $(tail -n 20 "$tmp/console")"
+    if ! kill -0 "$qemu" 2> /dev/null; then report_failure "QEMU exited: $(tail -n 3 "$tmp/qemu.log")"; exit 1; fi
+    if [ $((SECONDS - begin)) -gt $login_timeout_seconds ]; then
+      report_failure "no ssh login after $login_timeout_seconds s; last console output: $(tail -n 20 "$tmp/console")"
       exit 1
     fi
     sleep 0.3
   done
-  took=$((SECONDS - begin))
-  # What the emulator worked, in all its threads: on an idle computer about as long as it took,
-  # and hardly longer when others compete for the processors.
-  worked=$(awk -v ticks="$(getconf CLK_TCK)" '{ sub(/.*\) /, ""); print int(($12 + $13) / ticks) }' "/proc/$qemu/stat")
-  tell "power on to ssh login: $took s, of which the emulator worked $worked s"
-  [ "$worked" -le "$max_boot" ] || [ "$took" -le "$max_boot" ] || complain "the first boot took $took s, more than $max_boot s"
+  elapsed=$((SECONDS - begin))
+  # QEMU's CPU time over all threads. It is close to the elapsed time on an idle host, and barely
+  # grows when other processes compete for the CPUs.
+  cpu_seconds=$(awk -v ticks="$(getconf CLK_TCK)" '{ sub(/.*\) /, ""); print int(($12 + $13) / ticks) }' "/proc/$qemu/stat")
+  print_info "power on to ssh login: $elapsed s, QEMU CPU time: $cpu_seconds s"
+  [ "$cpu_seconds" -le "$max_boot_seconds" ] || [ "$elapsed" -le "$max_boot_seconds" ] || report_failure "the first boot took $elapsed s, more than $max_boot_seconds s"
 }
 
-# Runs in the guest, as vagrant. `bad` lines are complaints, `#` lines are told.
-in_guest_checks() {
+# Prints the script that runs in the guest as vagrant. In its output, lines that start with `bad`
+# are failures and lines that start with `#` are information.
+print_guest_checks() {
   cat <<'GUEST'
 bad() { echo "bad $*"; }
-must() { local say=$1; shift; "$@" > /tmp/out 2>&1 < /dev/null || bad "$say: $(tail -n 3 /tmp/out | tr '\n' ' ')"; }
+must() { local message=$1; shift; "$@" > /tmp/out 2>&1 < /dev/null || bad "$message: $(tail -n 3 /tmp/out | tr '\n' ' ')"; }
 
 for i in $(seq 60); do case $(systemctl is-system-running) in starting|initializing) sleep 1 ;; *) break ;; esac; done
 echo "# $(systemd-analyze time | head -n 1)"
@@ -118,15 +121,15 @@ for u in corosync pacemaker pacemaker_remote pcsd pcsd-ruby drbd nfs-server rpcb
   cups.service cups.socket cups.path cups-browsed sbd corosync-qdevice corosync-qnetd heartbeat monit iscsid.service iscsid.socket \
   open-iscsi tgt cron logrotate.timer; do
   active=$(systemctl is-active "$u"); enabled=$(systemctl is-enabled "$u" 2> /dev/null)
-  case $active in active|activating|failed) bad "$u is $active, and no lesson has started it" ;; esac
+  case $active in active|activating|failed) bad "$u is $active, although nothing has started it" ;; esac
   case $enabled in masked*) bad "$u is masked: a learner could not start it" ;; enabled*) bad "$u is enabled" ;; esac
 done
 listening=$(sudo ss -Hltunp | grep -v '"sshd"' | grep -v 'systemd-network')
-[ -z "$listening" ] || bad "something listens besides sshd: $listening"
+[ -z "$listening" ] || bad "a process other than sshd is listening: $listening"
 
 [ -z "$(dpkg-query -W -f='${db:Status-Status} ${Package}\n' | grep -v ^installed)" ] || bad "packages are half installed"
-[ ! -e /usr/sbin/policy-rc.d ] && [ ! -e /usr/sbin/start-stop-daemon.REAL ] || bad 'the build left its brakes in: policy-rc.d or a false start-stop-daemon'
-ls /etc/apt/apt.conf.d /etc/dpkg/dpkg.cfg.d /etc/apt/sources.list.d | grep -q mmdebstrap && bad 'the build left its apt settings in'
+[ ! -e /usr/sbin/policy-rc.d ] && [ ! -e /usr/sbin/start-stop-daemon.REAL ] || bad 'the build left policy-rc.d or a stub start-stop-daemon behind'
+ls /etc/apt/apt.conf.d /etc/dpkg/dpkg.cfg.d /etc/apt/sources.list.d | grep -q mmdebstrap && bad 'the build left its apt settings behind'
 loose=$(find /etc /usr/lib/halab /home -xdev -type f \( -perm -0002 -o -uid +60000 \) 2> /dev/null | head -n 3)
 [ -z "$loose" ] || bad "files with a wrong owner or mode: $loose"
 [ "$(stat -c %a-%U /etc/hosts /etc/resolv.conf /etc/hostname /usr/bin/sudo | sort -u | tr '\n' ' ')" = '4755-root 644-root ' ] || bad 'modes of system files are wrong'
@@ -150,15 +153,15 @@ done
 sudo passwd -S hacluster | grep -q ' L ' || bad 'hacluster has a password'
 sudo passwd -S root | grep -q ' L ' || bad 'root has a password'
 [ "$(cat /etc/hosts | grep -c 127.0.1.1)" = 0 ] || bad '/etc/hosts has a 127.0.1.1 line'
-complaint=$(sudo -n true 2>&1) && [ -z "$complaint" ] || bad "sudo complains: $complaint"
+sudo_output=$(sudo -n true 2>&1) && [ -z "$sudo_output" ] || bad "sudo complains: $sudo_output"
 ip -4 -o addr show dev eth0 | grep -q inet || bad 'eth0 has no address'
 [ -e /sys/class/net/eth1 ] || bad 'there is no eth1'
-begin=$(date +%s%N); getent ahosts node2.example > /dev/null; took=$(( ($(date +%s%N) - begin) / 1000000 ))
-[ $took -lt 2000 ] || bad "looking up an unknown name took $took ms"
-begin=$(date +%s%N); curl -s --max-time 20 http://192.0.2.1/ > /dev/null; took=$(( ($(date +%s%N) - begin) / 1000000 ))
-[ $took -lt 3000 ] || bad "a connection to nowhere hung for $took ms"
+begin=$(date +%s%N); getent ahosts node2.example > /dev/null; elapsed=$(( ($(date +%s%N) - begin) / 1000000 ))
+[ $elapsed -lt 2000 ] || bad "looking up an unknown name took $elapsed ms"
+begin=$(date +%s%N); curl -s --max-time 20 http://192.0.2.1/ > /dev/null; elapsed=$(( ($(date +%s%N) - begin) / 1000000 ))
+[ $elapsed -lt 3000 ] || bad "a connection to an unreachable address hung for $elapsed ms"
 
-# networkd must not take away what a cluster adds: an address, a route.
+# networkd must not remove the addresses and routes that a cluster adds.
 sudo tee /etc/systemd/network/20-cluster.network > /dev/null <<'NET'
 [Match]
 Name=eth1
@@ -174,15 +177,15 @@ KeepConfiguration=yes
 NET
 sudo networkctl reload; sleep 3
 sudo ip address add 198.51.100.100/24 dev eth1; sudo ip route add 203.0.113.0/24 dev eth1
-for what in 'systemctl restart systemd-networkd' 'networkctl reload' 'ip link set eth1 down; sleep 1; ip link set eth1 up'; do
-  sudo sh -c "$what"; sleep 4
-  ip -o addr show dev eth1 | grep -q 198.51.100.11/ || bad "eth1 has no address after: $what"
-  ip -o addr show dev eth1 | grep -q 198.51.100.100/ || bad "an address that a cluster added is gone after: $what"
+for action in 'systemctl restart systemd-networkd' 'networkctl reload' 'ip link set eth1 down; sleep 1; ip link set eth1 up'; do
+  sudo sh -c "$action"; sleep 4
+  ip -o addr show dev eth1 | grep -q 198.51.100.11/ || bad "eth1 has no address after: $action"
+  ip -o addr show dev eth1 | grep -q 198.51.100.100/ || bad "an address that a cluster added is gone after: $action"
 done
 ip -o addr show dev eth1 | sed 's/^/# /' 
 sudo rm /etc/systemd/network/20-cluster.network; sudo ip addr flush dev eth1; sudo networkctl reload
 
-# A cluster of one, started as an administrator would.
+# Start a one-node cluster the way an administrator would.
 sudo tee /etc/corosync/corosync.conf > /dev/null <<'CONF'
 totem {
   version: 2
@@ -207,7 +210,7 @@ echo "# $(sudo corosync -v | head -n 1); $(sudo pacemakerd --version | head -n 1
 must 'corosync and pacemaker do not start' sudo systemctl start corosync pacemaker
 for i in $(seq 90); do sudo crm_mon -1 2> /dev/null | grep -q "Online: \[ $(hostname)" && break; sleep 1; done
 [ "$i" -lt 90 ] || bad "the one-node cluster never came online: $(sudo crm_mon -1 2>&1 | tr '\n' ' ')"
-echo "# cluster of one online after $i s or a little more"
+echo "# one-node cluster online after about $i s"
 crm_mon -1 > /dev/null 2>&1 || bad 'vagrant cannot read the cluster state without sudo'
 must 'corosync and pacemaker do not stop' sudo systemctl stop pacemaker corosync
 for s in apache2 cups nfs-server tgt iscsid pcsd corosync-qnetd; do
@@ -215,26 +218,26 @@ for s in apache2 cups nfs-server tgt iscsid pcsd corosync-qnetd; do
   must "$s does not stop" sudo systemctl stop $s
 done
 ! pgrep -x nfsdcld > /dev/null || bad 'nfsdcld outlives the NFS server'
-must 'a classic heartbeat cannot be asked for its version' sudo /usr/libexec/heartbeat/heartbeat -V
+must 'heartbeat -V fails' sudo /usr/libexec/heartbeat/heartbeat -V
 echo done
 GUEST
 }
 
-check_inside() {
+check_guest() {
   local line finished=no
   while IFS= read -r line; do
     case $line in
-      'bad '*) complain "${line#bad }" ;;
+      'bad '*) report_failure "${line#bad }" ;;
       done) finished=yes ;;
       *) echo "$line" ;;
     esac
-  done < <(in_guest_checks | guest 600 bash 2>&1 || true)
-  [ "$finished" = yes ] || complain 'the checks inside the guest did not get to their end'
+  done < <(print_guest_checks | guest 600 bash 2>&1 || true)
+  [ "$finished" = yes ] || report_failure 'the checks inside the guest did not finish'
 }
 
-# The way in when ssh is dead.
+# halab uses the guest agent when ssh does not work.
 check_agent() {
-  python3 - "$tmp/qga" <<'PY' || complain 'the guest agent does not answer'
+  python3 - "$tmp/qga" <<'PY' || report_failure 'the guest agent does not respond'
 import json, socket, sys
 s = socket.socket(socket.AF_UNIX)
 s.settimeout(20)
@@ -245,8 +248,8 @@ PY
 }
 
 save_lock() {
-  { echo '# Package versions of the last box that verify.sh found good. A record; build.sh --locked insists on it.'; cat "$dir/packages"; } > "$here/packages.lock"
-  tell "wrote $here/packages.lock"
+  { echo '# Package versions of the last box that passed verify.sh. Only build.sh --locked enforces them.'; cat "$dir/packages"; } > "$here/packages.lock"
+  print_info "wrote $here/packages.lock"
 }
 
 main() {
@@ -261,9 +264,9 @@ main() {
   start_machine
   wait_for_login
   check_agent
-  check_inside
-  if [ "$wrong" -gt 0 ]; then echo "verify: $wrong wrong"; exit 1; fi
-  echo 'verify: the box is good'
+  check_guest
+  if [ "$failures" -gt 0 ]; then echo "verify: failed checks: $failures"; exit 1; fi
+  echo 'verify: the box passed all checks'
   [ "$write_lock" = no ] || save_lock
 }
 

@@ -1,22 +1,23 @@
 #!/bin/bash
-# Gives a machine its name, its address on the cluster network and the lab's own ssh key.
-# Runs as root; may run again at any time.
+# Sets a VM's host name, its address on the cluster network and the lab's ssh key. Runs as root and
+# is idempotent.
+# Inputs: HALAB_NAME, HALAB_ADDRESS (with prefix length) and, optionally, HALAB_KEY (a public key).
 set -euo pipefail
 
-# The cluster network is the card that is not the default way out: the second one.
+# The first NIC is for management, and the second is the cluster network.
 device=$(find /sys/class/net -maxdepth 1 -name 'e*' -printf '%f\n' | sort -V | sed -n 2p)
 if [ -z "$device" ]; then
-  echo 'This machine has no second network card, so it cannot join the cluster network.' >&2
+  echo 'This VM has no second network interface, so it cannot join the cluster network.' >&2
   exit 1
 fi
 
 hostnamectl set-hostname "$HALAB_NAME"
-# Vagrant and Debian map the host's name to 127.0.1.1. A cluster that looks its own name up must
-# find an address that the other nodes can reach.
+# Vagrant and Debian map the host name to 127.0.1.1, but the cluster must resolve its own name to an
+# address that the other nodes can reach.
 sed -i '/^127\.0\.1\.1[[:space:]]/d' /etc/hosts
 
-# The kernel owns the addresses that the cluster adds: networkd must neither remove them nor drop
-# the physical one when the link is cut.
+# The cluster adds addresses behind networkd's back. networkd must neither remove them nor drop the
+# static address when the link goes down.
 cat > /etc/systemd/network/20-cluster.network <<NETWORK
 [Match]
 Name=$device
@@ -36,8 +37,8 @@ systemctl enable --quiet --now systemd-networkd.service
 networkctl reload
 networkctl reconfigure "$device"
 
-# Leaves the key as the only one that opens the door to a user.
-only_key() { # user, home
+# Makes the lab's key the only authorized key of a user.
+set_authorized_key() { # user, home
   install -d -m 700 -o "$1" -g "$1" "$2/.ssh"
   printf '%s\n' "$HALAB_KEY" > "$2/.ssh/authorized_keys.new"
   chown "$1:$1" "$2/.ssh/authorized_keys.new"
@@ -46,21 +47,21 @@ only_key() { # user, home
 }
 
 if [ -n "${HALAB_KEY:-}" ]; then
-  # halab looks at the machine as root: vagrant may become root anyway, and sudo is slow under
-  # emulation. sshd takes the first value that it reads, so the name must sort first.
+  # halab polls the VM as root, because sudo is slow under emulation and vagrant has full sudo
+  # rights anyway. sshd uses the first value that it reads, so the file name must sort first.
   echo 'PermitRootLogin prohibit-password' > /etc/ssh/sshd_config.d/05-halab-lab.conf
-  # From 9.8 on sshd shuts out, for up to ten minutes, an address that often connects and does not log in. So does whoever
-  # waits for a machine to boot, and the learner comes from the same address.
+  # Since 9.8, sshd blocks an address for up to ten minutes if it often connects without logging in.
+  # Waiting for a VM to boot does exactly that, and the learner connects from the same address.
   if sshd -t -o PerSourcePenalties=no 2> /dev/null; then
     echo 'PerSourcePenalties no' >> /etc/ssh/sshd_config.d/05-halab-lab.conf
   fi
-  only_key root /root
-  only_key vagrant /home/vagrant
+  set_authorized_key root /root
+  set_authorized_key vagrant /home/vagrant
   systemctl reload ssh
 fi
 
-# halab reads this mark to know that the machine was set up to the end.
+# halab reads this marker to see that provisioning has completed.
 mkdir -p /etc/halab
 echo 1 > /etc/halab/provisioned
-# A power cut in a lesson must not take these files back.
+# Flush the files to disk, so that a power-off in a lesson cannot lose them.
 sync

@@ -1,91 +1,119 @@
 import { HalabError } from '../../util/errors.ts';
-import { userVagrantHome, vagrantHome } from '../../util/paths.ts';
-import { inStep } from '../../util/step.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { getRootlessVagrantHome, getUserVagrantHome } from '../../util/paths.ts';
+import { runStep } from '../../util/step.ts';
 import { accelerators } from '../accelerator.ts';
-import { type Box, isAdded, isBuilt, keptBox, verifyBox, wantedBox } from '../box.ts';
-import { buildBox } from '../box-build.ts';
+import {
+  type Box,
+  findBuiltBox,
+  getCurrentBox,
+  isBoxAdded,
+  isBoxBuilt,
+  verifyBox,
+} from '../box/box.ts';
+import { buildBox } from '../box/build.ts';
 import { type Lab, writeLab } from '../lab.ts';
-import { LabBusy, withLock } from '../lock.ts';
-import { kindOf } from '../providers/index.ts';
-import { vagrantError } from '../vagrant.ts';
+import { LabBusyError, withLock } from '../lock.ts';
+import { getProviderDefinition } from '../providers/index.ts';
+import { createVagrantError } from '../vagrant.ts';
 import { writeVagrantConfig } from '../vagrant-config.ts';
-import { type BringUpOptions, type BringUpStep, interruptedOr, providerIn } from './work.ts';
-
-/** The Vagrant home that has the box of a lab's machines. */
-const homeOf = (lab: Lab): string =>
-  kindOf(lab).needs.ownVagrant ? vagrantHome() : userVagrantHome();
+import { type BringUpOptions, type BringUpStep, chooseErrorToReport, getProvider } from './step.ts';
 
 /**
- * Notes from which box the machines are or will be made, and builds it if need be.
- * @throws HalabError when a lab of another version of halab has lost its box.
+ * Returns the VAGRANT_HOME directory that holds a lab's box. This is either a directory that only
+ * halab uses or the user's normal Vagrant directory.
  */
-export const chooseBox: BringUpStep = async (lab, options) => {
-  // Machines that the user's own Vagrant has made need their box no more, whichever it was.
-  if (!kindOf(lab).needs.ownVagrant && lab.record.complete) return lab;
-  const wanted = wantedBox(lab.record.provider, lab.record.arch);
-  const { box: made } = lab.record;
-  if (made === '' || made === wanted.name) {
-    // What is there, or Vagrant has, needs no building, nor the internet that a build needs.
-    if (!isAdded(wanted, homeOf(lab)) && !isBuilt(wanted)) await buildAlone(wanted, options);
+const getLabVagrantHome = (lab: Lab): string =>
+  getProviderDefinition(lab).requirements.usesPrivateVagrantHome
+    ? getRootlessVagrantHome()
+    : getUserVagrantHome();
+
+/**
+ * Builds the lab's Vagrant box if the box is missing. For a new lab, this function also saves the
+ * box name in the lab's state file.
+ * @throws HalabError if the lab uses a box from another halab version and that box no longer
+ * exists.
+ */
+export const ensureBox: BringUpStep = async (lab, options) => {
+  // Once the user's own Vagrant has created the machines, they no longer need their box.
+  if (!getProviderDefinition(lab).requirements.usesPrivateVagrantHome && lab.state.complete)
+    return lab;
+  const currentBox = getCurrentBox(lab.state.provider, lab.state.arch);
+  const { box: labBoxName } = lab.state;
+  if (labBoxName === '' || labBoxName === currentBox.name) {
+    // A box that is already built or added needs no build, and therefore no internet access.
+    if (!isBoxAdded(currentBox, getLabVagrantHome(lab)) && !isBoxBuilt(currentBox))
+      await buildBoxWithLock(currentBox, options);
   } else if (
-    !isAdded({ name: made }, homeOf(lab)) &&
-    keptBox(made, lab.record.provider, lab.record.arch) === null
+    !isBoxAdded({ name: labBoxName }, getLabVagrantHome(lab)) &&
+    findBuiltBox(labBoxName, lab.state.provider, lab.state.arch) === null
   ) {
-    throw new HalabError('The base box that this lab was made from is gone.', {
-      reason: `It was ${made}, of another version of halab. This version makes ${wanted.name}.`,
-      next: 'Make the lab anew (your progress goes with the old one): halab destroy, then halab up',
+    throw new HalabError('The box that this lab was created from no longer exists.', {
+      reason: `The lab uses the box ${labBoxName}, which another halab version built. This version builds a different box, ${currentBox.name}.`,
+      next: `Recreate the lab (this deletes its progress): ${halabCommand(lab.state.name, 'destroy')}, then ${halabCommand(lab.state.name, 'up')}`,
     });
   }
-  return made === '' ? writeLab({ ...lab.record, box: wanted.name }) : lab;
+  return labBoxName === '' ? writeLab({ ...lab.state, box: currentBox.name }) : lab;
 };
 
-/** Builds the box unless it is there; when another halab is at that, its end is waited for. */
-async function buildAlone(box: Box, options: BringUpOptions): Promise<void> {
+/**
+ * Builds a missing Vagrant box. A lock ensures that only one build runs at a time. If another
+ * halab process holds the lock, this function waits for the lock.
+ */
+async function buildBoxWithLock(box: Box, options: BringUpOptions): Promise<void> {
   const { emit, signal } = options;
-  const build = (patience: number): Promise<void> =>
+  const build = (timeoutMs: number): Promise<void> =>
     withLock('box.build', 'building the base box', () => buildBox(box, emit, { signal }), {
-      patience,
+      timeoutMs,
       signal,
     });
   try {
     await build(0);
   } catch (error) {
-    if (!(error instanceof LabBusy)) throw error;
-    const title = 'Waiting for the base box, which another halab builds';
-    await inStep(emit, { step: 'box-elsewhere', title }, () => build(Number.POSITIVE_INFINITY));
+    if (!(error instanceof LabBusyError)) throw error;
+    const title = 'Waiting for another halab process to build the base box';
+    await runStep(emit, { step: 'box-elsewhere', title }, () => build(Number.POSITIVE_INFINITY));
   }
 }
 
-/** Gives the box to Vagrant, unless Vagrant has it. */
+/** Verifies the lab's box and adds it to Vagrant, unless Vagrant already has it. */
 export const addBox: BringUpStep = async (lab, options) => {
-  const { box: name, provider, arch } = lab.record;
-  if (isAdded({ name }, homeOf(lab))) return lab;
-  const box = keptBox(name, provider, arch);
+  const { box: name, provider, arch } = lab.state;
+  if (isBoxAdded({ name }, getLabVagrantHome(lab))) return lab;
+  const box = findBuiltBox(name, provider, arch);
   if (box === null) return lab;
-  const title = 'Giving the box to Vagrant';
-  await inStep(options.emit, { step: 'box-add', title, estimateSeconds: 20 }, async () => {
+  const title = 'Adding the box to Vagrant';
+  await runStep(options.emit, { step: 'box-add', title, estimateSeconds: 20 }, async () => {
     await verifyBox(box, options.signal);
     const args = ['box', 'add', '--force', '--name', box.name, box.file];
     const log = 'vagrant-box-add.log';
-    const outcome = await providerIn(lab, options).vagrant(args, { log, signal: options.signal });
+    const outcome = await getProvider(lab, options).vagrant(args, { log, signal: options.signal });
     if (outcome.exitCode !== 0) {
-      const what = 'Vagrant did not take the box.';
-      throw interruptedOr(options, vagrantError(lab, what, args, log, outcome));
+      const message = 'Cannot add the box to Vagrant.';
+      throw chooseErrorToReport(options, createVagrantError(lab, message, args, log, outcome));
     }
   });
   return lab;
 };
 
-/** Finds out how the machines can run, as long as none was made, and says so. */
-export const chooseAccelerator: BringUpStep = async (given, options) => {
-  if (!kindOf(given).byQemu) return given;
-  let lab = given;
-  if (!lab.record.complete) {
-    const choices = await kindOf(lab).choices?.(lab, options.run);
-    lab = writeLab({ ...lab.record, ...choices, accelerator: await options.findAccelerator(lab) });
+/**
+ * Detects whether QEMU can use hardware acceleration, and saves the result in the lab's state file.
+ * The detection is skipped if the lab has already started successfully once. If the VMs must use
+ * software emulation, this function tells the user.
+ */
+export const chooseAccelerator: BringUpStep = async (initialLab, options) => {
+  if (!getProviderDefinition(initialLab).usesQemu) return initialLab;
+  let lab = initialLab;
+  if (!lab.state.complete) {
+    const settings = await getProviderDefinition(lab).detectSettings?.(lab, options.run);
+    lab = writeLab({
+      ...lab.state,
+      ...settings,
+      accelerator: await options.findAccelerator(lab, options),
+    });
     writeVagrantConfig(lab);
   }
-  const { note } = accelerators[lab.record.accelerator];
+  const { note } = accelerators[lab.state.accelerator];
   if (note !== null) options.emit({ type: 'note', code: 'accelerator', text: note });
   return lab;
 };

@@ -1,204 +1,236 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { HalabError } from '../../util/errors.ts';
-import { assertGoesOn } from '../../util/interruption.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import type { Runner } from '../../util/run.ts';
-import { inStep } from '../../util/step.ts';
+import { runStep } from '../../util/step.ts';
 import { waitFor } from '../../util/wait.ts';
 import { accelerators } from '../accelerator.ts';
-import { getLabFiles, type Lab } from '../lab.ts';
+import { type Lab, labFiles } from '../lab.ts';
 import type { PowerState } from '../providers/provider.ts';
-import { endConnections } from '../ssh.ts';
-import { endedLocked, type VagrantLine, type VagrantOutcome, vagrantError } from '../vagrant.ts';
-import { type BringUpOptions, type BringUpStep, interruptedOr, providerIn } from './work.ts';
+import { closeAllConnections } from '../ssh.ts';
+import {
+  createVagrantError,
+  hasFailedOnLock,
+  type VagrantLine,
+  type VagrantOutcome,
+} from '../vagrant.ts';
+import { type BringUpOptions, type BringUpStep, chooseErrorToReport, getProvider } from './step.ts';
 
-/** Powers machines off that ran on when their hypervisor lost them. */
-export const endStrays: BringUpStep = async (lab, options) => {
-  const strays = await providerIn(lab, options).endStrays();
-  if (strays.length > 0) {
+/**
+ * Powers off the VMs that are still running but that the hypervisor can no longer control. This
+ * happens when the hypervisor's sockets or PID files are deleted.
+ */
+export const stopUntrackedMachines: BringUpStep = async (lab, options) => {
+  const stopped = await getProvider(lab, options).stopUntrackedMachines();
+  if (stopped.length > 0) {
     options.emit({
       type: 'note',
-      code: 'strays-ended',
-      text: `Powered off ${strays.join(', ')}: they ran on, and the hypervisor's files about them were gone.`,
+      code: 'untracked-machines-stopped',
+      text: `halab powered off ${stopped.join(', ')} and will now start the lab again. This was necessary because the hypervisor's sockets or PID files had been deleted, so the hypervisor could no longer control the VMs. You do not need to do anything.`,
     });
   }
   return lab;
 };
 
-/** Makes ready what the machines need around them. */
-export const prepare: BringUpStep = async (lab, options) => {
-  await providerIn(lab, options).prepare();
+/** Sets up what the machines need on the host, such as the virtual switch. */
+export const prepareProvider: BringUpStep = async (lab, options) => {
+  await getProvider(lab, options).prepare();
   return lab;
 };
 
-/** Removes machines and disks that Vagrant lost sight of. */
+/**
+ * Removes leftover VMs and disks that Vagrant has no record of. They remain when `halab up` is
+ * interrupted while it creates the VMs.
+ */
 export const removeOrphans: BringUpStep = async (lab, options) => {
-  const orphans = await providerIn(lab, options).removeOrphans();
+  const orphans = await getProvider(lab, options).removeOrphans();
   if (orphans.length > 0) {
     options.emit({
       type: 'note',
       code: 'orphans-removed',
-      text: `Removed what an interrupted bring-up had left of ${orphans.join(', ')}.`,
+      text: `An earlier halab command was interrupted while it was creating ${orphans.join(', ')}. halab removed the incomplete VMs and will create them again.`,
     });
   }
   return lab;
 };
 
-const inStates = async (
+const listMachinesInStates = async (
   lab: Lab,
   options: BringUpOptions,
-  wanted: readonly PowerState[],
+  wantedStates: readonly PowerState[],
 ): Promise<string[]> => {
-  const states = await providerIn(lab, options).states();
+  const states = await getProvider(lab, options).getStates();
   return lab.machines
     .map(({ name }) => name)
-    .filter((name) => wanted.includes(states[name] ?? 'absent'));
+    .filter((name) => wantedStates.includes(states[name] ?? 'absent'));
 };
 
-/** Turns the machines on that are there, and makes those that are not. */
-export const startOrMake: BringUpStep = async (lab, options) => {
-  const provider = providerIn(lab, options);
-  const before = await provider.states();
+/** Starts the machines that exist and creates the missing ones. */
+export const startOrCreateMachines: BringUpStep = async (lab, options) => {
+  const provider = getProvider(lab, options);
+  const states = await provider.getStates();
   const names = lab.machines.map(({ name }) => name);
-  const off = names.filter((name) => before[name] === 'off' || before[name] === 'paused');
-  const absent = names.filter((name) => before[name] === 'absent');
-  assertGoesOn(options.signal);
-  if (off.length > 0) {
-    const told = { step: 'start', title: `Turning on ${off.join(', ')}` };
-    await inStep(options.emit, told, () => Promise.all(off.map((name) => provider.start(name))));
+  const stoppedMachines = names.filter(
+    (name) => states[name] === 'off' || states[name] === 'paused',
+  );
+  const absentMachines = names.filter((name) => states[name] === 'absent');
+  throwIfAborted(options.signal);
+  if (stoppedMachines.length > 0) {
+    const stepOptions = { step: 'start', title: `Starting ${stoppedMachines.join(', ')}` };
+    await runStep(options.emit, stepOptions, () =>
+      Promise.all(stoppedMachines.map((name) => provider.start(name))),
+    );
   }
-  assertGoesOn(options.signal);
-  if (absent.length === 0) return lab;
-  // A machine that is made anew has a new host key.
-  if (absent.length === names.length) rmSync(getLabFiles.knownHosts(lab), { force: true });
-  for (const name of absent) await forgetHostKey(lab, name, options.run);
-  await make(lab, absent, options);
+  throwIfAborted(options.signal);
+  if (absentMachines.length === 0) return lab;
+  // A recreated machine has a new host key.
+  if (absentMachines.length === names.length) rmSync(labFiles.knownHosts(lab), { force: true });
+  for (const name of absentMachines) await forgetHostKey(lab, name, options.run);
+  await createMachines(lab, absentMachines, options);
   return lab;
 };
 
 async function forgetHostKey(lab: Lab, machine: string, run: Runner): Promise<void> {
-  if (existsSync(getLabFiles.sshConfig(lab))) await endConnections(lab, machine, run);
-  if (!existsSync(getLabFiles.knownHosts(lab))) return;
-  await run(['ssh-keygen', '-q', '-R', machine, '-f', getLabFiles.knownHosts(lab)]);
-  rmSync(`${getLabFiles.knownHosts(lab)}.old`, { force: true });
+  if (existsSync(labFiles.sshConfig(lab))) await closeAllConnections(lab, machine, run);
+  if (!existsSync(labFiles.knownHosts(lab))) return;
+  await run(['ssh-keygen', '-q', '-R', machine, '-f', labFiles.knownHosts(lab)]);
+  rmSync(`${labFiles.knownHosts(lab)}.old`, { force: true });
 }
 
-/** What Vagrant's own messages mean to somebody who waits. */
+/** Maps Vagrant's messages to short progress texts. */
 const milestones: readonly [RegExp, string][] = [
   [/Uploading base box|Creating image/, 'copying the disk'],
-  [/Creating domain/, 'making the machine'],
-  [/Starting domain|Starting the instance|Booting VM/, 'turning it on'],
+  [/Creating domain/, 'creating the machine'],
+  [/Starting domain|Starting the instance|Booting VM/, 'starting'],
   [/Waiting for (machine|domain)|Waiting for domain to get/, 'booting'],
   [/Machine booted and ready/, 'booted'],
-  [/Running provisioner/, 'setting it up'],
+  [/Running provisioner/, 'provisioning'],
 ];
 
-/** What Vagrant is told when it makes machines, and where it says how that goes. */
-const makeArgs = (names: readonly string[]): string[] => ['up', '--no-destroy-on-error', ...names];
-const makeLog = 'vagrant-up.log';
+/**
+ * Returns the arguments of the `vagrant up` command that creates the given machines. The arguments
+ * include `--no-destroy-on-error`, so that a later run can finish a partly created machine.
+ */
+const getVagrantUpArgs = (names: readonly string[]): string[] => [
+  'up',
+  '--no-destroy-on-error',
+  ...names,
+];
+const UP_LOG = 'vagrant-up.log';
 
 /**
- * Makes machines, all at once by one vagrant; each is a step. They are told here and not by inStep: only when vagrant has
- * ended is it known which of them are there, and each took as long as vagrant took for it.
+ * Creates the given machines with a single `vagrant up` command, and reports the progress of each
+ * machine separately. Whether the creation succeeded is only known when Vagrant exits, which can be
+ * long after a machine has finished. This function therefore emits the progress events itself
+ * instead of using the `runStep` helper.
+ * @throws HalabError if Vagrant fails or a machine is not running afterwards.
  */
-async function make(lab: Lab, names: readonly string[], options: BringUpOptions): Promise<void> {
+async function createMachines(
+  lab: Lab,
+  names: readonly string[],
+  options: BringUpOptions,
+): Promise<void> {
   const { emit, signal } = options;
   const started = performance.now();
-  const seconds = (): number => (performance.now() - started) / 1000;
-  /** When Vagrant said of a machine that it is made. */
-  const saidAfter = new Map<string, number>();
-  const estimateSeconds = accelerators[lab.record.accelerator].makeSeconds;
+  const getElapsedSeconds = (): number => (performance.now() - started) / 1000;
+  /** The elapsed seconds at which Vagrant reported each machine as finished. */
+  const finishedAtSeconds = new Map<string, number>();
+  const estimateSeconds = accelerators[lab.state.accelerator].createSeconds;
   for (const name of names)
-    emit({ type: 'step-started', step: name, title: `Making ${name}`, estimateSeconds });
-  const outcome = await vagrantUp(lab, names, options, ({ target, type, data }) => {
-    if (!names.includes(target) || saidAfter.has(target)) return;
-    const said = type === 'ui' ? milestoneOf(data.slice(1).join(',')) : undefined;
-    if (said !== undefined) emit({ type: 'step-progress', step: target, text: said });
+    emit({ type: 'step-started', step: name, title: `Creating ${name}`, estimateSeconds });
+  const outcome = await runVagrantUp(lab, names, options, ({ target, type, data }) => {
+    if (!names.includes(target) || finishedAtSeconds.has(target)) return;
+    const milestone = type === 'ui' ? findMilestone(data.slice(1).join(',')) : undefined;
+    if (milestone !== undefined) emit({ type: 'step-progress', step: target, text: milestone });
     if (type === 'action' && data[0] === 'up' && data[1] === 'end')
-      saidAfter.set(target, seconds());
+      finishedAtSeconds.set(target, getElapsedSeconds());
   });
   const missing =
     outcome.exitCode === 0
-      ? await notThere(lab, names, options)
-      : names.filter((name) => !saidAfter.has(name));
+      ? await listMachinesNotRunning(lab, names, options)
+      : names.filter((name) => !finishedAtSeconds.has(name));
   const text = signal?.aborted === true ? 'interrupted' : 'failed';
   for (const step of names) {
     emit(
       missing.includes(step)
         ? { type: 'step-failed', step, text }
-        : { type: 'step-done', step, seconds: saidAfter.get(step) ?? seconds() },
+        : { type: 'step-done', step, seconds: finishedAtSeconds.get(step) ?? getElapsedSeconds() },
     );
   }
-  assertMade(lab, names, { outcome, missing }, options);
+  assertCreated(lab, names, { outcome, missing }, options);
 }
 
-const milestoneOf = (text: string): string | undefined =>
+const findMilestone = (text: string): string | undefined =>
   milestones.find(([pattern]) => pattern.test(text))?.[1];
 
-/** Times that Vagrant is asked when another one has the record that it needs. */
-const mostTries = 4;
+/** The maximum number of `vagrant up` runs while another Vagrant process holds a lock. */
+const MAX_UP_ATTEMPTS = 4;
 
 /**
- * Labs of one home share Vagrant's index of machines, and Vagrant does not wait for a lock on it. What is up
- * already is left alone by the next try.
+ * Runs `vagrant up`, and retries if another Vagrant process holds a lock. Labs that use the same
+ * VAGRANT_HOME share one lock on Vagrant's machine index. If that lock is taken, Vagrant fails
+ * instead of waiting. A retry skips machines that are already up.
  */
-async function vagrantUp(
+async function runVagrantUp(
   lab: Lab,
   names: readonly string[],
   options: BringUpOptions,
   onLine: (line: VagrantLine) => void,
 ): Promise<VagrantOutcome> {
-  const provider = providerIn(lab, options);
+  const provider = getProvider(lab, options);
   const up = (): Promise<VagrantOutcome> =>
-    provider.vagrant(makeArgs(names), { log: makeLog, onLine, signal: options.signal });
-  let last = await up();
-  if (!endedLocked(last)) return last;
-  let tries = 1;
+    provider.vagrant(getVagrantUpArgs(names), { log: UP_LOG, onLine, signal: options.signal });
+  let lastOutcome = await up();
+  if (!hasFailedOnLock(lastOutcome)) return lastOutcome;
+  let attempts = 1;
   await waitFor(
     async () => {
-      if (tries > 1) last = await up();
-      tries += 1;
-      return endedLocked(last) && tries <= mostTries ? null : true;
+      if (attempts > 1) lastOutcome = await up();
+      attempts += 1;
+      return hasFailedOnLock(lastOutcome) && attempts <= MAX_UP_ATTEMPTS ? null : true;
     },
     { timeoutMs: Number.POSITIVE_INFINITY, intervalMs: 5000, signal: options.signal },
   );
-  return last;
+  return lastOutcome;
 }
 
 /**
- * Those of the machines that are not there, or do not run. Vagrant is not believed: its exit code is 0 also where a
- * wrapper, a plugin or a trigger has kept it from making anything.
+ * Returns the machines in `names` that are not running after `vagrant up`. This check is needed
+ * because Vagrant can exit with code 0 without creating any machine, for example if a wrapper
+ * script, plugin or trigger ends it early.
  */
-async function notThere(
+async function listMachinesNotRunning(
   lab: Lab,
   names: readonly string[],
   options: BringUpOptions,
 ): Promise<string[]> {
-  // Who was interrupted is not kept waiting for a word on what is there.
+  // After an interruption, do not make the user wait for a status query.
   if (options.signal?.aborted === true) return [...names];
-  const off = await inStates(lab, options, ['off', 'paused', 'absent']);
-  return names.filter((name) => off.includes(name));
+  const notRunning = await listMachinesInStates(lab, options, ['off', 'paused', 'absent']);
+  return names.filter((name) => notRunning.includes(name));
 }
 
-function assertMade(
+function assertCreated(
   lab: Lab,
   names: readonly string[],
   { outcome, missing }: { outcome: VagrantOutcome; missing: readonly string[] },
   options: BringUpOptions,
 ): void {
-  const args = makeArgs(names);
+  const args = getVagrantUpArgs(names);
   if (outcome.exitCode !== 0) {
-    const what = 'The machines could not all be brought up.';
-    throw interruptedOr(options, vagrantError(lab, what, args, makeLog, outcome));
+    const message = 'Not all machines could be started.';
+    throw chooseErrorToReport(options, createVagrantError(lab, message, args, UP_LOG, outcome));
   }
   if (missing.length === 0) return;
-  const verb = missing.length === 1 ? 'does' : 'do';
+  const verb = missing.length === 1 ? 'is' : 'are';
   throw new HalabError(
-    `Vagrant says that all is well, but ${missing.join(' and ')} ${verb} not run.`,
+    `Vagrant reported success, but ${missing.join(' and ')} ${verb} not running.`,
     {
-      reason: `\`${formatShellCommand(['vagrant', ...args])}\` ended with exit code 0. All that it said: ${join(getLabFiles.logs(lab), makeLog)}`,
-      next: 'halab doctor, then the same command again: it carries on',
+      reason: `\`${formatShellCommand(['vagrant', ...args])}\` exited with code 0. Full log: ${join(labFiles.logs(lab), UP_LOG)}`,
+      next: `Check the host with "${halabCommand(lab.state.name, 'doctor')}", then run the failed command again to resume.`,
     },
   );
 }

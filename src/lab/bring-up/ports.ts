@@ -1,42 +1,50 @@
 import type { Runner } from '../../util/run.ts';
 import { type Lab, writeLab } from '../lab.ts';
-import { freePorts, isFree } from '../ports.ts';
-import { providerOf } from '../providers/index.ts';
+import { findFreePorts, isPortFree } from '../ports.ts';
+import { createProvider } from '../providers/index.ts';
 import type { MachineProvider } from '../providers/provider.ts';
 import { writeSshConfig } from '../ssh.ts';
 import { writeVagrantConfig } from '../vagrant-config.ts';
-import { type BringUpStep, providerIn } from './work.ts';
+import { type BringUpStep, getProvider } from './step.ts';
 
-/** Gives each machine a free loopback port for ssh; ports that somebody else has taken meanwhile are changed. */
-export const choosePorts: BringUpStep = (lab, options) => withPorts(lab, providerIn(lab, options));
+/**
+ * Assigns a free SSH port on 127.0.0.1 to each machine that needs one. A machine needs a port if it
+ * has none yet, or if another program is now using its port.
+ */
+export const chooseSshPorts: BringUpStep = (lab, options) =>
+  assignPorts(lab, getProvider(lab, options));
 
-async function withPorts(lab: Lab, provider: MachineProvider): Promise<Lab> {
+async function assignPorts(lab: Lab, provider: MachineProvider): Promise<Lab> {
   if (provider.changePort === null) return lab;
-  const states = Object.keys(lab.record.ports).length === 0 ? {} : await provider.states();
-  const wanting: string[] = [];
+  const states = Object.keys(lab.state.ports).length === 0 ? {} : await provider.getStates();
+  const needingPort: string[] = [];
   for (const { name } of lab.machines) {
-    const port = lab.record.ports[name];
-    const ownUse = states[name] === 'running' || states[name] === 'paused';
-    if (port === undefined || (!ownUse && !(await isFree(port)))) wanting.push(name);
+    const port = lab.state.ports[name];
+    const isUsedByMachine = states[name] === 'running' || states[name] === 'paused';
+    if (port === undefined || (!isUsedByMachine && !(await isPortFree(port))))
+      needingPort.push(name);
   }
-  if (wanting.length === 0) return lab;
-  const found = await freePorts(wanting.length);
+  if (needingPort.length === 0) return lab;
+  const freePorts = await findFreePorts(needingPort.length);
   const ports = {
-    ...lab.record.ports,
-    ...Object.fromEntries(wanting.map((name, index) => [name, found[index] ?? 0])),
+    ...lab.state.ports,
+    ...Object.fromEntries(needingPort.map((name, index) => [name, freePorts[index] ?? 0])),
   };
-  for (const name of wanting) {
-    const old = lab.record.ports[name];
-    if (old !== undefined && states[name] === 'off')
-      await provider.changePort(name, { from: old, to: ports[name] ?? 0 });
+  for (const name of needingPort) {
+    const oldPort = lab.state.ports[name];
+    if (oldPort !== undefined && states[name] === 'off')
+      await provider.changePort(name, { from: oldPort, to: ports[name] ?? 0 });
   }
-  return writeLab({ ...lab.record, ports });
+  return writeLab({ ...lab.state, ports });
 }
 
-/** Gives machines that are off other ports for ssh where theirs were taken meanwhile: they could not be started. */
-export async function assurePorts(lab: Lab, run: Runner): Promise<void> {
-  const assured = await withPorts(lab, providerOf(lab, run));
-  if (assured === lab) return;
-  writeVagrantConfig(assured);
-  writeSshConfig(assured, await providerOf(assured, run).addresses());
+/**
+ * Ensures that the SSH port of each stopped machine is still free. If another program is using the
+ * port, this function assigns a new port and updates the Vagrant and SSH configuration.
+ */
+export async function ensureFreePorts(lab: Lab, run: Runner): Promise<void> {
+  const updated = await assignPorts(lab, createProvider(lab, run));
+  if (updated === lab) return;
+  writeVagrantConfig(updated);
+  writeSshConfig(updated, await createProvider(updated, run).getAddresses());
 }

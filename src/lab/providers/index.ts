@@ -1,36 +1,47 @@
 import type { Runner } from '../../util/run.ts';
-import { logged } from '../command-log.ts';
+import { withCommandLog } from '../command-log.ts';
 import type { Lab } from '../lab.ts';
 import { runVagrant } from '../vagrant.ts';
-import { ownArch, type ProviderName, providerNames, usualArch } from './names.ts';
-import type { MachineProvider, ProviderKind } from './provider.ts';
-import { qemu } from './qemu/kind.ts';
-import { rootless } from './rootless/kind.ts';
-import { libvirt, virtualbox, vmware } from './vagrant/kind.ts';
+import { getDefaultArch, getHostArch, type ProviderName, providerNames } from './names.ts';
+import type { MachineProvider, ProviderDefinition } from './provider.ts';
+import { qemu } from './qemu/definition.ts';
+import { rootless } from './rootless/definition.ts';
+import { libvirt, virtualbox, vmware } from './vagrant/definition.ts';
 
-/** The list of all kinds of machines. */
-export const kinds = { rootless, libvirt, virtualbox, vmware, qemu } as const satisfies Record<
+/** All provider definitions, by name. */
+export const providers = { rootless, libvirt, virtualbox, vmware, qemu } as const satisfies Record<
   ProviderName,
-  ProviderKind
+  ProviderDefinition
 >;
 
-/** The kind of a lab's machines. */
-export const kindOf = ({ record }: Pick<Lab, 'record'>): ProviderKind => kinds[record.provider];
+/** Returns the definition of the provider that a lab uses. */
+export const getProviderDefinition = ({ state }: Pick<Lab, 'state'>): ProviderDefinition =>
+  providers[state.provider];
 
-/** The first kind of machines that can be had on a platform (process.platform) without emulating its processor (process.arch). */
-export function usualProvider(
+/**
+ * Returns the default Vagrant provider for a host. The providers are tried in order of preference.
+ * The chosen provider must run on the host's operating system, and must support VMs with the host's
+ * CPU architecture. The arguments are values of `process.platform` and `process.arch`.
+ */
+export function getDefaultProvider(
   platform: string = process.platform,
   arch: string = process.arch,
 ): ProviderName {
-  const usual = providerNames.find((name) => {
-    const { needs } = kinds[name];
-    const isThere = needs.platform === 'any' || needs.platform === platform;
-    return isThere && usualArch(name, arch) === ownArch(arch);
+  const provider = providerNames.find((name) => {
+    const { requirements } = providers[name];
+    const supportsPlatform = requirements.platform === 'any' || requirements.platform === platform;
+    return supportsPlatform && getDefaultArch(name, arch) === getHostArch(arch);
   });
-  if (usual === undefined) throw new Error('no kind of machines for every platform');
-  return usual;
+  if (provider === undefined)
+    throw new Error(
+      `Internal error: halab cannot choose a default provider, because no provider supports the platform "${platform}" with the architecture "${arch}".`,
+    );
+  return provider;
 }
 
-/** The provider of a lab; what it runs is noted in the lab's log of commands. */
-export const providerOf = (lab: Lab, run: Runner, vagrant = runVagrant): MachineProvider =>
-  kindOf(lab).of(lab, { run: logged(lab, run), vagrant });
+/**
+ * Creates the provider object that controls a lab's VMs. The provider writes every command that it
+ * runs to the lab's command log.
+ */
+export const createProvider = (lab: Lab, run: Runner, vagrant = runVagrant): MachineProvider =>
+  getProviderDefinition(lab).create(lab, { run: withCommandLog(lab, run), vagrant });

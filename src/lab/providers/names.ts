@@ -1,22 +1,33 @@
-/** Names of the kinds of machines, the first choice first: what `--provider` takes and a lab's record holds. */
+/** The provider names in order of preference, as used by `--provider` and in lab.json. */
 export const providerNames = ['rootless', 'libvirt', 'virtualbox', 'vmware', 'qemu'] as const;
 export type ProviderName = (typeof providerNames)[number];
 
-/** Processors that there are boxes for, by Debian's names. */
+/** The CPU architectures for which boxes can be built, by their Debian names. */
 export const archNames = ['amd64', 'arm64'] as const;
 export type Arch = (typeof archNames)[number];
 
-/** For which processors a kind of machines can be had: QEMU alone runs those for ARM. */
-export const archesOf = (kind: ProviderName): readonly Arch[] =>
-  kind === 'qemu' ? archNames : ['amd64'];
+/**
+ * Returns the guest architectures that a provider supports. Only the qemu provider runs ARM guests.
+ */
+export const getSupportedArches = (provider: ProviderName): readonly Arch[] =>
+  provider === 'qemu' ? archNames : ['amd64'];
 
-/** A computer's own processor (process.arch), if there are boxes for it; amd64 otherwise. */
-export const ownArch = (own: string = process.arch): Arch =>
-  archNames.find((arch) => arch === own) ?? 'amd64';
+/**
+ * Converts a `process.arch` value, such as "x64", to the architecture name that Vagrant boxes use,
+ * such as "amd64". Returns "amd64" for an unsupported architecture.
+ */
+export const getHostArch = (processArch: string = process.arch): Arch =>
+  archNames.find((arch) => arch === processArch) ?? 'amd64';
 
-/** The processor of a kind's machines on a computer (process.arch): its own where that can be had. */
-export const usualArch = (kind: ProviderName, own: string = process.arch): Arch =>
-  archesOf(kind).find((arch) => arch === own) ?? 'amd64';
+/**
+ * Returns the default CPU architecture for the VMs. This is the host's architecture if the provider
+ * supports it, and amd64 otherwise.
+ */
+export const getDefaultArch = (provider: ProviderName, processArch: string = process.arch): Arch =>
+  getSupportedArches(provider).find((arch) => arch === processArch) ?? 'amd64';
 
-/** Those that have a power switch, for commands that must not take the time to load a provider. A test keeps it true. */
-export const withPowerSwitch: readonly string[] = ['rootless'];
+/**
+ * The providers that have a fence device. Quick commands use this list to avoid loading the
+ * providers; a test keeps it in sync.
+ */
+export const providersWithFenceDevice: readonly string[] = ['rootless'];

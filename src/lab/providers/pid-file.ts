@@ -1,10 +1,10 @@
-import { textOf } from '../../util/read-file.ts';
+import { tryReadText } from '../../util/read-file.ts';
 
 /**
- * The process id that a file of another program's holds; null when it is not there or holds none. Whose the id is by
- * now must be told by the process itself: by its command line or its environment.
+ * Reads another program's pid file. Returns null if the file is missing or invalid. The pid may
+ * have been reused, so check the process's command line or environment before acting on it.
  */
 export function readPid(file: string): number | null {
-  const [, pid] = /^\s*([1-9]\d*)\s*$/.exec(textOf(file) ?? '') ?? [];
+  const [, pid] = /^\s*([1-9]\d*)\s*$/.exec(tryReadText(file) ?? '') ?? [];
   return pid === undefined ? null : Number(pid);
 }

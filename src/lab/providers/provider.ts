@@ -2,145 +2,199 @@ import type { CommandResult, Runner } from '../../util/run.ts';
 import type { Lab, LabState } from '../lab.ts';
 import type { Shell } from '../machine.ts';
 import type { SshAddresses } from '../ssh.ts';
-import type { runVagrant, VagrantWay } from '../vagrant.ts';
+import type { runVagrant, VagrantInvocation } from '../vagrant.ts';
 
-/** A machine as its hypervisor sees it. */
+/**
+ * The state of a machine according to its hypervisor. `absent` means that it has not been created.
+ */
 export type PowerState = 'running' | 'paused' | 'off' | 'absent';
 
-/** What a node had done to another's power. */
-export interface Switching {
-  /** When it was done, by this computer's clock: ISO 8601. */
+/** A power action that one node performed on a machine through the fence device. */
+export interface FenceEvent {
+  /** The time of the action on the host's clock, in ISO 8601. */
   readonly at: string;
   readonly by: string;
   readonly machine: string;
-  /** reboot: off, and on again. */
-  readonly did: 'off' | 'on' | 'reboot';
+  /** `reboot` means power off followed by power on. */
+  readonly action: 'off' | 'on' | 'reboot';
 }
 
-const did = { off: 'off', on: 'on', reboot: 'off and on' } as const;
+/** Formats a fence event, for example "node1 turned node2 off and on". */
+export const formatFenceEvent = (event: FenceEvent): string =>
+  event.action === 'reboot'
+    ? `${event.by} turned ${event.machine} off and on`
+    : `${event.by} turned ${event.machine} ${event.action}`;
 
-/** "node1 turned node2 off and on" */
-export const switchedInWords = (switching: Switching): string =>
-  `${switching.by} turned ${switching.machine} ${did[switching.did]}`;
-
-/** What a provider can do with its machines; the same for all labs of the kind, but for what one lab or computer lacks. */
+/**
+ * The optional features of a provider. They are the same for all of its labs, unless the host lacks
+ * a required program.
+ */
 export interface Capabilities {
-  /** Whether it can pull a machine's cable. */
+  /** Whether the provider can disconnect a machine from the cluster network. */
   readonly canUnplug: boolean;
-  /** Whether it can stop a machine in the middle of what it does. */
+  /** Whether the provider can pause a machine. */
   readonly canPause: boolean;
-  /** Whether a checkpoint holds the machines' memory, all of one moment. */
+  /** Whether a checkpoint includes the memory of all machines from the same instant. */
   readonly savesMemory: boolean;
-  /** Why the nodes have no switch for each other's power, and what to type if that can be changed; null where they have one. */
-  readonly noPowerSwitch: string | null;
-  /** What a checkpoint of this provider holds, in words for a person. */
-  readonly checkpointHolds: string;
+  /**
+   * Why the nodes have no fence device and what the user can do about it, or null if they have one.
+   */
+  readonly noFenceDeviceReason: string | null;
+  /** A sentence that describes what this provider's checkpoints contain, for display. */
+  readonly checkpointContents: string;
 }
 
-/** What a lab at work asks of the hypervisor. */
+/** The hypervisor operations that an existing lab needs. */
 export interface Provider extends Capabilities {
-  /** A way into the machines that needs no network and no handshake; null where there is none. */
-  readonly agent: Shell | null;
-  /** The power state of every machine of the lab. */
-  states(): Promise<Readonly<Record<string, PowerState>>>;
-  /** Whether all that prepare() makes is there: then it has nothing to do. */
-  isPrepared(): boolean;
-  /** Makes ready whatever the machines need around them (the switch, say), and mends it when it is gone. Idempotent. */
-  prepare(): Promise<void>;
-  /** Turns an existing machine on; returns when it runs, which may be long before it answers. */
-  start(machine: string): Promise<void>;
-  /** Cuts the power: no shutdown, nothing is flushed. */
-  powerOff(machine: string): Promise<void>;
-  /** Stops a machine in the middle of what it does; `start` lets it run on. */
-  pause(machine: string): Promise<void>;
-  /** What the nodes' power switch has done, as the hypervisor confirmed it, the oldest first. What halab turns off and on is not among it. */
-  switchings(): readonly Switching[];
-  /** Plugs a machine's cable of the cluster network in or pulls it out. Only where it can. */
-  plug(machine: string, isIn: boolean): Promise<void>;
   /**
-   * Saves all machines under a name, at one moment where the hypervisor can: none runs while another
-   * is being saved. Machines that ran run on afterwards, also when saving failed.
+   * Runs scripts through the guest agent, without a network or an SSH handshake. Null if the
+   * provider has no guest agent.
+   */
+  readonly agent: Shell | null;
+  /** Returns the power state of every machine, by name. */
+  getStates(): Promise<Readonly<Record<string, PowerState>>>;
+  /**
+   * Returns whether everything that the machines need on the host, such as the virtual switch, is
+   * in place. If not, prepare() sets it up.
+   */
+  isPrepared(): boolean;
+  /**
+   * Sets up or repairs what the machines need on the host, such as the virtual switch. Idempotent.
+   */
+  prepare(): Promise<void>;
+  /**
+   * Starts or resumes an existing machine. Returns when the machine runs, which may be long before
+   * it accepts SSH.
+   */
+  start(machine: string): Promise<void>;
+  /** Cuts a machine's power. The guest does not shut down or flush its caches. */
+  powerOff(machine: string): Promise<void>;
+  /** Pauses a machine. `start` resumes it. */
+  pause(machine: string): Promise<void>;
+  /**
+   * Returns the fence events that the hypervisor confirmed, oldest first. Power actions by halab
+   * itself are not included.
+   */
+  getFenceEvents(): readonly FenceEvent[];
+  /** Connects a machine to the cluster network or disconnects it. Requires `canUnplug`. */
+  setLink(machine: string, isUp: boolean): Promise<void>;
+  /**
+   * Saves all machines under a name. If the hypervisor allows it, all machines are paused first, so
+   * that they are saved at the same instant. Running machines resume afterwards, even if saving
+   * failed.
    */
   saveCheckpoint(name: string): Promise<void>;
-  /** Brings all machines back to what was saved under a name: power, memory where it was saved, disks. Idempotent. */
+  /** Restores the power state, the disks and any saved memory of all machines. Idempotent. */
   restoreCheckpoint(name: string): Promise<void>;
-  /** Removes what was saved under a name, wherever it is; nothing happens when it is nowhere. */
+  /** Deletes a checkpoint from every machine that has it. An unknown name is not an error. */
   deleteCheckpoint(name: string): Promise<void>;
-  /** Names under which every machine of the lab was saved. */
-  checkpoints(): Promise<readonly string[]>;
-  /** Bytes of memory that all checkpoints hold; null when the hypervisor does not say. What disks hold is in the disks. */
-  checkpointBytes(): Promise<number | null>;
-  /** Lets machines run on that were paused. */
+  /** Returns the names of the checkpoints that exist on every machine. */
+  listCheckpoints(): Promise<readonly string[]>;
+  /**
+   * Returns the bytes of saved memory in all checkpoints, or null if the hypervisor does not report
+   * them. Saved disk contents are not counted.
+   */
+  getCheckpointBytes(): Promise<number | null>;
+  /** Resumes all paused machines. */
   resumePaused(): Promise<void>;
   /**
-   * Ends machines that run and cannot be reached through the hypervisor any more, since its files
-   * about them are gone: it would start each a second time. @returns their names.
+   * Stops machines that are still running although the hypervisor has lost track of them, because
+   * its runtime files were deleted. The hypervisor would otherwise start a second copy of each.
+   * @returns The names of the stopped machines.
    */
-  endStrays(): Promise<string[]>;
-  /** Removes machines that Vagrant has lost sight of, so that it can make them again. */
+  stopUntrackedMachines(): Promise<string[]>;
+  /**
+   * Removes machines that Vagrant no longer tracks, so that Vagrant can create them again. Returns
+   * their names.
+   */
   removeOrphans(): Promise<string[]>;
-  /** Ends and removes all that prepare() made, once the machines are destroyed. */
+  /** Stops and removes everything that prepare() set up. Call it after destroying the machines. */
   dispose(): Promise<void>;
 }
 
-/** The part of a provider that keeps checkpoints. */
+/** The checkpoint operations of a provider. */
 export type Snapshots = Pick<
   Provider,
-  'saveCheckpoint' | 'restoreCheckpoint' | 'deleteCheckpoint' | 'checkpoints' | 'checkpointBytes'
+  | 'saveCheckpoint'
+  | 'restoreCheckpoint'
+  | 'deleteCheckpoint'
+  | 'listCheckpoints'
+  | 'getCheckpointBytes'
 >;
 
-/** The making of a lab's machines: the half of a provider that a bring-up and a tear-down ask besides. */
-export interface Maker {
-  /** Runs Vagrant to its end, so that it works on this lab's machines and no other's. */
+/** The additional provider operations that are needed to create and destroy machines. */
+export interface MachineLifecycle {
+  /** Runs Vagrant on this lab's machines and waits for it to exit. */
   vagrant(
     args: readonly string[],
     options: Parameters<typeof runVagrant>[3],
   ): ReturnType<typeof runVagrant>;
-  /** Where ssh finds each machine. @throws HalabError when nobody says. */
-  addresses(): Promise<SshAddresses>;
-  /** Gives a machine that is off another loopback port for ssh; null where Vagrant chooses the ports itself. */
+  /**
+   * Returns the SSH address of every machine.
+   * @throws HalabError if an address cannot be determined.
+   */
+  getAddresses(): Promise<SshAddresses>;
+  /** Changes the loopback SSH port of a stopped machine. Null if Vagrant chooses the ports. */
   readonly changePort:
     | ((machine: string, ports: { readonly from: number; readonly to: number }) => Promise<void>)
     | null;
 }
 
-/** A provider whole: it owns its machines, from making them to removing the last trace. */
-export interface MachineProvider extends Provider, Maker {}
+/** A complete provider, which manages its machines from creation to removal. */
+export interface MachineProvider extends Provider, MachineLifecycle {}
 
-/** Through what a provider reaches the world; tests put what is in memory in its place. */
-export interface Hands {
+/** External dependencies of a provider. Tests replace them with fakes. */
+export interface ProviderDeps {
   readonly run: Runner;
   readonly vagrant: typeof runVagrant;
 }
 
-/** What a kind of machines needs of the computer; the doctor looks at it. */
-export interface Needs {
-  /** What runs the machines: the system's own, or a libvirt that a lab has for itself. */
+/** What a provider requires of the host. `halab doctor` checks these requirements. */
+export interface ProviderRequirements {
+  /**
+   * The hypervisor that runs the machines. `lab-libvirt` is a private libvirt session daemon for
+   * each lab.
+   */
   readonly hypervisor: 'lab-libvirt' | 'system-libvirt' | 'virtualbox' | 'vmware' | 'qemu';
-  /** Where it can be had. */
+  /** The host platforms that the provider supports. */
   readonly platform: 'linux' | 'any';
-  /** Whether halab keeps a home of Vagrant's for them, with its box, apart from the user's own. */
-  readonly ownVagrant: boolean;
+  /** Whether halab uses a private VAGRANT_HOME for the box, instead of the user's. */
+  readonly usesPrivateVagrantHome: boolean;
 }
 
-/** A kind of machines: all that is known of it before a lab is asked anything. One folder each, and a line in the list. */
-export interface ProviderKind {
-  readonly needs: Needs;
+/**
+ * The static description of a provider, and its factory. A new provider needs a directory and an
+ * entry in `providers` (index.ts).
+ */
+export interface ProviderDefinition {
+  readonly requirements: ProviderRequirements;
   readonly capabilities: Capabilities;
-  /** Whether a lab's cluster network is a switch of its own, which neither the computer nor another lab sees. */
-  readonly ownNetwork: boolean;
-  /** Whether dispose() removes the machines too when Vagrant is at a loss: their disks are in the lab's folder. */
-  readonly removesAlone: boolean;
-  /** Whether QEMU runs the machines, with the processor's help or without: a bring-up finds out which, and the lab's record keeps it. */
-  readonly byQemu: boolean;
-  /** What else is found out before the first machine is made, for the lab's record to keep. */
-  choices?(lab: Lab, run: Runner): Promise<Partial<LabState>>;
-  /** How Vagrant is called for a lab. */
-  vagrantWay(lab: Lab): VagrantWay;
-  /** What the Vagrantfile is told of a lab beside what every kind tells it. */
-  configuration(lab: Lab): { readonly prefix: string } & Readonly<Record<string, unknown>>;
-  of(lab: Lab, hands: Hands): MachineProvider;
+  /** Whether each lab has a private virtual switch, which the host and other labs cannot see. */
+  readonly hasPrivateNetwork: boolean;
+  /**
+   * Whether dispose() removes the machines even if `vagrant destroy` fails. This is possible when
+   * the disks are in the lab directory.
+   */
+  readonly canRemoveWithoutVagrant: boolean;
+  /**
+   * Whether QEMU runs the machines. If so, the bring-up detects the accelerator and saves it in the
+   * lab state.
+   */
+  readonly usesQemu: boolean;
+  /**
+   * Detects provider-specific settings, such as the QEMU version, before the first machine is
+   * created. The caller saves them in the lab state.
+   */
+  detectSettings?(lab: Lab, run: Runner): Promise<Partial<LabState>>;
+  /**
+   * Returns the provider name, environment variables and command wrapper with which to run Vagrant
+   * for a lab.
+   */
+  getVagrantInvocation(lab: Lab): VagrantInvocation;
+  /** Returns the provider-specific part of the configuration that the Vagrantfile reads. */
+  getVagrantConfig(lab: Lab): { readonly prefix: string } & Readonly<Record<string, unknown>>;
+  create(lab: Lab, deps: ProviderDeps): MachineProvider;
 }
 
-/** Runs a command of the hypervisor's. */
-export type Ask = (...args: string[]) => Promise<CommandResult>;
+/** Runs a hypervisor command with the given arguments. */
+export type HypervisorCommand = (...args: string[]) => Promise<CommandResult>;

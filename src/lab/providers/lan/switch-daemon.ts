@@ -1,11 +1,11 @@
-// The program of a lab's switch: `node switch-daemon.js PIDFILE SOCKET ...`. It lives as long as the lab, whatever
-// becomes of the halab that started it; `kill` ends it.
+// The virtual switch daemon of a lab: `node switch-daemon.js PIDFILE SOCKET ...`. It outlives the
+// halab process that started it, and runs until it is killed or the lab is removed.
 
-import { endWithFolder, noteAtWork } from '../own-program.ts';
+import { createDirRemovalCheck, writePidFile } from '../daemon-runtime.ts';
 import { startSwitch } from './switch.ts';
 
 const [pidFile = '', ...sockets] = process.argv.slice(2);
-const running = startSwitch(sockets, endWithFolder(pidFile));
-await running.triedAll;
-// Last, since whoever waits for the file wants the machines that run to be connected.
-noteAtWork(pidFile);
+const virtualSwitch = startSwitch(sockets, createDirRemovalCheck(pidFile));
+await virtualSwitch.ready;
+// Write the pid file last, because callers take it to mean that running machines are connected.
+writePidFile(pidFile);

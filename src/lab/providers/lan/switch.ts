@@ -1,106 +1,134 @@
 import { connect, type Socket } from 'node:net';
 
 /**
- * An Ethernet switch in user space: the machines' cluster network. Each machine's QEMU listens on a unix socket of its
- * own (`-netdev stream,server=on`), and the switch plugs itself into all of them, again and again until it succeeds.
- * So a machine may be turned on without a switch, and a new switch finds the machines of the one that was killed.
+ * A user-space Ethernet switch for the cluster network. Each machine's QEMU listens on its own Unix
+ * socket (`-netdev stream,server=on`), and the switch keeps trying to connect to all of them. A
+ * machine can therefore start without the switch, and a restarted switch finds the running
+ * machines.
  *
- * Not a QEMU as hub: in QEMU 7.2 a socket that a `stream` server has accepted blocks, so one paused machine would stop the
- * others, and its client does not reconnect; and `dgram` never waits for a full socket but asks again without a pause.
+ * A QEMU hub does not work in QEMU 7.2. A socket accepted by a `stream` server is blocking, so one
+ * paused machine would stall the others, and a `stream` client does not reconnect. `dgram`
+ * busy-loops on a full socket.
  */
 
-/** QEMU puts a frame's length before it, as four bytes in network order (net/stream.c, net_socket_rs_init). */
-const lengthBytes = 4;
-const addressBytes = 6;
-/** The two addresses and the type (IEEE 802.3); the largest that QEMU's stream netdev takes (NET_BUFSIZE in include/net/net.h). */
-const frameBytes = { least: 14, most: 4096 + 65536 } as const;
+/**
+ * QEMU prefixes each frame with its length, as four bytes in network order (net/stream.c,
+ * net_socket_rs_init).
+ */
+const LENGTH_PREFIX_BYTES = 4;
+const MAC_ADDRESS_BYTES = 6;
+/**
+ * The minimum is two addresses and the type (IEEE 802.3). The maximum is the limit of QEMU's stream
+ * netdev (NET_BUFSIZE in include/net/net.h).
+ */
+const FRAME_BYTES = { min: 14, max: 4096 + 65536 } as const;
 
-/** Bytes that are read at once. */
-const mostRead = 64 * 1024;
+/** The size of each port's read buffer. */
+const READ_BUFFER_BYTES = 64 * 1024;
 
-/** Bytes that may wait for a machine that takes nothing, a paused one for instance; frames beyond are lost, as at any switch. */
-const mostWaiting = 256 * 1024;
+/**
+ * The queue limit for a machine that is not reading, such as a paused one. Further frames are
+ * dropped, as on a physical switch.
+ */
+const MAX_QUEUED_BYTES = 256 * 1024;
 
-/** Addresses that are remembered at most: each machine has one, and a guest that makes them up must not fill the memory. */
-const mostAddresses = 1024;
+/**
+ * The size limit of the MAC address table, so that a guest that invents addresses cannot exhaust
+ * memory.
+ */
+const MAX_MAC_ADDRESSES = 1024;
 
-/** Milliseconds between two attempts to plug into a machine that is off. */
-const plugEvery = 250;
+/** The delay between attempts to connect to a machine that is off. */
+const RECONNECT_INTERVAL_MS = 250;
 
 interface Port {
   readonly path: string;
-  /** null while nothing listens at the other end. */
+  /** Null while the machine is not connected. */
   socket: Socket | null;
-  /** The beginning of a frame whose rest has not come yet. */
+  /** The start of a frame that has not been fully received. */
   pending: Buffer;
 }
 
-/** A running switch. */
-export interface Switch {
-  /** Resolves once each machine was tried for the first time. */
-  readonly triedAll: Promise<void>;
-  /** Paths of the sockets that it is plugged into. */
-  plugged(): readonly string[];
+/** A running virtual switch. */
+export interface VirtualSwitch {
+  /** Resolves after the first connection attempt to every machine. */
+  readonly ready: Promise<void>;
+  /** Returns the socket paths that are currently connected. */
+  getConnectedPaths(): readonly string[];
   close(): void;
 }
 
 /**
- * Starts a switch between the machines that listen on these unix sockets, now or later. A frame goes to the port where its
- * destination was last heard of, and to all others when that is not known or is a group (IEEE 802.1D, learning bridge).
- * `onIdle` is called each time a machine could not be reached.
+ * Starts a virtual Ethernet switch (IEEE 802.1D) between the lab's VMs. Each VM listens on one of
+ * the Unix sockets in `paths`. The switch also connects to VMs that start later. It learns the MAC
+ * addresses behind each port. It forwards a frame to all other ports if the destination is a
+ * broadcast, multicast or unknown address.
+ * @param onDisconnect Called whenever a connection closes or a connection attempt fails.
  */
-export function startSwitch(paths: readonly string[], onIdle: () => void = () => {}): Switch {
+export function startSwitch(
+  paths: readonly string[],
+  onDisconnect: () => void = () => {},
+): VirtualSwitch {
   const ports: Port[] = paths.map((path) => ({ path, socket: null, pending: Buffer.alloc(0) }));
-  const portOf = new Map<number, Port>();
+  const portsByMac = new Map<number, Port>();
   const timers = new Set<NodeJS.Timeout>();
   let closed = false;
 
   function forward(from: Port, framed: Buffer): void {
-    const destination = framed.readUIntBE(lengthBytes, addressBytes);
-    const source = framed.readUIntBE(lengthBytes + addressBytes, addressBytes);
-    if (!isGroup(framed, lengthBytes + addressBytes) && portOf.get(source) !== from) {
-      if (portOf.size >= mostAddresses) portOf.clear();
-      portOf.set(source, from);
+    const destination = framed.readUIntBE(LENGTH_PREFIX_BYTES, MAC_ADDRESS_BYTES);
+    const source = framed.readUIntBE(LENGTH_PREFIX_BYTES + MAC_ADDRESS_BYTES, MAC_ADDRESS_BYTES);
+    if (
+      !isGroupAddress(framed, LENGTH_PREFIX_BYTES + MAC_ADDRESS_BYTES) &&
+      portsByMac.get(source) !== from
+    ) {
+      if (portsByMac.size >= MAX_MAC_ADDRESSES) portsByMac.clear();
+      portsByMac.set(source, from);
     }
-    const known = isGroup(framed, lengthBytes) ? undefined : portOf.get(destination);
-    for (const port of known === undefined ? ports : [known]) {
+    const destinationPort = isGroupAddress(framed, LENGTH_PREFIX_BYTES)
+      ? undefined
+      : portsByMac.get(destination);
+    for (const port of destinationPort === undefined ? ports : [destinationPort]) {
       if (port === from || port.socket === null) continue;
-      if (port.socket.writableLength > mostWaiting) continue;
-      // A copy, since the next read goes into the same memory, and what the kernel does not take now waits.
+      if (port.socket.writableLength > MAX_QUEUED_BYTES) continue;
+      // Copy the frame: the write may be queued, and the next read reuses the buffer.
       port.socket.write(Buffer.from(framed));
     }
   }
 
-  function take(port: Port, socket: Socket, chunk: Buffer): void {
+  function handleData(port: Port, socket: Socket, chunk: Buffer): void {
     const bytes = port.pending.length === 0 ? chunk : Buffer.concat([port.pending, chunk]);
-    // What one read brought goes out in one write each.
+    // Batch the frames from one read into one write per port.
     for (const { socket: other } of ports) other?.cork();
-    let at = 0;
-    while (at + lengthBytes <= bytes.length) {
-      const length = bytes.readUInt32BE(at);
-      if (length < frameBytes.least || length > frameBytes.most) {
-        // Not QEMU, or out of step: begin anew.
+    let offset = 0;
+    while (offset + LENGTH_PREFIX_BYTES <= bytes.length) {
+      const length = bytes.readUInt32BE(offset);
+      if (length < FRAME_BYTES.min || length > FRAME_BYTES.max) {
+        // The peer is not QEMU, or framing was lost. Reconnect.
         socket.destroy();
         break;
       }
-      const end = at + lengthBytes + length;
+      const end = offset + LENGTH_PREFIX_BYTES + length;
       if (end > bytes.length) break;
-      forward(port, bytes.subarray(at, end));
-      at = end;
+      forward(port, bytes.subarray(offset, end));
+      offset = end;
     }
     for (const { socket: other } of ports) other?.uncork();
-    port.pending = Buffer.from(bytes.subarray(at));
+    port.pending = Buffer.from(bytes.subarray(offset));
   }
 
-  /** Plugs into a machine and stays so until it goes; resolves when it is known whether that worked. */
-  function plug(port: Port): Promise<void> {
+  /**
+   * Connects one port of the virtual switch to its VM, and reconnects whenever the connection
+   * closes. The promise resolves after the first connection attempt, even if that attempt fails.
+   */
+  function connectPort(port: Port): Promise<void> {
     return new Promise((resolve) => {
-      // Into memory of its own and past the stream's queue: half of what a frame's way through Node takes beyond a C program's.
-      const memory = Buffer.allocUnsafeSlow(mostRead);
+      // Reading into a fixed buffer bypasses the stream queue, which halves Node's per-frame
+      // overhead compared with a C program.
+      const readBuffer = Buffer.allocUnsafeSlow(READ_BUFFER_BYTES);
       const onread = {
-        buffer: memory,
+        buffer: readBuffer,
         callback(count: number): boolean {
-          take(port, socket, memory.subarray(0, count));
+          handleData(port, socket, readBuffer.subarray(0, count));
           return true;
         },
       };
@@ -110,28 +138,29 @@ export function startSwitch(paths: readonly string[], onIdle: () => void = () =>
         port.pending = Buffer.alloc(0);
         resolve();
       });
-      // A machine that is off, or goes: `close` follows and all is done there.
+      // The machine is off or stopping. The `close` event follows and handles it.
       socket.on('error', () => {});
       socket.once('close', () => {
         port.socket = null;
-        for (const [address, at] of portOf) if (at === port) portOf.delete(address);
+        for (const [address, learnedPort] of portsByMac)
+          if (learnedPort === port) portsByMac.delete(address);
         resolve();
         if (closed) return;
-        onIdle();
+        onDisconnect();
         const timer = setTimeout(() => {
           timers.delete(timer);
-          plug(port);
-        }, plugEvery);
+          connectPort(port);
+        }, RECONNECT_INTERVAL_MS);
         timers.add(timer);
       });
-      // A switch that is closed meanwhile must not be plugged in once more.
+      // Do not reconnect if the switch was closed in the meantime.
       if (closed) socket.destroy();
     });
   }
 
   return {
-    triedAll: Promise.all(ports.map(plug)).then(() => undefined),
-    plugged: () => ports.filter(({ socket }) => socket !== null).map(({ path }) => path),
+    ready: Promise.all(ports.map(connectPort)).then(() => undefined),
+    getConnectedPaths: () => ports.filter(({ socket }) => socket !== null).map(({ path }) => path),
     close() {
       closed = true;
       for (const timer of timers) clearTimeout(timer);
@@ -140,5 +169,8 @@ export function startSwitch(paths: readonly string[], onIdle: () => void = () =>
   };
 }
 
-/** Whether the address at that place is of a group: multicast or broadcast (the lowest bit of its first byte). */
-const isGroup = (frame: Buffer, at: number): boolean => ((frame[at] ?? 0) & 1) === 1;
+/**
+ * Returns whether the MAC address at `offset` in an Ethernet frame is a multicast or broadcast
+ * address. In such an address, the lowest bit of the first byte is set.
+ */
+const isGroupAddress = (frame: Buffer, offset: number): boolean => ((frame[offset] ?? 0) & 1) === 1;

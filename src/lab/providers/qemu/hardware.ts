@@ -3,35 +3,46 @@ import type { Runner } from '../../../util/run.ts';
 import { accelerators } from '../../accelerator.ts';
 import type { LabState } from '../../lab.ts';
 
-/** QEMU's names of the processors. */
+/** QEMU's names for the CPU architectures. */
 export const qemuArch = { amd64: 'x86_64', arm64: 'aarch64' } as const;
 
-/** QEMU's own UEFI for ARM, which it finds by this name where it was installed with it. */
-const ownFirmware = 'edk2-aarch64-code.fd';
+/** The ARM UEFI firmware that ships with QEMU. QEMU finds it by this name if it is installed. */
+const bundledFirmware = 'edk2-aarch64-code.fd';
 
-/** Where UEFI for ARM is: Debian and Ubuntu; Fedora and Arch; openSUSE; Homebrew; MacPorts; a QEMU from its sources. */
-export const placesOfFirmware = [
+/**
+ * Locations of the ARM UEFI firmware, in this order: Debian and Ubuntu; Fedora and Arch; openSUSE;
+ * Homebrew; MacPorts; QEMU built from source.
+ */
+export const firmwarePaths = [
   '/usr/share/qemu-efi-aarch64/QEMU_EFI.fd',
   '/usr/share/edk2/aarch64/QEMU_EFI.fd',
   '/usr/share/qemu/aavmf-aarch64-code.bin',
-  ...['/opt/homebrew', '/opt/local', '/usr/local'].map((at) => `${at}/share/qemu/${ownFirmware}`),
+  ...['/opt/homebrew', '/opt/local', '/usr/local'].map(
+    (prefix) => `${prefix}/share/qemu/${bundledFirmware}`,
+  ),
 ];
 
 /**
- * The release of the QEMU that is installed, such as "7.2"; "" when it does not say. A newer QEMU loads a saved machine only
- * into hardware of the release that saved it (QEMU's manual, devel/migration/compatibility).
+ * Returns the installed QEMU version, such as "7.2", or an empty string if the version is unknown.
+ *
+ * halab stores this version with the lab. After a QEMU upgrade, the lab still uses the stored
+ * version's machine type (the emulated hardware), so that old checkpoints still load (QEMU manual,
+ * devel/migration/compatibility).
  */
-export async function releaseOfQemu(arch: LabState['arch'], run: Runner): Promise<string> {
+export async function detectQemuVersion(arch: LabState['arch'], run: Runner): Promise<string> {
   const { stdout } = await run([`qemu-system-${qemuArch[arch]}`, '--version']);
   return /version (\d+\.\d+)/.exec(stdout)?.[1] ?? '';
 }
 
-/** What a machine is, in QEMU's words. `firmware`: null for the BIOS that QEMU has. */
-export function hardwareOf({
+/**
+ * Returns the QEMU architecture, machine type, CPU model and firmware for a lab. `firmware` is null
+ * for QEMU's default BIOS.
+ */
+export function getQemuHardware({
   arch,
   accelerator,
-  hardware,
-}: Pick<LabState, 'arch' | 'accelerator' | 'hardware'>): {
+  qemuVersion,
+}: Pick<LabState, 'arch' | 'accelerator' | 'qemuVersion'>): {
   arch: string;
   machine: string;
   processor: string;
@@ -39,20 +50,21 @@ export function hardwareOf({
 } {
   const accel = accelerator === 'qemu' ? 'tcg' : accelerator;
   if (arch === 'amd64') {
-    const { processor } = accelerators[accelerator];
+    const { cpuModel } = accelerators[accelerator];
     return {
       arch: qemuArch[arch],
-      machine: `pc${hardware && `-i440fx-${hardware}`},accel=${accel}`,
-      processor,
+      machine: `pc${qemuVersion && `-i440fx-${qemuVersion}`},accel=${accel}`,
+      processor: cpuModel,
       firmware: null,
     };
   }
   return {
     arch: qemuArch[arch],
-    // KVM can give a guest no other interrupt controller than the computer's own (QEMU's manual, 'virt', gic-version).
-    machine: `virt${hardware && `-${hardware}`},accel=${accel}${accel === 'kvm' ? ',gic-version=host' : ''}`,
-    // Not "max", whose signed pointers take an emulator many times as long.
+    // KVM can only give a guest the host's own interrupt controller version (QEMU manual, 'virt',
+    // gic-version).
+    machine: `virt${qemuVersion && `-${qemuVersion}`},accel=${accel}${accel === 'kvm' ? ',gic-version=host' : ''}`,
+    // Avoid "max": its pointer authentication is many times slower under emulation.
     processor: accel === 'tcg' ? 'cortex-a72' : 'host',
-    firmware: placesOfFirmware.find((file) => existsSync(file)) ?? ownFirmware,
+    firmware: firmwarePaths.find((file) => existsSync(file)) ?? bundledFirmware,
   };
 }

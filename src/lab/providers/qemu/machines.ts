@@ -1,91 +1,115 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod/mini';
-import { processesRunning } from '../../../util/command-line.ts';
-import { userVagrantHome } from '../../../util/paths.ts';
-import { endProcess } from '../../../util/process.ts';
-import { textOf } from '../../../util/read-file.ts';
-import { getLabFiles, type Lab } from '../../lab.ts';
+import { findProcesses } from '../../../util/command-line.ts';
+import { getUserVagrantHome } from '../../../util/paths.ts';
+import { terminateProcess } from '../../../util/process.ts';
+import { tryReadText } from '../../../util/read-file.ts';
+import { type Lab, labFiles } from '../../lab.ts';
 import type { PowerState } from '../provider.ts';
-import { askMonitor, monitorError, monitorSocket, monitorWord } from './monitor.ts';
+import { createMonitorError, getQmpOption, getQmpSocket, sendQmpCommand } from './qmp.ts';
 
-/** A lab's machines as processes of QEMU's and as files of the plugin's. */
-export interface Machines {
-  stateOf(machine: string): Promise<PowerState>;
-  /** Whether it runs or is paused. */
+/** Controls a lab's machines through their QEMU processes and vagrant-qemu's files. */
+export interface QemuMachines {
+  getState(machine: string): Promise<PowerState>;
+  /** Returns whether a machine is running or paused. */
   isOn(machine: string): boolean;
-  /** Has a machine that is on do a command of QEMU's monitor, such as "stop". @throws HalabError with the sentence when that fails. */
-  tell(what: string, machine: string, command: string): Promise<void>;
-  /** Ends a machine's QEMU, if it has one. Its guest is told nothing. */
-  end(machine: string): Promise<void>;
-  /** Ends a machine and removes its disks, whether Vagrant can or not. */
+  /**
+   * Runs a QEMU monitor command, such as "stop", on a machine that is on.
+   * @throws HalabError with `errorMessage` if the command fails.
+   */
+  runMonitorCommand(errorMessage: string, machine: string, command: string): Promise<void>;
+  /** Stops a machine's QEMU process, if any, without shutting down the guest. */
+  stop(machine: string): Promise<void>;
+  /** Stops a machine and deletes its disks without using Vagrant. */
   remove(machine: string): Promise<void>;
-  /** Whether a machine is on, and its socket gone: macOS clears /tmp of what is three days old. */
-  isOutOfReach(machine: string): boolean;
-  /** The files of a machine's disks, the system's first; none when it is not made. */
-  disksOf(machine: string): string[];
+  /**
+   * Returns whether a machine is on but its QMP socket is missing. macOS deletes files in /tmp
+   * after three days.
+   */
+  isSocketMissing(machine: string): boolean;
+  /**
+   * Returns a machine's disk images, system disk first. The list is empty if the machine has not
+   * been created.
+   */
+  getDisks(machine: string): string[];
 }
 
-const whole = { recursive: true, force: true };
+const rmOptions = { recursive: true, force: true };
 
 const statusSchema = z.object({ running: z.boolean() });
 
-/** Where Vagrant keeps what it knows of a machine of this kind, and the plugin its disks. */
-export const folderOfMachine = (lab: Lab, machine: string): string =>
-  join(getLabFiles.vagrantState(lab), 'machines', machine, 'qemu');
+/** Returns the directory in which Vagrant stores a machine's state and disk images. */
+const getMachineDir = (lab: Lab, machine: string): string =>
+  join(labFiles.vagrantState(lab), 'machines', machine, 'qemu');
 
-/** The machines of a lab. Where the plugin keeps its files is as in its driver.rb of 0.4.1. */
-export function machinesIn(lab: Lab): Machines {
-  const folderOf = (machine: string): string => folderOfMachine(lab, machine);
-  /** null also for a file that holds no id: folders of that name are removed. */
-  const idOf = (machine: string): string | null =>
-    /^vq_[\w-]+$/.exec(textOf(join(folderOf(machine), 'id'))?.trim() ?? '')?.[0] ?? null;
-  const disksOf = (machine: string): string[] => {
-    const id = idOf(machine);
-    if (id === null || !existsSync(join(folderOf(machine), id))) return [];
-    return ['linked-box.img', 'linked-box-1.img'].map((disk) => join(folderOf(machine), id, disk));
+/**
+ * Creates the object that queries, stops and removes a lab's QEMU machines without running Vagrant.
+ * It relies on the file locations in driver.rb of the vagrant-qemu plugin, version 0.4.1.
+ */
+export function createQemuMachines(lab: Lab): QemuMachines {
+  const getDir = (machine: string): string => getMachineDir(lab, machine);
+  /**
+   * Reads the ID that Vagrant assigned to a machine. Returns null if the ID is missing or
+   * malformed. The ID must be validated because halab uses it in the paths of files to delete.
+   */
+  const readVagrantMachineId = (machine: string): string | null =>
+    /^vq_[\w-]+$/.exec(tryReadText(join(getDir(machine), 'id'))?.trim() ?? '')?.[0] ?? null;
+  const getDisks = (machine: string): string[] => {
+    const id = readVagrantMachineId(machine);
+    if (id === null || !existsSync(join(getDir(machine), id))) return [];
+    return ['linked-box.img', 'linked-box-1.img'].map((disk) => join(getDir(machine), id, disk));
   };
-  const pidsOf = (machine: string): number[] =>
-    processesRunning('qemu-system')
-      .filter(({ words }) => words.includes(monitorWord(lab, machine)))
+  const findPids = (machine: string): number[] =>
+    findProcesses('qemu-system')
+      .filter(({ args }) => args.includes(getQmpOption(lab, machine)))
       .map(({ pid }) => pid);
-  const isOn = (machine: string): boolean => pidsOf(machine).length > 0;
-  const isOutOfReach = (machine: string): boolean =>
-    !existsSync(monitorSocket(lab, machine)) && isOn(machine);
-  const ask = (what: string, machine: string, command: Parameters<typeof askMonitor>[1]) =>
-    askMonitor(monitorSocket(lab, machine), command, () => isOn(machine)).catch((error: Error) => {
-      throw monitorError(what, error.message);
-    });
-  const end = async (machine: string): Promise<void> => {
-    await Promise.all(pidsOf(machine).map(endProcess));
-    // After a crash or a reboot its pid file there names some other process, which the plugin would take for the machine, and kill.
-    const id = idOf(machine);
-    if (id !== null) rmSync(join(userVagrantHome(), 'tmp', 'vagrant-qemu', id), whole);
+  const isOn = (machine: string): boolean => findPids(machine).length > 0;
+  const isSocketMissing = (machine: string): boolean =>
+    !existsSync(getQmpSocket(lab, machine)) && isOn(machine);
+  const sendCommand = (
+    errorMessage: string,
+    machine: string,
+    command: Parameters<typeof sendQmpCommand>[1],
+  ) =>
+    sendQmpCommand(getQmpSocket(lab, machine), command, () => isOn(machine)).catch(
+      (error: Error) => {
+        throw createMonitorError(lab.state.name, errorMessage, error.message);
+      },
+    );
+  const stop = async (machine: string): Promise<void> => {
+    await Promise.all(findPids(machine).map(terminateProcess));
+    // Remove the plugin's pid file. After a crash or reboot it names an unrelated process, which
+    // the plugin would kill.
+    const id = readVagrantMachineId(machine);
+    if (id !== null) rmSync(join(getUserVagrantHome(), 'tmp', 'vagrant-qemu', id), rmOptions);
   };
   return {
     isOn,
-    isOutOfReach,
-    disksOf,
-    end,
-    async stateOf(machine) {
-      if (isOutOfReach(machine)) return 'running';
-      const what = `The state of ${machine} cannot be read.`;
-      const said = await ask(what, machine, { execute: 'query-status' });
-      if (said === null) return disksOf(machine).length === 0 ? 'absent' : 'off';
-      return statusSchema.parse(said.answer).running ? 'running' : 'paused';
+    isSocketMissing,
+    getDisks,
+    stop,
+    async getState(machine) {
+      if (isSocketMissing(machine)) return 'running';
+      const errorMessage = `Cannot read the power state of ${machine}.`;
+      const response = await sendCommand(errorMessage, machine, { execute: 'query-status' });
+      if (response === null) return getDisks(machine).length === 0 ? 'absent' : 'off';
+      return statusSchema.parse(response.result).running ? 'running' : 'paused';
     },
-    async tell(what, machine, command) {
-      const said = await ask(what, machine, {
+    async runMonitorCommand(errorMessage, machine, command) {
+      const response = await sendCommand(errorMessage, machine, {
         execute: 'human-monitor-command',
         arguments: { 'command-line': command },
       });
-      if (said === null) throw monitorError(what, `${machine} is off.`);
-      // The monitor is silent when all went well.
-      if (said.answer !== '') throw monitorError(what, String(said.answer).trim());
+      if (response === null)
+        throw createMonitorError(lab.state.name, errorMessage, `${machine} is off.`);
+      // The monitor prints nothing on success.
+      if (response.result !== '')
+        throw createMonitorError(lab.state.name, errorMessage, String(response.result).trim());
     },
     async remove(machine) {
-      await end(machine);
-      rmSync(folderOf(machine), whole);
+      await stop(machine);
+      rmSync(getDir(machine), rmOptions);
     },
   };
 }

@@ -1,104 +1,114 @@
 import { existsSync } from 'node:fs';
 import { forEachMachine } from '../../../util/for-each-machine.ts';
-import { makeRunFolder, removeRunFolder } from '../../../util/own-folder.ts';
 import { makeDir } from '../../../util/paths.ts';
+import { makeRunDir, removeRunDir } from '../../../util/private-dir.ts';
 import type { Lab } from '../../lab.ts';
-import { onLoopback } from '../../ports.ts';
-import type { VagrantWay } from '../../vagrant.ts';
-import { cableFolder, switchProcess } from '../lan/switch-process.ts';
-import type { ProcessControl } from '../own-process.ts';
-import type { Capabilities, Hands, MachineProvider, Provider } from '../provider.ts';
-import { vagrantCapabilities, vagrantProvider, vagrantWay } from '../vagrant/provider.ts';
-import { type Machines, machinesIn } from './machines.ts';
-import { snapshotsOf } from './snapshots.ts';
-import { turningOn } from './turn-on.ts';
+import { toLoopbackAddresses } from '../../ports.ts';
+import type { VagrantInvocation } from '../../vagrant.ts';
+import type { DaemonControl } from '../daemon-control.ts';
+import { getSwitchSocketDir, virtualSwitchControl } from '../lan/switch-control.ts';
+import type { Capabilities, MachineProvider, Provider, ProviderDeps } from '../provider.ts';
+import {
+  createPlainInvocation,
+  createVagrantProvider,
+  vagrantCapabilities,
+} from '../vagrant/provider.ts';
+import { createQemuMachines, type QemuMachines } from './machines.ts';
+import { createSnapshotOperations } from './snapshots.ts';
+import { createMachineStarter } from './start-machine.ts';
 
 export const qemuCapabilities: Capabilities = {
-  ...vagrantCapabilities,
   canUnplug: true,
+  canPause: true,
+  get noFenceDeviceReason() {
+    return vagrantCapabilities.noFenceDeviceReason;
+  },
   savesMemory: true,
-  checkpointHolds: 'memory and disks of all machines, at one moment',
+  checkpointContents:
+    'Each checkpoint contains the memory and disks of all machines, saved at the same instant.',
 };
 
-export const qemuWay: VagrantWay = {
-  ...vagrantWay('qemu'),
-  // The plugin has QEMU fork, and macOS ends a child of a program that has used its Objective-C.
+export const qemuInvocation: VagrantInvocation = {
+  ...createPlainInvocation('qemu'),
+  // The plugin makes QEMU fork, and macOS kills the forked child of a process that has used
+  // Objective-C.
   environment: { OBJC_DISABLE_INITIALIZE_FORK_SAFETY: 'YES' },
 };
 
 /**
- * QEMU without libvirt. Vagrant makes the machines and turns them on; all else is asked of QEMU's own monitor, since the plugin
- * can neither pause nor save. The networks are the rootless lab's: a forwarded port for ssh, and the lab's own switch.
+ * Creates the provider for QEMU without libvirt. Vagrant creates and starts the machines. All other
+ * operations use the QEMU monitor, because the vagrant-qemu plugin cannot pause machines or take
+ * snapshots. SSH uses a forwarded port, and the cluster network uses a private virtual switch.
  */
-export function qemuProvider(
+export function createQemuProvider(
   lab: Lab,
-  hands: Hands,
-  { machines, lan }: { machines: Machines; lan: ProcessControl } = {
-    machines: machinesIn(lab),
-    lan: switchProcess,
+  deps: ProviderDeps,
+  { machines, virtualSwitch }: { machines: QemuMachines; virtualSwitch: DaemonControl } = {
+    machines: createQemuMachines(lab),
+    virtualSwitch: virtualSwitchControl,
   },
 ): MachineProvider {
   const names = lab.machines.map(({ name }) => name);
-  const byVagrant = vagrantProvider(lab, qemuWay, hands);
-  const turnOn = turningOn(lab, machines, byVagrant.vagrant);
+  const baseProvider = createVagrantProvider(lab, qemuInvocation, deps);
+  const startMachine = createMachineStarter(lab, machines, baseProvider.vagrant);
   const prepare = async (): Promise<void> => {
-    makeRunFolder(lab.runFolder);
-    makeDir(cableFolder(lab));
-    await lan.start(lab);
+    makeRunDir(lab.runDir);
+    makeDir(getSwitchSocketDir(lab));
+    await virtualSwitch.start(lab);
   };
   const resume = async (machine: string): Promise<void> => {
-    if ((await machines.stateOf(machine)) === 'paused')
-      await machines.tell(`${machine} could not be let run on.`, machine, 'cont');
+    if ((await machines.getState(machine)) === 'paused')
+      await machines.runMonitorCommand(`Cannot resume ${machine}.`, machine, 'cont');
   };
-  const power: Pick<Provider, 'start' | 'pause' | 'resumePaused' | 'plug'> = {
+  const power: Pick<Provider, 'start' | 'pause' | 'resumePaused' | 'setLink'> = {
     async start(machine) {
-      if (['running', 'paused'].includes(await machines.stateOf(machine))) return resume(machine);
+      if (['running', 'paused'].includes(await machines.getState(machine))) return resume(machine);
       await prepare();
-      await turnOn(machine);
+      await startMachine(machine);
     },
     async pause(machine) {
-      if ((await machines.stateOf(machine)) === 'running')
-        await machines.tell(`${machine} could not be paused.`, machine, 'stop');
+      if ((await machines.getState(machine)) === 'running')
+        await machines.runMonitorCommand(`Cannot pause ${machine}.`, machine, 'stop');
     },
     async resumePaused() {
       await forEachMachine(names, resume);
     },
-    async plug(machine, isIn) {
-      // QEMU 7.2 dies of a link that is up while no switch is at its other end.
-      if (isIn) await lan.start(lab);
-      const what = `The cable of ${machine} could not be moved.`;
-      await machines.tell(what, machine, `set_link c0 ${isIn ? 'on' : 'off'}`);
+    async setLink(machine, isUp) {
+      // QEMU 7.2 crashes if a link is up while no virtual switch is connected.
+      if (isUp) await virtualSwitch.start(lab);
+      const errorMessage = `Cannot change the network link of ${machine}.`;
+      await machines.runMonitorCommand(errorMessage, machine, `set_link c0 ${isUp ? 'on' : 'off'}`);
     },
   };
   return {
-    ...byVagrant,
+    ...baseProvider,
     ...qemuCapabilities,
     ...power,
-    ...snapshotsOf(names, machines, power, hands.run),
-    states: async () =>
+    ...createSnapshotOperations(lab, machines, power, deps.run),
+    getStates: async () =>
       Object.fromEntries(
-        await forEachMachine(names, async (name) => [name, await machines.stateOf(name)]),
+        await forEachMachine(names, async (name) => [name, await machines.getState(name)]),
       ),
-    powerOff: machines.end,
-    isPrepared: () => existsSync(cableFolder(lab)) && lan.isAtWork(lab),
+    powerOff: machines.stop,
+    isPrepared: () => existsSync(getSwitchSocketDir(lab)) && virtualSwitch.isRunning(lab),
     prepare,
-    async endStrays() {
-      const strays = names.filter(machines.isOutOfReach);
-      await forEachMachine(strays, machines.end);
-      return strays;
+    async stopUntrackedMachines() {
+      const untracked = names.filter(machines.isSocketMissing);
+      await forEachMachine(untracked, machines.stop);
+      return untracked;
     },
     async dispose() {
       await forEachMachine(names, machines.remove);
-      await lan.end(lab);
-      removeRunFolder(lab.runFolder);
+      await virtualSwitch.stop(lab);
+      removeRunDir(lab.runDir);
     },
     async vagrant(args, options) {
-      if (args[0] === 'destroy') await forEachMachine(names, machines.end);
-      return byVagrant.vagrant(args, options);
+      if (args[0] === 'destroy') await forEachMachine(names, machines.stop);
+      return baseProvider.vagrant(args, options);
     },
-    addresses: async () => onLoopback(lab.record.ports),
+    getAddresses: async () => toLoopbackAddresses(lab.state.ports),
     async changePort() {
-      // The plugin reads the port from the lab's configuration at each start.
+      // The plugin reads the port from the lab's configuration on every start.
     },
   };
 }

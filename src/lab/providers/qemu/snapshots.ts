@@ -1,55 +1,93 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { HalabError } from '../../../util/errors.ts';
 import { forEachMachine } from '../../../util/for-each-machine.ts';
+import { halabCommand } from '../../../util/halab-command.ts';
 import { describeFailure } from '../../../util/local-runner.ts';
 import type { Runner } from '../../../util/run.ts';
+import type { Lab } from '../../lab.ts';
 import type { Provider, Snapshots } from '../provider.ts';
-import { checkpointOf, drainMilliseconds, snapshotName, snapshotsIn } from '../snapshots.ts';
-import type { Machines } from './machines.ts';
+import {
+  listDiskSnapshots,
+  NETWORK_DRAIN_MS,
+  toCheckpointName,
+  toSnapshotName,
+} from '../snapshots.ts';
+import type { QemuMachines } from './machines.ts';
 
 /**
- * Checkpoints as snapshots inside the disks' files. QEMU makes those of a machine that is on, with its memory in the first disk;
- * qemu-img those of one that is off.
+ * Creates the operations that save, restore, list and delete checkpoints. A checkpoint is stored as
+ * an internal snapshot in each disk image. If a machine is running, QEMU takes the snapshot and
+ * writes the machine's RAM to the first disk image. If the machine is powered off, qemu-img takes
+ * the snapshot.
  */
-export function snapshotsOf(
-  names: readonly string[],
-  machines: Machines,
-  power: Pick<Provider, 'start' | 'pause' | 'resumePaused' | 'plug'>,
+export function createSnapshotOperations(
+  lab: Lab,
+  machines: QemuMachines,
+  power: Pick<Provider, 'start' | 'pause' | 'resumePaused' | 'setLink'>,
   run: Runner,
 ): Snapshots {
-  const inTime: Runner = (command) => run(command, { timeout: 300_000 });
-  /** Bytes of memory by the checkpoint's name. */
-  const savedIn = async (disk: string | undefined): Promise<Map<string, number>> => {
+  const labName = lab.state.name;
+  const names = lab.machines.map(({ name }) => name);
+  const runWithTimeout: Runner = (command) => run(command, { timeoutMs: 300_000 });
+  /**
+   * Returns the checkpoints in a disk image, as a map from checkpoint name to the size of the saved
+   * memory in bytes.
+   */
+  const readDiskCheckpoints = async (disk: string | undefined): Promise<Map<string, number>> => {
     if (disk === undefined) return new Map();
-    const found = await snapshotsIn(disk, inTime, 'The checkpoints cannot be listed.');
+    const snapshots = await listDiskSnapshots(
+      labName,
+      disk,
+      runWithTimeout,
+      'Cannot list the checkpoints.',
+    );
     return new Map(
-      found.flatMap(({ name, bytes }) => {
-        const checkpoint = checkpointOf(name);
+      snapshots.flatMap(({ name, bytes }) => {
+        const checkpoint = toCheckpointName(name);
         return checkpoint === null ? [] : [[checkpoint, bytes] as const];
       }),
     );
   };
-  const savedOf = (machine: string) => savedIn(machines.disksOf(machine)[0]);
+  const readMachineCheckpoints = (machine: string) =>
+    readDiskCheckpoints(machines.getDisks(machine)[0]);
   const isOn = async (machine: string): Promise<boolean> =>
-    ['running', 'paused'].includes(await machines.stateOf(machine));
-  const onDisks = async (what: string, disks: readonly string[], ...words: string[]) => {
+    ['running', 'paused'].includes(await machines.getState(machine));
+  const runSnapshotCommand = async (
+    errorMessage: string,
+    disks: readonly string[],
+    ...args: string[]
+  ) => {
     for (const disk of disks) {
-      const result = await inTime(['qemu-img', 'snapshot', ...words, disk]);
+      const result = await runWithTimeout(['qemu-img', 'snapshot', ...args, disk]);
       if (result.exitCode !== 0)
-        throw new HalabError(what, { reason: describeFailure(result), next: 'halab doctor' });
+        throw new HalabError(errorMessage, {
+          reason: describeFailure(result),
+          next: halabCommand(labName, 'doctor'),
+        });
     }
   };
-  const notBack = (machine: string): string => `${machine} could not be brought back.`;
+  const formatRestoreError = (machine: string): string =>
+    `Cannot restore ${machine} from the checkpoint.`;
 
   return {
     async saveCheckpoint(name) {
       try {
         await forEachMachine(names, power.pause);
         await forEachMachine(names, async (machine) => {
-          const what = `${machine} could not be saved.`;
+          const errorMessage = `Cannot save a checkpoint of ${machine}.`;
           if (await isOn(machine))
-            await machines.tell(what, machine, `savevm ${snapshotName(name)}`);
-          else await onDisks(what, machines.disksOf(machine), '-c', snapshotName(name));
+            await machines.runMonitorCommand(
+              errorMessage,
+              machine,
+              `savevm ${toSnapshotName(name)}`,
+            );
+          else
+            await runSnapshotCommand(
+              errorMessage,
+              machines.getDisks(machine),
+              '-c',
+              toSnapshotName(name),
+            );
         });
       } finally {
         await power.resumePaused();
@@ -57,46 +95,58 @@ export function snapshotsOf(
     },
     async restoreCheckpoint(name) {
       const saved = await forEachMachine(names, async (machine) =>
-        (await savedOf(machine)).get(name),
+        (await readMachineCheckpoints(machine)).get(name),
       );
-      const ran = names.filter((_, at) => saved[at] !== 0);
-      // A QEMU that starts now has its cable in, and the switch may not be at its other end yet.
-      const plugged = ran.filter(machines.isOn);
+      const savedRunning = names.filter((_, index) => saved[index] !== 0);
+      // Only change the links of machines that are already on. A new QEMU starts with its link up,
+      // and the virtual switch may not have connected yet.
+      const alreadyOn = savedRunning.filter(machines.isOn);
       await forEachMachine(names, async (machine) => {
-        // Only a QEMU that runs can load a machine, and only Vagrant starts one.
-        if (ran.includes(machine)) return power.start(machine);
-        await machines.end(machine);
-        await onDisks(notBack(machine), machines.disksOf(machine), '-a', snapshotName(name));
+        // Loading memory needs a running QEMU, and only Vagrant can start one.
+        if (savedRunning.includes(machine)) return power.start(machine);
+        await machines.stop(machine);
+        await runSnapshotCommand(
+          formatRestoreError(machine),
+          machines.getDisks(machine),
+          '-a',
+          toSnapshotName(name),
+        );
       });
-      // A packet from after the checkpoint that reached a machine from before it would be taken for true: Corosync then asks
-      // for ever for messages that nobody has sent.
-      await forEachMachine(plugged, (machine) => power.plug(machine, false));
-      await sleep(drainMilliseconds);
-      await forEachMachine(ran, power.pause);
-      await forEachMachine(ran, (machine) =>
-        machines.tell(notBack(machine), machine, `loadvm ${snapshotName(name)}`),
+      // Drain the network first. If a packet from after the checkpoint reached a restored machine,
+      // Corosync would request messages that were never sent, forever.
+      await forEachMachine(alreadyOn, (machine) => power.setLink(machine, false));
+      await sleep(NETWORK_DRAIN_MS);
+      await forEachMachine(savedRunning, power.pause);
+      await forEachMachine(savedRunning, (machine) =>
+        machines.runMonitorCommand(
+          formatRestoreError(machine),
+          machine,
+          `loadvm ${toSnapshotName(name)}`,
+        ),
       );
-      await forEachMachine(plugged, (machine) => power.plug(machine, true));
+      await forEachMachine(alreadyOn, (machine) => power.setLink(machine, true));
       await power.resumePaused();
     },
     async deleteCheckpoint(name) {
       await forEachMachine(names, async (machine) => {
-        const what = `The checkpoint "${name}" of ${machine} could not be deleted.`;
-        const disks = machines.disksOf(machine);
-        // A save that was cut short has left it in some.
-        const held = await forEachMachine(disks, savedIn);
-        const holding = disks.filter((_, at) => held[at]?.has(name));
-        if (holding.length === 0) return;
-        if (await isOn(machine)) await machines.tell(what, machine, `delvm ${snapshotName(name)}`);
-        else await onDisks(what, holding, '-d', snapshotName(name));
+        const errorMessage = `Cannot delete checkpoint "${name}" of ${machine}.`;
+        const disks = machines.getDisks(machine);
+        // An interrupted save may have left the snapshot on only some of the disks.
+        const checkpointsByDisk = await forEachMachine(disks, readDiskCheckpoints);
+        const disksWithCheckpoint = disks.filter((_, index) => checkpointsByDisk[index]?.has(name));
+        if (disksWithCheckpoint.length === 0) return;
+        if (await isOn(machine))
+          await machines.runMonitorCommand(errorMessage, machine, `delvm ${toSnapshotName(name)}`);
+        else
+          await runSnapshotCommand(errorMessage, disksWithCheckpoint, '-d', toSnapshotName(name));
       });
     },
-    async checkpoints() {
-      const [first, ...others] = await forEachMachine(names, savedOf);
+    async listCheckpoints() {
+      const [first, ...others] = await forEachMachine(names, readMachineCheckpoints);
       return [...(first?.keys() ?? [])].filter((name) => others.every((saved) => saved.has(name)));
     },
-    async checkpointBytes() {
-      const all = await forEachMachine(names, savedOf);
+    async getCheckpointBytes() {
+      const all = await forEachMachine(names, readMachineCheckpoints);
       return all.flatMap((saved) => [...saved.values()]).reduce((sum, bytes) => sum + bytes, 0);
     },
   };

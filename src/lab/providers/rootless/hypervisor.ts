@@ -1,62 +1,70 @@
 import { existsSync } from 'node:fs';
 import { HalabError } from '../../../util/errors.ts';
+import { halabCommand } from '../../../util/halab-command.ts';
 import { describeFailure } from '../../../util/local-runner.ts';
 import type { Runner } from '../../../util/run.ts';
-import { getLabFiles, type Lab } from '../../lab.ts';
-import type { Ask, PowerState } from '../provider.ts';
-import { prepareFolders } from './folders.ts';
-import { domainName, runVirsh } from './libvirt.ts';
+import { type Lab, labFiles } from '../../lab.ts';
+import type { HypervisorCommand, PowerState } from '../provider.ts';
+import { prepareDirs } from './dirs.ts';
+import { runVirsh, toDomainName } from './libvirt.ts';
 
-/** The lab's libvirt, as all parts of the provider ask it. */
+/** A client for the lab's libvirt daemon, shared by all parts of the rootless provider. */
 export interface Hypervisor {
   readonly lab: Lab;
   readonly run: Runner;
-  /** Names of the lab's machines. */
+  /** The names of the lab's machines. */
   readonly names: readonly string[];
-  readonly virsh: Ask;
-  /** What virsh said. @throws HalabError with that sentence when it failed. */
-  must(what: string, ...args: string[]): Promise<string>;
-  states(): Promise<Record<string, PowerState>>;
-  inState(wanted: PowerState): Promise<string[]>;
+  readonly virsh: HypervisorCommand;
+  /**
+   * Runs virsh and returns its stdout.
+   * @throws HalabError with `errorMessage` if virsh fails.
+   */
+  virshOrThrow(errorMessage: string, ...args: string[]): Promise<string>;
+  getStates(): Promise<Record<string, PowerState>>;
+  listInState(state: PowerState): Promise<string[]>;
 }
 
-export function hypervisorOf(lab: Lab, run: Runner): Hypervisor {
+export function createHypervisor(lab: Lab, run: Runner): Hypervisor {
   const names = lab.machines.map(({ name }) => name);
-  const virsh: Ask = (...args) => runVirsh(lab, run, args);
-  const must = async (what: string, ...args: string[]): Promise<string> => {
+  const virsh: HypervisorCommand = (...args) => runVirsh(lab, run, args);
+  const virshOrThrow = async (errorMessage: string, ...args: string[]): Promise<string> => {
     const result = await virsh(...args);
     if (result.exitCode !== 0) {
-      throw new HalabError(what, { reason: describeFailure(result), next: 'Try again: halab up' });
+      throw new HalabError(errorMessage, {
+        reason: describeFailure(result),
+        next: `To try again, run: ${halabCommand(lab.state.name, 'up')}`,
+      });
     }
     return result.stdout;
   };
-  const states = async (): Promise<Record<string, PowerState>> => {
-    // Of a lab that was removed meanwhile nothing is made again.
-    if (!existsSync(getLabFiles.record(lab)))
+  const getStates = async (): Promise<Record<string, PowerState>> => {
+    // Do not recreate the directories of a lab that has been destroyed in the meantime.
+    if (!existsSync(labFiles.state(lab)))
       return Object.fromEntries(names.map((name) => [name, 'absent']));
-    // Asking starts the daemon, and it needs its folders.
-    prepareFolders(lab);
-    const listed = new Map(
-      (await must('The machines cannot be listed.', 'list', '--all'))
+    // virsh starts the daemon on demand, and the daemon needs its directories.
+    prepareDirs(lab);
+    const domainStates = new Map(
+      (await virshOrThrow('Cannot list the machines.', 'list', '--all'))
         .split('\n')
         .map((line) => /^\s*(?:\d+|-)\s+(\S+)\s+(.+?)\s*$/.exec(line))
         .filter((match) => match !== null)
         .map((match) => [match[1] ?? '', match[2] ?? '']),
     );
     return Object.fromEntries(
-      names.map((name) => [name, powerState(listed.get(domainName(name)))]),
+      names.map((name) => [name, parsePowerState(domainStates.get(toDomainName(name)))]),
     );
   };
-  const inState = async (wanted: PowerState): Promise<string[]> => {
-    const found = await states();
-    return names.filter((machine) => found[machine] === wanted);
+  const listInState = async (state: PowerState): Promise<string[]> => {
+    const currentStates = await getStates();
+    return names.filter((machine) => currentStates[machine] === state);
   };
-  return { lab, run, names, virsh, must, states, inState };
+  return { lab, run, names, virsh, virshOrThrow, getStates, listInState };
 }
 
-function powerState(word: string | undefined): PowerState {
-  if (word === undefined) return 'absent';
-  if (word === 'running' || word === 'idle' || word === 'in shutdown') return 'running';
-  if (word === 'paused' || word === 'pmsuspended') return 'paused';
+function parsePowerState(domainState: string | undefined): PowerState {
+  if (domainState === undefined) return 'absent';
+  if (domainState === 'running' || domainState === 'idle' || domainState === 'in shutdown')
+    return 'running';
+  if (domainState === 'paused' || domainState === 'pmsuspended') return 'paused';
   return 'off';
 }

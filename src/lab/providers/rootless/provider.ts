@@ -1,77 +1,83 @@
 import { type Lab, labExists, readLab } from '../../lab.ts';
-import { onLoopback } from '../../ports.ts';
-import { switchProcess } from '../lan/switch-process.ts';
-import type { ProcessControl } from '../own-process.ts';
-import type { Capabilities, Hands, MachineProvider } from '../provider.ts';
-import { agentShell } from './agent.ts';
-import { cablesOf } from './cables.ts';
-import { areFoldersPrepared, prepareFolders } from './folders.ts';
-import { hypervisorOf } from './hypervisor.ts';
-import { lostLines, mendLines } from './lost-lines.ts';
+import { toLoopbackAddresses } from '../../ports.ts';
+import type { DaemonControl } from '../daemon-control.ts';
+import { virtualSwitchControl } from '../lan/switch-control.ts';
+import type { Capabilities, MachineProvider, ProviderDeps } from '../provider.ts';
+import { releaseLabResources, removeOrphans, stopUntrackedMachines } from './cleanup.ts';
+import { areDirsPrepared, prepareDirs } from './dirs.ts';
+import { fenceDeviceControl, getNoFenceDeviceReason, readFenceEvents } from './fence-device.ts';
+import { createAgentShell } from './guest-agent.ts';
+import { createHypervisor } from './hypervisor.ts';
+import { createLinks } from './links.ts';
 import { changePort } from './ports.ts';
-import { powerOf } from './power.ts';
-import { powerSwitch, switchingsOf, whyNoPowerSwitch } from './power-switch.ts';
-import { dispose, endStrays, removeOrphans } from './remains.ts';
-import { snapshotsOf } from './snapshots.ts';
-import { rootlessWay } from './way.ts';
+import { createPowerOperations } from './power.ts';
+import { findMissingSerialSockets, recreateSerialSockets } from './reconnect-serial.ts';
+import { createSnapshotOperations } from './snapshots.ts';
+import { getRootlessInvocation } from './vagrant-env.ts';
 
 export const rootlessCapabilities: Capabilities = {
   canUnplug: true,
   canPause: true,
   savesMemory: true,
-  noPowerSwitch: null,
-  checkpointHolds: 'memory and disks of all machines, at one moment',
+  noFenceDeviceReason: null,
+  checkpointContents:
+    'Each checkpoint contains the memory and disks of all machines, saved at the same instant.',
 };
 
-/** The processes that a lab has beside libvirt's: the switch of its cluster network, and that of its nodes' power. */
-export interface OwnProcesses {
-  readonly lan: ProcessControl;
-  readonly fencer: ProcessControl;
+/** The daemons that a rootless lab runs in addition to libvirt. */
+export interface RootlessDaemons {
+  readonly virtualSwitch: DaemonControl;
+  readonly fenceDevice: DaemonControl;
 }
 
-const isBeingRestored = ({ record: { name } }: Lab): boolean =>
-  labExists(name) && readLab(name).record.checkpointing?.doing === 'restoring';
+const isBeingRestored = ({ state: { name } }: Lab): boolean =>
+  labExists(name) && readLab(name).state.pendingCheckpoint?.operation === 'restoring';
 
 /**
- * The rootless lab: a libvirt session daemon of the lab's own, QEMU's user-mode network for ssh and
- * a switch of the lab's own for the cluster network. Everything lives in the lab's folder and its run folder, so
- * that it can clash with nothing and be removed without a trace.
+ * Creates the rootless provider, which runs machines without root privileges. Each lab has its own
+ * libvirt session daemon. SSH uses QEMU's user-mode network, and the cluster network uses a private
+ * virtual switch. Each lab keeps its files in its own directories, so a lab does not conflict with
+ * other VMs and can be removed completely.
  */
-export function rootlessProvider(
+export function createRootlessProvider(
   lab: Lab,
-  { run, vagrant }: Hands,
-  { lan, fencer }: OwnProcesses = { lan: switchProcess, fencer: powerSwitch },
+  { run, vagrant }: ProviderDeps,
+  { virtualSwitch, fenceDevice }: RootlessDaemons = {
+    virtualSwitch: virtualSwitchControl,
+    fenceDevice: fenceDeviceControl,
+  },
 ): MachineProvider {
-  const hypervisor = hypervisorOf(lab, run);
-  const cables = cablesOf(hypervisor, lan);
-  const power = powerOf(hypervisor);
+  const hypervisor = createHypervisor(lab, run);
+  const links = createLinks(hypervisor, virtualSwitch);
+  const power = createPowerOperations(hypervisor);
   return {
     ...rootlessCapabilities,
     ...power,
-    ...snapshotsOf(hypervisor, cables, power, fencer),
-    get noPowerSwitch() {
-      return whyNoPowerSwitch(lab);
+    ...createSnapshotOperations(hypervisor, links, power, fenceDevice),
+    get noFenceDeviceReason() {
+      return getNoFenceDeviceReason(lab);
     },
-    switchings: () => switchingsOf(lab),
-    agent: agentShell(lab, run),
-    states: hypervisor.states,
+    getFenceEvents: () => readFenceEvents(lab),
+    agent: createAgentShell(lab, run),
+    getStates: hypervisor.getStates,
     isPrepared: () =>
-      areFoldersPrepared(lab) &&
-      lan.isAtWork(lab) &&
-      fencer.isAtWork(lab) &&
-      lostLines(lab).length === 0,
+      areDirsPrepared(lab) &&
+      virtualSwitch.isRunning(lab) &&
+      fenceDevice.isRunning(lab) &&
+      findMissingSerialSockets(lab).length === 0,
     async prepare() {
-      prepareFolders(lab);
-      await mendLines(hypervisor, fencer);
-      // In the middle of a restore the cables are out, and the nodes would shoot each other. Its end starts the power switch.
-      await Promise.all([lan.start(lab), isBeingRestored(lab) || fencer.start(lab)]);
+      prepareDirs(lab);
+      await recreateSerialSockets(hypervisor, fenceDevice);
+      // During a restore the links are down and the nodes would fence each other. The restore
+      // starts the fence device when it finishes.
+      await Promise.all([virtualSwitch.start(lab), isBeingRestored(lab) || fenceDevice.start(lab)]);
     },
-    plug: (machine, isIn) => (isIn ? cables.plugIn([machine]) : cables.unplug(machine)),
-    endStrays: () => endStrays(hypervisor),
+    setLink: (machine, isUp) => (isUp ? links.connect([machine]) : links.disconnect(machine)),
+    stopUntrackedMachines: () => stopUntrackedMachines(hypervisor),
     removeOrphans: () => removeOrphans(hypervisor),
-    dispose: () => dispose(hypervisor, [fencer, lan]),
-    vagrant: (args, options) => vagrant(lab, rootlessWay(lab), args, options),
-    addresses: async () => onLoopback(lab.record.ports),
+    dispose: () => releaseLabResources(hypervisor, [fenceDevice, virtualSwitch]),
+    vagrant: (args, options) => vagrant(lab, getRootlessInvocation(lab), args, options),
+    getAddresses: async () => toLoopbackAddresses(lab.state.ports),
     changePort: (machine, ports) => changePort(lab, run, machine, ports),
   };
 }

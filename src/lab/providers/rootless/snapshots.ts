@@ -1,34 +1,37 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { forEachMachine } from '../../../util/for-each-machine.ts';
-import type { ProcessControl } from '../own-process.ts';
+import type { DaemonControl } from '../daemon-control.ts';
 import type { Provider, Snapshots } from '../provider.ts';
-import { checkpointOf, snapshotName, snapshotsIn } from '../snapshots.ts';
-import type { Cables } from './cables.ts';
-import { poolFolder } from './folders.ts';
+import { listDiskSnapshots, toCheckpointName, toSnapshotName } from '../snapshots.ts';
+import { getPoolDir } from './dirs.ts';
 import type { Hypervisor } from './hypervisor.ts';
-import { domainName } from './libvirt.ts';
+import { toDomainName } from './libvirt.ts';
+import type { Links } from './links.ts';
 
-/** Checkpoints as internal snapshots of libvirt: memory and disks of all machines, at one moment. */
-export function snapshotsOf(
+/**
+ * Creates the operations that save, restore, list and delete checkpoints. A checkpoint is one
+ * libvirt internal snapshot per machine, with memory and disks, all taken at the same instant.
+ */
+export function createSnapshotOperations(
   hypervisor: Hypervisor,
-  cables: Cables,
+  links: Links,
   { resumePaused }: Pick<Provider, 'resumePaused'>,
-  fencer: ProcessControl,
+  fenceDevice: DaemonControl,
 ): Snapshots {
-  const { lab, names, must, states, inState } = hypervisor;
+  const { lab, names, virshOrThrow, getStates, listInState } = hypervisor;
   return {
     async saveCheckpoint(name) {
       try {
-        await forEachMachine(await inState('running'), (machine) =>
-          must(`${machine} could not be paused.`, 'suspend', domainName(machine)),
+        await forEachMachine(await listInState('running'), (machine) =>
+          virshOrThrow(`Cannot pause ${machine}.`, 'suspend', toDomainName(machine)),
         );
         await forEachMachine(names, (machine) =>
-          must(
-            `${machine} could not be saved.`,
+          virshOrThrow(
+            `Cannot save a checkpoint of ${machine}.`,
             'snapshot-create-as',
-            domainName(machine),
-            snapshotName(name),
+            toDomainName(machine),
+            toSnapshotName(name),
           ),
         );
       } finally {
@@ -36,108 +39,123 @@ export function snapshotsOf(
       }
     },
     async restoreCheckpoint(name) {
-      // Or a node that still runs would have the one fenced that is silent already; and what was asked for before must not
-      // be done after.
-      await fencer.end(lab);
-      const now = await states();
-      const up = names.filter((machine) => now[machine] === 'running' || now[machine] === 'paused');
-      await cables.drain(up, now);
-      const loaded: string[] = [];
+      // Stop the fence device first. Otherwise a running node would fence a peer that is already
+      // paused, or an earlier request could be carried out after the restore.
+      await fenceDevice.stop(lab);
+      const currentStates = await getStates();
+      const poweredOn = names.filter(
+        (machine) => currentStates[machine] === 'running' || currentStates[machine] === 'paused',
+      );
+      await links.drain(poweredOn, currentStates);
+      const loadedInPlace: string[] = [];
       await forEachMachine(names, async (machine) => {
-        const runs = up.includes(machine);
-        if (await revert(hypervisor, machine, { snapshot: snapshotName(name), runs }))
-          loaded.push(machine);
+        const isRunning = poweredOn.includes(machine);
+        if (
+          await revertToSnapshot(hypervisor, machine, { snapshot: toSnapshotName(name), isRunning })
+        )
+          loadedInPlace.push(machine);
       });
-      // The cable is no part of the machine: an unplugged one would stay so.
-      await cables.plugIn(loaded);
-      await Promise.all([resumePaused(), fencer.start(lab)]);
+      // The link state is not part of a snapshot, so a disconnected link would stay down.
+      await links.connect(loadedInPlace);
+      await Promise.all([resumePaused(), fenceDevice.start(lab)]);
     },
     async deleteCheckpoint(name) {
-      const there = await states();
+      const currentStates = await getStates();
       await forEachMachine(names, async (machine) => {
-        if (there[machine] === 'absent') return;
-        if (!(await listed(hypervisor, machine)).includes(snapshotName(name))) return;
-        await must(
-          `The checkpoint "${name}" of ${machine} could not be deleted.`,
+        if (currentStates[machine] === 'absent') return;
+        if (!(await listSnapshots(hypervisor, machine)).includes(toSnapshotName(name))) return;
+        await virshOrThrow(
+          `Cannot delete checkpoint "${name}" of ${machine}.`,
           'snapshot-delete',
-          domainName(machine),
-          snapshotName(name),
+          toDomainName(machine),
+          toSnapshotName(name),
         );
       });
     },
-    async checkpoints() {
-      if (Object.values(await states()).includes('absent')) return [];
+    async listCheckpoints() {
+      if (Object.values(await getStates()).includes('absent')) return [];
       const [first = [], ...others] = await forEachMachine(names, (machine) =>
-        listed(hypervisor, machine),
+        listSnapshots(hypervisor, machine),
       );
       return first
         .filter((snapshot) => others.every((list) => list.includes(snapshot)))
-        .flatMap((snapshot) => checkpointOf(snapshot) ?? []);
+        .flatMap((snapshot) => toCheckpointName(snapshot) ?? []);
     },
-    checkpointBytes: () => memoryBytes(hypervisor),
+    getCheckpointBytes: () => getSavedMemoryBytes(hypervisor),
   };
 }
 
-async function listed({ must }: Hypervisor, machine: string): Promise<string[]> {
-  const said = await must(
-    `The checkpoints of ${machine} cannot be listed.`,
+async function listSnapshots({ virshOrThrow }: Hypervisor, machine: string): Promise<string[]> {
+  const output = await virshOrThrow(
+    `Cannot list the checkpoints of ${machine}.`,
     'snapshot-list',
-    domainName(machine),
+    toDomainName(machine),
     '--name',
   );
-  return said.split('\n').filter((line) => line.trim() !== '');
+  return output.split('\n').filter((line) => line.trim() !== '');
 }
 
-/** Brings a machine back to a snapshot, paused unless it was off then. @returns whether its QEMU is the one that ran. */
-async function revert(
+/**
+ * Reverts a machine to a snapshot. The machine ends up paused, or off if it was off when the
+ * snapshot was taken.
+ * @returns True if the snapshot was loaded directly into the machine's running QEMU process, and
+ * false if libvirt did the revert.
+ */
+async function revertToSnapshot(
   hypervisor: Hypervisor,
   machine: string,
-  { snapshot, runs }: { snapshot: string; runs: boolean },
+  { snapshot, isRunning }: { snapshot: string; isRunning: boolean },
 ): Promise<boolean> {
-  const saved = [domainName(machine), snapshot];
-  const what = `${machine} could not be brought back.`;
-  const info = await hypervisor.must(what, 'snapshot-info', ...saved);
-  // One that was off must not be started by being reverted.
+  const snapshotArgs = [toDomainName(machine), snapshot];
+  const errorMessage = `Cannot restore ${machine} from the checkpoint.`;
+  const info = await hypervisor.virshOrThrow(errorMessage, 'snapshot-info', ...snapshotArgs);
+  // --paused would start a machine that was saved while off.
   const wasOff = /^State:\s+shutoff$/m.test(info);
-  if (runs && !wasOff && (await loadInPlace(hypervisor, machine, snapshot))) return true;
-  await hypervisor.must(what, 'snapshot-revert', ...saved, ...(wasOff ? [] : ['--paused']));
+  if (isRunning && !wasOff && (await loadSnapshotInPlace(hypervisor, machine, snapshot)))
+    return true;
+  await hypervisor.virshOrThrow(
+    errorMessage,
+    'snapshot-revert',
+    ...snapshotArgs,
+    ...(wasOff ? [] : ['--paused']),
+  );
   return false;
 }
 
 /**
- * Has a running QEMU load a snapshot; the machine is paused then. False when QEMU refuses: libvirt's
- * own way remains, which ends that QEMU and starts another one, and so takes seconds more.
+ * Loads a snapshot into a machine's running QEMU process and leaves the machine paused. Returns
+ * false if QEMU refuses. The caller then falls back to the slower `virsh snapshot-revert`.
  *
- * Under emulation QEMU's TSC never goes back (cpu_ticks_prev), so a guest that lived by it would
- * find that all the time since the snapshot has passed at once. The box lives by the HPET
- * (tsc=unstable on its command line), which does go back.
+ * QEMU does not restore the time stamp counter (TSC) of an emulated CPU (see `cpu_ticks_prev` in
+ * the QEMU source). If the guest used the TSC as its clock, the guest's time would jump. halab's
+ * VMs therefore boot with `tsc=unstable` and use the HPET timer, which QEMU does restore.
  */
-async function loadInPlace(
+async function loadSnapshotInPlace(
   { virsh }: Hypervisor,
   machine: string,
   snapshot: string,
 ): Promise<boolean> {
-  // One that is paused already says so, and that is no reason to stop.
-  await virsh('suspend', domainName(machine));
-  const answer = await virsh(
+  // Ignore the error if the machine is already paused.
+  await virsh('suspend', toDomainName(machine));
+  const result = await virsh(
     'qemu-monitor-command',
     '--hmp',
-    domainName(machine),
+    toDomainName(machine),
     `loadvm ${snapshot}`,
   );
-  // QEMU's monitor is silent when all went well.
-  return answer.exitCode === 0 && answer.stdout.trim() === '';
+  // The QEMU monitor prints nothing on success.
+  return result.exitCode === 0 && result.stdout.trim() === '';
 }
 
-async function memoryBytes({ lab, run }: Hypervisor): Promise<number> {
-  const disks = existsSync(poolFolder(lab))
-    ? readdirSync(poolFolder(lab)).filter((file) =>
-        lab.machines.some(({ name }) => file.startsWith(domainName(name))),
+async function getSavedMemoryBytes({ lab, run }: Hypervisor): Promise<number> {
+  const disks = existsSync(getPoolDir(lab))
+    ? readdirSync(getPoolDir(lab)).filter((file) =>
+        lab.machines.some(({ name }) => file.startsWith(toDomainName(name))),
       )
     : [];
-  const what = 'The space that the checkpoints take cannot be read.';
-  const found = await forEachMachine(disks, (disk) =>
-    snapshotsIn(join(poolFolder(lab), disk), run, what),
+  const errorMessage = 'Cannot determine the size of the checkpoints.';
+  const snapshots = await forEachMachine(disks, (disk) =>
+    listDiskSnapshots(lab.state.name, join(getPoolDir(lab), disk), run, errorMessage),
   );
-  return found.flat().reduce((sum, { bytes }) => sum + bytes, 0);
+  return snapshots.flat().reduce((sum, { bytes }) => sum + bytes, 0);
 }

@@ -1,186 +1,233 @@
 import { HalabError } from '../../../util/errors.ts';
+import { halabCommand } from '../../../util/halab-command.ts';
 import { describeFailure } from '../../../util/local-runner.ts';
-import { removeRunFolder } from '../../../util/own-folder.ts';
+import { removeRunDir } from '../../../util/private-dir.ts';
 import type { CommandResult } from '../../../util/run.ts';
-import type { SshAddress } from '../../greeting.ts';
 import type { Lab } from '../../lab.ts';
+import type { SshAddress } from '../../ssh-banner.ts';
 import {
+  buildVagrantCommand,
+  getVagrantEnvironment,
+  isLockedMessage,
   parseVagrantLine,
-  saysLocked,
-  type VagrantWay,
-  vagrantCommand,
-  vagrantEnvironment,
-  whenUnlocked,
+  retryWhileLocked,
+  type VagrantInvocation,
 } from '../../vagrant.ts';
-import type { Capabilities, Hands, MachineProvider, PowerState, Snapshots } from '../provider.ts';
+import type {
+  Capabilities,
+  MachineProvider,
+  PowerState,
+  ProviderDeps,
+  Snapshots,
+} from '../provider.ts';
 
 export const vagrantCapabilities: Capabilities = {
-  // Vagrant has no command for it.
+  // Vagrant has no command to disconnect a network link.
   canUnplug: false,
   canPause: true,
   savesMemory: false,
-  noPowerSwitch:
-    'halab knows no power switch of this hypervisor. In its place: halab help watchdog',
-  // Vagrant goes from machine to machine, and whether memory is saved is up to the hypervisor.
-  checkpointHolds:
-    'the disks of all machines, and memory where the hypervisor saves it; one machine after another',
+  get noFenceDeviceReason() {
+    return `halab has no fence device for this Vagrant provider. Use watchdog fencing instead. For instructions, run: ${halabCommand(null, 'help watchdog')}`;
+  },
+  // Vagrant saves the machines one by one, and the hypervisor decides whether memory is included.
+  checkpointContents:
+    'Each checkpoint contains the disks of all machines (and their memory, if the hypervisor supports that), saved one machine at a time.',
 };
 
-/** How Vagrant is called where the user has set it up. */
-export const vagrantWay = (provider: VagrantWay['provider']): VagrantWay => ({
+/**
+ * Returns the settings for running the plain `vagrant` command with the given provider. The
+ * settings add no environment variables and do not wrap the command in another program.
+ */
+export const createPlainInvocation = (
+  provider: VagrantInvocation['provider'],
+): VagrantInvocation => ({
   provider,
   environment: {},
   wrap: (command) => [...command],
 });
 
 /**
- * A hypervisor that the user has set up for Vagrant (system libvirt, VirtualBox): everything goes
- * through Vagrant itself, which is slower and asks nothing of the hypervisor's own tools.
+ * Creates a provider for a hypervisor that the user has set up (system libvirt, VirtualBox or
+ * VMware). Every operation goes through Vagrant, which is slower but needs none of the hypervisor's
+ * own tools.
  */
-export function vagrantProvider(
+export function createVagrantProvider(
   lab: Lab,
-  way: VagrantWay,
-  { run, vagrant }: Hands,
+  invocation: VagrantInvocation,
+  { run, vagrant }: ProviderDeps,
 ): MachineProvider {
-  const ask = (args: readonly string[], timeout = 600_000): Promise<CommandResult> =>
-    whenUnlocked(
-      () => run(vagrantCommand(way, args), { env: vagrantEnvironment(lab, way), timeout }),
-      ({ exitCode, stdout, stderr }) => exitCode !== 0 && saysLocked(stdout + stderr),
+  const runCommand = (args: readonly string[], timeoutMs = 600_000): Promise<CommandResult> =>
+    retryWhileLocked(
+      () =>
+        run(buildVagrantCommand(invocation, args), {
+          env: getVagrantEnvironment(lab, invocation),
+          timeoutMs,
+        }),
+      ({ exitCode, stdout, stderr }) => exitCode !== 0 && isLockedMessage(stdout + stderr),
     );
-  const must: Must = async (what, ...args) => {
-    const result = await ask(args);
+  const runOrThrow: RunOrThrow = async (errorMessage, ...args) => {
+    const result = await runCommand(args);
     if (result.exitCode !== 0)
-      throw new HalabError(what, { reason: describeFailure(result), next: 'halab doctor' });
+      throw new HalabError(errorMessage, {
+        reason: describeFailure(result),
+        next: halabCommand(lab.state.name, 'doctor'),
+      });
     return result.stdout;
   };
   return {
     ...vagrantCapabilities,
     agent: null,
-    ...powerOf(lab, must),
-    isPrepared: () => true, // The hypervisor keeps its networks itself.
+    ...createPowerOperations(lab, runOrThrow),
+    isPrepared: () => true, // The hypervisor manages its own networks.
     async prepare() {
-      // There is nothing to make.
+      // There is nothing to set up.
     },
-    async plug(machine) {
-      throw new Error(`nobody asks for the cable of ${machine} where it cannot be pulled`);
+    async setLink(machine) {
+      throw new Error(
+        `Internal error: halab tried to connect or disconnect the network link of ${machine}, but this Vagrant provider does not support that.`,
+      );
     },
-    switchings: () => [],
-    ...snapshotsOf(lab, must),
-    async endStrays() {
-      return []; // The hypervisor looks after its own.
+    getFenceEvents: () => [],
+    ...createSnapshotOperations(lab, runOrThrow),
+    async stopUntrackedMachines() {
+      return []; // The hypervisor tracks its own machines.
     },
     async removeOrphans() {
-      return []; // Nothing tells another's machine from ours here.
+      return []; // An orphan cannot be distinguished from another user's machine.
     },
     async dispose() {
-      // Vagrant's destroy has removed the machines; ssh had its sockets there.
-      removeRunFolder(lab.runFolder);
+      // `vagrant destroy` has removed the machines. Only the SSH control sockets remain.
+      removeRunDir(lab.runDir);
     },
-    vagrant: (args, options) => vagrant(lab, way, args, options),
-    async addresses() {
-      const found: Record<string, SshAddress> = {};
+    vagrant: (args, options) => vagrant(lab, invocation, args, options),
+    async getAddresses() {
+      const addresses: Record<string, SshAddress> = {};
       for (const { name } of lab.machines) {
-        found[name] = addressIn(name, await ask(['ssh-config', name], 60_000));
+        addresses[name] = parseSshConfig(
+          lab.state.name,
+          name,
+          await runCommand(['ssh-config', name], 60_000),
+        );
       }
-      return found;
+      return addresses;
     },
     changePort: null,
   };
 }
 
-/** What Vagrant said to that. @throws HalabError with the sentence when it failed. */
-type Must = (what: string, ...args: string[]) => Promise<string>;
+/**
+ * Runs Vagrant and returns its stdout.
+ * @throws HalabError with `errorMessage` if Vagrant fails.
+ */
+type RunOrThrow = (errorMessage: string, ...args: string[]) => Promise<string>;
 
-function powerOf(
+function createPowerOperations(
   lab: Lab,
-  must: Must,
-): Pick<MachineProvider, 'states' | 'start' | 'powerOff' | 'pause' | 'resumePaused'> {
-  const states = async (): Promise<Record<string, PowerState>> => {
-    const lines = (await must('The machines cannot be listed.', 'status', '--machine-readable'))
+  runOrThrow: RunOrThrow,
+): Pick<MachineProvider, 'getStates' | 'start' | 'powerOff' | 'pause' | 'resumePaused'> {
+  const getStates = async (): Promise<Record<string, PowerState>> => {
+    const lines = (await runOrThrow('Cannot list the machines.', 'status', '--machine-readable'))
       .split('\n')
       .map(parseVagrantLine)
       .filter((line) => line !== null && line.type === 'state');
-    const words = new Map(lines.map((line) => [line?.target, line?.data[0]]));
-    return Object.fromEntries(lab.machines.map(({ name }) => [name, powerState(words.get(name))]));
+    const vagrantStates = new Map(lines.map((line) => [line?.target, line?.data[0]]));
+    return Object.fromEntries(
+      lab.machines.map(({ name }) => [name, parsePowerState(vagrantStates.get(name))]),
+    );
   };
   return {
-    states,
+    getStates,
     async start(machine) {
-      await must(`${machine} could not be started.`, 'up', '--no-provision', machine);
+      await runOrThrow(`Cannot start ${machine}.`, 'up', '--no-provision', machine);
     },
     async powerOff(machine) {
-      await must(`${machine} could not be powered off.`, 'halt', '--force', machine);
+      await runOrThrow(`Cannot power off ${machine}.`, 'halt', '--force', machine);
     },
     async pause(machine) {
-      await must(`${machine} could not be paused.`, 'suspend', machine);
+      await runOrThrow(`Cannot pause ${machine}.`, 'suspend', machine);
     },
     async resumePaused() {
-      const found = await states();
+      const states = await getStates();
       for (const { name } of lab.machines) {
-        if (found[name] === 'paused')
-          await must(`${name} could not be let run on.`, 'resume', name);
+        if (states[name] === 'paused') await runOrThrow(`Cannot resume ${name}.`, 'resume', name);
       }
     },
   };
 }
 
-function snapshotsOf(lab: Lab, must: Must): Snapshots {
-  /** By one call for all machines: each takes seconds. */
-  const listed = async (): Promise<(machine: string) => string[]> => {
-    const what = 'The checkpoints cannot be listed.';
-    const lines = (await must(what, 'snapshot', 'list', '--machine-readable'))
+function createSnapshotOperations(lab: Lab, runOrThrow: RunOrThrow): Snapshots {
+  /**
+   * Fetches the snapshot names of all machines, and returns a function that looks up the names for
+   * one machine. Vagrant is run only once, because each run takes seconds.
+   */
+  const listSnapshots = async (): Promise<(machine: string) => string[]> => {
+    const errorMessage = 'Cannot list the checkpoints.';
+    const lines = (await runOrThrow(errorMessage, 'snapshot', 'list', '--machine-readable'))
       .split('\n')
       .map(parseVagrantLine);
     return (machine) =>
       lines
         .filter((line) => line?.target === machine && line.type === 'ui')
         .flatMap((line) => (line?.data[0] === 'detail' ? line.data.slice(1, 2) : []))
-        // Where there is none, a sentence says so.
+        // Skip the sentence that Vagrant prints for a machine without snapshots.
         .filter((name) => /^\S+$/.test(name));
   };
   return {
     async saveCheckpoint(name) {
-      await must('The machines could not be saved.', 'snapshot', 'save', '--force', name);
+      await runOrThrow(
+        'Cannot save a checkpoint of the machines.',
+        'snapshot',
+        'save',
+        '--force',
+        name,
+      );
     },
     async restoreCheckpoint(name) {
-      const what = 'The machines could not be brought back.';
-      await must(what, 'snapshot', 'restore', '--no-provision', name);
+      const errorMessage = 'Cannot restore the machines from the checkpoint.';
+      await runOrThrow(errorMessage, 'snapshot', 'restore', '--no-provision', name);
     },
     async deleteCheckpoint(name) {
-      const namesOf = await listed();
+      const getSnapshotNames = await listSnapshots();
       for (const { name: machine } of lab.machines) {
-        if (!namesOf(machine).includes(name)) continue;
-        const what = `The checkpoint "${name}" of ${machine} could not be deleted.`;
-        await must(what, 'snapshot', 'delete', machine, name);
+        if (!getSnapshotNames(machine).includes(name)) continue;
+        const errorMessage = `Cannot delete checkpoint "${name}" of ${machine}.`;
+        await runOrThrow(errorMessage, 'snapshot', 'delete', machine, name);
       }
     },
-    async checkpoints() {
-      const namesOf = await listed();
-      const [first = [], ...others] = lab.machines.map(({ name }) => namesOf(name));
+    async listCheckpoints() {
+      const getSnapshotNames = await listSnapshots();
+      const [first = [], ...others] = lab.machines.map(({ name }) => getSnapshotNames(name));
       return first.filter((name) => others.every((list) => list.includes(name)));
     },
-    async checkpointBytes() {
+    async getCheckpointBytes() {
       return null;
     },
   };
 }
 
-/** The address in what `vagrant ssh-config` said of a machine. */
-function addressIn(machine: string, told: CommandResult): SshAddress {
-  const host = /^\s*HostName (\S+)$/m.exec(told.stdout)?.[1];
-  const port = /^\s*Port (\d+)$/m.exec(told.stdout)?.[1];
+/**
+ * Parses a machine's address from the output of `vagrant ssh-config`.
+ * @throws HalabError if the output contains no address.
+ */
+function parseSshConfig(labName: string, machine: string, result: CommandResult): SshAddress {
+  const host = /^\s*HostName (\S+)$/m.exec(result.stdout)?.[1];
+  const port = /^\s*Port (\d+)$/m.exec(result.stdout)?.[1];
   if (host === undefined || port === undefined) {
-    throw new HalabError(`Vagrant does not say how to reach ${machine}.`, {
-      reason: describeFailure(told),
-      next: 'halab up',
+    throw new HalabError(`Vagrant did not report an SSH address for ${machine}.`, {
+      reason: describeFailure(result),
+      next: halabCommand(labName, 'up'),
     });
   }
   return { host, port: Number(port) };
 }
 
-/** Words of `vagrant status` (libvirt: running, shutoff, paused; VirtualBox: running, poweroff, saved, aborted). */
-function powerState(word: string | undefined): PowerState {
-  if (word === undefined || word === 'not_created') return 'absent';
-  if (word === 'running' || word === 'paused') return word;
+/**
+ * Converts a machine state from `vagrant status` to a PowerState. With libvirt, Vagrant reports
+ * "running", "shutoff" or "paused". With VirtualBox, it reports "running", "poweroff", "saved" or
+ * "aborted".
+ */
+function parsePowerState(state: string | undefined): PowerState {
+  if (state === undefined || state === 'not_created') return 'absent';
+  if (state === 'running' || state === 'paused') return state;
   return 'off';
 }

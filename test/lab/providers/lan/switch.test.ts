@@ -3,11 +3,14 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { type Switch, startSwitch } from '../../../../src/lab/providers/lan/switch.ts';
+import { startSwitch, type VirtualSwitch } from '../../../../src/lab/providers/lan/switch.ts';
 import { until } from '../../../support/wait.ts';
 
-/** A machine's QEMU as the switch meets it: it listens on a socket, takes one client, and frames what it sends by length. */
-class Card {
+/**
+ * A fake QEMU stream netdev: it listens on a socket, accepts one client and sends length-prefixed
+ * frames.
+ */
+class FakeNic {
   readonly server: Server;
   client: Socket | null = null;
   received = Buffer.alloc(0);
@@ -28,15 +31,15 @@ class Card {
   send(...frames: Buffer[]): void {
     this.client?.write(Buffer.concat(frames.map(withLength)));
   }
-  /** The payloads of all whole frames that came. */
-  heard(): string[] {
-    const found: string[] = [];
-    for (let at = 0; at < this.received.length; ) {
-      const length = this.received.readUInt32BE(at);
-      found.push(this.received.toString('latin1', at + 4 + 14, at + 4 + length));
-      at += 4 + length;
+  /** Returns the payloads of all received frames. */
+  getPayloads(): string[] {
+    const payloads: string[] = [];
+    for (let offset = 0; offset < this.received.length; ) {
+      const length = this.received.readUInt32BE(offset);
+      payloads.push(this.received.toString('latin1', offset + 4 + 14, offset + 4 + length));
+      offset += 4 + length;
     }
-    return found;
+    return payloads;
   }
   off(): void {
     this.client?.destroy();
@@ -50,152 +53,155 @@ const withLength = (frame: Buffer): Buffer => {
   return Buffer.concat([length, frame]);
 };
 const address = (machine: number): Buffer => Buffer.from([0x52, 0x54, 0, 0x68, 1, machine]);
-const everybody = Buffer.alloc(6, 0xff);
+const broadcast = Buffer.alloc(6, 0xff);
 const frame = (from: number, to: Buffer, payload: string): Buffer =>
   Buffer.concat([to, address(from), Buffer.from([8, 0]), Buffer.from(payload, 'latin1')]);
 
-let folder: string;
-let cards: Card[];
-let running: Switch;
+let dir: string;
+let nics: FakeNic[];
+let virtualSwitch: VirtualSwitch;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'halab-switch-'));
-  cards = ['a', 'b', 'c'].map((name) => new Card(join(folder, name)));
-  running = startSwitch(cards.map(({ path }) => path));
-  await running.triedAll;
-  await until(() => expect(cards.every(({ client }) => client !== null)).toBe(true));
+  dir = mkdtempSync(join(tmpdir(), 'halab-switch-'));
+  nics = ['a', 'b', 'c'].map((name) => new FakeNic(join(dir, name)));
+  virtualSwitch = startSwitch(nics.map(({ path }) => path));
+  await virtualSwitch.ready;
+  await until(() => expect(nics.every(({ client }) => client !== null)).toBe(true));
 });
 afterEach(() => {
-  running.close();
-  for (const card of cards) card.off();
-  rmSync(folder, { recursive: true });
+  virtualSwitch.close();
+  for (const nic of nics) nic.off();
+  rmSync(dir, { recursive: true });
 });
 
 const [a, b, c] = [11, 12, 13];
-const card = (index: number): Card => cards[index] as Card;
-/** Waits until that payload has come there; what was sent before it has come then, too. */
-const hears = (index: number, payload: string): Promise<void> =>
-  until(() => expect(card(index).heard()).toContain(payload));
+const nic = (index: number): FakeNic => nics[index] as FakeNic;
+/**
+ * Waits until a NIC has received a payload. Everything that was sent before it has then arrived
+ * too.
+ */
+const waitForPayload = (index: number, payload: string): Promise<void> =>
+  until(() => expect(nic(index).getPayloads()).toContain(payload));
 
-test('a frame to everybody, or to somebody unknown, goes to all others and not back', async () => {
-  card(0).send(frame(a, everybody, 'who has it?'), frame(a, address(b), 'unknown'));
-  await hears(1, 'unknown');
-  await hears(2, 'unknown');
-  expect(card(1).heard()).toEqual(['who has it?', 'unknown']);
-  expect(card(2).heard()).toEqual(['who has it?', 'unknown']);
-  expect(card(0).heard()).toEqual([]);
+test('floods broadcast and unknown-destination frames to all other ports', async () => {
+  nic(0).send(frame(a, broadcast, 'who has it?'), frame(a, address(b), 'unknown'));
+  await waitForPayload(1, 'unknown');
+  await waitForPayload(2, 'unknown');
+  expect(nic(1).getPayloads()).toEqual(['who has it?', 'unknown']);
+  expect(nic(2).getPayloads()).toEqual(['who has it?', 'unknown']);
+  expect(nic(0).getPayloads()).toEqual([]);
 });
 
-test('a frame to a machine that has spoken goes to it alone', async () => {
-  card(1).send(frame(b, everybody, 'hello'));
-  await hears(0, 'hello');
-  card(0).send(frame(a, address(b), 'for b'), frame(a, everybody, 'end'));
-  await hears(2, 'end');
-  expect(card(1).heard()).toEqual(['for b', 'end']);
-  expect(card(2).heard()).toEqual(['hello', 'end']);
+test('sends a frame for a learned address to that port only', async () => {
+  nic(1).send(frame(b, broadcast, 'hello'));
+  await waitForPayload(0, 'hello');
+  nic(0).send(frame(a, address(b), 'for b'), frame(a, broadcast, 'end'));
+  await waitForPayload(2, 'end');
+  expect(nic(1).getPayloads()).toEqual(['for b', 'end']);
+  expect(nic(2).getPayloads()).toEqual(['hello', 'end']);
 });
 
-test('an address that moves is followed', async () => {
-  card(1).send(frame(c, everybody, 'c was here'));
-  await hears(0, 'c was here');
-  card(2).send(frame(c, everybody, 'c is here'));
-  await hears(0, 'c is here');
-  card(0).send(frame(a, address(c), 'for c'), frame(a, everybody, 'end'));
-  await hears(1, 'end');
-  expect(card(1).heard()).toEqual(['c is here', 'end']);
-  expect(card(2).heard()).toContain('for c');
+test('follows an address that moves to another port', async () => {
+  nic(1).send(frame(c, broadcast, 'c was here'));
+  await waitForPayload(0, 'c was here');
+  nic(2).send(frame(c, broadcast, 'c is here'));
+  await waitForPayload(0, 'c is here');
+  nic(0).send(frame(a, address(c), 'for c'), frame(a, broadcast, 'end'));
+  await waitForPayload(1, 'end');
+  expect(nic(1).getPayloads()).toEqual(['c is here', 'end']);
+  expect(nic(2).getPayloads()).toContain('for c');
 });
 
-test('a frame that comes in pieces is put together', async () => {
-  const bytes = withLength(frame(a, everybody, 'in pieces'));
+test('reassembles a frame that arrives in pieces', async () => {
+  const bytes = withLength(frame(a, broadcast, 'in pieces'));
   for (const byte of bytes) {
-    card(0).client?.write(Buffer.from([byte]));
+    nic(0).client?.write(Buffer.from([byte]));
     await new Promise((resolve) => setImmediate(resolve));
   }
-  await hears(1, 'in pieces');
-  expect(card(1).heard()).toEqual(['in pieces']);
+  await waitForPayload(1, 'in pieces');
+  expect(nic(1).getPayloads()).toEqual(['in pieces']);
 });
 
-test('a machine that takes nothing loses frames and stops nobody', async () => {
-  card(1).send(frame(b, everybody, 'hello'));
-  await hears(2, 'hello');
-  // As a paused QEMU does: the socket is open, and nobody reads it.
-  card(2).client?.pause();
+test('drops frames for a machine that does not read, without stalling the others', async () => {
+  nic(1).send(frame(b, broadcast, 'hello'));
+  await waitForPayload(2, 'hello');
+  // Like a paused QEMU, keep the socket open without reading.
+  nic(2).client?.pause();
   const payload = 'x'.repeat(1400);
   const count = 2000;
-  for (let sent = 0; sent < count; sent++) card(0).send(frame(a, everybody, payload));
-  card(0).send(frame(a, address(b), 'the last'));
-  await hears(1, 'the last');
+  for (let sent = 0; sent < count; sent++) nic(0).send(frame(a, broadcast, payload));
+  nic(0).send(frame(a, address(b), 'the last'));
+  await waitForPayload(1, 'the last');
   expect(
-    card(1)
-      .heard()
-      .filter((heard) => heard === payload),
+    nic(1)
+      .getPayloads()
+      .filter((received) => received === payload),
   ).toHaveLength(count);
-  card(2).client?.resume();
-  card(0).send(frame(a, everybody, 'end'));
+  nic(2).client?.resume();
+  nic(0).send(frame(a, broadcast, 'end'));
   await until(() => {
-    card(0).send(frame(a, everybody, 'again'));
-    expect(card(2).heard()).toContain('again');
+    nic(0).send(frame(a, broadcast, 'again'));
+    expect(nic(2).getPayloads()).toContain('again');
   });
-  // What waited was bounded: by what the kernel holds, and 256 KiB.
-  const got = card(2)
-    .heard()
-    .filter((heard) => heard === payload).length;
-  expect(got).toBeGreaterThan(0);
-  expect(got).toBeLessThan(count / 2);
+  // The backlog was limited to the kernel's buffer plus 256 KiB.
+  const receivedCount = nic(2)
+    .getPayloads()
+    .filter((received) => received === payload).length;
+  expect(receivedCount).toBeGreaterThan(0);
+  expect(receivedCount).toBeLessThan(count / 2);
 });
 
-test('a machine that is turned off and on is plugged in again, and found at its new place', async () => {
-  card(1).send(frame(b, everybody, 'hello'));
-  await hears(0, 'hello');
-  const { path } = card(1);
-  card(1).off();
-  await until(() => expect(!running.plugged().includes(path)).toBe(true));
-  cards[1] = new Card(path);
-  await until(() => expect(running.plugged().includes(path)).toBe(true));
-  // It has not spoken yet, so this goes to all.
-  card(0).send(frame(a, address(b), 'are you back?'));
-  await hears(1, 'are you back?');
-  await hears(2, 'are you back?');
-  expect(card(1).heard()).toEqual(['are you back?']);
+test('reconnects to a restarted machine and forgets its old address', async () => {
+  nic(1).send(frame(b, broadcast, 'hello'));
+  await waitForPayload(0, 'hello');
+  const { path } = nic(1);
+  nic(1).off();
+  await until(() => expect(!virtualSwitch.getConnectedPaths().includes(path)).toBe(true));
+  nics[1] = new FakeNic(path);
+  await until(() => expect(virtualSwitch.getConnectedPaths().includes(path)).toBe(true));
+  // The machine has not sent anything yet, so this frame is flooded.
+  nic(0).send(frame(a, address(b), 'are you back?'));
+  await waitForPayload(1, 'are you back?');
+  await waitForPayload(2, 'are you back?');
+  expect(nic(1).getPayloads()).toEqual(['are you back?']);
 });
 
-test('a new switch finds the machines of the one that is gone', async () => {
-  running.close();
-  await until(() => expect(cards.every(({ client }) => client === null)).toBe(true));
-  running = startSwitch(cards.map(({ path }) => path));
-  await running.triedAll;
-  await until(() => expect(cards.every(({ client }) => client !== null)).toBe(true));
-  card(0).send(frame(a, everybody, 'still there?'));
-  await hears(1, 'still there?');
-  await hears(2, 'still there?');
-  expect(card(0).heard()).toEqual([]);
+test('connects a new switch to the machines of the previous one', async () => {
+  virtualSwitch.close();
+  await until(() => expect(nics.every(({ client }) => client === null)).toBe(true));
+  virtualSwitch = startSwitch(nics.map(({ path }) => path));
+  await virtualSwitch.ready;
+  await until(() => expect(nics.every(({ client }) => client !== null)).toBe(true));
+  nic(0).send(frame(a, broadcast, 'still there?'));
+  await waitForPayload(1, 'still there?');
+  await waitForPayload(2, 'still there?');
+  expect(nic(0).getPayloads()).toEqual([]);
 });
 
 test.each([
-  ['a length of nothing', Buffer.from([0, 0, 0, 0, 1, 2])],
-  ['a length beyond all frames', Buffer.from([0xff, 0xff, 0xff, 0xff])],
-])('what is no frame (%s) ends the connection, and it is made anew', async (_, bytes) => {
-  const first = card(0).client;
+  ['zero length', Buffer.from([0, 0, 0, 0, 1, 2])],
+  ['excessive length', Buffer.from([0xff, 0xff, 0xff, 0xff])],
+])('reconnects after an invalid frame (%s)', async (_, bytes) => {
+  const first = nic(0).client;
   first?.write(bytes);
-  await until(() => expect(card(0).client !== null && card(0).client !== first).toBe(true));
-  card(0).send(frame(a, everybody, 'in step again'));
-  await hears(1, 'in step again');
-  expect(card(1).heard()).toEqual(['in step again']);
+  await until(() => expect(nic(0).client !== null && nic(0).client !== first).toBe(true));
+  nic(0).send(frame(a, broadcast, 'in step again'));
+  await waitForPayload(1, 'in step again');
+  expect(nic(1).getPayloads()).toEqual(['in step again']);
 });
 
-test('made-up addresses in great number leave the traffic of others alone', async () => {
-  const made = Array.from({ length: 5000 }, (_, number) => {
-    const all = frame(a, everybody, '');
-    all.writeUInt32BE(number, 8);
-    return all;
+test('keeps forwarding when a guest floods it with invented addresses', async () => {
+  const spoofed = Array.from({ length: 5000 }, (_, number) => {
+    const spoofedFrame = frame(a, broadcast, '');
+    spoofedFrame.writeUInt32BE(number, 8);
+    return spoofedFrame;
   });
-  card(0).send(...made);
-  card(2).send(frame(c, address(b), 'between others'));
-  await hears(1, 'between others');
+  nic(0).send(...spoofed);
+  nic(2).send(frame(c, address(b), 'between others'));
+  await waitForPayload(1, 'between others');
   expect(
-    card(1)
-      .heard()
-      .filter((heard) => heard === 'between others'),
+    nic(1)
+      .getPayloads()
+      .filter((received) => received === 'between others'),
   ).toHaveLength(1);
 });

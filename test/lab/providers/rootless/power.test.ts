@@ -1,43 +1,53 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { makeComputerInMemory } from '../../libvirt-in-memory.ts';
+import { createFakeHost } from './fake-libvirt.ts';
 
 vi.mock('node:timers/promises', () => ({ setTimeout: async () => {} }));
 
-/** A provider whose libvirt refuses to switch node1, and lists it in these states, one after the other. */
-async function refusing(...states: string[]) {
-  const computer = await makeComputerInMemory();
-  onTestFinished(() => computer.remove());
-  computer.domains.set('halab_node1', 'running');
-  const refused: string[] = [];
-  const provider = computer.reach.providerOf(computer.lab, async (command) => {
-    const answer = await computer.run(command);
-    if (command.includes('list')) return { ...answer, stdout: ` 1 halab_node1 ${states.shift()}` };
-    if (command.includes('dumpxml')) return answer;
-    refused.push(command.at(-2) ?? '');
-    return { ...answer, exitCode: 1 };
+/**
+ * Creates a provider whose libvirt rejects every power command for node1 and reports the given
+ * states in order.
+ */
+async function createRejectingProvider(...states: string[]) {
+  const host = await createFakeHost();
+  onTestFinished(() => host.remove());
+  host.domains.set('halab_node1', 'running');
+  const rejected: string[] = [];
+  const provider = host.deps.createProvider(host.lab, async (command) => {
+    const result = await host.run(command);
+    if (command.includes('list')) return { ...result, stdout: ` 1 halab_node1 ${states.shift()}` };
+    rejected.push(command.at(-2) ?? '');
+    return { ...result, exitCode: 1 };
   });
-  return { provider, refused };
+  return { provider, refused: rejected };
 }
 
-it('a machine that somebody else starts in the same moment is started', async () => {
-  const { provider, refused } = await refusing('shut off', 'paused', 'running');
+it('start succeeds if another process starts the machine at the same time', async () => {
+  const { provider, refused: rejected } = await createRejectingProvider(
+    'shut off',
+    'paused',
+    'running',
+  );
   await provider.start('node1');
-  expect(refused).toEqual(['start', 'resume']);
+  expect(rejected).toEqual(['start', 'resume']);
 });
 
-it('a machine that is fenced in the same moment is off', async () => {
-  const { provider, refused } = await refusing('running', 'shut off');
+it('powerOff succeeds if the machine is fenced at the same time', async () => {
+  const { provider, refused: rejected } = await createRejectingProvider('running', 'shut off');
   await provider.powerOff('node1');
-  expect(refused).toEqual(['destroy']);
+  expect(rejected).toEqual(['destroy']);
 });
 
-it('a machine that is fenced while it is being started is started', async () => {
-  const { provider, refused } = await refusing('shut off', 'shut off', 'running');
+it('start succeeds if the machine is fenced while it starts', async () => {
+  const { provider, refused: rejected } = await createRejectingProvider(
+    'shut off',
+    'shut off',
+    'running',
+  );
   await provider.start('node1');
-  expect(refused).toEqual(['start', 'start']);
+  expect(rejected).toEqual(['start', 'start']);
 });
 
-it('a machine that stays as it was could not be started', async () => {
-  const { provider } = await refusing('shut off', 'shut off', 'shut off');
-  await expect(provider.start('node1')).rejects.toThrow('node1 could not be started.');
+it('start fails if the machine stays off', async () => {
+  const { provider } = await createRejectingProvider('shut off', 'shut off', 'shut off');
+  await expect(provider.start('node1')).rejects.toThrow('Cannot start node1.');
 });

@@ -1,3 +1,3 @@
 # shellcheck shell=sh
-# crm_mon, pcs, corosync-quorumtool and ip's neighbours live in sbin, and work without sudo.
+# crm_mon, pcs, corosync-quorumtool and several network tools are in sbin but work without sudo.
 PATH="/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"

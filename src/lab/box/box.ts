@@ -1,0 +1,182 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { HalabError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import {
+  getBoxesDir,
+  getRootlessVagrantHome,
+  getUserVagrantHome,
+  vagrantDir,
+} from '../../util/paths.ts';
+import { type Arch, getDefaultArch, getHostArch, type ProviderName } from '../providers/names.ts';
+import { InvalidBoxError, readBoxFile } from './archive.ts';
+import { type BoxInput, hashBaseBox, hashPackedBox, listInputs } from './inputs.ts';
+
+/**
+ * Names and locations of halab's offline boxes. The base box is built once from Debian packages.
+ * Providers that cannot boot an external kernel use a packed box made from it. Each box is stored
+ * under the hash of its inputs, so a changed package list gives a new box and an unchanged box is
+ * never rebuilt.
+ */
+
+export const boxName = 'halab/debian13';
+
+export interface Box {
+  /** The box name in Vagrant. */
+  readonly name: string;
+  /** The hex hash of the box's inputs. */
+  readonly hash: string;
+  /** The path of the .box file. */
+  readonly file: string;
+  /** The provider that the box is for. */
+  readonly for: ProviderName;
+  readonly arch: Arch;
+}
+
+/**
+ * Returns whether a VM provider can boot halab's base Vagrant box directly. The base box keeps its
+ * kernel outside the disk image, and only the provider named "rootless" supports that. Every other
+ * provider needs a converted box that has a bootable disk.
+ */
+export const usesBaseBox = (provider: ProviderName): provider is 'rootless' =>
+  provider === 'rootless';
+
+/**
+ * Returns the name, hash and file path of the Vagrant box that this halab version uses with the
+ * given VM provider. The box file may not have been built yet.
+ */
+export function getCurrentBox(
+  provider: ProviderName = 'rootless',
+  arch = getDefaultArch(provider),
+): Box {
+  const baseHash = hashBaseBox(join(vagrantDir, 'box'), arch);
+  return getBoxByHash(
+    usesBaseBox(provider) ? baseHash : hashPackedBox(baseHash, join(vagrantDir, 'disk'), provider),
+    provider,
+    arch,
+  );
+}
+
+/**
+ * Derives the name and file path of a Vagrant box from the hash of the box's source files. The
+ * function does not check whether the box file exists.
+ */
+export const getBoxByHash = (
+  hash: string,
+  provider: ProviderName,
+  arch = getDefaultArch(provider),
+): Box => ({
+  name: `${boxName}-${hash.slice(0, 12)}`,
+  hash,
+  file: join(
+    getBoxesDir(),
+    hash,
+    usesBaseBox(provider)
+      ? 'halab-debian13.box'
+      : `halab-debian13-${provider}${arch === 'amd64' ? '' : `-${arch}`}.box`,
+  ),
+  for: provider,
+  arch,
+});
+
+/**
+ * Lists the source files from which halab builds the Vagrant box for a VM provider. The paths are
+ * relative to the root of halab's npm package.
+ */
+export const listBoxInputs = (provider: ProviderName): BoxInput[] =>
+  (usesBaseBox(provider) ? ['box'] : ['box', 'disk']).flatMap((name) =>
+    listInputs(join(vagrantDir, name)).map((input) => ({
+      ...input,
+      path: `vagrant/${name}/${input.path.slice(2)}`,
+    })),
+  );
+
+export const isBoxBuilt = (box: Box): boolean => existsSync(box.file);
+
+/**
+ * Searches this host for the Vagrant box file that has the given box name. The search includes
+ * boxes that were built by other halab versions. Returns null if no box file matches.
+ */
+export function findBuiltBox(
+  name: string,
+  provider: ProviderName,
+  arch = getDefaultArch(provider),
+): Box | null {
+  if (!existsSync(getBoxesDir())) return null;
+  const boxes = readdirSync(getBoxesDir()).map((hash) => getBoxByHash(hash, provider, arch));
+  return boxes.find((box) => box.name === name && isBoxBuilt(box)) ?? null;
+}
+
+/**
+ * Returns the `halab box build` command that the user must type to build a given Vagrant box. The
+ * command includes the options `--provider` and `--arch` only if they are needed.
+ */
+export const formatBuildCommand = ({ for: provider, arch }: Pick<Box, 'for' | 'arch'>): string => {
+  // Only the qemu provider uses the ARM base box.
+  if (arch !== 'amd64') return halabCommand(null, `box build --provider qemu --arch ${arch}`);
+  // On an ARM host the default provider is qemu, so the rootless box needs `--provider`.
+  const isDefault = usesBaseBox(provider) && getHostArch() === arch;
+  const providerOption = isDefault ? '' : ` --provider ${provider}`;
+  const archOption = getDefaultArch(provider) === arch ? '' : ` --arch ${arch}`;
+  return halabCommand(null, `box build${providerOption}${archOption}`);
+};
+
+const getAddedBoxSegments = (name: string): string[] => [
+  'boxes',
+  name.replace('/', '-VAGRANTSLASH-'),
+];
+
+/**
+ * Returns the directory in which Vagrant keeps a box's kernel and initrd after `vagrant box add`.
+ * The result is a list of path segments relative to VAGRANT_HOME.
+ */
+export const getBootDirSegments = (name: string): string[] => [
+  ...getAddedBoxSegments(name),
+  '0',
+  'libvirt',
+];
+
+/**
+ * Returns whether a box has been installed with `vagrant box add`.
+ * @param home The Vagrant home directory (VAGRANT_HOME) to look in. The default is the separate
+ * Vagrant home that halab keeps for itself.
+ */
+export const isBoxAdded = ({ name }: Pick<Box, 'name'>, home = getRootlessVagrantHome()): boolean =>
+  existsSync(join(home, ...getAddedBoxSegments(name)));
+
+/**
+ * Lists the names of halab's boxes that are installed in the user's Vagrant home directory (usually
+ * ~/.vagrant.d). Vagrant manages that directory, so halab never deletes these boxes.
+ */
+export function listUserVagrantBoxes(): string[] {
+  const dir = join(getUserVagrantHome(), 'boxes');
+  if (!existsSync(dir)) return [];
+  return readdirSync(dir)
+    .map((name) => name.replace('-VAGRANTSLASH-', '/'))
+    .filter((name) => name.startsWith(boxName));
+}
+
+/**
+ * Checks the integrity of a Vagrant box file. The contents must match the checksums in the box's
+ * manifest, and the box must have been built from the expected source files. This detects damage
+ * from copying, for example with a faulty USB drive or a full disk.
+ * @throws HalabError if either check fails or the signal aborts.
+ */
+export async function verifyBox(box: Box, signal?: AbortSignal): Promise<void> {
+  const createError = (reason: string): HalabError =>
+    new HalabError('The box failed verification.', {
+      reason: `${box.file}: ${reason}`,
+      next: `Rebuild the box: ${formatBuildCommand(box)} --force`,
+    });
+  const manifest = await readBoxFile(box.file, { signal }).catch((error: Error) => {
+    throw createError(
+      error instanceof InvalidBoxError
+        ? error.message
+        : `the box file cannot be read: ${error.message}`,
+    );
+  });
+  if (manifest.hash !== box.hash)
+    throw createError(
+      `the box was built from different source files (their hash is ${manifest.hash.slice(0, 12)}, but ${box.hash.slice(0, 12)} was expected).`,
+    );
+}

@@ -1,0 +1,92 @@
+import { createReadStream, statSync } from 'node:fs';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { basename } from 'node:path';
+import { pipeline } from 'node:stream';
+import type { Box } from './box.ts';
+
+/** A box that the server offers for download. */
+export interface ServedBox extends Pick<Box, 'file' | 'for'> {
+  /** The hex SHA-256 of the box file. */
+  readonly sha256: string;
+}
+
+/** A byte range of a file. Both ends are inclusive. */
+interface ByteRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+/**
+ * Parses an HTTP Range header (RFC 9110) and returns the requested byte range. Returns null if the
+ * header is missing or unsupported; the server then sends the whole file. Returns 'unsatisfiable'
+ * if the range is outside the file.
+ */
+export function parseRange(
+  header: string | undefined,
+  size: number,
+): ByteRange | null | 'unsatisfiable' {
+  const [, first = '', last = ''] = /^bytes=(\d*)-(\d*)$/.exec(header ?? '') ?? [];
+  if (first === '' && last === '') return null;
+  const range =
+    first === ''
+      ? { from: Math.max(0, size - Number(last)), to: size - 1 }
+      : { from: Number(first), to: Math.min(last === '' ? size - 1 : Number(last), size - 1) };
+  return range.from > range.to ? 'unsatisfiable' : range;
+}
+
+/**
+ * Creates a read-only HTTP server for Vagrant box files. The URL path of each box is its file name.
+ * The path `/` returns a list of the boxes' checksums.
+ */
+export function createBoxServer(boxes: readonly ServedBox[]): Server {
+  const byPath = new Map(boxes.map((box) => [`/${basename(box.file)}`, box]));
+  return createServer((request, response) => {
+    const box = byPath.get(request.url ?? '');
+    if (request.method !== 'GET' && request.method !== 'HEAD')
+      sendText(response, 405, { allow: 'GET, HEAD' });
+    else if (request.url === '/') sendText(response, 200, {}, formatChecksumList(boxes));
+    else if (box === undefined) sendText(response, 404, {});
+    else sendBox(box, request, response);
+  });
+}
+
+/** Returns the checksum and file name of each Vagrant box, in the output format of sha256sum(1). */
+const formatChecksumList = (boxes: readonly ServedBox[]): string =>
+  boxes.map(({ sha256, file }) => `${sha256}  ${basename(file)}\n`).join('');
+
+function sendBox(box: ServedBox, request: IncomingMessage, response: ServerResponse): void {
+  const size = statSync(box.file, { throwIfNoEntry: false })?.size;
+  if (size === undefined) {
+    sendText(response, 404, {});
+    return;
+  }
+  const etag = `"${box.sha256}"`;
+  const condition = request.headers['if-range'];
+  const isSameVersion = condition === undefined || condition === etag;
+  const range = isSameVersion ? parseRange(request.headers.range, size) : null;
+  const headers = { etag, 'accept-ranges': 'bytes', 'content-type': 'application/octet-stream' };
+  if (range === 'unsatisfiable') {
+    sendText(response, 416, { ...headers, 'content-range': `bytes */${size}` });
+    return;
+  }
+  const { from, to } = range ?? { from: 0, to: size - 1 };
+  response.writeHead(range === null ? 200 : 206, {
+    ...headers,
+    'content-length': to - from + 1,
+    ...(range === null ? {} : { 'content-range': `bytes ${from}-${to}/${size}` }),
+  });
+  // An empty file has no valid `end` offset for createReadStream.
+  if (request.method === 'HEAD' || size === 0) response.end();
+  // Ignore errors: a client may disconnect at any time.
+  else pipeline(createReadStream(box.file, { start: from, end: to }), response, () => {});
+}
+
+function sendText(
+  response: ServerResponse,
+  status: number,
+  headers: Record<string, string>,
+  text = '',
+): void {
+  response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8', ...headers });
+  response.end(text);
+}

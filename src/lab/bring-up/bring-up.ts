@@ -1,0 +1,83 @@
+import { throwIfAborted } from '../../util/interruption.ts';
+import { type Lab, writeLab } from '../lab.ts';
+import { waitForEarlierVagrant } from '../vagrant.ts';
+import { writeVagrantConfig } from '../vagrant-config.ts';
+import { addBox, chooseAccelerator, ensureBox } from './box.ts';
+import { ensureSshKey } from './key.ts';
+import {
+  prepareProvider,
+  removeOrphans,
+  startOrCreateMachines,
+  stopUntrackedMachines,
+} from './machines.ts';
+import { chooseSshPorts } from './ports.ts';
+import { type BringUpOptions, type BringUpStep, chooseErrorToReport } from './step.ts';
+import { provisionRemainingMachines, waitForMachines, writeSshAddresses } from './wait-for-ssh.ts';
+
+/**
+ * The steps of a bring-up, in order. Each step skips work that is already done, so the whole list
+ * can be run again.
+ */
+const steps: readonly BringUpStep[] = [
+  waitForVagrant,
+  stopUntrackedMachines,
+  ensureBox,
+  chooseSshPorts,
+  writeConfig,
+  ensureSshKey,
+  addBox,
+  chooseAccelerator,
+  prepareProvider,
+  removeOrphans,
+  startOrCreateMachines,
+  writeSshAddresses,
+  waitForMachines,
+  provisionRemainingMachines,
+  markComplete,
+];
+
+/**
+ * Starts and provisions every machine of a lab. Each machine may be missing, partly created,
+ * powered off or already running. After an interruption, calling this function again resumes the
+ * work.
+ * @returns The lab with its updated state.
+ * @throws HalabError if a machine cannot be started.
+ * @throws HalabError (exit 130) if the signal aborts.
+ */
+export async function bringUp(initialLab: Lab, options: BringUpOptions): Promise<Lab> {
+  const started = performance.now();
+  let lab = initialLab;
+  try {
+    for (const step of steps) {
+      throwIfAborted(options.signal);
+      lab = await step(lab, options);
+    }
+  } catch (error) {
+    // Ctrl-C also kills child processes, so report the interruption instead of their failure.
+    throw chooseErrorToReport(options, error);
+  }
+  const seconds = Math.round((performance.now() - started) / 1000);
+  options.emit({
+    type: 'note',
+    code: 'machines-up',
+    text:
+      lab.machines.length === 2
+        ? `Both machines are up (${seconds} s).`
+        : `All ${lab.machines.length} machines are up (${seconds} s).`,
+  });
+  return lab;
+}
+
+async function waitForVagrant(lab: Lab, { emit, signal }: BringUpOptions): Promise<Lab> {
+  await waitForEarlierVagrant(lab, emit, signal);
+  return lab;
+}
+
+async function writeConfig(lab: Lab): Promise<Lab> {
+  writeVagrantConfig(lab);
+  return lab;
+}
+
+async function markComplete(lab: Lab): Promise<Lab> {
+  return writeLab({ ...lab.state, complete: true });
+}

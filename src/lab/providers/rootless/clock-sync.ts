@@ -1,0 +1,42 @@
+// While the host is suspended, the machines stop and their clocks fall behind. They have no network
+// access to a time server, so halab corrects them.
+
+/**
+ * The tolerated clock drift. Setting a guest's clock disturbs measurements in the guest, so small
+ * drift is ignored.
+ */
+const MAX_DRIFT_MS = 60_000;
+
+/**
+ * The wall clock, and a clock that stops during suspend (clock_gettime(2), CLOCK_MONOTONIC). Both
+ * are in milliseconds.
+ */
+const hostClocks = { wallClock: () => Date.now(), monotonic: () => performance.now() };
+
+/**
+ * Returns a function that detects whether the host was suspended. The function returns true once
+ * each time the host's wall clock jumps by more than a minute. Setting the host's clock can cause
+ * such a jump too.
+ */
+export function createSuspendDetector({ wallClock, monotonic } = hostClocks): () => boolean {
+  const getOffsetMs = (): number => wallClock() - monotonic();
+  let lastOffsetMs = getOffsetMs();
+  return () => {
+    const offsetMs = getOffsetMs();
+    if (Math.abs(offsetMs - lastOffsetMs) <= MAX_DRIFT_MS) return false;
+    lastOffsetMs = offsetMs;
+    return true;
+  };
+}
+
+/** Builds the virsh command that sets a guest's clock through the guest agent. */
+export const buildSetClockCommand = (domain: string, epochMs: number): string[] => {
+  const execArguments = { path: '/bin/date', arg: [`--set=@${(epochMs / 1000).toFixed(3)}`] };
+  const args = [
+    '--timeout',
+    '5',
+    domain,
+    JSON.stringify({ execute: 'guest-exec', arguments: execArguments }),
+  ];
+  return ['virsh', '--quiet', '--connect', 'qemu:///session', 'qemu-agent-command', ...args];
+};

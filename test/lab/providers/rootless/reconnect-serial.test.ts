@@ -1,0 +1,71 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { updateLab } from '../../../../src/lab/lab.ts';
+import { getFenceDeviceDir } from '../../../../src/lab/providers/rootless/dirs.ts';
+import { createFakeHost } from './fake-libvirt.ts';
+
+/**
+ * Prepares a lab in which a process with the given argument stands in for node1's QEMU, and records
+ * the operations that follow.
+ */
+async function prepareLabWithNode(qemuArgument: string) {
+  const host = await createFakeHost();
+  const qemu = spawn('sh', ['-c', 'echo; read line', qemuArgument]);
+  onTestFinished(() => {
+    qemu.kill('SIGKILL');
+    host.remove();
+  });
+  await once(qemu.stdout, 'data');
+  const { lab } = host;
+  const operations: string[] = [];
+  const provider = host.deps.createProvider(lab, async (command) => {
+    operations.push(command.slice(-2).join(': '));
+    return host.run(['true']);
+  });
+  await provider.prepare();
+  const dir = join(lab.runDir, 'libvirt', 'qemu', 'run');
+  mkdirSync(dir, { recursive: true });
+  writeFileSync(join(dir, 'halab_node1.pid'), String(qemu.pid));
+  host.onPoint = (point) => {
+    if (point.startsWith('after the fence device')) operations.push(point);
+  };
+  return { provider, done: operations, socket: join(getFenceDeviceDir(lab), 'node1') };
+}
+
+it('recreates a missing serial socket and restarts the fence device', async () => {
+  const {
+    provider,
+    done: operations,
+    socket,
+  } = await prepareLabWithNode('socket,id=charserial1,fd=33');
+  expect(provider.isPrepared()).toBe(false);
+  await provider.prepare();
+  expect(operations).toEqual([
+    'after the fence device stopped',
+    'halab_node1: chardev-change charserial1 null',
+    `halab_node1: chardev-change charserial1 socket,path=${socket},server=on,wait=off`,
+    'after the fence device started',
+  ]);
+  writeFileSync(socket, '');
+  expect(provider.isPrepared()).toBe(true);
+});
+
+it('ignores a QEMU process without the fence serial port', async () => {
+  const { provider } = await prepareLabWithNode('file,id=charserial0');
+  expect(provider.isPrepared()).toBe(true);
+});
+
+it('keeps the fence device off during an unfinished restore, when the links are down', async () => {
+  const host = await createFakeHost();
+  onTestFinished(() => host.remove());
+  const provider = host.deps.createProvider(host.lab, host.run);
+  updateLab(host.lab, { pendingCheckpoint: { operation: 'restoring', name: 'start' } });
+  await provider.prepare();
+  expect([host.isSwitchOn, host.isFenceDeviceOn]).toEqual([true, false]);
+  updateLab(host.lab, { pendingCheckpoint: null });
+  await provider.prepare();
+  expect(host.isFenceDeviceOn).toBe(true);
+});

@@ -1,151 +1,170 @@
 import { randomBytes } from 'node:crypto';
 import type { Machine, Shell } from '../lab/machine.ts';
-import type { Switching } from '../lab/providers/provider.ts';
-import { type ProbeLimits, probeScript, standardUnits } from './probe.ts';
+import type { FenceEvent } from '../lab/providers/provider.ts';
+import { buildCollectorScript, type CollectorLimits, STANDARD_UNITS } from './collector-script.ts';
 
-/** What a machine answered to the probe, unread: fixtures store this. */
-export type RawAnswer =
+/** A machine's unparsed response to the collector script. Test fixtures store this form. */
+export type RawResponse =
   | {
       readonly reached: true;
       readonly output: string;
       readonly stderr: string;
       readonly exitCode: number | null;
-      /** Host clock, milliseconds since the epoch. */
+      /** Both times are in milliseconds since the epoch on the host's clock. */
       readonly sentAt: number;
-      readonly answeredAt: number;
+      readonly receivedAt: number;
     }
   | { readonly reached: false; readonly reason: string };
 
-/** A command of a check, to be run on these machines in the course of an observation. */
-export interface Question {
+/** An extra command that a check needs, and the machines that run it during an observation. */
+export interface GuestCommand {
   readonly run: string;
   readonly on: readonly string[];
 }
 
-/** One observation, unread. */
+/** The unparsed responses of all machines to one run of the collector. */
 export interface RawObservation {
   readonly token: string;
-  /** Commands whose answers are among the sections, by their place in this list. */
+  /** The extra commands that ran. The output of `commands[N]` is in the section `command.N`. */
   readonly commands?: readonly string[];
   readonly observedAt: number;
-  /** ObserveOptions.switchings. */
-  readonly switchings?: readonly Switching[] | null;
-  readonly answers: Readonly<Record<string, RawAnswer>>;
+  /** A copy of `ObserveOptions.fenceEvents`. */
+  readonly fenceEvents?: readonly FenceEvent[] | null;
+  readonly responses: Readonly<Record<string, RawResponse>>;
 }
 
 export interface ObserveOptions {
-  /** Units to ask about besides the standard ones, by full name. */
+  /** Full names of systemd units to query in addition to `STANDARD_UNITS`. */
   readonly units?: readonly string[];
-  /** Commands to run besides. */
-  readonly questions?: readonly Question[];
-  /** true: run those alone. All else in the state means nothing then. */
-  readonly answersOnly?: boolean;
+  /** Extra commands to run on the machines. */
+  readonly commands?: readonly GuestCommand[];
+  /** If true, only `commands` run, and all other parts of the resulting state are empty. */
+  readonly commandsOnly?: boolean;
   /**
-   * false: do not ask Corosync who is in its ring. Its tool opens four connections with megabytes of shared memory
-   * each: under emulation a quarter of what an observation costs.
+   * Set to false to skip the Corosync membership query. corosync-quorumtool opens four connections
+   * with megabytes of shared memory each, which is a quarter of an observation's cost under
+   * emulation.
    */
-  readonly ring?: boolean;
-  /** true: ask Pacemaker whom it has fenced, which takes another program on a node. */
-  readonly fencing?: boolean;
-  /** What the nodes' power switch has done, for who compares it with that; null: there is none. */
-  readonly switchings?: readonly Switching[] | null;
+  readonly membership?: boolean;
   /**
-   * The node that was the DC a moment ago. Other nodes that say they follow a DC are not asked for their copy of what it tells:
-   * theirs is the DC's. null: not known.
+   * If true, Pacemaker's fencing history is collected too, which costs one more process per node.
+   */
+  readonly fencing?: boolean;
+  /**
+   * The actions of the lab's fence device, which are copied into the state so that checks can
+   * compare them with Pacemaker's history. Null if the lab has no fence device.
+   */
+  readonly fenceEvents?: readonly FenceEvent[] | null;
+  /**
+   * The node that was the DC in the previous observation, or null if unknown. Other nodes that
+   * report following a DC skip their own status and CIB queries and get the DC's results.
    */
   readonly dc?: string | null;
-  /** In place of machineTimeout. */
-  readonly timeout?: number;
-  /** Set the machines' clocks to this computer's before anything is read: those that were paused are behind. */
+  /** Overrides `MACHINE_TIMEOUT_MS`. */
+  readonly timeoutMs?: number;
+  /**
+   * If true, each guest clock is first set to the host's time. A paused VM's clock falls behind.
+   */
   readonly setClocks?: boolean;
 }
 
 /**
- * Milliseconds after which a machine counts as unreachable: one that starts its cluster under software emulation is
- * slow, and one that is gone is noticed by ssh itself.
+ * How long to wait before a machine counts as unreachable. The value is generous because an
+ * emulated VM is slow while its cluster starts, and ssh detects a dead machine sooner anyway.
  */
-export const machineTimeout = 15_000;
+export const MACHINE_TIMEOUT_MS = 15_000;
 
-/** Sends the probe to all machines at once and waits for every answer or its time limit. */
+/**
+ * Runs the state collection script on all machines in parallel, and returns each machine's unparsed
+ * output. If a machine is unreachable or times out, its entry in the result has `reached: false`.
+ */
 export async function collect(
   shell: Shell,
   machines: readonly Machine[],
   options: ObserveOptions = {},
 ): Promise<RawObservation> {
-  const timeout = options.timeout ?? machineTimeout;
+  const timeoutMs = options.timeoutMs ?? MACHINE_TIMEOUT_MS;
   const token = randomBytes(8).toString('hex');
-  const units = [...new Set([...standardUnits, ...(options.units ?? [])])];
+  const units = [...new Set([...STANDARD_UNITS, ...(options.units ?? [])])];
   const clock = options.setClocks === true ? new Date() : null;
-  const ring = options.ring ?? true;
+  const membership = options.membership ?? true;
   const fencing = options.fencing ?? false;
-  const answersOnly = options.answersOnly ?? false;
+  const commandsOnly = options.commandsOnly ?? false;
   const dc = options.dc ?? null;
-  const questions = options.questions ?? [];
-  const commands = [...new Set(questions.map(({ run }) => run))];
-  const answers = await Promise.all(
+  const requested = options.commands ?? [];
+  const commands = [...new Set(requested.map(({ run }) => run))];
+  const responses = await Promise.all(
     machines.map(async ({ name }) => {
-      const asked = commands.map((run) =>
-        questions.some((question) => question.run === run && question.on.includes(name)) ? run : '',
+      const machineCommands = commands.map((run) =>
+        requested.some((command) => command.run === run && command.on.includes(name)) ? run : '',
       );
-      const script = probeScript(
+      const script = buildCollectorScript(
         token,
         {
           units,
-          commands: asked,
-          ring,
+          commands: machineCommands,
+          membership,
           fencing,
-          answersOnly,
+          commandsOnly,
           follower: dc !== null && name !== dc,
         },
-        limitsWithin(timeout),
+        getCollectorLimits(timeoutMs),
         clock,
       );
-      return [name, await ask(shell, name, script, timeout)] as const;
+      return [name, await runCollector(shell, name, script, timeoutMs)] as const;
     }),
   );
-  const { switchings } = options;
+  const { fenceEvents } = options;
   return {
     token,
     commands,
     observedAt: Date.now(),
-    ...(switchings === undefined ? {} : { switchings }),
-    answers: Object.fromEntries(answers),
+    ...(fenceEvents === undefined ? {} : { fenceEvents }),
+    responses: Object.fromEntries(responses),
   };
 }
 
-/** The probe gives up early enough that what it found still arrives. */
-function limitsWithin(timeout: number): ProbeLimits {
-  const seconds = timeout / 1000;
+/**
+ * Returns the time limits for the script that collects a VM's state. Each command in the script
+ * gets 30% of the SSH timeout, and the whole script gets 70%. A slow script therefore stops before
+ * SSH times out, and the host still receives the partial output.
+ */
+function getCollectorLimits(timeoutMs: number): CollectorLimits {
+  const seconds = timeoutMs / 1000;
   return {
-    each: Math.max(1, Math.floor(seconds * 0.3)),
-    all: Math.max(1, Math.floor(seconds * 0.7)),
+    commandSeconds: Math.max(1, Math.floor(seconds * 0.3)),
+    totalSeconds: Math.max(1, Math.floor(seconds * 0.7)),
   };
 }
 
-async function ask(
+async function runCollector(
   shell: Shell,
   machine: string,
   script: string,
-  timeout: number,
-): Promise<RawAnswer> {
+  timeoutMs: number,
+): Promise<RawResponse> {
   const sentAt = Date.now();
-  const result = await within(timeout, shell.runAsRoot(machine, script, { timeout }));
-  const answeredAt = Date.now();
-  if (result === null) return { reached: false, reason: `no answer within ${timeout / 1000} s` };
+  const result = await withTimeout(timeoutMs, shell.runAsRoot(machine, script, { timeoutMs }));
+  const receivedAt = Date.now();
+  if (result === null)
+    return { reached: false, reason: `no response within ${timeoutMs / 1000} s` };
   const { reached, stdout: output, stderr, exitCode } = result;
-  if (!reached) return { reached, reason: stderr.trim() || 'it does not answer' };
-  return { reached, output, stderr, exitCode, sentAt, answeredAt };
+  if (!reached) return { reached, reason: stderr.trim() || 'no response' };
+  return { reached, output, stderr, exitCode, sentAt, receivedAt };
 }
 
-/** The promise's value, or null when it takes longer. */
-async function within<T>(milliseconds: number, promise: Promise<T>): Promise<T | null> {
+/**
+ * Waits for a promise and returns its value. Returns null if the promise does not settle within the
+ * timeout plus a short grace period.
+ */
+async function withTimeout<T>(timeoutMs: number, promise: Promise<T>): Promise<T | null> {
   let timer: NodeJS.Timeout | undefined;
-  // A little later than the shell's own limit, whose result says more.
-  const late = new Promise<null>((resolve) => {
-    timer = setTimeout(resolve, milliseconds + 500, null);
+  // Wait slightly longer than the shell's timeout, because the shell's result has more detail.
+  const timedOut = new Promise<null>((resolve) => {
+    timer = setTimeout(resolve, timeoutMs + 500, null);
   });
   try {
-    return await Promise.race([promise, late]);
+    return await Promise.race([promise, timedOut]);
   } finally {
     clearTimeout(timer);
   }

@@ -1,17 +1,17 @@
 import type { Machine, Shell } from '../lab/machine.ts';
 import { collect, type ObserveOptions } from './collect.ts';
-import { readObservation } from './read.ts';
+import { parseObservation } from './parse-observation.ts';
 import type { ClusterState } from './state.ts';
 
 /**
- * Looks at all machines at once, one round trip each, and returns what was seen, deeply frozen.
- * Never fails for a machine's sake: one that cannot be reached is in the state as such, with the
- * reason, and so is a part that could not be read.
+ * Collects the state of all machines in parallel, with one SSH round trip per machine. The returned
+ * object is deeply frozen. If a machine is unreachable or some of its output cannot be parsed, the
+ * function does not throw. It records the reason in the returned state instead.
  */
 export async function observe(
   shell: Shell,
   machines: readonly Machine[],
   options: ObserveOptions = {},
 ): Promise<ClusterState> {
-  return readObservation(await collect(shell, machines, options));
+  return parseObservation(await collect(shell, machines, options));
 }

@@ -1,17 +1,20 @@
-import type { Switching } from '../lab/providers/provider.ts';
+import type { FenceEvent } from '../lab/providers/provider.ts';
 import type { StackNode } from './stacks/stack.ts';
 
 /**
- * What was seen on the machines of a lab at one moment. Plain, immutable data: `observe` makes it,
- * checks judge it, fixtures store it. Nothing in it is an opinion.
+ * A snapshot of all machines in a lab. It is plain, immutable data with facts only: `observe`
+ * creates it and the checks evaluate it.
  */
 
 export interface ClusterState {
-  /** Host clock, milliseconds since the epoch, when the last machine had answered. */
+  /** When the last machine responded, in milliseconds since the epoch on the host's clock. */
   readonly observedAt: number;
   readonly machines: Readonly<Record<string, MachineState>>;
-  /** What the nodes' power switch has done; null: there is none, or nobody asked (ObserveOptions.fencing). */
-  readonly switchings?: readonly Switching[] | null;
+  /**
+   * The actions of the lab's fence device. Null or absent if the lab has no fence device or the
+   * caller did not request them (`ObserveOptions.fencing`).
+   */
+  readonly fenceEvents?: readonly FenceEvent[] | null;
 }
 
 export type MachineState = UnreachableMachine | ReachableMachine;
@@ -19,40 +22,42 @@ export type MachineState = UnreachableMachine | ReachableMachine;
 export interface UnreachableMachine {
   readonly name: string;
   readonly reachable: false;
-  /** Why, in a few words for a person: "connection refused", "no answer within 5 s". */
+  /** A short reason for the user, such as "connection refused" or "no response within 5 s". */
   readonly reason: string;
 }
 
 export interface ReachableMachine extends StackNode {
   readonly reachable: true;
-  /** What the kernel calls the machine (hostname(1)). */
+  /** The kernel's host name (hostname(1)). */
   readonly hostname: string;
   readonly addresses: readonly Address[];
-  /** By device: whether its cable is in, and something is at the other end. */
-  readonly cables: Readonly<Record<string, boolean>>;
+  /** Whether each network device has a carrier (a working link), by device name. */
+  readonly carrier: Readonly<Record<string, boolean>>;
   readonly hosts: readonly HostsEntry[];
   readonly mounts: readonly Mount[];
   readonly exports: readonly NfsExport[];
-  /** Keyed by full unit name: "corosync.service". Only the units that `observe` asks about. */
+  /** The systemd units that the collector queried, by full name, such as "corosync.service". */
   readonly units: Readonly<Record<string, Unit>>;
   readonly drbd: readonly DrbdResource[];
-  /** What commands printed that the observation was asked to run, by the command. */
-  readonly answers: Readonly<Record<string, Answer>>;
-  /** Machine's clock minus host's clock, in milliseconds. */
+  /** The results of the extra commands in `ObserveOptions.commands`, by command line. */
+  readonly commandOutputs: Readonly<Record<string, CommandOutput>>;
+  /** The machine's clock minus the host's clock, in milliseconds. */
   readonly clockOffsetMs: number;
-  /** Parts that could not be read, each with the reason; the rest of the state still holds. */
+  /**
+   * The parts of the state that could not be read, with reasons. The other parts are still valid.
+   */
   readonly problems: readonly Problem[];
 }
 
-/** What a command printed, its standard error among it. */
-export interface Answer {
+/** The result of a command on a guest. `output` combines standard output and standard error. */
+export interface CommandOutput {
   readonly output: string;
-  /** null: it was ended, because it took too long. */
+  /** Null if the command timed out and was killed. */
   readonly exitCode: number | null;
 }
 
 export interface Problem {
-  /** The part of the state, e.g. "cib", "drbd". */
+  /** The affected part of the state, such as "cib" or "drbd". */
   readonly part: string;
   readonly message: string;
 }
@@ -83,18 +88,18 @@ export interface NfsExport {
 }
 
 export interface Unit {
-  /** systemd's LoadState: "loaded", "not-found", "masked" ... */
+  /** systemd's LoadState, such as "loaded", "not-found" or "masked". */
   readonly load: string;
-  /** systemd's ActiveState: "active", "inactive", "failed", "activating" ... */
+  /** systemd's ActiveState, such as "active", "inactive", "failed" or "activating". */
   readonly active: string;
   readonly sub: string;
-  /** systemd's UnitFileState: "enabled", "disabled", "static" ... ("" when there is no file). */
+  /** systemd's UnitFileState, such as "enabled" or "static". Empty if there is no unit file. */
   readonly enabled: string;
 }
 
 export interface DrbdResource {
   readonly name: string;
-  /** 8.4 or 9 */
+  /** The version of the DRBD kernel module. */
   readonly generation: '8.4' | '9';
   readonly role: string;
   readonly volumes: readonly { readonly number: number; readonly disk: string }[];
@@ -103,14 +108,14 @@ export interface DrbdResource {
 
 export interface DrbdPeer {
   readonly name: string;
-  /** "Connected", "Connecting", "StandAlone", "WFConnection" ... */
+  /** The connection state, such as "Connected", "Connecting", "StandAlone" or "WFConnection". */
   readonly connection: string;
   readonly role: string;
   readonly volumes: readonly {
     readonly number: number;
     readonly disk: string;
     readonly replication: string;
-    /** How much of the volume both have alike, in percent; only while it is copied. */
-    readonly done?: number;
+    /** The percentage of the volume that is in sync. Present only during a resync. */
+    readonly syncPercent?: number;
   }[];
 }

@@ -1,140 +1,144 @@
 import { describe, expect, it } from 'vitest';
 import { collect, type RawObservation } from '../../src/cluster/collect.ts';
-import { readSections } from '../../src/cluster/probe.ts';
-import { readObservation } from '../../src/cluster/read.ts';
-import { dcIn, isSettled, settlingReason } from '../../src/cluster/settling.ts';
+import { parseSections } from '../../src/cluster/collector-script.ts';
+import { findAgreedDc, getBusyReason, isSettled } from '../../src/cluster/idle.ts';
+import { parseObservation } from '../../src/cluster/parse-observation.ts';
 import type { ClusterState } from '../../src/cluster/state.ts';
-import { judge } from '../../src/course/checks/index.ts';
-import { wrongTurns } from '../../src/course/checks/wrong-turns.ts';
+import { findCommonMistakes } from '../../src/course/checks/common-mistakes.ts';
+import { evaluateCheck } from '../../src/course/checks/index.ts';
 import type { Shell } from '../../src/lab/machine.ts';
-import { checksOfCourse } from '../fixtures/course.ts';
+import { courseChecks } from '../fixtures/course.ts';
 import { machines, recordedNames, recordedRaw, recordedState } from '../fixtures/load.ts';
 
-/** What crmadmin prints for a controller. */
+/** Returns crmadmin's XML output for a controller in the given state. */
 const controller = (name: string, state: string): string =>
   `<pacemaker-result api-version="2.38" request="crmadmin --output-as=xml --status ${name} --timeout=2s"><crmd node_name="${name}" state="${state}" result="ok"/><status code="0" message="OK"/></pacemaker-result>`;
 
-/** Sections that a node leaves out that only follows the DC. */
-const ofTheDc = ['crm_mon', 'dc', 'cib'];
+/** The sections that a follower node omits. */
+const DC_SECTIONS = ['crm_mon', 'dc', 'cib'];
 
-/** A recorded answer as the probe gives it on a node that follows. */
+/** Rewrites a node's recorded response into what the collector prints on a follower. */
 function asFollower(raw: RawObservation, name: string, state = 'S_NOT_DC'): RawObservation {
-  const answer = raw.answers[name];
-  if (!answer?.reached) throw new Error(`${name} was not reached`);
-  const sections = [...readSections(answer.output, raw.token)].flatMap(([section, content]) => {
+  const response = raw.responses[name];
+  if (!response?.reached) throw new Error(`${name} was not reached`);
+  const sections = [...parseSections(response.output, raw.token)].flatMap(([section, content]) => {
     if (section === 'crm_mon')
       return [['controller', { text: controller(name, state), exitCode: 0 }] as const];
-    return ofTheDc.includes(section) ? [] : [[section, content] as const];
+    return DC_SECTIONS.includes(section) ? [] : [[section, content] as const];
   });
   const output = sections
     .map(
       ([section, { text, exitCode }]) => `${text}\n@@halab-${raw.token} ${section} ${exitCode}\n`,
     )
     .join('');
-  return { ...raw, answers: { ...raw.answers, [name]: { ...answer, output } } };
+  return { ...raw, responses: { ...raw.responses, [name]: { ...response, output } } };
 }
 
-/** Recorded states of a cluster at rest with two online nodes. */
-const whole = recordedNames().filter((name) => {
+/** The recorded states of an idle cluster with two online nodes. */
+const healthyStates = recordedNames().filter((name) => {
   const state = recordedState(name);
-  const dc = dcIn(state);
-  const seen = dc === null ? undefined : state.machines[dc];
+  const dc = findAgreedDc(state);
+  const machineState = dc === null ? undefined : state.machines[dc];
   return (
     isSettled(state) &&
-    seen?.reachable === true &&
-    seen.pacemaker?.nodes.filter(({ online }) => online).length === 2
+    machineState?.reachable === true &&
+    machineState.pacemaker?.nodes.filter(({ online }) => online).length === 2
   );
 });
 
-/** Who was the DC in a recorded state, and which node was not. */
-function rolesIn(name: string): { dc: string; follower: string } {
-  const dc = dcIn(recordedState(name));
+/** Returns the DC and the other node of a recorded state. */
+function getRoles(name: string): { dc: string; follower: string } {
+  const dc = findAgreedDc(recordedState(name));
   if (dc === null) throw new Error(`${name} has no DC`);
   return { dc, follower: dc === 'node1' ? 'node2' : 'node1' };
 }
 
-describe('a node that follows the DC and is not asked for its view', () => {
-  it.each(whole)('has that of the DC, and everything is judged as before, as in %s', (name) => {
-    const asked = recordedState(name);
-    const roles = rolesIn(name);
+describe('a follower node that skips its Pacemaker queries', () => {
+  it.each(healthyStates)("inherits the DC's status and gets the same verdicts in %s", (name) => {
+    const original = recordedState(name);
+    const roles = getRoles(name);
     const { follower } = roles;
-    const unasked = readObservation(asFollower(recordedRaw(name), follower));
-    const [seen, dc] = [unasked.machines[follower], unasked.machines[roles.dc]];
-    if (!seen?.reachable || !dc?.reachable) throw new Error('both answer');
-    expect(seen.pacemaker).toEqual(dc.pacemaker);
-    expect(seen.cib).toEqual(dc.cib);
-    expect(seen.problems).toEqual([]);
-    expect(settlingReason(unasked)).toBe(settlingReason(asked));
-    expect(dcIn(unasked)).toBe(dcIn(asked));
-    expect(wrongTurns({ state: unasked, machines })).toEqual(
-      wrongTurns({ state: asked, machines }),
+    const inherited = parseObservation(asFollower(recordedRaw(name), follower));
+    const [machineState, dc] = [inherited.machines[follower], inherited.machines[roles.dc]];
+    if (!machineState?.reachable || !dc?.reachable)
+      throw new Error('expected both nodes to be reachable');
+    expect(machineState.pacemaker).toEqual(dc.pacemaker);
+    expect(machineState.cib).toEqual(dc.cib);
+    expect(machineState.problems).toEqual([]);
+    expect(getBusyReason(inherited)).toBe(getBusyReason(original));
+    expect(findAgreedDc(inherited)).toBe(findAgreedDc(original));
+    expect(findCommonMistakes({ state: inherited, machines })).toEqual(
+      findCommonMistakes({ state: original, machines }),
     );
-    const judged = (state: ClusterState) =>
-      checksOfCourse.map((check) => judge(check, state, machines));
-    expect(judged(unasked)).toEqual(judged(asked));
+    const evaluateAll = (state: ClusterState) =>
+      courseChecks.map((check) => evaluateCheck(check, state, machines));
+    expect(evaluateAll(inherited)).toEqual(evaluateAll(original));
   });
 
-  it('is tried on many states', () => expect(whole.length).toBeGreaterThan(20));
+  it('is tested with more than 20 states', () => expect(healthyStates.length).toBeGreaterThan(20));
 
   it.each<[string, (raw: RawObservation, dc: string) => RawObservation]>([
     [
-      'cannot be reached',
+      'is unreachable',
       (raw, dc) => ({
         ...raw,
-        answers: { ...raw.answers, [dc]: { reached: false, reason: 'it does not answer' } },
+        responses: { ...raw.responses, [dc]: { reached: false, reason: 'no response' } },
       }),
     ],
-    ['is no DC any more', (raw, dc) => asFollower(raw, dc)],
+    ['is no longer the DC', (raw, dc) => asFollower(raw, dc)],
     [
-      'has it offline',
+      'lists the follower as offline',
       (raw, dc) => {
-        const answer = raw.answers[dc];
-        if (!answer?.reached) throw new Error('it answers');
-        const output = answer.output.replaceAll(
+        const response = raw.responses[dc];
+        if (!response?.reached) throw new Error('expected the DC to be reachable');
+        const output = response.output.replaceAll(
           /(<node name="[^>]*) online="true"/g,
           '$1 online="false"',
         );
-        expect(output).not.toBe(answer.output);
-        return { ...raw, answers: { ...raw.answers, [dc]: { ...answer, output } } };
+        expect(output).not.toBe(response.output);
+        return { ...raw, responses: { ...raw.responses, [dc]: { ...response, output } } };
       },
     ],
-  ])('lacks a view when the node that was the DC %s, and no rest is seen', (_, change) => {
-    const { dc, follower } = rolesIn('vip-started');
-    const state = readObservation(asFollower(change(recordedRaw('vip-started'), dc), follower));
+  ])('has no status, and the cluster counts as busy, if the former DC %s', (_, change) => {
+    const { dc, follower } = getRoles('vip-started');
+    const state = parseObservation(asFollower(change(recordedRaw('vip-started'), dc), follower));
     expect(state.machines[follower]).toMatchObject({ pacemaker: null, cib: null });
-    expect(settlingReason(state)).toContain('does not answer yet');
-    // The next look asks every node.
-    expect(dcIn(state)).toBeNull();
+    expect(getBusyReason(state)).toContain('is not responding yet');
+    // The next poll queries every node.
+    expect(findAgreedDc(state)).toBeNull();
   });
 
-  it('is asked when its controller says anything else', () => {
-    const { dc, follower } = rolesIn('vip-started');
-    const state = readObservation(asFollower(recordedRaw('vip-started'), follower, 'S_PENDING'));
+  it("does not inherit the DC's status if its controller is in another state", () => {
+    const { dc, follower } = getRoles('vip-started');
+    const state = parseObservation(asFollower(recordedRaw('vip-started'), follower, 'S_PENDING'));
     expect(state.machines[follower]).toMatchObject({ pacemaker: null });
     expect(state.machines[dc]).toMatchObject({ pacemaker: { dc } });
   });
 });
 
-describe('who is asked whether it follows', () => {
-  const scripts = async (dc: string | null): Promise<Record<string, string>> => {
-    const asked: Record<string, string> = {};
+describe('the follower flag', () => {
+  const captureScripts = async (dc: string | null): Promise<Record<string, string>> => {
+    const original: Record<string, string> = {};
     const shell: Shell = {
       async runAsRoot(machine, script) {
-        asked[machine] = script;
-        return { reached: false, exitCode: null, stdout: '', stderr: '', milliseconds: 1 };
+        original[machine] = script;
+        return { reached: false, exitCode: null, stdout: '', stderr: '', durationMs: 1 };
       },
     };
     await collect(shell, machines, { dc });
-    return asked;
+    return original;
   };
-  const follows = (script = ''): boolean => /^observe .* 'follower' /m.test(script);
+  const hasFollowerFlag = (script = ''): boolean => /^collect_state .* 'follower' /m.test(script);
 
-  it('is every machine but the DC', async () => {
-    const asked = await scripts('node2');
-    expect([follows(asked.node1), follows(asked.node2)]).toEqual([true, false]);
+  it('is set for every machine except the DC', async () => {
+    const original = await captureScripts('node2');
+    expect([hasFollowerFlag(original.node1), hasFollowerFlag(original.node2)]).toEqual([
+      true,
+      false,
+    ]);
   });
 
-  it('is none while no DC is known', async () => {
-    expect(Object.values(await scripts(null)).some(follows)).toBe(false);
+  it('is not set while the DC is unknown', async () => {
+    expect(Object.values(await captureScripts(null)).some(hasFollowerFlag)).toBe(false);
   });
 });

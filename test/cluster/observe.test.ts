@@ -1,31 +1,35 @@
 import { describe, expect, it } from 'vitest';
 import { observe } from '../../src/cluster/observe.ts';
-import { readObservation } from '../../src/cluster/read.ts';
+import { parseObservation } from '../../src/cluster/parse-observation.ts';
 import type { ReachableMachine } from '../../src/cluster/state.ts';
 import type { Machine, Shell, ShellResult } from '../../src/lab/machine.ts';
 import { machines, recordedRaw } from '../fixtures/load.ts';
 
-const answer = (more: Partial<ShellResult>): ShellResult => ({
+const shellResult = (overrides: Partial<ShellResult>): ShellResult => ({
   reached: true,
   exitCode: 0,
   stdout: '',
   stderr: '',
-  milliseconds: 1,
-  ...more,
+  durationMs: 1,
+  ...overrides,
 });
-const tokenIn = (script: string): string => /^observe '([0-9a-f]+)'/m.exec(script)?.[1] ?? '';
+const parseToken = (script: string): string =>
+  /^collect_state '([0-9a-f]+)'/m.exec(script)?.[1] ?? '';
 
-/** A machine that answers what was recorded from one, with the token it was asked with. */
-function replaying(name: string, change: (output: string) => string = (output) => output): Shell {
-  const { answers, token } = recordedRaw(name);
+/** Returns a shell that replays a recorded state's output with the token of each request. */
+function createReplayShell(
+  name: string,
+  change: (output: string) => string = (output) => output,
+): Shell {
+  const { responses, token } = recordedRaw(name);
   return {
     async runAsRoot(machine, script) {
-      const recorded = answers[machine];
+      const recorded = responses[machine];
       if (!recorded?.reached)
-        return answer({ reached: false, stderr: 'the connection was refused' });
-      return answer({
+        return shellResult({ reached: false, stderr: 'the connection was refused' });
+      return shellResult({
         stdout: change(
-          recorded.output.replaceAll(`@@halab-${token}`, `@@halab-${tokenIn(script)}`),
+          recorded.output.replaceAll(`@@halab-${token}`, `@@halab-${parseToken(script)}`),
         ),
       });
     },
@@ -33,47 +37,47 @@ function replaying(name: string, change: (output: string) => string = (output) =
 }
 
 const node1 = [machines[0] as Machine];
-const seen = async (shell: Shell, options = {}): Promise<ReachableMachine> => {
+const observeNode1 = async (shell: Shell, options = {}): Promise<ReachableMachine> => {
   const { node1: machine } = (await observe(shell, node1, options)).machines;
   if (!machine?.reachable) throw new Error(`unreachable: ${machine?.reason}`);
   return machine;
 };
 
 describe('observe', () => {
-  it('asks every machine once, and all at the same time', async () => {
-    const asked: string[] = [];
+  it('queries every machine once and in parallel', async () => {
+    const queried: string[] = [];
     let release = (): void => {};
     const all = new Promise<void>((resolve) => {
       release = resolve;
     });
-    const inner = replaying('two-online');
+    const inner = createReplayShell('two-online');
     const shell: Shell = {
       async runAsRoot(machine, script, options) {
-        asked.push(machine);
-        if (asked.length === machines.length) release();
+        queried.push(machine);
+        if (queried.length === machines.length) release();
         await all;
         return inner.runAsRoot(machine, script, options);
       },
     };
     const before = Date.now();
     const state = await observe(shell, machines);
-    expect(asked.sort()).toEqual(['node1', 'node2', 'storage']);
+    expect(queried.sort()).toEqual(['node1', 'node2', 'storage']);
     expect(Object.values(state.machines).every(({ reachable }) => reachable)).toBe(true);
     expect(state.observedAt).toBeGreaterThanOrEqual(before);
   });
 
-  it('freezes the state to its depths', async () => {
-    const machine = await seen(replaying('vip-started'));
+  it('freezes the state deeply', async () => {
+    const machine = await observeNode1(createReplayShell('vip-started'));
     expect(Object.isFrozen(machine.cib?.resources[0]?.parameters)).toBe(true);
     expect(() => (machine.addresses as unknown[]).push(1)).toThrow(TypeError);
   });
 
-  it('asks about further units', async () => {
+  it('queries additional units', async () => {
     let script = '';
     const shell: Shell = {
       async runAsRoot(_, text) {
         script = text;
-        return answer({});
+        return shellResult({});
       },
     };
     await observe(shell, node1, { units: ['smbd.service'] });
@@ -87,14 +91,14 @@ describe('observe', () => {
       { reached: false, stderr: 'the connection was refused\n' },
       'the connection was refused',
     ],
-    ['says nothing', { reached: false }, 'it does not answer'],
+    ['gives no error message', { reached: false }, 'no response'],
     [
       'refuses sudo',
       { exitCode: 1, stderr: 'sudo: a password is required\n' },
-      'nothing can be run on it as root: sudo: a password',
+      'commands cannot run as root: sudo: a password',
     ],
-  ])('a machine that %s is unreachable, with the reason', async (_, result, reason) => {
-    const shell: Shell = { runAsRoot: async () => answer(result) };
+  ])('reports a machine that %s as unreachable, with the reason', async (_, result, reason) => {
+    const shell: Shell = { runAsRoot: async () => shellResult(result) };
     expect((await observe(shell, node1)).machines.node1).toMatchObject({
       name: 'node1',
       reachable: false,
@@ -102,23 +106,23 @@ describe('observe', () => {
     });
   });
 
-  it('gives up on a machine that never answers', async () => {
+  it('times out on a machine that never responds', async () => {
     const shell: Shell = { runAsRoot: () => new Promise(() => {}) };
-    expect((await observe(shell, node1, { timeout: 50 })).machines.node1).toEqual({
+    expect((await observe(shell, node1, { timeoutMs: 50 })).machines.node1).toEqual({
       name: 'node1',
       reachable: false,
-      reason: 'no answer within 0.05 s',
+      reason: 'no response within 0.05 s',
     });
   });
 
-  it('makes a part that cannot be read a problem, and keeps the rest', async () => {
-    const machine = await seen(
-      replaying('vip-started', (output) =>
+  it('reports an unparsable part as a problem and keeps the other parts', async () => {
+    const machine = await observeNode1(
+      createReplayShell('vip-started', (output) =>
         output.replace('<cib ', '<crib ').replace('[{"ifindex"', '{"'),
       ),
     );
     expect(machine.problems.map(({ part }) => part)).toEqual(['addresses', 'cib']);
-    expect(machine.problems[1]?.message).toContain('broken XML');
+    expect(machine.problems[1]?.message).toContain('invalid XML');
     expect(machine).toMatchObject({
       cib: null,
       addresses: [],
@@ -126,15 +130,15 @@ describe('observe', () => {
     });
   });
 
-  it('tells a command that was ended or failed', async () => {
-    const machine = await seen(
-      replaying('vip-started', (output) =>
+  it('reports a command that timed out or failed', async () => {
+    const machine = await observeNode1(
+      createReplayShell('vip-started', (output) =>
         output.replace(/ crm_mon 0\n/, ' crm_mon 137\n').replace(/ quorum 0\n/, ' quorum 1\n'),
       ),
     );
     expect(machine.problems).toEqual([
       { part: 'corosync', message: expect.stringContaining('exit code 1: ') },
-      { part: 'pacemaker', message: 'no answer in time' },
+      { part: 'pacemaker', message: 'the command timed out' },
     ]);
     expect(machine).toMatchObject({
       corosync: null,
@@ -143,29 +147,29 @@ describe('observe', () => {
     });
   });
 
-  it('tells that an answer breaks off', async () => {
-    const machine = await seen(
-      replaying('vip-started', (output) => output.slice(0, output.indexOf(' cib 0'))),
+  it('reports truncated output', async () => {
+    const machine = await observeNode1(
+      createReplayShell('vip-started', (output) => output.slice(0, output.indexOf(' cib 0'))),
     );
     expect(machine.problems.at(-1)).toMatchObject({
-      part: 'probe',
-      message: expect.stringMatching(/breaks off after "(crm_mon|dc)"/),
+      part: 'collector',
+      message: expect.stringMatching(/ends early, after the section "(crm_mon|dc)"/),
     });
     expect(machine.cib).toBeNull();
   });
 });
 
-describe('the clock', () => {
+describe('the clock offset', () => {
   const raw = (start: number, end: number) => ({
     token: 't',
     observedAt: 0,
-    answers: {
+    responses: {
       node1: {
         reached: true,
         stderr: '',
         exitCode: 0,
         sentAt: 10_000,
-        answeredAt: 11_000,
+        receivedAt: 11_000,
         output: `${start}\n@@halab-t clock.start 0\n${end}\n@@halab-t clock.end 0`,
       } as const,
     },
@@ -174,8 +178,8 @@ describe('the clock', () => {
     [10.2, 10.8, 0],
     [15.2, 15.8, 5000],
     [9.1, 9.7, -1100],
-  ])('from %d to %d is %d ms ahead', (start, end, expected) => {
-    expect(readObservation(raw(start, end)).machines.node1).toMatchObject({
+  ])('for readings of %d and %d is %d ms', (start, end, expected) => {
+    expect(parseObservation(raw(start, end)).machines.node1).toMatchObject({
       clockOffsetMs: expected,
     });
   });

@@ -5,15 +5,18 @@ import {
   parseExports,
   parseHosts,
   parseMounts,
-} from '../../src/cluster/parse/host.ts';
+} from '../../src/cluster/parse/system.ts';
 import { parseUnits } from '../../src/cluster/parse/units.ts';
 import { parseQuorum } from '../../src/cluster/stacks/pacemaker/parse/corosync.ts';
 import { parseCorosyncConf } from '../../src/cluster/stacks/pacemaker/parse/corosync-conf.ts';
-import { plainSeconds, seconds } from '../../src/cluster/stacks/pacemaker/parse/duration.ts';
-import { role } from '../../src/cluster/stacks/pacemaker/parse/role.ts';
-import { score } from '../../src/cluster/stacks/pacemaker/parse/score.ts';
+import {
+  parseDurationSeconds,
+  parseIntervalSeconds,
+} from '../../src/cluster/stacks/pacemaker/parse/duration.ts';
+import { normalizeRole } from '../../src/cluster/stacks/pacemaker/parse/role.ts';
+import { parseScore } from '../../src/cluster/stacks/pacemaker/parse/score.ts';
 
-describe('seconds', () => {
+describe('parseIntervalSeconds', () => {
   it.each([
     ['10', 10],
     ['10s', 10],
@@ -32,32 +35,32 @@ describe('seconds', () => {
     ['5usec', 0],
     ['1 hour', 3600],
     ['-5s', null],
-  ])('%j is %j', (text, expected) => {
-    expect(seconds(text)).toBe(expected);
+  ])('parses %j as %j', (text, expected) => {
+    expect(parseIntervalSeconds(text)).toBe(expected);
   });
 });
 
-describe('plainSeconds', () => {
+describe('parseDurationSeconds', () => {
   it.each([
     ['90s', 90],
     ['PT1M30S', null],
-  ])('%j is %j', (text, expected) => {
-    expect(plainSeconds(text)).toBe(expected);
+  ])('parses %j as %j', (text, expected) => {
+    expect(parseDurationSeconds(text)).toBe(expected);
   });
 });
 
-describe('role', () => {
+describe('normalizeRole', () => {
   it.each([
     ['Master', 'Promoted'],
     ['slave', 'Unpromoted'],
     ['promoted', 'Promoted'],
     ['Starting', 'Starting'],
-  ])('%j is %j', (text, expected) => {
-    expect(role(text)).toBe(expected);
+  ])('converts %j to %j', (text, expected) => {
+    expect(normalizeRole(text)).toBe(expected);
   });
 });
 
-describe('score', () => {
+describe('parseScore', () => {
   it.each([
     ['INFINITY', Number.POSITIVE_INFINITY],
     ['+INFINITY', Number.POSITIVE_INFINITY],
@@ -66,13 +69,13 @@ describe('score', () => {
     ['-50', -50],
     ['much', 7],
     [undefined, 7],
-  ])('%j is %j', (text, expected) => {
-    expect(score(text, 7)).toBe(expected);
+  ])('parses %j as %j', (text, expected) => {
+    expect(parseScore(text, 7)).toBe(expected);
   });
 });
 
-describe('a machine’s own files', () => {
-  it('reads addresses of both families, and whose cable is in', () => {
+describe('the system parsers', () => {
+  it('parse IPv4 and IPv6 addresses and the carrier state', () => {
     const link = {
       ifname: 'eth1',
       flags: ['NO-CARRIER', 'BROADCAST', 'MULTICAST', 'UP'],
@@ -87,13 +90,13 @@ describe('a machine’s own files', () => {
         { device: 'eth1', ip: '192.168.56.100', prefix: 24, family: 'inet' },
         { device: 'eth1', ip: 'fe80::1', prefix: 64, family: 'inet6' },
       ],
-      cables: { lo: true, eth1: false },
+      carrier: { lo: true, eth1: false },
     });
     expect(() => parseDevices('Object "addr" is unknown')).toThrow('ip -j addr');
     expect(() => parseDevices('{}')).toThrow('ip -j addr');
   });
 
-  it('reads /etc/hosts, without comments and half lines', () => {
+  it('parse /etc/hosts and skip comments and incomplete lines', () => {
     expect(
       parseHosts(
         '127.0.0.1\tlocalhost # here\n#10.0.0.1 x\n\n192.168.56.11 node1 node1.halab.test\n10.0.0.1\n',
@@ -104,7 +107,7 @@ describe('a machine’s own files', () => {
     ]);
   });
 
-  it('reads mounts and exports, with spaces in paths', () => {
+  it('parse mounts and exports with spaces in paths', () => {
     expect(parseMounts('/dev/drbd0 /srv/my\\040data ext4 rw,noatime 0 0\n')).toEqual([
       { source: '/dev/drbd0', target: '/srv/my data', type: 'ext4', options: ['rw', 'noatime'] },
     ]);
@@ -118,7 +121,7 @@ describe('a machine’s own files', () => {
 });
 
 describe('parseUnits', () => {
-  it('puts together what systemd has in memory and what the unit files say', () => {
+  it('merges the loaded units with the unit file states', () => {
     const loaded =
       'apache2.service loaded active running The Apache HTTP Server\n● cups.service loaded failed failed CUPS Scheduler\nsbd.service not-found inactive dead sbd.service\n';
     const enabled =
@@ -135,7 +138,7 @@ describe('parseUnits', () => {
 });
 
 describe('parseQuorum', () => {
-  // As in corosync-qdevice(8) and the sources of corosync-quorumtool.
+  // Based on corosync-qdevice(8) and the source of corosync-quorumtool.
   const withDevice = `Quorum information
 ------------------
 Nodes:            2
@@ -158,7 +161,7 @@ Membership information
          2          1    A,V,NMW node2
          0          1            Qdevice
 `;
-  it('reads a cluster with a quorum device, which is no member', () => {
+  it('does not list a quorum device as a member', () => {
     expect(parseQuorum(withDevice)).toEqual({
       nodeId: 1,
       quorate: false,
@@ -172,9 +175,9 @@ Membership information
     });
   });
 
-  it('refuses an error message', () => {
+  it('rejects an error message', () => {
     expect(() => parseQuorum('Cannot initialize CFG service')).toThrow(
-      'no "Node ID" in "Cannot initialize',
+      'no "Node ID" field: "Cannot initialize',
     );
   });
 });
@@ -205,14 +208,14 @@ quorum {
     two_node: 1
 }
 `;
-  it('reads nodes with their addresses in link order', () => {
-    const { clusterName, twoNode, nodes, flaw, sha256 } = parseCorosyncConf(conf);
+  it("lists each node's addresses in link order", () => {
+    const { clusterName, twoNode, nodes, defect, sha256 } = parseCorosyncConf(conf);
     expect({ clusterName, twoNode }).toEqual({ clusterName: 'halab', twoNode: true });
     expect(nodes).toEqual([
       { name: 'node1', nodeId: 1, addresses: ['192.168.56.11', '10.1.1.1'] },
       { name: 'node2', nodeId: 2, addresses: ['node2'] },
     ]);
-    expect(flaw).toContain("all nodes must have a 'name' attribute");
+    expect(defect).toContain("all nodes must have a 'name' attribute");
     expect(sha256).not.toBe(parseCorosyncConf(`${conf} `).sha256);
   });
 
@@ -232,45 +235,45 @@ quorum {
     ['quorum {\n} # the end\n', "Extra characters before or after closing bracket '}'"],
     ['{\n}\n', "Missing section name before opening bracket '{'"],
     ['\uFEFFtotem {\n version: 2\n}\n', 'Can\'t store key "<BOM>totem.version"'],
-    ['\uFEFF# the lab\n', '(the line holds a byte order mark'],
+    ['\uFEFF# the lab\n', '(the line contains a byte order mark'],
     ['totem {\n\u00A0 version: 2\n}\n', 'Can\'t store key "totem.<NBSP> version"'],
     ['totem\u00A0{\n version: 2\n}\n', 'Can\'t store key "totem<NBSP>.version"'],
-    ['totem {\n version: 2\u00A0\n}\n', '(the line holds a no-break space'],
+    ['totem {\n version: 2\u00A0\n}\n', '(the line contains a no-break space'],
     ['totem {\n\u00A0\n}\n', 'corosync.conf:2: Line is not opening'],
-    ['totem {\n\u200B version: 2\n}\n', 'a character of no width'],
+    ['totem {\n\u200B version: 2\n}\n', 'a zero-width character'],
     ['totem {\n crypto_cipher: aes\n}\n', 'Invalid cipher type.'],
     ['uidgid {\n user: hacluster\n}\n', 'uidgid: Only uid and gid are allowed items'],
     [
       'logging {\n logger_subsys {\n  subsys: QUORUM\n }\n logger_subsys {\n  debug: on\n }\n}\n',
       'corosync.conf:7: No subsys key in logger_subsys directive',
     ],
-  ])('refuses %j', (text, message) => {
+  ])('rejects %j', (text, message) => {
     expect(() => parseCorosyncConf(text)).toThrow(message);
   });
 
-  it('refuses a line that is longer than Corosync reads', () => {
+  it('rejects a line that is too long for Corosync', () => {
     expect(() => parseCorosyncConf(`totem {\n cluster_name: ${'x'.repeat(600)}\n}\n`)).toThrow(
       'corosync.conf:2: Line too long',
     );
   });
 
-  it('takes one section in two parts for one, the last value of a key, and lines of Windows', () => {
-    const { twoNode, nodes, flaw } = parseCorosyncConf(
+  it('merges repeated sections, uses the last value of a key and accepts CRLF', () => {
+    const { twoNode, nodes, defect } = parseCorosyncConf(
       `${conf.replace('ring1_addr: 10.1.1.1', '')}quorum {\r\n  two_node: 0\r\n  provider:corosync_votequorum\r\n}\r\n`,
     );
-    expect({ twoNode, flaw, count: nodes.length }).toEqual({
+    expect({ twoNode, defect, count: nodes.length }).toEqual({
       twoNode: false,
-      flaw: null,
+      defect: null,
       count: 2,
     });
   });
 
   it.each<[string, (text: string) => string, string | null]>([
-    ['as it is', (text) => text, null],
+    ['no changes', (text) => text, null],
     [
       'both nodes with nodeid 1',
       (text) => text.replace('nodeid: 2', 'nodeid: 1'),
-      'is refused by Corosync: "Nodeid 1 appears twice in corosync.conf" (node1 and node2 have it',
+      'is rejected by Corosync: "Nodeid 1 appears twice in corosync.conf" (node1 and node2 share this node ID',
     ],
     [
       'nodeid 1 and nodeid 01',
@@ -280,7 +283,7 @@ quorum {
     [
       'a node without nodeid',
       (text) => text.replace('nodeid: 2', ''),
-      `"Knet requires an explicit nodeid to be specified for address 'node2'" (the node node2 needs a line such as nodeid: 2)`,
+      `"Knet requires an explicit nodeid to be specified for address 'node2'" (the node node2 needs a line such as "nodeid: 2")`,
     ],
     ['nodeid 0', (text) => text.replace('nodeid: 1', 'nodeid: 0'), "for address '192.168.56.11'"],
     [
@@ -297,33 +300,33 @@ quorum {
     [
       'an unknown transport',
       (text) => text.replace('version', 'transport: upd\n version'),
-      '"Invalid transport type. Should be udpu, udp or knet" (it is upd there)',
+      '"Invalid transport type. Should be udpu, udp or knet" (the file has upd)',
     ],
     [
       'no provider',
       (text) => text.replace('provider: corosync_votequorum', ''),
-      'names no quorum provider',
+      'sets no quorum provider',
     ],
-    ['a misspelt provider key', (text) => text.replace('provider', 'provder'), 'names no quorum'],
+    ['a misspelt provider key', (text) => text.replace('provider', 'provder'), 'sets no quorum'],
     [
       'no quorum section',
       (text) => text.replace(/quorum \{[^}]*\}/, ''),
-      'names no quorum provider',
+      'sets no quorum provider',
     ],
     [
       'a misspelt provider',
       (text) => text.replace('votequorum', 'vote_quorum'),
-      'is refused by Corosync: "Invalid quorum provider" (it is corosync_vote_quorum there',
+      'is rejected by Corosync: "Invalid quorum provider" (the file has corosync_vote_quorum;',
     ],
     [
-      'a provider with a no-break space behind it',
+      'a no-break space after the provider',
       (text) => text.replace('votequorum', 'votequorum\u00A0'),
-      'it is corosync_votequorum<NBSP> there',
+      'the file has corosync_votequorum<NBSP>;',
     ],
     [
       'another provider',
       (text) => text.replace('votequorum', 'ykd'),
-      'which knows nothing of two_node',
+      'which does not support the two_node option',
     ],
     [
       'two_node and a quorum device',
@@ -346,22 +349,22 @@ quorum {
       'are only valid for the Knet transport',
     ],
     [
-      'a token in seconds',
+      'a token timeout in seconds',
       (text) => text.replace('version', 'token: 5\n version'),
       'The token timeout parameter (5 ms) may not be less than (30 ms).',
     ],
     [
-      'a token that leaves no time to send it again',
+      'a token timeout too short for retransmits',
       (text) => text.replace('version', 'token: 100\n version'),
       'Not appropriate token or token_retransmits_before_loss_const value set',
     ],
     [
-      'a consensus shorter than the join',
+      'a consensus timeout below the join timeout',
       (text) => text.replace('version', 'consensus: 100\n join: 200\n version'),
       'The consensus timeout parameter (100 ms) may not be less than join timeout (200 ms).',
     ],
     [
-      'a nodeid that knet does not take',
+      'a nodeid too large for knet',
       (text) => text.replace('nodeid: 2', 'nodeid: 65536'),
       `"Knet requires nodeid to be less than 65536 for address 'node2'"`,
     ],
@@ -376,22 +379,22 @@ quorum {
       'Nodes for link 0 have different IP families (compared fd00::2 with 192.168.56.11)',
     ],
     [
-      'a port that is none',
+      'mcastport 0',
       (text) => text.replace('linknumber: 0', 'mcastport: 0'),
       'No multicast port specified for interface 0',
     ],
     [
-      'a log that is switched on with another word',
+      'an invalid to_logfile value',
       (text) => `${text}logging {\n to_logfile: true\n}\n`,
-      '"parse error in config: unknown value for to_logfile" (logging.to_logfile is true; it may be yes, no, on, off)',
+      '"parse error in config: unknown value for to_logfile" (logging.to_logfile is true; the allowed values are yes, no, on, off)',
     ],
     [
-      'a priority that there is not',
+      'an unknown syslog priority',
       (text) => `${text}logging {\n syslog_priority: warn\n}\n`,
       'unknown syslog priority specified',
     ],
     [
-      'a log as it should be',
+      'a valid logging section',
       (text) => `${text}logging {\n to_syslog: yes\n debug: off\n}\n`,
       null,
     ],
@@ -400,29 +403,25 @@ quorum {
       (text) => text.replace('two_node: 1', 'last_man_standing: 1\n device {\n model: net\n }'),
       'quorum.device is not compatible with last_man_standing',
     ],
-    [
-      'a node without an address, which is no matter of links',
-      (text) => text.replace('ring0_addr: node2', 'name: node2'),
-      null,
-    ],
+    ['a node without an address', (text) => text.replace('ring0_addr: node2', 'name: node2'), null],
     [
       'two_node and auto_tie_breaker',
       (text) => text.replace('two_node: 1', 'two_node: 1\n auto_tie_breaker: 1'),
-      'Corosync disables two_node then',
+      'so Corosync disables two_node',
     ],
     [
       'no nodes',
       (text) => text.replace(/nodelist[\s\S]*\}\nquorum/, 'quorum'),
       'No interfaces defined',
     ],
-  ])('knows what Corosync makes of a file with %s', (_, edit, flaw) => {
+  ])('predicts how Corosync handles a file with %s', (_, edit, defect) => {
     const good = conf.replace('        ring1_addr: 10.1.1.1\n', '');
-    const found = parseCorosyncConf(edit(good)).flaw;
-    if (flaw === null) expect(found).toBeNull();
-    else expect(found).toContain(flaw);
+    const parsed = parseCorosyncConf(edit(good)).defect;
+    if (defect === null) expect(parsed).toBeNull();
+    else expect(parsed).toContain(defect);
   });
 
-  it('sums as sha256sum does', () => {
+  it('computes the same hash as sha256sum', () => {
     // printf '' | sha256sum
     expect(parseCorosyncConf('').sha256).toBe(
       'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855',
@@ -438,7 +437,7 @@ srcversion: 637677C4EAFCF5D1D5446B0
 11: cs:StandAlone ro:Primary/Unknown ds:UpToDate/DUnknown   r-----
 `;
 
-  it('reads several volumes', () => {
+  it('parses several volumes', () => {
     const text = `r0 role:Primary suspended:no
   volume:0 minor:0 disk:UpToDate blocked:no
   volume:1 minor:1 disk:Inconsistent blocked:no
@@ -463,7 +462,7 @@ srcversion: 637677C4EAFCF5D1D5446B0
             role: 'Secondary',
             volumes: [
               { number: 0, disk: 'UpToDate', replication: 'Established' },
-              { number: 1, disk: 'UpToDate', replication: 'SyncTarget', done: 19.4 },
+              { number: 1, disk: 'UpToDate', replication: 'SyncTarget', syncPercent: 19.4 },
             ],
           },
         ],
@@ -471,7 +470,7 @@ srcversion: 637677C4EAFCF5D1D5446B0
     ]);
   });
 
-  it('takes a line that drbdsetup wrapped at 80 columns for one', () => {
+  it('rejoins lines that drbdsetup wrapped at 80 columns', () => {
     const name = 'a-resource-with-a-name-that-leaves-no-room-for-its-role-in-a-line-of-80-columns';
     const text = `${name}
     role:Secondary suspended:no
@@ -485,9 +484,9 @@ srcversion: 637677C4EAFCF5D1D5446B0
         resync-suspended:user,dependency
 
 `;
-    const [found, ...others] = parseDrbdText(text, proc);
+    const [parsed, ...others] = parseDrbdText(text, proc);
     expect(others).toEqual([]);
-    expect(found).toEqual({
+    expect(parsed).toEqual({
       name,
       generation: '8.4',
       role: 'Secondary',
@@ -498,15 +497,15 @@ srcversion: 637677C4EAFCF5D1D5446B0
           connection: 'Connected',
           role: 'Primary',
           volumes: [
-            { number: 0, disk: 'UpToDate', replication: 'SyncTarget', done: 19.4 },
-            { number: 1, disk: 'UpToDate', replication: 'PausedSyncT', done: 0 },
+            { number: 0, disk: 'UpToDate', replication: 'SyncTarget', syncPercent: 19.4 },
+            { number: 1, disk: 'UpToDate', replication: 'PausedSyncT', syncPercent: 0 },
           ],
         },
       ],
     });
   });
 
-  it('finds a peer that was given up in /proc/drbd', () => {
+  it('finds a StandAlone peer in /proc/drbd', () => {
     const text = 'r1 role:Primary suspended:no\n  volume:0 minor:11 disk:UpToDate blocked:no\n\n';
     expect(parseDrbdText(text, proc)[0]?.peers).toEqual([
       {
@@ -519,12 +518,12 @@ srcversion: 637677C4EAFCF5D1D5446B0
     expect(parseDrbdText(text, '')[0]?.peers).toEqual([]);
   });
 
-  it('finds none in the text of a machine without DRBD, and refuses an error', () => {
+  it('returns no resources if DRBD is not configured, and rejects an error message', () => {
     expect(parseDrbdText('# No currently configured DRBD found.\n', proc)).toEqual([]);
     expect(() => parseDrbdText('drbdsetup: command failed\n', proc)).toThrow('drbdsetup status');
   });
 
-  it('reads the JSON of DRBD 9', () => {
+  it('parses the JSON of DRBD 9', () => {
     const json = JSON.stringify([
       {
         name: 'r0',
@@ -574,7 +573,7 @@ srcversion: 637677C4EAFCF5D1D5446B0
             role: 'Secondary',
             volumes: [
               { number: 0, disk: 'UpToDate', replication: 'Established' },
-              { number: 1, disk: 'Inconsistent', replication: 'SyncSource', done: 42.5 },
+              { number: 1, disk: 'Inconsistent', replication: 'SyncSource', syncPercent: 42.5 },
             ],
           },
           { name: 'storage', connection: 'Connecting', role: 'Unknown', volumes: [] },

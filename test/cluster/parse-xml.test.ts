@@ -7,7 +7,7 @@ import {
 import { parseXml } from '../../src/cluster/stacks/pacemaker/parse/xml.ts';
 
 describe('parseXml', () => {
-  it('skips what a tool says before the document and decodes entities', () => {
+  it('skips text before the document and decodes entities', () => {
     const root = parseXml(
       'warning: old\n<a b="x &lt; &quot;y&quot;&#10;z"><c/>text<d e="1"/></a>\n',
     );
@@ -16,10 +16,10 @@ describe('parseXml', () => {
   });
 
   it.each([
-    ['', 'said nothing'],
-    ['Segmentation fault', 'no XML: "Segmentation fault"'],
-    ['<a><b></a>', 'broken XML'],
-  ])('refuses %j', (text, message) => {
+    ['', 'the output was empty'],
+    ['Segmentation fault', 'expected XML, but got: "Segmentation fault"'],
+    ['<a><b></a>', 'invalid XML'],
+  ])('rejects %j', (text, message) => {
     expect(() => parseXml(text)).toThrow(message);
   });
 });
@@ -28,21 +28,21 @@ const crmMon = (inner: string, status = '<status code="0" message="OK"/>'): stri
   `<pacemaker-result api-version="2.38" request="crm_mon --output-as=xml">${inner}${status}</pacemaker-result>`;
 
 describe('parseCrmMon', () => {
-  it('throws what the tool says when its status is not 0', () => {
+  it("throws the tool's message if its status is not 0", () => {
     expect(() => parseCrmMon(crmMon('', '<status code="102" message="Not connected"/>'))).toThrow(
       'crm_mon: Not connected',
     );
-    expect(() => parseCrmMon('<pacemaker-result/>')).toThrow('has no status');
+    expect(() => parseCrmMon('<pacemaker-result/>')).toThrow('has no <status> element');
   });
 
-  it('knows no DC while none is elected', () => {
+  it('reports no DC while none is elected', () => {
     const { dc, quorate } = parseCrmMon(crmMon('<summary><current_dc present="false"/></summary>'));
     expect({ dc, quorate }).toEqual({ dc: null, quorate: false });
   });
 
-  it('reads instances in groups, clones and bundles, with roles by today’s names', () => {
-    const resource = (id: string, more: string): string =>
-      `<resource id="${id}" resource_agent="ocf:pacemaker:Dummy" active="true" surprise="1" ${more}><node name="node1" id="1"/></resource>`;
+  it('parses instances in groups, clones and bundles, and normalizes role names', () => {
+    const resource = (id: string, attributes: string): string =>
+      `<resource id="${id}" resource_agent="ocf:pacemaker:Dummy" active="true" surprise="1" ${attributes}><node name="node1" id="1"/></resource>`;
     const { resources } = parseCrmMon(
       crmMon(`<resources>
         ${resource('alone', 'role="Started" target_role="Master" pending="Monitoring" managed="false" blocked="true"')}
@@ -70,7 +70,7 @@ describe('parseCrmMon', () => {
     expect(resources[3]).toMatchObject({ orphaned: true, managed: true, targetRole: null });
   });
 
-  it('reads bans, failures and fail counts', () => {
+  it('parses bans, failures and fail counts', () => {
     const status = parseCrmMon(
       crmMon(`<bans><ban id="cli-ban-vip-on-node1" resource="vip" node="node1" weight="-1000000" promoted-only="false"/></bans>
         <failures><failure op_key="my_vip_monitor_10000" node="node2" exitstatus="not running" exitreason="gone" last-rc-change="2026-11-22 23:55:01Z" task="monitor"/></failures>
@@ -106,13 +106,13 @@ describe('parseCrmMon', () => {
 });
 
 describe('parseControllerState', () => {
-  it('reads the state, and refuses a failure', () => {
-    const answer = (inner: string, code: string): string =>
+  it('parses the state and throws on a failure', () => {
+    const output = (inner: string, code: string): string =>
       `<pacemaker-result>${inner}<status code="${code}" message="Timer expired"/></pacemaker-result>`;
     expect(
-      parseControllerState(answer('<crmd node_name="node2" state="S_IDLE" result="ok"/>', '0')),
+      parseControllerState(output('<crmd node_name="node2" state="S_IDLE" result="ok"/>', '0')),
     ).toBe('S_IDLE');
-    expect(() => parseControllerState(answer('', '124'))).toThrow('crmadmin: Timer expired');
+    expect(() => parseControllerState(output('', '124'))).toThrow('crmadmin: Timer expired');
   });
 });
 
@@ -124,14 +124,14 @@ const crmConfig = (pairs: string): string =>
   );
 
 describe('parseCib', () => {
-  it('refuses other documents', () => {
-    expect(() => parseCib('<html/>')).toThrow('is not a CIB');
+  it('rejects other documents', () => {
+    expect(() => parseCib('<html/>')).toThrow('expected a <cib> element, but got <html>');
     expect(() => parseCib('cibadmin: Could not connect: Connection refused')).toThrow(
       'Could not connect',
     );
   });
 
-  it('reads the version and the properties, whatever their names', () => {
+  it('parses the version and properties with any name', () => {
     const { version, properties } = parseCib(
       crmConfig(
         `<nvpair id="a" name="stonith-enabled" value="true"/><nvpair id="b" name="fencing-enabled" value="false"/>`,
@@ -141,7 +141,7 @@ describe('parseCib', () => {
     expect(properties).toEqual({ 'stonith-enabled': 'true', 'fencing-enabled': 'false' });
   });
 
-  it('prefers the bootstrap set, then the higher score, and leaves out what a rule guards', () => {
+  it('prefers the bootstrap set, then the higher score, and skips sets with an undecidable rule', () => {
     const set = (id: string, score: string, value: string, rule = ''): string =>
       `<cluster_property_set id="${id}" score="${score}">${rule}<nvpair id="${id}-x" name="x" value="${value}"/><nvpair id="${id}-y" name="${id}" value="1"/></cluster_property_set>`;
     const low = set('low', '1', 'low');
@@ -158,9 +158,9 @@ describe('parseCib', () => {
     );
   });
 
-  it('of two sets of equal score the one that is listed last counts', () => {
-    const meta = (id: string, value: string, more = ''): string =>
-      `<meta_attributes id="${id}"${more}><nvpair id="${id}-x" name="resource-stickiness" value="${value}"/></meta_attributes>`;
+  it('prefers the later of two sets with equal scores', () => {
+    const meta = (id: string, value: string, attributes = ''): string =>
+      `<meta_attributes id="${id}"${attributes}><nvpair id="${id}-x" name="resource-stickiness" value="${value}"/></meta_attributes>`;
     const defaults = (sets: string): Record<string, string> =>
       parseCib(cib(`<rsc_defaults>${sets}</rsc_defaults>`)).resourceDefaults;
     expect(defaults(meta('a', '100') + meta('b', '0'))).toEqual({ 'resource-stickiness': '0' });
@@ -182,7 +182,7 @@ describe('parseCib', () => {
     expect(defaults(meta('a', '#default') + meta('b', '100'))).toEqual({});
   });
 
-  it('defaults for some resources or operations alone are theirs, and others are left out', () => {
+  it('applies rule-based defaults only to the matching resources and operations', () => {
     const set = (id: string, rule: string, name: string, value: string): string =>
       `<meta_attributes id="${id}"><rule id="${id}-r" boolean-op="and">${rule}</rule><nvpair id="${id}-v" name="${name}" value="${value}"/></meta_attributes>`;
     const primitive = (id: string, type: string): string =>
@@ -204,7 +204,7 @@ describe('parseCib', () => {
     expect(
       resources.map(({ meta, operations }) => [
         meta,
-        operations.map(({ onFail, timeout }) => [onFail, timeout]),
+        operations.map(({ onFail, timeoutSeconds: timeout }) => [onFail, timeout]),
       ]),
     ).toEqual([
       [
@@ -224,34 +224,62 @@ describe('parseCib', () => {
     ]);
   });
 
-  it("an operation's own attribute wins over a set within it, and enabled is read nowhere else", () => {
-    const within = (name: string, value: string): string =>
+  it("prefers an operation's XML attributes to nested sets, and reads enabled only from them", () => {
+    const nestedSet = (name: string, value: string): string =>
       `<meta_attributes id="m-${name}"><nvpair id="v-${name}" name="${name}" value="${value}"/></meta_attributes>`;
     const [vip] = parseCib(
       cib(`<resources><primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr2"><operations>
-        <op id="1" name="start" interval="0" timeout="10s">${within('timeout', '90s')}</op>
-        <op id="2" name="monitor" interval="10s">${within('enabled', 'false')}</op>
-        <op id="3" name="monitor" interval="20s" enabled="off" on-fail="block">${within('on-fail', 'ignore')}</op>
-        <op id="4" name="stop" interval="0" timeout="PT1M">${within('interval', '5s')}</op>
+        <op id="1" name="start" interval="0" timeout="10s">${nestedSet('timeout', '90s')}</op>
+        <op id="2" name="monitor" interval="10s">${nestedSet('enabled', 'false')}</op>
+        <op id="3" name="monitor" interval="20s" enabled="off" on-fail="block">${nestedSet('on-fail', 'ignore')}</op>
+        <op id="4" name="stop" interval="0" timeout="PT1M">${nestedSet('interval', '5s')}</op>
       </operations></primitive></resources>`),
     ).resources;
     expect(vip?.operations).toEqual([
-      { name: 'start', interval: 0, timeout: 10, onFail: null, role: null, enabled: true },
-      { name: 'monitor', interval: 10, timeout: null, onFail: null, role: null, enabled: true },
-      { name: 'monitor', interval: 20, timeout: null, onFail: 'block', role: null, enabled: false },
-      // A timeout that Pacemaker cannot read is the usual one.
-      { name: 'stop', interval: 0, timeout: 20, onFail: null, role: null, enabled: true },
+      {
+        name: 'start',
+        intervalSeconds: 0,
+        timeoutSeconds: 10,
+        onFail: null,
+        role: null,
+        enabled: true,
+      },
+      {
+        name: 'monitor',
+        intervalSeconds: 10,
+        timeoutSeconds: null,
+        onFail: null,
+        role: null,
+        enabled: true,
+      },
+      {
+        name: 'monitor',
+        intervalSeconds: 20,
+        timeoutSeconds: null,
+        onFail: 'block',
+        role: null,
+        enabled: false,
+      },
+      // An invalid timeout gives the default.
+      {
+        name: 'stop',
+        intervalSeconds: 0,
+        timeoutSeconds: 20,
+        onFail: null,
+        role: null,
+        enabled: true,
+      },
     ]);
   });
 
-  it("a primitive's operation stands for its template's of the same name and role, whatever the interval", () => {
-    const monitors = (template: string, own: string): unknown =>
+  it("replaces a template's operation with one of the same name and role, at any interval", () => {
+    const monitors = (template: string, primitiveOps: string): unknown =>
       parseCib(
         cib(`<resources>
           <template id="t" class="ocf" provider="linbit" type="drbd"><operations>${template}</operations></template>
-          <primitive id="p" template="t"><operations>${own}</operations></primitive>
+          <primitive id="p" template="t"><operations>${primitiveOps}</operations></primitive>
         </resources>`),
-      ).resources[0]?.operations.map(({ interval, role }) => [interval, role]);
+      ).resources[0]?.operations.map(({ intervalSeconds: interval, role }) => [interval, role]);
     const op = (id: string, interval: string, role = ''): string =>
       `<op id="${id}" name="monitor" interval="${interval}"${role === '' ? '' : ` role="${role}"`}/>`;
     expect(monitors(op('a', '5s'), op('b', '60s'))).toEqual([[60, null]]);
@@ -263,7 +291,7 @@ describe('parseCib', () => {
     expect(monitors(op('a', '5s'), '')).toEqual([[5, null]]);
   });
 
-  it('knows who is made from a template or has a tag, and what is inherited from a group', () => {
+  it('parses template references, tags and parameters inherited from a group', () => {
     const { resources, tags } = parseCib(
       cib(`<resources>
         <template id="t" class="ocf" provider="heartbeat" type="IPaddr2">
@@ -283,7 +311,7 @@ describe('parseCib', () => {
     expect(tags).toEqual({ all: ['a', 'b'] });
   });
 
-  it('reads primitives, alone and in cloned groups', () => {
+  it('parses top-level primitives and primitives in cloned groups', () => {
     const { resources } = parseCib(
       cib(`<resources>
         <primitive id="fence" class="stonith" type="fence_sbd"/>
@@ -312,17 +340,24 @@ describe('parseCib', () => {
     expect(resources[3]?.operations).toEqual([
       {
         name: 'monitor',
-        interval: 60,
-        timeout: 20,
+        intervalSeconds: 60,
+        timeoutSeconds: 20,
         onFail: 'restart',
         role: 'Promoted',
         enabled: true,
       },
-      { name: 'start', interval: 0, timeout: 90, onFail: null, role: null, enabled: false },
+      {
+        name: 'start',
+        intervalSeconds: 0,
+        timeoutSeconds: 90,
+        onFail: null,
+        role: null,
+        enabled: false,
+      },
     ]);
   });
 
-  it('fills in templates and references', () => {
+  it('resolves templates and references', () => {
     const { resources } = parseCib(
       cib(`<resources>
         <template id="t" class="ocf" provider="heartbeat" type="IPaddr2">
@@ -343,15 +378,15 @@ describe('parseCib', () => {
       parameters: { ip: '192.168.56.100', nic: 'eth1' },
       parent: 'g',
     });
-    expect(a?.operations.map(({ timeout }) => timeout)).toEqual([40]);
+    expect(a?.operations.map(({ timeoutSeconds: timeout }) => timeout)).toEqual([40]);
     expect(b).toMatchObject({
       id: 'b',
       parameters: { ip: '192.168.56.100' },
-      operations: [{ interval: 10 }],
+      operations: [{ intervalSeconds: 10 }],
     });
   });
 
-  it('reads constraints with sets and rules, and node attributes of both lifetimes', () => {
+  it('parses constraints with sets and rules, and permanent and transient node attributes', () => {
     const { constraints, nodeAttributes } = parseCib(
       cib(
         `<nodes><node id="1" uname="node1"><instance_attributes id="n"><nvpair id="n1" name="standby" value="off"/><nvpair id="n2" name="rack" value="a"/></instance_attributes></node></nodes>

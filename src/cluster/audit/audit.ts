@@ -2,38 +2,47 @@ import { stacks } from '../stacks/index.ts';
 import type { ClusterState, ReachableMachine } from '../state.ts';
 
 /**
- * What must hold in every cluster at rest, whatever was done to it before (after the audits of
- * Pacemaker's own Cluster Test Suite). Each broken one is a sentence; [] when all hold.
- * @param device that of the cluster network: every machine has the same addresses on the others.
+ * Searches an idle cluster for conditions that must never occur. For example, an IP address must
+ * not be active on two nodes. Returns one sentence per violation. The checks are modelled on the
+ * audits of Pacemaker's Cluster Test Suite.
+ * @param device The network interface of the cluster network. Only this interface is searched for
+ * duplicate IP addresses, because the other interfaces have the same address on every VM.
  */
-export function audit(state: ClusterState, device: string): string[] {
+export function auditCluster(state: ClusterState, device: string): string[] {
   const machines = Object.values(state.machines).filter((machine) => machine.reachable);
   return [
     ...stacks.flatMap((stack) => stack.audit(machines)),
-    ...addressTwice(machines, device),
-    ...divergedDrbd(machines),
+    ...findDuplicateAddresses(machines, device),
+    ...findDivergedDrbd(machines),
   ];
 }
 
-function addressTwice(machines: readonly ReachableMachine[], clusterDevice: string): string[] {
-  const where = new Map<string, string[]>();
+function findDuplicateAddresses(
+  machines: readonly ReachableMachine[],
+  clusterDevice: string,
+): string[] {
+  const machinesByIp = new Map<string, string[]>();
   for (const { name, addresses } of machines) {
     for (const { ip, device, family } of addresses)
       if (family === 'inet' && device === clusterDevice)
-        where.set(ip, [...(where.get(ip) ?? []), name]);
+        machinesByIp.set(ip, [...(machinesByIp.get(ip) ?? []), name]);
   }
-  return [...where]
+  return [...machinesByIp]
     .filter(([, names]) => names.length > 1)
-    .map(([ip, names]) => `The address ${ip} is on ${names.join(' and ')}.`);
+    .map(
+      ([ip, names]) =>
+        `Address conflict: ${ip} is active on ${names.join(' and ')} at the same time.`,
+    );
 }
 
-const divergedDrbd = (machines: readonly ReachableMachine[]): string[] =>
+const findDivergedDrbd = (machines: readonly ReachableMachine[]): string[] =>
   machines.flatMap(({ name, drbd }) =>
     drbd.flatMap((resource) =>
       resource.peers
         .filter(({ connection }) => connection === 'StandAlone')
         .map(
-          () => `DRBD's ${resource.name} on ${name} is StandAlone: the two sides have diverged.`,
+          () =>
+            `DRBD resource ${resource.name} on ${name} is disconnected (StandAlone): the data on the two nodes has diverged.`,
         ),
     ),
   );

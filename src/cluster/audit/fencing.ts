@@ -1,20 +1,31 @@
-import { type Switching, switchedInWords } from '../../lab/providers/provider.ts';
+import { type FenceEvent, formatFenceEvent } from '../../lab/providers/provider.ts';
 
-/** Harm for which a cluster may fence some of its nodes, each once. Times are milliseconds since the epoch, by this computer's clock. */
-export interface Cause {
+/**
+ * A fault that justifies fencing each of `nodes` once between `from` and `until`. Times are in
+ * milliseconds since the epoch on the host's clock.
+ */
+export interface FencingCause {
   readonly nodes: readonly string[];
   readonly from: number;
   readonly until: number;
 }
 
-/** What the power switch did without a cause, a sentence each; [] when all is explained. */
-export function unexplainedFencing(switchings: readonly Switching[], cause: Cause): string[] {
-  const shots = switchings.filter(({ did }) => did !== 'on');
-  const isCaused = ({ machine, at }: Switching): boolean =>
+/**
+ * Finds unexpected fencing actions (forced power-offs or reboots of a node), and returns one
+ * message per action.
+ * @param cause Defines which fencing is expected, because an injected fault can cause fencing. Each
+ * node in `cause.nodes` may be fenced once between `cause.from` and `cause.until`.
+ */
+export function findUnexplainedFencing(
+  events: readonly FenceEvent[],
+  cause: FencingCause,
+): string[] {
+  const fencings = events.filter(({ action }) => action !== 'on');
+  const isJustified = ({ machine, at }: FenceEvent): boolean =>
     cause.nodes.includes(machine) && cause.from <= Date.parse(at) && Date.parse(at) <= cause.until;
-  const firstAt = (machine: string): Switching | undefined =>
-    shots.find((shot) => shot.machine === machine && isCaused(shot));
-  return shots
-    .filter((shot) => shot !== firstAt(shot.machine))
-    .map((shot) => `Nothing explains why ${switchedInWords(shot)} at ${shot.at}.`);
+  const findFirstJustified = (machine: string): FenceEvent | undefined =>
+    fencings.find((event) => event.machine === machine && isJustified(event));
+  return fencings
+    .filter((event) => event !== findFirstJustified(event.machine))
+    .map((event) => `Unexpected fencing: ${formatFenceEvent(event)} at ${event.at}.`);
 }

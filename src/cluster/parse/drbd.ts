@@ -1,22 +1,26 @@
-import { excerpt } from '../../util/excerpt.ts';
-import { jsonIn } from '../../util/read-file.ts';
+import { quoteFirstLine } from '../../util/excerpt.ts';
+import { tryParseJson } from '../../util/read-file.ts';
 import type { DrbdPeer, DrbdResource } from '../state.ts';
 
 /**
- * Reads `drbdsetup status --verbose` of DRBD 8.4 (drbd-utils 9.22): a resource, below it its
- * volumes and its peer, below that the peer's volumes. Words are "key:value". A peer that DRBD
- * has given up (StandAlone) is missing there: /proc/drbd tells of it, by the volume's minor
- * number.
+ * Parses the output of `drbdsetup status --verbose` for DRBD 8.4 (drbd-utils 9.22). The output is a
+ * tree of "key:value" fields: a resource entry contains volume entries and a peer entry. The peer
+ * entry contains the peer's volumes.
+ * @param proc The contents of /proc/drbd. They are needed because drbdsetup omits the peer when the
+ * connection state is StandAlone.
+ * @throws If the text is not a DRBD status.
  */
 export function parseDrbdText(text: string, proc: string): DrbdResource[] {
-  const lines = unwrapped(
+  const lines = joinWrappedLines(
     text.split('\n').filter((line) => line.trim() !== '' && !line.startsWith('#')),
-  ).map((line) => ({ depth: line.search(/\S/), ...wordsOf(line) }));
-  return blocks(lines, 0).map(([head, inner]) => {
+  ).map((line) => ({ depth: line.search(/\S/), ...parseFields(line) }));
+  return groupByIndent(lines, 0).map(([head, inner]) => {
     if (head.name === '' || head.keys.role === undefined) {
-      throw new Error(`drbdsetup status: ${excerpt(text)}`);
+      throw new Error(
+        `halab cannot parse the output of "drbdsetup status": ${quoteFirstLine(text)}`,
+      );
     }
-    const children = blocks(inner, inner[0]?.depth ?? 0);
+    const children = groupByIndent(inner, inner[0]?.depth ?? 0);
     const volumes = children.filter(([line]) => line.name === '').map(([line]) => line);
     const peers = children.filter(([line]) => line.name !== '');
     return {
@@ -24,91 +28,104 @@ export function parseDrbdText(text: string, proc: string): DrbdResource[] {
       generation: '8.4',
       role: head.keys.role,
       volumes: volumes.map(({ keys }) => ({
-        number: numberOf(keys),
+        number: getVolumeNumber(keys),
         disk: keys.disk ?? 'Unknown',
       })),
       peers:
         peers.length > 0
-          ? peers.map(([line, below]) => peerOf(line, below))
-          : lostPeer(volumes, proc),
+          ? peers.map(([line, below]) => parsePeer(line, below))
+          : findDisconnectedPeer(volumes, proc),
     };
   });
 }
 
 /**
- * Lines that drbdsetup broke at 80 columns, whole again. What is below something stands two columns deeper than that, and
- * the rest of a broken line four (wrap_printf and its callers in drbd-utils' user/v84/drbdsetup.c).
+ * Rejoins lines that drbdsetup wrapped at 80 columns. The indentation identifies a wrapped line:
+ * drbdsetup indents a continuation by four extra spaces, but a nested entry by only two
+ * (wrap_printf in drbd-utils, user/v84/drbdsetup.c).
  */
-function unwrapped(lines: readonly string[]): string[] {
-  const whole: string[] = [];
+function joinWrappedLines(lines: readonly string[]): string[] {
+  const joined: string[] = [];
   for (const line of lines) {
-    const above = whole.at(-1);
+    const above = joined.at(-1);
     if (above !== undefined && line.search(/\S/) === above.search(/\S/) + 4)
-      whole[whole.length - 1] = `${above} ${line.trim()}`;
-    else whole.push(line);
+      joined[joined.length - 1] = `${above} ${line.trim()}`;
+    else joined.push(line);
   }
-  return whole;
+  return joined;
 }
 
-const numberOf = (keys: Line['keys']): number => Number(keys.volume ?? 0);
+const getVolumeNumber = (keys: Line['keys']): number => Number(keys.volume ?? 0);
 
-/** The peer that DRBD 8.4 always has, when `drbdsetup status` does not show it. */
-function lostPeer(volumes: readonly Line[], proc: string): DrbdPeer[] {
-  const found = volumes.flatMap(({ keys }) => {
-    // " 0: cs:StandAlone ro:Primary/Unknown ds:UpToDate/DUnknown ..."
+/**
+ * Reads the state of a disconnected DRBD peer from /proc/drbd. The resource is identified there by
+ * the minor device numbers of its volumes. A DRBD 8.4 resource always has one peer, but `drbdsetup
+ * status` omits the peer when the connection is StandAlone.
+ */
+function findDisconnectedPeer(volumes: readonly Line[], proc: string): DrbdPeer[] {
+  const peerVolumes = volumes.flatMap(({ keys }) => {
+    // Example: " 0: cs:StandAlone ro:Primary/Unknown ds:UpToDate/DUnknown ..."
     const line = new RegExp(`^ *${keys.minor}: cs:(\\S+) ro:\\S+/(\\S+) ds:\\S+/(\\S+)`, 'm').exec(
       proc,
     );
     if (line === null) return [];
     const [, connection = '', role = '', disk = ''] = line;
-    return [{ connection, role, volume: { number: numberOf(keys), disk, replication: 'Off' } }];
+    return [
+      { connection, role, volume: { number: getVolumeNumber(keys), disk, replication: 'Off' } },
+    ];
   });
-  const [first] = found;
+  const [first] = peerVolumes;
   if (first === undefined) return [];
   const { connection, role } = first;
-  return [{ name: 'peer', connection, role, volumes: found.map(({ volume }) => volume) }];
+  return [{ name: 'peer', connection, role, volumes: peerVolumes.map(({ volume }) => volume) }];
 }
 
 interface Line {
   readonly depth: number;
-  /** The word that is no "key:value"; "" when there is none. */
+  /** The field that is not a "key:value" pair, or "" if there is none. */
   readonly name: string;
   readonly keys: Readonly<Record<string, string>>;
 }
 
-function wordsOf(line: string): Omit<Line, 'depth'> {
-  const words = line.trim().split(/\s+/);
-  const pairs = words.filter((word) => word.includes(':'));
+function parseFields(line: string): Omit<Line, 'depth'> {
+  const fields = line.trim().split(/\s+/);
+  const pairs = fields.filter((field) => field.includes(':'));
   return {
-    name: words.find((word) => !word.includes(':')) ?? '',
+    name: fields.find((field) => !field.includes(':')) ?? '',
     keys: Object.fromEntries(
-      pairs.map((word) => [word.slice(0, word.indexOf(':')), word.slice(word.indexOf(':') + 1)]),
+      pairs.map((field) => [
+        field.slice(0, field.indexOf(':')),
+        field.slice(field.indexOf(':') + 1),
+      ]),
     ),
   };
 }
 
-/** Each line of that depth with the deeper lines that follow it. */
-function blocks(lines: readonly Line[], depth: number): [Line, Line[]][] {
-  const found: [Line, Line[]][] = [];
+/**
+ * Splits indented lines into [parent, children] pairs. A parent is a line whose indentation equals
+ * `depth`. Its children are the more deeply indented lines that follow it.
+ */
+function groupByIndent(lines: readonly Line[], depth: number): [Line, Line[]][] {
+  const groups: [Line, Line[]][] = [];
   for (const line of lines) {
-    if (line.depth <= depth) found.push([line, []]);
-    else found.at(-1)?.[1].push(line);
+    if (line.depth <= depth) groups.push([line, []]);
+    else groups.at(-1)?.[1].push(line);
   }
-  return found;
+  return groups;
 }
 
-function peerOf({ name, keys }: Line, volumes: readonly Line[]): DrbdPeer {
+function parsePeer({ name, keys }: Line, volumes: readonly Line[]): DrbdPeer {
   return {
     name,
-    // Not printed while all is well.
+    // drbdsetup omits the connection state while the peer is connected.
     connection: keys.connection ?? 'Connected',
     role: keys.role ?? 'Unknown',
     volumes: volumes.map((volume) => ({
-      number: numberOf(volume.keys),
+      number: getVolumeNumber(volume.keys),
       disk: volume.keys['peer-disk'] ?? 'DUnknown',
       replication:
         volume.keys.replication ?? (keys.connection === undefined ? 'Established' : 'Off'),
-      ...(volume.keys.done === undefined ? {} : { done: Number(volume.keys.done) }),
+      ...(volume.keys.done === undefined ? {} : { syncPercent: Number(volume.keys.done) }),
     })),
   };
 }
@@ -130,20 +147,29 @@ interface JsonResource {
   }[];
 }
 
-/** DRBD 9 tells the percentage also of what is not copied. */
-const doneOf = (device: {
+/**
+ * Returns `{ syncPercent }` if a DRBD 9 volume is being resynchronized, and `{}` otherwise. The
+ * percentage alone does not indicate a resync, because DRBD 9 always reports it.
+ */
+const getSyncProgress = (device: {
   'replication-state'?: string;
   'percent-in-sync'?: number;
-}): { done?: number } => {
-  const done = device['percent-in-sync'];
-  const isCopied = /^(Paused)?Sync/.test(device['replication-state'] ?? '');
-  return isCopied && done !== undefined ? { done } : {};
+}): { syncPercent?: number } => {
+  const syncPercent = device['percent-in-sync'];
+  const isSyncing = /^(Paused)?Sync/.test(device['replication-state'] ?? '');
+  return isSyncing && syncPercent !== undefined ? { syncPercent } : {};
 };
 
-/** Reads `drbdsetup status --json` of DRBD 9 (drbdsetup(8)). */
+/**
+ * Parses the output of `drbdsetup status --json` for DRBD 9 (drbdsetup(8)).
+ * @throws If the text is not a JSON array.
+ */
 export function parseDrbdJson(text: string): DrbdResource[] {
-  const resources = jsonIn(text) as JsonResource[] | undefined;
-  if (!Array.isArray(resources)) throw new Error(`drbdsetup status --json: ${excerpt(text)}`);
+  const resources = tryParseJson(text) as JsonResource[] | undefined;
+  if (!Array.isArray(resources))
+    throw new Error(
+      `halab cannot parse the output of "drbdsetup status --json": ${quoteFirstLine(text)}`,
+    );
   return resources.map(({ name = '', role = 'Unknown', devices = [], connections = [] }) => ({
     name,
     generation: '9',
@@ -160,7 +186,7 @@ export function parseDrbdJson(text: string): DrbdResource[] {
         number: volume,
         disk: device['peer-disk-state'] ?? 'DUnknown',
         replication: device['replication-state'] ?? 'Off',
-        ...doneOf(device),
+        ...getSyncProgress(device),
       })),
     })),
   }));

@@ -1,26 +1,27 @@
 import type { Unit } from '../state.ts';
 
 /**
- * Reads the units that systemd has in memory (`systemctl list-units --all --plain --no-legend`)
- * and, for all that were asked about, a line "UNIT WORD" with the word of systemctl(1)
- * is-enabled, or no word when there is no unit file. A unit that systemd does not have in memory
- * is inactive.
+ * Parses systemctl output into a map from unit name to unit state. A unit that systemd has not
+ * loaded is reported as inactive.
+ * @param loadedText The output of `systemctl list-units --all --plain --no-legend`.
+ * @param enabledText One line per queried unit, such as "corosync.service enabled". The second word
+ * is what `systemctl is-enabled` would print. That word is missing if the unit has no unit file.
  */
 export function parseUnits(loadedText: string, enabledText: string): Record<string, Unit> {
   const loaded = new Map(
     loadedText.split('\n').flatMap((line) => {
-      // Failed units may carry a mark at the line's start.
+      // systemctl may print a bullet before a failed unit.
       const [name = '', load, active, sub] = line.replace(/^[^\w@-]+/, '').split(/\s+/);
       if (load === undefined || active === undefined || sub === undefined) return [];
       return [[name, { load, active, sub }] as const];
     }),
   );
-  const asked = enabledText.split('\n').filter((line) => line.trim() !== '');
+  const queried = enabledText.split('\n').filter((line) => line.trim() !== '');
   return Object.fromEntries(
-    asked.map((line) => {
+    queried.map((line) => {
       const [name = '', enabled = ''] = line.split(' ');
       const state = loaded.get(name) ?? {
-        load: loadStateOf(enabled),
+        load: inferLoadState(enabled),
         active: 'inactive',
         sub: 'dead',
       };
@@ -29,7 +30,7 @@ export function parseUnits(loadedText: string, enabledText: string): Record<stri
   );
 }
 
-function loadStateOf(enabled: string): string {
+function inferLoadState(enabled: string): string {
   if (enabled === '') return 'not-found';
   return enabled.startsWith('masked') ? 'masked' : 'loaded';
 }

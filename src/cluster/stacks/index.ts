@@ -2,12 +2,17 @@ import { heartbeat } from './heartbeat/index.ts';
 import { pacemaker } from './pacemaker/index.ts';
 import type { Stack, StackNode } from './stack.ts';
 
-/** All are asked in every course: the classic ends with a move to Pacemaker, and one stack beside the other is a wrong turn. */
+/**
+ * All supported cluster stacks. Every course collects all of them, because the classic course ends
+ * with a migration to Pacemaker and running both stacks at once is a common mistake.
+ */
 export const stacks: readonly Stack[] = [pacemaker, heartbeat];
 
-/** The units that are "the cluster", of whichever stack. */
+/** The systemd units that run a cluster, for all stacks. */
 export const clusterUnits = stacks.flatMap(({ units }) => units);
 
-/** The nodes that a machine takes for members of its cluster. */
-export const membersFor = (node: StackNode): string[] =>
-  stacks.flatMap((stack) => stack.members(node));
+/**
+ * Returns the names of the nodes that the given node currently considers members of its cluster.
+ */
+export const getMembersSeenBy = (node: StackNode): string[] =>
+  stacks.flatMap((stack) => stack.getMembers(node));

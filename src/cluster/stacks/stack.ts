@@ -1,39 +1,54 @@
 import type { Heartbeat } from './heartbeat/state.ts';
 import type { Cib, CorosyncConf, CorosyncState, PacemakerStatus } from './pacemaker/state.ts';
 
-/** A machine that has answered, as far as the stacks look at it. */
+/** The part of a reachable machine's state that the cluster stacks use. */
 export interface StackNode {
   readonly name: string;
   readonly units: Readonly<Record<string, { readonly active: string }>>;
   readonly problems: readonly { readonly part: string }[];
-  /** null: Corosync does not run here, does not answer, or was not asked (ObserveOptions.ring). */
+  /**
+   * Null if Corosync is not running, did not respond or was not queried
+   * (`ObserveOptions.membership`).
+   */
   readonly corosync: CorosyncState | null;
-  /** The file /etc/corosync/corosync.conf as it stands, running or not; null: no such file. */
+  /**
+   * The parsed /etc/corosync/corosync.conf, whether or not Corosync runs. Null if the file is
+   * missing or cannot be parsed.
+   */
   readonly corosyncConf: CorosyncConf | null;
-  /** crm_mon's view, of the DC where this node follows it (ObserveOptions.dc); null: Pacemaker does not run here or does not answer. */
+  /**
+   * The status from crm_mon. A follower node has the DC's status (`ObserveOptions.dc`). Null if
+   * Pacemaker is not running or did not respond.
+   */
   readonly pacemaker: PacemakerStatus | null;
-  /** The CIB as this node has it, or the DC as above; null as for `pacemaker`. */
+  /** The CIB. It comes from the same node as `pacemaker` and is null in the same cases. */
   readonly cib: Cib | null;
-  /** null: there is nothing of Heartbeat's, neither a file nor the program at work. */
+  /** Null if Heartbeat is not running and has no configuration files on this machine. */
   readonly heartbeat: Heartbeat | null;
 }
 
-/** The programs that make machines a cluster. Of a node that has nothing of them, a stack has nothing to say. */
+/**
+ * A cluster stack, such as Pacemaker with Corosync. Its methods return empty results for a node
+ * that does not use the stack.
+ */
 export interface Stack {
-  /** The units that are "the cluster", in the order of their start. */
+  /** The systemd units that run the cluster, in start order. */
   readonly units: readonly string[];
-  /** Its part of the probe (cluster/probe.ts), in the words of that script. */
-  readonly probe: string;
-  /** The nodes that this one takes for members of its cluster. */
-  members(node: StackNode): string[];
-  /** Why it is still on the move on this one of the nodes, in a sentence; null when it is at rest. */
-  unrest(node: StackNode, nodes: readonly StackNode[]): string | null;
-  /** What must never be so at rest and is, a sentence each. */
+  /** The stack's part of the collector: a script (relative to `src/`) and its entry function. */
+  readonly collector: { readonly scriptPath: string; readonly functionName: string };
+  /** Returns the names of the nodes that `node` considers members of its cluster. */
+  getMembers(node: StackNode): string[];
+  /** Returns a sentence that explains why the stack is busy on `node`, or null if it is idle. */
+  getBusyReason(node: StackNode, nodes: readonly StackNode[]): string | null;
+  /** Returns one sentence for each violated invariant of an idle cluster. */
   audit(nodes: readonly StackNode[]): string[];
-  /** The lines of its units' log that end a part of an outage. */
-  readonly log: Readonly<Partial<Record<LoggedPart, RegExp>>>;
-  /** Words of which each such line has one: a node sends no other lines. */
-  readonly logWords: readonly string[];
+  /** Patterns for the journal lines that mark the end of each phase of an outage. */
+  readonly logPatterns: Readonly<Partial<Record<LoggedPhase, RegExp>>>;
+  /**
+   * Every line that `logPatterns` matches contains one of these strings. Nodes send only such
+   * lines.
+   */
+  readonly logKeywords: readonly string[];
 }
 
-export type LoggedPart = 'detection' | 'fencing' | 'promotion';
+export type LoggedPhase = 'detection' | 'fencing' | 'promotion';

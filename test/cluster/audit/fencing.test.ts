@@ -1,28 +1,48 @@
 import { expect, it } from 'vitest';
-import { unexplainedFencing } from '../../../src/cluster/audit/fencing.ts';
-import type { Switching } from '../../../src/lab/providers/provider.ts';
+import { findUnexplainedFencing } from '../../../src/cluster/audit/fencing.ts';
+import type { FenceEvent } from '../../../src/lab/providers/provider.ts';
 
-const shot = (machine: string, second: number, did: Switching['did'] = 'reboot'): Switching => ({
+const fenceEvent = (
+  machine: string,
+  second: number,
+  action: FenceEvent['action'] = 'reboot',
+): FenceEvent => ({
   machine,
-  did,
+  action,
   by: machine === 'node1' ? 'node2' : 'node1',
   at: new Date(second * 1000).toISOString(),
 });
 const cause = { nodes: ['node2'], from: 10_000, until: 40_000 };
 
-it('a node that was harmed may be fenced, and any may be turned on', () => {
-  expect(unexplainedFencing([shot('node2', 20), shot('node1', 50, 'on')], cause)).toEqual([]);
+it('accepts fencing of the faulty node, and powering on any node', () => {
+  expect(
+    findUnexplainedFencing([fenceEvent('node2', 20), fenceEvent('node1', 50, 'on')], cause),
+  ).toEqual([]);
 });
 
 it.each([
-  ['another node', [shot('node1', 20)], 'node2 turned node1 off and on at 1970-01-01T00:00:20'],
-  ['before the harm', [shot('node2', 5)], 'node1 turned node2 off and on at 1970-01-01T00:00:05'],
-  ['after it', [shot('node2', 41, 'off')], 'node1 turned node2 off at 1970-01-01T00:00:41'],
   [
-    'a second time',
-    [shot('node2', 20), shot('node2', 30)],
+    'of another node',
+    [fenceEvent('node1', 20)],
+    'node2 turned node1 off and on at 1970-01-01T00:00:20',
+  ],
+  [
+    'before the fault',
+    [fenceEvent('node2', 5)],
+    'node1 turned node2 off and on at 1970-01-01T00:00:05',
+  ],
+  [
+    'after the fault',
+    [fenceEvent('node2', 41, 'off')],
+    'node1 turned node2 off at 1970-01-01T00:00:41',
+  ],
+  [
+    'for a second time',
+    [fenceEvent('node2', 20), fenceEvent('node2', 30)],
     'node1 turned node2 off and on at 1970-01-01T00:00:30',
   ],
-])('nothing explains a fencing: %s', (_, switchings, what) => {
-  expect(unexplainedFencing(switchings, cause)).toEqual([`Nothing explains why ${what}.000Z.`]);
+])('reports a fencing %s', (_, events, description) => {
+  expect(findUnexplainedFencing(events, cause)).toEqual([
+    `Unexpected fencing: ${description}.000Z.`,
+  ]);
 });

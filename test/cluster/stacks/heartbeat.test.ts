@@ -1,20 +1,23 @@
 import { describe, expect, it } from 'vitest';
-import { holdersOf, unrestOf } from '../../../src/cluster/stacks/heartbeat/pair.ts';
 import {
   parseAuthkeys,
   parseHaCf,
   parseHaresources,
+  parseHeartbeat,
   parseStatus,
-  readHeartbeat,
 } from '../../../src/cluster/stacks/heartbeat/parse.ts';
 import type {
   Heartbeat,
-  Holds,
+  HeldResources,
   ResourceGroup,
 } from '../../../src/cluster/stacks/heartbeat/state.ts';
+import {
+  findGroupHolders,
+  getHeartbeatBusyReason,
+} from '../../../src/cluster/stacks/heartbeat/status.ts';
 
 describe('ha.cf', () => {
-  it('is read with its remarks, units and several links on a line', () => {
+  it('is parsed with comments, time units and several links on a line', () => {
     const text = `# a remark
 logfacility daemon
 keepalive 500ms
@@ -52,7 +55,7 @@ respawn hacluster /usr/libexec/heartbeat/ipfail
     ['mcast eth1 239.0.0.1 694 1 0\nudpport 694', false],
     ['udpport 694', false],
     ['bcast eth1', false],
-  ])('has a port that comes too late, or not: %j', (text, expected) => {
+  ])('has hasLatePort set only if udpport follows a link: %j', (text, expected) => {
     expect(parseHaCf(text).hasLatePort).toBe(expected);
   });
 
@@ -60,17 +63,17 @@ respawn hacluster /usr/libexec/heartbeat/ipfail
     ['off', false],
     ['0', false],
     ['legacy', null],
-  ])('has auto_failback %s', (word, expected) => {
-    expect(parseHaCf(`auto_failback ${word}`).autoFailback).toBe(expected);
+  ])('is parsed with auto_failback %s', (value, expected) => {
+    expect(parseHaCf(`auto_failback ${value}`).autoFailback).toBe(expected);
   });
 });
 
 describe('haresources', () => {
-  it('is read with what scripts are given, bare addresses and lines that go on', () => {
+  it('is parsed with script arguments, bare addresses and continued lines', () => {
     const text = 'node1 192.168.56.100/24/eth1 \\\n  Filesystem::/dev/drbd0::/srv::ext4 apache2\n';
     expect(parseHaresources(text).groups).toEqual([
       {
-        home: 'node1',
+        preferredNode: 'node1',
         resources: [
           { script: 'IPaddr', args: ['192.168.56.100/24/eth1'] },
           { script: 'Filesystem', args: ['/dev/drbd0', '/srv', 'ext4'] },
@@ -82,23 +85,23 @@ describe('haresources', () => {
 });
 
 describe('authkeys', () => {
-  const sumOf = (text: string): string => parseAuthkeys(text, '600\n').sum;
+  const hashKey = (text: string): string => parseAuthkeys(text, '600\n').sha256;
 
-  it('is compared by the key in use alone, and not kept', () => {
-    const read = parseAuthkeys('auth 2\n1 crc\n2 sha1 secret\n', '600\n');
-    expect(read).toMatchObject({ mode: '600', method: 'sha1' });
-    expect(JSON.stringify(read)).not.toContain('secret');
-    expect(sumOf('auth 1\n1 sha1 secret')).toBe(read.sum);
-    expect(sumOf('auth 1\n1 sha1 other')).not.toBe(read.sum);
+  it('is hashed by the selected key only, and the key is not stored', () => {
+    const parsed = parseAuthkeys('auth 2\n1 crc\n2 sha1 secret\n', '600\n');
+    expect(parsed).toMatchObject({ mode: '600', method: 'sha1' });
+    expect(JSON.stringify(parsed)).not.toContain('secret');
+    expect(hashKey('auth 1\n1 sha1 secret')).toBe(parsed.sha256);
+    expect(hashKey('auth 1\n1 sha1 other')).not.toBe(parsed.sha256);
   });
 
-  it('may name a key that it has not', () => {
+  it('has no method if the selected key is not defined', () => {
     expect(parseAuthkeys('auth 2\n1 sha1 secret', '600').method).toBeNull();
   });
 });
 
-describe('what cl_status says', () => {
-  // As Heartbeat 3.0.6 prints it.
+describe('the output of cl_status', () => {
+  // Output of Heartbeat 3.0.6.
   const status = `version:\t3.0.6 (node: 958e11be8686759f1b99204c17812f2c2633b169)
 managed by:\t"haresources"
 
@@ -112,7 +115,7 @@ node1\tactive\t(nodetype: normal)
 \t192.168.56.13\tup
 `;
 
-  it('is read by node and link', () => {
+  it('is parsed into nodes and links', () => {
     expect(parseStatus(status, 'all\n')).toEqual({
       holds: 'all',
       nodes: [
@@ -126,17 +129,22 @@ node1\tactive\t(nodetype: normal)
     });
   });
 
-  it('is nothing while it listens for the other node', () => {
-    const mute = 'Heartbeat is stopped on this machine.\n';
-    expect(parseStatus(mute, 'cl_status: [133]: ERROR: Cannot signon with heartbeat\n')).toBeNull();
+  it('gives null while Heartbeat waits for its peer', () => {
+    const stopped = 'Heartbeat is stopped on this machine.\n';
+    expect(
+      parseStatus(stopped, 'cl_status: [133]: ERROR: Cannot signon with heartbeat\n'),
+    ).toBeNull();
   });
 });
 
-it('is null on a machine that has nothing of Heartbeat', () => {
-  expect(readHeartbeat(() => null)).toBeNull();
+it('parses to null on a machine without Heartbeat', () => {
+  expect(parseHeartbeat(() => null)).toBeNull();
 });
 
-const holding = (name: string, holds: Holds | null): { name: string; heartbeat: Heartbeat } => ({
+const createNode = (
+  name: string,
+  holds: HeldResources | null,
+): { name: string; heartbeat: Heartbeat } => ({
   name,
   heartbeat: {
     status: holds === null ? null : { nodes: [], holds },
@@ -147,25 +155,32 @@ const holding = (name: string, holds: Holds | null): { name: string; heartbeat: 
   },
 });
 
-describe('a group of resources', () => {
-  const group: ResourceGroup = { home: 'node1', resources: [] };
+describe('a resource group', () => {
+  const group: ResourceGroup = { preferredNode: 'node1', resources: [] };
 
-  it.each<[Holds | null, Holds | null, string[]]>([
+  it.each<[HeldResources | null, HeldResources | null, string[]]>([
     ['local', 'local', ['node1']],
     ['none', 'all', ['node2']],
     ['foreign', 'foreign', ['node2']],
     ['all', 'all', ['node1', 'node2']],
     ['transition', 'none', []],
     [null, 'all', ['node2']],
-  ])('is held, with %s on its home and %s on the other node, by %j', (home, other, expected) => {
-    const nodes = [holding('node1', home), holding('node2', other)];
-    expect(holdersOf(group, nodes).map(({ name }) => name)).toEqual(expected);
-  });
+  ])(
+    'with %s on the preferred node and %s on the peer is held by %j',
+    (preferred, other, expected) => {
+      const nodes = [createNode('node1', preferred), createNode('node2', other)];
+      expect(findGroupHolders(group, nodes).map(({ name }) => name)).toEqual(expected);
+    },
+  );
 });
 
-it('is on the move while it listens or hands resources over, and not when it is off', () => {
-  expect(unrestOf(holding('node1', null), true)).toContain('listens for the other node');
-  expect(unrestOf(holding('node1', 'transition'), true)).toContain('moving resources');
-  expect(unrestOf(holding('node1', 'local'), true)).toBeNull();
-  expect(unrestOf(holding('node1', null), false)).toBeNull();
+it('is busy while waiting for its peer or moving resources, but not when stopped', () => {
+  expect(getHeartbeatBusyReason(createNode('node1', null), true)).toContain(
+    'is waiting for the other node',
+  );
+  expect(getHeartbeatBusyReason(createNode('node1', 'transition'), true)).toContain(
+    'is still starting or stopping resources',
+  );
+  expect(getHeartbeatBusyReason(createNode('node1', 'local'), true)).toBeNull();
+  expect(getHeartbeatBusyReason(createNode('node1', null), false)).toBeNull();
 });

@@ -1,16 +1,18 @@
 import type { Stack } from '../stack.ts';
-import { activeFor, heldTwice, unrestOf } from './pair.ts';
-import { heartbeatProbe } from './probe.ts';
+import { findGroupsHeldTwice, getActiveNodes, getHeartbeatBusyReason } from './status.ts';
 
 const unit = 'heartbeat.service';
 
-/** Heartbeat 3 with haresources. */
+/** The Heartbeat 3 stack in haresources mode, without Pacemaker. */
 export const heartbeat: Stack = {
   units: [unit],
-  probe: heartbeatProbe,
-  members: (node) => activeFor(node.heartbeat),
-  unrest: (node) => unrestOf(node, node.units[unit]?.active === 'active'),
-  audit: heldTwice,
-  log: { detection: /node \S+: is dead/i },
-  logWords: ['is dead'],
+  collector: {
+    scriptPath: 'cluster/stacks/heartbeat/scripts/collect.sh',
+    functionName: 'collect_heartbeat',
+  },
+  getMembers: (node) => getActiveNodes(node.heartbeat),
+  getBusyReason: (node) => getHeartbeatBusyReason(node, node.units[unit]?.active === 'active'),
+  audit: findGroupsHeldTwice,
+  logPatterns: { detection: /node \S+: is dead/i },
+  logKeywords: ['is dead'],
 };

@@ -6,12 +6,17 @@ import type {
   Heartbeat,
   HeartbeatNode,
   HeartbeatStatus,
-  Holds,
+  HeldResources,
   ResourceScript,
 } from './state.ts';
 
-/** Reads what the probe says of Heartbeat, by section (heartbeatProbe); null when there is nothing of it on the machine. */
-export function readHeartbeat(section: (name: string) => string | null): Heartbeat | null {
+/**
+ * Parses Heartbeat's status and configuration files, as collected from one machine. Returns null if
+ * Heartbeat is neither configured nor running there.
+ * @param section A function that looks up one part of the machine's output by name, such as
+ * "ha.cf". It returns null if that part is absent.
+ */
+export function parseHeartbeat(section: (name: string) => string | null): Heartbeat | null {
   const [haCf, haresources, authkeys] = ['ha.cf', 'haresources', 'authkeys'].map(section);
   const outdated = section('heartbeat.outdated');
   if (haCf == null && haresources == null && authkeys == null && outdated === null) return null;
@@ -24,33 +29,39 @@ export function readHeartbeat(section: (name: string) => string | null): Heartbe
   };
 }
 
-/** The lines of a file of Heartbeat's, in words; what stands behind a # is a remark. */
-const linesOf = (text: string): string[][] =>
+/**
+ * Splits a Heartbeat configuration file into lines, and each line into words. Comments and blank
+ * lines are dropped.
+ */
+const splitDirectives = (text: string): string[][] =>
   text
-    // A backslash at a line's end joins it with the next.
+    // A trailing backslash continues the line.
     .replaceAll(/\\\n/g, ' ')
     .split('\n')
     .map((line) => line.replace(/#.*/, '').trim())
     .filter((line) => line !== '')
     .map((line) => line.split(/\s+/));
 
-/** A time as ha.cf has it, in seconds: "10", "1500ms"; null when it is none. */
-function secondsIn(text: string | undefined): number | null {
+/** Converts an ha.cf time such as "10" or "1500ms" to seconds. Returns null if it is invalid. */
+function parseSeconds(text: string | undefined): number | null {
   const [, number, unit] = /^(\d+(?:\.\d+)?)(ms|us|s)?$/.exec(text ?? '') ?? [];
   if (number === undefined) return null;
   return Number(number) / (unit === 'ms' ? 1000 : unit === 'us' ? 1_000_000 : 1);
 }
 
-const isTrue = /^(true|on|yes|y|1)$/i;
-const isFalse = /^(false|off|no|n|0)$/i;
+const TRUE_PATTERN = /^(true|on|yes|y|1)$/i;
+const FALSE_PATTERN = /^(false|off|no|n|0)$/i;
 
-/** Reads /etc/ha.d/ha.cf (ha.cf(5)). */
+/**
+ * Parses /etc/ha.d/ha.cf (ha.cf(5)). Only the directives that halab's lesson checks use are
+ * returned.
+ */
 export function parseHaCf(text: string): HaCf {
-  const lines = linesOf(text);
-  /** What a directive says that stands there once; of several the last counts. */
+  const lines = splitDirectives(text);
+  /** Returns the value of an ha.cf directive. If the directive is repeated, the last one wins. */
   const value = (name: string): string | undefined =>
     lines.findLast(([directive]) => directive === name)?.[1];
-  const time = (name: string): number | null => secondsIn(value(name));
+  const time = (name: string): number | null => parseSeconds(value(name));
   const failback = value('auto_failback') ?? '';
   const isLink = ([directive = '']: readonly string[]): boolean =>
     ['bcast', 'ucast', 'mcast', 'mcast6'].includes(directive);
@@ -62,8 +73,10 @@ export function parseHaCf(text: string): HaCf {
       .map((device) => ({ device, to: null }));
   });
   const port = lines.findLastIndex(([directive]) => directive === 'udpport');
-  // mcast has a port of its own in its line.
-  const portUser = lines.findIndex(([directive = '']) => ['bcast', 'ucast'].includes(directive));
+  // mcast ignores udpport, because its line includes a port.
+  const firstUdpLink = lines.findIndex(([directive = '']) =>
+    ['bcast', 'ucast'].includes(directive),
+  );
   return {
     nodes: lines.flatMap(([directive, ...names]) => (directive === 'node' ? names : [])),
     links,
@@ -71,8 +84,8 @@ export function parseHaCf(text: string): HaCf {
     warntime: time('warntime'),
     deadtime: time('deadtime'),
     initdead: time('initdead'),
-    autoFailback: isTrue.test(failback) ? true : isFalse.test(failback) ? false : null,
-    hasLatePort: portUser !== -1 && port > portUser,
+    autoFailback: TRUE_PATTERN.test(failback) ? true : FALSE_PATTERN.test(failback) ? false : null,
+    hasLatePort: firstUdpLink !== -1 && port > firstUdpLink,
     pings: lines.flatMap(([directive, ...addresses]) => (directive === 'ping' ? addresses : [])),
     respawns: lines.flatMap(([directive, _user, program = '']) =>
       directive === 'respawn' ? [program] : [],
@@ -80,47 +93,56 @@ export function parseHaCf(text: string): HaCf {
   };
 }
 
-/** Reads /etc/ha.d/haresources. */
+/** Parses /etc/ha.d/haresources. Each line is a preferred node followed by a group of resources. */
 export const parseHaresources = (text: string): Haresources => ({
-  groups: linesOf(text).map(([home = '', ...resources]) => ({
-    home,
-    resources: resources.map(scriptIn),
+  groups: splitDirectives(text).map(([preferredNode = '', ...resources]) => ({
+    preferredNode,
+    resources: resources.map(parseResourceScript),
   })),
 });
 
-function scriptIn(text: string): ResourceScript {
+function parseResourceScript(text: string): ResourceScript {
   const [script = '', ...args] = text.split('::');
   return /^\d+(\.\d+){3}(\/|$)/.test(script)
     ? { script: 'IPaddr', args: [script] }
     : { script, args };
 }
 
-/** Reads /etc/ha.d/authkeys (authkeys(5)): "auth 1" names the key that is used, "1 sha1 KEY" is one. */
+/**
+ * Parses Heartbeat's /etc/ha.d/authkeys (authkeys(5)). In that file, a line such as "1 sha1 SECRET"
+ * defines key number 1, and the line "auth 1" selects that key. The result contains a hash of the
+ * key, never the key itself.
+ */
 export function parseAuthkeys(text: string, mode: string): Authkeys {
-  const lines = linesOf(text);
-  const used = lines.find(([word]) => word === 'auth')?.[1];
-  const [, method, key = ''] = lines.find(([number]) => number === used) ?? [];
+  const lines = splitDirectives(text);
+  const selectedKeyId = lines.find(([directive]) => directive === 'auth')?.[1];
+  const [, method, key = ''] = lines.find(([number]) => number === selectedKeyId) ?? [];
   return {
     mode: mode.trim(),
     method: method ?? null,
-    sum: createHash('sha256').update(`${method} ${key}`).digest('hex'),
+    sha256: createHash('sha256').update(`${method} ${key}`).digest('hex'),
   };
 }
 
-const holds: readonly Holds[] = ['all', 'local', 'foreign', 'none', 'transition'];
+const HELD_RESOURCES: readonly HeldResources[] = ['all', 'local', 'foreign', 'none', 'transition'];
 
 /**
- * Reads `cl_status hbstatus -v` and `cl_status rscstatus` (cl_status(1)); null while Heartbeat tells nothing: until it has heard the
- * other node, or given it up.
+ * Parses the output of `cl_status hbstatus -v` and `cl_status rscstatus` (cl_status(1)). Returns
+ * null if Heartbeat has no status yet. That is the case after startup, until Heartbeat hears from
+ * the other node or declares that node dead.
  */
 export function parseStatus(status: string, resources: string): HeartbeatStatus | null {
-  const held = holds.find((word) => word === resources.trim());
+  const held = HELD_RESOURCES.find((value) => value === resources.trim());
   if (held === undefined) return null;
-  return { nodes: status.split(/\n(?=\S)/).flatMap(nodeIn), holds: held };
+  return { nodes: status.split(/\n(?=\S)/).flatMap(parseNode), holds: held };
 }
 
-/** A node with its links, below it; [] for what is none, such as an address that is only pinged. */
-function nodeIn(text: string): HeartbeatNode[] {
+/**
+ * Parses one node entry, with its network links, from the output of `cl_status hbstatus -v`.
+ * Returns an array with that node as its only element. The array is empty if the entry describes
+ * something other than a cluster node, such as a ping target.
+ */
+function parseNode(text: string): HeartbeatNode[] {
   const [first = '', ...rest] = text.split('\n');
   const [, name, status] = /^(\S+)\s+(\S+)\s+\(nodetype: normal\)$/.exec(first) ?? [];
   if (name === undefined || status === undefined) return [];

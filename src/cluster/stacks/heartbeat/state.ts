@@ -1,75 +1,98 @@
-/** What one node says of Heartbeat, and the files that it goes by. */
+/** Heartbeat's status and configuration files on one node. */
 export interface Heartbeat {
-  /** What cl_status tells; null: it does not run, or has not heard of the other node yet and has not given it up. */
+  /**
+   * The status from cl_status. Null if Heartbeat is not running or is still waiting for its peer.
+   */
   readonly status: HeartbeatStatus | null;
-  /** null: no such file, and so for the other two. */
+  /** Each of the three configuration files is null if it does not exist. */
   readonly haCf: HaCf | null;
   readonly haresources: Haresources | null;
   readonly authkeys: Authkeys | null;
-  /** ha.cf was changed after Heartbeat had read it: what it does is not what the file says. */
+  /**
+   * True if ha.cf changed after Heartbeat read it, so the running configuration differs from the
+   * file.
+   */
   readonly isOutdated: boolean;
 }
 
 export interface HeartbeatStatus {
-  /** Every node that it knows of, itself too. */
+  /** All nodes that Heartbeat knows, including the local one. */
   readonly nodes: readonly HeartbeatNode[];
-  /** Whose resources it holds; "transition": it is just giving or taking some. */
-  readonly holds: Holds;
+  /**
+   * Which resource groups the node holds. "transition" means that it is acquiring or releasing
+   * some.
+   */
+  readonly holds: HeldResources;
 }
 
-/** `local`: those whose home this node is; `foreign`: those of the other one. */
-export type Holds = 'all' | 'local' | 'foreign' | 'none' | 'transition';
+/**
+ * The output of `cl_status rscstatus`. "local" groups prefer this node, "foreign" ones the peer.
+ */
+export type HeldResources = 'all' | 'local' | 'foreign' | 'none' | 'transition';
 
 export interface HeartbeatNode {
   readonly name: string;
-  /** "active", "dead", "up" (it has started, and does not take part yet) ... */
+  /** For example "active", "dead", or "up" (started but not participating yet). */
   readonly status: string;
-  /** The devices over which it is heard, or not. */
+  /** The state of the link to this node on each network device. */
   readonly links: readonly { readonly device: string; readonly isUp: boolean }[];
 }
 
-/** /etc/ha.d/ha.cf. Times are in seconds; null: it does not say. */
+/**
+ * The settings in /etc/ha.d/ha.cf. Times are in seconds, and null means that a value is not set.
+ */
 export interface HaCf {
   readonly nodes: readonly string[];
-  /** The devices by which it talks to other nodes, each with the address that it sends to; null: to all that are there. */
+  /** The communication links. `to` is the unicast address, or null for broadcast and multicast. */
   readonly links: readonly { readonly device: string; readonly to: string | null }[];
   readonly keepalive: number | null;
   readonly warntime: number | null;
   readonly deadtime: number | null;
   readonly initdead: number | null;
   readonly autoFailback: boolean | null;
-  /** It names a port after a link, which keeps the usual one: the file is read from top to bottom. */
+  /**
+   * True if udpport comes after a link. Heartbeat reads the file in order, so that link keeps the
+   * default port.
+   */
   readonly hasLatePort: boolean;
-  /** The addresses that it pings, to know whether it still sees the network. */
+  /** The addresses that Heartbeat pings to test its network connectivity. */
   readonly pings: readonly string[];
-  /** The programs that it starts, and starts again when they end. */
+  /** The helper programs that Heartbeat starts and restarts when they exit. */
   readonly respawns: readonly string[];
 }
 
-/** /etc/ha.d/haresources. */
+/** The contents of /etc/ha.d/haresources. */
 export interface Haresources {
   readonly groups: readonly ResourceGroup[];
 }
 
-/** A line of haresources: what moves together, in the order in which it starts. */
+/** One line of haresources: resources that move together, in start order. */
 export interface ResourceGroup {
-  /** The node that has it when both are well, if resources go home. */
-  readonly home: string;
+  /** The node that runs the group when both nodes are up and auto_failback is on. */
+  readonly preferredNode: string;
   readonly resources: readonly ResourceScript[];
 }
 
-/** "IPaddr2::192.168.56.100/24/eth1": the script, and what it is given. A bare address means IPaddr. */
+/**
+ * A resource script and its arguments, as in "IPaddr2::192.168.56.100/24/eth1". A bare address
+ * means IPaddr.
+ */
 export interface ResourceScript {
   readonly script: string;
   readonly args: readonly string[];
 }
 
-/** /etc/ha.d/authkeys, without the keys. */
+/** A summary of /etc/ha.d/authkeys that does not include the keys. */
 export interface Authkeys {
-  /** Permissions as stat(1) prints them: "600". */
+  /** The file's permissions in octal, such as "600". */
   readonly mode: string;
-  /** How the key in use signs: "sha1", "md5", or "crc", which is no key; null: the file has not the key that it wants used. */
+  /**
+   * The signing method of the selected key: "sha1", "md5" or "crc" (which has no secret). Null if
+   * the file does not define the selected key.
+   */
   readonly method: string | null;
-  /** SHA-256 of the method and the key in use, hex: nodes whose sums differ do not hear each other. */
-  readonly sum: string;
+  /**
+   * The hex SHA-256 of the selected method and key. Nodes with different hashes cannot communicate.
+   */
+  readonly sha256: string;
 }

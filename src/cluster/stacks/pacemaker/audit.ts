@@ -1,30 +1,40 @@
 import type { StackNode } from '../stack.ts';
 
-/** What is wrong with resources, configuration and votes of a cluster at rest, a sentence each. */
-export const audit = (machines: readonly StackNode[]): string[] => [
-  ...activeTwice(machines),
-  ...unequalCib(machines),
-  ...wrongQuorum(machines),
-  ...machines.flatMap(quorumNotAsConfigured),
+/**
+ * Searches an idle Pacemaker cluster for inconsistencies: resources that are active on several
+ * nodes, CIB versions that differ, and incorrect quorum. Returns one sentence per problem.
+ */
+export const auditPacemaker = (machines: readonly StackNode[]): string[] => [
+  ...findMultiplyActive(machines),
+  ...findCibMismatches(machines),
+  ...findQuorumErrors(machines),
+  ...machines.flatMap(findQuorumConfigMismatches),
 ];
 
-/** What each node says of itself counts: what it says of others may be old. */
-function activeTwice(machines: readonly StackNode[]): string[] {
-  const where = new Map<string, string[]>();
+/**
+ * Returns one message for each resource that is active on more than one node. A resource counts as
+ * active on a node only if that node itself reports so, because a node's information about other
+ * nodes may be stale.
+ */
+function findMultiplyActive(machines: readonly StackNode[]): string[] {
+  const nodesByResource = new Map<string, string[]>();
   for (const { name, pacemaker } of machines) {
     for (const { id, active, role, nodes, parents } of pacemaker?.resources ?? []) {
       const isClone = parents.some(({ kind }) => kind === 'clone' || kind === 'bundle');
-      // A clone runs everywhere, and is promoted once.
+      // A clone may run on every node, but only one instance may be promoted.
       if (active && (!isClone || role === 'Promoted') && nodes.includes(name))
-        where.set(id, [...(where.get(id) ?? []), name]);
+        nodesByResource.set(id, [...(nodesByResource.get(id) ?? []), name]);
     }
   }
-  return [...where]
+  return [...nodesByResource]
     .filter(([, nodes]) => nodes.length > 1)
-    .map(([id, nodes]) => `The resource ${id} is active on ${nodes.join(' and ')}.`);
+    .map(
+      ([id, nodes]) =>
+        `The resource ${id} is active on ${nodes.join(' and ')} at the same time, but must run on only one node.`,
+    );
 }
 
-function unequalCib(machines: readonly StackNode[]): string[] {
+function findCibMismatches(machines: readonly StackNode[]): string[] {
   const versions = machines.flatMap(({ name, cib, pacemaker }) =>
     cib === null || pacemaker === null ? [] : [{ name, dc: pacemaker.dc, version: cib.version }],
   );
@@ -32,34 +42,48 @@ function unequalCib(machines: readonly StackNode[]): string[] {
     versions
       .slice(index + 1)
       .filter((other) => other.dc === dc && other.version !== version)
-      .map((other) => `The CIB is ${version} on ${name} and ${other.version} on ${other.name}.`),
+      .map(
+        (other) =>
+          `The cluster configuration is out of sync: the CIB version is ${version} on ${name} but ${other.version} on ${other.name}.`,
+      ),
   );
 }
 
-function wrongQuorum(machines: readonly StackNode[]): string[] {
+function findQuorumErrors(machines: readonly StackNode[]): string[] {
   return machines.flatMap(({ name, corosync }) => {
     if (corosync === null) return [];
     const { totalVotes, expectedVotes, quorate } = corosync;
     if (totalVotes === expectedVotes && !quorate)
-      return [`${name} has all ${expectedVotes} votes and no quorum.`];
+      return [
+        `${name} has all ${expectedVotes} votes and should have quorum, but Corosync reports no quorum.`,
+      ];
     const twoNode = corosync.flags.includes('2Node');
     if (quorate && !twoNode && totalVotes * 2 <= expectedVotes)
-      return [`${name} has quorum with ${totalVotes} of ${expectedVotes} votes.`];
+      return [
+        `${name} reports quorum, although it has only ${totalVotes} of ${expectedVotes} votes, which is not a majority.`,
+      ];
     return [];
   });
 }
 
-/** Each node has one vote, and so has the quorum device of a pair; two_node gives way to a device (votequorum(5)). */
-function quorumNotAsConfigured({ name, corosync, corosyncConf }: StackNode): string[] {
+/**
+ * Verifies that the running Corosync daemon on a node uses the quorum settings in that node's
+ * corosync.conf. Returns a message for each difference. Corosync should expect one vote per
+ * configured node, plus one vote if there is a quorum device. The two_node option should be off if
+ * there is a quorum device (votequorum(5)).
+ */
+function findQuorumConfigMismatches({ name, corosync, corosyncConf }: StackNode): string[] {
   if (corosync === null || corosyncConf === null) return [];
   const hasDevice = corosyncConf.device !== null;
   const votes = corosyncConf.nodes.length + (hasDevice ? 1 : 0);
   if (corosync.expectedVotes !== votes)
-    return [`${name} expects ${corosync.expectedVotes} votes, and its corosync.conf has ${votes}.`];
+    return [
+      `Corosync on ${name} expects ${corosync.expectedVotes} votes, but its corosync.conf defines ${votes}.`,
+    ];
   return Object.entries({ '2Node': corosyncConf.twoNode && !hasDevice, Qdevice: hasDevice })
     .filter(([flag, isWanted]) => corosync.flags.includes(flag) !== isWanted)
     .map(
       ([flag, isWanted]) =>
-        `${name} ${isWanted ? 'lacks' : 'has'} the flag ${flag}, against its corosync.conf.`,
+        `Corosync on ${name} ${isWanted ? 'lacks' : 'has'} the quorum flag ${flag}. According to corosync.conf, that flag should ${isWanted ? 'be' : 'not be'} set.`,
     );
 }

@@ -1,11 +1,11 @@
-/** What a node says of Corosync and Pacemaker. Plain, immutable data, a part of `ClusterState`. */
+/** The Corosync and Pacemaker parts of `ClusterState`. All of it is plain, immutable data. */
 
 export interface CorosyncState {
   readonly nodeId: number;
   readonly quorate: boolean;
   readonly expectedVotes: number;
   readonly totalVotes: number;
-  /** corosync-quorumtool's flags: "2Node", "Quorate", "WaitForAll", "Qdevice" ... */
+  /** The flags from corosync-quorumtool, such as "2Node", "Quorate", "WaitForAll" and "Qdevice". */
   readonly flags: readonly string[];
   readonly members: readonly CorosyncMember[];
 }
@@ -13,69 +13,84 @@ export interface CorosyncState {
 export interface CorosyncMember {
   readonly nodeId: number;
   readonly votes: number;
-  /** The name as corosync-quorumtool prints it (a host name or an address). */
+  /** The host name or address that corosync-quorumtool prints. */
   readonly name: string;
 }
 
 export interface CorosyncConf {
   readonly clusterName: string;
   readonly twoNode: boolean;
-  /** null: none is configured. */
+  /** Null if no quorum device is configured. */
   readonly device: QuorumDevice | null;
-  /** Why no cluster comes up with the file although it can be parsed, to go on after its name; null: nothing in it is known to be in the way. */
-  readonly flaw: string | null;
+  /**
+   * Why the file cannot produce a working cluster although it parses. The text starts with
+   * "corosync.conf" and has no final full stop. Null if no defect is known.
+   */
+  readonly defect: string | null;
   readonly nodes: readonly {
     readonly name: string;
     readonly nodeId: number;
     readonly addresses: readonly string[];
   }[];
-  /** SHA-256 of the file, hex: equal files on all nodes have equal sums. */
+  /** The hex SHA-256 of the file, for comparing it between nodes. */
   readonly sha256: string;
 }
 
-/** What votes beside the nodes: corosync-qdevice, which asks a witness. */
+/** The settings of corosync-qdevice, which gets an extra vote from a corosync-qnetd server. */
 export interface QuorumDevice {
-  /** How it asks: "net" is the only way that there is. */
+  /** The device model. "net" is the only one that exists. */
   readonly model: string;
-  /** Where the witness is, a name or an address; "" when it is not said. */
+  /** The name or address of the qnetd server, or "" if it is not set. */
   readonly host: string;
-  /** Seconds that Corosync waits for its word after the members have changed. */
-  readonly syncTimeout: number;
+  /** How long Corosync waits for the device's vote after a membership change. */
+  readonly syncTimeoutSeconds: number;
 }
 
 export interface PacemakerStatus {
   readonly version: string;
-  /** The designated controller's node name; null while none is elected. */
+  /** The node name of the designated controller, or null while none is elected. */
   readonly dc: string | null;
-  /** The DC's state as crmadmin(8) --status tells it: "S_IDLE", "S_TRANSITION_ENGINE", "S_POLICY_ENGINE" ...; null when not known. */
+  /**
+   * The DC's state from `crmadmin --status`, such as "S_IDLE" or "S_TRANSITION_ENGINE". Null if
+   * unknown.
+   */
   readonly dcState: string | null;
   readonly quorate: boolean;
-  /** Cluster properties in force that crm_mon tells, defaults too: "stonith-enabled", "maintenance-mode" ... */
+  /**
+   * The effective cluster properties that crm_mon reports, including defaults, such as
+   * "stonith-enabled".
+   */
   readonly options: Readonly<Record<string, string>>;
   readonly nodes: readonly PacemakerNode[];
   readonly resources: readonly RunningResource[];
   readonly bans: readonly Ban[];
   readonly failures: readonly Failure[];
-  /** Fail counts that Pacemaker still remembers. */
+  /** The fail counts that have not expired or been cleared. */
   readonly failCounts: readonly FailCount[];
   /**
-   * What the nodes that run remember of fencing, in no order; null: nobody asked (ObserveOptions.fencing), or it was not told.
-   * It is gone when Pacemaker has been stopped on all nodes at once.
+   * The fencing history, unordered. Null if it was not requested (`ObserveOptions.fencing`) or
+   * could not be read. Pacemaker loses the history when it stops on all nodes at once.
    */
   readonly fencings: readonly Fencing[] | null;
 }
 
 export interface Fencing {
-  /** The node that was to be fenced. */
+  /** The node to be fenced. */
   readonly target: string;
-  /** "reboot", "off", or "on" for the way back. */
+  /** One of "reboot", "off" and "on". */
   readonly action: string;
   readonly status: 'success' | 'failed' | 'pending';
-  /** The node that did it, or "a human", who has confirmed it (stonith_admin(8), --confirm); null: nobody yet. */
+  /**
+   * The node that executed the action, or "a human" after `stonith_admin --confirm`. Null if no
+   * node has executed it yet.
+   */
   readonly by: string | null;
-  /** When it had ended, by the cluster's clock, in milliseconds since the epoch; null: it has not, or was not told. */
+  /**
+   * When the action finished, in milliseconds since the epoch on the cluster's clock. Null if it is
+   * pending or the time is unknown.
+   */
   readonly at: number | null;
-  /** Why it failed, in the fencer's words; "" when it does not say. */
+  /** The fencer's reason for a failure, or "" if it gave none. */
   readonly reason: string;
 }
 
@@ -90,25 +105,29 @@ export interface PacemakerNode {
   readonly isDc: boolean;
 }
 
-/** One instance of a resource as crm_mon shows it (a clone has several). */
+/** One resource instance in crm_mon's output. A clone has several instances. */
 export interface RunningResource {
   readonly id: string;
-  /** Full agent: "ocf:heartbeat:IPaddr2", "systemd:cups", "stonith:fence_sbd". */
+  /**
+   * The full agent name, such as "ocf:heartbeat:IPaddr2", "systemd:cups" or "stonith:fence_sbd".
+   */
   readonly agent: string;
-  /** "Started", "Stopped", "Promoted", "Unpromoted", "Starting" ... always today's names, whatever the version prints. */
+  /**
+   * For example "Started", "Stopped" or "Promoted". The old names Master and Slave are translated.
+   */
   readonly role: string;
   readonly targetRole: string | null;
   readonly active: boolean;
-  /** The action under way: "Starting", "Stopping", "Monitoring" ...; null when none. */
+  /** The action in progress, such as "Starting" or "Monitoring". Null if there is none. */
   readonly pending: string | null;
   readonly managed: boolean;
   readonly maintenance: boolean;
   readonly failed: boolean;
   readonly blocked: boolean;
   readonly orphaned: boolean;
-  /** Names of the nodes on which this instance is active. */
+  /** The names of the nodes on which this instance is active. */
   readonly nodes: readonly string[];
-  /** From the inside out: the group, then the clone around it. */
+  /** The enclosing resources, innermost first: a group comes before the clone that contains it. */
   readonly parents: readonly { readonly id: string; readonly kind: 'group' | 'clone' | 'bundle' }[];
 }
 
@@ -126,52 +145,52 @@ export interface Failure {
   readonly node: string;
   readonly exitStatus: string;
   readonly exitReason: string;
-  /** When the failure was recorded, as the node wrote it; "" when unknown. */
+  /** The time of the failure as the node formatted it, or "" if unknown. */
   readonly when: string;
 }
 
 export interface FailCount {
   readonly resource: string;
   readonly node: string;
-  /** Infinity for INFINITY. */
+  /** Pacemaker's INFINITY is represented as `Infinity`. */
   readonly count: number;
 }
 
 export interface Cib {
-  /** admin_epoch.epoch.num_updates */
+  /** The version in the form admin_epoch.epoch.num_updates. */
   readonly version: string;
-  /** Cluster properties (crm_config) by name as they were set; defaults are not filled in. */
+  /** The cluster properties (crm_config) that are set explicitly, without defaults. */
   readonly properties: Readonly<Record<string, string>>;
   readonly resourceDefaults: Readonly<Record<string, string>>;
   readonly operationDefaults: Readonly<Record<string, string>>;
   readonly resources: readonly CibResource[];
   readonly constraints: readonly CibConstraint[];
-  /** Resources by the tags that they have. */
+  /** The resource IDs in each tag, by tag ID. */
   readonly tags?: Readonly<Record<string, readonly string[]>>;
-  /** Permanent and until-reboot node attributes by node name, e.g. standby=on. */
+  /** The permanent and transient node attributes, such as standby=on, by node name. */
   readonly nodeAttributes: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }
 
 export interface CibResource {
   readonly id: string;
   readonly kind: 'primitive' | 'group' | 'clone' | 'bundle';
-  /** Full agent for a primitive, "" otherwise. */
+  /** The full agent name of a primitive, or "" for other kinds. */
   readonly agent: string;
   readonly parameters: Readonly<Record<string, string>>;
   readonly meta: Readonly<Record<string, string>>;
   readonly operations: readonly CibOperation[];
-  /** The template that it is made from. */
+  /** The ID of the resource template that this resource uses. */
   readonly template?: string;
-  /** The enclosing group or clone; null at the top. */
+  /** The ID of the enclosing group or clone, or null for a top-level resource. */
   readonly parent: string | null;
 }
 
 export interface CibOperation {
   readonly name: string;
-  /** Seconds. */
-  readonly interval: number;
-  /** Seconds; null when not set. */
-  readonly timeout: number | null;
+  /** Zero for an operation that does not recur. */
+  readonly intervalSeconds: number;
+  /** Null if no timeout is set. */
+  readonly timeoutSeconds: number | null;
   readonly onFail: string | null;
   readonly role: string | null;
   readonly enabled: boolean;
@@ -180,13 +199,15 @@ export interface CibOperation {
 export interface CibConstraint {
   readonly id: string;
   readonly kind: 'location' | 'colocation' | 'order' | 'ticket';
-  /** Every attribute of the element as it stands (rsc, node, score, with-rsc, first, then, kind ...). */
+  /**
+   * All XML attributes of the constraint, unparsed (rsc, node, score, with-rsc, first, then, ...).
+   */
   readonly attributes: Readonly<Record<string, string>>;
-  /** Members of resource sets, in order, when the constraint has any. */
+  /** The constraint's resource sets in order. Empty if it has none. */
   readonly sets: readonly {
     readonly attributes: Readonly<Record<string, string>>;
     readonly resources: readonly string[];
   }[];
-  /** Whether the constraint holds rules (their meaning is not modelled). */
+  /** True if the constraint contains rules. halab does not evaluate them. */
   readonly hasRules: boolean;
 }

@@ -1,47 +1,59 @@
 import type { Cib, CibConstraint, CibOperation, CibResource } from '../state.ts';
-import { withDefaults } from './defaults.ts';
-import { seconds, timeoutIn } from './duration.ts';
-import { role } from './role.ts';
-import { type Find, referencesOf, values } from './values.ts';
-import { childOf, childrenOf, everyElement, parseXml, type XmlElement } from './xml.ts';
+import {
+  createReferenceResolver,
+  mergeAttributeSets,
+  type ResolveReference,
+} from './attribute-sets.ts';
+import { applyDefaults } from './defaults.ts';
+import { parseIntervalSeconds, parseTimeoutSeconds } from './duration.ts';
+import { normalizeRole } from './role.ts';
+import { findChild, findChildren, flattenElements, parseXml, type XmlElement } from './xml.ts';
 
 /**
- * Reads `cibadmin --query` (cibadmin(8)). Templates and references (id-ref) are filled in, and parameters of a group or clone are
- * those of what is in it. Defaults for some resources or operations alone, by a rule, are filled in there; what holds at some
- * times or on some nodes is left out.
- * @throws Error when it is not a CIB.
+ * Parses the output of `cibadmin --query` (cibadmin(8)). Templates and id-ref references are
+ * resolved. Members of a group or clone inherit the parameters of that group or clone. A rule can
+ * restrict a default value to certain resources or operations, and the parser respects such rules.
+ * Values that depend on the time or on the node are left out.
+ * @throws If the text is not a CIB.
  */
 export function parseCib(text: string): Cib {
   const cib = parseXml(text);
-  if (cib.name !== 'cib') throw new Error(`cibadmin: <${cib.name}> is not a CIB`);
-  const find = referencesOf(cib);
-  const configuration = childOf(cib, 'configuration');
-  const section = (name: string): XmlElement | undefined => childOf(configuration, name);
+  if (cib.name !== 'cib')
+    throw new Error(`cibadmin: expected a <cib> element, but got <${cib.name}>`);
+  const resolve = createReferenceResolver(cib);
+  const configuration = findChild(cib, 'configuration');
+  const section = (name: string): XmlElement | undefined => findChild(configuration, name);
   const { admin_epoch = '0', epoch = '0', num_updates = '0' } = cib.attributes;
   return {
     version: `${admin_epoch}.${epoch}.${num_updates}`,
-    properties: values(childrenOf(section('crm_config'), 'cluster_property_set'), find, {
-      first: 'cib-bootstrap-options',
-    }),
-    ...withDefaults(resourcesIn(section('resources'), null, find), configuration, find),
-    constraints: (section('constraints')?.children ?? []).flatMap((one) => constraintOf(one, find)),
+    properties: mergeAttributeSets(
+      findChildren(section('crm_config'), 'cluster_property_set'),
+      resolve,
+      {
+        first: 'cib-bootstrap-options',
+      },
+    ),
+    ...applyDefaults(parseResources(section('resources'), null, resolve), configuration, resolve),
+    constraints: (section('constraints')?.children ?? []).flatMap((item) =>
+      parseConstraint(item, resolve),
+    ),
     tags: Object.fromEntries(
-      childrenOf(section('tags'), 'tag').map((tag) => [
+      findChildren(section('tags'), 'tag').map((tag) => [
         tag.attributes.id ?? '',
-        childrenOf(tag, 'obj_ref').map(({ attributes }) => attributes.id ?? ''),
+        findChildren(tag, 'obj_ref').map(({ attributes }) => attributes.id ?? ''),
       ]),
     ),
-    nodeAttributes: nodeAttributesOf(cib, find),
+    nodeAttributes: parseNodeAttributes(cib, resolve),
   };
 }
 
-function resourcesIn(
+function parseResources(
   element: XmlElement | undefined,
   parent: string | null,
-  find: Find,
-  around: Readonly<Record<string, string>> = {},
+  resolve: ResolveReference,
+  inheritedParameters: Readonly<Record<string, string>> = {},
 ): CibResource[] {
-  const templates = childrenOf(element, 'template');
+  const templates = findChildren(element, 'template');
   return (element?.children ?? []).flatMap((child): CibResource[] => {
     const id = child.attributes.id ?? '';
     switch (child.name) {
@@ -49,33 +61,33 @@ function resourcesIn(
         const template = templates.find(
           (candidate) => candidate.attributes.id === child.attributes.template,
         );
-        const primitive = primitiveOf(child, template, parent, find);
-        // What is not set is looked for in what is around it (get_rsc_attributes).
-        return [{ ...primitive, parameters: { ...around, ...primitive.parameters } }];
+        const primitive = parsePrimitive(child, template, parent, resolve);
+        // A primitive inherits unset parameters from its parents (get_rsc_attributes).
+        return [{ ...primitive, parameters: { ...inheritedParameters, ...primitive.parameters } }];
       }
       case 'group':
       case 'clone':
       case 'bundle': {
         const parameters = {
-          ...around,
-          ...values(childrenOf(child, 'instance_attributes'), find),
+          ...inheritedParameters,
+          ...mergeAttributeSets(findChildren(child, 'instance_attributes'), resolve),
         };
         const collective: CibResource = {
           id,
           kind: child.name,
           agent: '',
           parameters,
-          meta: values(childrenOf(child, 'meta_attributes'), find),
+          meta: mergeAttributeSets(findChildren(child, 'meta_attributes'), resolve),
           operations: [],
           parent,
         };
-        // Templates stand at the top alone.
+        // Templates are only defined at the top level, so pass them down.
         return [
           collective,
-          ...resourcesIn(
+          ...parseResources(
             { ...child, children: [...child.children, ...templates] },
             id,
-            find,
+            resolve,
             parameters,
           ),
         ];
@@ -87,64 +99,75 @@ function resourcesIn(
 }
 
 /**
- * A template is copied, and what the primitive has comes after it: its sets of values among the template's, and its operations
- * in place of those of the same name and role, whatever their interval (3.0.0: lib/pengine/complex.c, unpack_template).
+ * Parses a `<primitive>` resource from the CIB and merges it with its resource template, if it has
+ * one. If the primitive and the template both define an operation with the same name and role, the
+ * primitive's operation wins, even if the intervals differ (Pacemaker 3.0.0, unpack_template in
+ * lib/pengine/complex.c).
  */
-function primitiveOf(
+function parsePrimitive(
   primitive: XmlElement,
   template: XmlElement | undefined,
   parent: string | null,
-  find: Find,
+  resolve: ResolveReference,
 ): CibResource {
-  const both = template === undefined ? [primitive] : [template, primitive];
-  const merged = (name: string): Record<string, string> =>
-    values(
-      both.flatMap((part) => childrenOf(part, name)),
-      find,
+  const sources = template === undefined ? [primitive] : [template, primitive];
+  const mergeSets = (name: string): Record<string, string> =>
+    mergeAttributeSets(
+      sources.flatMap((part) => findChildren(part, name)),
+      resolve,
     );
   const {
     class: kind = '',
     provider,
     type = '',
   } = { ...primitive.attributes, ...template?.attributes };
-  const operationsOf = (part: XmlElement | undefined): CibOperation[] =>
-    childrenOf(part, 'operations').flatMap((list) =>
-      childrenOf(find(list), 'op').map((op) => operationOf(find(op), find)),
+  const parseOperations = (part: XmlElement | undefined): CibOperation[] =>
+    findChildren(part, 'operations').flatMap((list) =>
+      findChildren(resolve(list), 'op').map((op) => parseOperation(resolve(op), resolve)),
     );
-  const own = operationsOf(primitive);
-  const inherited = operationsOf(template).filter(
-    (one) => !own.some((other) => keyOf(other) === keyOf(one)),
+  const declared = parseOperations(primitive);
+  const inherited = parseOperations(template).filter(
+    (item) => !declared.some((other) => getOperationKey(other) === getOperationKey(item)),
   );
   return {
     id: primitive.attributes.id ?? '',
     kind: 'primitive',
-    agent: [kind, provider, type].filter((word) => word !== undefined && word !== '').join(':'),
-    parameters: merged('instance_attributes'),
-    meta: merged('meta_attributes'),
-    operations: [...own, ...inherited],
+    agent: [kind, provider, type].filter((part) => part !== undefined && part !== '').join(':'),
+    parameters: mergeSets('instance_attributes'),
+    meta: mergeSets('meta_attributes'),
+    operations: [...declared, ...inherited],
     ...(template?.attributes.id === undefined ? {} : { template: template.attributes.id }),
     parent,
   };
 }
 
-/** Started and Unpromoted are the role that an operation has without one (template_op_key). */
-const keyOf = ({ name, role: of }: CibOperation): string =>
-  `${name} ${of === null || /^(Started|Unpromoted)$/.test(of) ? '' : of}`;
+/**
+ * Builds a lookup key from the name and role of a Pacemaker operation. If a resource and its
+ * template have operations with the same key, the resource's operation wins. As in Pacemaker's
+ * template_op_key(), the roles Started and Unpromoted are treated as no role.
+ */
+const getOperationKey = ({ name, role: roleName }: CibOperation): string =>
+  `${name} ${roleName === null || /^(Started|Unpromoted)$/.test(roleName) ? '' : roleName}`;
 
 /**
- * What stands in the element itself wins over a set of meta attributes within it (lib/pengine/pe_actions.c,
- * pcmk__unpack_action_meta); name, interval, role and enabled are looked for nowhere else (find_exact_action_config).
+ * Parses an `<op>` (resource operation) element of the CIB. The settings `timeout` and `on-fail`
+ * can be given as XML attributes or as nested meta attributes. If both forms are present, the XML
+ * attribute wins. All other fields come only from XML attributes. This follows
+ * pcmk__unpack_action_meta and find_exact_action_config in Pacemaker's lib/pengine/pe_actions.c.
  */
-function operationOf(op: XmlElement, find: Find): CibOperation {
-  const { name = '', interval = '0', role: of } = op.attributes;
-  const set = { ...values(childrenOf(op, 'meta_attributes'), find), ...op.attributes };
+function parseOperation(op: XmlElement, resolve: ResolveReference): CibOperation {
+  const { name = '', interval = '0', role: roleName } = op.attributes;
+  const settings = {
+    ...mergeAttributeSets(findChildren(op, 'meta_attributes'), resolve),
+    ...op.attributes,
+  };
   return {
     name,
-    interval: seconds(interval) ?? 0,
-    timeout: timeoutIn(set.timeout),
-    onFail: set['on-fail'] ?? null,
-    role: of === undefined ? null : role(of),
-    // A word that is no truth value disables nothing.
+    intervalSeconds: parseIntervalSeconds(interval) ?? 0,
+    timeoutSeconds: parseTimeoutSeconds(settings.timeout),
+    onFail: settings['on-fail'] ?? null,
+    role: roleName === undefined ? null : normalizeRole(roleName),
+    // An invalid boolean leaves the operation enabled.
     enabled: !/^(false|off|no|n|0)$/i.test(op.attributes.enabled ?? ''),
   };
 }
@@ -156,7 +179,7 @@ const constraintKinds: Readonly<Record<string, CibConstraint['kind']>> = {
   rsc_ticket: 'ticket',
 };
 
-function constraintOf(constraint: XmlElement, find: Find): CibConstraint[] {
+function parseConstraint(constraint: XmlElement, resolve: ResolveReference): CibConstraint[] {
   const kind = constraintKinds[constraint.name];
   if (kind === undefined) return [];
   return [
@@ -164,29 +187,40 @@ function constraintOf(constraint: XmlElement, find: Find): CibConstraint[] {
       id: constraint.attributes.id ?? '',
       kind,
       attributes: constraint.attributes,
-      sets: childrenOf(constraint, 'resource_set')
-        .map(find)
-        .map((set) => ({
-          attributes: set.attributes,
-          resources: childrenOf(set, 'resource_ref').map((member) => member.attributes.id ?? ''),
+      sets: findChildren(constraint, 'resource_set')
+        .map(resolve)
+        .map((settings) => ({
+          attributes: settings.attributes,
+          resources: findChildren(settings, 'resource_ref').map(
+            (member) => member.attributes.id ?? '',
+          ),
         })),
-      hasRules: everyElement(constraint).some(({ name }) => name === 'rule'),
+      hasRules: flattenElements(constraint).some(({ name }) => name === 'rule'),
     },
   ];
 }
 
-/** Permanent attributes, and those until the node's next reboot, which win. */
-function nodeAttributesOf(cib: XmlElement, find: Find): Record<string, Record<string, string>> {
-  const found: Record<string, Record<string, string>> = {};
+/**
+ * Returns a map from node name to that node's Pacemaker attributes. Transient attributes override
+ * permanent ones.
+ */
+function parseNodeAttributes(
+  cib: XmlElement,
+  resolve: ResolveReference,
+): Record<string, Record<string, string>> {
+  const byNode: Record<string, Record<string, string>> = {};
   const add = (node: XmlElement, holder: XmlElement | undefined): void => {
     const { uname } = node.attributes;
     if (uname === undefined) return;
-    found[uname] = { ...found[uname], ...values(childrenOf(holder, 'instance_attributes'), find) };
+    byNode[uname] = {
+      ...byNode[uname],
+      ...mergeAttributeSets(findChildren(holder, 'instance_attributes'), resolve),
+    };
   };
-  for (const node of childrenOf(childOf(childOf(cib, 'configuration'), 'nodes'), 'node'))
+  for (const node of findChildren(findChild(findChild(cib, 'configuration'), 'nodes'), 'node'))
     add(node, node);
-  for (const state of childrenOf(childOf(cib, 'status'), 'node_state')) {
-    add(state, childOf(state, 'transient_attributes'));
+  for (const state of findChildren(findChild(cib, 'status'), 'node_state')) {
+    add(state, findChild(state, 'transient_attributes'));
   }
-  return found;
+  return byNode;
 }

@@ -1,135 +1,147 @@
 import { createHash } from 'node:crypto';
 import type { CorosyncConf, QuorumDevice } from '../state.ts';
-import { refusal, type Values, withoutVotes } from './corosync-refusals.ts';
-import { shown } from './unseen.ts';
+import { type ConfValues, findQuorumDefect, findStartupError } from './corosync-validation.ts';
+import { escapeInvisible } from './escape-invisible.ts';
 
 /**
- * Reads /etc/corosync/corosync.conf as Corosync 3.1 does (exec/coroparse.c): by bytes, line by line, every section of
- * a name into one, the last value of a key counting.
- * @throws Error with Corosync's own words where it cannot parse the file.
+ * Parses corosync.conf with the same rules as Corosync 3.1 (exec/coroparse.c). Like Corosync, it
+ * reads one line at a time and treats the text as bytes, not as Unicode. Sections with the same
+ * name are merged, and the last value of a key wins.
+ * @throws With Corosync's own error message if Corosync could not parse the file.
  */
 export function parseCorosyncConf(text: string): CorosyncConf {
   const { values, nodes } = parseLines(text);
-  const ordered = nodes.map((node) => ({
+  const nodesWithLinks = nodes.map((node) => ({
     node,
     links: [...node.keys()].flatMap((key) => /^ring(\d+)_addr$/.exec(key)?.[1] ?? []).map(Number),
   }));
   return {
-    clusterName: shown(values.get('totem.cluster_name') ?? ''),
+    clusterName: escapeInvisible(values.get('totem.cluster_name') ?? ''),
     twoNode: Number(values.get('quorum.two_node') ?? 0) !== 0,
-    device: deviceIn(values),
-    nodes: ordered.map(({ node, links }) => {
+    device: parseQuorumDevice(values),
+    nodes: nodesWithLinks.map(({ node, links }) => {
       const addresses = links
         .sort((a, b) => a - b)
-        .map((link) => shown(node.get(`ring${link}_addr`) ?? ''));
+        .map((link) => escapeInvisible(node.get(`ring${link}_addr`) ?? ''));
       return {
-        // Without a name, a node goes by its address (corosync.conf(5), nodelist).
-        name: shown(node.get('name') ?? node.get('ring0_addr') ?? addresses[0] ?? ''),
+        // A node without a name is identified by its address (corosync.conf(5), nodelist).
+        name: escapeInvisible(node.get('name') ?? node.get('ring0_addr') ?? addresses[0] ?? ''),
         nodeId: Number(node.get('nodeid') ?? 0),
         addresses,
       };
     }),
-    flaw: refusal({ values, nodes }) ?? withoutVotes({ values, nodes }),
+    defect: findStartupError({ values, nodes }) ?? findQuorumDefect({ values, nodes }),
     sha256: createHash('sha256').update(text).digest('hex'),
   };
 }
 
-/** Without a model Corosync takes the section for none (exec/votequorum.c, votequorum_qdevice_is_configured). */
-function deviceIn(values: Values): QuorumDevice | null {
+/**
+ * Returns the quorum device settings from corosync.conf. Like Corosync, it ignores a `device`
+ * section that has no `model` key (votequorum_qdevice_is_configured in exec/votequorum.c).
+ */
+function parseQuorumDevice(values: ConfValues): QuorumDevice | null {
   const model = values.get('quorum.device.model') ?? '';
   if (model === '') return null;
   return {
-    model: shown(model),
-    host: shown(values.get('quorum.device.net.host') ?? ''),
-    syncTimeout: Number(values.get('quorum.device.sync_timeout') ?? 30_000) / 1000,
+    model: escapeInvisible(model),
+    host: escapeInvisible(values.get('quorum.device.net.host') ?? ''),
+    syncTimeoutSeconds: Number(values.get('quorum.device.sync_timeout') ?? 30_000) / 1000,
   };
 }
 
 interface Parsed {
-  /** By the key with its sections: "quorum.two_node". */
-  readonly values: Values;
-  readonly nodes: readonly Values[];
+  /** The values by dotted key, such as "quorum.two_node". */
+  readonly values: ConfValues;
+  readonly nodes: readonly ConfValues[];
 }
 
-/** Bytes that are blank to coroparse.c: 0xA0 is Latin-1's no-break space, and only the second half of UTF-8's. */
-const blank = ' \t\u00A0';
+/**
+ * The bytes that coroparse.c treats as whitespace. 0xA0 is the no-break space in Latin-1, but only
+ * the second byte of the one in UTF-8.
+ */
+const WHITESPACE = ' \t\u00A0';
 
-const trimmed = (text: string, besides = ''): string =>
-  text.replace(new RegExp(`^[${blank}]+`), '').replace(new RegExp(`[${blank}${besides}]+$`), '');
+const trimWhitespace = (text: string, extraTrailing = ''): string =>
+  text
+    .replace(new RegExp(`^[${WHITESPACE}]+`), '')
+    .replace(new RegExp(`[${WHITESPACE}${extraTrailing}]+$`), '');
 
 function parseLines(text: string): Parsed {
   const bytes = Buffer.from(text, 'utf8').toString('latin1');
   const values = new Map<string, string>();
   const nodes: Map<string, string>[] = [];
   const open: string[] = [];
-  let nodeAt = 0;
+  let nodeIndex = 0;
   const lines = bytes.split('\n');
   if (lines.at(-1) === '') lines.pop();
   for (const [index, raw] of lines.entries()) {
-    const wrong = (why: string): Error => {
-      const unseen = /<(NBSP|BOM|INVISIBLE)>/.exec(shown(raw))?.[1];
-      const what = { NBSP: 'a no-break space', BOM: 'a byte order mark' }[unseen ?? ''];
-      const besides =
-        unseen === undefined
+    const createLineError = (reason: string): Error => {
+      const invisible = /<(NBSP|BOM|INVISIBLE)>/.exec(escapeInvisible(raw))?.[1];
+      const characterName = { NBSP: 'a no-break space', BOM: 'a byte order mark' }[invisible ?? ''];
+      const hint =
+        invisible === undefined
           ? ''
-          : ` (the line holds ${what ?? 'a character of no width'}, which nobody sees: type the line anew)`;
-      return parserError(index + 1, `${why}${besides}`);
+          : ` (the line contains ${characterName ?? 'a zero-width character'}, which is invisible: retype the line)`;
+      return createParserError(index + 1, `${reason}${hint}`);
     };
-    if (raw.length > 510) throw wrong('Line too long');
-    const line = raw.replace(/\r$/, '').replace(new RegExp(`[${blank}]+$`), '');
-    if (new RegExp(`^[${blank}]*(#|$)`).test(line)) continue;
+    if (raw.length > 510) throw createLineError('Line too long');
+    const line = raw.replace(/\r$/, '').replace(new RegExp(`[${WHITESPACE}]+$`), '');
+    if (new RegExp(`^[${WHITESPACE}]*(#|$)`).test(line)) continue;
     const path = open.join('.');
     const brace = line.indexOf('{');
     const colon = line.indexOf(':');
     if (brace !== -1) {
-      const name = trimmed(line.slice(0, brace), ':{');
-      if (name === '') throw wrong("Missing section name before opening bracket '{'");
-      if (trimmed(line.slice(brace + 1)) !== '')
-        throw wrong("Extra characters after opening bracket '{'");
+      const name = trimWhitespace(line.slice(0, brace), ':{');
+      if (name === '') throw createLineError("Missing section name before opening bracket '{'");
+      if (trimWhitespace(line.slice(brace + 1)) !== '')
+        throw createLineError("Extra characters after opening bracket '{'");
       open.push(name);
-      const needed = neededIn[open.join('.')];
-      if (needed !== undefined) values.delete([...open, needed].join('.'));
-      if (open.join('.') === 'nodelist') nodeAt = 0;
+      const requiredKey = REQUIRED_KEYS[open.join('.')];
+      if (requiredKey !== undefined) values.delete([...open, requiredKey].join('.'));
+      if (open.join('.') === 'nodelist') nodeIndex = 0;
     } else if (colon !== -1) {
-      const key = trimmed(line.slice(0, colon), ':{');
-      const value = trimmed(line.slice(colon + 1));
-      const whole = [...open, key].join('.');
-      if (whole.length < 3 || !/^[\w./:-]*$/.test(whole))
-        throw wrong(
-          `Can't store key "${shown(whole)}" into icmap, returned error is CS_ERR_INVALID_PARAM`,
+      const key = trimWhitespace(line.slice(0, colon), ':{');
+      const value = trimWhitespace(line.slice(colon + 1));
+      const fullKey = [...open, key].join('.');
+      if (fullKey.length < 3 || !/^[\w./:-]*$/.test(fullKey))
+        throw createLineError(
+          `Can't store key "${escapeInvisible(fullKey)}" into icmap, returned error is CS_ERR_INVALID_PARAM`,
         );
-      const problem = wrongValue(whole, value);
-      if (problem !== null) throw wrong(problem);
+      const problem = validateValue(fullKey, value);
+      if (problem !== null) throw createLineError(problem);
       if (path === 'nodelist.node') {
-        nodes[nodeAt] ??= new Map();
-        nodes[nodeAt]?.set(key, value);
-      } else values.set(whole, value);
+        nodes[nodeIndex] ??= new Map();
+        nodes[nodeIndex]?.set(key, value);
+      } else values.set(fullKey, value);
     } else if (line.includes('}')) {
-      if (trimmed(line) !== '}')
-        throw wrong("Extra characters before or after closing bracket '}'");
-      if (open.length === 0) throw wrong('Unexpected closing brace');
-      if (path === 'nodelist.node') nodeAt += 1;
-      const needed = neededIn[path];
-      if (needed !== undefined && !values.has(`${path}.${needed}`))
-        throw wrong(`No ${needed} key in ${open.at(-1)} directive`);
+      if (trimWhitespace(line) !== '}')
+        throw createLineError("Extra characters before or after closing bracket '}'");
+      if (open.length === 0) throw createLineError('Unexpected closing brace');
+      if (path === 'nodelist.node') nodeIndex += 1;
+      const requiredKey = REQUIRED_KEYS[path];
+      if (requiredKey !== undefined && !values.has(`${path}.${requiredKey}`))
+        throw createLineError(`No ${requiredKey} key in ${open.at(-1)} directive`);
       open.pop();
-    } else throw wrong('Line is not opening or closing section or key value');
+    } else throw createLineError('Line is not opening or closing section or key value');
   }
-  if (open.length > 0) throw parserError(lines.length, 'Missing closing brace');
+  if (open.length > 0) throw createParserError(lines.length, 'Missing closing brace');
   return { values, nodes: nodes.filter((node) => node !== undefined) };
 }
 
-const parserError = (line: number, why: string): Error =>
-  new Error(`parser error: /etc/corosync/corosync.conf:${line}: ${why}`);
+const createParserError = (line: number, reason: string): Error =>
+  new Error(`parser error: /etc/corosync/corosync.conf:${line}: ${reason}`);
 
-/** Sections that mean nothing without a certain key. */
-const neededIn: Readonly<Record<string, string>> = {
+/** The key that each of these sections must contain. */
+const REQUIRED_KEYS: Readonly<Record<string, string>> = {
   'logging.logger_subsys': 'subsys',
   'logging.logging_daemon': 'name',
 };
 
-/** Keys whose value must be a number, by what holds it, and the largest that this takes (exec/coroparse.c, main_config_parser_cb). */
-const numbers: readonly [keys: RegExp, most: number][] = [
+/**
+ * The numeric keys and the maximum of each one's integer type (main_config_parser_cb in
+ * exec/coroparse.c).
+ */
+const NUMERIC_KEYS: readonly [keys: RegExp, max: number][] = [
   [
     /^quorum\.(two_node|expected_votes_tracking|allow_downscale|wait_for_all|auto_tie_breaker|last_man_standing)$/,
     2 ** 8 - 1,
@@ -150,8 +162,8 @@ const numbers: readonly [keys: RegExp, most: number][] = [
   ],
 ];
 
-/** Keys that take some words only, with Corosync's sentence for all others. */
-const words: Readonly<Record<string, readonly [allowed: string, sentence: string]>> = {
+/** The keys that accept only certain values, with Corosync's error message for any other value. */
+const ENUM_KEYS: Readonly<Record<string, readonly [allowed: string, message: string]>> = {
   'totem.ip_version': ['ipv4 ipv6 ipv6-4 ipv4-6', 'Invalid ip_version type'],
   'totem.crypto_cipher': [
     'none aes256 aes192 aes128',
@@ -168,17 +180,16 @@ const words: Readonly<Record<string, readonly [allowed: string, sentence: string
   'system.allow_knet_handle_fallback': ['yes no', 'Invalid system.allow_knet_handle_fallback'],
 };
 
-function wrongValue(key: string, value: string): string | null {
+function validateValue(key: string, value: string): string | null {
   if (/^uidgid\.(?!(uid|gid)$)/.test(key)) return 'uidgid: Only uid and gid are allowed items';
   if (/^totem\.interface\.member\.(?!memberaddr$)/.test(key))
     return 'Only memberaddr is allowed in member section';
-  const most = numbers.find(([keys]) => keys.test(key))?.[1];
-  // As strtoll(3) reads it, to the end.
-  const isNumber =
-    /^\s*[+-]?\d+$/.test(value) && Number(value) >= 0 && Number(value) <= (most ?? 0);
-  if (most !== undefined && !isNumber)
-    return `Value of key "${key}" is expected to be integer in range (0..${most}), but "${shown(value)}" was given`;
-  const [allowed, sentence] = words[key] ?? [];
-  if (allowed === undefined || sentence === undefined) return null;
-  return allowed.split(' ').includes(value) ? null : sentence;
+  const max = NUMERIC_KEYS.find(([keys]) => keys.test(key))?.[1];
+  // strtoll(3) must consume the entire value.
+  const isNumber = /^\s*[+-]?\d+$/.test(value) && Number(value) >= 0 && Number(value) <= (max ?? 0);
+  if (max !== undefined && !isNumber)
+    return `Value of key "${key}" is expected to be integer in range (0..${max}), but "${escapeInvisible(value)}" was given`;
+  const [allowed, message] = (Object.hasOwn(ENUM_KEYS, key) ? ENUM_KEYS[key] : undefined) ?? [];
+  if (allowed === undefined || message === undefined) return null;
+  return allowed.split(' ').includes(value) ? null : message;
 }

@@ -1,30 +1,39 @@
 import type { Cib, CibOperation, CibResource } from '../state.ts';
-import { timeoutIn } from './duration.ts';
-import type { Subject } from './rules.ts';
-import { type Find, values } from './values.ts';
-import { childOf, childrenOf, type XmlElement } from './xml.ts';
+import { mergeAttributeSets, type ResolveReference } from './attribute-sets.ts';
+import { parseTimeoutSeconds } from './duration.ts';
+import type { RuleSubject } from './rules.ts';
+import { findChild, findChildren, type XmlElement } from './xml.ts';
 
 type Pairs = Readonly<Record<string, string>>;
 
 /**
- * A configuration's defaults for all resources and operations, and the resources with those filled in that hold for them alone,
- * by a rule.
+ * Reads `rsc_defaults` and `op_defaults` from the CIB. Defaults that apply to everything are
+ * returned as `resourceDefaults` and `operationDefaults`. A rule can restrict a default to certain
+ * agents or operations. Such a default is instead merged into each matching resource in the
+ * returned `resources` list.
  */
-export function withDefaults(
+export function applyDefaults(
   resources: readonly CibResource[],
   configuration: XmlElement | undefined,
-  find: Find,
+  resolve: ResolveReference,
 ): Pick<Cib, 'resources' | 'resourceDefaults' | 'operationDefaults'> {
-  const defaultsFor = (section: string, subject: Subject | null): Pairs =>
-    values(childrenOf(childOf(configuration, section), 'meta_attributes'), find, { subject });
-  const resourceDefaults = defaultsFor('rsc_defaults', null);
-  const operationDefaults = defaultsFor('op_defaults', null);
-  const filled = (operation: CibOperation, agent: string): CibOperation => {
-    const own = beyond(operationDefaults, defaultsFor('op_defaults', { agent, operation }));
+  const getDefaults = (section: string, subject: RuleSubject | null): Pairs =>
+    mergeAttributeSets(
+      findChildren(findChild(configuration, section), 'meta_attributes'),
+      resolve,
+      { subject },
+    );
+  const resourceDefaults = getDefaults('rsc_defaults', null);
+  const operationDefaults = getDefaults('op_defaults', null);
+  const applyOperationDefaults = (operation: CibOperation, agent: string): CibOperation => {
+    const specific = getChangedPairs(
+      operationDefaults,
+      getDefaults('op_defaults', { agent, operation }),
+    );
     return {
       ...operation,
-      timeout: operation.timeout ?? timeoutIn(own.timeout),
-      onFail: operation.onFail ?? own['on-fail'] ?? null,
+      timeoutSeconds: operation.timeoutSeconds ?? parseTimeoutSeconds(specific.timeout),
+      onFail: operation.onFail ?? specific['on-fail'] ?? null,
     };
   };
   return {
@@ -33,27 +42,32 @@ export function withDefaults(
     resources: resources.map((resource) => {
       const { agent, kind, meta, operations } = resource;
       if (kind !== 'primitive') return resource;
-      const own = beyond(resourceDefaults, defaultsFor('rsc_defaults', { agent }));
-      const around = metaAround(resource, resources);
+      const specific = getChangedPairs(resourceDefaults, getDefaults('rsc_defaults', { agent }));
+      const inherited = getInheritedMeta(resource, resources);
       return {
         ...resource,
-        // What a group or clone says goes before any default.
+        // A meta attribute of an enclosing group or clone overrides any default.
         meta: {
-          ...Object.fromEntries(Object.entries(own).filter(([name]) => !(name in around))),
+          ...Object.fromEntries(Object.entries(specific).filter(([name]) => !(name in inherited))),
           ...meta,
         },
-        operations: operations.map((operation) => filled(operation, agent)),
+        operations: operations.map((operation) => applyOperationDefaults(operation, agent)),
       };
     }),
   };
 }
 
-/** Those of some values that are not the general ones. */
-const beyond = (general: Pairs, some: Pairs): Pairs =>
-  Object.fromEntries(Object.entries(some).filter(([name, value]) => general[name] !== value));
+/**
+ * Compares two name-value maps. Returns the entries of the second map that are missing from the
+ * first map or have a different value there.
+ */
+const getChangedPairs = (general: Pairs, specific: Pairs): Pairs =>
+  Object.fromEntries(Object.entries(specific).filter(([name, value]) => general[name] !== value));
 
-/** Meta attributes of the group and the clone around a resource. */
-function metaAround({ parent }: CibResource, resources: readonly CibResource[]): Pairs {
-  const around = resources.find(({ id }) => id === parent);
-  return around === undefined ? {} : { ...metaAround(around, resources), ...around.meta };
+/** Returns the meta attributes that a resource inherits from its enclosing group and clone. */
+function getInheritedMeta({ parent }: CibResource, resources: readonly CibResource[]): Pairs {
+  const inherited = resources.find(({ id }) => id === parent);
+  return inherited === undefined
+    ? {}
+    : { ...getInheritedMeta(inherited, resources), ...inherited.meta };
 }

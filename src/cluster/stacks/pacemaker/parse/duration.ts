@@ -1,7 +1,10 @@
-/** Seconds that Pacemaker gives an operation for which no timeout is set, or one that is none (PCMK_DEFAULT_ACTION_TIMEOUT_MS). */
-export const usualTimeout = 20;
+/**
+ * The timeout that Pacemaker uses for an operation without a valid one
+ * (PCMK_DEFAULT_ACTION_TIMEOUT_MS).
+ */
+export const DEFAULT_OPERATION_TIMEOUT_SECONDS = 20;
 
-/** Milliseconds in each unit, by its first letters, in the order in which Pacemaker tries them. */
+/** The prefix and length of each time unit, in the order in which Pacemaker tries them. */
 const units: readonly [first: RegExp, milliseconds: number][] = [
   [/^(s|$)/i, 1000],
   [/^ms/i, 1],
@@ -11,27 +14,32 @@ const units: readonly [first: RegExp, milliseconds: number][] = [
 ];
 
 /**
- * A time as Pacemaker reads a timeout, in seconds: "20", "20s", "1min". It takes a unit by its first letters and passes over
- * decimals (3.0.0: lib/common/strings.c, crm_get_msec). null when it is none.
+ * Converts a Pacemaker duration such as "20", "20s" or "1min" to seconds. Returns null if the
+ * duration is invalid. As in Pacemaker 3.0.0, extra letters after the unit are ignored, and so are
+ * digits after the decimal point. For example, "1.5minutes" is read as "1min" (crm_get_msec in
+ * lib/common/strings.c).
  */
-export function plainSeconds(text: string): number | null {
-  const found = /^\s*\+?(\d+)[\d.]*\s*(.*)$/s.exec(text);
-  if (found === null) return null;
-  const unit = units.find(([first]) => first.test(found[2] ?? ''))?.[1];
-  return unit === undefined ? null : Math.floor(Number(found[1]) * unit) / 1000;
+export function parseDurationSeconds(text: string): number | null {
+  const match = /^\s*\+?(\d+)[\d.]*\s*(.*)$/s.exec(text);
+  if (match === null) return null;
+  const unit = units.find(([prefix]) => prefix.test(match[2] ?? ''))?.[1];
+  return unit === undefined ? null : Math.floor(Number(match[1]) * unit) / 1000;
 }
 
-/** The timeout of an operation, in seconds: one that is none is the usual one; null where none is given. */
-export const timeoutIn = (text: string | undefined): number | null =>
-  text === undefined ? null : plainSeconds(text) || usualTimeout;
+/**
+ * Converts the timeout of a Pacemaker operation to seconds. Returns Pacemaker's default timeout if
+ * the value is invalid or zero. Returns null if no timeout is set.
+ */
+export const parseTimeoutSeconds = (text: string | undefined): number | null =>
+  text === undefined ? null : parseDurationSeconds(text) || DEFAULT_OPERATION_TIMEOUT_SECONDS;
 
 /**
- * A time as Pacemaker reads an interval, in seconds: as above, or in ISO 8601, "PT1M30S" (pcmk_parse_interval_spec).
- * null when it is none.
+ * Converts a Pacemaker interval to seconds, or returns null if it is invalid. It accepts a plain
+ * duration ("90s") or ISO 8601 ("PT1M30S"), like pcmk_parse_interval_spec.
  */
-export function seconds(text: string): number | null {
-  if (!text.startsWith('P')) return plainSeconds(text);
-  // Without years and months: their length is not fixed.
+export function parseIntervalSeconds(text: string): number | null {
+  if (!text.startsWith('P')) return parseDurationSeconds(text);
+  // Years and months are not supported, because their length varies.
   const iso = /^P(?:(\d+)W)?(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/.exec(text.trim());
   if (iso === null || text.trim().length < 3) return null;
   const [weeks = 0, days = 0, hours = 0, minutes = 0, rest = 0] = iso

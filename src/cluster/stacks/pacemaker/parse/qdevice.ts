@@ -1,22 +1,24 @@
-import { excerpt } from '../../../../util/excerpt.ts';
+import { quoteFirstLine } from '../../../../util/excerpt.ts';
 
-/** What corosync-qdevice says of its witness. */
+/** The state of the connection from corosync-qdevice to its qnetd server. */
 export interface QdeviceStatus {
-  /** Address and port of corosync-qnetd. */
+  /** The address and port of corosync-qnetd. */
   readonly host: string;
-  /** "Connected", or what is in the way: "Connecting", "Connect failed", "Disconnected". */
+  /** One of "Connected", "Connecting", "Connect failed" and "Disconnected". */
   readonly state: string;
 }
 
 /**
- * Reads `corosync-qdevice-tool -s` (corosync-qdevice 3.0.3: qdevices/qdevice-net-ipc-cmd.c).
- * @throws Error with what the tool says when the daemon does not answer it.
+ * Parses the output of `corosync-qdevice-tool -s` (corosync-qdevice 3.0.3,
+ * qdevices/qdevice-net-ipc-cmd.c).
+ * @throws If a field is missing, for example because the daemon does not respond. The error message
+ * quotes the first line of the tool's output.
  */
 export function parseQdevice(text: string): QdeviceStatus {
   const value = (label: string): string => {
-    const found = new RegExp(`^${label}:[ \\t]*(.*?)[ \\t]*$`, 'm').exec(text)?.[1];
-    if (found === undefined) throw new Error(excerpt(text));
-    return found;
+    const field = new RegExp(`^${label}:[ \\t]*(.*?)[ \\t]*$`, 'm').exec(text)?.[1];
+    if (field === undefined) throw new Error(quoteFirstLine(text));
+    return field;
   };
   return { host: value('QNetd host'), state: value('State') };
 }

@@ -7,5 +7,9 @@ const names: Readonly<Record<string, string>> = {
   stopped: 'Stopped',
 };
 
-/** A role by today's name, in whatever letters: Pacemaker before 2.1.0 said Master and Slave (lib/common/roles.c, pcmk_parse_role). */
-export const role = (text: string): string => names[text.toLowerCase()] ?? text;
+/**
+ * Converts a Pacemaker resource role to its modern name, ignoring case. The old names "Master" and
+ * "Slave" (before Pacemaker 2.1.0) become "Promoted" and "Unpromoted" (pcmk_parse_role in
+ * lib/common/roles.c). An unknown role is returned unchanged.
+ */
+export const normalizeRole = (text: string): string => names[text.toLowerCase()] ?? text;

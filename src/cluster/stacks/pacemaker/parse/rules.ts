@@ -1,45 +1,53 @@
 import type { CibOperation } from '../state.ts';
-import { seconds } from './duration.ts';
-import { childrenOf, type XmlElement } from './xml.ts';
+import { parseIntervalSeconds } from './duration.ts';
+import { findChildren, type XmlElement } from './xml.ts';
 
-/** What a rule may ask about: a resource, by its agent, and one of its operations. */
-export interface Subject {
-  /** "ocf:heartbeat:IPaddr2" */
+/**
+ * What a CIB rule is evaluated against: a resource's agent and, optionally, one of its operations.
+ */
+export interface RuleSubject {
+  /** The full agent name, such as "ocf:heartbeat:IPaddr2". */
   readonly agent: string;
-  readonly operation?: Pick<CibOperation, 'name' | 'interval'>;
+  readonly operation?: Pick<CibOperation, 'name' | 'intervalSeconds'>;
 }
 
 /**
- * Whether a set of values holds for a subject (3.0.0: lib/common/rules.c, pcmk__evaluate_rules). A rule about the time or about a
- * node's attributes does not: neither is known here.
+ * Returns true if a CIB attribute set, such as `<meta_attributes>`, applies to the given resource
+ * agent or operation. A set applies if it contains no `<rule>`, or if one of its rules matches
+ * (Pacemaker 3.0.0, pcmk__evaluate_rules in lib/common/rules.c). Rules that depend on the time or
+ * on node attributes never match, because the parser does not have that data.
  */
-export function holdsFor(set: XmlElement, subject: Subject | null): boolean {
-  const rules = childrenOf(set, 'rule');
-  return rules.length === 0 || rules.some((rule) => passes(rule, subject) === true);
+export function isSetApplicable(set: XmlElement, subject: RuleSubject | null): boolean {
+  const rules = findChildren(set, 'rule');
+  return rules.length === 0 || rules.some((rule) => evaluateCondition(rule, subject) === true);
 }
 
-/** null: it cannot be told. */
-function passes(condition: XmlElement, subject: Subject | null): boolean | null {
+/**
+ * Evaluates a CIB `<rule>`, or one expression of a rule, for the given resource agent or operation.
+ * Returns true if the condition matches. Returns null if the result depends on data that the parser
+ * does not have, such as the time or node attributes.
+ */
+function evaluateCondition(condition: XmlElement, subject: RuleSubject | null): boolean | null {
   const { name, attributes, children } = condition;
   if (name === 'rule') {
     const isOr = attributes['boolean-op']?.toLowerCase() === 'or';
-    const all = children.map((child) => passes(child, subject));
-    if (all.includes(isOr)) return isOr;
-    return all.length === 0 || all.includes(null) ? null : !isOr;
+    const results = children.map((child) => evaluateCondition(child, subject));
+    if (results.includes(isOr)) return isOr;
+    return results.length === 0 || results.includes(null) ? null : !isOr;
   }
   if (subject === null) return null;
   const { agent, operation } = subject;
   if (name === 'rsc_expression') {
     const [kind = '', ...rest] = agent.split(':');
-    const own = { class: kind, provider: rest.length > 1 ? rest[0] : '', type: rest.at(-1) };
+    const agentParts = { class: kind, provider: rest.length > 1 ? rest[0] : '', type: rest.at(-1) };
     return (['class', 'provider', 'type'] as const).every(
-      (key) => attributes[key] === undefined || attributes[key] === own[key],
+      (key) => attributes[key] === undefined || attributes[key] === agentParts[key],
     );
   }
   if (name !== 'op_expression') return null;
   const { interval } = attributes;
   return (
     operation?.name === attributes.name &&
-    (interval === undefined || seconds(interval) === operation?.interval)
+    (interval === undefined || parseIntervalSeconds(interval) === operation?.intervalSeconds)
   );
 }

@@ -1,7 +1,7 @@
 import { XMLParser, XMLValidator } from 'fast-xml-parser';
-import { excerpt } from '../../../../util/excerpt.ts';
+import { quoteFirstLine } from '../../../../util/excerpt.ts';
 
-/** An XML element; text between elements is not kept, no source of ours uses it. */
+/** An XML element without its text content, which none of the parsed formats uses. */
 export interface XmlElement {
   readonly name: string;
   readonly attributes: Readonly<Record<string, string>>;
@@ -15,55 +15,61 @@ const parser = new XMLParser({
   ignoreAttributes: false,
   attributeNamePrefix: '',
   parseTagValue: false,
-  // Pacemaker writes line ends in values as numeric entities.
+  // Pacemaker encodes newlines in attribute values as numeric entities.
   htmlEntities: true,
   ignoreDeclaration: true,
   ignorePiTags: true,
 });
 
 /**
- * Parses a document and returns its root element. Warnings that a tool printed before or after
- * the document are skipped.
- * @throws Error when there is no well-formed document.
+ * Parses an XML document and returns its root element. Text before or after the document is
+ * ignored, because command-line tools may print warnings there.
+ * @throws If the text contains no well-formed document.
  */
 export function parseXml(text: string): XmlElement {
   const start = text.search(/^</m);
   const end = text.lastIndexOf('>');
-  if (start === -1 || end < start) throw new Error(`no XML: ${excerpt(text)}`);
+  if (start === -1 || end < start)
+    throw new Error(`expected XML, but got: ${quoteFirstLine(text)}`);
   const document = text.slice(start, end + 1);
   const valid = XMLValidator.validate(document);
-  if (valid !== true) throw new Error(`broken XML: ${valid.err.msg} (line ${valid.err.line})`);
-  const root = elementsOf(parser.parse(document))[0];
-  if (root === undefined) throw new Error(`no XML: ${excerpt(text)}`);
+  if (valid !== true) throw new Error(`invalid XML: ${valid.err.msg} (line ${valid.err.line})`);
+  const root = toElements(parser.parse(document))[0];
+  if (root === undefined) throw new Error(`expected XML, but got: ${quoteFirstLine(text)}`);
   return root;
 }
 
-function elementsOf(ordered: unknown): XmlElement[] {
+function toElements(ordered: unknown): XmlElement[] {
   if (!Array.isArray(ordered)) return [];
   return ordered.flatMap((entry: Record<string, unknown>) => {
     const name = Object.keys(entry).find((key) => key !== attributesKey);
     if (name === undefined || name === '#text') return [];
     const attributes = (entry[attributesKey] ?? {}) as Record<string, string>;
-    return [{ name, attributes, children: elementsOf(entry[name]) }];
+    return [{ name, attributes, children: toElements(entry[name]) }];
   });
 }
 
-/** The children of an element with one of these names. */
-export const childrenOf = (element: XmlElement | undefined, ...names: string[]): XmlElement[] =>
+/**
+ * Returns the direct children that have one of the given names, or [] if `element` is undefined.
+ */
+export const findChildren = (element: XmlElement | undefined, ...names: string[]): XmlElement[] =>
   element === undefined ? [] : element.children.filter(({ name }) => names.includes(name));
 
-/** The first child with that name. */
-export const childOf = (element: XmlElement | undefined, name: string): XmlElement | undefined =>
+/** Returns the first direct child with the given name, if there is one. */
+export const findChild = (element: XmlElement | undefined, name: string): XmlElement | undefined =>
   element?.children.find((child) => child.name === name);
 
-/** All elements below (and including) this one, in document order. */
-export const everyElement = (element: XmlElement): XmlElement[] => [
+/** Returns an element and all of its descendants in document order. */
+export const flattenElements = (element: XmlElement): XmlElement[] => [
   element,
-  ...element.children.flatMap(everyElement),
+  ...element.children.flatMap(flattenElements),
 ];
 
-/** The attribute's truth value in any of Pacemaker's spellings; `missing` when it is not there. */
-export function flag(element: XmlElement, name: string, missing = false): boolean {
+/**
+ * Reads a boolean attribute in any of Pacemaker's spellings (true, yes, on, y, 1). Returns
+ * `fallback` if the attribute is absent.
+ */
+export function readBoolean(element: XmlElement, name: string, fallback = false): boolean {
   const value = element.attributes[name];
-  return value === undefined ? missing : /^(true|yes|on|y|1)$/i.test(value);
+  return value === undefined ? fallback : /^(true|yes|on|y|1)$/i.test(value);
 }

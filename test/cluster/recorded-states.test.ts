@@ -3,28 +3,28 @@ import { describe, expect, it } from 'vitest';
 import type { RunningResource } from '../../src/cluster/stacks/pacemaker/state.ts';
 import type { ReachableMachine } from '../../src/cluster/state.ts';
 import { recordedNames, recordedState } from '../fixtures/load.ts';
-import { asFiles, readAll } from '../fixtures/recorded.ts';
+import { readAll, serializeStates } from '../fixtures/recorded.ts';
 
-/** A machine of a recorded state, which must have answered. */
-function on(machine: string, name: string): ReachableMachine {
-  const found = recordedState(name).machines[machine];
-  if (!found?.reachable) throw new Error(`${machine} did not answer in ${name}`);
-  return found;
+/** Returns a machine of a recorded state. Throws if the machine was unreachable. */
+function getMachine(machine: string, name: string): ReachableMachine {
+  const state = recordedState(name).machines[machine];
+  if (!state?.reachable) throw new Error(`${machine} is unreachable in ${name}`);
+  return state;
 }
 const vip = (name: string, machine = 'node1'): RunningResource | undefined =>
-  on(machine, name).pacemaker?.resources.find(({ id }) => id === 'vip');
+  getMachine(machine, name).pacemaker?.resources.find(({ id }) => id === 'vip');
 const hasVip = (machine: string, name: string): boolean =>
-  on(machine, name).addresses.some(({ ip }) => ip === '192.168.56.100');
+  getMachine(machine, name).addresses.some(({ ip }) => ip === '192.168.56.100');
 
-/** Recorded states in which some part rightly could not be read. */
-const withProblems: Readonly<Record<string, readonly string[]>> = {
+/** The recorded states that are expected to have unreadable parts. */
+const EXPECTED_PROBLEMS: Readonly<Record<string, readonly string[]>> = {
   'corosync-conf-broken': ['corosyncConf'],
-  // node1 has heard that it was fenced, and its Pacemaker does not answer.
+  // node1 has learned that it was fenced, and its Pacemaker does not respond.
   'fence-own-yes': ['pacemaker', 'cib'],
 };
 
 describe('every recorded state', () => {
-  it.each(recordedNames())('%s is read without a problem', (name) => {
+  it.each(recordedNames())('%s parses without unexpected problems', (name) => {
     const { machines } = recordedState(name);
     expect(Object.keys(machines)).toEqual(['node1', 'node2', 'storage']);
     for (const machine of Object.values(machines)) {
@@ -38,23 +38,23 @@ describe('every recorded state', () => {
       // The machines were slow when these were recorded.
       expect(Math.abs(machine.clockOffsetMs)).toBeLessThan(20_000);
       const parts = machine.problems.map(({ part }) => part);
-      expect(parts.filter((part) => !withProblems[name]?.includes(part))).toEqual([]);
+      expect(parts.filter((part) => !EXPECTED_PROBLEMS[name]?.includes(part))).toEqual([]);
     }
   });
 });
 
-describe('the files of recorded states', () => {
+describe('the recorded state files', () => {
   const versions = 'pacemaker-3.0.0';
 
-  it('are as the recorder writes them, and say no longer text twice', () => {
-    const files = asFiles(readAll(versions), versions);
+  it("match the recorder's format and contain no long text twice", () => {
+    const files = serializeStates(readAll(versions), versions);
     for (const [file, text] of files) expect(readFileSync(file, 'utf8'), file).toBe(text);
   });
 });
 
 describe('before there is a cluster', () => {
-  it('nothing runs', () => {
-    const machine = on('node1', 'bare');
+  it('shows no running cluster software', () => {
+    const machine = getMachine('node1', 'bare');
     expect(machine).toMatchObject({
       corosync: null,
       corosyncConf: null,
@@ -71,9 +71,9 @@ describe('before there is a cluster', () => {
     });
   });
 
-  it('hosts files are as written', () => {
+  it('shows the entries of /etc/hosts', () => {
     const ips = (name: string, host: string): string[] =>
-      on('storage', name)
+      getMachine('storage', name)
         .hosts.filter(({ names }) => names.includes(host))
         .map(({ ip }) => ip);
     expect(ips('hosts-right', 'node2')).toEqual(['192.168.56.12']);
@@ -82,26 +82,26 @@ describe('before there is a cluster', () => {
     expect(ips('hosts-duplicate', 'node2')).toEqual(['192.168.56.12', '192.168.56.99']);
   });
 
-  it('an address added by hand is seen on its machine alone', () => {
+  it('shows a manually added address only on its machine', () => {
     expect([hasVip('node1', 'vip-by-hand'), hasVip('node2', 'vip-by-hand')]).toEqual([true, false]);
-    expect(on('node1', 'vip-by-hand').pacemaker).toBeNull();
+    expect(getMachine('node1', 'vip-by-hand').pacemaker).toBeNull();
   });
 
-  it('corosync.conf is read, and compared by its sum', () => {
-    const conf = on('node1', 'corosync-conf-only').corosyncConf;
-    expect(conf).toMatchObject({ clusterName: 'halab', twoNode: true, flaw: null });
+  it('parses corosync.conf and detects differences by hash', () => {
+    const conf = getMachine('node1', 'corosync-conf-only').corosyncConf;
+    expect(conf).toMatchObject({ clusterName: 'halab', twoNode: true, defect: null });
     expect(conf?.nodes).toEqual([
       { name: 'node1', nodeId: 1, addresses: ['192.168.56.11'] },
       { name: 'node2', nodeId: 2, addresses: ['192.168.56.12'] },
     ]);
-    expect(on('node2', 'corosync-conf-only').corosyncConf).toEqual(conf);
-    const other = on('node2', 'corosync-conf-differs').corosyncConf;
+    expect(getMachine('node2', 'corosync-conf-only').corosyncConf).toEqual(conf);
+    const other = getMachine('node2', 'corosync-conf-differs').corosyncConf;
     expect(other?.twoNode).toBe(false);
     expect(other?.sha256).not.toBe(conf?.sha256);
   });
 
-  it('a corosync.conf that cannot be read is a problem, and its unit has failed', () => {
-    const machine = on('node2', 'corosync-conf-broken');
+  it('reports an invalid corosync.conf as a problem and its unit as failed', () => {
+    const machine = getMachine('node2', 'corosync-conf-broken');
     expect(machine.corosyncConf).toBeNull();
     expect(machine.problems).toEqual([
       { part: 'corosyncConf', message: expect.stringContaining('corosync.conf:2: ') },
@@ -112,7 +112,7 @@ describe('before there is a cluster', () => {
 
 describe('a cluster', () => {
   it('has members before Pacemaker runs', () => {
-    const { corosync, pacemaker, units } = on('node2', 'corosync-only');
+    const { corosync, pacemaker, units } = getMachine('node2', 'corosync-only');
     expect(corosync).toMatchObject({ nodeId: 2, quorate: true, expectedVotes: 2, totalVotes: 2 });
     expect(corosync?.flags).toContain('2Node');
     expect(corosync?.members.map(({ name }) => name)).toEqual(['node1', 'node2']);
@@ -120,8 +120,8 @@ describe('a cluster', () => {
     expect(pacemaker).toBeNull();
   });
 
-  it('is at rest with a DC that says so', () => {
-    const { dc, nodes, quorate } = on('node1', 'two-online').pacemaker ?? {};
+  it('is idle when its DC is in S_IDLE', () => {
+    const { dc, nodes, quorate } = getMachine('node1', 'two-online').pacemaker ?? {};
     expect({ quorate, online: nodes?.map(({ name, online }) => [name, online]) }).toEqual({
       quorate: true,
       online: [
@@ -129,14 +129,16 @@ describe('a cluster', () => {
         ['node2', true],
       ],
     });
-    expect(on(dc ?? '', 'two-online').pacemaker?.dcState).toBe('S_IDLE');
-    expect(on('node1', 'two-online').cib?.properties['stonith-enabled']).toBe('false');
-    expect(on('node1', 'fencing-unset').cib?.properties).not.toHaveProperty('stonith-enabled');
+    expect(getMachine(dc ?? '', 'two-online').pacemaker?.dcState).toBe('S_IDLE');
+    expect(getMachine('node1', 'two-online').cib?.properties['stonith-enabled']).toBe('false');
+    expect(getMachine('node1', 'fencing-unset').cib?.properties).not.toHaveProperty(
+      'stonith-enabled',
+    );
   });
 
-  it('shows standby and maintenance, with the attributes behind them', () => {
+  it('shows standby and maintenance with their node attributes', () => {
     const flags = (name: string): unknown => {
-      const { pacemaker, cib } = on('node1', name);
+      const { pacemaker, cib } = getMachine('node1', name);
       return pacemaker?.nodes.map((node) => [
         node.name,
         node.standby,
@@ -158,18 +160,18 @@ describe('a cluster', () => {
     ]);
   });
 
-  it('holds its defaults and properties', () => {
-    expect(on('node1', 'stickiness-set').cib?.resourceDefaults).toEqual({
+  it('shows its defaults and properties', () => {
+    expect(getMachine('node1', 'stickiness-set').cib?.resourceDefaults).toEqual({
       'resource-stickiness': '100',
     });
-    expect(on('node1', 'no-quorum-policy-ignore').cib?.properties['no-quorum-policy']).toBe(
+    expect(getMachine('node1', 'no-quorum-policy-ignore').cib?.properties['no-quorum-policy']).toBe(
       'ignore',
     );
   });
 });
 
 describe('a virtual IP', () => {
-  it('that is started is a resource, an address and a monitor', () => {
+  it('has a resource, an address and a monitor when it is started', () => {
     const resource = vip('vip-started');
     expect(resource).toMatchObject({
       agent: 'ocf:heartbeat:IPaddr2',
@@ -180,7 +182,7 @@ describe('a virtual IP', () => {
     });
     expect(resource?.nodes).toHaveLength(1);
     expect(hasVip(resource?.nodes[0] ?? '', 'vip-started')).toBe(true);
-    expect(on('node2', 'vip-started').cib?.resources).toEqual([
+    expect(getMachine('node2', 'vip-started').cib?.resources).toEqual([
       {
         id: 'vip',
         kind: 'primitive',
@@ -188,30 +190,37 @@ describe('a virtual IP', () => {
         parameters: { ip: '192.168.56.100', cidr_netmask: '24' },
         meta: {},
         operations: [
-          { name: 'monitor', interval: 10, timeout: 20, onFail: null, role: null, enabled: true },
+          {
+            name: 'monitor',
+            intervalSeconds: 10,
+            timeoutSeconds: 20,
+            onFail: null,
+            role: null,
+            enabled: true,
+          },
         ],
         parent: null,
       },
     ]);
-    expect(on('node1', 'vip-no-monitor').cib?.resources[0]?.operations).toEqual([]);
+    expect(getMachine('node1', 'vip-no-monitor').cib?.resources[0]?.operations).toEqual([]);
   });
 
-  it('that is stopped on purpose says so in both views', () => {
+  it('is shown as stopped in the status and the CIB when it is disabled', () => {
     expect(vip('vip-resource-stopped')).toMatchObject({
       role: 'Stopped',
       targetRole: 'Stopped',
       active: false,
       nodes: [],
     });
-    expect(on('node1', 'vip-resource-stopped').cib?.resources[0]?.meta).toEqual({
+    expect(getMachine('node1', 'vip-resource-stopped').cib?.resources[0]?.meta).toEqual({
       'target-role': 'Stopped',
     });
     expect(vip('vip-disabled-but-address-by-hand')).toMatchObject({ role: 'Stopped' });
     expect(hasVip('node1', 'vip-disabled-but-address-by-hand')).toBe(true);
   });
 
-  it('that failed is remembered with its fail count', () => {
-    const { failures, failCounts } = on('node2', 'vip-failed').pacemaker ?? {};
+  it('has a failure and a fail count after a failed monitor', () => {
+    const { failures, failCounts } = getMachine('node2', 'vip-failed').pacemaker ?? {};
     expect(failures).toEqual([
       expect.objectContaining({ resource: 'vip', operation: 'monitor', exitStatus: 'Not running' }),
     ]);
@@ -219,8 +228,8 @@ describe('a virtual IP', () => {
     expect(vip('vip-failed')?.role).toBe('Started');
   });
 
-  it('that could not start has an endless fail count and a reason', () => {
-    const { failures, failCounts } = on('node1', 'vip-start-failed').pacemaker ?? {};
+  it('has an infinite fail count and a reason after a failed start', () => {
+    const { failures, failCounts } = getMachine('node1', 'vip-start-failed').pacemaker ?? {};
     expect(failures?.[0]).toMatchObject({
       resource: 'vip',
       operation: 'start',
@@ -232,7 +241,7 @@ describe('a virtual IP', () => {
     expect(vip('vip-fencing-unset')?.role).toBe('Stopped');
   });
 
-  it('may be out of the cluster’s hands', () => {
+  it('can be unmanaged or in maintenance', () => {
     expect(vip('vip-unmanaged')).toMatchObject({
       managed: false,
       maintenance: false,
@@ -242,15 +251,15 @@ describe('a virtual IP', () => {
     expect(vip('node1-maintenance')).toMatchObject({ maintenance: true });
   });
 
-  it('leaves constraints behind when it is moved by hand', () => {
-    expect(on('node1', 'leftover-prefer').cib?.constraints).toEqual([
+  it('leaves constraints behind after a manual move', () => {
+    expect(getMachine('node1', 'leftover-prefer').cib?.constraints).toEqual([
       expect.objectContaining({
         id: 'cli-prefer-vip',
         kind: 'location',
         attributes: expect.objectContaining({ rsc: 'vip', score: 'INFINITY' }),
       }),
     ]);
-    const { cib, pacemaker } = on('node1', 'leftover-ban');
+    const { cib, pacemaker } = getMachine('node1', 'leftover-ban');
     const [ban] = pacemaker?.bans ?? [];
     expect(ban).toMatchObject({
       resource: 'vip',
@@ -259,40 +268,45 @@ describe('a virtual IP', () => {
     });
     expect(cib?.constraints[0]?.id).toBe(`cli-ban-vip-on-${ban?.node}`);
     expect(vip('leftover-ban')?.nodes).not.toContain(ban?.node);
-    expect(on('node1', 'vip-on-node2').cib?.constraints).toEqual([]);
+    expect(getMachine('node1', 'vip-on-node2').cib?.constraints).toEqual([]);
     expect(vip('vip-on-node2')?.nodes).toEqual(['node2']);
   });
 
-  it('may be in a group, or there twice', () => {
+  it('can be in a group or defined twice', () => {
     expect(vip('vip-in-group')?.parents).toEqual([{ id: 'web', kind: 'group' }]);
     expect(
-      on('node1', 'vip-in-group').cib?.resources.map(({ id, kind, parent }) => [id, kind, parent]),
+      getMachine('node1', 'vip-in-group').cib?.resources.map(({ id, kind, parent }) => [
+        id,
+        kind,
+        parent,
+      ]),
     ).toEqual([
       ['web', 'group', null],
       ['vip', 'primitive', 'web'],
       ['dummy', 'primitive', 'web'],
     ]);
-    expect(on('node1', 'vip-two-resources').pacemaker?.resources.map(({ id }) => id)).toEqual([
-      'vip',
-      'vip2',
-    ]);
+    expect(
+      getMachine('node1', 'vip-two-resources').pacemaker?.resources.map(({ id }) => id),
+    ).toEqual(['vip', 'vip2']);
   });
 });
 
 describe('services', () => {
-  it('that systemd started are seen as units, not as resources', () => {
-    const { units, pacemaker } = on('node1', 'apache-started-outside');
+  it('appear as units but not as resources when systemd started them', () => {
+    const { units, pacemaker } = getMachine('node1', 'apache-started-outside');
     expect(units['apache2.service']).toMatchObject({ active: 'active', enabled: 'disabled' });
     expect(pacemaker?.resources.map(({ id }) => id)).toEqual(['vip']);
-    expect(on('node1', 'apache-enabled').units['apache2.service']).toMatchObject({
+    expect(getMachine('node1', 'apache-enabled').units['apache2.service']).toMatchObject({
       active: 'inactive',
       enabled: 'enabled',
     });
-    expect(on('node2', 'apache-enabled').units['apache2.service']?.enabled).toBe('disabled');
+    expect(getMachine('node2', 'apache-enabled').units['apache2.service']?.enabled).toBe(
+      'disabled',
+    );
   });
 
-  it('may be bound to the virtual IP', () => {
-    const { pacemaker, cib } = on('node1', 'apache-resource');
+  it('can be colocated with and ordered after the virtual IP', () => {
+    const { pacemaker, cib } = getMachine('node1', 'apache-resource');
     const web = pacemaker?.resources.find(({ id }) => id === 'web');
     expect(web).toMatchObject({ agent: 'ocf:heartbeat:apache', role: 'Started' });
     expect(web?.nodes).toEqual(vip('apache-resource')?.nodes);
@@ -303,15 +317,15 @@ describe('services', () => {
   });
 });
 
-describe('a cluster in trouble', () => {
-  it('sees a node that is gone as offline', () => {
+describe('a degraded cluster', () => {
+  it('shows a lost node as offline', () => {
     const { machines } = recordedState('one-node-down');
     expect(machines.node2).toEqual({
       name: 'node2',
       reachable: false,
       reason: expect.stringContaining('refused'),
     });
-    const { corosync, pacemaker } = on('node1', 'one-node-down');
+    const { corosync, pacemaker } = getMachine('node1', 'one-node-down');
     expect(corosync?.members.map(({ name }) => name)).toEqual(['node1']);
     expect(corosync).toMatchObject({ quorate: true, expectedVotes: 2, totalVotes: 1 });
     expect(pacemaker?.nodes.map(({ name, online }) => [name, online])).toEqual([
@@ -321,26 +335,26 @@ describe('a cluster in trouble', () => {
     expect(vip('one-node-down')?.nodes).toEqual(['node1']);
   });
 
-  it('has no DC at first', () => {
+  it('has no DC right after it starts', () => {
     for (const machine of ['node1', 'node2']) {
-      expect(on(machine, 'just-started').pacemaker).toMatchObject({
+      expect(getMachine(machine, 'just-started').pacemaker).toMatchObject({
         dc: null,
         dcState: null,
         quorate: false,
       });
     }
-    expect(on('node1', 'node2-joining').pacemaker?.dc).toBe('node1');
-    expect(on('node2', 'node2-joining').pacemaker?.dc).toBeNull();
-    expect(on('node2', 'node2-pacemaker-stopped')).toMatchObject({
+    expect(getMachine('node1', 'node2-joining').pacemaker?.dc).toBe('node1');
+    expect(getMachine('node2', 'node2-joining').pacemaker?.dc).toBeNull();
+    expect(getMachine('node2', 'node2-pacemaker-stopped')).toMatchObject({
       pacemaker: null,
       cib: null,
       corosync: { quorate: true },
     });
   });
 
-  it('can be split: each side believes in itself, and has the address', () => {
+  it('has a DC and the address in each partition after a split', () => {
     for (const machine of ['node1', 'node2']) {
-      const { corosync, pacemaker } = on(machine, 'split-membership');
+      const { corosync, pacemaker } = getMachine(machine, 'split-membership');
       expect(corosync).toMatchObject({ quorate: true, members: [{ name: machine }] });
       expect(pacemaker?.dc).toBe(machine);
       expect(hasVip(machine, 'split-membership')).toBe(true);
@@ -359,7 +373,7 @@ describe('a cluster in trouble', () => {
       blocked: true,
       managed: false,
     });
-    expect(on('node1', 'vip-stop-failed-blocked').pacemaker?.failures[0]).toMatchObject({
+    expect(getMachine('node1', 'vip-stop-failed-blocked').pacemaker?.failures[0]).toMatchObject({
       resource: 'vip',
       operation: 'stop',
     });
@@ -368,11 +382,11 @@ describe('a cluster in trouble', () => {
 
 describe('clones', () => {
   const instances = (name: string, id: string): unknown =>
-    on('node1', name)
+    getMachine('node1', name)
       .pacemaker?.resources.filter((resource) => resource.id === id)
       .map(({ role, nodes, parents }) => [role, nodes, parents[0]?.id]);
 
-  it('have an instance a node', () => {
+  it('have one instance per node', () => {
     expect(instances('cups-clone', 'cups')).toEqual([
       ['Started', ['node2'], 'cups-clone'],
       ['Started', ['node1'], 'cups-clone'],
@@ -383,20 +397,22 @@ describe('clones', () => {
     ]);
   });
 
-  it('may have roles', () => {
+  it('can have promoted and unpromoted instances', () => {
     expect(instances('drbd-promotable', 'data')).toEqual([
       ['Promoted', ['node1'], 'data-clone'],
       ['Unpromoted', ['node2'], 'data-clone'],
     ]);
-    const data = on('node1', 'drbd-promotable').cib?.resources.find(({ id }) => id === 'data');
+    const data = getMachine('node1', 'drbd-promotable').cib?.resources.find(
+      ({ id }) => id === 'data',
+    );
     expect(
-      data?.operations.map(({ name, role, interval }) => [name, role, interval]),
+      data?.operations.map(({ name, role, intervalSeconds: interval }) => [name, role, interval]),
     ).toContainEqual(['monitor', 'Promoted', 29]);
   });
 });
 
 describe('DRBD 8.4', () => {
-  const r0 = (machine: string, name: string): unknown => on(machine, name).drbd;
+  const r0 = (machine: string, name: string): unknown => getMachine(machine, name).drbd;
   const resource = (role: string, disk: string, peer: object): unknown => [
     {
       name: 'r0',
@@ -425,7 +441,7 @@ describe('DRBD 8.4', () => {
     expect(r0('storage', 'drbd-two-nodes')).toEqual([]);
   });
 
-  it('shows a side that waits for its peer', () => {
+  it('shows a node that waits for its peer', () => {
     expect(r0('node2', 'drbd-standalone')).toMatchObject(
       resource('Secondary', 'UpToDate', { connection: 'Connecting', role: 'Unknown' }) as object,
     );

@@ -1,14 +1,15 @@
 import { expect, it } from 'vitest';
-import { parseFencings } from '../../src/cluster/stacks/pacemaker/parse/fencing.ts';
+import { parseFencings } from '../../../../../src/cluster/stacks/pacemaker/parse/fencing.ts';
 
-// By hand, from Pacemaker 3.0.0's schemas (stonith_admin-2.33.rng, fence-event-2.15.rng) and st_output.c.
+// Handwritten from Pacemaker 3.0.0's schemas (stonith_admin-2.33.rng, fence-event-2.15.rng) and
+// st_output.c.
 const history = (events: string, status = '<status code="0" message="OK"/>'): string =>
   `<pacemaker-result api-version="2.38" request="stonith_admin --output-as=xml --history=* --verbose">
   <list name="Fencing history" count="4">${events}</list>
   ${status}
 </pacemaker-result>`;
 
-it('reads who was fenced by whom, when, and what came of it', () => {
+it('parses the target, executor, time and result of each fencing', () => {
   const text = history(`
     <fence_event action="reboot" target="node2" client="pacemaker-controld.812" origin="node1" status="pending" extended-status="1"/>
     <fence_event action="reboot" target="node2" client="stonith_admin.2345" origin="node1" status="success" delegate="node1" completed="2026-12-17 17:18:53.123456Z"/>
@@ -27,7 +28,7 @@ it('reads who was fenced by whom, when, and what came of it', () => {
   expect(parseFencings(history(''))).toEqual([]);
 });
 
-it('throws what the tool says when its status is not 0', () => {
+it("throws the tool's message if its status is not 0", () => {
   const refused = history('', '<status code="102" message="Not connected"/>');
   expect(() => parseFencings(refused)).toThrow('stonith_admin: Not connected');
 });

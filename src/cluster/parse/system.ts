@@ -1,6 +1,6 @@
-import { excerpt } from '../../util/excerpt.ts';
+import { quoteFirstLine } from '../../util/excerpt.ts';
 import { unescapeOctal } from '../../util/octal.ts';
-import { jsonIn } from '../../util/read-file.ts';
+import { tryParseJson } from '../../util/read-file.ts';
 import type { Address, HostsEntry, Mount, NfsExport } from '../state.ts';
 
 interface IpLink {
@@ -9,13 +9,17 @@ interface IpLink {
   addr_info?: { family?: string; local?: string; prefixlen?: number }[];
 }
 
-/** Reads `ip -j addr` (ip-address(8)): what addresses the devices have, and whether their cables are in (IFF_LOWER_UP of netdevice(7)). */
+/**
+ * Parses the output of `ip -j addr` (ip-address(8)). Returns the IP addresses, and whether each
+ * network interface has a carrier (IFF_LOWER_UP in netdevice(7)).
+ */
 export function parseDevices(text: string): {
   addresses: Address[];
-  cables: Record<string, boolean>;
+  carrier: Record<string, boolean>;
 } {
-  const links = jsonIn(text) as IpLink[] | undefined;
-  if (!Array.isArray(links)) throw new Error(`ip -j addr: ${excerpt(text)}`);
+  const links = tryParseJson(text) as IpLink[] | undefined;
+  if (!Array.isArray(links))
+    throw new Error(`unexpected output from ip -j addr: ${quoteFirstLine(text)}`);
   const addresses = links.flatMap(({ ifname, addr_info }) =>
     (addr_info ?? []).flatMap(({ family, local, prefixlen }) => {
       if (ifname === undefined || local === undefined || prefixlen === undefined) return [];
@@ -23,13 +27,13 @@ export function parseDevices(text: string): {
       return [{ device: ifname, ip: local, prefix: prefixlen, family } as const];
     }),
   );
-  const cables = links.flatMap(({ ifname, flags = [] }) =>
+  const carrier = links.flatMap(({ ifname, flags = [] }) =>
     ifname === undefined ? [] : [[ifname, flags.includes('LOWER_UP')] as const],
   );
-  return { addresses, cables: Object.fromEntries(cables) };
+  return { addresses, carrier: Object.fromEntries(carrier) };
 }
 
-/** Reads /etc/hosts (hosts(5)); lines that are no entry are skipped, as the resolver does. */
+/** Parses /etc/hosts (hosts(5)). Like the resolver, it skips lines that are not valid entries. */
 export function parseHosts(text: string): HostsEntry[] {
   return text.split('\n').flatMap((line) => {
     const [ip, ...names] = line.replace(/#.*/, '').trim().split(/\s+/);
@@ -37,9 +41,9 @@ export function parseHosts(text: string): HostsEntry[] {
   });
 }
 
-/** Reads /proc/self/mounts (proc_pid_mounts(5), fstab(5)). */
+/** Parses /proc/self/mounts (proc_pid_mounts(5), fstab(5)) and decodes its octal escapes. */
 export function parseMounts(text: string): Mount[] {
-  return lines(text).map((line) => {
+  return splitNonEmptyLines(text).map((line) => {
     const [source, target, type, options] = line.split(' ').map(unescapeOctal);
     if (
       source === undefined ||
@@ -47,20 +51,25 @@ export function parseMounts(text: string): Mount[] {
       type === undefined ||
       options === undefined
     ) {
-      throw new Error(`/proc/self/mounts: ${excerpt(line)}`);
+      throw new Error(`unexpected line in /proc/self/mounts: ${quoteFirstLine(line)}`);
     }
     return { source, target, type, options: options.split(',') };
   });
 }
 
-/** Reads /var/lib/nfs/etab, what is exported now (exportfs(8)): "PATH<tab>CLIENT(OPTION,...)". */
+/**
+ * Parses the active NFS exports in /var/lib/nfs/etab (exportfs(8)). Each line has the form
+ * "PATH<tab>CLIENT(OPTION,...)".
+ */
 export function parseExports(text: string): NfsExport[] {
-  return lines(text).map((line) => {
+  return splitNonEmptyLines(text).map((line) => {
     const match = /^(\S+)\s+(\S*?)\(([^)]*)\)$/.exec(line.trim());
-    if (match === null) throw new Error(`/var/lib/nfs/etab: ${excerpt(line)}`);
+    if (match === null)
+      throw new Error(`unexpected line in /var/lib/nfs/etab: ${quoteFirstLine(line)}`);
     const [, path = '', client = '', options = ''] = match;
     return { path: unescapeOctal(path), client, options: options.split(',') };
   });
 }
 
-const lines = (text: string): string[] => text.split('\n').filter((line) => line.trim() !== '');
+const splitNonEmptyLines = (text: string): string[] =>
+  text.split('\n').filter((line) => line.trim() !== '');

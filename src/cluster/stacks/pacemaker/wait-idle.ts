@@ -1,0 +1,41 @@
+import type { Machine, Shell } from '../../../lab/machine.ts';
+import { loadShellScript } from '../../../util/shell-script.ts';
+
+/** The exit code of `wait-idle.sh` on a node where Pacemaker is not running. */
+const NOT_RUNNING_EXIT_CODE = 33;
+
+/**
+ * Returns a shell script that waits until the local Pacemaker node has joined the cluster. The wait
+ * is needed because `systemctl start pacemaker` returns long before the node has joined. Status
+ * queries are slow during that time.
+ */
+export const buildWaitForJoinScript = (): string =>
+  loadShellScript('cluster/stacks/pacemaker/scripts/wait-for-join.sh');
+
+/**
+ * Waits until Pacemaker's designated controller (DC) is idle or the timeout expires. Returns
+ * immediately if no node runs Pacemaker. The function does not report whether the DC became idle,
+ * so the caller must query the cluster afterwards.
+ * @param dc The name of the last known DC. If it is given, the function does not have to look up
+ * the DC first.
+ */
+export async function waitForIdle(
+  shell: Shell,
+  machines: readonly Machine[],
+  timeoutSeconds: number,
+  dc: string | null = null,
+): Promise<void> {
+  const knownDc = machines.find(({ name }) => name === dc)?.name ?? '';
+  const limitSeconds = Math.max(1, Math.ceil(timeoutSeconds));
+  const script = loadShellScript('cluster/stacks/pacemaker/scripts/wait-idle.sh', {
+    timeout_seconds: limitSeconds,
+    dc: knownDc,
+    not_running_exit_code: NOT_RUNNING_EXIT_CODE,
+  });
+  for (const { name } of machines.filter(({ role }) => role === 'node')) {
+    const { reached, exitCode } = await shell.runAsRoot(name, script, {
+      timeoutMs: (limitSeconds + 10) * 1000,
+    });
+    if (reached && exitCode !== NOT_RUNNING_EXIT_CODE) return;
+  }
+}

@@ -1,18 +1,26 @@
-/** A resource's parameters, by their names. */
-export type Parameters = Readonly<Record<string, string>>;
+/** A resource's parameter values by name. */
+export type ResourceParameters = Readonly<Record<string, string>>;
 
-/** What halab knows of one resource agent. */
+/** What checks and faults need to know about a resource agent. */
 export interface Agent {
-  /** Its full name, such as "ocf:heartbeat:IPaddr2". */
+  /** The full agent name, such as "ocf:heartbeat:IPaddr2". */
   readonly name: string;
-  /** Parameters that it finds out by itself when they are not set, so that they need not be, and do not tell one resource from another. */
-  readonly ownChoice?: readonly string[];
-  /** Whether it puts the address in its parameter `ip` on a node. */
-  readonly putsAddress?: true;
-  /** Units that start by themselves what a resource of it starts; the first is the service itself. */
-  readonly units?: (parameters: Parameters) => readonly string[];
-  /** Whether such a unit that is active runs beside the resource: the agent starts none, or the cluster is known by its unit. */
-  readonly unitIsRival?: true;
-  /** A script, run as root, that takes a running resource away behind the cluster's back, by what its own monitor looks at. */
-  readonly takeAway?: (parameters: Parameters) => string;
+  /** Parameters that the agent detects when they are unset. They do not identify a resource. */
+  readonly autoDetectedParameters?: readonly string[];
+  /** Set if the agent assigns the address in its `ip` parameter to a node. */
+  readonly assignsAddress?: true;
+  /** Returns the systemd units that can start the same service. The first is the main unit. */
+  readonly getUnits?: (parameters: ResourceParameters) => readonly string[];
+  /**
+   * Set if a running systemd unit counts as a second instance of the service, unless a cluster
+   * resource started that unit. This applies to agents that start the service without systemd, and
+   * to systemd resources.
+   */
+  readonly conflictsWithUnit?: true;
+  /**
+   * Returns a shell script that simulates a crash of the resource, for example by killing its
+   * process. The script runs as root and bypasses the cluster, whose monitor must detect the
+   * failure.
+   */
+  readonly buildKillScript?: (parameters: ResourceParameters) => string;
 }

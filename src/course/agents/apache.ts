@@ -1,10 +1,11 @@
 import type { Agent } from './agent.ts';
 
-/** ocf_heartbeat_apache(7): its monitor looks at the processes and the status page. Killed, as nothing stops in good order by accident. */
+/** See ocf_heartbeat_apache(7). Its monitor checks the processes and the status page. */
 export const apache: Agent = {
   name: 'ocf:heartbeat:apache',
-  units: () => ['apache2.service'],
-  // It starts the program itself.
-  unitIsRival: true,
-  takeAway: () => 'pkill -KILL -x apache2',
+  getUnits: () => ['apache2.service'],
+  // The agent starts apache2 directly, without systemd.
+  conflictsWithUnit: true,
+  // SIGKILL simulates a crash; a real failure does not shut down cleanly.
+  buildKillScript: () => 'pkill -KILL -x apache2',
 };

@@ -1,28 +1,33 @@
-const yesSayers = /^(fence_dummy|null)$/;
+/**
+ * The reason why a fence agent cannot be relied on:
+ * - `always-succeeds`: it reports success without acting, even when a working device exists too;
+ * - `needs-target`: it needs the cooperation of the node that it is meant to fence;
+ * - `manual`: it waits for an operator;
+ * - `heuristic-only`: it only runs a test on behalf of another device.
+ */
+export type FenceAgentDefect = 'always-succeeds' | 'needs-target' | 'manual' | 'heuristic-only';
 
-/** Fence agents that fence nobody, or not when it counts, and what is wrong with them, to go on after the name. Most are cluster-glue's. */
-const hollow: readonly (readonly [RegExp, string])[] = [
-  [yesSayers, 'says yes and switches nothing'],
-  // Others with ssh in their names log in to a power strip or a management card, and are sound.
-  [
-    /^(external\/ssh|ssh|fence_ssh|suicide)$/,
-    'has the node itself go down, which one that hangs or is cut off never does',
-  ],
-  [/^(fence_ack_manual|meatware)$/, 'waits for a human: until somebody comes, nothing moves'],
-  [/^fence_heuristics_ping$/, 'only looks who can be reached, for another device to go by'],
+/** Unreliable fence agents, by name without the class. Most of them come from cluster-glue. */
+const defects: readonly (readonly [RegExp, FenceAgentDefect])[] = [
+  [/^(fence_dummy|null)$/, 'always-succeeds'],
+  // Other agents with "ssh" in their names log in to a PDU or a BMC, and are reliable.
+  [/^(external\/ssh|ssh|fence_ssh|suicide)$/, 'needs-target'],
+  [/^(fence_ack_manual|meatware)$/, 'manual'],
+  [/^fence_heuristics_ping$/, 'heuristic-only'],
 ];
 
-/** Whether a resource's agent, such as "stonith:fence_virt", is for a fence device. */
+/**
+ * Returns true if a Pacemaker agent name, such as "stonith:fence_virt", has the class "stonith".
+ */
 export const isFenceAgent = (agent: string): boolean => agent.startsWith('stonith:');
 
-/** What is wrong with a fence agent; null when nothing is known to be. */
-export const whyHollow = (agent: string): string | null =>
-  hollow.find(([pattern]) => pattern.test(agent.replace('stonith:', '')))?.[1] ?? null;
+/** Returns the reason why a fence agent is unreliable, or null if it has no known defect. */
+export const findFenceAgentDefect = (agent: string): FenceAgentDefect | null =>
+  defects.find(([pattern]) => pattern.test(agent.replace('stonith:', '')))?.[1] ?? null;
 
-/** Whether a fence agent reports success whatever happens, so that it spoils the sound ones beside it. */
-export const alwaysSaysYes = (agent: string): boolean =>
-  yesSayers.test(agent.replace('stonith:', ''));
-
-/** Agents by which a node resets itself through its watchdog, so that no power switch has a part in it. */
+/**
+ * Returns true for an SBD or watchdog fence agent. With these agents, a node is reset by its own
+ * watchdog, and no external device cuts the power.
+ */
 export const isSelfFencing = (agent: string): boolean =>
   /^stonith:(fence_(sbd|watchdog)|external\/sbd)$/.test(agent);

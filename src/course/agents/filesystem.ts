@@ -1,20 +1,24 @@
 import { shellQuote } from '../../util/quote.ts';
 import type { Agent } from './agent.ts';
 
-/** ocf_heartbeat_Filesystem(7): its monitor looks at the mount. Taken away lazily, as a busy one would refuse. */
+/** See ocf_heartbeat_Filesystem(7). Its monitor checks that the file system is mounted. */
 export const filesystem: Agent = {
   name: 'ocf:heartbeat:Filesystem',
-  units: ({ directory }) => (directory === undefined ? [] : [mountUnit(directory)]),
-  takeAway: ({ directory = '' }) => `umount --lazy ${shellQuote(directory)}`,
+  getUnits: ({ directory }) => (directory === undefined ? [] : [getMountUnitName(directory)]),
+  // A plain umount would fail while the file system is busy.
+  buildKillScript: ({ directory = '' }) => `umount --lazy ${shellQuote(directory)}`,
 };
 
-/** The unit that mounts a directory (systemd-escape(1), --path). */
-function mountUnit(directory: string): string {
-  const path = directory.split('/').filter((part) => part !== '');
-  const escaped = path.map((part) =>
-    [...part]
-      .map((letter) =>
-        /[\w:.]/.test(letter) ? letter : `\\x${letter.charCodeAt(0).toString(16).padStart(2, '0')}`,
+/**
+ * Returns the name of the systemd mount unit for a directory. The path is escaped in the same way
+ * as by `systemd-escape --path`.
+ */
+function getMountUnitName(directory: string): string {
+  const segments = directory.split('/').filter((segment) => segment !== '');
+  const escaped = segments.map((segment) =>
+    [...segment]
+      .map((char) =>
+        /[\w:.]/.test(char) ? char : `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`,
       )
       .join(''),
   );

@@ -1,4 +1,4 @@
 import type { Agent } from './agent.ts';
 
-/** ocf_heartbeat_IPaddr(7): IPaddr2's predecessor. */
-export const ipaddr: Agent = { name: 'ocf:heartbeat:IPaddr', putsAddress: true };
+/** See ocf_heartbeat_IPaddr(7). It is the predecessor of IPaddr2. */
+export const ipaddr: Agent = { name: 'ocf:heartbeat:IPaddr', assignsAddress: true };

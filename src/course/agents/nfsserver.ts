@@ -1,7 +1,7 @@
 import type { Agent } from './agent.ts';
 
-/** ocf_heartbeat_nfsserver(7) */
+/** See ocf_heartbeat_nfsserver(7). */
 export const nfsserver: Agent = {
   name: 'ocf:heartbeat:nfsserver',
-  units: () => ['nfs-server.service'],
+  getUnits: () => ['nfs-server.service'],
 };

@@ -1,7 +1,7 @@
 import { shellQuote } from '../../util/quote.ts';
 import type { Agent } from './agent.ts';
 
-/** Other names that Debian's packages give to a unit (Alias= in systemd.unit(5)), by those names. */
+/** Canonical unit names by the aliases that Debian packages define (Alias= in systemd.unit(5)). */
 const aliases: Readonly<Record<string, string>> = {
   'mysql.service': 'mariadb.service',
   'mysqld.service': 'mariadb.service',
@@ -9,30 +9,38 @@ const aliases: Readonly<Record<string, string>> = {
   'sshd.service': 'ssh.service',
 };
 
-/** systemd's full name for a unit: without a suffix a service is meant, as in systemctl(1). */
-export function fullUnitName(name: string): string {
-  const full = /\.(service|socket|path|timer|target|mount)$/.test(name) ? name : `${name}.service`;
-  return aliases[full] ?? full;
+/**
+ * Returns the canonical name of a systemd unit. Like systemctl, it appends ".service" if the name
+ * has no suffix. It also resolves Debian's aliases, so "sshd" becomes "ssh.service".
+ */
+export function normalizeUnitName(name: string): string {
+  const unit = /\.(service|socket|path|timer|target|mount)$/.test(name) ? name : `${name}.service`;
+  return aliases[unit] ?? unit;
 }
 
-/** Units that start a service besides its own. */
-const besides: Readonly<Record<string, readonly string[]>> = {
+/** The socket and path units that can activate a service, by service. */
+const activatingUnits: Readonly<Record<string, readonly string[]>> = {
   'cups.service': ['cups.socket', 'cups.path'],
 };
 
-/** An agent that is a service of the machine (systemd:NAME, service:NAME, lsb:NAME); null when it is another. */
-export function serviceAgent(agent: string): Agent | null {
-  // service: is the init script of that name, else the unit; Debian's scripts start the unit.
-  const [, kind, name] = /^(systemd|service|lsb):(.+)$/.exec(agent) ?? [];
+/**
+ * Parses a resource agent name of the form systemd:NAME, service:NAME or lsb:NAME, and returns a
+ * description of the agent, including the systemd units that the agent runs. Returns null for any
+ * other agent class.
+ */
+export function parseServiceAgent(agent: string): Agent | null {
+  // service:NAME means the init script if there is one, else the unit. Debian's init scripts start
+  // the unit, so all three classes map to it.
+  const [, agentClass, name] = /^(systemd|service|lsb):(.+)$/.exec(agent) ?? [];
   if (name === undefined) return null;
-  const unit = fullUnitName(name);
-  const units = () => [unit, ...(besides[unit] ?? [])];
-  if (kind !== 'systemd') return { name: agent, units };
-  // A resource of systemd is its unit's processes.
+  const unit = normalizeUnitName(name);
+  const getUnits = () => [unit, ...(activatingUnits[unit] ?? [])];
+  if (agentClass !== 'systemd') return { name: agent, getUnits };
   return {
     name: agent,
-    units,
-    unitIsRival: true,
-    takeAway: () => `systemctl kill --signal=KILL ${shellQuote(name)}`,
+    getUnits,
+    conflictsWithUnit: true,
+    // A systemd resource consists of its unit's processes.
+    buildKillScript: () => `systemctl kill --signal=KILL ${shellQuote(name)}`,
   };
 }

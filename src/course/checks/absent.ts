@@ -1,24 +1,32 @@
-import { isAgent } from '../agents/index.ts';
-import { clusterView, failed, listed, passed, type Scene } from './select.ts';
-import { describeSelector, matching, type Selector } from './selector.ts';
-import type { Verdict } from './verdict.ts';
+import { isSameAgent } from '../agents/index.ts';
+import { defineCheck } from './check.ts';
+import { getClusterView } from './cluster-view.ts';
+import { defineMessages, formatList } from './messages.ts';
+import { findResources, formatSelector, type Selector, selectorSchema } from './selector.ts';
+import { failed, isFinding, passed } from './verdict.ts';
 
-/** The cluster has no such resource, neither in its configuration nor left running. */
-export function judgeAbsent(selector: Selector, scene: Scene): Verdict {
-  const expectation = `The cluster has no resource like ${describeSelector(selector)}`;
-  const view = clusterView(scene);
-  if (typeof view === 'string') return failed(expectation, view);
-  const found = matching(view, selector).map(({ id }) => id);
-  if (found.length > 0)
-    return failed(expectation, `${listed(found)} is still in the configuration.`);
-  const orphan = view.status.resources.find(
-    ({ agent, orphaned }) => orphaned && isAgent(agent, selector.agent),
-  );
-  if (orphan !== undefined) {
-    return failed(
-      expectation,
-      `${orphan.id} is out of the configuration, but an orphan of it is left on ${listed(orphan.nodes)}.`,
+const message = defineMessages({
+  'absent.expected': (selector: Selector) =>
+    `The cluster does not have ${formatSelector(selector)}`,
+  'absent.ok': () => 'No such resource is configured.',
+  'absent.still-configured': ({ ids: resourceIds }: { ids: string[] }) =>
+    `${formatList(resourceIds)} ${resourceIds.length === 1 ? 'is' : 'are'} still in the cluster configuration, but should be removed.`,
+  'absent.orphaned': ({ id: resourceId, nodes }: { id: string; nodes: readonly string[] }) =>
+    `${resourceId} was removed from the configuration, but Pacemaker still lists it as an orphaned resource on ${formatList(nodes)}.`,
+});
+
+/** Checks that no matching resource is configured or still running as an orphan. */
+export const absentCheck = defineCheck(selectorSchema, {
+  describe: (selector) => message('absent.expected', selector),
+  evaluate(selector, context) {
+    const view = getClusterView(context);
+    if (isFinding(view)) return view;
+    const ids = findResources(view, selector).map(({ id }) => id);
+    if (ids.length > 0) return failed(message('absent.still-configured', { ids }));
+    const orphan = view.status.resources.find(
+      ({ agent, orphaned }) => orphaned && isSameAgent(agent, selector.agent),
     );
-  }
-  return passed(expectation, 'It has none.');
-}
+    if (orphan === undefined) return passed(message('absent.ok'));
+    return failed(message('absent.orphaned', { id: orphan.id, nodes: orphan.nodes }));
+  },
+});

@@ -1,150 +1,241 @@
 import * as z from 'zod';
 import type { CibResource } from '../../cluster/stacks/pacemaker/state.ts';
-import { agentOf } from '../agents/index.ts';
-import { notByHeartbeat } from './haresources.ts';
-import { notLookedAfter, notStarted, uncertain } from './health.ts';
-import { ipSchema, machineNames } from './places.ts';
+import { findAgent } from '../agents/index.ts';
+import { defineCheck } from './check.ts';
+import { getActiveNodes, getClusterView, getNodeViews } from './cluster-view.ts';
+import { checkHeartbeatAddress, isAddressHeldByHeartbeat } from './haresources.ts';
+import { checkLocationIsCertain, checkManagedAndHealthy, checkStarted } from './health.ts';
+import { formatSinglePlacement, ipSchema, singlePlacementSchema } from './machine-selector.ts';
 import {
-  activeNodes,
-  clusterDevice,
-  clusterView,
-  failed,
-  listed,
-  nodeNames,
-  nodeViews,
-  passed,
-  reach,
-  reachable,
-  type Scene,
-} from './select.ts';
-import type { Verdict } from './verdict.ts';
+  type CheckContext,
+  checkStateWasRead,
+  findClusterInterface,
+  getNodeNames,
+  getReachableMachines,
+  requireMachine,
+  resolveMachineNames,
+} from './machines.ts';
+import { defineMessages, formatList, type Strings, withRelated } from './messages.ts';
+import { type Finding, failed, isFinding, passed, unknown } from './verdict.ts';
 
-export const addressSchema = z.strictObject({
+const schema = z.strictObject({
   ip: ipSchema,
-  on: z.enum([...machineNames, 'one-node', 'nowhere']),
+  on: singlePlacementSchema,
   managed: z.boolean().optional(),
 });
 
-type Expected = z.infer<typeof addressSchema>;
+type Spec = z.infer<typeof schema>;
 
-/** Where an address is, and whether the cluster put it there. */
-export function judgeAddress(expected: Expected, scene: Scene): Verdict {
-  const { ip, on, managed } = expected;
-  const expectation = expectationOf(expected);
-  if (on !== 'one-node' && on !== 'nowhere') {
-    const machine = reach(scene.state, on);
-    if (typeof machine === 'string') return failed(expectation, machine);
-  }
-  const holders = reachable(scene.state).flatMap(({ name, addresses }) =>
-    addresses.filter((address) => address.ip === ip).map(({ device }) => ({ name, device })),
-  );
-  const where = listed(holders.map(({ name, device }) => `${name} (${device})`));
-  if (on === 'nowhere') {
-    const silent = Object.values(scene.state.machines).find((machine) => !machine.reachable);
-    if (holders.length > 0) return failed(expectation, `${ip} is still on ${where}.`);
-    if (silent === undefined) return passed(expectation, `No machine has ${ip}.`);
-    return failed(expectation, `${silent.name} cannot be reached, so it may still have ${ip}.`);
-  }
-  const [holder] = holders;
-  if (holder === undefined) return failed(expectation, `No machine that answers has ${ip}.`);
-  if (holders.some(({ name }) => name !== holder.name)) {
-    return failed(
-      expectation,
-      `${ip} is on ${where} at once: two machines answer for one address, and clients reach now one, now the other.`,
+/** One occurrence of the address on a machine's network interface. */
+type Holder = Strings<'ip' | 'machine' | 'device'>;
+
+const formatMachineHasAddress = ({ ip, machine, device }: Holder): string =>
+  `${machine} has ${ip} on ${device}`;
+const formatMachineAndInterface = ({ machine, device }: Holder): string => `${machine} (${device})`;
+
+const message = defineMessages({
+  'address.expected': ({ ip, on, managed }: Spec) => {
+    const origin = managed ? ', managed by the cluster' : ', added manually';
+    return `${formatSinglePlacement(on)} has ${ip}${managed === undefined ? '' : origin}`;
+  },
+  'address.absent': ({ ip }: Strings<'ip'>) => `No machine has ${ip}.`,
+  'address.present': (holder: Holder) => `${formatMachineHasAddress(holder)}.`,
+  'address.managed': (holder: Holder & Strings<'owner'>) =>
+    `${formatMachineHasAddress(holder)}, managed by ${holder.owner}.`,
+  'address.manual': (holder: Holder) => `${formatMachineHasAddress(holder)}, added manually.`,
+  'address.still-present': ({ ip, holders }: { ip: string; holders: Holder[] }) =>
+    `${ip} is still on ${formatList(holders.map(formatMachineAndInterface))}, but no machine should have this address.`,
+  'address.maybe-present': ({ ip, machine }: Strings<'ip' | 'machine'>) =>
+    `${machine} cannot be reached, so it may still have the address ${ip}.`,
+  'address.missing': ({ ip }: Strings<'ip'>) => `No reachable machine has ${ip}.`,
+  'address.conflict': ({ ip, holders }: { ip: string; holders: Holder[] }) =>
+    `${ip} is on ${formatList(holders.map(formatMachineAndInterface))} at the same time. This is an address conflict: clients may reach either machine.`,
+  'address.duplicate': ({
+    ip,
+    machine,
+    devices,
+  }: Strings<'ip' | 'machine'> & { devices: string[] }) =>
+    `${machine} has ${ip} on ${formatList(devices)}, but it should have this address only once.`,
+  'address.wrong-machine': (holder: Holder & Strings<'wanted'>) =>
+    `${holder.ip} is on ${formatMachineAndInterface(holder)}, but it should be on ${holder.wanted}.`,
+  'address.not-on-node': (holder: Holder) =>
+    `${holder.ip} is on ${formatMachineAndInterface(holder)}, but it should be on a cluster node.`,
+  'address.wrong-interface': (holder: Holder & Strings<'wanted'>) =>
+    `${formatMachineHasAddress(holder)}, but that interface is not on the cluster network, so the address is not announced to clients. The address belongs on ${holder.wanted}.`,
+  'address.not-managed': (holder: Holder) =>
+    `${formatMachineHasAddress(holder)}, but no cluster resource manages it. An address that was added manually does not fail over.`,
+  'address.wrong-agent': ({ id: resourceId, agent }: Strings<'id' | 'agent'>) =>
+    `The resource ${resourceId} has this address in its "ip" parameter, but its agent ${agent} does not assign addresses.`,
+  'address.owner-unknown': (holder: Holder) =>
+    `${formatMachineHasAddress(holder)}, but halab cannot tell whether the cluster added it.`,
+  'address.pacemaker-not-responding': () => 'Pacemaker is running but not responding.',
+  'address.several-owners': (holder: Holder & { ids: string[] }) =>
+    `${formatMachineHasAddress(holder)}, but more than one resource manages this address: ${formatList(holder.ids)}. Keep only one of these resources.`,
+  'address.owner-not-started': (holder: Holder) =>
+    `${formatMachineHasAddress(holder)}, but the address was added manually, not by the cluster.`,
+  'address.owner-elsewhere': (holder: Holder & { owner: string; nodes: string[] }) =>
+    `${formatMachineHasAddress(holder)}, but the resource for this address, ${holder.owner}, is running on ${formatList(holder.nodes)}. The address on ${holder.machine} was added manually.`,
+  'address.owner-unhealthy': (holder: Holder & Strings<'owner'>) =>
+    `${formatMachineHasAddress(holder)}, but its resource ${holder.owner} has a problem.`,
+  'address.held-by-heartbeat': (holder: Holder) =>
+    `${formatMachineHasAddress(holder)}, but Heartbeat added the address, because haresources lists it. In this task, the address should be added manually.`,
+  'address.has-resource': (holder: Holder & Strings<'owner'>) =>
+    `${formatMachineHasAddress(holder)}, but the cluster resource ${holder.owner} is configured to manage this address. In this task, add the address to ${holder.machine} manually with "ip address add".`,
+});
+
+/** Checks which machine has an IP address and, optionally, whether the cluster added it. */
+export const addressCheck = defineCheck(schema, {
+  describe: (spec) => message('address.expected', spec),
+  // No other machine may have the address, so all of them are inspected.
+  getMachines: (_, machines) => resolveMachineNames('all', machines),
+  evaluate(spec, context) {
+    const { ip, on, managed } = spec;
+    const { state, machines } = context;
+    if (on !== 'one-node' && on !== 'nowhere') {
+      const machine = requireMachine(state, on);
+      if (isFinding(machine)) return machine;
+    }
+    const unread = checkStateWasRead(state, resolveMachineNames('all', machines), 'addresses');
+    if (unread !== null) return unread;
+    const holders = getReachableMachines(state).flatMap(({ name, addresses }) =>
+      addresses
+        .filter((address) => address.ip === ip)
+        .map(({ device }) => ({ ip, machine: name, device })),
     );
-  }
-  if (holders.length > 1) {
-    const devices = listed(holders.map(({ device }) => device));
-    return failed(expectation, `${holder.name} has ${ip} more than once: on ${devices}.`);
-  }
-  if (on !== 'one-node' && holder.name !== on) {
-    return failed(expectation, `${ip} is on ${where}, not on ${on}.`);
-  }
-  if (on === 'one-node' && !nodeNames(scene.machines).includes(holder.name)) {
-    return failed(expectation, `${ip} is on ${where}, which is no node of the cluster.`);
-  }
-  const found = `${holder.name} has ${ip} on ${holder.device}`;
-  const machine = reach(scene.state, holder.name);
-  const right = typeof machine === 'string' ? undefined : clusterDevice(machine, scene.machines);
-  if (right !== undefined && right !== holder.device) {
-    return failed(
-      expectation,
-      `${found}, which does not lead to the cluster network: no client is told where it is. The network is on ${right}.`,
-    );
-  }
-  if (managed === undefined) return passed(expectation, `${found}.`);
-  const problem = managed
-    ? notByTheCluster(ip, holder.name, scene)
-    : notByHand(ip, holder.name, scene);
-  if (problem !== null) return failed(expectation, `${found}${problem}`);
-  const [owner] = ownersOf(ip, scene);
-  return passed(
-    expectation,
-    `${found}, ${managed ? `put there by ${owner?.id ?? 'Heartbeat'}` : 'added by hand'}.`,
-  );
+    if (on === 'nowhere') return evaluateAbsentAddress(ip, holders, context);
+    const [holder] = holders;
+    if (holder === undefined) return failed(message('address.missing', { ip }));
+    const misplaced =
+      checkAddressIsUnique(holder, holders) ?? checkAddressPlacement(holder, spec, context);
+    if (misplaced !== null) return misplaced;
+    if (managed === undefined) return passed(message('address.present', holder));
+    return managed
+      ? evaluateManagedAddress(holder, context)
+      : evaluateManualAddress(holder, context);
+  },
+});
+
+function evaluateAbsentAddress(ip: string, holders: Holder[], { state }: CheckContext): Finding {
+  if (holders.length > 0) return failed(message('address.still-present', { ip, holders }));
+  const unreachable = Object.values(state.machines).find((machine) => !machine.reachable);
+  if (unreachable === undefined) return passed(message('address.absent', { ip }));
+  return unknown(message('address.maybe-present', { ip, machine: unreachable.name }));
 }
 
-/** The primitives that are there to put up the address, in the configuration of any node that answers. */
-function ownersOf(ip: string, { state }: Scene): CibResource[] {
-  const all = reachable(state).flatMap(({ cib }) => cib?.resources ?? []);
-  const owners = all.filter(
-    ({ agent, parameters }) => agentOf(agent)?.putsAddress === true && parameters.ip?.trim() === ip,
-  );
+/**
+ * Returns a failure if the IP address is assigned more than once, on several machines or on several
+ * interfaces of one machine. Returns null if it is assigned once.
+ */
+function checkAddressIsUnique({ ip, machine }: Holder, holders: Holder[]): Finding | null {
+  if (holders.length === 1) return null;
+  if (holders.some((other) => other.machine !== machine)) {
+    return failed(message('address.conflict', { ip, holders }));
+  }
+  const devices = holders.map(({ device }) => device);
+  return failed(message('address.duplicate', { ip, machine, devices }));
+}
+
+/**
+ * Verifies that an IP address is on the machine that the lesson expects, and on that machine's
+ * cluster network interface. Returns null if it is, and a failed result otherwise.
+ */
+function checkAddressPlacement(
+  holder: Holder,
+  { on }: Spec,
+  { state, machines }: CheckContext,
+): Finding | null {
+  if (on !== 'one-node' && holder.machine !== on) {
+    return failed(message('address.wrong-machine', { ...holder, wanted: on }));
+  }
+  if (on === 'one-node' && !getNodeNames(machines).includes(holder.machine)) {
+    return failed(message('address.not-on-node', holder));
+  }
+  const machine = requireMachine(state, holder.machine);
+  const wanted = isFinding(machine) ? undefined : findClusterInterface(machine, machines);
+  if (wanted === undefined || wanted === holder.device) return null;
+  return failed(message('address.wrong-interface', { ...holder, wanted }));
+}
+
+/**
+ * Returns the Pacemaker resources that are configured to assign the IP address, such as IPaddr2
+ * resources. It searches the CIB of every reachable node.
+ */
+function findAddressResources(ip: string, { state }: CheckContext): CibResource[] {
+  const owners = getReachableMachines(state)
+    .flatMap(({ cib }) => cib?.resources ?? [])
+    .filter(
+      ({ agent, parameters }) =>
+        findAgent(agent)?.assignsAddress === true && parameters.ip?.trim() === ip,
+    );
   return owners.filter(({ id }, index) => owners.findIndex((other) => other.id === id) === index);
 }
 
-/** Why the address is not the cluster's work, to go on after "node1 has it"; null when it is. */
-function notByTheCluster(ip: string, holder: string, scene: Scene): string | null {
-  const byHeartbeat = notByHeartbeat(ip, holder, scene);
-  if (byHeartbeat !== undefined) return byHeartbeat;
-  const byHand =
-    ', but no cluster resource manages it: an address added by hand stays behind when the node dies.';
-  const view = clusterView(scene);
-  if (typeof view === 'string') {
-    return pacemakerRuns(scene)
-      ? `. Whether the cluster put it there is not known. ${view}`
-      : byHand;
-  }
-  const owners = ownersOf(ip, scene);
+/**
+ * Verifies that an IP address was assigned by the cluster and not by hand. On the machine that has
+ * the address, either Heartbeat or exactly one healthy Pacemaker resource must manage it.
+ */
+function evaluateManagedAddress(holder: Holder, context: CheckContext): Finding {
+  const { ip, machine } = holder;
+  const owners = findAddressResources(ip, context);
   const [owner] = owners;
+  const success = passed(
+    message('address.managed', { ...holder, owner: owner?.id ?? 'Heartbeat' }),
+  );
+  const heartbeatFailure = checkHeartbeatAddress(ip, machine, context);
+  if (heartbeatFailure !== undefined) return heartbeatFailure ?? success;
+  const notManaged = failed(message('address.not-managed', holder));
+  const view = getClusterView(context);
+  if (isFinding(view)) {
+    if (!isPacemakerRunning(context)) return notManaged;
+    return withRelated(unknown(message('address.owner-unknown', holder)), view);
+  }
   if (owner === undefined) {
-    const pretender = view.cib.resources.find(({ parameters }) => parameters.ip?.trim() === ip);
-    if (pretender === undefined) return byHand;
-    return `${byHand} ${pretender.id} has that ip, but its agent ${pretender.agent} sets up no address.`;
+    const lookalike = view.cib.resources.find(({ parameters }) => parameters.ip?.trim() === ip);
+    if (lookalike === undefined) return notManaged;
+    return withRelated(
+      notManaged,
+      message('address.wrong-agent', { id: lookalike.id, agent: lookalike.agent }),
+    );
   }
   if (owners.length > 1) {
-    return `, but two resources fight over it, ${listed(owners.map(({ id }) => id))}: keep one.`;
+    return failed(
+      message('address.several-owners', { ...holder, ids: owners.map(({ id }) => id) }),
+    );
   }
-  const unstarted = notStarted(owner, view);
-  if (unstarted !== null) {
-    return `, but the cluster did not put it there. ${unstarted} The address was added by hand.`;
+  const notStarted = checkStarted(owner, view);
+  if (notStarted !== null) {
+    return withRelated(failed(message('address.owner-not-started', holder)), notStarted);
   }
-  const nodes = activeNodes(view.status, owner.id);
-  if (!nodes.includes(holder)) {
-    return `, but ${owner.id} is started on ${listed(nodes)}: the address on ${holder} was added by hand.`;
+  const nodes = getActiveNodes(view.status, owner.id);
+  if (!nodes.includes(machine)) {
+    return failed(message('address.owner-elsewhere', { ...holder, owner: owner.id, nodes }));
   }
-  const unwell = notLookedAfter(owner, view) ?? uncertain(owner, view, scene);
-  return unwell === null ? null : `, put there by ${owner.id}. But: ${unwell}`;
+  const problem =
+    checkManagedAndHealthy(owner, view) ?? checkLocationIsCertain(owner, view, context);
+  if (problem === null) return success;
+  const unhealthy = message('address.owner-unhealthy', { ...holder, owner: owner.id });
+  return withRelated({ ...problem, ...unhealthy }, problem);
 }
 
-/** Why the address was not added by hand, to go on after "node1 has it"; null when it was. */
-function notByHand(ip: string, holder: string, scene: Scene): string | null {
-  if (notByHeartbeat(ip, holder, scene) === null)
-    return ', put there by Heartbeat: haresources names it.';
-  const [owner] = ownersOf(ip, scene);
-  if (owner !== undefined) {
-    return `, but the cluster resource ${owner.id} is there for it. Here ${holder} is to get it by hand, with ip address add.`;
+/**
+ * Verifies that an IP address was added manually. The check fails if Heartbeat manages the address,
+ * or if a Pacemaker resource is configured for the address.
+ */
+function evaluateManualAddress(holder: Holder, context: CheckContext): Finding {
+  if (isAddressHeldByHeartbeat(holder.ip, holder.machine, context)) {
+    return failed(message('address.held-by-heartbeat', holder));
   }
-  if (nodeViews(scene).length > 0 || !pacemakerRuns(scene)) return null;
-  return '. Whether the cluster put it there is not known: Pacemaker runs, but does not answer.';
+  const [owner] = findAddressResources(holder.ip, context);
+  if (owner !== undefined)
+    return failed(message('address.has-resource', { ...holder, owner: owner.id }));
+  if (getNodeViews(context).length > 0 || !isPacemakerRunning(context)) {
+    return passed(message('address.manual', holder));
+  }
+  return withRelated(
+    unknown(message('address.owner-unknown', holder)),
+    message('address.pacemaker-not-responding'),
+  );
 }
 
-const pacemakerRuns = ({ state }: Scene): boolean =>
-  reachable(state).some(({ units }) => units['pacemaker.service']?.active === 'active');
-
-function expectationOf({ ip, on, managed }: Expected): string {
-  const place = on === 'nowhere' ? 'no machine' : on === 'one-node' ? 'exactly one node' : on;
-  const how =
-    managed === undefined ? '' : managed ? ', put there by the cluster' : ', added by hand';
-  return `${place} has ${ip}${how}`;
-}
+const isPacemakerRunning = ({ state }: CheckContext): boolean =>
+  getReachableMachines(state).some(({ units }) => units['pacemaker.service']?.active === 'active');

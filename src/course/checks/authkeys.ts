@@ -1,43 +1,44 @@
 import * as z from 'zod';
-import { nodesOrAllSchema } from './places.ts';
-import { failed, listed, misconfigured, nodesOrAll, passed, reach, type Scene } from './select.ts';
-import type { Verdict } from './verdict.ts';
+import { defineCheck } from './check.ts';
+import { nodesOrAllSchema } from './machine-selector.ts';
+import { requireMachine, resolveNodeNames } from './machines.ts';
+import { defineMessages, formatList, type Strings } from './messages.ts';
+import { isFinding, misconfigured, passed } from './verdict.ts';
 
-export const authkeysSchema = z.strictObject({ nodes: nodesOrAllSchema });
+const message = defineMessages({
+  'authkeys.expected': ({ nodes }: { nodes: string[] }) =>
+    `${formatList(nodes)} have the same key in authkeys, and only root can read it`,
+  'authkeys.ok': ({ nodes }: { nodes: string[] }) => `authkeys is correct on ${formatList(nodes)}.`,
+  'authkeys.missing': ({ node }: Strings<'node'>) => `${node} has no /etc/ha.d/authkeys.`,
+  'authkeys.wrong-mode': ({ node, mode }: Strings<'node' | 'mode'>) =>
+    `authkeys on ${node} has mode ${mode}; expected 600. Heartbeat only starts if no user but root can read the key.`,
+  'authkeys.no-active-key': ({ node }: Strings<'node'>) =>
+    `The authkeys file on ${node} has no "auth" line that refers to one of the keys in the file. Heartbeat therefore refuses to start.`,
+  'authkeys.crc': ({ node }: Strings<'node'>) =>
+    `authkeys on ${node} uses the method "crc", which is a checksum without a secret key. Anyone who can send a packet could impersonate a node. Use "sha1" instead.`,
+  'authkeys.keys-differ': ({ nodes }: { nodes: string[] }) =>
+    `${formatList(nodes)} have different keys in authkeys. Each node therefore rejects its peer's packets, declares the peer dead and takes over the resources.`,
+});
 
-/** Heartbeat's authkeys: the same key on each of the nodes, a real one, and read by root alone. */
-export function judgeAuthkeys(
-  expected: z.infer<typeof authkeysSchema>,
-  { state, machines }: Scene,
-): Verdict {
-  const nodes = nodesOrAll(expected.nodes, machines);
-  const expectation = `${listed(nodes)} have the same key in authkeys, which root alone may read`;
-  const sums = new Set<string>();
-  for (const name of nodes) {
-    const machine = reach(state, name);
-    if (typeof machine === 'string') return failed(expectation, machine);
-    const wrong = (evidence: string): Verdict => misconfigured(expectation, evidence);
-    const authkeys = machine.heartbeat?.authkeys ?? null;
-    if (authkeys === null) return wrong(`${name} has no /etc/ha.d/authkeys.`);
-    const { mode, method, sum } = authkeys;
-    if (mode !== '600')
-      return wrong(
-        `authkeys on ${name} has the mode ${mode}. Heartbeat starts only when nobody but root may read the key: expected 600.`,
-      );
-    if (method === null)
-      return wrong(
-        `authkeys on ${name} has no key with the number that its line "auth" names: Heartbeat refuses to start.`,
-      );
-    if (method === 'crc')
-      return wrong(
-        `authkeys on ${name} signs with crc, which is a sum and no key: whoever can send a packet could speak for a node. Expected sha1.`,
-      );
-    sums.add(sum);
-  }
-  if (sums.size > 1)
-    return misconfigured(
-      expectation,
-      `The keys on ${listed(nodes)} differ: neither believes the other, each takes it for dead, and both take the resources.`,
-    );
-  return passed(expectation, `So it is on ${listed(nodes)}.`);
-}
+/** Checks that Heartbeat's authkeys has the same secret key on each node and is private to root. */
+export const authkeysCheck = defineCheck(z.strictObject({ nodes: nodesOrAllSchema }), {
+  describe: ({ nodes }, machines) =>
+    message('authkeys.expected', { nodes: resolveNodeNames(nodes, machines) }),
+  evaluate(spec, { state, machines }) {
+    const nodes = resolveNodeNames(spec.nodes, machines);
+    const checksums = new Set<string>();
+    for (const node of nodes) {
+      const machine = requireMachine(state, node);
+      if (isFinding(machine)) return machine;
+      const authkeys = machine.heartbeat?.authkeys ?? null;
+      if (authkeys === null) return misconfigured(message('authkeys.missing', { node }));
+      const { mode, method } = authkeys;
+      if (mode !== '600') return misconfigured(message('authkeys.wrong-mode', { node, mode }));
+      if (method === null) return misconfigured(message('authkeys.no-active-key', { node }));
+      if (method === 'crc') return misconfigured(message('authkeys.crc', { node }));
+      checksums.add(authkeys.sha256);
+    }
+    if (checksums.size > 1) return misconfigured(message('authkeys.keys-differ', { nodes }));
+    return passed(message('authkeys.ok', { nodes }));
+  },
+});

@@ -1,10 +1,11 @@
 import type { Cib, PacemakerStatus } from '../../cluster/stacks/pacemaker/state.ts';
-import { truth } from './settings.ts';
+import { parseBoolean } from './settings.ts';
 
-/** What cluster properties are in force, whatever names stand in the configuration. */
-
-/** Properties that Pacemaker 3.0.2 renamed, by their new names (lib/common/options.c); before, the new name means nothing. */
-const renamed: Readonly<Record<string, string>> = {
+/**
+ * The old names of the properties that Pacemaker 3.0.2 renamed (lib/common/options.c), by new name.
+ * Earlier versions ignore the new names.
+ */
+const legacyNames: Readonly<Record<string, string>> = {
   'fencing-enabled': 'stonith-enabled',
   'fencing-action': 'stonith-action',
   'fencing-timeout': 'stonith-timeout',
@@ -13,40 +14,59 @@ const renamed: Readonly<Record<string, string>> = {
   'fencing-reaction': 'fence-reaction',
 };
 
-const knowsNewNames = (version: string): boolean => {
+const supportsNewNames = (version: string): boolean => {
   const [major = 0, minor = 0, patch = 0] = version.split(/[.+-]/).map(Number);
   return (major - 3 || minor || patch - 2) >= 0;
 };
 
-/** A property's name as every version has it. */
-export const usualName = (name: string): string => renamed[name] ?? name;
-
-/** The new name of a property, where it is another. */
-export const newName = (name: string): string | undefined =>
-  Object.keys(renamed).find((one) => renamed[one] === usualName(name));
+/**
+ * Converts a cluster property to the name that it had before Pacemaker 3.0.2. For example,
+ * fencing-enabled becomes stonith-enabled. Every Pacemaker version accepts the old names. A
+ * property that was never renamed keeps its name.
+ */
+export const toLegacyName = (name: string): string =>
+  (Object.hasOwn(legacyNames, name) ? legacyNames[name] : undefined) ?? name;
 
 /**
- * The properties by the names that every version has. One that knows the new names looks for those first; to one that does not
- * they are no properties, and are left as they are.
+ * Pacemaker 3.0.2 renamed some cluster properties. Given an old name such as "stonith-enabled",
+ * this function returns the new name. Returns undefined if the property was not renamed.
  */
-export function byUsualNames(
+export const findNewName = (name: string): string | undefined =>
+  Object.keys(legacyNames).find((newName) => legacyNames[newName] === toLegacyName(name));
+
+/**
+ * Converts cluster properties to the names that they had before Pacemaker 3.0.2. For example,
+ * fencing-enabled becomes stonith-enabled. If both names are set, the value of the new name wins.
+ * If the cluster runs a version before 3.0.2, the properties are returned unchanged, because those
+ * versions ignore the new names.
+ */
+export function normalizeProperties(
   properties: Cib['properties'],
   { version }: Pick<PacemakerStatus, 'version'>,
 ): Record<string, string> {
-  const usual = { ...properties };
-  if (!knowsNewNames(version)) return usual;
-  for (const [name, old] of Object.entries(renamed)) {
-    const value = properties[name];
+  const normalized = { ...properties };
+  if (!supportsNewNames(version)) return normalized;
+  for (const [newName, legacyName] of Object.entries(legacyNames)) {
+    const value = properties[newName];
     if (value === undefined) continue;
-    delete usual[name];
-    if (value !== '') usual[old] = value;
+    delete normalized[newName];
+    if (value !== '') normalized[legacyName] = value;
   }
-  return usual;
+  return normalized;
 }
 
-/** Whether fencing is on: as crm_mon says, else as configured. */
-export const isFencingOn = (
+/**
+ * Returns true if fencing is enabled. The stonith-enabled property is taken from the crm_mon status
+ * or, if it is missing there, from the CIB. The default is true, as in Pacemaker.
+ */
+export const isFencingEnabled = (
   { properties }: Pick<Cib, 'properties'>,
   { options }: Pick<PacemakerStatus, 'options'>,
 ): boolean =>
-  truth(options['stonith-enabled'] ?? '') ?? truth(properties['stonith-enabled'] ?? '') ?? true;
+  parseBoolean(options['stonith-enabled'] ?? '') ??
+  parseBoolean(properties['stonith-enabled'] ?? '') ??
+  true;
+
+/** Returns true if the cluster-wide maintenance-mode property is set. */
+export const isInMaintenanceMode = ({ properties }: Pick<Cib, 'properties'>): boolean =>
+  parseBoolean(properties['maintenance-mode'] ?? 'false') === true;

@@ -1,107 +1,169 @@
 import * as z from 'zod';
-import type { Cib, CibResource } from '../../cluster/stacks/pacemaker/state.ts';
-import { colocations, isCloned, type Place, type Relation } from './relations.ts';
-import {
-  activeNodes,
-  clusterView,
-  failed,
-  misconfigured,
-  passed,
-  type Scene,
-  sameNames,
-} from './select.ts';
-import { describeSelector, onlyOne, selectorSchema } from './selector.ts';
-import type { Verdict } from './verdict.ts';
+import type { Cib } from '../../cluster/stacks/pacemaker/state.ts';
+import { defineCheck } from './check.ts';
+import { type ClusterView, getActiveNodes, getClusterView } from './cluster-view.ts';
+import { hasSameNames } from './machines.ts';
+import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
+import { type Endpoint, getColocations, isCloned, type Relation } from './relations.ts';
+import { formatSelector, requireResource, selectorSchema } from './selector.ts';
+import { isFinding, misconfigured, passed } from './verdict.ts';
 
-export const colocatedSchema = z.strictObject({
+const schema = z.strictObject({
   resource: selectorSchema,
   with: selectorSchema,
   role: z.literal('Promoted').optional(),
 });
 
-/** Two resources that the configuration keeps on one node, not by chance. */
-export function judgeColocated(expected: z.infer<typeof colocatedSchema>, scene: Scene): Verdict {
-  const role = expected.role === undefined ? '' : ` where that is ${expected.role.toLowerCase()}`;
-  const expectation = `${describeSelector(expected.resource)} is tied to the node of ${describeSelector(expected.with)}${role}`;
-  const view = clusterView(scene);
-  if (typeof view === 'string') return failed(expectation, view);
-  const one = onlyOne(view, expected.resource);
-  const other = onlyOne(view, expected.with);
-  if (typeof one === 'string') return misconfigured(expectation, one);
-  if (typeof other === 'string') return misconfigured(expectation, other);
-  const { cib } = view;
-  const relations = colocations(cib);
-  const binding = relations.filter(({ loose }) => loose === null);
-  const goal: Place = { id: other.id, what: expected.role ?? null };
-  const where = `where ${other.id} is${expected.role === undefined ? '' : ` ${expected.role.toLowerCase()}`}`;
-  if (follows(cib, binding, { id: one.id, what: null }, goal)) {
-    return passed(expectation, `${one.id} must run ${where}.`);
-  }
-  return misconfigured(expectation, why());
+/** The IDs of the resource that must follow and of the one it follows, with the latter's role. */
+type Pair = Strings<'dependent' | 'primary'> & { role: 'Promoted' | null };
 
-  function why(): string {
-    const { status } = view as Exclude<typeof view, string>;
-    const [mine, its] = [one, other] as [CibResource, CibResource];
-    const near = relations.find(({ from, to }) => from.id === mine.id && to.id === its.id);
-    if (near !== undefined && near.loose !== null) {
-      return `The colocation ${near.constraint} of ${mine.id} and ${its.id} ${near.loose}.`;
-    }
-    if (near !== undefined && expected.role !== undefined && near.to.what !== expected.role) {
-      return `The colocation ${near.constraint} does not say which role of ${its.id}: ${mine.id} could go to a node where that is not ${expected.role.toLowerCase()}.`;
-    }
-    const all = [...new Set(binding.flatMap(({ from, to }) => [from.id, to.id]))];
-    const reachesFrom = (start: Place, to: string): boolean =>
-      ends(to).some((end) => follows(cib, binding, start, end));
-    const reaches = (from: string, to: string): boolean =>
-      ends(from).some((start) => reachesFrom(start, to));
-    if (reaches(its.id, mine.id)) {
-      const does = reachesFrom({ id: its.id, what: null }, mine.id) ? 'run' : 'be promoted';
-      return `It is the other way round: ${its.id} must ${does} where ${mine.id} is. ${mine.id} is placed first and does not wait for ${its.id}. What depends is rsc, and what it depends on is with-rsc (in a group, the one before).`;
-    }
-    const above = all.find((id) => reaches(mine.id, id) && reaches(its.id, id));
-    if (above !== undefined && above !== mine.id && above !== its.id) {
-      return `${mine.id} and ${its.id} both follow ${above}, but ${mine.id} does not follow ${its.id}: it runs on where ${its.id} cannot.`;
-    }
-    const below = all.find((id) => reaches(id, mine.id) && reaches(id, its.id));
-    if (below !== undefined) {
-      return `${below} must run where both are, but nothing ties ${mine.id} to ${its.id}: ${mine.id} is placed first and does not wait. Let ${mine.id} be the rsc of the colocation, or its whole group.`;
-    }
+const message = defineMessages({
+  'colocated.expected': (spec: z.infer<typeof schema>) =>
+    `${formatSelector(spec.resource)} is colocated with ${spec.role === undefined ? '' : 'the promoted instance of '}${formatSelector(spec.with)}`,
+  'colocated.ok': ({ dependent: dependentResource, primary: primaryResource, role }: Pair) =>
+    `The configuration keeps ${dependentResource} on the node where ${primaryResource} is ${role === null ? 'running' : 'promoted'}.`,
+  'colocated.not-mandatory': ({
+    constraint: constraintId,
+    dependent: dependentResource,
+    primary: primaryResource,
+  }: Pair & Strings<'constraint'>) =>
+    `The colocation ${constraintId} of ${dependentResource} and ${primaryResource} does not keep them together.`,
+  'colocated.role-missing': ({
+    constraint: constraintId,
+    dependent: dependentResource,
+    primary: primaryResource,
+  }: Pair & Strings<'constraint'>) =>
+    `The colocation ${constraintId} does not require the Promoted role of ${primaryResource}, so ${dependentResource} could run on a node where ${primaryResource} is not promoted.`,
+  'colocated.reversed': ({
+    dependent: dependentResource,
+    primary: primaryResource,
+    onlyPromoted,
+  }: Pair & { onlyPromoted: boolean }) =>
+    `The colocation is reversed: the configuration makes ${onlyPromoted ? 'the promoted instance of ' : ''}${primaryResource} follow ${dependentResource}, but ${dependentResource} should follow ${primaryResource}. Put the dependent resource in "rsc", and the resource that it depends on in "with-rsc" (or earlier in a group).`,
+  'colocated.common-primary': ({
+    dependent: dependentResource,
+    primary: primaryResource,
+    common: thirdResource,
+  }: Pair & Strings<'common'>) =>
+    `${dependentResource} and ${primaryResource} are both colocated with ${thirdResource}, but ${dependentResource} is not colocated with ${primaryResource}. As a result, ${dependentResource} can keep running on a node where ${primaryResource} cannot run.`,
+  'colocated.common-dependent': ({
+    dependent: dependentResource,
+    primary: primaryResource,
+    common: thirdResource,
+  }: Pair & Strings<'common'>) =>
+    `The configuration makes ${thirdResource} follow both ${dependentResource} and ${primaryResource}, but nothing makes ${dependentResource} follow ${primaryResource}. Put ${dependentResource}, or its group, in the "rsc" attribute of the colocation.`,
+  'colocated.by-chance': ({ dependent: dependentResource, primary: primaryResource }: Pair) =>
+    `${dependentResource} and ${primaryResource} happen to be on the same node, but nothing in the configuration keeps them together.`,
+  'colocated.missing': ({ dependent: dependentResource, primary: primaryResource }: Pair) =>
+    `No group or colocation constraint keeps ${dependentResource} with ${primaryResource}.`,
+});
+
+/** Checks that the configuration, and not chance, keeps one resource on the node of another. */
+export const colocatedCheck = defineCheck(schema, {
+  describe: (spec) => message('colocated.expected', spec),
+  evaluate(spec, context) {
+    const view = getClusterView(context);
+    if (isFinding(view)) return view;
+    const dependent = requireResource(view, spec.resource);
+    if (isFinding(dependent)) return misconfigured(dependent);
+    const primary = requireResource(view, spec.with);
+    if (isFinding(primary)) return misconfigured(primary);
+    const pair: Pair = { dependent: dependent.id, primary: primary.id, role: spec.role ?? null };
+    const relations = getColocations(view.cib);
+    const from = { id: dependent.id, qualifier: null };
     if (
-      !isCloned(cib, its.id) &&
-      activeNodes(status, mine.id).length > 0 &&
-      sameNames(activeNodes(status, mine.id), activeNodes(status, its.id))
+      hasMandatoryColocationChain(view.cib, relations, from, {
+        id: primary.id,
+        qualifier: pair.role,
+      })
     ) {
-      return `${mine.id} and ${its.id} happen to be on one node; nothing in the configuration keeps them together.`;
+      return passed(message('colocated.ok', pair));
     }
-    return `No group and no colocation ties ${mine.id} to ${its.id}.`;
+    return misconfigured(explainMissingColocation(pair, relations, view));
+  },
+});
+
+/**
+ * Explains why the configuration does not keep the dependent resource on the same node as the
+ * primary resource. For example, the constraint may be reversed, optional or missing.
+ */
+function explainMissingColocation(
+  pair: Pair,
+  relations: readonly Relation[],
+  { cib, status }: ClusterView,
+): Message {
+  const { dependent, primary, role } = pair;
+  const direct = relations.find(({ from, to }) => from.id === dependent && to.id === primary);
+  if (direct !== undefined) {
+    const data = { ...pair, constraint: direct.constraint };
+    if (direct.notMandatoryReason !== null)
+      return withRelated(message('colocated.not-mandatory', data), direct.notMandatoryReason);
+    if (role !== null && direct.to.qualifier !== role)
+      return message('colocated.role-missing', data);
   }
+  const followsFrom = (start: Endpoint, to: string): boolean =>
+    listRoleEndpoints(to).some((end) => hasMandatoryColocationChain(cib, relations, start, end));
+  const follows = (from: string, to: string): boolean =>
+    listRoleEndpoints(from).some((start) => followsFrom(start, to));
+  if (follows(primary, dependent)) {
+    const onlyPromoted = !followsFrom({ id: primary, qualifier: null }, dependent);
+    return message('colocated.reversed', { ...pair, onlyPromoted });
+  }
+  const mandatory = relations.filter(({ notMandatoryReason }) => notMandatoryReason === null);
+  const ids = [...new Set(mandatory.flatMap(({ from, to }) => [from.id, to.id]))];
+  const commonPrimary = ids.find((id) => follows(dependent, id) && follows(primary, id));
+  if (commonPrimary !== undefined && commonPrimary !== dependent && commonPrimary !== primary) {
+    return message('colocated.common-primary', { ...pair, common: commonPrimary });
+  }
+  const commonDependent = ids.find((id) => follows(id, dependent) && follows(id, primary));
+  if (commonDependent !== undefined) {
+    return message('colocated.common-dependent', { ...pair, common: commonDependent });
+  }
+  const nodes = getActiveNodes(status, dependent);
+  const isOnSameNode =
+    !isCloned(cib, primary) &&
+    nodes.length > 0 &&
+    hasSameNames(nodes, getActiveNodes(status, primary));
+  return message(isOnSameNode ? 'colocated.by-chance' : 'colocated.missing', pair);
 }
 
-/** A resource as either end of a chain: in any role, and promoted. */
-const ends = (id: string): Place[] => [
-  { id, what: null },
-  { id, what: 'Promoted' },
+/**
+ * Returns the two ways in which a colocation constraint can refer to a resource: by its ID alone,
+ * or by its ID and the Promoted role.
+ */
+const listRoleEndpoints = (id: string): Endpoint[] => [
+  { id, qualifier: null },
+  { id, qualifier: 'Promoted' },
 ];
 
 /**
- * Whether a chain of colocations leads from what depends to what it depends on. They hold in this direction alone: what is
- * depended on is placed first. A cloned resource, of which there is one instance a node, ties nobody to anybody unless it is
- * the promoted one that is meant.
+ * Returns true if mandatory colocations force one resource (`from`) to run with another resource
+ * (`goal`), directly or indirectly. For example, "A with B" and "B with C" force A to run with C,
+ * but do not force C to run with A. If B is a clone, this only holds for the promoted instance of
+ * B, because a clone runs on every node.
  */
-function follows(cib: Cib, relations: readonly Relation[], from: Place, goal: Place): boolean {
-  const name = ({ id, what }: Place): string =>
-    what === 'Promoted' ? `${id} promoted` : isCloned(cib, id) ? `${id} anywhere` : id;
+function hasMandatoryColocationChain(
+  cib: Cib,
+  relations: readonly Relation[],
+  from: Endpoint,
+  goal: Endpoint,
+): boolean {
+  const toKey = ({ id, qualifier }: Endpoint): string => `${id} ${qualifier === 'Promoted'}`;
   const reached = new Set<string>();
-  const through = [name(from)];
-  for (let at = through.pop(); at !== undefined; at = through.pop()) {
-    if (reached.has(at)) continue;
-    reached.add(at);
-    // Where it is promoted, it runs.
-    if (at.endsWith(' promoted')) reached.add(at.replace(/ promoted$/, ' anywhere'));
-    if (at.endsWith(' anywhere')) continue;
+  const pending = [from];
+  for (let current = pending.pop(); current !== undefined; current = pending.pop()) {
+    const key = toKey(current);
+    if (reached.has(key)) continue;
+    reached.add(key);
+    if (isCloned(cib, current.id)) {
+      if (current.qualifier !== 'Promoted') continue;
+      // A clone also runs on the node where it is promoted.
+      reached.add(toKey({ id: current.id, qualifier: null }));
+    }
     for (const relation of relations) {
-      if (name(relation.from) === at) through.push(name(relation.to));
+      if (relation.notMandatoryReason === null && toKey(relation.from) === key)
+        pending.push(relation.to);
     }
   }
-  return from.id !== goal.id && reached.has(name(goal));
+  return from.id !== goal.id && reached.has(toKey(goal));
 }

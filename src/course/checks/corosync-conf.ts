@@ -2,88 +2,146 @@ import * as z from 'zod';
 import type { CorosyncConf } from '../../cluster/stacks/pacemaker/state.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
 import type { Machine } from '../../lab/machine.ts';
-import { nodesSchema } from './places.ts';
-import { failed, listed, misconfigured, passed, reach, type Scene } from './select.ts';
-import type { Verdict } from './verdict.ts';
+import { defineCheck } from './check.ts';
+import { nodesSchema } from './machine-selector.ts';
+import { requireMachine } from './machines.ts';
+import { defineMessages, formatList, type Message, type Strings } from './messages.ts';
+import { type Finding, isFinding, misconfigured, passed } from './verdict.ts';
 
-export const corosyncConfSchema = z.strictObject({
+const schema = z.strictObject({
   nodes: nodesSchema,
   'two-node': z.boolean().optional(),
 });
 
-type Expected = z.infer<typeof corosyncConfSchema>;
+type Spec = z.infer<typeof schema>;
 
-/** corosync.conf(5): the same file on each node, naming these nodes by their addresses on the cluster network. */
-export function judgeCorosyncConf(expected: Expected, { state, machines }: Scene): Verdict {
-  const { nodes } = expected;
-  const twoNode = expected['two-node'] === true ? ', with two_node' : '';
-  const expectation = `/etc/corosync/corosync.conf is the same on ${listed(nodes)} and names ${listed(nodes)}${twoNode}`;
-  const sums = new Set<string>();
-  for (const name of nodes) {
-    const machine = reach(state, name);
-    if (typeof machine === 'string') return failed(expectation, machine);
-    const conf = machine.corosyncConf;
-    if (conf === null) return misconfigured(expectation, whyNoConf(machine));
-    sums.add(conf.sha256);
-    const wrong = wrongIn(conf, expected, machine, machines);
-    if (wrong !== null) return misconfigured(expectation, `corosync.conf on ${name} ${wrong}.`);
-  }
-  if (sums.size > 1) {
-    return misconfigured(
-      expectation,
-      `corosync.conf differs between ${listed(nodes)}. It must be the same file on all nodes, down to spaces and empty lines. "cat -A" shows those too.`,
-    );
-  }
-  return passed(
-    expectation,
-    `corosync.conf is the same on ${listed(nodes)}, and names ${listed(nodes)}.`,
-  );
-}
+/** An address as written in corosync.conf, and the IP address that it resolves to. */
+type LinkAddress = Strings<'address' | 'ip'>;
 
-/** Why nothing is known of a machine's corosync.conf. */
-export function whyNoConf({ name, problems }: ReachableMachine): string {
+const formatLinkAddress = ({ address, ip }: LinkAddress): string =>
+  address === ip ? address : `${address} (${ip} in /etc/hosts)`;
+
+const message = defineMessages({
+  'corosync-conf.expected': ({ nodes, 'two-node': twoNode }: Spec) =>
+    `/etc/corosync/corosync.conf is the same on ${formatList(nodes)} and lists ${formatList(nodes)}${twoNode ? ', with two_node' : ''}`,
+  'corosync-conf.ok': ({ nodes }: { nodes: string[] }) =>
+    `corosync.conf is the same on ${formatList(nodes)} and lists ${formatList(nodes)}.`,
+  'corosync-conf.differs': ({ nodes }: { nodes: string[] }) =>
+    `corosync.conf differs between ${formatList(nodes)}. It must be identical on all nodes, including spaces and empty lines. Use "cat -A" to see such differences.`,
+  'corosync-conf.missing': ({ machine }: Strings<'machine'>) =>
+    `${machine} has no /etc/corosync/corosync.conf.`,
+  'corosync-conf.unparsable': ({ machine, error }: Strings<'machine' | 'error'>) =>
+    `corosync.conf on ${machine} cannot be read: ${error}. Fix it, then test it with "corosync -t".`,
+  'corosync-conf.invalid': ({ machine, error }: Strings<'machine' | 'error'>) =>
+    `On ${machine}, ${error}.`,
+  'corosync-conf.node-missing': ({
+    machine,
+    node,
+    listed: listedNodes,
+  }: Strings<'machine' | 'node'> & { listed: string[] }) =>
+    `corosync.conf on ${machine} has no node with the name ${node}: it lists ${formatList(listedNodes)}.`,
+  'corosync-conf.no-address': ({ machine, node }: Strings<'machine' | 'node'>) =>
+    `corosync.conf on ${machine} gives ${node} no address: its node block lacks "ring0_addr" (spelled with the digit zero).`,
+  'corosync-conf.wrong-address': ({
+    machine,
+    node,
+    addresses,
+    wanted: expectedAddress,
+  }: Strings<'machine' | 'node'> & { addresses: LinkAddress[]; wanted: string | undefined }) =>
+    `corosync.conf on ${machine} gives ${node} the address ${formatList(addresses.map(formatLinkAddress))}, but that node's address on the cluster network is ${expectedAddress}.`,
+  'corosync-conf.extra-nodes': ({ machine, nodes }: { machine: string; nodes: string[] }) =>
+    `corosync.conf on ${machine} also lists ${formatList(nodes)}, which should not be in the node list.`,
+  'corosync-conf.duplicate-node': ({ machine, node }: Strings<'machine' | 'node'>) =>
+    `corosync.conf on ${machine} has two nodes with the name ${node}.`,
+  'corosync-conf.two-node-set': ({ machine }: Strings<'machine'>) =>
+    `corosync.conf on ${machine} sets two_node, but should not. That option is only for a cluster with exactly two nodes and no quorum device.`,
+  'corosync-conf.two-node-missing': ({ machine }: Strings<'machine'>) =>
+    `corosync.conf on ${machine} does not set "two_node: 1" in its quorum section, so a single surviving node would have no quorum.`,
+});
+
+/**
+ * Checks that the nodes have an identical corosync.conf(5) that lists exactly those nodes, each
+ * with its address on the cluster network.
+ */
+export const corosyncConfCheck = defineCheck(schema, {
+  describe: (spec) => message('corosync-conf.expected', spec),
+  evaluate(spec, { state, machines }) {
+    const { nodes } = spec;
+    const checksums = new Set<string>();
+    for (const name of nodes) {
+      const machine = requireMachine(state, name);
+      if (isFinding(machine)) return machine;
+      const conf = requireCorosyncConf(machine);
+      if (isFinding(conf)) return conf;
+      checksums.add(conf.sha256);
+      const error = findConfError(conf, spec, machine, machines);
+      if (error !== null) return misconfigured(error);
+    }
+    if (checksums.size > 1) return misconfigured(message('corosync-conf.differs', { nodes }));
+    return passed(message('corosync-conf.ok', { nodes }));
+  },
+});
+
+/**
+ * Returns a machine's parsed corosync.conf. If the file is missing or invalid, returns a failed
+ * check result that is marked as permanent, because waiting cannot fix it.
+ */
+export function requireCorosyncConf({
+  name: machine,
+  corosyncConf,
+  problems,
+}: ReachableMachine): CorosyncConf | Finding {
+  if (corosyncConf !== null) {
+    const error = corosyncConf.defect;
+    return error === null
+      ? corosyncConf
+      : misconfigured(message('corosync-conf.invalid', { machine, error }));
+  }
   const problem = problems.find(({ part }) => /^corosync[.-]?conf$/i.test(part));
-  if (problem === undefined) return `${name} has no /etc/corosync/corosync.conf.`;
-  return `corosync.conf on ${name} cannot be read: ${problem.message}. After mending: corosync -t.`;
+  if (problem === undefined) return misconfigured(message('corosync-conf.missing', { machine }));
+  return misconfigured(message('corosync-conf.unparsable', { machine, error: problem.message }));
 }
 
-/** What is wrong in a file, to go on after its name; null when nothing is. */
-function wrongIn(
+/**
+ * Checks the node list and the two_node setting in a machine's corosync.conf. Returns a message
+ * about the first error, or null if both are correct.
+ */
+function findConfError(
   conf: CorosyncConf,
-  expected: Expected,
-  machine: ReachableMachine,
+  spec: Spec,
+  machineState: ReachableMachine,
   machines: readonly Machine[],
-): string | null {
-  if (conf.flaw !== null) return conf.flaw;
-  const listedNames = conf.nodes.map((node) => node.name);
-  for (const wanted of expected.nodes) {
-    const entry = conf.nodes.find((node) => node.name === wanted);
+): Message | null {
+  const machine = machineState.name;
+  const listed = conf.nodes.map(({ name }) => name);
+  for (const node of spec.nodes) {
+    const entry = conf.nodes.find(({ name }) => name === node);
     if (entry === undefined)
-      return `has no node with the name ${wanted}: it names ${listed(listedNames)}`;
-    if (entry.addresses.length === 0)
-      return `gives ${wanted} no address: its block lacks ring0_addr (with a zero)`;
-    const ip = machines.find((candidate) => candidate.name === wanted)?.ip;
-    const addresses = entry.addresses.map((address) => resolved(address, machine));
-    if (!addresses.some((address) => address === ip)) {
-      const shown = entry.addresses.map((address, index) =>
-        address === addresses[index] ? address : `${address} (${addresses[index]} by /etc/hosts)`,
-      );
-      return `gives ${wanted} the address ${listed(shown)}; on the cluster network it is ${ip}`;
+      return message('corosync-conf.node-missing', { machine, node, listed });
+    if (entry.addresses.length === 0) return message('corosync-conf.no-address', { machine, node });
+    const wanted = machines.find(({ name }) => name === node)?.ip;
+    const addresses = entry.addresses.map((address) => ({
+      address,
+      ip: resolveOnMachine(address, machineState),
+    }));
+    if (!addresses.some(({ ip }) => ip === wanted)) {
+      return message('corosync-conf.wrong-address', { machine, node, addresses, wanted });
     }
   }
-  const strangers = listedNames.filter(
-    (name) => !(expected.nodes as readonly string[]).includes(name),
-  );
-  if (strangers.length > 0) return `also names ${listed(strangers)}`;
-  const twice = listedNames.find((name, index) => listedNames.indexOf(name) !== index);
-  if (twice !== undefined) return `has two nodes with the name ${twice}`;
-  const twoNode = expected['two-node'];
-  if (twoNode === undefined || conf.twoNode === twoNode) return null;
-  return conf.twoNode
-    ? 'sets two_node, which is for clusters of two nodes without another vote'
-    : 'does not set "two_node: 1" in its quorum section: one node of two alone would have no quorum';
+  const extra = listed.filter((name) => !spec.nodes.some((node) => node === name));
+  if (extra.length > 0) return message('corosync-conf.extra-nodes', { machine, nodes: extra });
+  const duplicate = listed.find((name, index) => listed.indexOf(name) !== index);
+  if (duplicate !== undefined)
+    return message('corosync-conf.duplicate-node', { machine, node: duplicate });
+  if (spec['two-node'] === undefined || conf.twoNode === spec['two-node']) return null;
+  return message(conf.twoNode ? 'corosync-conf.two-node-set' : 'corosync-conf.two-node-missing', {
+    machine,
+  });
 }
 
-/** The address that a name in corosync.conf means on the machine: the first line of /etc/hosts that has it. */
-export const resolved = (address: string, { hosts }: ReachableMachine): string =>
+/**
+ * Looks up a host name in a machine's /etc/hosts, and returns the IP address from the first
+ * matching line. Returns the input unchanged if no line matches.
+ */
+export const resolveOnMachine = (address: string, { hosts }: ReachableMachine): string =>
   hosts.find(({ names }) => names.includes(address))?.ip ?? address;

@@ -1,69 +1,106 @@
 import * as z from 'zod';
-import { namesIn, plainClient, plainSource } from './names.ts';
-import { machineNames } from './places.ts';
-import { failed, listed, nodeNames, passed, reachable, type Scene } from './select.ts';
-import type { Verdict } from './verdict.ts';
+import { defineCheck } from './check.ts';
+import { buildHostMap, normalizeExportClient, normalizeMountSource } from './host-names.ts';
+import { formatSinglePlacement, singlePlacementSchema } from './machine-selector.ts';
+import {
+  checkStateWasRead,
+  getInspectedMachines,
+  getReachableMachines,
+  requireMachine,
+} from './machines.ts';
+import { defineMessages, formatList, type Strings } from './messages.ts';
+import { failed, isFinding, passed } from './verdict.ts';
 
-export const exportedSchema = z.strictObject({
+const schema = z.strictObject({
   path: z.string().startsWith('/'),
   to: z.string().optional(),
   options: z.array(z.string()).optional(),
-  on: z.enum([...machineNames, 'one-node', 'nowhere']),
+  on: singlePlacementSchema,
 });
 
-type Expected = z.infer<typeof exportedSchema>;
+type Export = Strings<'server' | 'path'>;
 
-/** A directory that the kernel's NFS server exports now (/var/lib/nfs/etab, exportfs(8)), whatever is written in /etc/exports. */
-export function judgeExported(expected: Expected, scene: Scene): Verdict {
-  const { state, machines } = scene;
-  const names = namesIn(scene);
-  const { path, to, options = [], on } = expected;
-  const whom = to === undefined ? '' : ` to ${to}`;
-  const having = options.length === 0 ? '' : ` with ${listed(options)}`;
-  const where = on === 'nowhere' ? 'no machine' : on === 'one-node' ? 'exactly one node' : on;
-  const expectation = `${capital(where)} exports ${path}${whom}${having}`;
-  const all = reachable(state).flatMap(({ name, exports }) =>
-    exports
-      .filter((entry) => plainSource(entry.path, names) === plainSource(path, names))
-      .map((entry) => ({ name, ...entry })),
-  );
-  const servers = [...new Set(all.map(({ name }) => name))];
-  const shown =
-    servers.length === 0
-      ? `${path} is exported by no machine.`
-      : `${path} is exported by ${listed(servers)}.`;
-  if (on === 'nowhere')
-    return servers.length === 0 ? passed(expectation, shown) : failed(expectation, shown);
-  const wanted =
-    on === 'one-node'
-      ? servers.filter((name) => nodeNames(machines).includes(name))
-      : servers.filter((name) => name === on);
-  const [only] = wanted;
-  if (only === undefined || wanted.length > 1) return failed(expectation, shown);
-  const entries = all.filter(({ name }) => name === only);
-  const [first] = entries;
-  const fitting = entries.filter(
-    ({ client }) => to === undefined || plainClient(client, names) === plainClient(to, names),
-  );
-  if (fitting.length === 0) {
-    return failed(
-      expectation,
-      `${only} exports ${path} to ${listed(entries.map(({ client }) => client))}, not to ${to}.`,
-    );
-  }
-  const lacking = options.filter(
-    (option) => !fitting.some((entry) => entry.options.includes(option)),
-  );
-  if (lacking.length > 0) {
-    return failed(
-      expectation,
-      `${only} exports ${path} without ${listed(lacking)} (its options: ${first?.options.join(',')}).`,
-    );
-  }
-  return passed(
-    expectation,
-    `${only} exports ${path} to ${listed(fitting.map(({ client }) => client))}.`,
-  );
-}
+const message = defineMessages({
+  'exported.expected': ({ path, to, options = [], on }: z.infer<typeof schema>) =>
+    `${formatSinglePlacement(on)} exports ${path}${to === undefined ? '' : ` to ${to}`}${options.length === 0 ? '' : ` with ${formatList(options)}`}`,
+  'exported.ok': ({ server, path, clients }: Export & { clients: string[] }) =>
+    `${server} exports ${path} to ${formatList(clients)}.`,
+  'exported.nowhere': ({ path }: Strings<'path'>) => `No machine exports ${path}.`,
+  'exported.wrong-servers': ({
+    path,
+    servers,
+    on,
+  }: Strings<'path' | 'on'> & { servers: string[] }) =>
+    `${path} is exported by ${formatList(servers)}, but ${on === 'nowhere' ? 'no machine' : on === 'one-node' ? 'exactly one cluster node' : on} should export it.`,
+  'exported.wrong-clients': ({
+    server,
+    path,
+    clients,
+    wanted: expectedClient,
+  }: Export & { clients: string[]; wanted: string | undefined }) =>
+    `${server} exports ${path} to ${formatList(clients)}, but it should export that directory to ${expectedClient}.`,
+  'exported.options-missing': ({
+    server,
+    path,
+    missing: missingOptions,
+    actual: actualOptions,
+  }: Export & { missing: string[]; actual: readonly string[] }) =>
+    `${server} exports ${path} without ${formatList(missingOptions)} (its options: ${actualOptions.join(',')}).`,
+});
 
-const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+/**
+ * Checks which machine exports a directory over NFS. It reads the active exports
+ * (/var/lib/nfs/etab, see exportfs(8)), not /etc/exports.
+ */
+export const exportedCheck = defineCheck(schema, {
+  describe: (spec) => message('exported.expected', spec),
+  getMachines: getInspectedMachines,
+  evaluate(spec, context) {
+    const { path, to, options = [], on } = spec;
+    const { state, machines } = context;
+    if (on !== 'one-node' && on !== 'nowhere') {
+      const machine = requireMachine(state, on);
+      if (isFinding(machine)) return machine;
+    }
+    const inspected = getInspectedMachines(spec, machines);
+    const unread = checkStateWasRead(state, inspected, 'exports');
+    if (unread !== null) return unread;
+    const hostMap = buildHostMap(context);
+    const allEntries = getReachableMachines(state).flatMap(({ name, exports }) =>
+      exports
+        .filter(
+          (entry) =>
+            normalizeMountSource(entry.path, hostMap) === normalizeMountSource(path, hostMap),
+        )
+        .map((entry) => ({ server: name, ...entry })),
+    );
+    const servers = [...new Set(allEntries.map(({ server }) => server))];
+    if (servers.length === 0) {
+      return (on === 'nowhere' ? passed : failed)(message('exported.nowhere', { path }));
+    }
+    const [server, ...others] = servers.filter((name) => inspected.includes(name));
+    if (on === 'nowhere' || server === undefined || others.length > 0) {
+      return failed(message('exported.wrong-servers', { path, servers, on }));
+    }
+    const entries = allEntries.filter((entry) => entry.server === server);
+    const matches = entries.filter(
+      ({ client }) =>
+        to === undefined ||
+        normalizeExportClient(client, hostMap) === normalizeExportClient(to, hostMap),
+    );
+    if (matches.length === 0) {
+      const clients = entries.map(({ client }) => client);
+      return failed(message('exported.wrong-clients', { server, path, clients, wanted: to }));
+    }
+    const missing = options.filter(
+      (option) => !matches.some((entry) => entry.options.includes(option)),
+    );
+    if (missing.length > 0) {
+      const actual = entries[0]?.options ?? [];
+      return failed(message('exported.options-missing', { server, path, missing, actual }));
+    }
+    return passed(
+      message('exported.ok', { server, path, clients: matches.map(({ client }) => client) }),
+    );
+  },
+});

@@ -1,182 +1,268 @@
 import * as z from 'zod';
 import type { CibResource, Fencing } from '../../cluster/stacks/pacemaker/state.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { alwaysSaysYes, isFenceAgent, isSelfFencing, whyHollow } from '../agents/fencing.ts';
-import { isFencingOn } from './cluster-options.ts';
-import { notLookedAfter, notStarted, uncertain } from './health.ts';
-import { metaOf } from './meta.ts';
-import { notWatched } from './resource.ts';
 import {
-  ancestorsOf,
-  type ClusterView,
-  clusterView,
-  failed,
-  listed,
-  misconfigured,
-  nodeNames,
-  passed,
-  type Scene,
-} from './select.ts';
-import type { Verdict } from './verdict.ts';
+  type FenceAgentDefect,
+  findFenceAgentDefect,
+  isFenceAgent,
+  isSelfFencing,
+} from '../agents/fencing.ts';
+import { defineCheck } from './check.ts';
+import { isFencingEnabled } from './cluster-options.ts';
+import { type ClusterView, getClusterView, getSelfAndAncestorIds } from './cluster-view.ts';
+import { checkLocationIsCertain, checkManagedAndHealthy, checkStarted } from './health.ts';
+import { type CheckContext, getNodeNames } from './machines.ts';
+import { defineMessages, formatList, type Message, type Strings, withRelated } from './messages.ts';
+import { getMetaAttribute } from './meta.ts';
+import { checkMonitor } from './monitor.ts';
+import { type Finding, failed, isFinding, misconfigured, passed, unknown } from './verdict.ts';
 
-export const fencingSchema = z.strictObject({
-  /** true: and each node was fenced once, so that it is known to work. */
+const schema = z.strictObject({
+  /** Also require that each node has been fenced at least once, which proves that fencing works. */
   proven: z.boolean(),
 });
 
+/** Evidence that `node` was fenced, with the node that executed the fencing. */
+type Proof = Strings<'node' | 'by'>;
+
+const defectTemplates: Readonly<Record<FenceAgentDefect, (deviceName: string) => string>> = {
+  'always-succeeds': (deviceName) =>
+    `The fence device ${deviceName} reports success without powering anything off.`,
+  'needs-target': (deviceName) =>
+    `The fence device ${deviceName} relies on the node to shut itself down, which a hung or isolated node never does.`,
+  manual: (deviceName) =>
+    `The fence device ${deviceName} waits for an operator, so nothing fails over until someone responds.`,
+  'heuristic-only': (deviceName) =>
+    `The fence device ${deviceName} cannot power a node off. It only tests network connectivity before another device is used.`,
+};
+
+const message = defineMessages({
+  'fencing.expected': ({ proven }: z.infer<typeof schema>) =>
+    `Every node can be fenced by another node${proven ? ', and has been fenced at least once' : ''}`,
+  'fencing.configured': ({ ids: deviceIds, nodes }: { ids: string[]; nodes: string[] }) =>
+    `These fence devices are started and configured to fence ${formatList(nodes)}: ${formatList(deviceIds)}.`,
+  'fencing.proven': ({ ids: deviceIds, proofs }: { ids: string[]; proofs: Proof[] }) =>
+    `Fencing with ${formatList(deviceIds)} has been tested: ${formatList(proofs.map(({ node, by }) => `${node} was fenced by ${by}`))}.`,
+  'fencing.no-device': () => 'The cluster has no fence device.',
+  'fencing.node-not-covered': ({ node }: Strings<'node'>) => `No fence device can fence ${node}.`,
+  'fencing.dummy-device': ({ id: deviceId, agent }: Strings<'id' | 'agent'>) =>
+    `The fence device ${deviceId} (${agent}) reports success without powering anything off, and the cluster may use it instead of a real device.`,
+  'fencing.disabled': ({ ids: deviceIds, nodes }: { ids: string[]; nodes: string[] }) =>
+    `Fencing is disabled: stonith-enabled (fencing-enabled in newer versions) is false. The cluster therefore does not use ${formatList(deviceIds)} to fence ${formatList(nodes)}.`,
+  'fencing.unreliable-agent': ({
+    id: deviceId,
+    agent,
+    defect,
+  }: Strings<'id' | 'agent'> & { defect: FenceAgentDefect }) =>
+    defectTemplates[defect](`${deviceId} (${agent})`),
+  'fencing.device-disabled': ({ id: deviceId }: Strings<'id'>) =>
+    `The fence device ${deviceId} is disabled (target-role=Stopped).`,
+  'fencing.harmless-action': ({
+    id: deviceId,
+    parameter,
+    action,
+  }: Strings<'id' | 'parameter' | 'action'>) =>
+    `The fence device ${deviceId} does not power anything off, because it is configured with "${parameter}=${action}".`,
+  'fencing.sbd-not-running': ({ id: deviceId, node }: Strings<'id' | 'node'>) =>
+    `The fence device ${deviceId} relies on SBD, which is not running on ${node}.`,
+  'fencing.not-a-target': ({ id: deviceId, targets }: { id: string; targets: string[] }) =>
+    `The fence device ${deviceId} lists ${targets.length === 0 ? 'no node' : `only ${formatList(targets)}`} as a target in pcmk_host_map or pcmk_host_list.`,
+  'fencing.device-banned': ({
+    id: deviceId,
+    constraint: constraintId,
+    node,
+  }: Strings<'id' | 'constraint' | 'node'>) =>
+    `The constraint ${constraintId} bans the fence device ${deviceId} from ${node}. As a result, ${node} cannot use the device to fence the other node. The other node cannot fence itself either.`,
+  'fencing.history-unavailable': ({ node }: Strings<'node'>) =>
+    `Pacemaker on ${node} did not report its fencing history, so halab cannot tell whether fencing has been tested.`,
+  'fencing.attempt-failed': ({ node, reason }: Strings<'node' | 'reason'>) =>
+    `The cluster tried to fence ${node} and failed${reason === '' ? '' : ` (${reason})`}.`,
+  'fencing.only-confirmed-manually': ({ node }: Strings<'node'>) =>
+    `An operator confirmed that ${node} was off ("stonith_admin --confirm"), but the cluster never fenced it. A manual confirmation does not test the fence device.`,
+  'fencing.never-fenced': ({ node }: Strings<'node'>) =>
+    `${node} was never fenced according to the cluster's history, so its fencing is untested.`,
+  'fencing.not-seen-by-device': ({ node, by: executingNode }: Proof) =>
+    `Pacemaker reports that ${executingNode} fenced ${node}, but the fence device did not power ${node} off at that time. Either the node was already off, or the fence agent reports success without acting, or a node's clock is wrong.`,
+});
+
 /**
- * Fencing that works: it is on, and for each node there is a device that really switches it, that another node may use, and that is
- * watched. `proven`: another node has fenced it, and where there is a power switch that can tell, it has seen that too.
+ * Checks that fencing is enabled and that every node can be fenced by another node, using a working
+ * and monitored fence device. With `proven`, every node must also have been fenced by another node.
+ * Unless SBD did the fencing, the log of the lab's fence device must confirm it.
  */
-export function judgeFencing({ proven }: z.infer<typeof fencingSchema>, scene: Scene): Verdict {
-  const expectation = `Every node can be fenced by another${proven ? ', and was' : ''}`;
-  const view = clusterView(scene);
-  if (typeof view === 'string') return failed(expectation, view);
-  const { cib, status } = view;
-  const all = cib.resources.filter(({ agent }) => isFenceAgent(agent));
-  if (all.length === 0) return misconfigured(expectation, 'The cluster has no fence device.');
-  const nodes = nodeNames(scene.machines);
-  const devicesFor = (node: string): CibResource[] =>
-    all.filter((device) => whyNot(device, node, scene, view) === null);
-  const beyond = nodes.find((node) => devicesFor(node).length === 0);
-  if (beyond !== undefined) {
-    const reasons = all.map((device) => whyNot(device, beyond, scene, view) ?? '');
-    // SBD may yet start, on a node that is booting.
-    const refused = all.some(({ agent }) => isSelfFencing(agent)) ? failed : misconfigured;
-    return refused(expectation, `Nothing can fence ${beyond}: ${listed(reasons)}.`);
-  }
-  const liar = all.find((device) => alwaysSaysYes(device.agent) && !isDisabled(device, view));
-  if (liar !== undefined)
-    return misconfigured(
-      expectation,
-      `${liar.id} (${liar.agent}) ${whyHollow(liar.agent)}, and the cluster may take its word in place of a real device's.`,
+export const fencingCheck = defineCheck(schema, {
+  describe: (spec) => message('fencing.expected', spec),
+  needsFencingHistory: true,
+  evaluate({ proven }, context) {
+    const view = getClusterView(context);
+    if (isFinding(view)) return view;
+    const { cib, status } = view;
+    const allDevices = cib.resources.filter(({ agent }) => isFenceAgent(agent));
+    if (allDevices.length === 0) return misconfigured(message('fencing.no-device'));
+    const nodes = getNodeNames(context.machines);
+    const getDevices = (node: string): CibResource[] =>
+      allDevices.filter(
+        (device) => findReasonDeviceCannotFence(device, node, context, view) === null,
+      );
+    const uncovered = nodes.find((node) => getDevices(node).length === 0);
+    if (uncovered !== undefined) {
+      const reasons = allDevices.map((device) =>
+        findReasonDeviceCannotFence(device, uncovered, context, view),
+      );
+      // SBD may still start on a node that is booting, so that failure is not permanent.
+      const report = allDevices.some(({ agent }) => isSelfFencing(agent)) ? failed : misconfigured;
+      return withRelated(
+        report(message('fencing.node-not-covered', { node: uncovered })),
+        ...reasons,
+      );
+    }
+    const dummy = allDevices.find(
+      (device) =>
+        findFenceAgentDefect(device.agent) === 'always-succeeds' && !isDeviceDisabled(device, view),
     );
-  const devices = [...new Set(nodes.flatMap(devicesFor))];
-  const ids = listed(devices.map(({ id }) => id));
-  if (!isFencingOn(cib, status)) {
-    return misconfigured(
-      expectation,
-      `${ids} could fence ${listed(nodes)}, but fencing is off: stonith-enabled (by its new name fencing-enabled) is false.`,
-    );
-  }
-  for (const device of devices) {
-    const unwatched = notWatched(device, { monitor: true }, view);
-    if (unwatched !== null) return misconfigured(expectation, unwatched);
-    const standing =
-      notLookedAfter(device, view) ?? notStarted(device, view) ?? uncertain(device, view, scene);
-    if (standing !== null) return failed(expectation, standing);
-  }
-  if (!proven) return passed(expectation, `Set up to fence ${listed(nodes)}, and started: ${ids}.`);
-  if (status.fencings === null)
-    return failed(expectation, `Pacemaker on ${view.from} did not tell what was fenced.`);
-  const proofs: string[] = [];
-  for (const node of nodes) {
-    const switched = devicesFor(node).every(({ agent }) => isSelfFencing(agent))
-      ? null
-      : scene.state.switchings;
-    const { by, why } = proofOf(node, status.fencings, switched);
-    if (by === null) return failed(expectation, why);
-    proofs.push(`${node} by ${by}`);
-  }
-  return passed(expectation, `Fenced with ${ids}: ${listed(proofs)}.`);
-}
+    if (dummy !== undefined)
+      return misconfigured(message('fencing.dummy-device', { id: dummy.id, agent: dummy.agent }));
+    const devices = [...new Set(nodes.flatMap(getDevices))];
+    const ids = devices.map(({ id }) => id);
+    if (!isFencingEnabled(cib, status))
+      return misconfigured(message('fencing.disabled', { ids, nodes }));
+    for (const device of devices) {
+      const problem =
+        checkMonitor(device, cib) ??
+        checkManagedAndHealthy(device, view) ??
+        checkStarted(device, view) ??
+        checkLocationIsCertain(device, view, context);
+      if (problem !== null) return problem;
+    }
+    if (!proven) return passed(message('fencing.configured', { ids, nodes }));
+    if (status.fencings === null)
+      return unknown(message('fencing.history-unavailable', { node: view.reportedBy }));
+    const proofs: Proof[] = [];
+    for (const node of nodes) {
+      const isSelfFenced = getDevices(node).every(({ agent }) => isSelfFencing(agent));
+      const proof = findProofOfFencing(
+        node,
+        status.fencings,
+        isSelfFenced ? null : context.state.fenceEvents,
+      );
+      if (isFinding(proof)) return proof;
+      proofs.push(proof);
+    }
+    return passed(message('fencing.proven', { ids, proofs }));
+  },
+});
 
-const isDisabled = (device: CibResource, { cib }: ClusterView): boolean =>
-  metaOf(device, 'target-role', cib)?.toLowerCase() === 'stopped';
+const isDeviceDisabled = (device: CibResource, { cib }: ClusterView): boolean =>
+  getMetaAttribute(device, 'target-role', cib)?.toLowerCase() === 'stopped';
 
-/** Parameters by which a device is asked for something else than Pacemaker means (pacemaker-fenced(7)). */
+/** Device parameters that replace the action that Pacemaker requests (pacemaker-fenced(7)). */
 const actionParameters = ['pcmk_reboot_action', 'pcmk_off_action'];
 
-/** Why a device cannot fence a node, to stand in a list of reasons; null when it can. */
-function whyNot(
+/**
+ * Returns the reason why the fence device cannot fence the given node, or null if it can. For
+ * example, the device may be disabled or may not list the node as a target.
+ */
+function findReasonDeviceCannotFence(
   device: CibResource,
   node: string,
-  { machines, state }: Scene,
+  { machines, state }: CheckContext,
   view: ClusterView,
-): string | null {
-  const { cib, status } = view;
+): Message | null {
   const { id, agent, parameters } = device;
-  const hollow = whyHollow(agent);
-  if (hollow !== null) return `${id} (${agent}) ${hollow}`;
-  if (isDisabled(device, view)) return `${id} is disabled (target-role=Stopped)`;
-  const idle = actionParameters.find((name) =>
-    /^(on|list|status|monitor|metadata|null)$/.test(parameters[name] ?? ''),
-  );
-  if (idle !== undefined) return `${id} turns nobody off, with ${idle}=${parameters[idle]}`;
+  const defect = findFenceAgentDefect(agent);
+  if (defect !== null) return message('fencing.unreliable-agent', { id, agent, defect });
+  if (isDeviceDisabled(device, view)) return message('fencing.device-disabled', { id });
+  for (const parameter of actionParameters) {
+    const action = parameters[parameter] ?? '';
+    if (/^(on|list|status|monitor|metadata|null)$/.test(action)) {
+      return message('fencing.harmless-action', { id, parameter, action });
+    }
+  }
   const target = state.machines[node];
   const sbd = target?.reachable ? target.units['sbd.service']?.active : undefined;
   if (isSelfFencing(agent) && sbd === 'inactive')
-    return `${id} counts on SBD, which does not run on ${node}`;
-  const known = nodesIn(device);
-  if (known !== null && !known.includes(node.toLowerCase()))
-    return known.length === 0
-      ? `${id} names no node`
-      : `${id} names ${listed(known)} alone (pcmk_host_map, pcmk_host_list)`;
-  // Any negative score keeps a node from using a device (3.0.0: fenced_scheduler.c, register_if_fencing_device).
-  const family = [device, ...ancestorsOf(cib, device)].map((one) => one.id);
-  const bans = nodeNames(machines)
+    return message('fencing.sbd-not-running', { id, node });
+  const targets = getStaticFenceTargets(device);
+  if (targets !== null && !targets.includes(node.toLowerCase())) {
+    return message('fencing.not-a-target', { id, targets });
+  }
+  // Any negative score keeps a node from using a device (3.0.0: fenced_scheduler.c,
+  // register_if_fencing_device).
+  const ids = getSelfAndAncestorIds(view.cib, device);
+  const bans = getNodeNames(machines)
     .filter((other) => other !== node)
-    .map((other) => status.bans.find((ban) => ban.node === other && family.includes(ban.resource)));
-  if (bans.some((ban) => ban === undefined)) return null;
+    .map((other) =>
+      view.status.bans.find((ban) => ban.node === other && ids.includes(ban.resource)),
+    );
   const [ban] = bans;
-  return `the constraint ${ban?.id} keeps ${id} from ${ban?.node}, and no node fences itself`;
+  if (ban === undefined || bans.includes(undefined)) return null;
+  return message('fencing.device-banned', { id, constraint: ban.id, node: ban.node });
 }
 
 /**
- * The nodes that a device's parameters name, in small letters; null when it serves any, or when Pacemaker asks the device itself
- * (3.0.0: fenced_commands.c, target_list_type and build_port_aliases).
+ * Returns the lowercase node names from a fence device's pcmk_host_list and pcmk_host_map
+ * parameters. These are the nodes that the device can fence. Returns null if the device has no
+ * fixed list of nodes. Such a device either fences any node, or reports its targets when Pacemaker
+ * asks (Pacemaker 3.0.0: fenced_commands.c, target_list_type and build_port_aliases).
  */
-function nodesIn({ parameters }: CibResource): string[] | null {
-  const { pcmk_host_list: list, pcmk_host_map: map, pcmk_host_check: check } = parameters;
-  const usual = list === undefined && map === undefined ? 'dynamic-list' : 'static-list';
-  if ((check ?? usual).toLowerCase() !== 'static-list') return null;
+function getStaticFenceTargets({ parameters }: CibResource): string[] | null {
+  const { pcmk_host_list: list, pcmk_host_map: map, pcmk_host_check: hostCheck } = parameters;
+  const defaultHostCheck = list === undefined && map === undefined ? 'dynamic-list' : 'static-list';
+  if ((hostCheck ?? defaultHostCheck).toLowerCase() !== 'static-list') return null;
   const mapped = (map ?? '').split(/[\s;]+/).map((pair) => pair.replace(/[:=].*$/, ''));
   return [...(list ?? '').split(/[\s,;]+/), ...mapped]
     .filter((name) => name !== '')
     .map((name) => name.toLowerCase());
 }
 
-/** Who has fenced a node, as far as it can be believed; `why` says what there is in its place. */
-function proofOf(
+/**
+ * Searches Pacemaker's fencing history for evidence that the given node was fenced by another node.
+ * Returns the names of both nodes, or a failure that explains why there is no evidence.
+ * @param deviceLog The fence device's own log. If this log is passed, the fencing only counts if it
+ * also appears in this log.
+ */
+function findProofOfFencing(
   node: string,
-  fencings: readonly Fencing[],
-  switchings: ClusterState['switchings'],
-): { readonly by: string; readonly why: null } | { readonly by: null; readonly why: string } {
-  const without = (why: string): { by: null; why: string } => ({ by: null, why });
-  const own = fencings.filter(({ target, action }) => target === node && action !== 'on');
-  const claimed = own.filter(
+  history: readonly Fencing[],
+  deviceLog: ClusterState['fenceEvents'],
+): Proof | Finding {
+  const attempts = history.filter(({ target, action }) => target === node && action !== 'on');
+  const successes = attempts.filter(
     ({ status, by }) => status === 'success' && by !== null && by !== node,
   );
-  const byNodes = claimed.filter(({ by }) => by !== 'a human');
-  const [last] = byNodes;
-  if (last === undefined) {
-    const attempt = own.find(({ status }) => status === 'failed');
-    if (attempt !== undefined) {
-      const reason = attempt.reason === '' ? '' : ` (${attempt.reason})`;
-      return without(`The cluster has tried to fence ${node}, and failed${reason}.`);
-    }
-    return without(
-      claimed.length > 0
-        ? `Only a human has said that ${node} was off (stonith_admin --confirm), which proves nothing of the device.`
-        : `${node} was never fenced, as far as the cluster remembers, so nobody knows whether it works.`,
+  // Pacemaker records a manual confirmation with "a human" as the executing node.
+  const byNodes = successes.filter(({ by }) => by !== 'a human');
+  const [latest] = byNodes;
+  if (latest === undefined) {
+    const failure = attempts.find(({ status }) => status === 'failed');
+    if (failure !== undefined)
+      return failed(message('fencing.attempt-failed', { node, reason: failure.reason }));
+    return failed(
+      message(successes.length > 0 ? 'fencing.only-confirmed-manually' : 'fencing.never-fenced', {
+        node,
+      }),
     );
   }
-  const seen = byNodes.find(({ at, by }) =>
-    (switchings ?? []).some(
-      (one) =>
-        one.machine === node && one.by === by && one.did !== 'on' && isThen(Date.parse(one.at), at),
+  const confirmed = byNodes.find(({ at, by }) =>
+    (deviceLog ?? []).some(
+      (event) =>
+        event.machine === node &&
+        event.by === by &&
+        event.action !== 'on' &&
+        isCloseInTime(Date.parse(event.at), at),
     ),
   );
-  if (switchings != null && seen === undefined)
-    return without(
-      `Pacemaker says that ${last.by} has fenced ${node}, but the power switch did not turn ${node} off then. Either it was off already, or the device says yes and does nothing, or the clock of a node is wrong.`,
-    );
-  return { by: (seen ?? last).by ?? '', why: null };
+  const proof = { node, by: (confirmed ?? latest).by ?? '' };
+  if (deviceLog == null || confirmed !== undefined) return proof;
+  return failed(message('fencing.not-seen-by-device', proof));
 }
 
 /**
- * Whether the power switch did at that moment what a fencing has ended with: the switch is this computer's, whose clock may be minutes
- * from that of machines that were paused, and the agent ends after it. Both in milliseconds.
+ * The largest accepted gap between the fence device's log entry and Pacemaker's. The device uses
+ * the host clock, which can be minutes away from that of a VM that was paused, and the fence agent
+ * finishes some time after the device acts.
  */
-const isThen = (switched: number, fenced: number | null): boolean =>
-  fenced === null || Math.abs(fenced - switched) < 180_000;
+const MAX_CLOCK_SKEW_MS = 180_000;
+
+const isCloseInTime = (deviceTimeMs: number, pacemakerTimeMs: number | null): boolean =>
+  pacemakerTimeMs === null || Math.abs(pacemakerTimeMs - deviceTimeMs) < MAX_CLOCK_SKEW_MS;

@@ -1,155 +1,227 @@
 import * as z from 'zod';
-import { addressesOf, addressIn, holdersOf } from '../../cluster/stacks/heartbeat/pair.ts';
 import { parseHaresources } from '../../cluster/stacks/heartbeat/parse.ts';
 import type { ResourceGroup, ResourceScript } from '../../cluster/stacks/heartbeat/state.ts';
-import type { ReachableMachine } from '../../cluster/state.ts';
-import { type Names, namesIn, plainSource } from './names.ts';
-import { ipSchema } from './places.ts';
 import {
-  failed,
-  listed,
-  misconfigured,
-  nodeNames,
-  passed,
-  reach,
-  reachable,
-  type Scene,
-} from './select.ts';
-import type { Verdict } from './verdict.ts';
+  findGroupHolders,
+  getGroupAddresses,
+  getResourceAddress,
+} from '../../cluster/stacks/heartbeat/status.ts';
+import type { ReachableMachine } from '../../cluster/state.ts';
+import { defineCheck } from './check.ts';
+import { buildHostMap, type HostMap, normalizeMountSource } from './host-names.ts';
+import { ipSchema } from './machine-selector.ts';
+import { type CheckContext, getNodeNames, getReachableNodes, requireMachine } from './machines.ts';
+import { defineMessages, formatList, type Message, type Strings } from './messages.ts';
+import { type Finding, failed, isFinding, misconfigured, passed } from './verdict.ts';
 
-export const haresourcesSchema = z.strictObject({
+const schema = z.strictObject({
   ip: ipSchema,
-  home: z.enum(['node1', 'node2']),
-  /** What starts in the same line before the address, in this order, written as there; it may be given more than this. */
+  'preferred-node': z.enum(['node1', 'node2']),
+  /**
+   * Resources that must precede the address on its line, in this order and in haresources syntax.
+   * The line may have more resources, and they may have more arguments.
+   */
   before: z
     .array(z.string().regex(/^[^\s:]\S*$/))
     .min(1)
     .optional(),
 });
 
-/** Heartbeat's haresources: the same on all nodes, and it gives an address to a node as its home, with what must be there first. */
-export function judgeHaresources(
-  { ip, home, before = [] }: z.infer<typeof haresourcesSchema>,
-  scene: Scene,
-): Verdict {
-  const { state, machines } = scene;
-  const nodes = nodeNames(machines);
-  const first = before.length === 0 ? '' : `, after ${listed(before)}`;
-  const expectation = `haresources is the same on ${listed(nodes)}, and ${ip} has its home on ${home}${first}`;
-  const files: { readonly name: string; readonly groups: readonly ResourceGroup[] }[] = [];
-  for (const name of nodes) {
-    const machine = reach(state, name);
-    if (typeof machine === 'string') return failed(expectation, machine);
-    const found = machine.heartbeat?.haresources ?? null;
-    if (found === null) return misconfigured(expectation, `${name} has no /etc/ha.d/haresources.`);
-    files.push({ name, groups: found.groups });
-  }
-  for (const { name, groups } of files) {
-    const [group, ...others] = groups.filter((one) => addressesOf(one).includes(ip));
-    if (group === undefined)
-      return misconfigured(
-        expectation,
-        `No line of haresources on ${name} has ${ip} with IPaddr or IPaddr2.`,
-      );
-    if (others.length > 0)
-      return misconfigured(expectation, `haresources on ${name} has ${ip} in more than one line.`);
-    if (group.home !== home)
-      return misconfigured(
-        expectation,
-        `In haresources on ${name} the line with ${ip} begins with ${group.home}, so that is its home.`,
-      );
-    const flaw = disorderIn(group, ip, before, namesIn(scene));
-    if (flaw !== null)
-      return misconfigured(expectation, `In haresources on ${name} the line with ${ip} ${flaw}`);
-  }
-  if (new Set(files.map(({ groups }) => JSON.stringify(groups))).size > 1)
-    return misconfigured(
-      expectation,
-      `haresources is not the same on ${listed(nodes)}: after a take-over something else would run than before.`,
-    );
-  return passed(expectation, `So it is on ${listed(nodes)}.`);
-}
+type Spec = z.infer<typeof schema>;
 
-/** What a line lacks of the scripts before an address, or has in another order, to go on after "the line with it"; null: nothing. */
-function disorderIn(
-  { resources }: ResourceGroup,
-  ip: string,
-  before: readonly string[],
-  names: Names,
-): string | null {
-  const found = before.map((text) => {
-    const wanted = parseHaresources(`node1 ${text}`).groups[0]?.resources[0];
-    return resources.findIndex((one) => wanted !== undefined && isThat(one, wanted, names));
-  });
-  const missing = before.find((_, index) => found[index] === -1);
-  if (missing !== undefined) return `has no ${missing}.`;
-  const address = resources.findIndex((resource) => addressIn(resource) === ip);
-  const [late] = [...found, address].flatMap((place, index, places) =>
-    place < (places[index - 1] ?? -1) ? [index] : [],
+/** Identifies the haresources line for an address on one node. */
+type Line = Strings<'node' | 'ip'>;
+
+/** An IP address or a mount point that is present on a node. */
+type Holding = Strings<'node' | 'resource'> & { kind: 'address' | 'mount' };
+
+const formatHaresourcesLine = ({ node, ip }: Line): string =>
+  `In haresources on ${node}, the line with ${ip}`;
+const formatResourceOnNode = ({ node, resource, kind }: Holding): string =>
+  kind === 'address' ? `${node} has ${resource}` : `${resource} is mounted on ${node}`;
+
+const message = defineMessages({
+  'haresources.expected': ({
+    nodes,
+    ip,
+    'preferred-node': preferredNode,
+    before,
+  }: Spec & { nodes: string[] }) =>
+    `haresources is the same on ${formatList(nodes)}, and starts ${ip} on its preferred node ${preferredNode}${before === undefined ? '' : `, after ${formatList(before)}`}`,
+  'haresources.ok': ({ nodes }: { nodes: string[] }) =>
+    `haresources is correct on ${formatList(nodes)}.`,
+  'haresources.missing': ({ node }: Strings<'node'>) => `${node} has no /etc/ha.d/haresources.`,
+  'haresources.address-missing': ({ node, ip }: Line) =>
+    `No line of haresources on ${node} has an IPaddr or IPaddr2 resource for ${ip}.`,
+  'haresources.address-repeated': ({ node, ip }: Line) =>
+    `haresources on ${node} has ${ip} in more than one line, but only one line should have it.`,
+  'haresources.wrong-preferred-node': (line: Line & Strings<'actual' | 'wanted'>) =>
+    `${formatHaresourcesLine(line)} begins with ${line.actual}, but it should begin with the preferred node ${line.wanted}.`,
+  'haresources.resource-missing': (line: Line & Strings<'resource'>) =>
+    `${formatHaresourcesLine(line)} has no ${line.resource}.`,
+  'haresources.wrong-order': (line: Line & Strings<'early' | 'late'>) =>
+    `${formatHaresourcesLine(line)} has ${line.early} to the left of ${line.late}, so Heartbeat starts these two resources in the wrong order.`,
+  'haresources.differs': ({ nodes }: { nodes: string[] }) =>
+    `haresources is not the same on ${formatList(nodes)}, so different resources would run after a takeover.`,
+  'haresources.not-on-peer': (holding: Holding & Strings<'peer'>) =>
+    `${formatResourceOnNode(holding)}, but haresources on ${holding.peer} does not list this resource, so ${holding.peer} would never take it over.`,
+  'haresources.heartbeat-not-running': (holding: Holding) =>
+    `${formatResourceOnNode(holding)}, but Heartbeat is not running there, so this resource is not managed.`,
+  'haresources.not-held': (holding: Holding & Strings<'rscstatus'>) =>
+    `${formatResourceOnNode(holding)}, but Heartbeat does not manage this resource on that node ("cl_status rscstatus" reports "${holding.rscstatus}"). Either the resource was ${holding.kind === 'address' ? 'added' : 'mounted'} manually, or its preferred node in haresources was changed after Heartbeat started the resource.`,
+});
+
+/**
+ * Checks that Heartbeat's haresources is the same on all nodes and assigns an address to its
+ * preferred node, after the resources that the address depends on.
+ */
+export const haresourcesCheck = defineCheck(schema, {
+  describe: (spec, machines) =>
+    message('haresources.expected', { ...spec, nodes: getNodeNames(machines) }),
+  evaluate(spec, context) {
+    const nodes = getNodeNames(context.machines);
+    const files: { readonly node: string; readonly groups: readonly ResourceGroup[] }[] = [];
+    for (const node of nodes) {
+      const machine = requireMachine(context.state, node);
+      if (isFinding(machine)) return machine;
+      const file = machine.heartbeat?.haresources ?? null;
+      if (file === null) return misconfigured(message('haresources.missing', { node }));
+      files.push({ node, groups: file.groups });
+    }
+    for (const { node, groups } of files) {
+      const error = findHaresourcesLineError(node, groups, spec, buildHostMap(context));
+      if (error !== null) return misconfigured(error);
+    }
+    if (new Set(files.map(({ groups }) => JSON.stringify(groups))).size > 1) {
+      return misconfigured(message('haresources.differs', { nodes }));
+    }
+    return passed(message('haresources.ok', { nodes }));
+  },
+});
+
+/**
+ * Checks one node's haresources file. Exactly one line must contain the given IP address. That line
+ * must begin with the preferred node and list the required resources in the right order. Returns a
+ * message about the first error, or null.
+ */
+function findHaresourcesLineError(
+  node: string,
+  groups: readonly ResourceGroup[],
+  { ip, 'preferred-node': preferredNode, before = [] }: Spec,
+  hostMap: HostMap,
+): Message | null {
+  const line = { node, ip };
+  const [group, ...others] = groups.filter((candidate) =>
+    getGroupAddresses(candidate).includes(ip),
   );
+  if (group === undefined) return message('haresources.address-missing', line);
+  if (others.length > 0) return message('haresources.address-repeated', line);
+  if (group.preferredNode !== preferredNode)
+    return message('haresources.wrong-preferred-node', {
+      ...line,
+      actual: group.preferredNode,
+      wanted: preferredNode,
+    });
+  const positions = before.map((text) => {
+    const wanted = parseHaresources(`node1 ${text}`).groups[0]?.resources[0];
+    return group.resources.findIndex(
+      (actual) => wanted !== undefined && matchesScript(actual, wanted, hostMap),
+    );
+  });
+  const resource = before.find((_, index) => positions[index] === -1);
+  if (resource !== undefined) return message('haresources.resource-missing', { ...line, resource });
+  positions.push(group.resources.findIndex((script) => getResourceAddress(script) === ip));
+  const misplaced = positions.findIndex(
+    (position, index) => position < (positions[index - 1] ?? -1),
+  );
+  const late = before[misplaced - 1];
   if (late === undefined) return null;
-  return `has ${before[late] ?? ip} left of ${before[late - 1]}, and so starts it first.`;
+  return message('haresources.wrong-order', { ...line, early: before[misplaced] ?? ip, late });
 }
 
-/** Whether a script is the wanted one, and given at least what that is; a server may be written by its name or its address. */
-const isThat = ({ script, args }: ResourceScript, wanted: ResourceScript, names: Names): boolean =>
+/**
+ * Returns true if an entry in haresources, such as "drbddisk::r0", matches the expected entry. Both
+ * must name the same resource script and have the same arguments, but the actual entry may have
+ * extra arguments at the end. A host name and its IP address count as the same argument.
+ */
+const matchesScript = (
+  { script, args }: ResourceScript,
+  wanted: ResourceScript,
+  hostMap: HostMap,
+): boolean =>
   script === wanted.script &&
   wanted.args.every(
-    (arg, index) => plainSource(args[index] ?? '', names) === plainSource(arg, names),
+    (arg, index) =>
+      normalizeMountSource(args[index] ?? '', hostMap) === normalizeMountSource(arg, hostMap),
   );
 
-/** Why an address is not Heartbeat's work, to go on after "node1 has it"; null when it is. undefined: it has no part in it. */
-export const notByHeartbeat = (
+/**
+ * Checks whether Heartbeat manages an IP address that is currently assigned to a node.
+ * @returns One of three values:
+ * - null if Heartbeat manages the address;
+ * - a failure if haresources lists the address, but Heartbeat does not manage it on this node;
+ * - undefined if no haresources file lists the address.
+ */
+export const checkHeartbeatAddress = (
   ip: string,
-  holder: string,
-  scene: Scene,
-): string | null | undefined =>
-  notKeptByHeartbeat(
-    (group) => addressesOf(group).includes(ip),
-    'The address was added by hand',
-    holder,
-    scene,
+  node: string,
+  context: CheckContext,
+): Finding | null | undefined =>
+  checkHolding(
+    { kind: 'address', resource: ip, node },
+    (group) => getGroupAddresses(group).includes(ip),
+    context,
   );
 
-/** The same of a directory that is mounted there, by the script Filesystem. */
-export const notMountedByHeartbeat = (
+/**
+ * Returns true if Heartbeat currently manages the IP address on the given node, and haresources
+ * lists the address on every reachable node.
+ */
+export const isAddressHeldByHeartbeat = (
+  ip: string,
+  node: string,
+  context: CheckContext,
+): boolean => checkHeartbeatAddress(ip, node, context) === null;
+
+/**
+ * Checks whether Heartbeat's Filesystem script manages a file system that is currently mounted on a
+ * node.
+ * @returns One of three values:
+ * - null if Heartbeat manages the mount;
+ * - a failure if haresources lists the mount, but Heartbeat does not manage it on this node;
+ * - undefined if no haresources file lists the mount.
+ */
+export const checkHeartbeatMount = (
   target: string,
-  holder: string,
-  scene: Scene,
-): string | null | undefined =>
-  notKeptByHeartbeat(
+  node: string,
+  context: CheckContext,
+): Finding | null | undefined =>
+  checkHolding(
+    { kind: 'mount', resource: target, node },
     ({ resources }) =>
       resources.some(
         ({ script, args }) =>
           script === 'Filesystem' && args[1]?.replace(/(?<=.)\/+$/, '') === target,
       ),
-    'It was mounted by hand',
-    holder,
-    scene,
+    context,
   );
 
-/**
- * Why what a line of haresources is to keep is not Heartbeat's work on the node that has it; null when it is. undefined: no
- * haresources names it, so Heartbeat has no part in it.
- */
-function notKeptByHeartbeat(
-  keeps: (group: ResourceGroup) => boolean,
-  byHand: string,
-  holder: string,
-  { state, machines }: Scene,
-): string | null | undefined {
-  const nodes = reachable(state).filter(({ name }) => nodeNames(machines).includes(name));
-  const groupOn = ({ heartbeat }: ReachableMachine): ResourceGroup | undefined =>
-    heartbeat?.haresources?.groups.find(keeps);
-  const named = nodes.filter((node) => groupOn(node) !== undefined);
-  const own = nodes.find(({ name }) => name === holder);
-  const group = named.map(groupOn).find((one) => one !== undefined);
-  if (group === undefined || own === undefined) return undefined;
-  const without = nodes.find((node) => !named.includes(node));
-  if (without !== undefined)
-    return `, but haresources on ${without.name} does not name it: that node would never take it over.`;
-  if ((own.heartbeat?.status ?? null) === null)
-    return ', but Heartbeat does not run there, and so does not keep it.';
-  if (holdersOf(group, nodes).includes(own)) return null;
-  return `, but Heartbeat does not have it there: cl_status rscstatus says ${own.heartbeat?.status?.holds}. ${byHand}, or its line had another home before.`;
+function checkHolding(
+  holding: Holding,
+  listsResource: (group: ResourceGroup) => boolean,
+  context: CheckContext,
+): Finding | null | undefined {
+  const nodes = getReachableNodes(context);
+  const findGroup = ({ heartbeat }: ReachableMachine): ResourceGroup | undefined =>
+    heartbeat?.haresources?.groups.find(listsResource);
+  const holder = nodes.find(({ name }) => name === holding.node);
+  const group = nodes.map(findGroup).find((candidate) => candidate !== undefined);
+  if (group === undefined || holder === undefined) return undefined;
+  const peer = nodes.find((node) => findGroup(node) === undefined);
+  if (peer !== undefined)
+    return failed(message('haresources.not-on-peer', { ...holding, peer: peer.name }));
+  const status = holder.heartbeat?.status ?? null;
+  if (status === null) return failed(message('haresources.heartbeat-not-running', holding));
+  if (findGroupHolders(group, nodes).includes(holder)) return null;
+  return failed(message('haresources.not-held', { ...holding, rscstatus: status.holds }));
 }

@@ -1,3 +1,5 @@
+// Checks of a configured resource's runtime state, shared by several kinds of check.
+
 import type {
   CibOperation,
   CibResource,
@@ -6,217 +8,361 @@ import type {
   PacemakerStatus,
 } from '../../cluster/stacks/pacemaker/state.ts';
 import { isFenceAgent } from '../agents/fencing.ts';
-import { isFencingOn } from './cluster-options.ts';
-import { metaOf } from './meta.ts';
-import { onFailOf } from './operations.ts';
+import { isFencingEnabled, isInMaintenanceMode } from './cluster-options.ts';
 import {
-  activeNodes,
-  ancestorsOf,
   type ClusterView,
-  instancesOf,
-  listed,
-  type Scene,
-  sameNames,
-} from './select.ts';
-import { truth } from './settings.ts';
+  getActiveNodes,
+  getAncestors,
+  getInstances,
+  getSelfAndAncestorIds,
+  isInstanceOf,
+} from './cluster-view.ts';
+import { createDefaultOperation, getEffectiveOnFail } from './effective-operations.ts';
+import { type CheckContext, hasSameNames } from './machines.ts';
+import { defineMessages, formatList, type Message, type Strings, withRelated } from './messages.ts';
+import { getMetaAttribute } from './meta.ts';
+import { parseBoolean } from './settings.ts';
+import { type Finding, failed, unknown } from './verdict.ts';
 
-/** Whether a configured resource works: each function says in a sentence what is wrong, or null. */
+/** A failed resource action from Pacemaker's history. */
+export type FailedAction = Strings<'operation' | 'node' | 'reason'>;
 
-/** Whether the cluster looks after the resource at all. */
-export function notLookedAfter(resource: CibResource, view: ClusterView): string | null {
+/**
+ * Formats a resource's failed action for use in a message about that resource, such as "its start
+ * failed on node1 (no such device)".
+ */
+export const formatFailedAction = ({ operation, node, reason }: FailedAction): string =>
+  `its ${operation} failed on ${node} (${reason})`;
+
+const unavailableTexts = {
+  offline: 'offline',
+  pending: 'still joining',
+  standby: 'in standby',
+  maintenance: 'in maintenance mode',
+} as const;
+
+/** A node state in which Pacemaker places no resources on the node. */
+type UnavailableState = keyof typeof unavailableTexts;
+
+type Id = Strings<'id'>;
+type Location = { reportedBy: string; nodes: string[] };
+
+const message = defineMessages({
+  'health.cluster-maintenance': () =>
+    'The whole cluster is in maintenance mode (maintenance-mode), so it does not start, stop or monitor anything.',
+  'health.orphaned': ({ id: resourceId }: Id) =>
+    `${resourceId} is orphaned: it is still running but is no longer in the configuration.`,
+  'health.node-maintenance': ({ id: resourceId, node }: Strings<'id' | 'node'>) =>
+    `${resourceId} runs on ${node}, which is in maintenance mode, so the cluster does not manage it.`,
+  'health.maintenance': ({ id: resourceId }: Id) =>
+    `${resourceId} is in maintenance mode, so the cluster does not manage it.`,
+  'health.unmanaged': ({ id: resourceId }: Id) =>
+    `${resourceId} is unmanaged (is-managed=false), so the cluster would not recover it.`,
+  'health.failed': ({ id: resourceId, failure }: Id & { failure: FailedAction | null }) =>
+    `${resourceId} has failed${failure === null ? '' : `: ${formatFailedAction(failure)}`}. Run "crm_mon -1" for details.`,
+  'health.blocked': ({ id: resourceId }: Id) =>
+    `${resourceId} is blocked: the cluster no longer acts on it. Run "crm_mon -1rf" to see why.`,
+  'health.blocked-multiple-active': ({
+    id: resourceId,
+    culprit: duplicatedResourceId,
+    nodes,
+  }: Strings<'id' | 'culprit'> & { nodes: string[] }) =>
+    `${resourceId} is blocked: ${duplicatedResourceId === resourceId ? 'it' : duplicatedResourceId} is active on ${formatList(nodes)} at the same time, and multiple-active=block prevents recovery. Stop the extra instance manually, then run "crm_resource --refresh --resource ${duplicatedResourceId}".`,
+  'health.blocked-on-fail': ({ id: resourceId, failure }: Id & { failure: FailedAction }) =>
+    `${resourceId} is blocked: ${formatFailedAction(failure)}, and on-fail=block prevents recovery. Fix the cause, then run "crm_resource --cleanup --resource ${resourceId}".`,
+  'health.blocked-failed-stop': ({
+    id: resourceId,
+    failure,
+    lacksDevice,
+  }: Id & { failure: FailedAction; lacksDevice: boolean }) =>
+    `${resourceId} is blocked: ${formatFailedAction(failure)}, and the cluster cannot continue safely without ${lacksDevice ? 'a fence device' : 'fencing'}.`,
+  'health.blocked-ticket': ({
+    id: resourceId,
+    ticket,
+    constraint: constraintId,
+  }: Strings<'id' | 'ticket' | 'constraint'>) =>
+    `${resourceId} is blocked: it needs the cluster ticket ${ticket}, which is not granted, and the constraint ${constraintId} sets loss-policy=freeze.`,
+  'health.disabled': ({ id: resourceId }: Id) =>
+    `${resourceId} is configured but disabled (target-role=Stopped).`,
+  'health.all-stopped': ({ id: resourceId }: Id) =>
+    `${resourceId} is not started: the cluster property stop-all-resources stops everything.`,
+  'health.no-quorum': ({ id: resourceId }: Id) =>
+    `${resourceId} is not started: the cluster has no quorum.`,
+  'health.no-fence-device': ({ id: resourceId }: Id) =>
+    `${resourceId} is not started. Fencing is enabled and there is no fence device, so the cluster starts nothing.`,
+  'health.waiting-for-fencing': ({ id: resourceId, node }: Strings<'id' | 'node'>) =>
+    `${resourceId} is not started: ${node} is unclean, and the cluster waits until it is fenced.`,
+  'health.no-eligible-node': ({ id: resourceId }: Id) =>
+    `${resourceId} is not started: no node can run it.`,
+  'health.nodes-unavailable': ({ nodes, state }: { nodes: string[]; state: UnavailableState }) =>
+    `${formatList(nodes)} ${nodes.length === 1 ? 'is' : 'are'} ${unavailableTexts[state]}.`,
+  'health.banned': ({ constraint: constraintId, node }: Strings<'constraint' | 'node'>) =>
+    `The constraint ${constraintId} bans the resource from ${node}.`,
+  'health.failed-on-node': ({ operation, node, reason }: FailedAction) =>
+    `The resource's ${operation} operation failed on ${node} (${reason}).`,
+  'health.stopped-after-failure': ({ id: resourceId, failure }: Id & { failure: FailedAction }) =>
+    `${resourceId} is not started: ${formatFailedAction(failure)}.`,
+  'health.not-started': ({ id: resourceId }: Id) =>
+    `${resourceId} is configured, but not started anywhere.`,
+  'health.in-transition': ({ id: resourceId, action }: Strings<'id' | 'action'>) =>
+    `${resourceId} is still ${action.toLowerCase()}.`,
+  'health.node-unreachable': ({
+    id: resourceId,
+    reportedBy: reportingNode,
+    node,
+    reason,
+  }: Strings<'id' | 'reportedBy' | 'node' | 'reason'>) =>
+    `${reportingNode} reports ${resourceId} as started on ${node}, but ${node} cannot be reached (${reason}).`,
+  'health.node-lost': ({
+    id: resourceId,
+    node,
+    unclean,
+  }: Strings<'id' | 'node'> & { unclean: boolean }) =>
+    `${resourceId} was last seen on ${node}, which is ${unclean ? 'unclean' : 'offline'}.`,
+  'health.nodes-disagree': ({
+    id: resourceId,
+    first,
+    second,
+  }: Id & { first: Location; second: Location }) =>
+    `The nodes do not agree: ${first.reportedBy} sees ${resourceId} on ${formatList(first.nodes)}, but ${second.reportedBy} sees it on ${formatList(second.nodes)}.`,
+  'health.split-brain': ({ id: resourceId, nodes }: Id & { nodes: string[] }) =>
+    `${formatList(nodes)} both claim to run ${resourceId}: the cluster is partitioned.`,
+});
+
+/**
+ * Returns a failure if a resource is orphaned, blocked, in maintenance mode, unmanaged or failed.
+ * Returns null otherwise. A resource that is merely stopped passes this check.
+ */
+export function checkManagedAndHealthy(resource: CibResource, view: ClusterView): Finding | null {
   const { id } = resource;
   const { status, cib } = view;
-  if (truth(cib.properties['maintenance-mode'] ?? 'false') === true) {
-    return 'The whole cluster is in maintenance mode (maintenance-mode): it starts, stops and watches nothing.';
-  }
-  for (const instance of instancesOf(status, id)) {
-    if (instance.orphaned) {
-      return `${id} is orphaned: it still runs, but is no longer in the configuration.`;
-    }
-    if (instance.blocked) return `${id} is blocked: ${whyBlocked(resource, view)}.`;
-    const looksAway = status.nodes.find(
+  if (isInMaintenanceMode(cib)) return failed(message('health.cluster-maintenance'));
+  for (const instance of getInstances(status, id)) {
+    if (instance.orphaned) return failed(message('health.orphaned', { id }));
+    if (instance.blocked) return failed(explainBlocked(resource, view));
+    const node = status.nodes.find(
       ({ name, maintenance }) => maintenance && instance.nodes.includes(name),
     );
-    if (looksAway !== undefined) {
-      return `${looksAway.name}, on which ${id} runs, is in maintenance mode: the cluster does not look after what runs there.`;
-    }
-    if (instance.maintenance) {
-      return `${id} is in maintenance mode: the cluster does not look after it.`;
-    }
-    if (!instance.managed) {
-      return `${id} is unmanaged (is-managed=false): the cluster would leave it alone whatever happens.`;
-    }
-    if (instance.failed) {
-      const failure = failureOf(status, id);
-      return `${id} has failed${failure === null ? '' : `: ${failure}`}. See: crm_mon -1.`;
-    }
+    if (node !== undefined)
+      return failed(message('health.node-maintenance', { id, node: node.name }));
+    if (instance.maintenance) return failed(message('health.maintenance', { id }));
+    if (!instance.managed) return failed(message('health.unmanaged', { id }));
+    if (instance.failed)
+      return failed(message('health.failed', { id, failure: findFailedAction(status, id) }));
   }
   return null;
 }
 
 /**
- * Why the cluster does not touch a resource any more. 3.0.0 has these causes: a resource that is active on several nodes with
- * multiple-active=block (lib/pengine/native.c), a failure with on-fail=block, a failed stop that cannot be answered by
- * fencing (lib/pengine/unpack.c), and a lost ticket with loss-policy=freeze (pcmk_sched_tickets.c).
+ * Returns the reason why Pacemaker has blocked a resource, which means that Pacemaker no longer
+ * starts or stops the resource. Pacemaker 3.0.0 blocks a resource in these cases:
+ * - The resource is active on several nodes and has multiple-active=block (lib/pengine/native.c).
+ * - An action with on-fail=block failed (lib/pengine/unpack.c).
+ * - A stop action failed, and fencing is not available (lib/pengine/unpack.c).
+ * - The resource lost a ticket and has loss-policy=freeze (pcmk_sched_tickets.c).
  */
-function whyBlocked(resource: CibResource, { status, cib }: ClusterView): string {
+function explainBlocked(resource: CibResource, { status, cib }: ClusterView): Message {
   const { id } = resource;
-  const family = [resource, ...ancestorsOf(cib, resource)];
-  const group = family.find(({ kind }) => kind === 'group');
-  const several = [resource, ...cib.resources.filter((one) => group && one.parent === group.id)]
-    .map((one) => ({ one, nodes: activeNodes(status, one.id) }))
-    .find(
-      ({ one, nodes }) =>
-        nodes.length > 1 &&
-        !ancestorsOf(cib, one).some(({ kind }) => kind === 'clone') &&
-        metaOf(one, 'multiple-active', cib)?.toLowerCase() === 'block',
-    );
-  if (several !== undefined) {
-    const what = several.one.id === id ? 'it' : several.one.id;
-    return `${what} is active on ${listed(several.nodes)} at once, and multiple-active=block tells the cluster to touch none of them. Stop it by hand where it should not be, then: crm_resource --refresh --resource ${several.one.id}`;
-  }
-  const told = failureOf(status, id, ({ operation }) =>
-    operationsNamed(resource, operation).some((one) => {
-      const answer = onFailOf(one, cib);
-      return answer.set && answer.is === 'block';
-    }),
+  const group = [resource, ...getAncestors(cib, resource)].find(({ kind }) => kind === 'group');
+  const members = cib.resources.filter(({ parent }) => group !== undefined && parent === group.id);
+  const culprit = [resource, ...members].find(
+    (member) =>
+      getActiveNodes(status, member.id).length > 1 &&
+      !getAncestors(cib, member).some(({ kind }) => kind === 'clone') &&
+      getMetaAttribute(member, 'multiple-active', cib)?.toLowerCase() === 'block',
   );
-  if (told !== null)
-    return `${told}, and on-fail=block tells the cluster to leave it alone then. Once the cause is mended: crm_resource --cleanup --resource ${id}`;
-  const stop = failureOf(status, id, ({ operation }) => operation === 'stop');
-  if (stop !== null) {
-    const device = cib.resources.some(({ agent }) => isFenceAgent(agent));
-    const without = isFencingOn(cib, status) && !device ? 'a fence device' : 'fencing';
-    return `${stop}, and the cluster cannot go on safely without ${without}`;
+  if (culprit !== undefined) {
+    const nodes = getActiveNodes(status, culprit.id);
+    return message('health.blocked-multiple-active', { id, culprit: culprit.id, nodes });
   }
-  const ticket = cib.constraints.find(
+  const blocking = findFailedAction(status, id, ({ operation }) =>
+    getOperations(resource, operation)
+      .map((candidate) => getEffectiveOnFail(candidate, cib))
+      .some(({ action, isConfigured }) => isConfigured && action === 'block'),
+  );
+  if (blocking !== null) return message('health.blocked-on-fail', { id, failure: blocking });
+  const failedStop = findFailedAction(status, id, ({ operation }) => operation === 'stop');
+  if (failedStop !== null) {
+    const lacksDevice = lacksFenceDevice({ cib, status });
+    return message('health.blocked-failed-stop', { id, failure: failedStop, lacksDevice });
+  }
+  const ids = getSelfAndAncestorIds(cib, resource);
+  const constraint = cib.constraints.find(
     ({ kind, attributes }) =>
       kind === 'ticket' &&
       attributes['loss-policy'] === 'freeze' &&
-      family.some((one) => one.id === attributes.rsc),
+      ids.includes(attributes.rsc ?? ''),
   );
-  if (ticket !== undefined)
-    return `the ticket ${ticket.attributes.ticket} is not granted, and loss-policy=freeze (${ticket.id}) leaves it as it is`;
-  return 'the cluster does not touch it any more. What happened, tells: crm_mon -1rf';
+  if (constraint === undefined) return message('health.blocked', { id });
+  const { ticket = '' } = constraint.attributes;
+  return message('health.blocked-ticket', { id, ticket, constraint: constraint.id });
 }
 
-/** The operations of a name that a resource has; one without settings when it has none. */
-const operationsNamed = ({ operations }: CibResource, name: string): CibOperation[] => {
-  const own = operations.filter((one) => one.name === name);
-  if (own.length > 0) return own;
-  return [{ name, interval: 0, timeout: null, onFail: null, role: null, enabled: true }];
-};
+/** Returns true if fencing is enabled but no fence device is configured. */
+const lacksFenceDevice = ({ cib, status }: Pick<ClusterView, 'cib' | 'status'>): boolean =>
+  isFencingEnabled(cib, status) && !cib.resources.some(({ agent }) => isFenceAgent(agent));
 
-/** "its start failed on node1 (no such device)": a failure that Pacemaker remembers of a resource; null when none fits. */
-export function failureOf(
-  { failures }: PacemakerStatus,
-  id: string,
-  fits: (failure: Failure) => boolean = () => true,
-): string | null {
-  const failure = failures.find(
-    (one) => (one.resource === id || one.resource.startsWith(`${id}:`)) && fits(one),
-  );
-  if (failure === undefined) return null;
-  const { operation, node, exitReason, exitStatus } = failure;
-  return `its ${operation} failed on ${node} (${exitReason === '' ? exitStatus : exitReason})`;
-}
-
-/** Why a resource is started nowhere, as far as the state tells. */
-export function notStarted(resource: CibResource, view: ClusterView): string | null {
-  const { id } = resource;
-  const { status, cib } = view;
-  if (activeNodes(status, id).length > 0) return null;
-  const instances = instancesOf(status, id);
-  if (instances.some(({ targetRole }) => targetRole?.toLowerCase() === 'stopped')) {
-    return `${id} is stopped on purpose (target-role=Stopped): it is configured, but disabled.`;
-  }
-  if (truth(cib.properties['stop-all-resources'] ?? 'false') === true) {
-    return `${id} is not started: the cluster property stop-all-resources stops everything.`;
-  }
-  // What holds now comes before a failure that Pacemaker remembers, which may be old.
-  const policy = status.options['no-quorum-policy'] ?? cib.properties['no-quorum-policy'];
-  if (!status.quorate && policy !== 'ignore')
-    return `${id} is not started: the cluster has no quorum.`;
-  const noDevice = !cib.resources.some(({ agent }) => isFenceAgent(agent));
-  if (noDevice && isFencingOn(cib, status)) {
-    return `${id} is not started. Fencing is on and there is no fence device, so the cluster starts nothing.`;
-  }
-  const nowhere = noPlaceFor(resource, view);
-  if (nowhere !== null) return `${id} is not started: ${nowhere}.`;
-  const failure = failureOf(status, id);
-  if (failure !== null) return `${id} is not started: ${failure}.`;
-  return `${id} is configured, but not started anywhere.`;
+/**
+ * Returns a resource's operations that have the given name, such as "stop". If the resource
+ * configures no such operation, returns one operation with Pacemaker's default settings.
+ */
+function getOperations({ operations }: CibResource, name: string): CibOperation[] {
+  const configured = operations.filter((operation) => operation.name === name);
+  return configured.length > 0 ? configured : [createDefaultOperation(name)];
 }
 
 /**
- * Why no node may run a resource now (3.0.0: pcmk_sched_nodes.c, pcmk__node_available); null when one may, or when failures alone
- * are in the way.
+ * Searches the failed actions that Pacemaker has recorded for a resource. Returns the first action
+ * that satisfies the predicate, or null if there is none.
  */
-function noPlaceFor(resource: CibResource, { status, cib }: ClusterView): string | null {
-  const unclean = status.nodes.find((node) => node.unclean);
-  if (unclean !== undefined && isFencingOn(cib, status))
-    return `${unclean.name} is unclean, and the cluster waits until it is fenced`;
-  const { nodes } = status;
-  const [state] = nodes.map(unfit);
-  if (state != null && nodes.every((node) => unfit(node) === state))
-    return `${listed(nodes.map(({ name }) => name))} ${nodes.length === 1 ? 'is' : 'are'} ${state}`;
-  const family = [resource, ...ancestorsOf(cib, resource)].map(({ id }) => id);
-  const barred = nodes.map((node) => {
-    const is = unfit(node);
-    if (is !== null) return `${node.name} is ${is}`;
-    const ban = status.bans.find(
-      (one) =>
-        one.node === node.name &&
-        family.includes(one.resource) &&
-        !one.promotedOnly &&
-        one.weight === Number.NEGATIVE_INFINITY,
-    );
-    return ban === undefined ? null : `the constraint ${ban.id} keeps it from ${node.name}`;
-  });
-  const failures = nodes.map(({ name }) =>
-    failureOf(status, resource.id, ({ node }) => node === name),
+export function findFailedAction(
+  { failures }: PacemakerStatus,
+  id: string,
+  predicate: (failure: Failure) => boolean = () => true,
+): FailedAction | null {
+  const failure = failures.find(
+    (candidate) => isInstanceOf(candidate.resource, id) && predicate(candidate),
   );
-  const reasons = barred.map((why, at) => why ?? failures[at] ?? null);
-  return reasons.includes(null) || barred.every((why) => why === null)
-    ? null
-    : listed(reasons.filter((why) => why !== null));
+  if (failure === undefined) return null;
+  const { operation, node, exitReason, exitStatus } = failure;
+  return { operation, node, reason: exitReason === '' ? exitStatus : exitReason };
 }
 
-/** What keeps a node from running anything, to go on after "it is"; null when nothing does. */
-function unfit({ online, pending, standby, maintenance }: PacemakerNode): string | null {
+/**
+ * Checks that a resource is running on at least one node. Returns null if it is, or a failure that
+ * gives the most likely reason why it is stopped.
+ */
+export function checkStarted(resource: CibResource, view: ClusterView): Finding | null {
+  if (getActiveNodes(view.status, resource.id).length > 0) return null;
+  return failed(explainStopped(resource, view));
+}
+
+/**
+ * Returns the most likely reason why a resource is stopped. Current conditions, such as a lack of
+ * quorum, are considered before recorded failures, because a recorded failure may be old.
+ */
+function explainStopped(resource: CibResource, view: ClusterView): Message {
+  const { id } = resource;
+  const { status, cib } = view;
+  if (getInstances(status, id).some(({ targetRole }) => targetRole?.toLowerCase() === 'stopped')) {
+    return message('health.disabled', { id });
+  }
+  if (parseBoolean(cib.properties['stop-all-resources'] ?? 'false') === true) {
+    return message('health.all-stopped', { id });
+  }
+  const policy = status.options['no-quorum-policy'] ?? cib.properties['no-quorum-policy'];
+  if (!status.quorate && policy !== 'ignore') return message('health.no-quorum', { id });
+  if (lacksFenceDevice(view)) return message('health.no-fence-device', { id });
+  const unclean = status.nodes.find((node) => node.unclean);
+  if (unclean !== undefined && isFencingEnabled(cib, status)) {
+    return message('health.waiting-for-fencing', { id, node: unclean.name });
+  }
+  const reasons = findReasonsNoNodeCanRun(resource, view);
+  if (reasons !== null) return withRelated(message('health.no-eligible-node', { id }), ...reasons);
+  const failure = findFailedAction(status, id);
+  if (failure !== null) return message('health.stopped-after-failure', { id, failure });
+  return message('health.not-started', { id });
+}
+
+/**
+ * Explains why a resource cannot run on any node. For example, one node may be in standby while a
+ * constraint bans the resource from the other node. Returns null if some node can run the resource,
+ * or if earlier failures of the resource are the only obstacle (Pacemaker 3.0.0:
+ * pcmk_sched_nodes.c, pcmk__node_available).
+ */
+function findReasonsNoNodeCanRun(
+  resource: CibResource,
+  { status, cib }: ClusterView,
+): Message[] | null {
+  const { nodes } = status;
+  const [commonState] = nodes.map(getUnavailableState);
+  if (commonState != null && nodes.every((node) => getUnavailableState(node) === commonState)) {
+    return [
+      message('health.nodes-unavailable', {
+        nodes: nodes.map(({ name }) => name),
+        state: commonState,
+      }),
+    ];
+  }
+  const ids = getSelfAndAncestorIds(cib, resource);
+  const exclusions = nodes.map((node) => {
+    const state = getUnavailableState(node);
+    if (state !== null) return message('health.nodes-unavailable', { nodes: [node.name], state });
+    const ban = status.bans.find(
+      (candidate) =>
+        candidate.node === node.name &&
+        ids.includes(candidate.resource) &&
+        !candidate.promotedOnly &&
+        candidate.weight === Number.NEGATIVE_INFINITY,
+    );
+    return ban === undefined
+      ? null
+      : message('health.banned', { constraint: ban.id, node: node.name });
+  });
+  if (exclusions.every((exclusion) => exclusion === null)) return null;
+  const reasons = nodes.flatMap(({ name }, index) => {
+    const failure = findFailedAction(status, resource.id, ({ node }) => node === name);
+    return exclusions[index] ?? (failure === null ? [] : message('health.failed-on-node', failure));
+  });
+  return reasons.length === nodes.length ? reasons : null;
+}
+
+/**
+ * Returns the node state, such as standby or maintenance, that prevents Pacemaker from placing
+ * resources on the node. Returns null if the node is available.
+ */
+function getUnavailableState({
+  online,
+  pending,
+  standby,
+  maintenance,
+}: PacemakerNode): UnavailableState | null {
   if (!online) return 'offline';
-  if (pending) return 'still joining';
-  if (standby) return 'in standby';
-  return maintenance ? 'in maintenance mode' : null;
+  if (pending) return 'pending';
+  if (standby) return 'standby';
+  return maintenance ? 'maintenance' : null;
 }
 
-/** Whether what the cluster says of the resource's whereabouts can be believed. */
-export function uncertain({ id }: CibResource, view: ClusterView, { state }: Scene): string | null {
-  const { status } = view;
-  const busy = instancesOf(status, id).find(
+/**
+ * Checks whether halab can trust Pacemaker's report of where a resource runs. Returns null if so.
+ * Returns a failed or unknown result in these cases:
+ * - The resource is starting or stopping.
+ * - The resource's node is offline or unreachable.
+ * - The nodes disagree about where the resource runs.
+ */
+export function checkLocationIsCertain(
+  { id }: CibResource,
+  view: ClusterView,
+  { state }: CheckContext,
+): Finding | null {
+  const { status, reportedBy } = view;
+  const busy = getInstances(status, id).find(
     ({ pending, role }) => pending !== null || role === 'Starting' || role === 'Stopping',
   );
-  if (busy !== undefined) return `${id} is still ${(busy.pending ?? busy.role).toLowerCase()}.`;
-  const nodes = activeNodes(status, id);
-  for (const name of nodes) {
-    const machine = state.machines[name];
+  if (busy !== undefined)
+    return failed(message('health.in-transition', { id, action: busy.pending ?? busy.role }));
+  const nodes = getActiveNodes(status, id);
+  for (const node of nodes) {
+    const machine = state.machines[node];
     if (machine !== undefined && !machine.reachable) {
-      return `${view.from} takes ${id} to be started on ${name}, but ${name} cannot be reached (${machine.reason}).`;
+      return unknown(
+        message('health.node-unreachable', { id, reportedBy, node, reason: machine.reason }),
+      );
     }
-    const node = status.nodes.find((candidate) => candidate.name === name);
-    if (node !== undefined && (!node.online || node.unclean)) {
-      return `${id} was last seen on ${name}, which is ${node.unclean ? 'unclean' : 'offline'}.`;
+    const nodeStatus = status.nodes.find(({ name }) => name === node);
+    if (nodeStatus !== undefined && (!nodeStatus.online || nodeStatus.unclean)) {
+      return failed(message('health.node-lost', { id, node, unclean: nodeStatus.unclean }));
     }
   }
   for (const other of view.others) {
-    const seen = activeNodes(other.status, id);
-    if (other.status.dc === null || sameNames(seen, nodes)) continue;
+    const second = { reportedBy: other.reportedBy, nodes: getActiveNodes(other.status, id) };
+    if (other.status.dc === null || hasSameNames(second.nodes, nodes)) continue;
     if (other.status.dc === status.dc) {
-      return `The nodes do not agree: ${view.from} sees ${id} on ${listed(nodes)}, ${other.from} on ${listed(seen)}.`;
+      return failed(message('health.nodes-disagree', { id, first: { reportedBy, nodes }, second }));
     }
-    // A node that was cut off may be wrong about others, but not about itself.
-    if (seen.includes(other.from)) {
-      return `${listed([...nodes, other.from])} both claim to run ${id}: the cluster has come apart.`;
+    // An isolated node may be wrong about other nodes, but not about itself.
+    if (second.nodes.includes(other.reportedBy)) {
+      return failed(message('health.split-brain', { id, nodes: [...nodes, other.reportedBy] }));
     }
   }
   return null;

@@ -1,41 +1,64 @@
 import * as z from 'zod';
-import { ipSchema, placesSchema } from './places.ts';
-import { failed, listed, misconfigured, namesOf, passed, reach, type Scene } from './select.ts';
-import type { Verdict } from './verdict.ts';
+import { defineCheck } from './check.ts';
+import { ipSchema, machineSelectorSchema } from './machine-selector.ts';
+import {
+  checkStateWasRead,
+  getInspectedMachines,
+  requireMachine,
+  resolveMachineNames,
+} from './machines.ts';
+import { defineMessages, formatList, type Strings } from './messages.ts';
+import { isFinding, misconfigured, passed } from './verdict.ts';
 
-export const hostsSchema = z.strictObject({
+const schema = z.strictObject({
   name: z.string().min(1),
   ip: ipSchema,
-  on: placesSchema,
+  on: machineSelectorSchema,
 });
 
-/** /etc/hosts maps a name to one address and to no other (hosts(5)): the first line wins, a second one misleads. */
-export function judgeHosts(
-  { name, ip, on }: z.infer<typeof hostsSchema>,
-  { state, machines }: Scene,
-): Verdict {
-  const wanted = namesOf(on, machines);
-  const expectation = `/etc/hosts on ${listed(wanted)} says that ${name} is ${ip}`;
-  for (const machineName of wanted) {
-    const machine = reach(state, machineName);
-    if (typeof machine === 'string') return failed(expectation, machine);
-    const lines = machine.hosts.filter(({ names }) =>
-      names.some((other) => other.toLowerCase() === name.toLowerCase()),
-    );
-    const found = [...new Set(lines.map((line) => line.ip))];
-    if (found.length === 0) {
-      return misconfigured(expectation, `/etc/hosts on ${machineName} has no line for ${name}.`);
-    }
-    const wrong = found.filter((address) => address !== ip);
-    if (wrong.length > 0) {
-      const besides = found.includes(ip)
-        ? `, besides ${ip}: remove that name there`
-        : `, not ${ip}`;
-      return misconfigured(
-        expectation,
-        `/etc/hosts on ${machineName} says that ${name} is ${listed(wrong)}${besides}.`,
+type Mapping = Strings<'name' | 'ip'> & { machines: string[] };
+type WrongMapping = Strings<'machine' | 'name' | 'ip'> & { wrongIps: string[] };
+
+const formatMapping = ({ machines, name, ip }: Mapping): string =>
+  `/etc/hosts on ${formatList(machines)} maps ${name} to ${ip}`;
+
+const message = defineMessages({
+  'hosts.expected': formatMapping,
+  'hosts.ok': (mapping: Mapping) => `${formatMapping(mapping)}.`,
+  'hosts.missing': ({ machine, name: hostName }: Strings<'machine' | 'name'>) =>
+    `/etc/hosts on ${machine} has no line for ${hostName}.`,
+  'hosts.wrong-address': ({ machine, name: hostName, ip, wrongIps }: WrongMapping) =>
+    `/etc/hosts on ${machine} maps ${hostName} to ${formatList(wrongIps)}, not ${ip}.`,
+  'hosts.extra-address': ({ machine, name: hostName, ip, wrongIps }: WrongMapping) =>
+    `/etc/hosts on ${machine} maps ${hostName} to ${formatList(wrongIps)} as well as ${ip}. Remove the name from the wrong line.`,
+});
+
+/**
+ * Checks that /etc/hosts maps a name to one address and no other. The first line wins (hosts(5)),
+ * so a second mapping is misleading even when it has no effect.
+ */
+export const hostsCheck = defineCheck(schema, {
+  describe: ({ name, ip, on }, machines) =>
+    message('hosts.expected', { name, ip, machines: resolveMachineNames(on, machines) }),
+  getMachines: getInspectedMachines,
+  evaluate({ name, ip, on }, context) {
+    const machines = resolveMachineNames(on, context.machines);
+    for (const machine of machines) {
+      const machineState = requireMachine(context.state, machine);
+      if (isFinding(machineState)) return machineState;
+      const unread = checkStateWasRead(context.state, [machine], 'hosts');
+      if (unread !== null) return unread;
+      const lines = machineState.hosts.filter(({ names }) =>
+        names.some((other) => other.toLowerCase() === name.toLowerCase()),
       );
+      const ips = [...new Set(lines.map((line) => line.ip))];
+      if (ips.length === 0) return misconfigured(message('hosts.missing', { machine, name }));
+      const wrongIps = ips.filter((address) => address !== ip);
+      if (wrongIps.length > 0) {
+        const code = ips.includes(ip) ? 'hosts.extra-address' : 'hosts.wrong-address';
+        return misconfigured(message(code, { machine, name, ip, wrongIps }));
+      }
     }
-  }
-  return passed(expectation, `/etc/hosts on ${listed(wanted)} says that ${name} is ${ip}.`);
-}
+    return passed(message('hosts.ok', { name, ip, machines }));
+  },
+});

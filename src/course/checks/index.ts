@@ -1,226 +1,158 @@
 import * as z from 'zod';
-import type { Question } from '../../cluster/collect.ts';
+import type { GuestCommand } from '../../cluster/collect.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import type { Machine } from '../../lab/machine.ts';
-import { judgeAbsent } from './absent.ts';
-import { addressSchema, judgeAddress } from './address.ts';
-import { answerSchema, judgeAnswer, questionOf } from './answer.ts';
-import { authkeysSchema, judgeAuthkeys } from './authkeys.ts';
-import { colocatedSchema, judgeColocated } from './colocated.ts';
-import { corosyncConfSchema, judgeCorosyncConf } from './corosync-conf.ts';
-import { drbdSchema, judgeDrbd } from './drbd.ts';
-import { exportedSchema, judgeExported } from './exported.ts';
-import { fencingSchema, judgeFencing } from './fencing.ts';
-import { haCfSchema, judgeHaCf } from './ha-cf.ts';
-import { haresourcesSchema, judgeHaresources } from './haresources.ts';
-import { hostsSchema, judgeHosts } from './hosts.ts';
-import { judgeManaged, managedSchema } from './managed.ts';
-import { judgeMembership, membershipSchema } from './membership.ts';
-import { judgeMount, mountSchema, questionOfMount } from './mount.ts';
-import { judgeNoLeftovers } from './no-leftovers.ts';
-import { judgeOnline, onlineSchema } from './online.ts';
-import { judgeOperation, operationSchema } from './operation.ts';
-import { judgeOrdered, orderedSchema } from './ordered.ts';
-import { judgePair, pairSchema } from './pair.ts';
-import { ipSchema } from './places.ts';
-import { judgePromoted, promotedSchema } from './promoted.ts';
-import { judgeProperty, propertySchema } from './property.ts';
-import { judgeQuorum, questionOfQuorum, quorumSchema } from './quorum.ts';
-import { judgeResource, resourceSchema } from './resource.ts';
-import { judgeResourceDefault, resourceDefaultSchema } from './resource-default.ts';
-import {
-  activeNodes,
-  clusterView,
-  namesOf,
-  nodeNames,
-  reachable,
-  type Scene,
-  searchedFor,
-} from './select.ts';
-import { describeSelector, matching, type Selector, selectorSchema } from './selector.ts';
-import { judgeStandby, standbySchema } from './standby.ts';
-import { judgeUnit, unitSchema } from './unit.ts';
+import { absentCheck } from './absent.ts';
+import { addressCheck } from './address.ts';
+import { authkeysCheck } from './authkeys.ts';
+import type { CheckKind } from './check.ts';
+import { colocatedCheck } from './colocated.ts';
+import { commandCheck } from './command.ts';
+import { corosyncConfCheck } from './corosync-conf.ts';
+import { drbdCheck } from './drbd.ts';
+import { exportedCheck } from './exported.ts';
+import { fencingCheck } from './fencing.ts';
+import { haCfCheck } from './ha-cf.ts';
+import { haresourcesCheck } from './haresources.ts';
+import { heartbeatMembersCheck } from './heartbeat-members.ts';
+import { hostsCheck } from './hosts.ts';
+import { managedCheck } from './managed.ts';
+import { membershipCheck } from './membership.ts';
+import { mountCheck } from './mount.ts';
+import { noLeftoversCheck } from './no-leftovers.ts';
+import { onlineCheck } from './online.ts';
+import { operationCheck } from './operation.ts';
+import { orderedCheck } from './ordered.ts';
+import { promotedCheck } from './promoted.ts';
+import { propertyCheck } from './property.ts';
+import { quorumCheck } from './quorum.ts';
+import { resourceCheck } from './resource.ts';
+import { resourceDefaultCheck } from './resource-default.ts';
+import { standbyCheck } from './standby.ts';
+import { unitCheck } from './unit.ts';
 import type { Verdict } from './verdict.ts';
-import { judgeWatchdog, questionOfWatchdog, watchdogSchema } from './watchdog.ts';
+import { watchdogCheck } from './watchdog.ts';
 
-/** A kind of check: what a lesson may write, how it is judged, and what it needs to know. */
-interface Kind<Schema extends z.ZodType> extends Needs<z.infer<Schema>> {
-  readonly schema: Schema;
-  readonly judge: (expected: z.infer<Schema>, scene: Scene) => Verdict;
-}
+export { activeNodeSchema, findActiveNode } from './active-node.ts';
+export { selectorSchema } from './selector.ts';
 
-interface Needs<Expected> {
-  /** The machines by whose state it is decided. */
-  readonly about: (expected: Expected, machines: readonly Machine[]) => readonly string[];
-  /** What must be asked of the machines, beyond what every observation tells. */
-  readonly asks: (expected: Expected, machines: readonly Machine[]) => readonly Question[];
-  /** Whether it looks at who is in Corosync's ring, which is dear to ask. */
-  readonly ring: boolean;
-  /** Whether it looks at what was fenced, which takes a program more. */
-  readonly fencing: boolean;
-}
-
-interface AnyKind extends Needs<never> {
-  readonly schema: z.ZodType;
-  readonly judge: (expected: never, scene: Scene) => Verdict;
-}
-
-const kind = <Schema extends z.ZodType>(
-  schema: Schema,
-  judge: Kind<Schema>['judge'],
-  needs: Partial<Needs<z.infer<Schema>>> = {},
-): Kind<Schema> => ({
-  schema,
-  judge,
-  about: (_, machines) => nodeNames(machines),
-  asks: () => [],
-  ring: false,
-  fencing: false,
-  ...needs,
-});
-
-const where = (
-  { on }: { readonly on: string | readonly string[] },
-  machines: readonly Machine[],
-): readonly string[] => searchedFor(on, machines);
-
-/** An address must be on no other machine besides. */
-const everywhere = (_: unknown, machines: readonly Machine[]): readonly string[] =>
-  namesOf('all', machines);
-
-/** Every kind of check, by the name that lessons use. */
+/** Every kind of check, by its key in lesson.yaml. */
 const kinds = {
-  hosts: kind(hostsSchema, judgeHosts, { about: where }),
-  address: kind(addressSchema, judgeAddress, { about: everywhere }),
-  unit: kind(unitSchema, judgeUnit, { about: where }),
-  'corosync-conf': kind(corosyncConfSchema, judgeCorosyncConf),
-  membership: kind(membershipSchema, judgeMembership, { ring: true }),
-  online: kind(onlineSchema, judgeOnline),
-  standby: kind(standbySchema, judgeStandby),
-  property: kind(propertySchema, judgeProperty),
-  'resource-default': kind(resourceDefaultSchema, judgeResourceDefault),
-  resource: kind(resourceSchema, judgeResource),
-  promoted: kind(promotedSchema, judgePromoted),
-  absent: kind(selectorSchema, judgeAbsent),
-  colocated: kind(colocatedSchema, judgeColocated),
-  ordered: kind(orderedSchema, judgeOrdered),
-  managed: kind(managedSchema, judgeManaged),
-  operation: kind(operationSchema, judgeOperation),
-  quorum: kind(quorumSchema, judgeQuorum, {
-    about: ({ witness }, machines) => [...nodeNames(machines), witness],
-    asks: questionOfQuorum,
-    ring: true,
-  }),
-  fencing: kind(fencingSchema, judgeFencing, { fencing: true }),
-  watchdog: kind(watchdogSchema, judgeWatchdog, { asks: questionOfWatchdog }),
-  drbd: kind(drbdSchema, judgeDrbd),
-  mount: kind(mountSchema, judgeMount, { about: where, asks: questionOfMount }),
-  exported: kind(exportedSchema, judgeExported, { about: where }),
-  answer: kind(answerSchema, judgeAnswer, { about: where, asks: questionOf }),
-  'no-leftovers': kind(selectorSchema, judgeNoLeftovers),
-  'ha-cf': kind(haCfSchema, judgeHaCf),
-  authkeys: kind(authkeysSchema, judgeAuthkeys),
-  pair: kind(pairSchema, judgePair),
-  haresources: kind(haresourcesSchema, judgeHaresources),
-} satisfies Record<string, AnyKind>;
+  hosts: hostsCheck,
+  address: addressCheck,
+  unit: unitCheck,
+  'corosync-conf': corosyncConfCheck,
+  membership: membershipCheck,
+  online: onlineCheck,
+  standby: standbyCheck,
+  property: propertyCheck,
+  'resource-default': resourceDefaultCheck,
+  resource: resourceCheck,
+  promoted: promotedCheck,
+  absent: absentCheck,
+  colocated: colocatedCheck,
+  ordered: orderedCheck,
+  managed: managedCheck,
+  operation: operationCheck,
+  quorum: quorumCheck,
+  fencing: fencingCheck,
+  watchdog: watchdogCheck,
+  drbd: drbdCheck,
+  mount: mountCheck,
+  exported: exportedCheck,
+  command: commandCheck,
+  'no-leftovers': noLeftoversCheck,
+  'ha-cf': haCfCheck,
+  authkeys: authkeysCheck,
+  'heartbeat-members': heartbeatMembersCheck,
+  haresources: haresourcesCheck,
+} satisfies Record<string, CheckKind<never>>;
 
 export type KindName = keyof typeof kinds;
 export const kindNames = Object.keys(kinds) as KindName[];
 
-/** A check's expectation by its kind's name; `machines: 3` beside it: only in a lab of three. */
-const shape = Object.fromEntries(
+const optionalKindSchemas = Object.fromEntries(
   kindNames.map((name) => [name, kinds[name].schema.optional()]),
 ) as {
   [Name in KindName]: z.ZodOptional<(typeof kinds)[Name]['schema']>;
 };
 
+/** One check in lesson.yaml. With `machines: 3`, it only applies to labs with three machines. */
 export const checkSchema = z
-  .strictObject({ ...shape, machines: z.literal([2, 3]).optional() })
+  .strictObject({ ...optionalKindSchemas, machines: z.literal([2, 3]).optional() })
   .refine(
     (check) => kindNames.filter((name) => check[name] !== undefined).length === 1,
-    `a check is exactly one of ${kindNames.join(', ')}`,
+    `a check must have exactly one of these keys: ${kindNames.join(', ')}`,
   );
 
 export type CheckSpec = z.infer<typeof checkSchema>;
 
-/** The kind of a check. */
-export function kindOf(spec: CheckSpec): KindName {
-  const name = kindNames.find((candidate) => spec[candidate] !== undefined);
-  if (name === undefined) throw new Error('a check without a kind');
+/**
+ * Returns the kind of a check, which is its key in lesson.yaml, such as "address" or "mount". The
+ * schema guarantees that a check has exactly one such key.
+ */
+export function getCheckKind(check: CheckSpec): KindName {
+  const name = kindNames.find((candidate) => check[candidate] !== undefined);
+  if (name === undefined)
+    throw new Error(
+      'Internal error: halab cannot evaluate a check, because the check has no key that names its kind, such as "address" or "mount".',
+    );
   return name;
 }
 
-/** A check's kind, and what is expected of that. */
-function partsOf(check: CheckSpec): { kind: Kind<z.ZodType>; expected: unknown } {
-  const name = kindOf(check);
-  return { kind: kinds[name] as Kind<z.ZodType>, expected: check[name] };
+/**
+ * Looks up the code that implements a check from lesson.yaml. Returns that implementation (`kind`)
+ * and the check's settings from the file (`spec`).
+ */
+function resolveCheck(check: CheckSpec): { kind: CheckKind<unknown>; spec: unknown } {
+  const name = getCheckKind(check);
+  return { kind: kinds[name] as CheckKind<unknown>, spec: check[name] };
 }
 
-/** What must be asked of the machines for these checks to be judged, beyond what every observation tells. */
-export const questionsOf = (
+/**
+ * Returns the shell commands whose output the given checks need. halab runs these commands on the
+ * VMs when it collects the cluster state.
+ */
+export const getRequiredCommands = (
   checks: readonly CheckSpec[],
   machines: readonly Machine[],
-): Question[] =>
-  checks.map(partsOf).flatMap(({ kind: { asks }, expected }) => asks(expected, machines));
+): GuestCommand[] =>
+  checks.map(resolveCheck).flatMap(({ kind, spec }) => kind.getCommands?.(spec, machines) ?? []);
 
-/** Whether any of these checks looks at who is in Corosync's ring. */
-export const lookAtRing = (checks: readonly CheckSpec[]): boolean =>
-  checks.some((check) => partsOf(check).kind.ring);
+/**
+ * Returns true if any of the checks needs the list of Corosync members. That list is slow to read,
+ * so halab only reads it on request.
+ */
+export const needsMembership = (checks: readonly CheckSpec[]): boolean =>
+  checks.some((check) => resolveCheck(check).kind.needsMembership);
 
-/** Whether any of these checks looks at what was fenced. */
-export const lookAtFencing = (checks: readonly CheckSpec[]): boolean =>
-  checks.some((check) => partsOf(check).kind.fencing);
+/** Returns true if any check reads the fencing history, which is only collected on request. */
+export const needsFencingHistory = (checks: readonly CheckSpec[]): boolean =>
+  checks.some((check) => resolveCheck(check).kind.needsFencingHistory);
 
-/** The machines by whose state these checks are decided. The nodes are always among them: they tell whether the cluster is at rest. */
-export const machinesAbout = (
+/**
+ * Returns the machines whose state must be collected to evaluate the checks. The cluster nodes are
+ * always included, because their state shows whether the cluster is idle.
+ */
+export function getRelevantMachines(
   checks: readonly CheckSpec[],
   machines: readonly Machine[],
-): Machine[] => {
+): Machine[] {
   const names = checks
-    .map(partsOf)
-    .flatMap(({ kind: { about }, expected }) => about(expected, machines));
+    .map(resolveCheck)
+    .flatMap(({ kind, spec }) => kind.getMachines?.(spec, machines) ?? []);
   return machines.filter(({ name, role }) => role === 'node' || names.includes(name));
-};
-
-/** Judges one check against a state. Pure: the same state gives the same verdict. */
-export function judge(spec: CheckSpec, state: ClusterState, machines: readonly Machine[]): Verdict {
-  const { kind: found, expected } = partsOf(spec);
-  return found.judge(expected, { state, machines });
 }
 
-/** What makes a node "the active one": the resource that runs on it, or the address that it has. */
-export const activeSchema = z.union([selectorSchema, z.strictObject({ address: ipSchema })]);
-
-/** The node on which the one resource of that kind runs, or that has the address; or why there is none to name, in a sentence. */
-export function findActiveNode(
-  mark: z.infer<typeof activeSchema>,
+/**
+ * Evaluates one lesson check against a snapshot of the cluster state, without contacting any
+ * machine. The verdict says whether the check passed, and why.
+ */
+export function evaluateCheck(
+  check: CheckSpec,
   state: ClusterState,
   machines: readonly Machine[],
-): { readonly node: string } | { readonly node: null; readonly why: string } {
-  const nodes =
-    'address' in mark ? havingAddress(mark.address, state) : runnersOf(mark, state, machines);
-  if (typeof nodes === 'string') return { node: null, why: nodes };
-  const what = 'address' in mark ? `has ${mark.address}` : `runs ${describeSelector(mark)}`;
-  const [node, ...others] = nodes;
-  if (node === undefined) return { node: null, why: `No node ${what}.` };
-  if (others.length === 0) return { node };
-  return { node: null, why: `More than one node ${what}: ${nodes.join(', ')}.` };
+): Verdict {
+  const { kind, spec } = resolveCheck(check);
+  return { ...kind.evaluate(spec, { state, machines }), expected: kind.describe(spec, machines) };
 }
-
-const havingAddress = (address: string, state: ClusterState): string[] =>
-  reachable(state)
-    .filter(({ addresses }) => addresses.some(({ ip }) => ip === address))
-    .map(({ name }) => name);
-
-/** The nodes on which a resource of that kind is active, or why that is not known. */
-function runnersOf(
-  selector: Selector,
-  state: ClusterState,
-  machines: readonly Machine[],
-): string[] | string {
-  const view = clusterView({ state, machines });
-  if (typeof view === 'string') return view;
-  return [...new Set(matching(view, selector).flatMap(({ id }) => activeNodes(view.status, id)))];
-}
-
-export { selectorSchema };

@@ -1,67 +1,76 @@
 import * as z from 'zod';
-import type { CibResource } from '../../cluster/stacks/pacemaker/state.ts';
-import {
-  activeNodes,
-  type ClusterView,
-  clusterView,
-  failed,
-  instancesOf,
-  listed,
-  misconfigured,
-  passed,
-  type Scene,
-} from './select.ts';
-import { describeSelector, onlyOne, selectorSchema } from './selector.ts';
-import { truth } from './settings.ts';
-import type { Verdict } from './verdict.ts';
+import { defineCheck } from './check.ts';
+import { isInMaintenanceMode } from './cluster-options.ts';
+import { type ClusterView, getActiveNodes, getClusterView, getInstances } from './cluster-view.ts';
+import { defineMessages, formatList, type Message, type Strings, withRelated } from './messages.ts';
+import { formatSelector, requireResource, selectorSchema } from './selector.ts';
+import { failed, isFinding, misconfigured, passed } from './verdict.ts';
 
-export const managedSchema = selectorSchema.extend({
+const schema = selectorSchema.extend({
   is: z.boolean(),
   role: z.enum(['Started', 'Stopped']).optional(),
 });
 
-type Expected = z.infer<typeof managedSchema>;
+const message = defineMessages({
+  'managed.expected': (spec: z.infer<typeof schema>) =>
+    `The cluster ${spec.is ? 'manages' : 'does not manage'} ${formatSelector(spec)}${spec.role === undefined ? '' : `, and reports it as ${spec.role.toLowerCase()}`}`,
+  'managed.managed': ({ id: resourceId }: Strings<'id'>) => `${resourceId} is managed.`,
+  'managed.still-managed': ({ id: resourceId }: Strings<'id'>) =>
+    `${resourceId} should be unmanaged, but the cluster still manages it and would react if it failed.`,
+  'managed.role': ({ id: resourceId, nodes }: { id: string; nodes: string[] }) =>
+    `The cluster reports ${resourceId} as ${nodes.length > 0 ? `started on ${formatList(nodes)}` : 'stopped'}.`,
+  'managed.wrong-role': ({ id: resourceId, nodes }: { id: string; nodes: string[] }) =>
+    nodes.length > 0
+      ? `The cluster reports ${resourceId} as started on ${formatList(nodes)}, but it should be stopped.`
+      : `The cluster reports ${resourceId} as stopped, but it should be started.`,
+  'managed.required': ({ id: resourceId }: Strings<'id'>) =>
+    `The cluster should manage ${resourceId}, but does not.`,
+  'managed.cluster-maintenance': () =>
+    'The whole cluster is in maintenance mode, so it manages no resources.',
+  'managed.node-maintenance': ({ id: resourceId, node }: Strings<'id' | 'node'>) =>
+    `${resourceId} is in maintenance mode because its node, ${node}, is in maintenance mode.`,
+  'managed.maintenance': ({ id: resourceId }: Strings<'id'>) =>
+    `${resourceId} is in maintenance mode.`,
+  'managed.unmanaged': ({ id: resourceId }: Strings<'id'>) =>
+    `${resourceId} is unmanaged (is-managed=false).`,
+});
 
-/** Whether the cluster looks after a resource, and whether it takes it to be running. */
-export function judgeManaged(expected: Expected, scene: Scene): Verdict {
-  const role =
-    expected.role === undefined ? '' : `, and takes it for ${expected.role.toLowerCase()}`;
-  const looks = expected.is ? 'looks after' : 'leaves alone';
-  const expectation = `The cluster ${looks} ${describeSelector(expected)}${role}`;
-  const view = clusterView(scene);
-  if (typeof view === 'string') return failed(expectation, view);
-  const resource = onlyOne(view, expected);
-  if (typeof resource === 'string') return failed(expectation, resource);
-  const reason = whyLeftAlone(resource, view);
-  if (expected.is && reason !== null) return failed(expectation, reason);
-  if (!expected.is && reason === null) {
-    return misconfigured(
-      expectation,
-      `${resource.id} is managed: the cluster would act on a failure.`,
+/** Checks whether the cluster manages a resource and, optionally, which role it reports for it. */
+export const managedCheck = defineCheck(schema, {
+  describe: (spec) => message('managed.expected', spec),
+  evaluate(spec, context) {
+    const view = getClusterView(context);
+    if (isFinding(view)) return view;
+    const resource = requireResource(view, spec);
+    if (isFinding(resource)) return resource;
+    const { id } = resource;
+    const unmanaged = findUnmanagedReason(id, view);
+    if (spec.is && unmanaged !== null)
+      return withRelated(failed(message('managed.required', { id })), unmanaged);
+    if (!spec.is && unmanaged === null)
+      return misconfigured(message('managed.still-managed', { id }));
+    const nodes = getActiveNodes(view.status, id);
+    const role = message('managed.role', { id, nodes });
+    const actualRole = nodes.length > 0 ? 'Started' : 'Stopped';
+    if (spec.role !== undefined && spec.role !== actualRole)
+      return failed(message('managed.wrong-role', { id, nodes }));
+    return withRelated(passed(unmanaged ?? message('managed.managed', { id })), role);
+  },
+});
+
+/**
+ * Returns the reason why Pacemaker does not manage a resource, such as maintenance mode or
+ * is-managed=false. Returns null if the resource is managed.
+ */
+function findUnmanagedReason(id: string, { cib, status }: ClusterView): Message | null {
+  if (isInMaintenanceMode(cib)) return message('managed.cluster-maintenance');
+  for (const { managed, maintenance, nodes } of getInstances(status, id)) {
+    const node = status.nodes.find(
+      (candidate) => candidate.maintenance && nodes.includes(candidate.name),
     );
-  }
-  const nodes = activeNodes(view.status, resource.id);
-  const seen = nodes.length > 0 ? `started on ${listed(nodes)}` : 'stopped';
-  const started = nodes.length > 0;
-  if (expected.role !== undefined && started !== (expected.role === 'Started')) {
-    return failed(expectation, `The cluster takes ${resource.id} for ${seen}.`);
-  }
-  return passed(
-    expectation,
-    `${reason ?? `${resource.id} is managed.`} The cluster takes it for ${seen}.`,
-  );
-}
-
-/** Why the cluster would not act on a resource, whatever happens to it; null when it would. */
-function whyLeftAlone({ id }: CibResource, { cib, status }: ClusterView): string | null {
-  if (truth(cib.properties['maintenance-mode'] ?? 'false') === true) {
-    return 'The whole cluster is in maintenance mode.';
-  }
-  for (const { managed, maintenance, nodes } of instancesOf(status, id)) {
-    const node = status.nodes.find((one) => one.maintenance && nodes.includes(one.name));
-    if (node !== undefined) return `${node.name} is in maintenance mode, and with it ${id}.`;
-    if (maintenance) return `${id} is in maintenance mode.`;
-    if (!managed) return `${id} is unmanaged (is-managed=false).`;
+    if (node !== undefined) return message('managed.node-maintenance', { id, node: node.name });
+    if (maintenance) return message('managed.maintenance', { id });
+    if (!managed) return message('managed.unmanaged', { id });
   }
   return null;
 }

@@ -2,72 +2,112 @@ import * as z from 'zod';
 import type { CorosyncMember } from '../../cluster/stacks/pacemaker/state.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
 import type { Machine } from '../../lab/machine.ts';
-import { nodesOrAllSchema } from './places.ts';
-import { failed, listed, nodesOrAll, passed, reachAll, type Scene } from './select.ts';
-import type { Verdict } from './verdict.ts';
+import { defineCheck } from './check.ts';
+import { nodesOrAllSchema } from './machine-selector.ts';
+import { requireMachines, resolveNodeNames } from './machines.ts';
+import { defineMessages, formatList, type Strings, withRelated } from './messages.ts';
+import { type Finding, failed, isFinding, passed, unknown } from './verdict.ts';
 
-export const membershipSchema = z.strictObject({
+const schema = z.strictObject({
   nodes: nodesOrAllSchema,
   quorate: z.boolean(),
 });
 
-/** Corosync on each of the nodes sees exactly those members, and says whether they have quorum (corosync-quorumtool(8)). */
-export function judgeMembership(
-  { nodes, quorate }: z.infer<typeof membershipSchema>,
-  { state, machines }: Scene,
-): Verdict {
-  const wanted = nodesOrAll(nodes, machines);
-  const quorum = quorate ? 'with quorum' : 'without quorum';
-  const expectation = `Corosync on ${listed(wanted)} sees exactly ${listed(wanted)}, ${quorum}`;
-  const answering = reachAll(state, wanted);
-  if (typeof answering === 'string') return failed(expectation, answering);
-  for (const machine of answering) {
-    const { name } = machine;
-    const { corosync } = machine;
-    if (corosync === null) return failed(expectation, whySilent(machine));
-    const seen = corosync.members.map((member) => nameOf(member, machines));
-    const missing = wanted.filter((other) => !seen.includes(other));
-    if (missing.length > 0) {
-      return failed(
-        expectation,
-        `Corosync on ${name} sees only ${listed(seen)}. Is Corosync started on ${listed(missing)}, with the same corosync.conf, and the link between them up?`,
-      );
+type Membership = { nodes: string[]; quorate: boolean };
+
+const formatQuorum = (quorate: boolean): string => (quorate ? 'with quorum' : 'without quorum');
+
+const message = defineMessages({
+  'membership.expected': ({ nodes, quorate }: Membership) =>
+    `Corosync on ${formatList(nodes)} sees exactly ${formatList(nodes)}, ${formatQuorum(quorate)}`,
+  'membership.ok': ({ nodes, quorate }: Membership) =>
+    `Corosync on ${formatList(nodes)} sees ${formatList(nodes)}, ${formatQuorum(quorate)}.`,
+  'membership.members-missing': ({
+    node,
+    members,
+    missing: missingNodes,
+  }: {
+    node: string;
+    members: string[];
+    missing: string[];
+  }) =>
+    `Corosync on ${node} sees only ${formatList(members)}. Check that Corosync is running on ${formatList(missingNodes)} with the same corosync.conf, and that the link is up.`,
+  'membership.extra-members': ({ node, extra: extraNodes }: { node: string; extra: string[] }) =>
+    `Corosync on ${node} also sees ${formatList(extraNodes)}, which should not be in the membership.`,
+  'membership.wrong-quorum': ({
+    node,
+    quorate,
+    totalVotes,
+    expectedVotes,
+  }: {
+    node: string;
+    quorate: boolean;
+    totalVotes: number;
+    expectedVotes: number;
+  }) =>
+    `Corosync on ${node} has ${quorate ? 'quorum' : 'no quorum'} (${totalVotes} of ${expectedVotes} votes), but it should ${quorate ? 'not ' : ''}have quorum.`,
+  'membership.wait-for-all': () =>
+    'Corosync withholds quorum until it has seen all nodes at least once (wait_for_all).',
+  'membership.not-responding': ({ node, error }: { node: string; error: string | null }) =>
+    `Corosync on ${node} is running but not responding${error === null ? '' : `: ${error}`}.`,
+  'membership.not-running': ({ node, unitState }: Strings<'node'> & { unitState: string | null }) =>
+    `Corosync is not running on ${node}${unitState === null ? '' : ` (corosync.service is ${unitState})`}.`,
+});
+
+/**
+ * Checks that Corosync on each node reports exactly the given nodes as members, and whether they
+ * have quorum (corosync-quorumtool(8)).
+ */
+export const membershipCheck = defineCheck(schema, {
+  describe: ({ nodes, quorate }, machines) =>
+    message('membership.expected', { nodes: resolveNodeNames(nodes, machines), quorate }),
+  needsMembership: true,
+  evaluate(spec, { state, machines }) {
+    const nodes = resolveNodeNames(spec.nodes, machines);
+    const nodeStates = requireMachines(state, nodes);
+    if (isFinding(nodeStates)) return nodeStates;
+    for (const machine of nodeStates) {
+      const { name: node, corosync } = machine;
+      if (corosync === null) return explainMissingMembership(machine);
+      const members = corosync.members.map((member) => resolveMemberName(member, machines));
+      const missing = nodes.filter((name) => !members.includes(name));
+      if (missing.length > 0)
+        return failed(message('membership.members-missing', { node, members, missing }));
+      const extra = members.filter((name) => !nodes.includes(name));
+      if (extra.length > 0) return failed(message('membership.extra-members', { node, extra }));
+      const { quorate, totalVotes, expectedVotes, flags } = corosync;
+      if (quorate !== spec.quorate) {
+        return withRelated(
+          failed(message('membership.wrong-quorum', { node, quorate, totalVotes, expectedVotes })),
+          !quorate && flags.includes('WaitForAll') ? message('membership.wait-for-all') : null,
+        );
+      }
     }
-    const strangers = seen.filter((other) => !(wanted as readonly string[]).includes(other));
-    if (strangers.length > 0) {
-      return failed(expectation, `Corosync on ${name} also sees ${listed(strangers)}.`);
-    }
-    if (corosync.quorate !== quorate) {
-      const { totalVotes, expectedVotes, flags } = corosync;
-      const waits =
-        !corosync.quorate && flags.includes('WaitForAll')
-          ? ' It waits until it has seen all nodes once (wait_for_all).'
-          : '';
-      return failed(
-        expectation,
-        `Corosync on ${name} has ${corosync.quorate ? 'quorum' : 'no quorum'}: ${totalVotes} of ${expectedVotes} votes.${waits}`,
-      );
-    }
-  }
-  return passed(expectation, `Corosync on ${listed(wanted)} sees ${listed(wanted)}, ${quorum}.`);
+    return passed(message('membership.ok', { nodes, quorate: spec.quorate }));
+  },
+});
+
+/**
+ * Explains why a node reported no Corosync membership. The result has the status "failed" if
+ * Corosync is not running, and "unknown" if it is running but did not respond.
+ */
+export function explainMissingMembership({
+  name: node,
+  units,
+  problems,
+}: ReachableMachine): Finding {
+  const unitState = units['corosync.service']?.active ?? null;
+  if (unitState !== 'active') return failed(message('membership.not-running', { node, unitState }));
+  const error = problems.find(({ part }) => part === 'corosync')?.message ?? null;
+  return unknown(message('membership.not-responding', { node, error }));
 }
 
-/** Why a machine's Corosync says nothing. */
-export function whySilent({ name, units, problems }: ReachableMachine): string {
-  const unit = units['corosync.service'];
-  const problem = problems.find(({ part }) => part === 'corosync');
-  if (unit?.active === 'active') {
-    return `Corosync on ${name} runs, but does not answer${problem === undefined ? '' : `: ${problem.message}`}.`;
-  }
-  const shown = unit === undefined ? '' : ` (corosync.service is ${unit.active})`;
-  return `Corosync does not run on ${name}${shown}.`;
-}
-
-/** The lab's name for a member: corosync-quorumtool prints names or addresses. */
-function nameOf({ name }: CorosyncMember, machines: readonly Machine[]): string {
-  const plain = name.replace(/\s*\(local\)$/, '');
-  const machine = machines.find(
-    (candidate) => candidate.ip === plain || candidate.name === plain.split('.')[0],
-  );
-  return machine?.name ?? plain;
+/**
+ * Converts the name of a Corosync member to the name of a lab machine, such as "node1".
+ * corosync-quorumtool prints a member's name as either a host name or an IP address. Returns that
+ * host name or address if no machine matches.
+ */
+function resolveMemberName(member: CorosyncMember, machines: readonly Machine[]): string {
+  const host = member.name.replace(/\s*\(local\)$/, '');
+  return machines.find(({ ip, name }) => ip === host || name === host.split('.')[0])?.name ?? host;
 }

@@ -1,23 +1,56 @@
 import type { Cib, CibResource } from '../../cluster/stacks/pacemaker/state.ts';
-import { ancestorsOf, type ClusterView } from './select.ts';
-import { sameSetting } from './settings.ts';
+import { getAncestors } from './cluster-view.ts';
+import { defineMessages, type Strings } from './messages.ts';
+import { isSameSetting } from './settings.ts';
+import { type Finding, misconfigured } from './verdict.ts';
 
-/** A meta attribute that a resource has: its own, else of what is around it, else of the defaults. */
-export const metaOf = (resource: CibResource, name: string, cib: Cib): string | undefined =>
-  [...[resource, ...ancestorsOf(cib, resource)].map(({ meta }) => meta), cib.resourceDefaults].find(
-    (meta) => meta[name] !== undefined,
-  )?.[name];
+const message = defineMessages({
+  'meta.not-set': ({
+    id: resourceId,
+    name,
+    wanted: expectedValue,
+  }: Strings<'id' | 'name' | 'wanted'>) =>
+    `${resourceId} does not set the meta attribute ${name}; it should be ${expectedValue}.`,
+  'meta.wrong-value': ({
+    id: resourceId,
+    name,
+    actual: actualValue,
+    wanted: expectedValue,
+  }: Strings<'id' | 'name' | 'actual' | 'wanted'>) =>
+    `${resourceId} has the meta attribute ${name}=${actualValue}, but the value should be ${expectedValue}.`,
+});
 
-/** What is wrong with a resource's meta attributes, in a sentence; null when all are as wanted. */
-export function wrongMeta(
+/**
+ * Returns the value of a meta attribute that applies to a resource. The function looks first at the
+ * resource, then at the resource's group or clone, and then at the resource defaults. Returns
+ * undefined if none of them sets the attribute.
+ */
+export const getMetaAttribute = (
   resource: CibResource,
-  wanted: Readonly<Record<string, string>> | undefined,
-  { cib }: Pick<ClusterView, 'cib'>,
-): string | null {
-  for (const [name, value] of Object.entries(wanted ?? {})) {
-    const found = metaOf(resource, name, cib);
-    if (found === undefined) return `${resource.id} does not set ${name}; it should be ${value}.`;
-    if (!sameSetting(value, found)) return `${resource.id} has ${name}=${found}, not ${value}.`;
+  name: string,
+  cib: Cib,
+): string | undefined =>
+  [
+    ...[resource, ...getAncestors(cib, resource)].map(({ meta }) => meta),
+    cib.resourceDefaults,
+  ].find((meta) => meta[name] !== undefined)?.[name];
+
+/**
+ * Checks that a resource's meta attributes have the expected values. Returns a permanent failure
+ * for the first attribute that is unset or different, or null if all match.
+ */
+export function checkMetaAttributes(
+  resource: CibResource,
+  attributes: Readonly<Record<string, string>> | undefined,
+  cib: Cib,
+): Finding | null {
+  const { id } = resource;
+  for (const [name, wanted] of Object.entries(attributes ?? {})) {
+    const actual = getMetaAttribute(resource, name, cib);
+    if (actual === undefined) return misconfigured(message('meta.not-set', { id, name, wanted }));
+    if (!isSameSetting(wanted, actual)) {
+      return misconfigured(message('meta.wrong-value', { id, name, actual, wanted }));
+    }
   }
   return null;
 }

@@ -1,184 +1,284 @@
 import * as z from 'zod';
-import type { Question } from '../../cluster/collect.ts';
 import type { Mount, ReachableMachine } from '../../cluster/state.ts';
-import type { Machine } from '../../lab/machine.ts';
-import { shellQuote } from '../../util/quote.ts';
-import { notMountedByHeartbeat } from './haresources.ts';
-import { namesIn, plainSource } from './names.ts';
-import { machineNames } from './places.ts';
+import { defineCheck } from './check.ts';
+import { getActiveNodes, getClusterView, getInstances } from './cluster-view.ts';
+import { checkHeartbeatMount } from './haresources.ts';
+import { buildHostMap, normalizeMountSource } from './host-names.ts';
+import { placementSchema } from './machine-selector.ts';
 import {
-  activeNodes,
-  clusterView,
-  failed,
-  instancesOf,
-  listed,
-  namesOf,
-  nodeNames,
-  passed,
-  reach,
-  reachable,
-  type Scene,
-  searchedFor,
-} from './select.ts';
-import { matching } from './selector.ts';
-import type { Verdict } from './verdict.ts';
+  type CheckContext,
+  checkStateWasRead,
+  findTruncatedOutputError,
+  getInspectedMachines,
+  getReachableMachines,
+  requireMachine,
+  requireMachines,
+  resolveMachineNames,
+} from './machines.ts';
+import { defineMessages, formatList, type Strings, withRelated } from './messages.ts';
+import { loadScriptCommand } from './script-command.ts';
+import { findResources } from './selector.ts';
+import { type Finding, failed, isFinding, passed, unknown } from './verdict.ts';
 
-export const mountSchema = z
+const schema = z
   .strictObject({
     target: z.string().startsWith('/'),
     source: z.string().optional(),
     type: z.string().optional(),
     options: z.array(z.string()).optional(),
-    on: z.union([
-      z.enum([...machineNames, 'nodes', 'all', 'one-node', 'nowhere']),
-      z.array(z.enum(machineNames)).min(1),
-    ]),
+    on: placementSchema,
     managed: z.literal(true).optional(),
   })
   .refine(
     ({ managed, on }) => managed === undefined || on !== 'nowhere',
-    'what is mounted nowhere is not managed',
+    '"managed" cannot be combined with "on: nowhere"',
   );
 
-type Expected = z.infer<typeof mountSchema>;
+type Spec = z.infer<typeof schema>;
 
-/** Files of another machine, for which one waits when that is gone. */
-const isRemote = (type: string): boolean => /^nfs/.test(type);
+/** Identifies a mount point on one machine. */
+type MountPoint = Strings<'machine' | 'target'>;
+type NfsMount = MountPoint & Strings<'source'>;
+
+const formatNfsMount = ({ machine, target, source }: NfsMount): string =>
+  `On ${machine}, ${target} is mounted from ${source}`;
+
+function formatExpectation({
+  target,
+  source,
+  type,
+  options,
+  on,
+  managed,
+  machines,
+}: Spec & { machines: string[] }): string {
+  const location = on === 'one-node' ? 'exactly one node' : formatList(machines);
+  return [
+    on === 'nowhere' ? `${target} is not mounted anywhere` : `${target} is mounted on ${location}`,
+    source === undefined ? '' : ` from ${source}`,
+    type === undefined ? '' : ` (${type})`,
+    options === undefined ? '' : ` with ${formatList(options)}`,
+    managed ? ', by the cluster' : '',
+  ].join('');
+}
+
+const message = defineMessages({
+  'mount.expected': formatExpectation,
+  'mount.ok': ({
+    target: mountPoint,
+    machines,
+    managed,
+  }: {
+    target: string;
+    machines: string[];
+    managed: boolean;
+  }) => `${mountPoint} is mounted on ${formatList(machines)}${managed ? ', by the cluster' : ''}.`,
+  'mount.nowhere': ({ target: mountPoint }: Strings<'target'>) =>
+    `${mountPoint} is not mounted anywhere.`,
+  'mount.wrong-machines': ({
+    target: mountPoint,
+    machines,
+    wanted,
+  }: {
+    target: string;
+    machines: string[];
+    wanted: 'nowhere' | 'one-node';
+  }) =>
+    `${mountPoint} is ${machines.length === 0 ? 'not mounted anywhere' : `mounted on ${formatList(machines)}`}, but it should be ${wanted === 'nowhere' ? 'unmounted' : 'mounted on exactly one node'}.`,
+  'mount.missing': ({ machine, target: mountPoint }: MountPoint) =>
+    `${mountPoint} should be mounted on ${machine}, but is not.`,
+  'mount.wrong-source': (mount: NfsMount & Strings<'wanted'>) =>
+    `${formatNfsMount(mount)}, not from ${mount.wanted}.`,
+  'mount.wrong-type': ({
+    machine,
+    target: mountPoint,
+    actual,
+    wanted: expectedType,
+  }: MountPoint & Strings<'actual' | 'wanted'>) =>
+    `On ${machine}, ${mountPoint} is a mount of type ${actual}, not ${expectedType}.`,
+  'mount.options-missing': ({
+    machine,
+    target: mountPoint,
+    missing: missingOptions,
+    actual,
+  }: MountPoint & { missing: string[]; actual: readonly string[] }) =>
+    `On ${machine}, ${mountPoint} should be mounted with ${formatList(missingOptions)}, but is not (its options: ${actual.join(',')}).`,
+  'mount.not-tested': (mount: NfsMount & Strings<'error'>) =>
+    `${formatNfsMount(mount)}, but halab could not test whether it is readable: ${mount.error}.`,
+  'mount.server-timed-out': (mount: NfsMount & Strings<'server'>, { halab }) =>
+    `${formatNfsMount(mount)}, but ${mount.server} is not responding, so reads will hang. Check that ${mount.server} is powered on ("${halab('status')}") and that its NFS server is running.`,
+  'mount.unreadable': (mount: NfsMount & { output: string; exitCode: number }) =>
+    `${formatNfsMount(mount)}, but cannot be read: ${mount.output || `exit code ${mount.exitCode}`}.`,
+  'mount.not-managed': ({ machine, target: mountPoint }: MountPoint) =>
+    `${mountPoint} is mounted on ${machine}, but not by a Filesystem resource of the cluster, so it would not fail over.`,
+  'mount.resource-unmanaged': ({ id: resourceId, target: mountPoint }: Strings<'id' | 'target'>) =>
+    `The resource ${resourceId} mounted ${mountPoint}, but the resource is unmanaged, so it would not fail over.`,
+});
+
+/** Checks where a directory is mounted, from what, whether it is readable, and who mounted it. */
+export const mountCheck = defineCheck(schema, {
+  describe: (spec, machines) =>
+    message('mount.expected', { ...spec, machines: getInspectedMachines(spec, machines) }),
+  getMachines: getInspectedMachines,
+  getCommands(spec, machines) {
+    const { target, source, type, on } = spec;
+    const isLocal =
+      (type !== undefined && !isNfs(type)) || (source !== undefined && !source.includes(':'));
+    if (on === 'nowhere' || isLocal) return [];
+    return [{ run: buildStatfsCommand(target), on: getInspectedMachines(spec, machines) }];
+  },
+  evaluate(spec, context) {
+    const { state } = context;
+    const { target, on } = spec;
+    const inspected = getInspectedMachines(spec, context.machines);
+    const unread = checkStateWasRead(state, inspected, 'mounts');
+    if (unread !== null) return unread;
+    const mountedOn = getReachableMachines(state)
+      .filter((machine) => findMount(machine, target) !== undefined)
+      .map(({ name }) => name);
+    if (on === 'nowhere') {
+      return mountedOn.length === 0
+        ? passed(message('mount.nowhere', { target }))
+        : failed(message('mount.wrong-machines', { target, machines: mountedOn, wanted: on }));
+    }
+    const machines =
+      on === 'one-node'
+        ? mountedOn.filter((name) => inspected.includes(name))
+        : resolveMachineNames(on, context.machines);
+    if (on === 'one-node' && machines.length !== 1) {
+      const locations = message('mount.wrong-machines', {
+        target,
+        machines: mountedOn,
+        wanted: 'one-node',
+      });
+      const nodes = requireMachines(state, inspected);
+      // An unreachable node may be the one that has the mount.
+      if (machines.length === 0 && isFinding(nodes)) return withRelated(unknown(locations), nodes);
+      return failed(locations);
+    }
+    for (const name of machines) {
+      const finding = checkMountOnMachine(name, spec, context);
+      if (finding !== null) return finding;
+    }
+    return passed(message('mount.ok', { target, machines, managed: spec.managed === true }));
+  },
+});
+
+const isNfs = (type: string): boolean => type.startsWith('nfs');
+
+/** Returns the command that tests whether the server of an NFS mount still responds. */
+function buildStatfsCommand(target: string): string {
+  const escaped = target.replaceAll(
+    /[ \t\n\\]/g,
+    (character) => `\\${character.charCodeAt(0).toString(8).padStart(3, '0')}`,
+  );
+  return loadScriptCommand('statfs-nfs-mount.sh', { target, escaped_target: escaped });
+}
 
 /**
- * What asks a server whether it is still there, where a directory of one is mounted: statfs(2) is answered by no cache. Where
- * none is mounted it starts no program.
+ * Returns the file system that is mounted at a directory, or undefined if there is none. If several
+ * are mounted at the same directory, returns the last one, because it hides the others.
  */
-const askServer = (target: string): string => {
-  const shown = target.replaceAll(
-    /[ \t\n\\]/g,
-    (letter) => `\\${letter.charCodeAt(0).toString(8).padStart(3, '0')}`,
-  );
-  return `while read -r _ at type _; do [[ $at == ${shellQuote(shown)} && $type == nfs* ]] && exec stat --file-system --format=%T -- ${shellQuote(target)}; done < /proc/self/mounts; true`;
-};
-
-/** What must be asked where files of another machine may be mounted: whether that machine answers. */
-export function questionOfMount(
-  { target, source, type, on }: Expected,
-  machines: readonly Machine[],
-): Question[] {
-  const local =
-    (type !== undefined && !isRemote(type)) || (source !== undefined && !source.includes(':'));
-  return on === 'nowhere' || local
-    ? []
-    : [{ run: askServer(target), on: searchedFor(on, machines) }];
-}
-
-/** Why what is mounted cannot be read, to go on after its name; null when it can, or nobody asked. */
-function unread(
-  { type, source }: Mount,
-  target: string,
-  { answers, problems }: ReachableMachine,
-): string | null {
-  if (!isRemote(type)) return null;
-  const answer = answers[askServer(target)];
-  const cut = problems.find(({ part }) => part === 'probe');
-  if (answer === undefined && cut !== undefined)
-    return `is mounted from ${source}; whether that can be read is not known, for ${cut.message}`;
-  if (answer === undefined || answer.exitCode === 0) return null;
-  const is = `is mounted from ${source}, but`;
-  const server = source.replace(/:.*$/, '');
-  return answer.exitCode === null
-    ? `${is} ${server} does not answer: whoever reads there waits. Is ${server} switched on, and its NFS server running? See: halab status`
-    : `${is} cannot be read: ${answer.output.trim().replaceAll(/\s*\n\s*/g, ' | ') || `exit code ${answer.exitCode}`}`;
-}
-
-/** Where a directory is mounted, from what, whether it can be read, and whether the cluster did it. */
-export function judgeMount(expected: Expected, scene: Scene): Verdict {
-  const { state, machines } = scene;
-  const { target, on } = expected;
-  const expectation = expectationOf(expected, scene);
-  const mounted = reachable(state)
-    .filter(({ mounts }) => mountAt(mounts, target) !== undefined)
-    .map(({ name }) => name);
-  const shown =
-    mounted.length === 0
-      ? `${target} is mounted nowhere.`
-      : `${target} is mounted on ${listed(mounted)}.`;
-  if (on === 'nowhere')
-    return mounted.length === 0 ? passed(expectation, shown) : failed(expectation, shown);
-  const nodes = nodeNames(machines);
-  const wanted =
-    on === 'one-node' ? mounted.filter((name) => nodes.includes(name)) : namesOf(on, machines);
-  if (on === 'one-node' && wanted.length !== 1) {
-    const answering = nodes
-      .map((name) => reach(state, name))
-      .find((machine) => typeof machine === 'string');
-    return failed(
-      expectation,
-      wanted.length === 0 && answering !== undefined ? `${shown} ${answering}` : shown,
-    );
-  }
-  for (const name of wanted) {
-    const machine = reach(state, name);
-    if (typeof machine === 'string') return failed(expectation, machine);
-    const mount = mountAt(machine.mounts, target);
-    if (mount === undefined) return failed(expectation, `${target} is not mounted on ${name}.`);
-    const wrong = otherwise(mount, expected, scene);
-    if (wrong !== null) return failed(expectation, `On ${name} ${target} is ${wrong}.`);
-    const silent = unread(mount, target, machine);
-    if (silent !== null) return failed(expectation, `On ${name} ${target} ${silent}.`);
-    const unmanaged = expected.managed === true ? whyUnmanaged(target, name, scene) : null;
-    if (unmanaged !== null) return failed(expectation, unmanaged);
-  }
-  return passed(
-    expectation,
-    `${target} is mounted on ${listed(wanted)}${expected.managed === true ? ', by the cluster' : ''}.`,
-  );
-}
-
-function expectationOf(
-  { target, source, type, options, on, managed }: Expected,
-  { machines }: Scene,
-): string {
-  const where =
-    on === 'nowhere'
-      ? 'nowhere'
-      : on === 'one-node'
-        ? 'on exactly one node'
-        : `on ${listed(namesOf(on, machines))}`;
-  const from = source === undefined ? '' : ` from ${source}`;
-  const as = type === undefined ? '' : ` (${type})`;
-  const having = options === undefined ? '' : ` with ${listed(options)}`;
-  return `${target} is mounted ${where}${from}${as}${having}${managed === true ? ', by the cluster' : ''}`;
-}
-
-/** What is to be seen at a directory: the last of the mounts on it. */
-const mountAt = (mounts: readonly Mount[], target: string): Mount | undefined =>
+const findMount = ({ mounts }: ReachableMachine, target: string): Mount | undefined =>
   mounts.findLast((mount) => mount.target === target);
 
-function otherwise(mount: Mount, { source, type, options }: Expected, scene: Scene): string | null {
-  const names = namesIn(scene);
-  if (source !== undefined && plainSource(mount.source, names) !== plainSource(source, names)) {
-    return `mounted from ${mount.source}, not from ${source}`;
-  }
-  // The kernel tells the version of NFS in the type.
-  if (type !== undefined && mount.type !== type && !(type === 'nfs' && mount.type === 'nfs4')) {
-    return `a mount of type ${mount.type}, not ${type}`;
-  }
-  const lacking = (options ?? []).filter((option) => !mount.options.includes(option));
-  return lacking.length === 0
-    ? null
-    : `mounted without ${listed(lacking)} (its options: ${mount.options.join(',')})`;
+/**
+ * Checks that a directory is mounted on one machine, has the required settings and is readable. If
+ * `spec.managed` is set, the cluster must also manage the mount. Returns the first problem, or null
+ * if there is none.
+ */
+function checkMountOnMachine(name: string, spec: Spec, context: CheckContext): Finding | null {
+  const machine = requireMachine(context.state, name);
+  if (isFinding(machine)) return machine;
+  const point = { machine: name, target: spec.target };
+  const mount = findMount(machine, spec.target);
+  if (mount === undefined) return failed(message('mount.missing', point));
+  return (
+    checkMountSettings(point, mount, spec, context) ??
+    checkNfsMountIsReadable(machine, mount) ??
+    (spec.managed === true ? checkMountedByCluster(point, context) : null)
+  );
 }
 
-function whyUnmanaged(target: string, node: string, scene: Scene): string | null {
-  const byHeartbeat = notMountedByHeartbeat(target, node, scene);
-  if (byHeartbeat === null) return null;
-  if (byHeartbeat !== undefined) return `${target} is mounted on ${node}${byHeartbeat}`;
-  const byHand = `${target} is mounted on ${node}, but no cluster resource did it: it would not follow a failover.`;
-  const view = clusterView(scene);
-  if (typeof view === 'string')
-    return reachable(scene.state).some(({ heartbeat }) => heartbeat !== null) ? byHand : view;
+/**
+ * Compares a mount's source, file system type and options with the values that the lesson requires.
+ * Returns a failure for the first difference, or null if there is none.
+ */
+function checkMountSettings(
+  point: MountPoint,
+  mount: Mount,
+  { source, type, options = [] }: Spec,
+  context: CheckContext,
+): Finding | null {
+  const hostMap = buildHostMap(context);
+  if (
+    source !== undefined &&
+    normalizeMountSource(mount.source, hostMap) !== normalizeMountSource(source, hostMap)
+  ) {
+    return failed(
+      message('mount.wrong-source', { ...point, source: mount.source, wanted: source }),
+    );
+  }
+  // The kernel includes the NFS version in the type.
+  if (type !== undefined && mount.type !== type && !(type === 'nfs' && mount.type === 'nfs4')) {
+    return failed(message('mount.wrong-type', { ...point, actual: mount.type, wanted: type }));
+  }
+  const missing = options.filter((option) => !mount.options.includes(option));
+  if (missing.length === 0) return null;
+  return failed(message('mount.options-missing', { ...point, missing, actual: mount.options }));
+}
+
+/**
+ * Checks that an NFS mount is readable. While halab collects a machine's state, it calls statfs on
+ * the mount. This function evaluates the result of that call.
+ * @returns A failed or unknown result if the call failed or timed out, or if its output was lost.
+ * Null if the call succeeded or was not requested, or if the mount is not NFS.
+ */
+function checkNfsMountIsReadable(
+  machine: ReachableMachine,
+  { type, source, target }: Mount,
+): Finding | null {
+  if (!isNfs(type)) return null;
+  const mount = { machine: machine.name, target, source };
+  const result = machine.commandOutputs[buildStatfsCommand(target)];
+  if (result === undefined) {
+    const truncation = findTruncatedOutputError(machine);
+    if (truncation === undefined) return null;
+    return unknown(message('mount.not-tested', { ...mount, error: truncation.message }));
+  }
+  const { exitCode } = result;
+  if (exitCode === 0) return null;
+  if (exitCode === null) {
+    return unknown(
+      message('mount.server-timed-out', { ...mount, server: source.replace(/:.*$/, '') }),
+    );
+  }
+  const output = result.output.trim().replaceAll(/\s*\n\s*/g, ' | ');
+  return failed(message('mount.unreadable', { ...mount, output, exitCode }));
+}
+
+/**
+ * Checks that a directory was mounted by the cluster rather than by hand. Either Heartbeat or a
+ * managed Pacemaker Filesystem resource must control the mount. Returns null if so, or a check
+ * result that describes the problem.
+ */
+function checkMountedByCluster(point: MountPoint, context: CheckContext): Finding | null {
+  const { machine, target } = point;
+  const heartbeatFailure = checkHeartbeatMount(target, machine, context);
+  if (heartbeatFailure !== undefined) return heartbeatFailure;
+  const notManaged = failed(message('mount.not-managed', point));
+  const view = getClusterView(context);
+  if (isFinding(view)) {
+    const usesHeartbeat = getReachableMachines(context.state).some(
+      ({ heartbeat }) => heartbeat !== null,
+    );
+    return usesHeartbeat ? notManaged : view;
+  }
   const selector = { agent: 'ocf:heartbeat:Filesystem', with: { directory: target } };
-  const found = matching(view, selector);
-  const here = found.find(({ id }) => activeNodes(view.status, id).includes(node));
-  if (here === undefined) return byHand;
-  const left = instancesOf(view.status, here.id).some(({ managed }) => !managed);
-  return left ? `${here.id} mounted ${target}, but is unmanaged.` : null;
+  const resource = findResources(view, selector).find(({ id }) =>
+    getActiveNodes(view.status, id).includes(machine),
+  );
+  if (resource === undefined) return notManaged;
+  if (getInstances(view.status, resource.id).every(({ managed }) => managed)) return null;
+  return failed(message('mount.resource-unmanaged', { id: resource.id, target }));
 }

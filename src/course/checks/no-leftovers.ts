@@ -1,73 +1,122 @@
 import type { CibResource } from '../../cluster/stacks/pacemaker/state.ts';
+import { defineCheck } from './check.ts';
 import {
-  ancestorsOf,
   type ClusterView,
-  clusterView,
-  failed,
-  listed,
-  misconfigured,
-  passed,
-  type Scene,
-} from './select.ts';
-import { describeSelector, matching, type Selector } from './selector.ts';
-import type { Verdict } from './verdict.ts';
+  getClusterView,
+  getSelfAndAncestorIds,
+  isInstanceOf,
+} from './cluster-view.ts';
+import { defineMessages, formatList, type Strings } from './messages.ts';
+import {
+  findResources,
+  formatSelector,
+  reportNoMatch,
+  type Selector,
+  selectorSchema,
+} from './selector.ts';
+import { type Finding, failed, isFinding, misconfigured, passed } from './verdict.ts';
+
+type MoveConstraint = Strings<'constraint' | 'id'> & {
+  node: string | null;
+  isBan: boolean;
+  hasLifetime: boolean;
+};
+
+const formatCleanupHint = (id: string): string =>
+  `Fix the cause, then run "crm_resource --cleanup --resource ${id}".`;
+
+const message = defineMessages({
+  'no-leftovers.expected': (selector: Selector) =>
+    `No move constraints or failures remain for ${formatSelector(selector)}`,
+  'no-leftovers.ok': ({ ids: resourceIds }: { ids: string[] }) =>
+    `No move constraint, ban or failure remains for ${formatList(resourceIds)}.`,
+  'no-leftovers.move-constraint': ({
+    constraint: constraintId,
+    id: resourceId,
+    node,
+    isBan,
+    hasLifetime,
+  }: MoveConstraint) =>
+    `The constraint ${constraintId} is left over from a manual move. It ${isBan ? `bans ${resourceId} from` : `pins ${resourceId} to`} ${node ?? 'a node'} ${hasLifetime ? 'until its lifetime expires' : 'permanently'}. Remove it with "crm_resource --clear --resource ${resourceId}".`,
+  'no-leftovers.ban': ({
+    constraint: constraintId,
+    id: resourceId,
+    node,
+  }: Strings<'constraint' | 'id' | 'node'>) =>
+    `The constraint ${constraintId} bans ${resourceId} from ${node}.`,
+  'no-leftovers.fail-count': ({
+    id: resourceId,
+    node,
+    count,
+  }: Strings<'id' | 'node'> & { count: number | 'INFINITY' }) =>
+    `${resourceId} has a fail count of ${count} on ${node}${count === 'INFINITY' ? ', so it cannot run there' : ''}. ${formatCleanupHint(resourceId)}`,
+  'no-leftovers.failed-action': ({
+    id: resourceId,
+    node,
+    operation,
+  }: Strings<'id' | 'node' | 'operation'>) =>
+    `Pacemaker still lists a failed ${operation} of ${resourceId} on ${node}. ${formatCleanupHint(resourceId)}`,
+});
 
 /**
- * Nothing is left of manual moves and of failures: no cli-ban or cli-prefer constraint (crm_resource(8),
- * --ban and --move), no ban in force, no failure that Pacemaker remembers.
+ * Checks that a resource has no cli-ban or cli-prefer constraint from a manual move
+ * (crm_resource(8), --ban and --move), no active ban, and no recorded failure.
  */
-export function judgeNoLeftovers(selector: Selector, scene: Scene): Verdict {
-  const expectation = `Nothing is left of manual moves or failures of ${describeSelector(selector)}`;
-  const view = clusterView(scene);
-  if (typeof view === 'string') return failed(expectation, view);
-  const resources = matching(view, selector);
-  if (resources.length === 0) {
-    return failed(expectation, `The cluster has no such resource: ${describeSelector(selector)}.`);
-  }
-  for (const resource of resources) {
-    const move = leftByMove(resource, view);
-    if (move !== null) return misconfigured(expectation, move);
-    const failure = leftByFailure(resource, view);
-    if (failure !== null) return failed(expectation, failure);
-  }
-  const ids = listed(resources.map(({ id }) => id));
-  return passed(expectation, `No constraint, ban or failure is left of ${ids}.`);
-}
+export const noLeftoversCheck = defineCheck(selectorSchema, {
+  describe: (selector) => message('no-leftovers.expected', selector),
+  evaluate(selector, context) {
+    const view = getClusterView(context);
+    if (isFinding(view)) return view;
+    const resources = findResources(view, selector);
+    if (resources.length === 0) return reportNoMatch(selector);
+    for (const resource of resources) {
+      const leftover = checkNoMoveConstraints(resource, view) ?? checkNoFailures(resource, view);
+      if (leftover !== null) return leftover;
+    }
+    return passed(message('no-leftovers.ok', { ids: resources.map(({ id }) => id) }));
+  },
+});
 
-function leftByMove(resource: CibResource, { cib, status }: ClusterView): string | null {
-  // A group or clone is moved as a whole.
-  const names = [resource, ...ancestorsOf(cib, resource)].map(({ id }) => id);
-  const constraint = cib.constraints.find(
+function checkNoMoveConstraints(
+  resource: CibResource,
+  { cib, status }: ClusterView,
+): Finding | null {
+  // A group or clone is moved as a unit, so the constraint may name an ancestor.
+  const ids = getSelfAndAncestorIds(cib, resource);
+  const move = cib.constraints.find(
     ({ id, attributes }) =>
-      /^cli-(ban|prefer|standby)-/.test(id) && names.includes(attributes.rsc ?? ''),
+      /^cli-(ban|prefer|standby)-/.test(id) && ids.includes(attributes.rsc ?? ''),
   );
-  if (constraint !== undefined) {
-    const { id, attributes, hasRules } = constraint;
-    const effect = id.startsWith('cli-prefer')
-      ? `ties ${attributes.rsc} to`
-      : `keeps ${attributes.rsc} from`;
-    const span = hasRules ? 'until its lifetime is over' : 'for good';
-    return `The constraint ${id} was left by a manual move: it ${effect} ${attributes.node ?? 'a node'} ${span}. Clear it: crm_resource --clear --resource ${attributes.rsc}.`;
+  if (move !== undefined) {
+    return misconfigured(
+      message('no-leftovers.move-constraint', {
+        constraint: move.id,
+        id: move.attributes.rsc ?? resource.id,
+        node: move.attributes.node ?? null,
+        isBan: !move.id.startsWith('cli-prefer'),
+        hasLifetime: move.hasRules,
+      }),
+    );
   }
-  const ban = status.bans.find((candidate) => names.includes(candidate.resource));
+  const ban = status.bans.find((candidate) => ids.includes(candidate.resource));
   if (ban === undefined) return null;
-  return `The constraint ${ban.id} bans ${ban.resource} from ${ban.node}.`;
+  return misconfigured(
+    message('no-leftovers.ban', { constraint: ban.id, id: ban.resource, node: ban.node }),
+  );
 }
 
-function leftByFailure({ id }: CibResource, { status }: ClusterView): string | null {
-  const isOf = ({ resource }: { resource: string }): boolean =>
-    resource === id || resource.startsWith(`${id}:`);
-  const cleanup = `Once the cause is mended: crm_resource --cleanup --resource ${id}.`;
-  const counted = status.failCounts.find((candidate) => isOf(candidate) && candidate.count > 0);
-  if (counted !== undefined) {
-    const { count, node } = counted;
-    const failures =
-      count === Number.POSITIVE_INFINITY
-        ? 'a failure that keeps it away for good'
-        : `${count} ${count === 1 ? 'failure' : 'failures'}`;
-    return `Pacemaker remembers ${failures} of ${id} on ${node}. ${cleanup}`;
+function checkNoFailures({ id }: CibResource, { status }: ClusterView): Finding | null {
+  const failCount = status.failCounts.find(
+    ({ resource, count }) => isInstanceOf(resource, id) && count > 0,
+  );
+  if (failCount !== undefined) {
+    // JSON cannot represent Infinity.
+    const count = Number.isFinite(failCount.count) ? failCount.count : 'INFINITY';
+    return failed(message('no-leftovers.fail-count', { id, node: failCount.node, count }));
   }
-  const failure = status.failures.find(isOf);
+  const failure = status.failures.find(({ resource }) => isInstanceOf(resource, id));
   if (failure === undefined) return null;
-  return `Pacemaker remembers a failed ${failure.operation} of ${id} on ${failure.node}. ${cleanup}`;
+  return failed(
+    message('no-leftovers.failed-action', { id, node: failure.node, operation: failure.operation }),
+  );
 }

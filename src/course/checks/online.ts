@@ -1,68 +1,86 @@
 import * as z from 'zod';
-import type { PacemakerNode } from '../../cluster/stacks/pacemaker/state.ts';
-import { nodesOrAllSchema } from './places.ts';
-import {
-  clusterView,
-  failed,
-  listed,
-  nodesOrAll,
-  nodeViews,
-  passed,
-  reachAll,
-  type Scene,
-} from './select.ts';
-import type { Verdict } from './verdict.ts';
+import type { ReachableMachine } from '../../cluster/state.ts';
+import { defineCheck } from './check.ts';
+import { type ClusterView, getClusterView, getNodeViews } from './cluster-view.ts';
+import { nodesOrAllSchema } from './machine-selector.ts';
+import { requireMachines, resolveNodeNames } from './machines.ts';
+import { defineMessages, formatList, type Message, type Strings } from './messages.ts';
+import { failed, isFinding, passed } from './verdict.ts';
 
-export const onlineSchema = z.strictObject({
+const schema = z.strictObject({
   nodes: nodesOrAllSchema,
   dc: z.boolean().optional(),
 });
 
-/** Pacemaker shows the nodes online and fit for work, and all that answer agree on one DC. */
-export function judgeOnline({ nodes, dc }: z.infer<typeof onlineSchema>, scene: Scene): Verdict {
-  const wanted = nodesOrAll(nodes, scene.machines);
-  const expectation = `Pacemaker shows ${listed(wanted)} online${dc === true ? ', with one DC' : ''}`;
-  // A node that has just died may still be shown as online.
-  const machines = reachAll(scene.state, wanted);
-  if (typeof machines === 'string') return failed(expectation, machines);
-  const view = clusterView(scene);
-  if (typeof view === 'string') return failed(expectation, view);
-  for (const { name, pacemaker, units } of machines) {
-    const node = view.status.nodes.find((candidate) => candidate.name === name);
-    if (node === undefined) {
-      return failed(expectation, `${view.from} knows no node ${name}. Is Pacemaker started there?`);
-    }
-    if (!node.online && pacemaker !== null && pacemaker.dc === null) {
-      return failed(
-        expectation,
-        `${name} is still joining: its Pacemaker has not found the others yet.`,
-      );
-    }
-    // Pacemaker calls a node pending that is in Corosync's ring and has no controller, also when none is about to come.
-    if (node.pending && units['pacemaker.service']?.active === 'inactive')
-      return failed(expectation, `Corosync runs on ${name}, and Pacemaker does not.`);
-    const problem = unfit(node);
-    if (problem !== null) return failed(expectation, problem);
-  }
-  if (dc !== true) return passed(expectation, `Online: ${listed(wanted)}.`);
-  const named = new Set(nodeViews(scene).map(({ status }) => status.dc ?? 'none'));
-  if (named.size > 1) {
-    return failed(
-      expectation,
-      `The nodes do not agree on one DC: they name ${listed([...named])}.`,
-    );
-  }
-  return passed(expectation, `Online: ${listed(wanted)}. The DC is ${view.status.dc}.`);
-}
+const message = defineMessages({
+  'online.expected': ({ nodes, needsDc }: { nodes: string[]; needsDc: boolean }) =>
+    `Pacemaker shows ${formatList(nodes)} online${needsDc ? ', with one DC' : ''}`,
+  'online.ok': ({ nodes, dc }: { nodes: string[]; dc: string | null }) =>
+    `Online: ${formatList(nodes)}.${dc === null ? '' : ` The DC is ${dc}.`}`,
+  'online.dc-differs': ({ dcs }: { dcs: string[] }) =>
+    `The nodes do not agree on one DC (Designated Controller): they report ${formatList(dcs)}.`,
+  'online.node-not-listed': ({ node, reportedBy: reportingNode }: Strings<'node' | 'reportedBy'>) =>
+    `Pacemaker on ${reportingNode} does not list ${node}. Is Pacemaker running on ${node}?`,
+  'online.joining': ({ node }: Strings<'node'>) =>
+    `${node} is still joining the cluster: its Pacemaker has not found the other nodes yet.`,
+  'online.pacemaker-stopped': ({ node }: Strings<'node'>) =>
+    `Corosync is running on ${node}, but Pacemaker is not.`,
+  'online.unclean': ({ node }: Strings<'node'>) =>
+    `${node} is UNCLEAN: the cluster does not know its state and has not fenced it.`,
+  'online.pending': ({ node }: Strings<'node'>) =>
+    `${node} is still joining the cluster (Pacemaker shows it as pending).`,
+  'online.offline': ({ node }: Strings<'node'>) =>
+    `Pacemaker shows ${node} as offline. Is Pacemaker running there?`,
+  'online.standby': ({ node }: Strings<'node'>) =>
+    `${node} is in standby, so it runs no resources. Take it out of standby.`,
+  'online.maintenance': ({ node }: Strings<'node'>) =>
+    `${node} is in maintenance mode, so the cluster does not manage its resources. Take the node out of maintenance mode.`,
+});
 
-function unfit(node: PacemakerNode): string | null {
-  const { name } = node;
-  if (node.unclean)
-    return `${name} is UNCLEAN: the cluster does not know what it does, and has not fenced it.`;
-  if (node.pending) return `${name} is still joining (pending).`;
-  if (!node.online) return `${name} is offline to Pacemaker. Is Pacemaker started there?`;
-  if (node.standby) return `${name} is in standby: it runs no resources.`;
-  if (node.maintenance)
-    return `${name} is in maintenance mode: the cluster does not look after what runs there.`;
-  return null;
+/**
+ * Checks that Pacemaker shows the nodes as online and able to run resources. With `dc`, all
+ * reachable nodes must also agree on the DC.
+ */
+export const onlineCheck = defineCheck(schema, {
+  describe: ({ nodes, dc }, machines) =>
+    message('online.expected', { nodes: resolveNodeNames(nodes, machines), needsDc: dc === true }),
+  evaluate(spec, context) {
+    const nodes = resolveNodeNames(spec.nodes, context.machines);
+    // Pacemaker may still show a node as online just after it died, so each must be reachable.
+    const nodeStates = requireMachines(context.state, nodes);
+    if (isFinding(nodeStates)) return nodeStates;
+    const view = getClusterView(context);
+    if (isFinding(view)) return view;
+    for (const machine of nodeStates) {
+      const problem = findNodeProblem(machine, view);
+      if (problem !== null) return failed(problem);
+    }
+    if (spec.dc !== true) return passed(message('online.ok', { nodes, dc: null }));
+    const dcs = [...new Set(getNodeViews(context).map(({ status }) => status.dc ?? 'none'))];
+    if (dcs.length > 1) return failed(message('online.dc-differs', { dcs }));
+    return passed(message('online.ok', { nodes, dc: view.status.dc }));
+  },
+});
+
+/**
+ * Returns the reason why a node cannot run resources. For example, the node may be offline or in
+ * standby. Returns null if the node is online and available.
+ */
+function findNodeProblem(
+  { name: node, pacemaker, units }: ReachableMachine,
+  view: ClusterView,
+): Message | null {
+  const status = view.status.nodes.find(({ name }) => name === node);
+  if (status === undefined)
+    return message('online.node-not-listed', { node, reportedBy: view.reportedBy });
+  if (!status.online && pacemaker !== null && pacemaker.dc === null)
+    return message('online.joining', { node });
+  // Pacemaker shows any Corosync member without a controller as pending, even if none is starting.
+  if (status.pending && units['pacemaker.service']?.active === 'inactive')
+    return message('online.pacemaker-stopped', { node });
+  if (status.unclean) return message('online.unclean', { node });
+  if (status.pending) return message('online.pending', { node });
+  if (!status.online) return message('online.offline', { node });
+  if (status.standby) return message('online.standby', { node });
+  return status.maintenance ? message('online.maintenance', { node }) : null;
 }

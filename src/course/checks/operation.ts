@@ -1,117 +1,195 @@
 import * as z from 'zod';
-import { plainSeconds, usualTimeout } from '../../cluster/stacks/pacemaker/parse/duration.ts';
+import {
+  DEFAULT_OPERATION_TIMEOUT_SECONDS,
+  parseDurationSeconds,
+} from '../../cluster/stacks/pacemaker/parse/duration.ts';
 import type { Cib, CibOperation } from '../../cluster/stacks/pacemaker/state.ts';
-import { onFailOf, recurringIn } from './operations.ts';
-import { clusterView, failed, misconfigured, passed, type Scene } from './select.ts';
-import { describeSelector, onlyOne, selectorSchema } from './selector.ts';
-import type { Verdict } from './verdict.ts';
+import { defineCheck } from './check.ts';
+import { getClusterView } from './cluster-view.ts';
+import {
+  createDefaultOperation,
+  getEffectiveOnFail,
+  getRecurringOperations,
+  onFailValues,
+} from './effective-operations.ts';
+import { defineMessages, formatList, type Message, type Strings, withRelated } from './messages.ts';
+import { formatSelector, requireResource, selectorSchema } from './selector.ts';
+import { isFinding, misconfigured, passed } from './verdict.ts';
 
-const seconds = z.number().positive();
+const secondsSchema = z.number().positive();
 
-export const operationSchema = selectorSchema
+const schema = selectorSchema
   .extend({
     name: z.enum(['start', 'stop', 'monitor', 'promote', 'demote', 'notify', 'reload']),
-    'interval-at-most': seconds.optional(),
-    'timeout-at-least': seconds.optional(),
-    'timeout-at-most': seconds.optional(),
-    'on-fail': z
-      .enum(['ignore', 'block', 'stop', 'restart', 'standby', 'fence', 'demote'])
-      .optional(),
+    'interval-at-most': secondsSchema.optional(),
+    'timeout-at-least': secondsSchema.optional(),
+    'timeout-at-most': secondsSchema.optional(),
+    'on-fail': z.enum(onFailValues).optional(),
   })
   .refine(
-    (expected) => Object.keys(limitsIn(expected)).length > 0,
-    'expected an interval, a timeout or on-fail',
+    ({ agent, with: parameters, name, ...limits }) =>
+      Object.values(limits).some((value) => value !== undefined),
+    'expected at least one of "interval-at-most", "timeout-at-least", "timeout-at-most" and "on-fail"',
   );
 
-type Expected = z.infer<typeof operationSchema>;
+type Spec = z.infer<typeof schema>;
 
-const limitsIn = ({ agent, with: parameters, name, ...limits }: Record<string, unknown>) =>
-  Object.fromEntries(Object.entries(limits).filter(([, value]) => value !== undefined));
+/** Identifies an operation by its resource's ID and its name. */
+type OperationId = Strings<'id' | 'name'>;
+type LimitViolation = OperationId & { actualSeconds: number; limitSeconds: number };
 
-/** How a resource's operation is set up. */
-export function judgeOperation(expected: Expected, scene: Scene): Verdict {
-  const wanted = Object.entries(limitsIn(expected)).map(
-    ([key, value]) =>
-      `${key.replaceAll('-', ' ')} ${value}${typeof value === 'number' ? ' s' : ''}`,
-  );
-  const expectation = `The ${expected.name} of ${describeSelector(expected)} has ${wanted.join(', ')}`;
-  const view = clusterView(scene);
-  if (typeof view === 'string') return failed(expectation, view);
-  const resource = onlyOne(view, expected);
-  if (typeof resource === 'string') return misconfigured(expectation, resource);
-  const all = resource.operations.filter(({ name }) => name === expected.name);
-  const candidates = inForce(expected.name, all);
-  if (
-    expected['interval-at-most'] !== undefined &&
-    !candidates.some(({ interval }) => interval > 0)
-  ) {
-    return misconfigured(expectation, `${resource.id} has no ${expected.name} that recurs.`);
-  }
-  const problems = candidates.map((operation) => wrongIn(operation, expected, view.cib));
-  const first = problems.find((problem) => problem !== null);
-  if (problems.includes(null)) {
-    const fitting = candidates[problems.indexOf(null)] as CibOperation;
-    return passed(
-      expectation,
-      `The ${expected.name} of ${resource.id} has ${timeoutOf(fitting, view.cib)} s${fitting.interval > 0 ? `, every ${fitting.interval} s` : ''}.`,
-    );
-  }
-  const vain = all.find(
-    (one) => one.interval > 0 && !candidates.includes(one) && cannotRecur.includes(one.name),
-  );
-  const besides =
-    vain === undefined
-      ? ''
-      : ` What is set with interval=${vain.interval}s does not count: a ${expected.name} has the interval 0.`;
-  return misconfigured(expectation, `The ${expected.name} of ${resource.id} ${first}.${besides}`);
+const formatOperationName = ({ id, name }: OperationId): string => `The ${name} operation of ${id}`;
+
+function formatExpectation(spec: Spec): string {
+  const limits = [
+    spec['interval-at-most'] && `an interval of at most ${spec['interval-at-most']} s`,
+    spec['timeout-at-least'] && `a timeout of at least ${spec['timeout-at-least']} s`,
+    spec['timeout-at-most'] && `a timeout of at most ${spec['timeout-at-most']} s`,
+    spec['on-fail'] && `on-fail=${spec['on-fail']}`,
+  ].filter((limit) => typeof limit === 'string');
+  return `The ${spec.name} operation of ${formatSelector(spec)} must have ${formatList(limits)}`;
 }
 
-/** Operations that Pacemaker never runs again and again, so that it looks for those of interval 0 alone (3.0.0: pcmk_sched_recurring.c, op_cannot_recur; a notification is no operation of its own). */
-const cannotRecur: readonly string[] = ['start', 'stop', 'promote', 'demote', 'reload', 'notify'];
-
-/**
- * Those of a name by which Pacemaker goes: of what does not recur the first of interval 0, disabled or not
- * (find_exact_action_config); of the others those that recur.
- */
-function inForce(name: string, all: readonly CibOperation[]): readonly CibOperation[] {
-  const once = all.filter(({ interval }) => interval === 0).slice(0, 1);
-  const recurring = cannotRecur.includes(name) ? [] : recurringIn(all);
-  if (recurring.length > 0) return recurring;
-  return once.length > 0 ? once : [unset(name)];
-}
-
-const unset = (name: string): CibOperation => ({
-  name,
-  interval: 0,
-  timeout: null,
-  onFail: null,
-  role: null,
-  enabled: true,
+const message = defineMessages({
+  'operation.expected': formatExpectation,
+  'operation.ok': (data: OperationId & { timeoutSeconds: number; intervalSeconds: number }) =>
+    `${formatOperationName(data)} has a timeout of ${data.timeoutSeconds} s${data.intervalSeconds > 0 ? ` and runs every ${data.intervalSeconds} s` : ''}.`,
+  'operation.not-recurring': ({ id: resourceId, name: operationName }: OperationId) =>
+    `${resourceId} has no recurring ${operationName} operation, but it needs one.`,
+  'operation.interval-too-long': (data: LimitViolation) =>
+    `${formatOperationName(data)} runs every ${data.actualSeconds} s; the interval must be at most ${data.limitSeconds} s.`,
+  'operation.timeout-too-short': (data: LimitViolation) =>
+    `${formatOperationName(data)} has a timeout of ${data.actualSeconds} s; it needs at least ${data.limitSeconds} s.`,
+  'operation.timeout-too-long': (data: LimitViolation) =>
+    `${formatOperationName(data)} has a timeout of ${data.actualSeconds} s; it must be at most ${data.limitSeconds} s.`,
+  'operation.wrong-on-fail': (
+    data: OperationId & Strings<'action' | 'wanted'> & { isConfigured: boolean },
+  ) =>
+    `${formatOperationName(data)} has ${data.isConfigured ? `on-fail=${data.action}` : `no on-fail setting, so it defaults to ${data.action}`}; it should be ${data.wanted}.`,
+  'operation.interval-ignored': ({
+    name: operationName,
+    intervalSeconds,
+  }: {
+    name: string;
+    intervalSeconds: number;
+  }) =>
+    `Pacemaker ignores the ${operationName} operation with interval=${intervalSeconds}s, because a ${operationName} operation must have interval 0.`,
 });
 
-const timeoutOf = ({ timeout }: CibOperation, { operationDefaults }: Cib): number =>
-  timeout ?? (plainSeconds(operationDefaults.timeout ?? '') || usualTimeout);
+/** Checks the effective interval, timeout and on-fail setting of one of a resource's operations. */
+export const operationCheck = defineCheck(schema, {
+  describe: (spec) => message('operation.expected', spec),
+  evaluate(spec, context) {
+    const view = getClusterView(context);
+    if (isFinding(view)) return view;
+    const resource = requireResource(view, spec);
+    if (isFinding(resource)) return misconfigured(resource);
+    const { id } = resource;
+    const { name } = spec;
+    const configured = resource.operations.filter((operation) => operation.name === name);
+    const effective = getEffectiveOperations(name, configured);
+    if (
+      spec['interval-at-most'] !== undefined &&
+      !effective.some(({ intervalSeconds }) => intervalSeconds > 0)
+    ) {
+      return misconfigured(message('operation.not-recurring', { id, name }));
+    }
+    const violations: Message[] = [];
+    for (const operation of effective) {
+      const violation = findViolation(id, operation, spec, view.cib);
+      if (violation === null) {
+        const timeoutSeconds = getTimeoutSeconds(operation, view.cib);
+        return passed(
+          message('operation.ok', {
+            id,
+            name,
+            timeoutSeconds,
+            intervalSeconds: operation.intervalSeconds,
+          }),
+        );
+      }
+      violations.push(violation);
+    }
+    const ignored = configured.find(
+      ({ intervalSeconds }) => intervalSeconds > 0 && nonRecurring.includes(name),
+    );
+    return withRelated(
+      // getEffectiveOperations never returns an empty list.
+      misconfigured(violations[0] as Message),
+      ignored === undefined
+        ? null
+        : message('operation.interval-ignored', { name, intervalSeconds: ignored.intervalSeconds }),
+    );
+  },
+});
 
-function wrongIn(operation: CibOperation, expected: Expected, cib: Cib): string | null {
-  const timeout = timeoutOf(operation, cib);
-  const onFail = onFailOf(operation, cib);
+/**
+ * Operations that Pacemaker never repeats, so it only reads their entries with interval 0 (3.0.0:
+ * pcmk_sched_recurring.c, op_cannot_recur). A notification is not a separate operation at all.
+ */
+const nonRecurring: readonly string[] = ['start', 'stop', 'promote', 'demote', 'reload', 'notify'];
+
+/**
+ * Selects the definitions that Pacemaker actually uses for an operation, such as "monitor". A
+ * resource can define the same operation several times, with different intervals.
+ * - If there are recurring definitions, returns all of them.
+ * - Otherwise, returns the first definition with interval 0, even if that definition is disabled
+ *   (see find_exact_action_config in Pacemaker).
+ * - If there is no such definition either, returns Pacemaker's default settings.
+ */
+function getEffectiveOperations(
+  name: string,
+  configured: readonly CibOperation[],
+): readonly CibOperation[] {
+  const recurring = nonRecurring.includes(name) ? [] : getRecurringOperations(configured);
+  if (recurring.length > 0) return recurring;
+  return [
+    configured.find(({ intervalSeconds }) => intervalSeconds === 0) ?? createDefaultOperation(name),
+  ];
+}
+
+const getTimeoutSeconds = ({ timeoutSeconds }: CibOperation, { operationDefaults }: Cib): number =>
+  timeoutSeconds ??
+  (parseDurationSeconds(operationDefaults.timeout ?? '') || DEFAULT_OPERATION_TIMEOUT_SECONDS);
+
+/**
+ * Compares an operation's interval, timeout and on-fail setting with the limits in `spec`. Returns
+ * a message about the first limit that is violated, or null.
+ */
+function findViolation(id: string, operation: CibOperation, spec: Spec, cib: Cib): Message | null {
+  const { name, intervalSeconds } = operation;
+  const timeout = getTimeoutSeconds(operation, cib);
   const {
-    'interval-at-most': interval,
-    'timeout-at-least': least,
-    'timeout-at-most': most,
+    'interval-at-most': maxInterval,
+    'timeout-at-least': minTimeout,
+    'timeout-at-most': maxTimeout,
     'on-fail': wanted,
-  } = expected;
-  if (interval !== undefined && (operation.interval === 0 || operation.interval > interval)) {
-    return `recurs every ${operation.interval} s; at most ${interval} s is wanted`;
+  } = spec;
+  if (maxInterval !== undefined && (intervalSeconds === 0 || intervalSeconds > maxInterval)) {
+    return message('operation.interval-too-long', {
+      id,
+      name,
+      actualSeconds: intervalSeconds,
+      limitSeconds: maxInterval,
+    });
   }
-  if (least !== undefined && timeout < least) {
-    return `has a timeout of ${timeout} s; it needs at least ${least} s`;
+  if (minTimeout !== undefined && timeout < minTimeout) {
+    return message('operation.timeout-too-short', {
+      id,
+      name,
+      actualSeconds: timeout,
+      limitSeconds: minTimeout,
+    });
   }
-  if (most !== undefined && timeout > most) {
-    return `has a timeout of ${timeout} s; more than ${most} s is too patient`;
+  if (maxTimeout !== undefined && timeout > maxTimeout) {
+    return message('operation.timeout-too-long', {
+      id,
+      name,
+      actualSeconds: timeout,
+      limitSeconds: maxTimeout,
+    });
   }
-  if (wanted !== undefined && onFail.is !== wanted) {
-    return `has ${onFail.set ? `on-fail=${onFail.is}` : `no on-fail, which means ${onFail.is}`}; it should be ${wanted}`;
-  }
-  return null;
+  const onFail = getEffectiveOnFail(operation, cib);
+  if (wanted === undefined || onFail.action === wanted) return null;
+  return message('operation.wrong-on-fail', { id, name, ...onFail, wanted });
 }

@@ -1,76 +1,103 @@
 import * as z from 'zod';
-import { isPromotable, orders, type Relation } from './relations.ts';
-import { clusterView, failed, misconfigured, passed, type Scene } from './select.ts';
-import { describeSelector, onlyOne, selectorSchema } from './selector.ts';
-import type { Verdict } from './verdict.ts';
+import { defineCheck } from './check.ts';
+import { getClusterView } from './cluster-view.ts';
+import { defineMessages, type Strings, withRelated } from './messages.ts';
+import { getOrderings, isPromotable, type Relation } from './relations.ts';
+import { formatSelector, requireResource, selectorSchema } from './selector.ts';
+import { isFinding, misconfigured, passed } from './verdict.ts';
 
-export const orderedSchema = z.strictObject({
+const schema = z.strictObject({
   first: selectorSchema,
-  // biome-ignore lint/suspicious/noThenProperty: Pacemaker's own word; an object is no promise
+  // biome-ignore lint/suspicious/noThenProperty: Pacemaker's attribute name; it is not a function.
   then: selectorSchema,
   action: z.enum(['start', 'promote']).default('start'),
 });
 
-/** One resource is started (or promoted) before the other starts, and stopped after it, by the configuration. */
-export function judgeOrdered(expected: z.infer<typeof orderedSchema>, scene: Scene): Verdict {
-  const { action } = expected;
-  const verb = action === 'promote' ? 'promoted' : 'started';
-  const expectation = `${describeSelector(expected.first)} is ${verb} before ${describeSelector(expected.then)} is started`;
-  const view = clusterView(scene);
-  if (typeof view === 'string') return failed(expectation, view);
-  const first = onlyOne(view, expected.first);
-  const then = onlyOne(view, expected.then);
-  if (typeof first === 'string') return misconfigured(expectation, first);
-  if (typeof then === 'string') return misconfigured(expectation, then);
-  const all = orders(view.cib);
-  const binding = all.filter(({ loose }) => loose === null);
-  if (leads(binding, first.id, action, then.id)) {
-    return passed(expectation, `${first.id} is ${verb} before ${then.id}, and outlives it.`);
-  }
-  if (leads(binding, then.id, 'start', first.id)) {
-    return misconfigured(
-      expectation,
-      `It is the other way round: ${then.id} is started before ${first.id}.`,
-    );
-  }
-  if (action === 'promote' && leads(binding, first.id, 'start', then.id)) {
-    return misconfigured(
-      expectation,
-      `${then.id} waits for the start of ${first.id} only, not for its promotion (first-action=promote).`,
-    );
-  }
-  const near = all.find(({ from, to }) => from.id === first.id && to.id === then.id);
-  if (near?.loose != null) {
-    return misconfigured(
-      expectation,
-      `The order ${near.constraint} is not binding: it ${near.loose}.`,
-    );
-  }
-  if (near?.to.what === 'promote' && !isPromotable(view.cib, then.id)) {
-    return misconfigured(
-      expectation,
-      `The order ${near.constraint} lets the promotion of ${then.id} wait, which never comes; its start does not wait. Without then-action the second does what the first does (here promote): set then-action=start.`,
-    );
-  }
-  return misconfigured(expectation, `No group and no order makes ${then.id} wait for ${first.id}.`);
-}
+/** The IDs of the two resources, and the action of the first that the second must wait for. */
+type Order = Strings<'first' | 'second' | 'action'>;
 
-/** Whether a chain of orders leads from one resource's action to the other's start. */
-function leads(
+const formatAction = (action: string): string => (action === 'promote' ? 'promoted' : 'started');
+
+const message = defineMessages({
+  'ordered.expected': ({ first, then, action }: z.infer<typeof schema>) =>
+    `${formatSelector(first)} is ${formatAction(action)} before ${formatSelector(then)} is started`,
+  'ordered.ok': ({ first: firstResource, second: secondResource, action }: Order) =>
+    `${firstResource} is ${formatAction(action)} before ${secondResource} starts, and ${action === 'promote' ? 'demoted' : 'stopped'} after ${secondResource} stops.`,
+  'ordered.reversed': ({ first: firstResource, second: secondResource }: Order) =>
+    `The order is reversed: ${secondResource} is started before ${firstResource}.`,
+  'ordered.start-only': ({ first: firstResource, second: secondResource }: Order) =>
+    `${secondResource} only waits for ${firstResource} to start, not for its promotion. Set "first-action=promote" in the order constraint.`,
+  'ordered.not-mandatory': ({ constraint: constraintId }: Strings<'constraint'>) =>
+    `The order constraint ${constraintId} does not enforce the order.`,
+  'ordered.wrong-then-action': ({
+    constraint: constraintId,
+    second: secondResource,
+  }: Strings<'constraint' | 'second'>) =>
+    `The order constraint ${constraintId} does not delay the start of ${secondResource}. If "then-action" is not set, it takes the value of "first-action", which is "promote" here. The constraint therefore only delays the promotion of ${secondResource}, which never happens. Set "then-action=start".`,
+  'ordered.missing': ({ first: firstResource, second: secondResource }: Order) =>
+    `No group or order constraint makes ${secondResource} wait for ${firstResource}.`,
+});
+
+/**
+ * Checks that the configuration starts or promotes one resource before it starts another, and stops
+ * them in the opposite order.
+ */
+export const orderedCheck = defineCheck(schema, {
+  describe: (spec) => message('ordered.expected', spec),
+  evaluate(spec, context) {
+    const view = getClusterView(context);
+    if (isFinding(view)) return view;
+    const firstResource = requireResource(view, spec.first);
+    if (isFinding(firstResource)) return misconfigured(firstResource);
+    const secondResource = requireResource(view, spec.then);
+    if (isFinding(secondResource)) return misconfigured(secondResource);
+    const order = { first: firstResource.id, second: secondResource.id, action: spec.action };
+    const { first, second, action } = order;
+    const relations = getOrderings(view.cib);
+    const mandatory = relations.filter(({ notMandatoryReason }) => notMandatoryReason === null);
+    if (hasOrderingChain(mandatory, order)) return passed(message('ordered.ok', order));
+    if (hasOrderingChain(mandatory, { first: second, second: first, action: 'start' })) {
+      return misconfigured(message('ordered.reversed', order));
+    }
+    if (action === 'promote' && hasOrderingChain(mandatory, { ...order, action: 'start' })) {
+      return misconfigured(message('ordered.start-only', order));
+    }
+    const direct = relations.find(({ from, to }) => from.id === first && to.id === second);
+    if (direct?.notMandatoryReason != null) {
+      const { constraint, notMandatoryReason } = direct;
+      return withRelated(
+        misconfigured(message('ordered.not-mandatory', { constraint })),
+        notMandatoryReason,
+      );
+    }
+    if (direct?.to.qualifier === 'promote' && !isPromotable(view.cib, second)) {
+      return misconfigured(
+        message('ordered.wrong-then-action', { constraint: direct.constraint, second }),
+      );
+    }
+    return misconfigured(message('ordered.missing', order));
+  },
+});
+
+/**
+ * Returns true if the orderings make the second resource wait until the first resource has
+ * completed the given action ("start" or "promote"). The wait may be indirect: if C waits for B and
+ * B waits for A, then C waits for A.
+ */
+function hasOrderingChain(
   relations: readonly Relation[],
-  from: string,
-  action: string,
-  goal: string,
+  { first, second, action }: Order,
 ): boolean {
   const reached = new Set<string>();
-  const through = [{ id: from, what: action }];
-  for (let at = through.pop(); at !== undefined; at = through.pop()) {
-    for (const { from: first, to } of relations) {
-      if (first.id !== at.id || first.what !== at.what || to.what !== 'start') continue;
-      if (to.id === goal) return true;
+  const pending = [{ id: first, action }];
+  for (let current = pending.pop(); current !== undefined; current = pending.pop()) {
+    for (const { from, to } of relations) {
+      if (from.id !== current.id || from.qualifier !== current.action || to.qualifier !== 'start')
+        continue;
+      if (to.id === second) return true;
       if (reached.has(to.id)) continue;
       reached.add(to.id);
-      through.push({ id: to.id, what: 'start' });
+      pending.push({ id: to.id, action: 'start' });
     }
   }
   return false;

@@ -1,7 +1,7 @@
 import { type Context, createContext, runInContext } from 'node:vm';
 
-/** Whether a text is a regular expression of JavaScript. */
-export function isPattern(pattern: string): boolean {
+/** Returns true if the text compiles as a JavaScript regular expression. */
+export function isValidPattern(pattern: string): boolean {
   try {
     return new RegExp(pattern, 'm') instanceof RegExp;
   } catch {
@@ -9,36 +9,44 @@ export function isPattern(pattern: string): boolean {
   }
 }
 
-/** Milliseconds for one pattern and one output. An honest one takes less than one. */
-const usualLimit = 1000;
+/** The time limit for one search. A well-behaved pattern takes less than a millisecond. */
+const DEFAULT_TIMEOUT_MS = 1000;
 
-/** Made when it is first needed: most commands judge nothing. */
-let scope: Context | null = null;
-const script = 'new RegExp(pattern, "m").test(text)';
-
-/** Whether a pattern says neither that anything is repeated nor what stands in another's place: no search for one takes long. */
-const isPlain = (pattern: string): boolean => !/[*+?{|(]/.test(pattern);
+/** Created on first use, because most halab commands evaluate no checks. */
+let sandbox: Context | null = null;
+const searchScript = 'new RegExp(pattern, "m").test(text)';
 
 /**
- * Whether a lesson's pattern is found in a text; null when the search does not come to an end: `(a+)+$` takes twice
- * the time for each letter more. Whether a pattern can run away depends on the text too, and what proves that of a
- * pattern (recheck, safe-regex2) refuses honest ones or misses some; the limit of node:vm ends any, since V8 looks for
- * an interruption whenever the search goes back a step.
- * @param limit milliseconds that the search may take
+ * Returns true if a regular expression contains a quantifier, an alternation or a group. These
+ * constructs can cause backtracking, which can make a search slow.
  */
-export function isFound(pattern: string, text: string, limit = usualLimit): boolean | null {
-  if (isPlain(pattern)) return new RegExp(pattern, 'm').test(text);
-  scope ??= createContext({});
-  Object.assign(scope, { pattern, text });
-  const before = process.cpuUsage();
+const canBacktrack = (pattern: string): boolean => /[*+?{|(]/.test(pattern);
+
+/**
+ * Tests a lesson's regular expression against a text. Returns null if the search times out.
+ * The timeout is needed because a pattern such as `(a+)+$` takes exponential time on some inputs.
+ * Tools that detect such patterns in advance (recheck, safe-regex2) reject harmless patterns or
+ * miss harmful ones. A node:vm timeout can stop any search, because V8 checks for interrupts each
+ * time it backtracks.
+ */
+export function testPattern(
+  pattern: string,
+  text: string,
+  timeoutMs = DEFAULT_TIMEOUT_MS,
+): boolean | null {
+  if (!canBacktrack(pattern)) return new RegExp(pattern, 'm').test(text);
+  sandbox ??= createContext({});
+  Object.assign(sandbox, { pattern, text });
+  const cpuAtStart = process.cpuUsage();
   for (;;) {
     try {
-      return runInContext(script, scope, { timeout: limit }) === true;
+      return runInContext(searchScript, sandbox, { timeout: timeoutMs }) === true;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
-      // The limit goes by the clock: on a computer with much else to do the search may hardly have begun.
-      const { user, system } = process.cpuUsage(before);
-      if (user + system > (limit * 1000) / 2) return null;
+      // The timeout uses wall-clock time. On a busy host the search may have had almost no CPU
+      // time, so retry until it has had half of the limit.
+      const { user, system } = process.cpuUsage(cpuAtStart);
+      if (user + system > (timeoutMs * 1000) / 2) return null;
     }
   }
 }

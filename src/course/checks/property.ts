@@ -1,37 +1,66 @@
 import * as z from 'zod';
-import { newName, usualName } from './cluster-options.ts';
-import { clusterView, failed, misconfigured, passed, type Scene } from './select.ts';
-import { sameSetting, settingSchema, truth } from './settings.ts';
-import type { Verdict } from './verdict.ts';
+import { defineCheck } from './check.ts';
+import { findNewName, toLegacyName } from './cluster-options.ts';
+import { getClusterView } from './cluster-view.ts';
+import { defineMessages, type Strings, withRelated } from './messages.ts';
+import { isSameSetting, parseBoolean, settingSchema } from './settings.ts';
+import { failed, isFinding, misconfigured, passed } from './verdict.ts';
 
-export const propertySchema = z.strictObject({ name: z.string(), is: settingSchema });
+type Property = Strings<'name' | 'value'>;
 
-/** A cluster property is set to a value, under a name that this Pacemaker knows, and is in force. */
-export function judgeProperty({ name, is }: z.infer<typeof propertySchema>, scene: Scene): Verdict {
-  const expectation = `The cluster property ${name} is ${is}`;
-  const view = clusterView(scene);
-  if (typeof view === 'string') return failed(expectation, view);
-  const { properties } = view.cib;
-  const usual = usualName(name);
-  const inForce = view.status.options[usual];
-  const now = inForce === undefined ? '' : ` What is in force is ${usual}=${inForce} (crm_mon).`;
-  const found = properties[usual];
-  if (found === undefined) {
-    const later = newName(name);
-    const unknown = later === undefined ? undefined : properties[later];
-    return misconfigured(
-      expectation,
-      unknown === undefined
-        ? `${usual} is not set, so its default holds.`
-        : `${later} is ${unknown}, but this Pacemaker (${view.status.version}) does not know that name, which came with 3.0.2: set ${usual}.${now}`,
-    );
-  }
-  if (!sameSetting(is, found)) {
-    return misconfigured(expectation, `${usual} is ${found}, not ${is}.`);
-  }
-  const wanted = truth(is);
-  if (wanted !== null && inForce !== undefined && truth(inForce) === !wanted) {
-    return failed(expectation, `${usual} is set to ${found}.${now}`);
-  }
-  return passed(expectation, `${usual} is ${found}.`);
-}
+const message = defineMessages({
+  'property.expected': ({ name, value }: Property) => `The cluster property ${name} is ${value}`,
+  'property.ok': ({ name, value }: Property) => `${name} is ${value}.`,
+  'property.not-set': ({ name, wanted: expectedValue }: Strings<'name' | 'wanted'>) =>
+    `The cluster property ${name} is not set, so its default applies. Set it to ${expectedValue}.`,
+  'property.unsupported-name': ({
+    name,
+    newName,
+    value,
+    version,
+  }: Property & Strings<'newName' | 'version'>) =>
+    `The cluster property ${newName} is ${value}, but Pacemaker ${version} does not support that property name. The name was added in Pacemaker 3.0.2. Set ${name} instead.`,
+  'property.wrong-value': ({ name, value, wanted: expectedValue }: Property & Strings<'wanted'>) =>
+    `The cluster property ${name} is ${value}, but it should be ${expectedValue}.`,
+  'property.not-in-effect': ({ name, value }: Property) =>
+    `The cluster property ${name} is set to ${value}, but that value is not in effect.`,
+  'property.effective-value': ({ name, value }: Property) =>
+    `According to crm_mon, the value in effect is ${name}=${value}.`,
+});
+
+/** Checks that a cluster property is set under a name that Pacemaker supports, and is in effect. */
+export const propertyCheck = defineCheck(z.strictObject({ name: z.string(), is: settingSchema }), {
+  describe: ({ name, is }) => message('property.expected', { name, value: is }),
+  evaluate(spec, context) {
+    const view = getClusterView(context);
+    if (isFinding(view)) return view;
+    const { properties } = view.cib;
+    const { options, version } = view.status;
+    const name = toLegacyName(spec.name);
+    const effective = options[name];
+    const effectiveNote =
+      effective === undefined
+        ? null
+        : message('property.effective-value', { name, value: effective });
+    const value = properties[name];
+    if (value === undefined) {
+      const newName = findNewName(name);
+      const ignoredValue = newName === undefined ? undefined : properties[newName];
+      if (newName === undefined || ignoredValue === undefined)
+        return misconfigured(message('property.not-set', { name, wanted: spec.is }));
+      return withRelated(
+        misconfigured(
+          message('property.unsupported-name', { name, newName, value: ignoredValue, version }),
+        ),
+        effectiveNote,
+      );
+    }
+    if (!isSameSetting(spec.is, value))
+      return misconfigured(message('property.wrong-value', { name, value, wanted: spec.is }));
+    const wanted = parseBoolean(spec.is);
+    if (wanted !== null && effective !== undefined && parseBoolean(effective) === !wanted) {
+      return withRelated(failed(message('property.not-in-effect', { name, value })), effectiveNote);
+    }
+    return passed(message('property.ok', { name, value }));
+  },
+});

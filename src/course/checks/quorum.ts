@@ -1,151 +1,230 @@
 import * as z from 'zod';
-import type { Question } from '../../cluster/collect.ts';
 import { parseQdevice, type QdeviceStatus } from '../../cluster/stacks/pacemaker/parse/qdevice.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
-import type { Machine } from '../../lab/machine.ts';
-import { resolved, whyNoConf } from './corosync-conf.ts';
-import { whySilent } from './membership.ts';
+import { defineCheck } from './check.ts';
+import { getClusterView } from './cluster-view.ts';
+import { requireCorosyncConf, resolveOnMachine } from './corosync-conf.ts';
 import {
-  clusterView,
-  failed,
-  listed,
-  misconfigured,
-  nodeNames,
-  passed,
-  reach,
-  reachAll,
-  reachable,
-  type Scene,
-} from './select.ts';
-import type { Verdict } from './verdict.ts';
+  type CheckContext,
+  getNodeNames,
+  getReachableMachines,
+  requireMachine,
+  requireMachines,
+} from './machines.ts';
+import { explainMissingMembership } from './membership.ts';
+import { defineMessages, formatList, type Strings } from './messages.ts';
+import { type Finding, failed, isFinding, misconfigured, passed, unknown } from './verdict.ts';
 
-export const quorumSchema = z.strictObject({
-  /** The machine on which corosync-qnetd is to be: no node, for it would die with what it is to judge. */
+const schema = z.strictObject({
+  /**
+   * The machine that runs corosync-qnetd. It cannot be a node, because it must outlive the node.
+   */
   witness: z.literal('storage'),
 });
 
-type Expected = z.infer<typeof quorumSchema>;
+const QDEVICE_STATUS_COMMAND = 'corosync-qdevice-tool -s 2>&1';
 
-/** Asks a node's corosync-qdevice how it stands with its witness. */
-const askDevice = 'corosync-qdevice-tool -s 2>&1';
+type NodeAndWitness = Strings<'node' | 'witness'>;
+type Votes = { totalVotes: number; expectedVotes: number };
 
-export const questionOfQuorum = (_: Expected, machines: readonly Machine[]): Question[] => [
-  { run: askDevice, on: nodeNames(machines) },
-];
+const message = defineMessages({
+  'quorum.expected': ({ witness, nodes }: { witness: string; nodes: string[] }) =>
+    `${witness} has a vote in addition to ${formatList(nodes)}, and Pacemaker enforces quorum`,
+  'quorum.ok': ({
+    witness,
+    nodes,
+    totalVotes,
+  }: {
+    witness: string;
+    nodes: string[];
+    totalVotes: number | undefined;
+  }) => `${formatList(nodes)} have quorum with ${totalVotes} votes, one of them from ${witness}.`,
+  'quorum.ignored': () =>
+    'no-quorum-policy is set to "ignore", so an isolated node keeps running resources without quorum.',
+  'quorum.no-device': ({ node, twoNode }: { node: string; twoNode: boolean }) =>
+    `corosync.conf on ${node} has no quorum device${twoNode ? ' and uses two_node instead' : ''}. Add a "device" section with a "model" setting inside the "quorum" section.`,
+  'quorum.wrong-model': ({ node, model }: Strings<'node' | 'model'>) =>
+    `corosync.conf on ${node} has a quorum device with the model ${model}; the only supported model is "net".`,
+  'quorum.no-host': ({ node }: Strings<'node'>) =>
+    `corosync.conf on ${node} does not set the address of the witness (the "host" setting of the quorum device).`,
+  'quorum.witness-on-node': ({
+    node,
+    host: witnessAddress,
+    holder: clusterNode,
+  }: Strings<'node' | 'host' | 'holder'>) =>
+    `corosync.conf on ${node} sets the quorum witness to ${witnessAddress}, which belongs to the cluster node ${clusterNode}. The witness would fail together with that node.`,
+  'quorum.wrong-host': ({
+    node,
+    host: witnessAddress,
+    witness,
+    wanted: expectedAddress,
+  }: NodeAndWitness & { host: string; wanted: string | undefined }) =>
+    `corosync.conf on ${node} sets the quorum witness to ${witnessAddress}, but the witness machine ${witness} is at ${expectedAddress}.`,
+  'quorum.two-node-active': ({ node }: Strings<'node'>) =>
+    `Corosync on ${node} is still in two_node mode. Reload its configuration with "corosync-cfgtool -R".`,
+  'quorum.qdevice-not-running': ({
+    node,
+    witness,
+    unitState,
+  }: NodeAndWitness & { unitState: string | null }) =>
+    `corosync-qdevice is not running on ${node} (unit state: ${unitState ?? 'unknown'}), so that node gets no vote from ${witness}.`,
+  'quorum.qdevice-outdated': ({
+    node,
+    actual: oldAddress,
+    configured: newAddress,
+  }: Strings<'node' | 'actual'> & { configured: string | undefined }) =>
+    `corosync-qdevice on ${node} still uses the witness address ${oldAddress}, but corosync.conf has ${newAddress}. Reload the configuration with "corosync-cfgtool -R".`,
+  'quorum.qdevice-not-connected': ({
+    node,
+    witness,
+    state: connectionState,
+    qnetdState,
+  }: NodeAndWitness & { state: string; qnetdState: string | null }) =>
+    `corosync-qdevice on ${node} is not connected to ${witness} (${connectionState}). On ${witness}, corosync-qnetd is ${qnetdState ?? 'in an unknown state'}.`,
+  'quorum.no-witness-vote': ({
+    node,
+    witness,
+    totalVotes,
+    expectedVotes,
+  }: NodeAndWitness & Votes) =>
+    `${node} is not receiving the vote of the quorum witness ${witness}: ${node} has ${totalVotes} of ${expectedVotes} votes.`,
+  'quorum.unequal-votes': ({ node, witness, votes }: NodeAndWitness & { votes: number }) =>
+    `${node} has ${votes} votes (quorum_votes). Give each node exactly one vote, so that a single node has quorum only with the vote of the witness ${witness}.`,
+  'quorum.not-quorate': ({ node, totalVotes, expectedVotes }: Strings<'node'> & Votes) =>
+    `${node} has no quorum (${totalVotes} of ${expectedVotes} votes), but it should have quorum.`,
+  'quorum.qdevice-timed-out': ({ node }: Strings<'node'>) =>
+    `corosync-qdevice on ${node} did not report its status in time.`,
+  'quorum.qdevice-unreadable': ({ node, error }: Strings<'node' | 'error'>) =>
+    `The status of corosync-qdevice on ${node} could not be read: ${error}.`,
+});
 
 /**
- * A witness beside the nodes has a vote: both are configured to ask it, do so, and have its vote now (votequorum(5),
- * corosync-qdevice(8)); and Pacemaker heeds quorum.
+ * Checks that every node is configured for the quorum device, is connected to it and has its vote
+ * (votequorum(5), corosync-qdevice(8)), and that Pacemaker does not ignore quorum.
  */
-export function judgeQuorum({ witness }: Expected, scene: Scene): Verdict {
-  const nodes = nodeNames(scene.machines);
-  const expectation = `${witness} has a vote beside ${listed(nodes)}, and quorum decides`;
-  const there = reach(scene.state, witness);
-  if (typeof there === 'string') return failed(expectation, there);
-  const answering = reachAll(scene.state, nodes);
-  if (typeof answering === 'string') return failed(expectation, answering);
-  for (const machine of answering) {
-    const wrong = wronglyConfigured(machine, witness, scene);
-    if (wrong !== null) return misconfigured(expectation, wrong);
-  }
-  for (const machine of answering) {
-    const lacking = withoutVote(machine, there);
-    if (lacking !== null) return failed(expectation, lacking);
-  }
-  const view = clusterView(scene);
-  if (typeof view === 'string') return failed(expectation, view);
-  if (view.cib.properties['no-quorum-policy']?.toLowerCase() === 'ignore')
-    return misconfigured(
-      expectation,
-      'no-quorum-policy is ignore: a node that has lost all others goes on as if it had quorum.',
+export const quorumCheck = defineCheck(schema, {
+  describe: ({ witness }, machines) =>
+    message('quorum.expected', { witness, nodes: getNodeNames(machines) }),
+  getMachines: ({ witness }) => [witness],
+  getCommands: (_, machines) => [{ run: QDEVICE_STATUS_COMMAND, on: getNodeNames(machines) }],
+  needsMembership: true,
+  evaluate({ witness }, context) {
+    const nodes = getNodeNames(context.machines);
+    const witnessState = requireMachine(context.state, witness);
+    if (isFinding(witnessState)) return witnessState;
+    const nodeStates = requireMachines(context.state, nodes);
+    if (isFinding(nodeStates)) return nodeStates;
+    for (const machine of nodeStates) {
+      const finding = checkQuorumDeviceConfig(machine, witness, context);
+      if (finding !== null) return finding;
+    }
+    for (const machine of nodeStates) {
+      const finding = checkWitnessVote(machine, witnessState);
+      if (finding !== null) return finding;
+    }
+    const view = getClusterView(context);
+    if (isFinding(view)) return view;
+    if (view.cib.properties['no-quorum-policy']?.toLowerCase() === 'ignore')
+      return misconfigured(message('quorum.ignored'));
+    return passed(
+      message('quorum.ok', { witness, nodes, totalVotes: nodeStates[0]?.corosync?.totalVotes }),
     );
-  const votes = answering[0]?.corosync?.totalVotes;
-  return passed(
-    expectation,
-    `${listed(nodes)} have quorum with ${votes} votes, one of them from ${witness}.`,
-  );
-}
+  },
+});
 
-/** What is wrong in a node's corosync.conf, in a sentence; null when nothing is. */
-function wronglyConfigured(
+/**
+ * Checks that a node's corosync.conf defines a quorum device that points to the witness, the
+ * machine that runs corosync-qnetd.
+ * @returns Null if the configuration is correct. Otherwise returns a failure that is marked as
+ * permanent, because waiting cannot fix a configuration error.
+ */
+function checkQuorumDeviceConfig(
   machine: ReachableMachine,
   witness: string,
-  scene: Scene,
-): string | null {
-  const { name, corosyncConf: conf } = machine;
-  if (conf === null) return whyNoConf(machine);
-  const wrong = (what: string): string => `corosync.conf on ${name} ${what}.`;
-  if (conf.flaw !== null) return wrong(conf.flaw);
-  const { device } = conf;
-  if (device === null)
-    return wrong(
-      `has no quorum device${conf.twoNode ? ', and two_node in its place' : ''}: its quorum section needs a section device, with a model`,
-    );
-  if (device.model !== 'net')
-    return wrong(`has a quorum device of the model ${device.model}; there is only one, net`);
-  if (device.host === '') return wrong('does not say where the witness is (host)');
-  const elsewhere = notAt(witness, device.host, machine, scene);
-  return elsewhere === null ? null : wrong(elsewhere);
+  context: CheckContext,
+): Finding | null {
+  const node = machine.name;
+  const conf = requireCorosyncConf(machine);
+  if (isFinding(conf)) return conf;
+  if (conf.device === null)
+    return misconfigured(message('quorum.no-device', { node, twoNode: conf.twoNode }));
+  const { model, host } = conf.device;
+  if (model !== 'net') return misconfigured(message('quorum.wrong-model', { node, model }));
+  if (host === '') return misconfigured(message('quorum.no-host', { node }));
+  const ip = resolveOnMachine(host, machine);
+  const wanted = context.machines.find(({ name }) => name === witness)?.ip;
+  if (ip === wanted) return null;
+  const holder = ip.startsWith('127.') ? node : findMachineWithIp(ip, context);
+  if (holder !== undefined && getNodeNames(context.machines).includes(holder)) {
+    return misconfigured(message('quorum.witness-on-node', { node, host, holder }));
+  }
+  return misconfigured(message('quorum.wrong-host', { node, host, witness, wanted }));
 }
 
-/** Who is at the address of a witness in place of the right one, to go on after the file's name; null when it is the right one. */
-function notAt(
-  witness: string,
-  host: string,
+/**
+ * Returns the name of the machine that has the given IP address, or undefined if no machine has it.
+ * The function first searches the fixed addresses that the lab assigns to the machines. It then
+ * searches the addresses that are currently on the machines' interfaces.
+ */
+const findMachineWithIp = (ip: string, { state, machines }: CheckContext): string | undefined =>
+  machines.find((machine) => machine.ip === ip)?.name ??
+  getReachableMachines(state).find(({ addresses }) =>
+    addresses.some((address) => address.ip === ip),
+  )?.name;
+
+/**
+ * Checks that a node has quorum and receives a vote from the witness, the machine that runs
+ * corosync-qnetd. Returns null if so, or a finding that says what is wrong.
+ */
+function checkWitnessVote(
   machine: ReachableMachine,
-  { state, machines }: Scene,
-): string | null {
-  const ip = resolved(host, machine);
-  const own = machines.find(({ name }) => name === witness)?.ip;
-  if (ip === own) return null;
-  const nodes = nodeNames(machines);
-  const holder = ip.startsWith('127.')
-    ? machine.name
-    : (machines.find((one) => one.ip === ip)?.name ??
-      reachable(state).find(({ addresses }) => addresses.some((one) => one.ip === ip))?.name);
-  return holder !== undefined && nodes.includes(holder)
-    ? `has its witness at ${host}, which is on ${holder}: it would die with the node that it is to judge`
-    : `has its witness at ${host}; ${witness} is at ${own}`;
-}
-
-/** Why the witness has no vote on a node now, in a sentence; null when it has. */
-function withoutVote(machine: ReachableMachine, there: ReachableMachine): string | null {
-  const { name, corosync, corosyncConf, units } = machine;
-  const witness = there.name;
-  if (corosync === null) return whySilent(machine);
-  if (corosync.flags.includes('2Node'))
-    return `Corosync on ${name} still counts by two_node. It reads its file again with: corosync-cfgtool -R.`;
-  const unit = units['corosync-qdevice.service'];
-  if (unit?.active !== 'active')
-    return `corosync-qdevice does not run on ${name} (systemd says: ${unit?.active ?? 'nothing'}), so nobody there asks ${witness}.`;
-  const status = statusOn(machine);
-  if (typeof status === 'string') return status;
-  const host = status.host.replace(/:\d+$/, '');
+  witnessState: ReachableMachine,
+): Finding | null {
+  const { name: node, corosync, corosyncConf, units } = machine;
+  const witness = witnessState.name;
+  if (corosync === null) return explainMissingMembership(machine);
+  if (corosync.flags.includes('2Node')) return failed(message('quorum.two-node-active', { node }));
+  const unitState = units['corosync-qdevice.service']?.active ?? null;
+  if (unitState !== 'active')
+    return failed(message('quorum.qdevice-not-running', { node, witness, unitState }));
+  const qdevice = readQdeviceStatus(machine);
+  if (isFinding(qdevice)) return qdevice;
+  const actual = qdevice.host.replace(/:\d+$/, '');
   const configured = corosyncConf?.device?.host;
-  if (host !== configured)
-    return `corosync-qdevice on ${name} still asks ${host}, and its file says ${configured}: corosync-cfgtool -R.`;
-  if (status.state !== 'Connected') {
-    const qnetd = there.units['corosync-qnetd.service']?.active ?? 'not known';
-    return `corosync-qdevice on ${name} has no connection with ${witness} (${status.state}), where corosync-qnetd is ${qnetd}.`;
+  if (actual !== configured)
+    return failed(message('quorum.qdevice-outdated', { node, actual, configured }));
+  if (qdevice.state !== 'Connected') {
+    const qnetdState = witnessState.units['corosync-qnetd.service']?.active ?? null;
+    return failed(
+      message('quorum.qdevice-not-connected', { node, witness, state: qdevice.state, qnetdState }),
+    );
   }
   const { members, totalVotes, expectedVotes, quorate } = corosync;
-  const ofNodes = members.reduce((sum, { votes }) => sum + votes, 0);
-  if (totalVotes <= ofNodes)
-    return `${witness} gives ${name} no vote now: it has ${totalVotes} of ${expectedVotes}.`;
+  const nodeVotes = members.reduce((sum, { votes }) => sum + votes, 0);
+  if (totalVotes <= nodeVotes)
+    return failed(message('quorum.no-witness-vote', { node, witness, totalVotes, expectedVotes }));
   const unequal = members.find(({ votes }) => votes !== 1);
   if (unequal !== undefined)
-    return `${unequal.name} has ${unequal.votes} votes (quorum_votes). With one each, no node has quorum alone, and either has it with ${witness}.`;
-  return quorate ? null : `${name} has no quorum, with ${totalVotes} of ${expectedVotes} votes.`;
+    return failed(
+      message('quorum.unequal-votes', { node: unequal.name, witness, votes: unequal.votes }),
+    );
+  return quorate
+    ? null
+    : failed(message('quorum.not-quorate', { node, totalVotes, expectedVotes }));
 }
 
-/** What a node's corosync-qdevice says, or a sentence why that is not known. */
-function statusOn({ name, answers }: ReachableMachine): QdeviceStatus | string {
-  const answer = answers[askDevice];
-  if (answer === undefined || answer.exitCode === null)
-    return `corosync-qdevice on ${name} did not tell in time how it stands with its witness.`;
+/**
+ * Parses the collected output of `corosync-qdevice-tool -s` on a node. Returns a finding with the
+ * status "unknown" if the command did not finish in time or its output cannot be parsed.
+ */
+function readQdeviceStatus(machine: ReachableMachine): QdeviceStatus | Finding {
+  const node = machine.name;
+  const result = machine.commandOutputs[QDEVICE_STATUS_COMMAND];
+  if (result === undefined || result.exitCode === null)
+    return unknown(message('quorum.qdevice-timed-out', { node }));
   try {
-    return parseQdevice(answer.output);
+    return parseQdevice(result.output);
   } catch (error) {
-    return `corosync-qdevice on ${name} does not tell how it stands with its witness: ${(error as Error).message}.`;
+    return unknown(message('quorum.qdevice-unreadable', { node, error: (error as Error).message }));
   }
 }

@@ -1,324 +1,423 @@
-import { role as todaysRole } from '../../cluster/stacks/pacemaker/parse/role.ts';
-import { score } from '../../cluster/stacks/pacemaker/parse/score.ts';
+// Reduces groups, plain constraints and resource sets to relations between two primitives.
+// Sources: Pacemaker Explained, "Resource Constraints"; Pacemaker 3.0.0,
+// lib/pacemaker/pcmk_sched_colocation.c, pcmk_sched_ordering.c and pcmk_sched_group.c.
+
+import { normalizeRole } from '../../cluster/stacks/pacemaker/parse/role.ts';
+import { parseScore } from '../../cluster/stacks/pacemaker/parse/score.ts';
 import type { Cib, CibConstraint, CibResource } from '../../cluster/stacks/pacemaker/state.ts';
-import { metaOf } from './meta.ts';
-import { ancestorsOf } from './select.ts';
-import { truth } from './settings.ts';
+import { getAncestors } from './cluster-view.ts';
+import { defineMessages, type Message, type Strings } from './messages.ts';
+import { getMetaAttribute } from './meta.ts';
+import { parseBoolean } from './settings.ts';
 
 /**
- * What a configuration says of resources' places and order, whatever way it is written: as a group, as constraints
- * between two, or as resource sets (Pacemaker Explained, "Resource Constraints"; 3.0.0: lib/pacemaker/pcmk_sched_colocation.c,
- * pcmk_sched_ordering.c and pcmk_sched_group.c).
- */
-
-/**
- * A colocation: `from` depends on `to`, which is placed first and does not wait. An order: what `from` does comes before what
- * `to` does.
+ * A colocation or an ordering between two primitives. In a colocation, `from` depends on `to`,
+ * which is placed first. In an ordering, the action of `from` precedes the action of `to`.
  */
 export interface Relation {
-  /** The constraint's id, or the group's. */
+  /** The ID of the constraint or group that defines the relation. */
   readonly constraint: string;
-  readonly from: Place;
-  readonly to: Place;
-  /** Why one goes without the other in spite of it, to go on after the constraint's name; null: never. */
-  readonly loose: string | null;
+  readonly from: Endpoint;
+  readonly to: Endpoint;
+  /** The reason why Pacemaker does not always enforce the relation, or null if it is mandatory. */
+  readonly notMandatoryReason: Message | null;
 }
 
-/** A primitive, or those of its instances that have a role. */
-export interface Place {
+/** One side of a relation. */
+export interface Endpoint {
+  /** The ID of a primitive. */
   readonly id: string;
-  /** "Promoted" ...; null: any. For an order: the action, "start" where none is given. */
-  readonly what: string | null;
+  /**
+   * In a colocation, the role, or null for any role. In an ordering, the action, such as "start".
+   */
+  readonly qualifier: string | null;
 }
 
-/** The primitives in a resource, in order: itself, the members of a group, what is cloned. */
-function primitivesIn(cib: Cib, id: string): CibResource[] {
-  const found = cib.resources.find((resource) => resource.id === id);
-  if (found === undefined) return [];
-  if (found.kind === 'primitive') return [found];
+type Attributes = Readonly<Record<string, string>>;
+type ResourceSet = CibConstraint['sets'][number];
+type Pair<T> = readonly [T, T];
+
+const message = defineMessages({
+  'constraint.has-rule': () =>
+    'The constraint has a rule, so it only applies while that rule matches.',
+  'constraint.no-score': () =>
+    'The constraint has no score or a score of 0, so Pacemaker ignores it.',
+  'constraint.finite-score': ({ value: score }: Strings<'value'>) =>
+    `The constraint's score is ${score}, not INFINITY, so it is only a preference.`,
+  'constraint.node-attribute': ({ attribute }: Strings<'attribute'>) =>
+    `The constraint sets node-attribute=${attribute}, so the resources may run on different nodes that have the same value for that attribute.`,
+  'constraint.require-any': () =>
+    'The constraint has require-all=false, so the later resources wait for only one resource of the first resource set, not for all of them.',
+  'constraint.optional': () =>
+    'The constraint is optional (kind=Optional or score=0), so it only applies when Pacemaker starts both resources at the same time.',
+  'constraint.serialize': () =>
+    'The constraint has kind=Serialize, which prevents simultaneous starts but allows either order.',
+  'constraint.asymmetrical': () =>
+    'The constraint has symmetrical=false, so it orders the start of the resources but not their stop.',
+});
+
+/**
+ * Returns the primitive resources inside the group or clone with the given ID, in configuration
+ * order. For the ID of a primitive, returns just that primitive. For an unknown ID, returns [].
+ */
+function getPrimitives(cib: Cib, id: string): CibResource[] {
+  const container = cib.resources.find((resource) => resource.id === id);
+  if (container === undefined) return [];
+  if (container.kind === 'primitive') return [container];
   return cib.resources.filter(
     (resource) =>
       resource.kind === 'primitive' &&
-      ancestorsOf(cib, resource).some((around) => around.id === id),
+      getAncestors(cib, resource).some((ancestor) => ancestor.id === id),
   );
 }
 
-/** Whether a primitive may have several instances. */
-export const isCloned = (cib: Cib, id: string): boolean => cloneOf(cib, id) !== undefined;
+/** Returns true if a primitive is inside a clone, directly or through a group. */
+export const isCloned = (cib: Cib, id: string): boolean => findClone(cib, id) !== undefined;
 
-/** Whether a primitive may be promoted. */
+/** Returns true if a primitive is inside a clone that has promotable=true. */
 export const isPromotable = (cib: Cib, id: string): boolean =>
-  truth(cloneOf(cib, id)?.meta.promotable ?? 'false') === true;
+  parseBoolean(findClone(cib, id)?.meta.promotable ?? 'false') === true;
 
-function cloneOf(cib: Cib, id: string): CibResource | undefined {
+function findClone(cib: Cib, id: string): CibResource | undefined {
   const resource = cib.resources.find((candidate) => candidate.id === id);
-  return resource && ancestorsOf(cib, resource).find(({ kind }) => kind === 'clone');
+  return resource && getAncestors(cib, resource).find(({ kind }) => kind === 'clone');
 }
 
-/** The group whose members a constraint on that resource is about: itself, or what it clones. */
-const groupIn = (cib: Cib, id: string): CibResource | undefined =>
-  cib.resources.find((one) => one.kind === 'group' && (one.id === id || one.parent === id));
+/**
+ * Returns the resource group with the given ID. If the ID belongs to a clone, returns the group
+ * inside that clone. Returns undefined if there is no such group.
+ */
+const findGroup = (cib: Cib, id: string): CibResource | undefined =>
+  cib.resources.find(
+    (resource) => resource.kind === 'group' && (resource.id === id || resource.parent === id),
+  );
 
-/** Members that stand on each other, unless the group is told not to. */
-const chains = (cib: Cib, setting: 'collocated' | 'ordered'): [group: string, string, string][] =>
+/**
+ * Returns each pair of consecutive members in every resource group. For example, a group with the
+ * members a, b and c gives (a, b) and (b, c).
+ * @param option The name of a boolean meta attribute of groups. For example, if the name is
+ * "ordered", groups with ordered=false are skipped.
+ */
+const getConsecutiveGroupMembers = (
+  cib: Cib,
+  option: 'collocated' | 'ordered',
+): Strings<'group' | 'earlier' | 'later'>[] =>
   cib.resources
-    .filter((group) => group.kind === 'group' && isOn(cib, group, setting))
+    .filter((group) => group.kind === 'group' && isGroupOptionEnabled(cib, group, option))
     .flatMap(({ id }) =>
-      pairs(primitivesIn(cib, id)).map(([one, other]): [string, string, string] => [
-        id,
-        one.id,
-        other.id,
-      ]),
+      getAdjacentPairs(getPrimitives(cib, id)).map(([earlier, later]) => ({
+        group: id,
+        earlier: earlier.id,
+        later: later.id,
+      })),
     );
 
-const isOn = (cib: Cib, group: CibResource, setting: string): boolean =>
-  truth(metaOf(group, setting, cib) ?? 'true') !== false;
+const isGroupOptionEnabled = (cib: Cib, group: CibResource, option: string): boolean =>
+  parseBoolean(getMetaAttribute(group, option, cib) ?? 'true') !== false;
 
-/** Which resource must be where another is. A negative score keeps apart and is left out. */
-export function colocations(cib: Cib): Relation[] {
-  const groups = chains(cib, 'collocated').map(
-    ([group, one, other]): Relation => ({
+/**
+ * Returns every colocation in the CIB as a relation between two primitive resources. Both resource
+ * groups and colocation constraints define colocations. Constraints with a negative score, which
+ * keep resources apart, are left out.
+ */
+export function getColocations(cib: Cib): Relation[] {
+  const fromGroups = getConsecutiveGroupMembers(cib, 'collocated').map(
+    ({ group, earlier, later }): Relation => ({
       constraint: group,
-      from: { id: other, what: null },
-      to: { id: one, what: null },
-      loose: null,
+      from: { id: later, qualifier: null },
+      to: { id: earlier, qualifier: null },
+      notMandatoryReason: null,
     }),
   );
-  const constraints = cib.constraints
+  const fromConstraints = cib.constraints
     .filter(({ kind }) => kind === 'colocation')
-    .flatMap((constraint) => colocationsIn(cib, withSets(cib, constraint, 'rsc', 'with-rsc')));
-  return [...groups, ...constraints];
+    .flatMap((constraint) =>
+      expandColocation(cib, expandTemplatesAndTags(cib, constraint, 'rsc', 'with-rsc')),
+    );
+  return [...fromGroups, ...fromConstraints];
 }
 
-function colocationsIn(cib: Cib, constraint: CibConstraint): Relation[] {
+function expandColocation(cib: Cib, constraint: CibConstraint): Relation[] {
   const { id, attributes, sets } = constraint;
-  const related = (
+  const relate = (
     dependent: string | undefined,
     primary: string | undefined,
-    roles: readonly [string | undefined, string | undefined],
-    points: string | undefined,
+    roles: Pair<string | undefined>,
+    scoreText: string | undefined,
   ): Relation[] => {
-    if (score(points) < 0) return [];
-    const loose = whyParted(constraint, points);
-    return between(
-      ends(cib, dependent, roles[0], 'first'),
-      ends(cib, primary, roles[1], loose === null ? 'last' : 'first'),
-    ).map(([from, to]) => ({ constraint: id, from, to, loose }));
+    if (parseScore(scoreText) < 0) return [];
+    const notMandatoryReason = explainNonMandatoryColocation(constraint, scoreText);
+    return getAllPairs(
+      getColocationEndpoints(cib, dependent, roles[0], 'first'),
+      getColocationEndpoints(
+        cib,
+        primary,
+        roles[1],
+        notMandatoryReason === null ? 'last' : 'first',
+      ),
+    ).map(([from, to]) => ({ constraint: id, from, to, notMandatoryReason }));
   };
   if (sets.length === 0) {
-    return related(
+    return relate(
       attributes.rsc,
       attributes['with-rsc'],
       [attributes['rsc-role'], attributes['with-rsc-role']],
       attributes.score,
     );
   }
-  const within = sets.flatMap(({ attributes: set, resources }) => {
-    if (truth(set.sequential ?? 'true') === false) return [];
-    // The one before is placed first, unless the set has the old word for the opposite.
-    const forward = (set.ordering ?? 'group').toLowerCase() === 'group';
-    return pairs(resources).flatMap(([one, other]) =>
-      forward
-        ? related(other, one, [set.role, set.role], set.score ?? attributes.score)
-        : related(one, other, [set.role, set.role], set.score ?? attributes.score),
+  const withinSets = sets.filter(isSequential).flatMap(({ attributes: set, resources }) => {
+    // Each member depends on the previous one, unless the legacy ordering attribute reverses that.
+    const isLikeGroup = (set.ordering ?? 'group').toLowerCase() === 'group';
+    return getAdjacentPairs(resources).flatMap(([earlier, later]) =>
+      isLikeGroup
+        ? relate(later, earlier, [set.role, set.role], set.score ?? attributes.score)
+        : relate(earlier, later, [set.role, set.role], set.score ?? attributes.score),
     );
   });
-  // The set that is listed first depends on the one after it.
-  const across = pairs(sets).flatMap(([one, other]) => {
-    const dependents = isSequential(one) ? one.resources.slice(0, 1) : one.resources;
-    const primaries = isSequential(other) ? other.resources.slice(-1) : other.resources;
-    return between(dependents, primaries).flatMap(([dependent, primary]) =>
-      related(dependent, primary, [one.attributes.role, other.attributes.role], attributes.score),
+  // Between sets the direction is reversed: each set depends on the next one.
+  const betweenSets = getAdjacentPairs(sets).flatMap(([earlier, later]) => {
+    const dependents = isSequential(earlier) ? earlier.resources.slice(0, 1) : earlier.resources;
+    const primaries = isSequential(later) ? later.resources.slice(-1) : later.resources;
+    return getAllPairs(dependents, primaries).flatMap(([dependent, primary]) =>
+      relate(
+        dependent,
+        primary,
+        [earlier.attributes.role, later.attributes.role],
+        attributes.score,
+      ),
     );
   });
-  return [...within, ...across];
+  return [...withinSets, ...betweenSets];
 }
-
-type ResourceSet = CibConstraint['sets'][number];
 
 const isSequential = ({ attributes }: ResourceSet): boolean =>
-  truth(attributes.sequential ?? 'true') !== false;
-
-function whyParted(
-  { attributes, hasRules }: CibConstraint,
-  points: string | undefined,
-): string | null {
-  if (hasRules) return 'holds under its rule alone';
-  if (points === undefined || score(points) === 0)
-    return 'has no score, which counts as 0: Pacemaker ignores it';
-  if (!isInfinite(points))
-    return `is a wish: its score is not INFINITY but ${points}, so they may part`;
-  const attribute = attributes['node-attribute'] ?? '#uname';
-  return attribute === '#uname'
-    ? null
-    : `is about nodes of the same ${attribute}, not about one node`;
-}
-
-const isInfinite = (text: string): boolean => score(text) === Number.POSITIVE_INFINITY;
+  parseBoolean(attributes.sequential ?? 'true') !== false;
 
 /**
- * The primitives by which a resource takes part in a colocation: a group by its first member as what depends, by its last as
- * what is depended on (pcmk_sched_group.c, colocate_group_with and colocate_with_group). A group whose members go where they
- * like cannot be tied.
+ * Returns the reason why a colocation constraint is not mandatory, such as a score below INFINITY.
+ * Returns null if the constraint always keeps its resources on the same node.
  */
-function ends(
+function explainNonMandatoryColocation(
+  { attributes, hasRules }: CibConstraint,
+  scoreText: string | undefined,
+): Message | null {
+  if (hasRules) return message('constraint.has-rule');
+  if (scoreText === undefined || parseScore(scoreText) === 0) return message('constraint.no-score');
+  if (parseScore(scoreText) !== Number.POSITIVE_INFINITY)
+    return message('constraint.finite-score', { value: scoreText });
+  const attribute = attributes['node-attribute'] ?? '#uname';
+  return attribute === '#uname' ? null : message('constraint.node-attribute', { attribute });
+}
+
+/**
+ * Returns the primitive resources for A or B in a colocation constraint "A with B". If A or B is a
+ * group, the constraint applies to only one member of that group. Returns an empty list for a group
+ * with collocated=false.
+ * @param groupMember Which member of a group to return. Pacemaker uses the first member of group A
+ * and the last member of group B (pcmk_sched_group.c).
+ */
+function getColocationEndpoints(
   cib: Cib,
   id: string | undefined,
-  what: string | undefined,
-  which: 'first' | 'last',
-): Place[] {
-  const all = places(cib, id, what);
-  const group = groupIn(cib, id ?? '');
-  if (group === undefined) return all;
-  if (!isOn(cib, group, 'collocated')) return [];
-  return which === 'first' ? all.slice(0, 1) : all.slice(-1);
+  roleName: string | undefined,
+  groupMember: 'first' | 'last',
+): Endpoint[] {
+  const endpoints = getEndpoints(cib, id, roleName);
+  const group = findGroup(cib, id ?? '');
+  if (group === undefined) return endpoints;
+  if (!isGroupOptionEnabled(cib, group, 'collocated')) return [];
+  return groupMember === 'first' ? endpoints.slice(0, 1) : endpoints.slice(-1);
 }
-
-/** What is started, promoted or the like before what. */
-export function orders(cib: Cib): Relation[] {
-  const groups = chains(cib, 'ordered').map(
-    ([group, one, other]): Relation => ({
-      constraint: group,
-      from: { id: one, what: 'start' },
-      to: { id: other, what: 'start' },
-      loose: null,
-    }),
-  );
-  const constraints = cib.constraints
-    .filter(({ kind }) => kind === 'order')
-    .flatMap((constraint) => ordersIn(cib, withSets(cib, constraint, 'first', 'then')));
-  return [...groups, ...constraints];
-}
-
-function ordersIn(cib: Cib, constraint: CibConstraint): Relation[] {
-  const { id, attributes, sets, hasRules } = constraint;
-  const related = (
-    links: readonly (readonly [Place, Place])[],
-    settings: Readonly<Record<string, string>>,
-    anyOf = false,
-  ): Relation[] => {
-    const loose = hasRules
-      ? 'holds under its rule alone'
-      : anyOf
-        ? 'is content with any one of its first set (require-all=false)'
-        : whyUnordered(settings);
-    return links.map(([from, to]) => ({ constraint: id, from, to, loose }));
-  };
-  if (sets.length === 0) {
-    const first = attributes['first-action'] ?? 'start';
-    return related(
-      between(
-        places(cib, attributes.first, first),
-        // Without a word of its own the second does what the first does.
-        places(cib, attributes.then, attributes['then-action'] ?? first),
-      ),
-      attributes,
-    );
-  }
-  const members = sets.map((set) => ({
-    ...set,
-    all: set.resources.map((one) => places(cib, one, set.attributes.action ?? 'start')),
-  }));
-  const within = members.flatMap((set) =>
-    isSequential(set)
-      ? pairs(set.all).flatMap(([one, other]) =>
-          related(between(one, other), ownOrElse(set.attributes, attributes)),
-        )
-      : [],
-  );
-  const across = pairs(members).flatMap(([one, other]) =>
-    related(
-      between(one.all.flat(), other.all.flat()),
-      attributes,
-      one.resources.length > 1 && truth(one.attributes['require-all'] ?? 'true') === false,
-    ),
-  );
-  return [...within, ...across];
-}
-
-/** A set's own kind, score and symmetry go before the constraint's. */
-function ownOrElse(
-  own: Readonly<Record<string, string>>,
-  { kind, score: points, symmetrical }: Readonly<Record<string, string>>,
-): Readonly<Record<string, string>> {
-  const given = own.kind === undefined ? { kind, score: points } : {};
-  const all = { ...given, symmetrical, ...own };
-  return Object.fromEntries(
-    Object.entries(all).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
-  );
-}
-
-/** `kind` decides, and a word that is none counts as Mandatory; before there was one, a score other than 0 (still accepted). */
-function whyUnordered({
-  kind,
-  score: points,
-  symmetrical,
-}: Readonly<Record<string, string>>): string | null {
-  if (kind === 'Optional' || (kind === undefined && points !== undefined && score(points) === 0))
-    return 'is optional: it counts only where both happen to start together (kind)';
-  if (kind === 'Serialize') return 'keeps the two from starting at once, in whatever order (kind)';
-  return truth(symmetrical ?? 'true') === false ? 'does not hold for the stop (symmetrical)' : null;
-}
-
-type Link<T> = readonly [T, T];
-
-/** What a constraint names, as the primitives in it. */
-const places = (cib: Cib, id: string | undefined, what: string | undefined): Place[] =>
-  primitivesIn(cib, id ?? '').map((primitive) => ({ id: primitive.id, what: word(what) }));
-
-/** Roles by today's names; "Started" says nothing. */
-const word = (what: string | undefined): string | null =>
-  what === undefined || /^started$/i.test(what) ? null : todaysRole(what);
-
-const between = <T>(some: readonly T[], others: readonly T[]): Link<T>[] =>
-  some.flatMap((one) => others.map((other): Link<T> => [one, other]));
 
 /**
- * The constraint with templates and tags filled in: such a name stands for the set of what has it (pcmk__tag_to_set,
- * pcmk__expand_tags_in_sets), in no order.
+ * Returns every ordering in the CIB as a relation between two primitive resources, such as "start
+ * A, then start B". Both resource groups and order constraints define orderings.
  */
-function withSets(
+export function getOrderings(cib: Cib): Relation[] {
+  const fromGroups = getConsecutiveGroupMembers(cib, 'ordered').map(
+    ({ group, earlier, later }): Relation => ({
+      constraint: group,
+      from: { id: earlier, qualifier: 'start' },
+      to: { id: later, qualifier: 'start' },
+      notMandatoryReason: null,
+    }),
+  );
+  const fromConstraints = cib.constraints
+    .filter(({ kind }) => kind === 'order')
+    .flatMap((constraint) =>
+      expandOrdering(cib, expandTemplatesAndTags(cib, constraint, 'first', 'then')),
+    );
+  return [...fromGroups, ...fromConstraints];
+}
+
+function expandOrdering(cib: Cib, { id, attributes, sets, hasRules }: CibConstraint): Relation[] {
+  const relate = (
+    pairs: readonly Pair<Endpoint>[],
+    notMandatoryReason: Message | null,
+  ): Relation[] =>
+    pairs.map(([from, to]) => ({
+      constraint: id,
+      from,
+      to,
+      notMandatoryReason: hasRules ? message('constraint.has-rule') : notMandatoryReason,
+    }));
+  if (sets.length === 0) {
+    const firstAction = attributes['first-action'] ?? 'start';
+    const thenAction = attributes['then-action'] ?? firstAction;
+    return relate(
+      getAllPairs(
+        getEndpoints(cib, attributes.first, firstAction),
+        getEndpoints(cib, attributes.then, thenAction),
+      ),
+      explainNonMandatoryOrdering(attributes),
+    );
+  }
+  const expandedSets = sets.map((set) => ({
+    ...set,
+    members: set.resources.map((member) =>
+      getEndpoints(cib, member, set.attributes.action ?? 'start'),
+    ),
+  }));
+  const withinSets = expandedSets
+    .filter(isSequential)
+    .flatMap((set) =>
+      getAdjacentPairs(set.members).flatMap(([earlier, later]) =>
+        relate(
+          getAllPairs(earlier, later),
+          explainNonMandatoryOrdering(mergeSetAttributes(set.attributes, attributes)),
+        ),
+      ),
+    );
+  const betweenSets = getAdjacentPairs(expandedSets).flatMap(([earlier, later]) => {
+    const requiresAny =
+      earlier.resources.length > 1 &&
+      parseBoolean(earlier.attributes['require-all'] ?? 'true') === false;
+    return relate(
+      getAllPairs(earlier.members.flat(), later.members.flat()),
+      requiresAny ? message('constraint.require-any') : explainNonMandatoryOrdering(attributes),
+    );
+  });
+  return [...withinSets, ...betweenSets];
+}
+
+/**
+ * Returns the attributes that apply to a resource set (a `resource_set` element) in an order
+ * constraint. The set inherits the constraint's `kind`, `score` and `symmetrical` attributes,
+ * unless the set defines its own.
+ */
+function mergeSetAttributes(
+  set: Attributes,
+  { kind, score: scoreText, symmetrical }: Attributes,
+): Attributes {
+  const inherited = set.kind === undefined ? { kind, score: scoreText } : {};
+  const merged = { ...inherited, symmetrical, ...set };
+  return Object.fromEntries(
+    Object.entries(merged).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
+  );
+}
+
+/**
+ * Returns the reason why an order constraint is not always enforced, such as kind=Optional or
+ * symmetrical=false. Returns null if it is enforced for both start and stop. An invalid `kind`
+ * counts as Mandatory. If `kind` is unset, a score of 0 means Optional.
+ */
+function explainNonMandatoryOrdering({
+  kind,
+  score: scoreText,
+  symmetrical,
+}: Attributes): Message | null {
+  if (
+    kind === 'Optional' ||
+    (kind === undefined && scoreText !== undefined && parseScore(scoreText) === 0)
+  ) {
+    return message('constraint.optional');
+  }
+  if (kind === 'Serialize') return message('constraint.serialize');
+  return parseBoolean(symmetrical ?? 'true') === false ? message('constraint.asymmetrical') : null;
+}
+
+/**
+ * Expands a resource ID from a constraint into a list of primitive resources. A group or clone
+ * expands to the primitives that it contains. A primitive expands to itself.
+ * @param qualifier The role or action from the constraint, such as "Promoted" or "start". It is
+ * added to every item in the list.
+ */
+const getEndpoints = (
+  cib: Cib,
+  id: string | undefined,
+  qualifier: string | undefined,
+): Endpoint[] =>
+  getPrimitives(cib, id ?? '').map((primitive) => ({
+    id: primitive.id,
+    qualifier: normalizeQualifier(qualifier),
+  }));
+
+/**
+ * Normalises a role or action name from a constraint. For example, the legacy role "Master" becomes
+ * "Promoted". Returns null, which stands for any role, if the name is "Started" or undefined.
+ */
+const normalizeQualifier = (qualifier: string | undefined): string | null =>
+  qualifier === undefined || /^started$/i.test(qualifier) ? null : normalizeRole(qualifier);
+
+/**
+ * Returns a copy of a constraint in which resource templates and tags are expanded. A template or
+ * tag represents several resources, so its ID is replaced with the IDs of those resources.
+ * Pacemaker does the same (pcmk__tag_to_set, pcmk__expand_tags_in_sets).
+ */
+function expandTemplatesAndTags(
   cib: Cib,
   constraint: CibConstraint,
-  one: 'rsc' | 'first',
-  other: 'with-rsc' | 'then',
+  firstKey: 'rsc' | 'first',
+  secondKey: 'with-rsc' | 'then',
 ): CibConstraint {
   const { attributes, sets } = constraint;
   if (sets.length > 0) {
-    const filled = sets.map((set) => ({
+    const expanded = sets.map((set) => ({
       ...set,
-      resources: set.resources.flatMap((id) => standsFor(cib, id) ?? [id]),
+      resources: set.resources.flatMap((id) => resolveTemplateOrTag(cib, id) ?? [id]),
     }));
-    return { ...constraint, sets: filled };
+    return { ...constraint, sets: expanded };
   }
-  const named = [one, other].map((side) => {
-    const id = attributes[side] ?? '';
-    return { side, id, all: standsFor(cib, id) };
+  const sides = [firstKey, secondKey].map((key) => {
+    const id = attributes[key] ?? '';
+    return { key, id, resources: resolveTemplateOrTag(cib, id) };
   });
-  if (named.every(({ all }) => all === null)) return constraint;
-  // Two of them at once are not understood.
-  if (named.every(({ all }) => all !== null)) return { ...constraint, attributes: {}, sets: [] };
-  const what = one === 'rsc' ? 'role' : 'action';
+  if (sides.every(({ resources }) => resources === null)) return constraint;
+  // A template or tag on both sides is not supported, so the constraint relates nothing.
+  if (sides.every(({ resources }) => resources !== null))
+    return { ...constraint, attributes: {}, sets: [] };
+  const qualifierKey = firstKey === 'rsc' ? 'role' : 'action';
   return {
     ...constraint,
-    sets: named.map(({ side, id, all }) => {
-      const own = attributes[`${side}-${what}`];
+    sets: sides.map(({ key, id, resources }) => {
+      const qualifier = attributes[`${key}-${qualifierKey}`];
       return {
-        attributes: { sequential: 'false', ...(own === undefined ? {} : { [what]: own }) },
-        resources: all ?? [id],
+        attributes: {
+          sequential: 'false',
+          ...(qualifier === undefined ? {} : { [qualifierKey]: qualifier }),
+        },
+        resources: resources ?? [id],
       };
     }),
   };
 }
 
-/** The resources that are made from a template, or have a tag; null when the name is a resource's own. */
-function standsFor(cib: Cib, id: string): readonly string[] | null {
+/**
+ * Returns the IDs of the resources that a resource template or tag stands for. Returns null if `id`
+ * is not the ID of a template or tag.
+ */
+function resolveTemplateOrTag(cib: Cib, id: string): readonly string[] | null {
   if (cib.resources.some((resource) => resource.id === id)) return null;
-  const made = cib.resources.filter(({ template }) => template === id).map((one) => one.id);
-  return made.length > 0 ? made : (cib.tags?.[id] ?? null);
+  const fromTemplate = cib.resources
+    .filter(({ template }) => template === id)
+    .map((resource) => resource.id);
+  return fromTemplate.length > 0 ? fromTemplate : (cib.tags?.[id] ?? null);
 }
 
-/** Neighbours: [a, b, c] gives [a, b] and [b, c]. */
-function pairs<T>(list: readonly T[]): [T, T][] {
-  return list.slice(1).map((other, index) => [list[index] as T, other]);
-}
+/** Returns every pair of one item from `left` and one from `right` (the Cartesian product). */
+const getAllPairs = <T>(left: readonly T[], right: readonly T[]): Pair<T>[] =>
+  left.flatMap((a) => right.map((b): Pair<T> => [a, b]));
+
+/** Returns consecutive items as pairs: [a, b, c] gives [a, b] and [b, c]. */
+const getAdjacentPairs = <T>(list: readonly T[]): Pair<T>[] =>
+  list.slice(1).map((item, index) => [list[index] as T, item]);

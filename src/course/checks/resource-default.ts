@@ -1,40 +1,52 @@
 import * as z from 'zod';
-import { clusterView, failed, misconfigured, passed, type Scene } from './select.ts';
-import { sameSetting, scoreOf, settingSchema } from './settings.ts';
-import type { Verdict } from './verdict.ts';
+import { defineCheck } from './check.ts';
+import { getClusterView } from './cluster-view.ts';
+import { defineMessages, type Strings } from './messages.ts';
+import { isSameSetting, settingSchema, tryParseScore } from './settings.ts';
+import { isFinding, misconfigured, passed } from './verdict.ts';
 
-export const resourceDefaultSchema = z
+const schema = z
   .strictObject({
     name: z.string(),
     is: settingSchema.optional(),
     'at-least': z.number().optional(),
   })
   .refine(
-    (check) => (check.is === undefined) !== (check['at-least'] === undefined),
-    'expected either is or at-least',
+    (spec) => (spec.is === undefined) !== (spec['at-least'] === undefined),
+    'expected exactly one of the keys "is" and "at-least"',
   );
 
-/** A resource default (rsc_defaults) has a value, or at least a score. */
-export function judgeResourceDefault(
-  expected: z.infer<typeof resourceDefaultSchema>,
-  scene: Scene,
-): Verdict {
-  const { name, is } = expected;
-  const least = expected['at-least'];
-  const wanted = is ?? `at least ${least}`;
-  const expectation = `The resource default ${name} is ${wanted}`;
-  const view = clusterView(scene);
-  if (typeof view === 'string') return failed(expectation, view);
-  const found = view.cib.resourceDefaults[name];
-  if (found === undefined)
-    return misconfigured(expectation, `No resource default is set for ${name}.`);
-  const number = scoreOf(found);
-  const right =
-    is === undefined
-      ? number !== null && least !== undefined && number >= least
-      : sameSetting(is, found);
-  const seen = `The resource default ${name} is ${found}`;
-  return right
-    ? passed(expectation, `${seen}.`)
-    : misconfigured(expectation, `${seen}, not ${wanted}.`);
+type Spec = z.infer<typeof schema>;
+
+const formatWanted = (spec: Spec): string => spec.is ?? `at least ${spec['at-least']}`;
+
+const message = defineMessages({
+  'resource-default.expected': (spec: Spec) =>
+    `The resource default ${spec.name} is ${formatWanted(spec)}`,
+  'resource-default.ok': ({ name, value }: Strings<'name' | 'value'>) =>
+    `The resource default ${name} is ${value}.`,
+  'resource-default.not-set': (spec: Spec) =>
+    `The resource default ${spec.name} is not set; it should be ${formatWanted(spec)}.`,
+  'resource-default.wrong-value': (data: Spec & Strings<'value'>) =>
+    `The resource default ${data.name} is ${data.value}; it should be ${formatWanted(data)}.`,
+});
+
+/** Checks that a resource default (rsc_defaults) has an exact value or a minimum score. */
+export const resourceDefaultCheck = defineCheck(schema, {
+  describe: (spec) => message('resource-default.expected', spec),
+  evaluate(spec, context) {
+    const view = getClusterView(context);
+    if (isFinding(view)) return view;
+    const { name } = spec;
+    const value = view.cib.resourceDefaults[name];
+    if (value === undefined) return misconfigured(message('resource-default.not-set', spec));
+    if (isAccepted(value, spec)) return passed(message('resource-default.ok', { name, value }));
+    return misconfigured(message('resource-default.wrong-value', { ...spec, value }));
+  },
+});
+
+function isAccepted(value: string, { is: wanted, 'at-least': minScore }: Spec): boolean {
+  if (wanted !== undefined) return isSameSetting(wanted, value);
+  const actualScore = tryParseScore(value);
+  return actualScore !== null && minScore !== undefined && actualScore >= minScore;
 }

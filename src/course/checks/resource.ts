@@ -1,29 +1,36 @@
 import * as z from 'zod';
 import type { CibResource } from '../../cluster/stacks/pacemaker/state.ts';
-import { agentOf, isAgent, isUnitOf, unitsOf } from '../agents/index.ts';
-import { failureOf, notLookedAfter, notStarted, uncertain } from './health.ts';
-import { wrongMeta } from './meta.ts';
-import { onFailOf, recurringIn } from './operations.ts';
-import { isPromotable } from './relations.ts';
+import { findAgent, getAgentUnits, isAgentForUnit, isSameAgent } from '../agents/index.ts';
+import { defineCheck } from './check.ts';
+import { type ClusterView, getActiveNodes, getAncestors, getClusterView } from './cluster-view.ts';
 import {
-  activeNodes,
-  ancestorsOf,
-  type ClusterView,
-  clusterDevice,
-  clusterView,
-  failed,
-  listed,
-  misconfigured,
-  nodeNames,
-  passed,
-  reachable,
-  type Scene,
-} from './select.ts';
-import { describeSelector, matching, selectorSchema, wrongParameters } from './selector.ts';
+  checkLocationIsCertain,
+  checkManagedAndHealthy,
+  checkStarted,
+  type FailedAction,
+  findFailedAction,
+  formatFailedAction,
+} from './health.ts';
+import {
+  type CheckContext,
+  findClusterInterface,
+  getNodeNames,
+  getReachableMachines,
+  getReachableNodes,
+} from './machines.ts';
+import { defineMessages, formatList, type Message, type Strings, withRelated } from './messages.ts';
+import { checkMetaAttributes } from './meta.ts';
+import { checkMonitor } from './monitor.ts';
+import {
+  findParameterMismatches,
+  findResources,
+  formatSelector,
+  selectorSchema,
+} from './selector.ts';
 import { settingSchema } from './settings.ts';
-import type { Verdict } from './verdict.ts';
+import { type Finding, failed, isFinding, misconfigured, passed } from './verdict.ts';
 
-export const resourceSchema = selectorSchema.extend({
+const schema = selectorSchema.extend({
   started: z.enum(['once', 'on every node']),
   on: z.enum(['node1', 'node2', 'one-node']).optional(),
   monitor: z.boolean().default(true),
@@ -31,203 +38,209 @@ export const resourceSchema = selectorSchema.extend({
   meta: z.record(z.string(), settingSchema).optional(),
 });
 
-type Expected = z.infer<typeof resourceSchema>;
+type Spec = z.infer<typeof schema>;
+type OnNodes = { id: string; nodes: string[] };
+
+const needsMonitor = (spec: Spec): boolean => spec.monitor || spec['monitor-at-most'] !== undefined;
+
+function formatExpectation(spec: Spec): string {
+  const node = spec.on === undefined || spec.on === 'one-node' ? '' : ` on ${spec.on}`;
+  const maxInterval = spec['monitor-at-most'];
+  const frequency = maxInterval === undefined ? '' : ` at least every ${maxInterval} s`;
+  const monitored = needsMonitor(spec) ? ` and monitored${frequency}` : '';
+  return `${formatSelector(spec)} is started ${spec.started}${node}, managed by the cluster${monitored}`;
+}
+
+const message = defineMessages({
+  'resource.expected': formatExpectation,
+  'resource.ok': ({ id: resourceId, nodes, monitored }: OnNodes & { monitored: boolean }) =>
+    `${resourceId} is started on ${formatList(nodes)}, managed${monitored ? ' and monitored' : ''}.`,
+  'resource.missing': ({ agent }: Strings<'agent'>) =>
+    `The cluster has no resource with the agent ${agent}.`,
+  'resource.other-agent': ({ id: resourceId, agent }: Strings<'id' | 'agent'>) =>
+    `There is a similar resource, ${resourceId}, but it uses the agent ${agent}.`,
+  'resource.parameters-differ': ({ agent }: Strings<'agent'>) =>
+    `No ${agent} resource has the required parameters.`,
+  'resource.orphaned': ({ id: resourceId }: Strings<'id'>) =>
+    `${resourceId} is still running, but is orphaned: it is no longer in the configuration.`,
+  'resource.duplicate': ({ ids: resourceIds }: { ids: string[] }) =>
+    `${formatList(resourceIds)} are duplicate resources and would conflict. Keep only one.`,
+  'resource.started-by-systemd': ({ unit, machines }: { unit: string; machines: string[] }) =>
+    `systemd started ${unit} on ${formatList(machines)}, outside the cluster, so that instance would not fail over.`,
+  'resource.also-outside-cluster': ({ id: resourceId }: Strings<'id'>) =>
+    `The cluster runs ${resourceId}, but the same service is also running outside the cluster.`,
+  'resource.wrong-interface': ({
+    id: resourceId,
+    nic,
+    wanted: clusterInterface,
+  }: Strings<'id' | 'nic' | 'wanted'>) =>
+    `${resourceId} puts the address on ${nic} (its "nic" parameter), but that interface is not on the cluster network, so the address is not announced to clients. The address belongs on ${clusterInterface}.`,
+  'resource.multiple-active': ({ id: resourceId, nodes }: OnNodes) =>
+    `${resourceId} is started on ${formatList(nodes)} at once, but only one node may run it.`,
+  'resource.cloned': ({ id: resourceId, clone: cloneId }: Strings<'id' | 'clone'>) =>
+    `${resourceId} should run on only one node, but it is in the clone ${cloneId}, so it can run on every node at once.`,
+  'resource.not-on-node': ({
+    id: resourceId,
+    nodes,
+    missing: missingNodes,
+    failure,
+  }: OnNodes & { missing: string[]; failure: FailedAction | null }) =>
+    `${resourceId} is started on ${formatList(nodes)}, but not on ${formatList(missingNodes)}, where it should run${failure === null ? '' : `: ${formatFailedAction(failure)}`}.`,
+});
 
 /**
- * A resource that really works: exactly one such in the configuration, started where it should be,
- * looked after by the cluster and nobody else, without a failure, watched by a recurring monitor, and
- * seen so by every node that answers.
+ * Checks that exactly one matching resource is configured, and that it is started on the right
+ * nodes, healthy, monitored, and run only by the cluster. All reachable nodes must agree on that.
  */
-export function judgeResource(expected: Expected, scene: Scene): Verdict {
-  const expectation = expectationOf(expected);
-  const view = clusterView(scene);
-  if (typeof view === 'string')
-    return failed(expectation, view + startedOutside(expected, scene, null));
-  const found = matching(view, expected);
-  const [resource] = found;
-  if (resource === undefined) {
-    return misconfigured(
-      expectation,
-      missing(expected, view) + startedOutside(expected, scene, view),
+export const resourceCheck = defineCheck(schema, {
+  describe: (spec) => message('resource.expected', spec),
+  evaluate(spec, context) {
+    const view = getClusterView(context);
+    if (isFinding(view)) return withRelated(view, findSystemdInstances(spec, context, null));
+    const matches = findResources(view, spec);
+    const [resource] = matches;
+    if (resource === undefined) {
+      return withRelated(
+        misconfigured(explainMissingResource(spec, view)),
+        findSystemdInstances(spec, context, view),
+      );
+    }
+    if (matches.length > 1)
+      return misconfigured(message('resource.duplicate', { ids: matches.map(({ id }) => id) }));
+    const mismatches = findParameterMismatches(resource, spec, view.hostMap);
+    const configError =
+      (mismatches === null ? null : misconfigured(mismatches)) ??
+      checkInterface(resource, context) ??
+      (needsMonitor(spec) ? checkMonitor(resource, view.cib, spec['monitor-at-most']) : null) ??
+      checkMetaAttributes(resource, spec.meta, view.cib);
+    const runtimeError =
+      checkManagedAndHealthy(resource, view) ??
+      checkStarted(resource, view) ??
+      checkLocationIsCertain(resource, view, context) ??
+      checkResourcePlacement(resource, spec, view, context);
+    const { id } = resource;
+    const systemd = findSystemdInstances(spec, context, view);
+    const conflict =
+      systemd === null
+        ? null
+        : withRelated(failed(message('resource.also-outside-cluster', { id })), systemd);
+    if (configError !== null) return withRelated(configError, runtimeError ?? conflict);
+    const nodes = getActiveNodes(view.status, id);
+    return (
+      runtimeError ??
+      conflict ??
+      passed(message('resource.ok', { id, nodes, monitored: spec.monitor }))
     );
-  }
-  if (found.length > 1) {
-    const ids = listed(found.map(({ id }) => id));
-    return misconfigured(
-      expectation,
-      `${ids} are resources for the same thing, and would fight over it: keep one.`,
-    );
-  }
-  const setting =
-    wrongSettings(resource, expected, view) ??
-    offTheNetwork(resource, scene) ??
-    notWatched(resource, expected, view) ??
-    wrongMeta(resource, expected.meta, view);
-  const standing =
-    notLookedAfter(resource, view) ??
-    notStarted(resource, view) ??
-    uncertain(resource, view, scene) ??
-    wrongPlace(resource, expected, view, scene) ??
-    outsideToo(resource, expected, view, scene);
-  if (setting !== null)
-    return misconfigured(expectation, standing === null ? setting : `${standing} ${setting}`);
-  if (standing !== null) return failed(expectation, standing);
-  const watched = expected.monitor ? ' and watched' : '';
-  return passed(
-    expectation,
-    `${resource.id} is started on ${listed(activeNodes(view.status, resource.id))}, managed${watched}.`,
-  );
-}
+  },
+});
 
-function expectationOf(expected: Expected): string {
-  const where = expected.on === undefined || expected.on === 'one-node' ? '' : ` on ${expected.on}`;
-  const most = expected['monitor-at-most'];
-  const often = most === undefined ? '' : ` at least every ${most} s`;
-  const watched = expected.monitor || most !== undefined ? ` and watched by a monitor${often}` : '';
-  const what = describeSelector(expected);
-  return `${what} is started ${expected.started}${where}, managed by the cluster${watched}`;
-}
-
-/** Why nothing in the configuration matches: nothing of that agent, or other parameters. */
-function missing(expected: Expected, view: ClusterView): string {
-  const { cib, status, names } = view;
-  const sameAgent = cib.resources.filter(({ agent }) => isAgent(agent, expected.agent));
+/**
+ * Explains why no configured resource matches the check. The possible reasons are:
+ * - A resource has the right agent but the wrong parameters.
+ * - The resource still runs but was removed from the configuration (it is orphaned).
+ * - A resource runs the same service with a different agent.
+ * - No such resource exists.
+ */
+function explainMissingResource(spec: Spec, view: ClusterView): Message {
+  const { cib, status, hostMap } = view;
+  const { agent } = spec;
+  const sameAgent = cib.resources.filter((resource) => isSameAgent(resource.agent, agent));
   if (sameAgent.length > 0) {
-    const differences = sameAgent.flatMap(
-      (resource) => wrongParameters(resource, expected, names) ?? [],
+    const mismatches = sameAgent.map((resource) =>
+      findParameterMismatches(resource, spec, hostMap),
     );
-    return `No resource ${expected.agent} fits. ${differences.join('; ')}.`;
+    return withRelated(message('resource.parameters-differ', { agent }), ...mismatches);
   }
   const orphan = status.resources.find(
-    ({ agent, orphaned }) => orphaned && isAgent(agent, expected.agent),
+    (resource) => resource.orphaned && isSameAgent(resource.agent, agent),
   );
-  if (orphan !== undefined) {
-    return `${orphan.id} still runs, but is orphaned: it is no longer in the configuration.`;
-  }
-  // The same under another agent: by its parameters, which Pacemaker takes though the agent may not know them, or by its unit.
-  const units = unitsOf(expected.agent, expected.with);
-  const otherAgent = cib.resources.find(
+  if (orphan !== undefined) return message('resource.orphaned', { id: orphan.id });
+  // Look for the same service under another agent, by its unit or its parameters. Pacemaker accepts
+  // parameters that the agent does not support.
+  const units = getAgentUnits(agent, spec.with);
+  const lookalike = cib.resources.find(
     (resource) =>
       resource.kind === 'primitive' &&
-      ((Object.keys(expected.with).length > 0 &&
-        matching(view, { ...expected, agent: resource.agent }).includes(resource)) ||
-        isUnitOf(resource.agent, ...units)),
+      ((Object.keys(spec.with).length > 0 &&
+        findResources(view, { ...spec, agent: resource.agent }).includes(resource)) ||
+        isAgentForUnit(resource.agent, ...units)),
   );
-  const instead =
-    otherAgent === undefined ? '' : ` ${otherAgent.id} is one of ${otherAgent.agent}.`;
-  return `The cluster has no resource ${expected.agent}.${instead}`;
+  return withRelated(
+    message('resource.missing', { agent }),
+    lookalike === undefined
+      ? null
+      : message('resource.other-agent', { id: lookalike.id, agent: lookalike.agent }),
+  );
 }
 
-/** " systemd started ...": where the service of an agent runs and no resource of the cluster runs it; "" when nowhere. */
-function startedOutside({ agent }: Expected, { state }: Scene, view: ClusterView | null): string {
-  const units = agentOf(agent)?.unitIsRival === true ? unitsOf(agent) : [];
-  const [unit] = units;
-  if (unit === undefined) return '';
-  const rightly = (view?.cib.resources ?? [])
-    .filter((resource) => isUnitOf(resource.agent, ...units))
-    .flatMap(({ id }) => (view === null ? [] : activeNodes(view.status, id)));
-  const on = reachable(state)
-    .filter(({ name, units }) => !rightly.includes(name) && units[unit]?.active === 'active')
+/**
+ * Detects a service that systemd is running on its own although the cluster should control it.
+ * Returns a message that lists the affected machines, or null if there are none.
+ */
+function findSystemdInstances(
+  { agent }: Spec,
+  { state }: CheckContext,
+  view: ClusterView | null,
+): Message | null {
+  const serviceUnits = findAgent(agent)?.conflictsWithUnit === true ? getAgentUnits(agent) : [];
+  const [unit] = serviceUnits;
+  if (unit === undefined) return null;
+  const startedByCluster =
+    view?.cib.resources
+      .filter((resource) => isAgentForUnit(resource.agent, ...serviceUnits))
+      .flatMap(({ id }) => getActiveNodes(view.status, id)) ?? [];
+  const machines = getReachableMachines(state)
+    .filter(
+      ({ name, units }) => !startedByCluster.includes(name) && units[unit]?.active === 'active',
+    )
     .map(({ name }) => name);
-  if (on.length === 0) return '';
-  return ` systemd started ${unit} on ${listed(on)}, outside the cluster: it would not follow a failover.`;
+  return machines.length === 0 ? null : message('resource.started-by-systemd', { unit, machines });
 }
 
-/** A resource that the cluster runs, and systemd as well, elsewhere or underneath it. */
-function outsideToo(
-  { id }: CibResource,
-  expected: Expected,
-  view: ClusterView,
-  scene: Scene,
-): string | null {
-  const outside = startedOutside(expected, scene, view);
-  return outside === '' ? null : `${id} is started, but:${outside}`;
-}
-
-function wrongSettings(
-  resource: CibResource,
-  expected: Expected,
-  { names }: ClusterView,
-): string | null {
-  const wrong = wrongParameters(resource, expected, names);
-  return wrong === null ? null : `${wrong}.`;
-}
-
-/** An address on a device that does not lead to the cluster network: IPaddr2 tells nobody there where it is. */
-function offTheNetwork({ id, agent, parameters }: CibResource, scene: Scene): string | null {
+/**
+ * Checks the "nic" parameter of an IP address resource. IPaddr2 announces the address only on the
+ * interface that this parameter names, so that interface must be on the cluster network. Returns a
+ * permanent failure if the interface is on another network, and null otherwise.
+ */
+function checkInterface(
+  { id, agent, parameters }: CibResource,
+  context: CheckContext,
+): Finding | null {
   const nic = parameters.nic?.trim().replace(/:.*$/, '');
-  if (agentOf(agent)?.putsAddress !== true || nic === undefined || nic === '') return null;
-  const devices = reachable(scene.state)
-    .filter(({ name }) => nodeNames(scene.machines).includes(name))
-    .flatMap((machine) => clusterDevice(machine, scene.machines) ?? []);
-  const [right] = devices;
-  if (right === undefined || devices.includes(nic)) return null;
-  return `${id} puts the address on ${nic} (nic), which does not lead to the cluster network: no client is told where it is. The network is on ${right}.`;
+  if (findAgent(agent)?.assignsAddress !== true || nic === undefined || nic === '') return null;
+  const interfaces = getReachableNodes(context).flatMap(
+    (machine) => findClusterInterface(machine, context.machines) ?? [],
+  );
+  const [wanted] = interfaces;
+  if (wanted === undefined || interfaces.includes(nic)) return null;
+  return misconfigured(message('resource.wrong-interface', { id, nic, wanted }));
 }
 
-function wrongPlace(
+/**
+ * Checks that a resource runs on the nodes that the lesson requires. The check's `started` key says
+ * whether the resource must run on exactly one node or on every node. The optional `on` key names a
+ * particular node. Returns a failure, or null if the placement is correct.
+ */
+function checkResourcePlacement(
   resource: CibResource,
-  expected: Expected,
-  view: ClusterView,
-  scene: Scene,
-): string | null {
+  { started, on }: Spec,
+  { cib, status }: ClusterView,
+  { machines }: CheckContext,
+): Finding | null {
   const { id } = resource;
-  const nodes = activeNodes(view.status, id);
-  if (expected.started === 'once') {
-    if (nodes.length > 1)
-      return `${id} is started on ${listed(nodes)} at once; one node alone may run it.`;
-    const clone = ancestorsOf(view.cib, resource).find(({ kind }) => kind === 'clone');
-    if (clone !== undefined && clone.meta['clone-max'] !== '1') {
-      return `${id} is cloned (${clone.id}), so it may run on every node at once; one node alone may run it.`;
-    }
+  const nodes = getActiveNodes(status, id);
+  if (started === 'once') {
+    if (nodes.length > 1) return failed(message('resource.multiple-active', { id, nodes }));
+    const clone = getAncestors(cib, resource).find(({ kind }) => kind === 'clone');
+    if (clone !== undefined && clone.meta['clone-max'] !== '1')
+      return failed(message('resource.cloned', { id, clone: clone.id }));
   } else {
-    const lacking = nodeNames(scene.machines).filter((name) => !nodes.includes(name));
-    if (lacking.length > 0) {
-      const failure = failureOf(view.status, id, ({ node }) => lacking.includes(node));
-      const why = failure === null ? '' : `: ${failure}`;
-      return `${id} is started on ${listed(nodes)}, not on ${listed(lacking)}${why}.`;
+    const missing = getNodeNames(machines).filter((name) => !nodes.includes(name));
+    if (missing.length > 0) {
+      const failure = findFailedAction(status, id, ({ node }) => missing.includes(node));
+      return failed(message('resource.not-on-node', { id, nodes, missing, failure }));
     }
   }
-  if (expected.on === undefined || expected.on === 'one-node' || nodes.includes(expected.on))
-    return null;
-  return `${id} is started on ${listed(nodes)}, not on ${expected.on}.`;
-}
-
-/** Why nobody would notice that a resource has broken, in a sentence; null when a monitor would. */
-export function notWatched(
-  { id, operations }: CibResource,
-  expected: Pick<Expected, 'monitor' | 'monitor-at-most'>,
-  { cib }: ClusterView,
-): string | null {
-  const most = expected['monitor-at-most'];
-  if (!expected.monitor && most === undefined) return null;
-  // A monitor for the role Stopped looks whether it runs where it should not (Pacemaker Explained).
-  const monitors = operations.filter(({ name, role }) => name === 'monitor' && role !== 'Stopped');
-  if (monitors.length === 0) {
-    return `${id} has no monitor operation: nobody would notice if it broke.`;
-  }
-  // Any other role must be the one that the resource has (3.0.0: pcmk_sched_recurring.c, recurring_op_for_active).
-  const fitting = isPromotable(cib, id)
-    ? monitors
-    : monitors.filter(({ role }) => role === null || role === 'Started');
-  if (fitting.length === 0) {
-    return `The monitor of ${id} never runs: it is for the role ${monitors[0]?.role}, which ${id} never has.`;
-  }
-  const recurring = fitting.filter(({ interval }) => interval > 0);
-  if (recurring.length === 0) return `The monitor of ${id} never runs: its interval is 0.`;
-  const enabled = recurring.filter((one) => one.enabled);
-  if (enabled.length === 0) {
-    return `The monitor of ${id} never runs: it is disabled (enabled=false).`;
-  }
-  const running = recurringIn(operations).filter((one) => enabled.includes(one));
-  if (running.length === 0) {
-    return `The monitor of ${id} never runs: it has two with the interval ${enabled[0]?.interval} s, and Pacemaker runs neither of them.`;
-  }
-  const heeded = running.filter((one) => onFailOf(one, cib).is !== 'ignore');
-  if (heeded.length === 0) {
-    return `The monitor of ${id} runs, but the cluster ignores what it finds (on-fail=ignore).`;
-  }
-  const shortest = Math.min(...heeded.map(({ interval }) => interval));
-  if (most === undefined || shortest <= most) return null;
-  return `The monitor of ${id} runs every ${shortest} s; it should run at least every ${most} s.`;
+  if (on === undefined || on === 'one-node' || nodes.includes(on)) return null;
+  return failed(message('resource.not-on-node', { id, nodes, missing: [on], failure: null }));
 }

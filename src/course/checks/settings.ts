@@ -1,29 +1,35 @@
 import * as z from 'zod';
-import { seconds } from '../../cluster/stacks/pacemaker/parse/duration.ts';
-import { score } from '../../cluster/stacks/pacemaker/parse/score.ts';
+import { parseIntervalSeconds } from '../../cluster/stacks/pacemaker/parse/duration.ts';
+import { parseScore } from '../../cluster/stacks/pacemaker/parse/score.ts';
 
-/** A value as YAML may give it, as the text that Pacemaker stores. */
+/** Accepts a YAML string, number or boolean and converts it to the string that Pacemaker stores. */
 export const settingSchema = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 
-/** A truth value in any of Pacemaker's spellings (Pacemaker Explained, "Boolean"); null for another text. */
-export function truth(text: string): boolean | null {
-  const word = text.trim().toLowerCase();
-  if (['true', 'on', 'yes', 'y', '1'].includes(word)) return true;
-  if (['false', 'off', 'no', 'n', '0'].includes(word)) return false;
+/**
+ * Parses any of Pacemaker's spellings of a boolean (Pacemaker Explained, "Boolean"). Returns null
+ * for other text.
+ */
+export function parseBoolean(text: string): boolean | null {
+  const value = text.trim().toLowerCase();
+  if (['true', 'on', 'yes', 'y', '1'].includes(value)) return true;
+  if (['false', 'off', 'no', 'n', '0'].includes(value)) return false;
   return null;
 }
 
-/** A score as a number; null when the text is none (Pacemaker Explained, "Scores"). */
-export function scoreOf(text: string): number | null {
-  const number = score(text.trim(), Number.NaN);
-  return Number.isNaN(number) ? null : number;
+/** Parses a score such as "100" or "-INFINITY" (Pacemaker Explained, "Scores"), or returns null. */
+export function tryParseScore(text: string): number | null {
+  const value = parseScore(text.trim(), Number.NaN);
+  return Number.isNaN(value) ? null : value;
 }
 
-/** Whether two texts mean the same to Pacemaker: as text, truth value, score or duration. */
-export function sameSetting(one: string, other: string): boolean {
-  if (one.trim() === other.trim()) return true;
-  return [truth, scoreOf, seconds].some((read) => {
-    const value = read(one);
-    return value !== null && value === read(other);
+/**
+ * Returns true if Pacemaker treats two setting values as equal, such as "yes" and "true", or "60s"
+ * and "1min". They are compared as strings, booleans, scores and durations.
+ */
+export function isSameSetting(a: string, b: string): boolean {
+  if (a.trim() === b.trim()) return true;
+  return [parseBoolean, tryParseScore, parseIntervalSeconds].some((parse) => {
+    const value = parse(a);
+    return value !== null && value === parse(b);
   });
 }

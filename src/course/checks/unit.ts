@@ -1,66 +1,114 @@
 import * as z from 'zod';
-import type { Unit } from '../../cluster/state.ts';
-import { fullUnitName } from '../agents/service.ts';
-import { placesSchema } from './places.ts';
-import { failed, listed, misconfigured, namesOf, passed, reach, type Scene } from './select.ts';
-import type { Verdict } from './verdict.ts';
+import type { ReachableMachine } from '../../cluster/state.ts';
+import type { Machine } from '../../lab/machine.ts';
+import { normalizeUnitName } from '../agents/service.ts';
+import { defineCheck } from './check.ts';
+import { machineSelectorSchema } from './machine-selector.ts';
+import { getInspectedMachines, requireMachine, resolveMachineNames } from './machines.ts';
+import { defineMessages, formatList, type Strings } from './messages.ts';
+import { type Finding, failed, isFinding, misconfigured, passed, unknown } from './verdict.ts';
 
-export const unitSchema = z
+const schema = z
   .strictObject({
     name: z.string().regex(/^[\w@.:-]+$/, 'expected the name of a systemd unit'),
     active: z.boolean().optional(),
     enabled: z.boolean().optional(),
-    on: placesSchema,
+    on: machineSelectorSchema,
   })
   .refine(
     ({ active, enabled }) => active !== undefined || enabled !== undefined,
-    'expected active, enabled or both',
+    'expected the key "active", the key "enabled", or both',
   );
 
-type Expected = z.infer<typeof unitSchema>;
+/** The spec with the full unit name and the selected machines. */
+type Requirement = {
+  unit: string;
+  machines: string[];
+  active: boolean | undefined;
+  enabled: boolean | undefined;
+};
+type UnitState = Strings<'machine' | 'unit' | 'state'>;
 
-/** A systemd unit runs or not, and starts at boot or not. */
-export function judgeUnit(expected: Expected, { state, machines }: Scene): Verdict {
-  const name = fullUnitName(expected.name);
-  const wanted = namesOf(expected.on, machines);
-  const what = [
-    ...(expected.active === undefined ? [] : [expected.active ? 'runs' : 'does not run']),
-    ...(expected.enabled === undefined
-      ? []
-      : [expected.enabled ? 'starts at boot' : 'does not start at boot']),
-  ].join(' and ');
-  const expectation = `${name} ${what} on ${listed(wanted)}`;
-  for (const machineName of wanted) {
-    const machine = reach(state, machineName);
-    if (typeof machine === 'string') return failed(expectation, machine);
-    const unit = machine.units[name];
-    if (unit === undefined) {
-      const problem = machine.problems.find(({ part }) => part === 'units');
-      const why = problem === undefined ? '' : `: ${problem.message}`;
-      return failed(expectation, `The state of ${name} on ${machineName} is not known${why}.`);
+function formatRequirement({ unit, machines, active, enabled }: Requirement): string {
+  const conditions = [
+    ...(active === undefined ? [] : [active ? 'is running' : 'is not running']),
+    ...(enabled === undefined ? [] : [enabled ? 'starts at boot' : 'does not start at boot']),
+  ];
+  return `${unit} ${formatList(conditions)} on ${formatList(machines)}`;
+}
+
+const message = defineMessages({
+  'unit.expected': formatRequirement,
+  'unit.ok': (requirement: Requirement) => `${formatRequirement(requirement)}.`,
+  'unit.state-unknown': ({
+    machine,
+    unit,
+    error,
+  }: Strings<'machine' | 'unit'> & { error: string | null }) =>
+    `The state of ${unit} on ${machine} is not known${error === null ? '' : `: ${error}`}.`,
+  'unit.not-found': ({ machine, unit }: Strings<'machine' | 'unit'>) =>
+    `On ${machine}, the required unit ${unit} does not exist.`,
+  'unit.running': ({ machine, unit }: Strings<'machine' | 'unit'>) =>
+    `On ${machine}, ${unit} is running, but it should be stopped.`,
+  'unit.not-running': ({ machine, unit, state }: UnitState) =>
+    `On ${machine}, ${unit} is ${state}, but it should be running.`,
+  'unit.enabled': ({ machine, unit, state }: UnitState) =>
+    `On ${machine}, ${unit} is ${state}, but it should not start at boot.`,
+  'unit.not-enabled': ({ machine, unit, state }: UnitState) =>
+    `On ${machine}, ${unit} ${state === '' ? 'has no unit file to enable' : `is ${state}`}, but it should start at boot.`,
+});
+
+/** Checks whether a systemd unit is running, whether it starts at boot, or both. */
+export const unitCheck = defineCheck(schema, {
+  describe: (spec, machines) => message('unit.expected', toRequirement(spec, machines)),
+  getMachines: getInspectedMachines,
+  evaluate(spec, { state, machines }) {
+    const requirement = toRequirement(spec, machines);
+    for (const name of requirement.machines) {
+      const machine = requireMachine(state, name);
+      const finding = isFinding(machine) ? machine : checkUnit(machine, requirement);
+      if (finding !== null) return finding;
     }
-    const said = (wrong: string): string => `On ${machineName} ${name} ${wrong}.`;
-    const now = otherwiseNow(unit, expected);
-    if (now !== null) return failed(expectation, said(now));
-    const atBoot = otherwiseAtBoot(unit, expected);
-    if (atBoot !== null) return misconfigured(expectation, said(atBoot));
-  }
-  return passed(expectation, `${name} ${what} on ${listed(wanted)}.`);
-}
+    return passed(message('unit.ok', requirement));
+  },
+});
 
-/** What the unit is now in place of what is expected, to go on after its name; null when it is as expected. */
-function otherwiseNow(unit: Unit, { active, enabled }: Expected): string | null {
-  if (unit.load === 'not-found' && (active === true || enabled === true)) return 'does not exist';
-  if (active !== undefined && (unit.active === 'active') !== active) {
-    return unit.active === 'active' ? 'runs' : `is ${unit.active}`;
-  }
-  return null;
-}
+const toRequirement = (
+  { name, on, active, enabled }: z.infer<typeof schema>,
+  machines: readonly Machine[],
+): Requirement => ({
+  unit: normalizeUnitName(name),
+  machines: resolveMachineNames(on, machines),
+  active,
+  enabled,
+});
 
-/** What becomes of the unit at boot in place of what is expected, in the same way. */
-function otherwiseAtBoot(unit: Unit, { enabled }: Expected): string | null {
-  if (enabled === undefined || /^enabled/.test(unit.enabled) === enabled) return null;
-  return enabled
-    ? `is ${unit.enabled || 'not to be enabled'}: it does not start at boot`
-    : `is ${unit.enabled}: it starts at boot`;
+/**
+ * Checks whether a systemd unit on one machine is running and whether it is enabled. Returns null
+ * if the unit is in the required state. Returns a finding if the state differs or could not be
+ * read.
+ */
+function checkUnit(
+  { name: machine, units, problems }: ReachableMachine,
+  { unit, active, enabled }: Requirement,
+): Finding | null {
+  const actual = units[unit];
+  if (actual === undefined) {
+    const error = problems.find(({ part }) => part === 'units')?.message ?? null;
+    return unknown(message('unit.state-unknown', { machine, unit, error }));
+  }
+  if (actual.load === 'not-found' && (active === true || enabled === true))
+    return failed(message('unit.not-found', { machine, unit }));
+  const isActive = actual.active === 'active';
+  if (active === false && isActive) return failed(message('unit.running', { machine, unit }));
+  if (active === true && !isActive)
+    return failed(message('unit.not-running', { machine, unit, state: actual.active }));
+  if (enabled === undefined || actual.enabled.startsWith('enabled') === enabled) return null;
+  return misconfigured(
+    message(enabled ? 'unit.not-enabled' : 'unit.enabled', {
+      machine,
+      unit,
+      state: actual.enabled,
+    }),
+  );
 }

@@ -1,10 +1,68 @@
-/** A check's outcome. The evidence is one or more plain sentences, and says what was seen either way. */
-export interface Verdict {
-  readonly passed: boolean;
-  /** What was expected, as a short statement: "192.168.56.100 is on exactly one node, put there by the cluster". */
+import { formatMessage, type Message } from './messages.ts';
+
+/**
+ * `unknown` means that the check could not be evaluated: a machine that it needs is unreachable, a
+ * command timed out, or output could not be parsed. It never counts as a pass.
+ */
+export type VerdictStatus = 'passed' | 'failed' | 'unknown';
+
+/** What a check observed: a status, with the code and data of the evidence. */
+export type Finding = Message & {
+  readonly status: VerdictStatus;
+  /** True if the configuration causes the failure, so waiting cannot fix it. */
+  readonly permanent: boolean;
+};
+
+/** The result of one check. It is JSON-serialisable; `formatVerdict` adds the English. */
+export type Verdict = Finding & {
+  /** What the check requires. */
+  readonly expected: Message;
+};
+
+/** A verdict with its English text, as shown to users and written to JSON output. */
+export type FormattedVerdict = Verdict & {
+  /** What the check requires, without a full stop: "Exactly one node has 192.168.56.100". */
   readonly expectation: string;
-  /** What was seen: "node2 has 192.168.56.100, but no cluster resource manages it". */
+  /** What the check observed, in complete sentences, whatever the status. */
   readonly evidence: string;
-  /** It fails by what is configured: no waiting will mend it. */
-  readonly lasting?: true;
+};
+
+const createFinding =
+  (status: VerdictStatus, permanent = false) =>
+  ({ code, data }: Message): Finding => ({ status, code, data, permanent });
+
+/** Reports that the check's requirement is met. */
+export const passed = createFinding('passed');
+
+/** Reports a failure in the current state of the cluster, which may go away without any action. */
+export const failed = createFinding('failed');
+
+/** Reports a permanent failure: the configuration is wrong, so waiting cannot fix it. */
+export const misconfigured = createFinding('failed', true);
+
+/** Reports that the state that the check needs could not be read. */
+export const unknown = createFinding('unknown');
+
+/**
+ * Returns true if a check result has the status "passed". Returns false for "failed" and "unknown".
+ */
+export const isPassed = ({ status }: Pick<Finding, 'status'>): boolean => status === 'passed';
+
+/**
+ * Returns true if the value is a finding (a check result). Lookups such as `getClusterView` return
+ * either the requested value or a finding that explains why it is unavailable.
+ */
+export const isFinding = (value: object): value is Finding => 'code' in value;
+
+/**
+ * Returns a copy of a verdict with two English texts added: `expectation` (what the check requires)
+ * and `evidence` (what it observed).
+ * @param labName The lab to name in any halab command that the texts suggest.
+ */
+export function formatVerdict(verdict: Verdict, labName: string): FormattedVerdict {
+  return {
+    ...verdict,
+    expectation: formatMessage(verdict.expected, labName),
+    evidence: formatMessage(verdict, labName),
+  };
 }

@@ -1,147 +1,203 @@
 import * as z from 'zod';
-import type { Question } from '../../cluster/collect.ts';
-import { plainSeconds } from '../../cluster/stacks/pacemaker/parse/duration.ts';
-import { type OwnReset, parseOwnReset } from '../../cluster/stacks/pacemaker/parse/watchdog.ts';
-import type { ReachableMachine } from '../../cluster/state.ts';
-import type { Machine } from '../../lab/machine.ts';
-import { isFencingOn } from './cluster-options.ts';
-import { nodesOrAllSchema } from './places.ts';
+import { parseDurationSeconds } from '../../cluster/stacks/pacemaker/parse/duration.ts';
 import {
-  type ClusterView,
-  clusterView,
-  failed,
-  listed,
-  misconfigured,
-  nodesOrAll,
-  passed,
-  reachAll,
-  type Scene,
-} from './select.ts';
-import { truth } from './settings.ts';
-import type { Verdict } from './verdict.ts';
-
-export const watchdogSchema = z.strictObject({ nodes: nodesOrAllSchema });
-
-type Expected = z.infer<typeof watchdogSchema>;
-
-/** SBD's settings, and what the kernel tells of the watchdogs. */
-const askOwnReset =
-  "grep -hs '^SBD_' /etc/default/sbd; grep -Hs . /sys/class/watchdog/watchdog*/{identity,state,timeout}; true";
-
-export const questionOfWatchdog = (
-  { nodes }: Expected,
-  machines: readonly Machine[],
-): Question[] => [{ run: askOwnReset, on: nodesOrAll(nodes, machines) }];
-
-/** Seconds after which SBD takes a silent Pacemaker or Corosync for dead (sbd 1.5.2: sbd-inquisitor.c, timeout_io and timeout_loop). */
-const silence = 4;
+  parseSelfFencing,
+  type SelfFencing,
+} from '../../cluster/stacks/pacemaker/parse/watchdog.ts';
+import type { Cib } from '../../cluster/stacks/pacemaker/state.ts';
+import type { ReachableMachine } from '../../cluster/state.ts';
+import { defineCheck } from './check.ts';
+import { isFencingEnabled } from './cluster-options.ts';
+import { getClusterView } from './cluster-view.ts';
+import { nodesOrAllSchema } from './machine-selector.ts';
+import { requireMachines, resolveNodeNames } from './machines.ts';
+import { defineMessages, formatList, type Strings } from './messages.ts';
+import { loadScriptCommand } from './script-command.ts';
+import { parseBoolean } from './settings.ts';
+import { type Finding, failed, isFinding, misconfigured, passed, unknown } from './verdict.ts';
 
 /**
- * A node without quorum resets itself: SBD, with no disk, feeds a watchdog that is a card, and Pacemaker waits for longer
- * than that can take before it believes that the node is off (sbd(8), pacemaker-controld(7)).
+ * How long SBD takes to declare an unresponsive Pacemaker or Corosync dead (sbd 1.5.2:
+ * sbd-inquisitor.c, timeout_io and timeout_loop).
  */
-export function judgeWatchdog({ nodes }: Expected, scene: Scene): Verdict {
-  const wanted = nodesOrAll(nodes, scene.machines);
-  const expectation = `A watchdog resets ${listed(wanted)} when they have no quorum, before another node takes over`;
-  const timeouts: number[] = [];
-  const machines = reachAll(scene.state, wanted);
-  if (typeof machines === 'string') return failed(expectation, machines);
-  for (const machine of machines) {
-    const answer = machine.answers[askOwnReset];
-    if (answer === undefined || answer.exitCode === null)
-      return failed(expectation, `${machine.name} did not tell in time what watchdog it has.`);
-    const own = parseOwnReset(answer.output);
-    const wrong = wronglyConfigured(machine, own);
-    if (wrong !== null) return misconfigured(expectation, wrong);
-    const idle = notFed(machine, own);
-    if (idle !== null) return failed(expectation, idle);
-    timeouts.push(timeoutIn(own));
+const SBD_DETECTION_SECONDS = 4;
+
+/** The default of SBD_WATCHDOG_TIMEOUT (sbd(8)). */
+const DEFAULT_WATCHDOG_SECONDS = 5;
+
+const loadWatchdogCommand = (): string => loadScriptCommand('read-watchdog.sh');
+
+/** How long Pacemaker waits for a lost node, and how long that node can take to reset itself. */
+type Timing = Record<'waitSeconds' | 'resetSeconds' | 'syncSeconds' | 'watchdogSeconds', number>;
+
+const message = defineMessages({
+  'watchdog.expected': ({ nodes }: { nodes: string[] }) =>
+    `A watchdog resets ${formatList(nodes)} on loss of quorum, before another node takes over`,
+  'watchdog.ok': ({ resetSeconds, waitSeconds }: Timing) =>
+    `The watchdog resets an isolated node within ${resetSeconds} s, and Pacemaker waits ${waitSeconds} s before it starts that node's resources elsewhere.`,
+  'watchdog.timed-out': ({ node }: Strings<'node'>) =>
+    `${node} did not report its watchdog settings in time.`,
+  'watchdog.fencing-disabled': () =>
+    "Fencing is disabled (stonith-enabled=false), so Pacemaker takes over a lost node's resources immediately, without waiting for the watchdog to reset that node.",
+  'watchdog.timeout-not-set': () =>
+    'The cluster property stonith-watchdog-timeout is not set, so Pacemaker does not rely on the watchdogs to reset a lost node.',
+  'watchdog.timeout-too-short': ({
+    waitSeconds,
+    resetSeconds,
+    syncSeconds,
+    watchdogSeconds,
+  }: Timing) =>
+    `stonith-watchdog-timeout is ${waitSeconds} s, but an isolated node can keep running for ${resetSeconds} s (${syncSeconds === 0 ? '' : `${syncSeconds} s for the quorum device to time out, `}${SBD_DETECTION_SECONDS} s for SBD to notice, ${watchdogSeconds} s for the watchdog). Pacemaker would take over too early, so both nodes could run the same resources.`,
+  'watchdog.sbd-uses-disk': ({ node, device }: Strings<'node' | 'device'>) =>
+    `SBD on ${node} uses the disk ${device} (SBD_DEVICE), but should run without a disk. SBD does not reset a node that loses quorum while the node can still read that disk.`,
+  'watchdog.sbd-ignores-pacemaker': ({ node }: Strings<'node'>) =>
+    `SBD on ${node} has its Pacemaker integration disabled (SBD_PACEMAKER), so it cannot detect a loss of quorum.`,
+  'watchdog.two-node': ({ node }: Strings<'node'>) =>
+    `corosync.conf on ${node} sets two_node, which gives quorum to both partitions after a network split. SBD does not trust that quorum, so the watchdogs would reset both nodes.`,
+  'watchdog.sync-timeout-too-long': ({
+    node,
+    syncSeconds,
+    watchdogSeconds,
+  }: {
+    node: string;
+    syncSeconds: number;
+    watchdogSeconds: number;
+  }) =>
+    `On ${node}, the quorum device may take ${syncSeconds} s to vote (sync_timeout), which is longer than SBD's watchdog timeout of ${watchdogSeconds} s. With these settings, SBD ignores the quorum status and lets the watchdog reset the node.`,
+  'watchdog.sbd-not-enabled': ({ node, state }: Strings<'node' | 'state'>) =>
+    `SBD is not set to start together with the cluster on ${node}: sbd.service is ${state || 'missing'}.`,
+  'watchdog.sbd-not-running': ({ node, state }: { node: string; state: string | null }) =>
+    `sbd.service is ${state ?? 'in an unknown state'} on ${node}. SBD starts with Corosync and cannot be started manually, so restart the cluster on that node.`,
+  'watchdog.device-missing': ({ node, device }: Strings<'node' | 'device'>) =>
+    `${node} has no watchdog device /dev/${device}: its driver is not loaded.`,
+  'watchdog.softdog': ({ node }: Strings<'node'>) =>
+    `${node} uses the kernel's software watchdog (softdog), which stops working if the kernel hangs. Use the hardware watchdog device.`,
+  'watchdog.not-armed': ({ node, identity: driverName }: Strings<'node' | 'identity'>) =>
+    `The watchdog device of ${node} (${driverName}) is inactive: no process is using it.`,
+  'watchdog.timeout-not-applied': ({
+    node,
+    actualSeconds,
+    watchdogSeconds,
+  }: {
+    node: string;
+    actualSeconds: number | null;
+    watchdogSeconds: number;
+  }) =>
+    `The watchdog of ${node} has a timeout of ${actualSeconds} s, but /etc/default/sbd sets ${watchdogSeconds} s. SBD only reads that file at startup, so restart the cluster on that node.`,
+});
+
+/**
+ * Checks that a node that loses quorum is reset by its watchdog before another node takes over. SBD
+ * must run without a disk and use a hardware watchdog. Pacemaker's stonith-watchdog-timeout must be
+ * at least as long as the reset can take (sbd(8), pacemaker-controld(7)).
+ */
+export const watchdogCheck = defineCheck(z.strictObject({ nodes: nodesOrAllSchema }), {
+  describe: ({ nodes }, machines) =>
+    message('watchdog.expected', { nodes: resolveNodeNames(nodes, machines) }),
+  getCommands: ({ nodes }, machines) => [
+    { run: loadWatchdogCommand(), on: resolveNodeNames(nodes, machines) },
+  ],
+  evaluate({ nodes }, context) {
+    const nodeStates = requireMachines(context.state, resolveNodeNames(nodes, context.machines));
+    if (isFinding(nodeStates)) return nodeStates;
+    const watchdogTimeouts: number[] = [];
+    for (const machine of nodeStates) {
+      const result = machine.commandOutputs[loadWatchdogCommand()];
+      if (result === undefined || result.exitCode === null)
+        return unknown(message('watchdog.timed-out', { node: machine.name }));
+      const setup = parseSelfFencing(result.output);
+      const finding = checkSbdConfig(machine, setup) ?? checkWatchdogArmed(machine, setup);
+      if (finding !== null) return finding;
+      watchdogTimeouts.push(getWatchdogSeconds(setup));
+    }
+    const view = getClusterView(context);
+    if (isFinding(view)) return view;
+    if (!isFencingEnabled(view.cib, view.status))
+      return misconfigured(message('watchdog.fencing-disabled'));
+    const watchdogSeconds = Math.max(...watchdogTimeouts);
+    const waitSeconds = getPacemakerWaitSeconds(view.cib, watchdogSeconds);
+    if (waitSeconds === 0) return misconfigured(message('watchdog.timeout-not-set'));
+    const syncSeconds = Math.max(...nodeStates.map(getSyncTimeoutSeconds));
+    const resetSeconds = syncSeconds + SBD_DETECTION_SECONDS + watchdogSeconds;
+    const timing = { waitSeconds, resetSeconds, syncSeconds, watchdogSeconds };
+    if (waitSeconds < resetSeconds)
+      return misconfigured(message('watchdog.timeout-too-short', timing));
+    return passed(message('watchdog.ok', timing));
+  },
+});
+
+/**
+ * Returns the watchdog timeout in seconds from the SBD_WATCHDOG_TIMEOUT setting. Returns SBD's
+ * default timeout if the setting is missing or invalid.
+ */
+const getWatchdogSeconds = ({ settings }: SelfFencing): number =>
+  Number.parseInt(settings.SBD_WATCHDOG_TIMEOUT ?? '', 10) || DEFAULT_WATCHDOG_SECONDS;
+
+/**
+ * Returns how many seconds Corosync on a node waits for its quorum device (sync_timeout). Returns 0
+ * if the node has no quorum device.
+ */
+const getSyncTimeoutSeconds = ({ corosyncConf }: ReachableMachine): number =>
+  corosyncConf?.device?.syncTimeoutSeconds ?? 0;
+
+/**
+ * Checks that SBD and Corosync are configured so that the watchdog resets a node that loses quorum.
+ * Returns null if so, or a permanent failure that names the wrong setting.
+ */
+function checkSbdConfig(machine: ReachableMachine, setup: SelfFencing): Finding | null {
+  const { name: node, units, corosyncConf } = machine;
+  const device = setup.settings.SBD_DEVICE ?? '';
+  if (device !== '') return misconfigured(message('watchdog.sbd-uses-disk', { node, device }));
+  if (parseBoolean(setup.settings.SBD_PACEMAKER ?? '') === false)
+    return misconfigured(message('watchdog.sbd-ignores-pacemaker', { node }));
+  if (corosyncConf?.twoNode === true) return misconfigured(message('watchdog.two-node', { node }));
+  const watchdogSeconds = getWatchdogSeconds(setup);
+  const syncSeconds = getSyncTimeoutSeconds(machine);
+  if (syncSeconds > watchdogSeconds) {
+    return misconfigured(
+      message('watchdog.sync-timeout-too-long', { node, syncSeconds, watchdogSeconds }),
+    );
   }
-  const view = clusterView(scene);
-  if (typeof view === 'string') return failed(expectation, view);
-  if (!isFencingOn(view.cib, view.status))
-    return misconfigured(
-      expectation,
-      'Fencing is off (stonith-enabled): Pacemaker takes over at once, and waits for no watchdog.',
-    );
-  const longest = Math.max(...timeouts);
-  const patience = patienceIn(view, longest);
-  if (patience === 0)
-    return misconfigured(
-      expectation,
-      'stonith-watchdog-timeout is not set: Pacemaker does not count on the watchdogs.',
-    );
-  const sync = syncTimeoutIn(scene, wanted);
-  const latest = sync + silence + longest;
-  const device = sync === 0 ? '' : `${sync} s until the quorum device is given up, `;
-  if (patience < latest)
-    return misconfigured(
-      expectation,
-      `stonith-watchdog-timeout is ${patience} s, but a node may live for ${latest} s without the others (${device}${silence} s until SBD notices, ${longest} s of the watchdog): two would run the same.`,
-    );
-  return passed(
-    expectation,
-    `A node that has lost the others is reset within ${latest} s, and Pacemaker waits for ${patience} s.`,
-  );
-}
-
-/** Seconds after which a watchdog resets its machine; SBD's own default is 5 (sbd(8)). */
-const timeoutIn = ({ settings }: OwnReset): number =>
-  Number.parseInt(settings.SBD_WATCHDOG_TIMEOUT ?? '5', 10) || 5;
-
-/** What can never work on a node as it is configured, in a sentence; null when nothing is. */
-function wronglyConfigured(
-  { name, units, corosyncConf }: ReachableMachine,
-  own: OwnReset,
-): string | null {
-  const disk = own.settings.SBD_DEVICE ?? '';
-  if (disk !== '')
-    return `SBD on ${name} goes by messages on ${disk} (SBD_DEVICE): a node without quorum lives on, as long as it can read them.`;
-  if (truth(own.settings.SBD_PACEMAKER ?? '') === false)
-    return `SBD on ${name} does not ask the cluster (SBD_PACEMAKER), so it cannot know whether there is quorum.`;
-  if (corosyncConf?.twoNode === true)
-    return `corosync.conf on ${name} has two_node, which gives quorum to both halves: SBD trusts neither, and both nodes are reset.`;
-  const timeout = timeoutIn(own);
-  const sync = corosyncConf?.device?.syncTimeout ?? 0;
-  if (sync > timeout)
-    return `On ${name} the quorum device may take ${sync} s for its word (sync_timeout), and SBD's watchdog waits for ${timeout} s: SBD does not believe in such a quorum, and lets the node be reset.`;
-  return /^enabled/.test(units['sbd.service']?.enabled ?? '')
+  const state = units['sbd.service']?.enabled ?? '';
+  return state.startsWith('enabled')
     ? null
-    : `SBD does not come with the cluster on ${name}: sbd.service is ${units['sbd.service']?.enabled || 'not there'}.`;
-}
-
-/** Why no card watches over a node now, in a sentence; null when one does. */
-function notFed({ name, units }: ReachableMachine, own: OwnReset): string | null {
-  const sbd = units['sbd.service']?.active;
-  if (sbd !== 'active')
-    return `SBD is ${sbd ?? 'not known'} on ${name}. It starts with Corosync and not by hand, so restart the cluster there.`;
-  const device = (own.settings.SBD_WATCHDOG_DEV ?? '/dev/watchdog').replace(/^.*\//, '');
-  const card = own.watchdogs[device === 'watchdog' ? 'watchdog0' : device];
-  if (card === undefined)
-    return `${name} has no watchdog /dev/${device}: the driver of the card is not loaded.`;
-  if (/^software/i.test(card.identity))
-    return `The watchdog of ${name} is the kernel itself (softdog), and hangs when that hangs. Use the card.`;
-  if (!card.active) return `Nobody feeds the watchdog of ${name} (${card.identity}).`;
-  const timeout = timeoutIn(own);
-  return card.timeout === timeout
-    ? null
-    : `The watchdog of ${name} waits for ${card.timeout} s, and /etc/default/sbd says ${timeout} s. SBD reads that when it starts, with the cluster.`;
+    : misconfigured(message('watchdog.sbd-not-enabled', { node, state }));
 }
 
 /**
- * Seconds that Pacemaker waits before it takes a node for reset; 0: it does not count on that. Anything below 0 is twice the
- * watchdog's time (3.0.0: lib/common/watchdog.c, pcmk__valid_stonith_watchdog_timeout).
+ * Checks that SBD is running on a node and has activated a hardware watchdog, with the timeout that
+ * /etc/default/sbd sets. Returns null if so, or a failure.
  */
-function patienceIn({ cib }: ClusterView, longest: number): number {
-  const set = cib.properties['stonith-watchdog-timeout'] ?? '0';
-  return /^\s*-/.test(set) ? 2 * longest : (plainSeconds(set) ?? 0);
-}
-
-/** The longest that Corosync waits for its quorum device on these nodes, in seconds; 0: there is none. */
-const syncTimeoutIn = ({ state }: Scene, nodes: readonly string[]): number =>
-  Math.max(
-    ...nodes.map((name) => {
-      const machine = state.machines[name];
-      return machine?.reachable ? (machine.corosyncConf?.device?.syncTimeout ?? 0) : 0;
+function checkWatchdogArmed(
+  { name: node, units }: ReachableMachine,
+  setup: SelfFencing,
+): Finding | null {
+  const state = units['sbd.service']?.active ?? null;
+  if (state !== 'active') return failed(message('watchdog.sbd-not-running', { node, state }));
+  const device = (setup.settings.SBD_WATCHDOG_DEV ?? '/dev/watchdog').replace(/^.*\//, '');
+  const watchdog = setup.watchdogs[device === 'watchdog' ? 'watchdog0' : device];
+  if (watchdog === undefined) return failed(message('watchdog.device-missing', { node, device }));
+  if (/^software/i.test(watchdog.identity)) return failed(message('watchdog.softdog', { node }));
+  if (!watchdog.active)
+    return failed(message('watchdog.not-armed', { node, identity: watchdog.identity }));
+  const watchdogSeconds = getWatchdogSeconds(setup);
+  if (watchdog.timeoutSeconds === watchdogSeconds) return null;
+  return failed(
+    message('watchdog.timeout-not-applied', {
+      node,
+      actualSeconds: watchdog.timeoutSeconds,
+      watchdogSeconds,
     }),
   );
+}
+
+/**
+ * Returns the cluster property stonith-watchdog-timeout in seconds. Pacemaker gives a lost node
+ * this much time to reset itself, and then recovers its resources elsewhere. 0 means that Pacemaker
+ * does not rely on the watchdog. If the property is negative, the result is twice the watchdog
+ * timeout (Pacemaker 3.0.0: lib/common/watchdog.c, pcmk__valid_stonith_watchdog_timeout).
+ */
+function getPacemakerWaitSeconds({ properties }: Cib, watchdogSeconds: number): number {
+  const value = properties['stonith-watchdog-timeout'] ?? '0';
+  return /^\s*-/.test(value) ? 2 * watchdogSeconds : (parseDurationSeconds(value) ?? 0);
+}

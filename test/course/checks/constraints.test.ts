@@ -1,20 +1,28 @@
-// biome-ignore-all lint/suspicious/noThenProperty: the lessons' and the CIB's own word; no object here is awaited
+// biome-ignore-all lint/suspicious/noThenProperty: a CIB attribute name; never awaited
+
 import { describe, expect, it } from 'vitest';
 import type { Cib, CibConstraint } from '../../../src/cluster/stacks/pacemaker/state.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
-import { bothViews, type Draft, varied, verdictOn } from './varied.ts';
+import type { VerdictStatus } from '../../../src/course/checks/verdict.ts';
+import { type Draft, editBothViews, editState, evaluate } from './state-builder.ts';
 
-/** Who follows whom, and who waits for whom, in all the ways in which it can be written (pcmk_sched_colocation.c, pcmk_sched_ordering.c). */
+/**
+ * Covers each way to write a colocation or an ordering (pcmk_sched_colocation.c,
+ * pcmk_sched_ordering.c).
+ */
 
 const data = { agent: 'ocf:heartbeat:Filesystem', with: { directory: '/srv/data' } };
 const disk = { agent: 'ocf:linbit:drbd', with: { drbd_resource: 'r0' } };
 const vip = { agent: 'ocf:heartbeat:IPaddr2', with: { ip: '192.168.56.100' } };
 const web = { agent: 'ocf:heartbeat:apache' };
 
-/** A recorded cluster with a promotable disk, a file system, an address and apache, each by its agent's name, and with nothing between them. */
-function loose(edit: (cib: Draft<Cib>) => void): ClusterState {
-  return varied('automatic-or-manual-clear-without-1', (draft) =>
-    bothViews(draft, (_, cib) => {
+/**
+ * Returns a recorded cluster with the resources disk (promotable), data, vip and web, and no groups
+ * or constraints.
+ */
+function withoutConstraints(edit: (cib: Draft<Cib>) => void): ClusterState {
+  return editState('automatic-or-manual-clear-without-1', (draft) =>
+    editBothViews(draft, (_, cib) => {
       const name: Record<string, string> = {
         [disk.agent]: 'disk',
         [data.agent]: 'data',
@@ -22,13 +30,13 @@ function loose(edit: (cib: Draft<Cib>) => void): ClusterState {
         [web.agent]: 'web',
       };
       for (const resource of cib.resources) {
-        const short = name[resource.agent];
-        if (short === undefined) continue;
+        const shortId = name[resource.agent];
+        if (shortId === undefined) continue;
         const clone = cib.resources.find(
           ({ id, kind }) => id === resource.parent && kind === 'clone',
         );
         if (clone !== undefined) clone.id = 'disk-clone';
-        Object.assign(resource, { id: short, parent: clone === undefined ? null : 'disk-clone' });
+        Object.assign(resource, { id: shortId, parent: clone === undefined ? null : 'disk-clone' });
       }
       cib.resources = cib.resources.filter(({ kind }) => kind !== 'group');
       cib.constraints = [];
@@ -45,31 +53,33 @@ const constraint = (
   id: 'c',
   kind,
   attributes,
-  sets: sets.map(([own, ...resources]) => ({ attributes: own, resources })),
+  sets: sets.map(([setAttributes, ...resources]) => ({ attributes: setAttributes, resources })),
   hasRules: false,
 });
 
 const withConstraints = (...constraints: Draft<CibConstraint>[]): ClusterState =>
-  loose((cib) => {
+  withoutConstraints((cib) => {
     cib.constraints = constraints;
   });
 
-const always = { score: 'INFINITY' };
+const mandatory = { score: 'INFINITY' };
 const colocation = (attributes: Record<string, string>): ClusterState =>
-  withConstraints(constraint('colocation', { ...always, ...attributes }));
-const coSets = (...sets: [Record<string, string>, ...string[]][]): ClusterState =>
-  withConstraints(constraint('colocation', always, ...sets));
+  withConstraints(constraint('colocation', { ...mandatory, ...attributes }));
+const colocationSets = (...sets: [Record<string, string>, ...string[]][]): ClusterState =>
+  withConstraints(constraint('colocation', mandatory, ...sets));
 
-/** A group of these, and a colocation of it or of a member. */
+/** Returns the cluster with the members in one group, and with one colocation constraint. */
 const grouped = (
   members: string[],
   attributes: Record<string, string>,
   meta: Record<string, string> = {},
 ): ClusterState =>
-  loose((cib) => {
-    const parts = members.map((id) => cib.resources.find((one) => one.id === id));
+  withoutConstraints((cib) => {
+    const memberResources = members.map((id) =>
+      cib.resources.find((resource) => resource.id === id),
+    );
     cib.resources = [
-      ...cib.resources.filter((one) => !parts.includes(one)),
+      ...cib.resources.filter((resource) => !memberResources.includes(resource)),
       {
         id: 'group',
         kind: 'group',
@@ -79,261 +89,281 @@ const grouped = (
         operations: [],
         parent: null,
       },
-      ...parts.flatMap((one) => (one === undefined ? [] : [{ ...one, parent: 'group' }])),
+      ...memberResources.flatMap((resource) =>
+        resource === undefined ? [] : [{ ...resource, parent: 'group' }],
+      ),
     ];
-    cib.constraints = [constraint('colocation', { ...always, ...attributes })];
+    cib.constraints = [constraint('colocation', { ...mandatory, ...attributes })];
   });
 
-type Case = [what: string, state: ClusterState, check: object, passed: boolean, evidence: string];
+type Case = [
+  what: string,
+  state: ClusterState,
+  check: object,
+  status: VerdictStatus,
+  evidence: string,
+];
 
-const judged = (cases: Case[]): void =>
-  it.each(cases)('%s', (_, state, check, passed, evidence) => {
-    const verdict = verdictOn(state, check);
+const testCases = (cases: Case[]): void =>
+  it.each(cases)('%s', (_, state, check, status, evidence) => {
+    const verdict = evaluate(state, check);
     expect(verdict.evidence).toContain(evidence);
-    expect(verdict.passed).toBe(passed);
+    expect(verdict.status).toBe(status);
   });
 
 const promoted = { 'with-rsc': 'disk-clone', 'with-rsc-role': 'Promoted' };
 const dataOnDisk = { colocated: { resource: data, with: disk, role: 'Promoted' } };
 const vipAtData = { colocated: { resource: vip, with: data } };
 
-describe('a colocation has a direction', () => {
-  judged([
+describe('the direction of a colocation', () => {
+  testCases([
     [
-      'the file system follows the promoted disk',
+      'accepts a file system that follows the promoted disk',
       colocation({ rsc: 'data', ...promoted }),
       dataOnDisk,
-      true,
-      'data must run where disk is promoted.',
+      'passed',
+      'The configuration keeps data on the node where disk is promoted.',
     ],
     [
-      'reversed, with a role: the disk follows the file system',
+      'rejects a promoted disk that follows the file system',
       colocation({ rsc: 'disk-clone', 'rsc-role': 'Promoted', 'with-rsc': 'data' }),
       dataOnDisk,
-      false,
-      'It is the other way round: disk must be promoted where data is. data is placed first and does not wait for disk.',
+      'failed',
+      'The colocation is reversed: the configuration makes the promoted instance of disk follow data, but data should follow disk.',
     ],
     [
-      'reversed, of two primitives',
+      'rejects a reversed colocation of two primitives',
       colocation({ rsc: 'data', 'with-rsc': 'vip' }),
       vipAtData,
-      false,
-      'It is the other way round: data must run where vip is. vip is placed first and does not wait for data.',
+      'failed',
+      'The colocation is reversed: the configuration makes data follow vip, but vip should follow data.',
     ],
     [
-      'right, of two primitives',
+      'accepts a colocation of two primitives',
       colocation({ rsc: 'vip', 'with-rsc': 'data' }),
       vipAtData,
-      true,
-      'vip must run where data is.',
+      'passed',
+      'The configuration keeps vip on the node where data is running.',
     ],
     [
-      'both follow a third',
+      'rejects two resources that both follow a third',
       withConstraints(
-        constraint('colocation', { ...always, rsc: 'vip', ...promoted }),
-        constraint('colocation', { ...always, rsc: 'data', ...promoted }),
+        constraint('colocation', { ...mandatory, rsc: 'vip', ...promoted }),
+        constraint('colocation', { ...mandatory, rsc: 'data', ...promoted }),
       ),
       vipAtData,
-      false,
-      'vip and data both follow disk, but vip does not follow data',
+      'failed',
+      'vip and data are both colocated with disk, but vip is not colocated with data',
     ],
     [
-      'by way of a third',
+      'accepts a chain through a third resource',
       withConstraints(
-        constraint('colocation', { ...always, rsc: 'vip', 'with-rsc': 'data' }),
-        constraint('colocation', { ...always, rsc: 'data', ...promoted }),
+        constraint('colocation', { ...mandatory, rsc: 'vip', 'with-rsc': 'data' }),
+        constraint('colocation', { ...mandatory, rsc: 'data', ...promoted }),
       ),
       { colocated: { resource: vip, with: disk, role: 'Promoted' } },
-      true,
-      'vip must run where disk is promoted.',
+      'passed',
+      'The configuration keeps vip on the node where disk is promoted.',
     ],
     [
-      'where it is promoted, it runs',
+      'accepts a colocation with the promoted instance when no role is required',
       colocation({ rsc: 'data', ...promoted }),
       { colocated: { resource: data, with: disk } },
-      true,
-      'data must run where disk is.',
+      'passed',
+      'The configuration keeps data on the node where disk is running.',
     ],
     [
-      'a role in small letters',
+      'accepts a role in lowercase',
       colocation({ rsc: 'data', 'with-rsc': 'disk-clone', 'with-rsc-role': 'promoted' }),
       dataOnDisk,
-      true,
-      'data must run where disk is promoted.',
+      'passed',
+      'The configuration keeps data on the node where disk is promoted.',
     ],
     [
-      'the role of a primitive that is never promoted',
+      'rejects the Promoted role on a primitive that is never promoted',
       colocation({ rsc: 'data', 'rsc-role': 'Promoted', ...promoted }),
       dataOnDisk,
-      false,
-      'No group and no colocation ties data to disk.',
+      'failed',
+      'No group or colocation constraint keeps data with disk.',
     ],
     [
-      'no score',
+      'rejects a colocation without a score',
       withConstraints(constraint('colocation', { rsc: 'vip', 'with-rsc': 'data' })),
       vipAtData,
-      false,
-      'The colocation c of vip and data has no score, which counts as 0: Pacemaker ignores it.',
+      'failed',
+      'The colocation c of vip and data does not keep them together. The constraint has no score or a score of 0, so Pacemaker ignores it.',
     ],
     [
-      'a score of 1000000',
+      'accepts a score of 1000000 as INFINITY',
       colocation({ rsc: 'vip', 'with-rsc': 'data', score: '1000000' }),
       vipAtData,
-      true,
-      'vip must run where data is.',
+      'passed',
+      'The configuration keeps vip on the node where data is running.',
     ],
     [
-      'on nodes of one site',
+      'rejects a colocation by another node attribute',
       colocation({ rsc: 'vip', 'with-rsc': 'data', 'node-attribute': 'site' }),
       vipAtData,
-      false,
-      'is about nodes of the same site, not about one node.',
+      'failed',
+      'The constraint sets node-attribute=site, so the resources may run on different nodes that have the same value for that attribute.',
     ],
   ]);
 });
 
 describe('a colocation of a group or of its members', () => {
-  judged([
+  testCases([
     [
-      'only the last member is tied to the disk',
+      'fails for the first member when only the last is colocated with the disk',
       grouped(['data', 'vip', 'web'], { rsc: 'web', ...promoted }),
       dataOnDisk,
-      false,
-      'web must run where both are, but nothing ties data to disk: data is placed first and does not wait.',
+      'failed',
+      'The configuration makes web follow both data and disk, but nothing makes data follow disk.',
     ],
     [
-      'the last member itself, which is',
+      'passes for the last member when it is colocated with the disk',
       grouped(['data', 'vip', 'web'], { rsc: 'web', ...promoted }),
       { colocated: { resource: web, with: disk, role: 'Promoted' } },
-      true,
-      'web must run where disk is promoted.',
+      'passed',
+      'The configuration keeps web on the node where disk is promoted.',
     ],
     [
-      'the group is tied by its first member',
+      'passes for the first member when the group is colocated with the disk',
       grouped(['data', 'vip', 'web'], { rsc: 'group', ...promoted }),
       dataOnDisk,
-      true,
-      'data must run where disk is promoted.',
+      'passed',
+      'The configuration keeps data on the node where disk is promoted.',
     ],
     [
-      'and with it every other',
+      'passes for later members when the group is colocated with the disk',
       grouped(['data', 'vip', 'web'], { rsc: 'group', ...promoted }),
       { colocated: { resource: web, with: disk, role: 'Promoted' } },
-      true,
-      'web must run where disk is promoted.',
+      'passed',
+      'The configuration keeps web on the node where disk is promoted.',
     ],
     [
-      'what follows a group follows its last member',
+      'treats a colocation with a group as one with its last member',
       grouped(['data', 'vip'], { rsc: 'web', 'with-rsc': 'group' }),
       { colocated: { resource: web, with: vip } },
-      true,
-      'web must run where vip is.',
+      'passed',
+      'The configuration keeps web on the node where vip is running.',
     ],
     [
-      'a member follows the one before, not the one after',
+      'does not treat a member as following a later member',
       grouped(['data', 'vip'], { rsc: 'web', 'with-rsc': 'group' }),
       { colocated: { resource: data, with: vip } },
-      false,
-      'It is the other way round: vip must run where data is.',
+      'failed',
+      'The colocation is reversed: the configuration makes vip follow data, but data should follow vip.',
     ],
     [
-      'a group whose members go where they like (collocated=no)',
+      'rejects a group with collocated=no',
       grouped(['data', 'vip'], { rsc: 'group', ...promoted }, { collocated: 'no' }),
       dataOnDisk,
-      false,
-      'No group and no colocation ties data to disk.',
+      'failed',
+      'No group or colocation constraint keeps data with disk.',
     ],
   ]);
 });
 
-describe('a colocation by sets', () => {
-  judged([
+describe('a colocation with resource sets', () => {
+  testCases([
     [
-      'in a set each follows the one before',
-      coSets([{}, 'data', 'vip']),
+      'treats each member as following the previous one',
+      colocationSets([{}, 'data', 'vip']),
       vipAtData,
-      true,
-      'vip must run where data is.',
+      'passed',
+      'The configuration keeps vip on the node where data is running.',
     ],
     [
-      'and not the one after',
-      coSets([{}, 'vip', 'data']),
+      'does not treat a member as following the next one',
+      colocationSets([{}, 'vip', 'data']),
       vipAtData,
-      false,
-      'It is the other way round: data must run where vip is.',
+      'failed',
+      'The colocation is reversed: the configuration makes data follow vip, but vip should follow data.',
     ],
     [
-      'a set without an order',
-      coSets([{ sequential: 'off' }, 'data', 'vip']),
+      'rejects a set that is not sequential',
+      colocationSets([{ sequential: 'off' }, 'data', 'vip']),
       vipAtData,
-      false,
+      'failed',
       'nothing in the configuration keeps them together',
     ],
     [
-      'the set that is listed first follows the second',
-      coSets([{}, 'data'], [{ role: 'Promoted' }, 'disk-clone']),
+      'treats the first set as following the second',
+      colocationSets([{}, 'data'], [{ role: 'Promoted' }, 'disk-clone']),
       dataOnDisk,
-      true,
-      'data must run where disk is promoted.',
+      'passed',
+      'The configuration keeps data on the node where disk is promoted.',
     ],
     [
-      'the sets reversed',
-      coSets([{ role: 'Promoted' }, 'disk-clone'], [{}, 'data']),
+      'rejects sets in the reverse order',
+      colocationSets([{ role: 'Promoted' }, 'disk-clone'], [{}, 'data']),
       dataOnDisk,
-      false,
-      'It is the other way round: disk must be promoted where data is.',
+      'failed',
+      'The colocation is reversed: the configuration makes the promoted instance of disk follow data, but data should follow disk.',
     ],
     [
-      'the first of one set follows the last of the next',
-      coSets([{}, 'web'], [{}, 'data', 'vip']),
+      'treats the first member of a set as following the last member of the next',
+      colocationSets([{}, 'web'], [{}, 'data', 'vip']),
       { colocated: { resource: web, with: vip } },
-      true,
-      'web must run where vip is.',
+      'passed',
+      'The configuration keeps web on the node where vip is running.',
     ],
     [
-      "a set's own score",
-      coSets([{ score: '10' }, 'data', 'vip']),
+      'uses the score of a set instead of that of the constraint',
+      colocationSets([{ score: '10' }, 'data', 'vip']),
       vipAtData,
-      false,
-      'is a wish: its score is not INFINITY but 10',
+      'failed',
+      "The constraint's score is 10, not INFINITY, so it is only a preference",
     ],
   ]);
 });
 
 describe('a constraint on a template or a tag', () => {
   const tagged = (attributes: Record<string, string>): ClusterState =>
-    loose((cib) => {
+    withoutConstraints((cib) => {
       cib.tags = { service: ['vip', 'web'] };
-      cib.constraints = [constraint('colocation', { ...always, ...attributes })];
+      cib.constraints = [constraint('colocation', { ...mandatory, ...attributes })];
     });
-  const templated = loose((cib) => {
+  const templated = withoutConstraints((cib) => {
     for (const resource of cib.resources) if (resource.id === 'vip') resource.template = 'address';
     cib.constraints = [
-      constraint('colocation', { ...always, rsc: 'address', 'with-rsc': 'data' }),
+      constraint('colocation', { ...mandatory, rsc: 'address', 'with-rsc': 'data' }),
       constraint('order', { first: 'data', then: 'address' }),
     ];
   });
-  judged([
-    ['by a tag', tagged({ rsc: 'service', 'with-rsc': 'data' }), vipAtData, true, 'vip must run'],
+  testCases([
     [
-      'those of one tag do not follow each other',
+      'accepts a colocation through a tag',
+      tagged({ rsc: 'service', 'with-rsc': 'data' }),
+      vipAtData,
+      'passed',
+      'keeps vip on the node where data is running',
+    ],
+    [
+      'does not colocate the members of a tag with each other',
       tagged({ rsc: 'service', 'with-rsc': 'data' }),
       { colocated: { resource: web, with: vip } },
-      false,
-      'web and vip both follow data',
+      'failed',
+      'web and vip are both colocated with data',
     ],
-    ['by a template', templated, vipAtData, true, 'vip must run where data is.'],
     [
-      'an order by a template',
+      'accepts a colocation through a template',
+      templated,
+      vipAtData,
+      'passed',
+      'The configuration keeps vip on the node where data is running.',
+    ],
+    [
+      'accepts an ordering through a template',
       templated,
       { ordered: { first: data, then: vip } },
-      true,
-      'outlives',
+      'passed',
+      'and stopped after vip stops',
     ],
   ]);
 });
 
-describe('an order', () => {
+describe('an order constraint', () => {
   const order = (attributes: Record<string, string>): ClusterState =>
     withConstraints(constraint('order', attributes));
   const sets = (
@@ -342,16 +372,16 @@ describe('an order', () => {
   ): ClusterState => withConstraints(constraint('order', attributes, ...all));
   const dataAfterDisk = { ordered: { first: disk, then: data, action: 'promote' } };
   const vipAfterData = { ordered: { first: data, then: vip } };
-  judged([
+  testCases([
     [
-      'promote without then-action: the second would have to be promoted',
+      'rejects first-action=promote without then-action',
       order({ first: 'disk-clone', 'first-action': 'promote', then: 'data' }),
       dataAfterDisk,
-      false,
-      'The order c lets the promotion of data wait, which never comes; its start does not wait. Without then-action the second does what the first does (here promote): set then-action=start.',
+      'failed',
+      'The order constraint c does not delay the start of data. If "then-action" is not set, it takes the value of "first-action", which is "promote" here. The constraint therefore only delays the promotion of data, which never happens. Set "then-action=start".',
     ],
     [
-      'promote, then start',
+      'accepts promote, then start',
       order({
         first: 'disk-clone',
         'first-action': 'promote',
@@ -359,70 +389,70 @@ describe('an order', () => {
         'then-action': 'start',
       }),
       dataAfterDisk,
-      true,
+      'passed',
       'disk is promoted before data',
     ],
     [
-      'symmetrical in another spelling of false',
+      'rejects symmetrical=No',
       order({ first: 'data', then: 'vip', symmetrical: 'No' }),
       vipAfterData,
-      false,
-      'The order c is not binding: it does not hold for the stop (symmetrical).',
+      'failed',
+      'The order constraint c does not enforce the order. The constraint has symmetrical=false, so it orders the start of the resources but not their stop.',
     ],
     [
-      'symmetrical in another spelling of true',
+      'accepts symmetrical=on',
       order({ first: 'data', then: 'vip', symmetrical: 'on' }),
       vipAfterData,
-      true,
-      'outlives',
+      'passed',
+      'and stopped after vip stops',
     ],
     [
-      'a kind that only keeps them apart in time',
+      'rejects kind=Serialize',
       order({ first: 'data', then: 'vip', kind: 'Serialize' }),
       vipAfterData,
-      false,
-      'keeps the two from starting at once, in whatever order',
+      'failed',
+      'prevents simultaneous starts but allows either order',
     ],
     [
-      'a score of 0',
+      'rejects a score of 0',
       order({ first: 'data', then: 'vip', score: '0' }),
       vipAfterData,
-      false,
+      'failed',
       'is optional',
     ],
     [
-      'a negative score, which binds as well',
+      'accepts a negative score, which is also mandatory',
       order({ first: 'data', then: 'vip', score: '-10' }),
       vipAfterData,
-      true,
-      'outlives',
+      'passed',
+      'and stopped after vip stops',
     ],
     [
-      "a set's own kind",
+      'uses the kind of a set instead of that of the constraint',
       sets({ kind: 'Mandatory' }, [{ kind: 'Optional' }, 'data', 'vip']),
       vipAfterData,
-      false,
+      'failed',
       'is optional',
     ],
     [
-      'any one of a first set',
+      'rejects a first set with require-all=false',
       sets({}, [{ 'require-all': 'false', sequential: 'false' }, 'data', 'web'], [{}, 'vip']),
       vipAfterData,
-      false,
-      'is content with any one of its first set (require-all=false)',
+      'failed',
+      'The constraint has require-all=false, so the later resources wait for only one resource of the first resource set',
     ],
     [
-      'all of a first set',
+      'accepts a first set that requires all members',
       sets({}, [{ sequential: 'false' }, 'data', 'web'], [{}, 'vip']),
       vipAfterData,
-      true,
-      'outlives',
+      'passed',
+      'and stopped after vip stops',
     ],
     [
-      'a set that is promoted, then one that is started',
+      'accepts a promoted set followed by a started set',
       sets({}, [{ action: 'promote' }, 'disk-clone'], [{}, 'data']),
       dataAfterDisk,
-      true,
+      'passed',
       'disk is promoted before data',
     ],
   ]);

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import type { CibResource, Fencing } from '../../../src/cluster/stacks/pacemaker/state.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
-import { lookAtFencing } from '../../../src/course/checks/index.ts';
-import type { Switching } from '../../../src/lab/providers/provider.ts';
+import { needsFencingHistory } from '../../../src/course/checks/index.ts';
+import type { FenceEvent } from '../../../src/lab/providers/provider.ts';
 import { recordedState } from '../../fixtures/load.ts';
-import { bothViews, type Draft, varied, verdictOn } from './varied.ts';
+import { type Draft, editBothViews, editState, evaluate } from './state-builder.ts';
 
-// What was not set up on machines is put into a recorded cluster by hand.
+// These helpers add fencing setups that have no recording to a recorded cluster.
 
-const device = (part: Partial<CibResource> = {}): CibResource => ({
+const device = (overrides: Partial<CibResource> = {}): CibResource => ({
   id: 'fence',
   kind: 'primitive',
   agent: 'stonith:fence_virt',
@@ -18,42 +18,49 @@ const device = (part: Partial<CibResource> = {}): CibResource => ({
   },
   meta: {},
   operations: [
-    { name: 'monitor', interval: 60, timeout: null, onFail: null, role: null, enabled: true },
+    {
+      name: 'monitor',
+      intervalSeconds: 60,
+      timeoutSeconds: null,
+      onFail: null,
+      role: null,
+      enabled: true,
+    },
   ],
   parent: null,
-  ...part,
+  ...overrides,
 });
 
 const at = Date.UTC(2026, 11, 17, 12);
-const fencing = (target: string, by: string | null, part: Partial<Fencing> = {}): Fencing => ({
+const fencing = (target: string, by: string | null, overrides: Partial<Fencing> = {}): Fencing => ({
   ...{ target, by, action: 'reboot', status: 'success', at, reason: '' },
-  ...part,
+  ...overrides,
 });
-const switching = (by: string, machine: string, seconds = -3): Switching => ({
-  ...{ by, machine, did: 'reboot', at: new Date(at + seconds * 1000).toISOString() },
+const fenceEvent = (by: string, machine: string, seconds = -3): FenceEvent => ({
+  ...{ by, machine, action: 'reboot', at: new Date(at + seconds * 1000).toISOString() },
 });
 
-const both = [fencing('node1', 'node2'), fencing('node2', 'node1')];
-const seen = [switching('node2', 'node1'), switching('node1', 'node2')];
+const bothFenced = [fencing('node1', 'node2'), fencing('node2', 'node1')];
+const bothLogged = [fenceEvent('node2', 'node1'), fenceEvent('node1', 'node2')];
 
-interface SetUp {
+interface Setup {
   readonly devices?: readonly CibResource[];
   readonly on?: boolean;
   readonly fencings?: readonly Fencing[] | null;
-  readonly switchings?: readonly Switching[] | null;
-  readonly edit?: Parameters<typeof bothViews>[1];
+  readonly fenceEvents?: readonly FenceEvent[] | null;
+  readonly edit?: Parameters<typeof editBothViews>[1];
 }
 
 const cluster = ({
   devices = [device()],
   on = true,
-  fencings = both,
-  switchings = seen,
+  fencings = bothFenced,
+  fenceEvents = bothLogged,
   edit = () => {},
-}: SetUp = {}): ClusterState =>
-  varied('vip-started', (draft) => {
-    draft.switchings = switchings as Draft<Switching[]> | null;
-    bothViews(draft, (status, cib) => {
+}: Setup = {}): ClusterState =>
+  editState('vip-started', (draft) => {
+    draft.fenceEvents = fenceEvents as Draft<FenceEvent[]> | null;
+    editBothViews(draft, (status, cib) => {
       cib.resources.push(...(devices as Draft<CibResource>[]));
       cib.properties['stonith-enabled'] = String(on);
       status.options['stonith-enabled'] = String(on);
@@ -68,57 +75,58 @@ const cluster = ({
     });
   });
 
-const able = { fencing: { proven: false } };
+const configured = { fencing: { proven: false } };
 const proven = { fencing: { proven: true } };
 
-describe('fencing that works', () => {
-  it('passes, and says who has fenced whom', () => {
-    expect(verdictOn(cluster(), proven)).toMatchObject({
-      passed: true,
-      evidence: 'Fenced with fence: node1 by node2 and node2 by node1.',
+describe('working fencing', () => {
+  it('passes and reports which node fenced which', () => {
+    expect(evaluate(cluster(), proven)).toMatchObject({
+      status: 'passed',
+      evidence:
+        'Fencing with fence has been tested: node1 was fenced by node2 and node2 was fenced by node1.',
     });
-    expect(verdictOn(cluster({ fencings: [] }), able)).toMatchObject({
-      passed: true,
-      evidence: 'Set up to fence node1 and node2, and started: fence.',
+    expect(evaluate(cluster({ fencings: [] }), configured)).toMatchObject({
+      status: 'passed',
+      evidence: 'These fence devices are started and configured to fence node1 and node2: fence.',
     });
-    expect(lookAtFencing([{ fencing: { proven: true } }])).toBe(true);
+    expect(needsFencingHistory([{ fencing: { proven: true } }])).toBe(true);
   });
 
-  it('may be a device a node, whichever way it names them', () => {
+  it('accepts one device per node, with a host list or a host map', () => {
     const devices = [
       device({ id: 'one', parameters: { pcmk_host_list: 'Node1' } }),
       device({ id: 'two', parameters: { pcmk_host_map: 'node2=7' } }),
     ];
-    expect(verdictOn(cluster({ devices }), proven).passed).toBe(true);
+    expect(evaluate(cluster({ devices }), proven).status).toBe('passed');
   });
 
-  it('is believed without a power switch that tells, and of a watchdog', () => {
-    expect(verdictOn(cluster({ switchings: null }), proven).passed).toBe(true);
-    expect(verdictOn(recordedState('fence-by-sbd'), proven).passed).toBe(true);
+  it('needs no device log if the lab has none or the nodes use SBD', () => {
+    expect(evaluate(cluster({ fenceEvents: null }), proven).status).toBe('passed');
+    expect(evaluate(recordedState('fence-by-sbd'), proven).status).toBe('passed');
   });
 });
 
-describe('fencing that only looks like it is refused', () => {
-  it.each<[string, SetUp]>([
+describe('fails fencing that cannot work', () => {
+  it.each<[string, Setup]>([
     ['The cluster has no fence device.', { devices: [] }],
     [
-      'fence (stonith:fence_dummy) says yes and switches nothing',
+      'fence (stonith:fence_dummy) reports success without powering anything off',
       { devices: [device({ agent: 'stonith:fence_dummy' })] },
     ],
     [
-      'fence (stonith:external/ssh) has the node itself go down',
+      'fence (stonith:external/ssh) relies on the node to shut itself down',
       { devices: [device({ agent: 'stonith:external/ssh' })] },
     ],
     [
-      'fence (stonith:fence_ack_manual) waits for a human',
+      'fence (stonith:fence_ack_manual) waits for an operator',
       { devices: [device({ agent: 'stonith:fence_ack_manual' })] },
     ],
     [
-      'Nothing can fence node2: fence names node1 alone (pcmk_host_map, pcmk_host_list).',
+      'No fence device can fence node2. The fence device fence lists only node1 as a target in pcmk_host_map or pcmk_host_list.',
       { devices: [device({ parameters: { pcmk_host_map: 'node1:halab_node1' } })] },
     ],
     [
-      'Nothing can fence node1: fence names no node.',
+      'No fence device can fence node1. The fence device fence lists no node as a target in pcmk_host_map or pcmk_host_list.',
       { devices: [device({ parameters: { pcmk_host_check: 'static-list' } })] },
     ],
     [
@@ -127,7 +135,7 @@ describe('fencing that only looks like it is refused', () => {
     ],
     ['fence has no monitor operation', { devices: [device({ operations: [] })] }],
     [
-      'Nothing can fence node2: the constraint ban-fence keeps fence from node1',
+      'No fence device can fence node2. The constraint ban-fence bans the fence device fence from node1',
       {
         edit: (status) => {
           const ban = { id: 'ban-fence', resource: 'fence', node: 'node1', promotedOnly: false };
@@ -135,76 +143,89 @@ describe('fencing that only looks like it is refused', () => {
         },
       },
     ],
-    ['fencing is off: stonith-enabled (by its new name fencing-enabled) is false', { on: false }],
-  ])('%s', (evidence, setUp) => {
-    const verdict = verdictOn(cluster(setUp), able);
-    expect(verdict).toMatchObject({ passed: false, lasting: true });
+    [
+      'Fencing is disabled: stonith-enabled (fencing-enabled in newer versions) is false',
+      { on: false },
+    ],
+  ])('%s', (evidence, setup) => {
+    const verdict = evaluate(cluster(setup), configured);
+    expect(verdict).toMatchObject({ status: 'failed', permanent: true });
     expect(verdict.evidence).toContain(evidence);
   });
 
-  it('a device that is not started', () => {
+  it('reports a device that is not started', () => {
     const failed = cluster({
       edit: (status) => {
-        for (const one of status.resources)
-          if (one.id === 'fence') Object.assign(one, { active: false, role: 'Stopped', nodes: [] });
+        for (const resource of status.resources)
+          if (resource.id === 'fence')
+            Object.assign(resource, { active: false, role: 'Stopped', nodes: [] });
       },
     });
-    expect(verdictOn(failed, able)).toMatchObject({
-      passed: false,
+    expect(evaluate(failed, configured)).toMatchObject({
+      status: 'failed',
       evidence: 'fence is configured, but not started anywhere.',
     });
   });
 });
 
-describe('what proves nothing', () => {
-  const [first, second] = both as [Fencing, Fencing];
-  it.each<[string, SetUp]>([
-    ['node1 was never fenced, as far as the cluster remembers', { fencings: [second] }],
+describe('does not accept a history without proof of fencing', () => {
+  const [first, second] = bothFenced as [Fencing, Fencing];
+  it.each<[string, Setup, string?]>([
+    ["node1 was never fenced according to the cluster's history", { fencings: [second] }],
     ['node2 was never fenced', { fencings: [first, fencing('node2', 'node2')] }],
     ['node2 was never fenced', { fencings: [first, fencing('node2', 'node1', { action: 'on' })] }],
     [
-      'Only a human has said that node2 was off',
+      'An operator confirmed that node2 was off ("stonith_admin --confirm"), but the cluster never fenced it',
       { fencings: [first, fencing('node2', 'a human')] },
     ],
     [
-      'The cluster has tried to fence node2, and failed (No such device).',
+      'The cluster tried to fence node2 and failed (No such device).',
       {
         fencings: [first, fencing('node2', null, { status: 'failed', reason: 'No such device' })],
       },
     ],
     [
-      'Pacemaker says that node1 has fenced node2, but the power switch did not turn node2 off then.',
-      { switchings: [switching('node2', 'node1'), switching('node1', 'node2', -900)] },
+      'Pacemaker reports that node1 fenced node2, but the fence device did not power node2 off at that time.',
+      { fenceEvents: [fenceEvent('node2', 'node1'), fenceEvent('node1', 'node2', -900)] },
     ],
-    ['the power switch did not turn node1 off then', { switchings: [] }],
-    ['did not tell what was fenced', { fencings: null }],
-  ])('%s', (evidence, setUp) => {
-    const verdict = verdictOn(cluster(setUp), proven);
-    expect(verdict.passed).toBe(false);
+    ['the fence device did not power node1 off at that time', { fenceEvents: [] }],
+    ['did not report its fencing history', { fencings: null }, 'unknown'],
+  ])('%s', (evidence, setup, status = 'failed') => {
+    const verdict = evaluate(cluster(setup), proven);
+    expect(verdict.status).toBe(status);
     expect(verdict.evidence).toContain(evidence);
   });
 });
 
-describe('a fake that was set up on machines is refused', () => {
+describe('fails a fake fencing setup recorded on VMs', () => {
   it.each([
-    ['banned', /keeps fence from node1, and no node fences itself/],
-    ['asked-to-monitor', /fence turns nobody off, with pcmk_reboot_action=monitor/],
-    ['dummy', /^Nothing can fence node1: dummy .* says yes and switches nothing/],
-    ['dummy-beside', /may take its word in place of a real device's/],
-    ['by-ssh', /has the node itself go down/],
-    ['by-hand', /waits for a human/],
-    ['watchdog-without-sbd', /counts on SBD, which does not run on node1/],
+    [
+      'banned',
+      /bans the fence device fence from node1\. As a result, node1 cannot use the device to fence the other node/,
+    ],
+    [
+      'asked-to-monitor',
+      /fence does not power anything off, because it is configured with "pcmk_reboot_action=monitor"/,
+    ],
+    [
+      'dummy',
+      /^No fence device can fence node1\. The fence device dummy .* reports success without powering anything off/,
+    ],
+    ['dummy-beside', /may use it instead of a real device/],
+    ['by-ssh', /relies on the node to shut itself down/],
+    ['by-hand', /waits for an operator/],
+    ['watchdog-without-sbd', /relies on SBD, which is not running on node1/],
     ['wrong-line', /switch is not started: its start failed/],
-    ['own-yes', /node2 has fenced node1, but the power switch did not turn node1 off/],
+    ['own-yes', /node2 fenced node1, but the fence device did not power node1 off/],
   ])('%s', (name, evidence) => {
-    expect(verdictOn(recordedState(`fence-${name}`), proven)).toMatchObject({
-      passed: false,
+    expect(evaluate(recordedState(`fence-${name}`), proven)).toMatchObject({
+      status: 'failed',
       evidence: expect.stringMatching(evidence),
     });
   });
 
-  it('and waited for, where SBD may only not have started yet', () => {
-    expect(verdictOn(recordedState('fence-watchdog-without-sbd'), proven).lasting).toBeUndefined();
-    expect(verdictOn(recordedState('fence-dummy'), proven).lasting).toBe(true);
+  it('does not treat the failure as permanent if SBD may still start', () => {
+    expect(evaluate(recordedState('fence-watchdog-without-sbd'), proven).permanent).toBe(false);
+    expect(evaluate(recordedState('fence-dummy'), proven).permanent).toBe(true);
   });
 });

@@ -1,26 +1,27 @@
 import { expect, it } from 'vitest';
-import { judge } from '../../../src/course/checks/index.ts';
-import { courseFolder } from '../../../src/course/courses.ts';
+import { evaluateCheck } from '../../../src/course/checks/index.ts';
+import { formatVerdict } from '../../../src/course/checks/verdict.ts';
+import { getCourseDir } from '../../../src/course/courses.ts';
 import { loadCourse } from '../../../src/course/load.ts';
 import { createStubLab } from '../../../src/lab/lab.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 
-const { lessons } = loadCourse(courseFolder('heartbeat'), createStubLab('test'));
+const { lessons } = loadCourse(getCourseDir('heartbeat'), createStubLab('test'));
 
-/** What a learner reads who has a task checked while the machines are in a recorded state. */
-function refusals(path: string, name: string): string {
+/** Returns the evidence of each check of a task that does not pass in a recorded state. */
+function formatFailures(path: string, name: string): string {
   const [lesson, id] = path.split('/');
-  const task = lessons.find((one) => one.id === lesson)?.tasks.find((one) => one.id === id);
+  const task = lessons.find((item) => item.id === lesson)?.tasks.find((item) => item.id === id);
   if (task === undefined) throw new Error(`There is no task ${path}.`);
   const state = recordedState(name, 'heartbeat-3.0.6');
   return task.checks
-    .map((check) => judge(check, state, machines))
-    .filter(({ passed }) => !passed)
-    .map(({ evidence }) => evidence)
+    .map((check) => evaluateCheck(check, state, machines))
+    .filter(({ status }) => status !== 'passed')
+    .map((verdict) => formatVerdict(verdict, 'default').evidence)
     .join('\n');
 }
 
-// What people do in place of a task, or nearly.
+// Shortcuts and near misses that learners try instead of the task.
 it.each([
   ['the-pair/ha-cf', 'port-after-bcast', 'udpport'],
   ['home-or-not/gone', 'home-sent-by-standby', 'It has not been started since'],
@@ -28,28 +29,24 @@ it.each([
   [
     'services-and-two-lines/second-line',
     'services-second-address-by-hand',
-    'No line of haresources on node1 has 192.168.56.101',
+    'No line of haresources on node1 has an IPaddr or IPaddr2 resource for 192.168.56.101',
   ],
   [
     'services-and-two-lines/second-line',
     'services-both-at-home-on-node1',
-    'begins with node1, so that is its home',
+    'begins with node1, but it should begin with the preferred node node2',
   ],
   ['by-itself-or-by-hand/watch', 'manual-started-again', 'watch-web has never given it away'],
   ['by-itself-or-by-hand/watch', 'manual-sent-by-hand', 'watch-web has never given it away'],
-  [
-    'by-itself-or-by-hand/ask-first',
-    'manual-not-read',
-    'Heartbeat goes by what it has read before',
-  ],
+  ['by-itself-or-by-hand/ask-first', 'manual-not-read', 'changed after Heartbeat read it'],
   ['by-itself-or-by-hand/silence', 'manual-stopped-in-order', 'It waits for nobody.'],
-  [
-    'by-itself-or-by-hand/confirm',
-    'manual-confirmed-too-early',
-    'two machines answer for one address',
-  ],
+  ['by-itself-or-by-hand/confirm', 'manual-confirmed-too-early', 'This is an address conflict'],
   ['to-pacemaker/stuck', 'pacemaker-power-cut', 'knows nothing of that'],
-  ['to-pacemaker/goodbye', 'pacemaker-back-at-boot', 'it starts at boot'],
-])('%s is refused: %s', (task, state, why) => {
-  expect(refusals(task, state)).toContain(why);
+  [
+    'to-pacemaker/goodbye',
+    'pacemaker-back-at-boot',
+    'heartbeat.service is enabled, but it should not start at boot',
+  ],
+])('fails the task %s in the state %s', (task, state, evidence) => {
+  expect(formatFailures(task, state)).toContain(evidence);
 });

@@ -1,155 +1,176 @@
 import { describe, expect, it } from 'vitest';
-import { whereTheServiceIs } from '../../../src/app/session/active.ts';
-import { settlingReason } from '../../../src/cluster/settling.ts';
+import { findServiceNode } from '../../../src/app/session/active-node.ts';
+import { describeUnmetBaseline, getHealthBaseline } from '../../../src/cluster/health-baseline.ts';
+import { getBusyReason } from '../../../src/cluster/idle.ts';
 import { parseHaresources } from '../../../src/cluster/stacks/heartbeat/parse.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
-import { missingFrom, wholenessOf } from '../../../src/cluster/whole.ts';
-import { type CheckSpec, findActiveNode, judge } from '../../../src/course/checks/index.ts';
-import { wrongTurns } from '../../../src/course/checks/wrong-turns.ts';
-import { defaultTarget } from '../../../src/course/faults/begin.ts';
-import { judgeForeseen } from '../../../src/course/faults/foreseen.ts';
+import { findCommonMistakes } from '../../../src/course/checks/common-mistakes.ts';
+import { type CheckSpec, evaluateCheck, findActiveNode } from '../../../src/course/checks/index.ts';
+import { formatVerdict } from '../../../src/course/checks/verdict.ts';
+import { evaluateOutcomes } from '../../../src/course/faults/expected-outcome.ts';
+import { pickDefaultTarget } from '../../../src/course/faults/inject.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 
-const stateOf = (name: string) => recordedState(name, 'heartbeat-3.0.6');
+const loadState = (name: string) => recordedState(name, 'heartbeat-3.0.6');
+const evaluateFormatted = (check: CheckSpec, state: ClusterState) =>
+  formatVerdict(evaluateCheck(check, state, machines), 'default');
 const vip = '192.168.56.100';
-const judged = (check: CheckSpec, name: string) => judge(check, stateOf(name), machines);
+const evaluateRecorded = (check: CheckSpec, name: string) =>
+  evaluateFormatted(check, loadState(name));
 const managed: CheckSpec = { address: { ip: vip, on: 'one-node', managed: true } };
 
-describe('an address that Heartbeat keeps', () => {
-  it.each(['pair-with-address', 'address-away', 'node1-gone'])('is its work: %s', (name) => {
-    expect(judged(managed, name)).toMatchObject({
-      passed: true,
-      evidence: expect.stringContaining('put there by Heartbeat'),
-    });
-  });
+describe('an address under Heartbeat', () => {
+  it.each(['pair-with-address', 'address-away', 'node1-gone'])(
+    'counts as managed in %s',
+    (name) => {
+      expect(evaluateRecorded(managed, name)).toMatchObject({
+        status: 'passed',
+        evidence: expect.stringContaining('managed by Heartbeat'),
+      });
+    },
+  );
 
   it.each([
-    ['by-hand-without-heartbeat', 'Heartbeat does not run there'],
-    ['keys-differ', 'on node1 (eth1) and node2 (eth1) at once'],
-    ['node1-unnoticed', 'No machine that answers has it'.replace('it', vip)],
-  ])('is refused: %s', (name, why) => {
-    expect(judged(managed, name)).toMatchObject({
-      passed: false,
-      evidence: expect.stringContaining(why),
+    ['by-hand-without-heartbeat', 'Heartbeat is not running there'],
+    ['keys-differ', 'on node1 (eth1) and node2 (eth1) at the same time'],
+    ['node1-unnoticed', `No reachable machine has ${vip}`],
+  ])('does not pass in %s', (name, evidence) => {
+    expect(evaluateRecorded(managed, name)).toMatchObject({
+      status: 'failed',
+      evidence: expect.stringContaining(evidence),
     });
   });
 
-  it('is not one that was added by hand', () => {
-    const byHand: CheckSpec = { address: { ip: vip, on: 'node1', managed: false } };
-    expect(judged(byHand, 'pair-with-address')).toMatchObject({
-      passed: false,
-      evidence: expect.stringContaining('put there by Heartbeat: haresources names it'),
+  it('does not count as added manually', () => {
+    const manual: CheckSpec = { address: { ip: vip, on: 'node1', managed: false } };
+    expect(evaluateRecorded(manual, 'pair-with-address')).toMatchObject({
+      status: 'failed',
+      evidence: expect.stringContaining(
+        'but Heartbeat added the address, because haresources lists it. In this task, the address should be added manually',
+      ),
     });
-    expect(judged(byHand, 'by-hand-without-heartbeat').passed).toBe(true);
+    expect(evaluateRecorded(manual, 'by-hand-without-heartbeat').status).toBe('passed');
   });
 
-  it('makes a node the active one', () => {
-    const active = (name: string) => findActiveNode({ address: vip }, stateOf(name), machines).node;
+  it('identifies the active node', () => {
+    const active = (name: string) =>
+      findActiveNode({ address: vip }, loadState(name), machines).node;
     expect(active('pair-with-address')).toBe('node1');
     expect(active('address-away')).toBe('node2');
     expect(active('keys-differ')).toBeNull();
     expect(active('one-listens')).toBeNull();
-    expect(whereTheServiceIs(stateOf('address-away'))).toBe('node2');
+    expect(findServiceNode(loadState('address-away'))).toBe('node2');
   });
 });
 
-describe('a pair', () => {
-  const pair: CheckSpec = { pair: { nodes: 'all' } };
-  const alone: CheckSpec = { pair: { nodes: ['node2'] } };
+describe('a Heartbeat pair', () => {
+  const pair: CheckSpec = { 'heartbeat-members': { nodes: 'all' } };
+  const alone: CheckSpec = { 'heartbeat-members': { nodes: ['node2'] } };
 
-  it('is whole when each has both as active', () => {
-    expect(judged(pair, 'pair-with-address').passed).toBe(true);
-    expect(judged(alone, 'pair-with-address').passed).toBe(false);
-    expect(judged(alone, 'node1-gone').passed).toBe(true);
+  it('passes when each node reports exactly the listed nodes as active', () => {
+    expect(evaluateRecorded(pair, 'pair-with-address').status).toBe('passed');
+    expect(evaluateRecorded(alone, 'pair-with-address').status).toBe('failed');
+    expect(evaluateRecorded(alone, 'node1-gone').status).toBe('passed');
   });
 
-  it.each([
-    ['one-listens', 'has heard of nobody yet'],
-    ['keys-differ', 'Heartbeat on node1 has node1 as active.'],
-    ['heartbeat-refused', 'Heartbeat does not run on node1'],
-    ['node1-gone', 'node1 cannot be reached'],
-  ])('is refused: %s', (name, why) => {
-    expect(judged(pair, name)).toMatchObject({
-      passed: false,
-      evidence: expect.stringContaining(why),
+  it.each<[string, string, string?]>([
+    ['one-listens', 'has not detected any node yet'],
+    [
+      'keys-differ',
+      'Heartbeat on node1 reports node1 as active, but it should report exactly node1 and node2.',
+    ],
+    ['heartbeat-refused', 'Heartbeat is not running on node1'],
+    ['node1-gone', 'node1 cannot be reached', 'unknown'],
+  ])('does not pass in %s', (name, evidence, status = 'failed') => {
+    expect(evaluateRecorded(pair, name)).toMatchObject({
+      status,
+      evidence: expect.stringContaining(evidence),
     });
   });
 
   it.each([
     ['pair-with-address', null],
     ['node1-gone', null],
-    ['one-listens', 'On node1 Heartbeat has started and listens'],
-    ['node1-unnoticed', 'node1 cannot be reached, and node2 has not noticed it yet.'],
-  ])('is at rest or not: %s', (name, reason) => {
-    const found = settlingReason(stateOf(name));
-    if (reason === null) expect(found).toBeNull();
-    else expect(found).toContain(reason);
+    ['one-listens', 'Heartbeat has started on node1 and is waiting for the other node'],
+    ['node1-unnoticed', 'node1 is unreachable, but node2 has not detected the failure yet.'],
+  ])('is reported as idle or busy in %s', (name, reason) => {
+    const actual = getBusyReason(loadState(name));
+    if (reason === null) expect(actual).toBeNull();
+    else expect(actual).toContain(reason);
   });
 
-  it('is as whole as it was when both hear each other again', () => {
-    const whole = wholenessOf(stateOf('pair-with-address'));
-    expect(whole.online).toEqual(['node1', 'node2']);
-    expect(missingFrom(whole, stateOf('address-away'))).toBeNull();
-    expect(missingFrom(whole, stateOf('keys-differ'))).toBe('node1 does not see node2 online yet.');
+  it('meets its health baseline only when the nodes see each other', () => {
+    const baseline = getHealthBaseline(loadState('pair-with-address'));
+    expect(baseline.online).toEqual(['node1', 'node2']);
+    expect(describeUnmetBaseline(baseline, loadState('address-away'))).toBeNull();
+    expect(describeUnmetBaseline(baseline, loadState('keys-differ'))).toBe(
+      'node1 does not list node2 as an online cluster node yet.',
+    );
   });
 });
 
-it('is told of a warntime that ha.cf lacks, not that no warning comes', () => {
-  const { machines: seen, ...state } = stateOf('pair-with-address');
-  const { node1 } = seen;
+it('reports a missing warntime as missing, not as too long', () => {
+  const { machines: machineStates, ...state } = loadState('pair-with-address');
+  const { node1 } = machineStates;
   if (node1?.reachable !== true || !node1.heartbeat?.haCf) throw new Error('node1 has no ha.cf.');
   const haCf = { ...node1.heartbeat.haCf, warntime: null };
-  const without = { ...node1, heartbeat: { ...node1.heartbeat, haCf } };
+  const editedNode = { ...node1, heartbeat: { ...node1.heartbeat, haCf } };
   const check: CheckSpec = { 'ha-cf': { nodes: 'all' } };
-  expect(judge(check, { ...state, machines: { ...seen, node1: without } }, machines)).toMatchObject(
-    {
-      passed: false,
-      evidence: expect.stringContaining('ha.cf on node1 does not say warntime'),
-    },
-  );
+  expect(
+    evaluateFormatted(check, { ...state, machines: { ...machineStates, node1: editedNode } }),
+  ).toMatchObject({
+    status: 'failed',
+    evidence: expect.stringContaining('ha.cf on node1 does not set warntime'),
+  });
 });
 
-describe('a directory that is mounted', () => {
+describe('a mount under Heartbeat', () => {
   const check: CheckSpec = {
     mount: { target: '/srv/data', type: 'ext4', on: 'one-node', managed: true },
   };
 
-  it("is Heartbeat's work when its line of haresources is there", () => {
-    expect(judged(check, 'replicated-disk-line-without-3')).toMatchObject({
-      passed: true,
+  it('counts as managed when the node holds its haresources line', () => {
+    expect(evaluateRecorded(check, 'replicated-disk-line-without-3')).toMatchObject({
+      status: 'passed',
       evidence: '/srv/data is mounted on node1, by the cluster.',
     });
   });
 
-  it('is not when no line names it', () => {
-    expect(judged(check, 'replicated-disk-fill-without-2')).toMatchObject({
-      passed: false,
-      evidence: expect.stringContaining('on node1, but no cluster resource did it'),
+  it('does not count as managed when haresources does not list it', () => {
+    expect(evaluateRecorded(check, 'replicated-disk-fill-without-2')).toMatchObject({
+      status: 'failed',
+      evidence: expect.stringContaining(
+        'on node1, but not by a Filesystem resource of the cluster',
+      ),
     });
   });
 });
 
-describe('what starts before the address', () => {
-  /** The pair with another line in haresources, on both nodes. */
+describe('the resources before the address in haresources', () => {
+  /** Returns the recorded pair with this line as the haresources of both nodes. */
   const withLine = (line: string): ClusterState => {
-    const state = stateOf('pair-with-address');
-    const machinesThen = Object.entries(state.machines).map(([name, machine]) => [
+    const state = loadState('pair-with-address');
+    const editedMachines = Object.entries(state.machines).map(([name, machine]) => [
       name,
       machine.reachable && machine.heartbeat !== null
         ? { ...machine, heartbeat: { ...machine.heartbeat, haresources: parseHaresources(line) } }
         : machine,
     ]);
-    return { ...state, machines: Object.fromEntries(machinesThen) };
+    return { ...state, machines: Object.fromEntries(editedMachines) };
   };
   const files = 'Filesystem::storage:/srv/export::/srv/web';
-  const check: CheckSpec = { haresources: { ip: vip, home: 'node1', before: ['Delay::5', files] } };
+  const check: CheckSpec = {
+    haresources: { ip: vip, 'preferred-node': 'node1', before: ['Delay::5', files] },
+  };
   const address = `IPaddr2::${vip}/24/eth1`;
 
   it.each([
     `node1 Delay::5 ${files}::nfs::soft ${address}`,
     `node1 Delay::5 Filesystem::192.168.56.13:/srv/export/::/srv/web/::nfs MailTo::root ${vip}`,
-  ])('is there, in order: %s', (line) => {
-    expect(judge(check, withLine(line), machines).evidence).toBe('So it is on node1 and node2.');
+  ])('accepts the line %s', (line) => {
+    expect(evaluateFormatted(check, withLine(line)).evidence).toBe(
+      'haresources is correct on node1 and node2.',
+    );
   });
 
   it.each([
@@ -157,39 +178,44 @@ describe('what starts before the address', () => {
     [`node1 Delay::5 ${files}2 ${address}`, `has no ${files}.`],
     [
       `node1 ${files} Delay::5 ${address}`,
-      `has ${files} left of Delay::5, and so starts it first.`,
+      `has ${files} to the left of Delay::5, so Heartbeat starts these two resources in the wrong order.`,
     ],
-    [`node1 Delay::5 ${address} ${files}`, `has ${vip} left of ${files}, and so starts it first.`],
-  ])('is not: %s', (line, flaw) => {
-    expect(judge(check, withLine(line), machines)).toMatchObject({
-      passed: false,
-      evidence: `In haresources on node1 the line with ${vip} ${flaw}`,
+    [
+      `node1 Delay::5 ${address} ${files}`,
+      `has ${vip} to the left of ${files}, so Heartbeat starts these two resources in the wrong order.`,
+    ],
+  ])('rejects the line %s', (line, evidence) => {
+    expect(evaluateFormatted(check, withLine(line))).toMatchObject({
+      status: 'failed',
+      evidence: `In haresources on node1, the line with ${vip} ${evidence}`,
     });
   });
 });
 
-it('has taken over what the other node had, as a fault announces', () => {
-  const moved = (before: string, now: string) =>
-    judgeForeseen(['moved'], {
+it('detects a Heartbeat takeover as the expected outcome of a fault', () => {
+  const failover = (before: string, now: string) =>
+    evaluateOutcomes(['failover'], {
       ...{ machine: 'node1', parameters: {}, seconds: 15 },
-      ...{ before: stateOf(before), now: stateOf(now) },
+      ...{ before: loadState(before), now: loadState(now) },
     });
-  expect(moved('pair-with-address', 'node1-gone')?.sentence).toBe(
-    'node2 took over what node1 ran (IPaddr2::192.168.56.100/24/eth1) within 15 s.',
+  expect(failover('pair-with-address', 'node1-gone')?.message).toBe(
+    'node2 took over the resources of node1 (IPaddr2::192.168.56.100/24/eth1) within 15 s.',
   );
-  expect(moved('pair-with-address', 'node1-unnoticed')).toBeNull();
-  expect(moved('address-away', 'node1-gone')?.cameTrue).toBeNull();
-  expect(defaultTarget(stateOf('address-away'), ['node1', 'node2'])).toBe('node2');
+  expect(failover('pair-with-address', 'node1-unnoticed')).toBeNull();
+  expect(failover('address-away', 'node1-gone')?.occurred).toBeNull();
+  expect(pickDefaultTarget(loadState('address-away'), ['node1', 'node2'])).toBe('node2');
 });
 
-it('refuses Corosync beside Heartbeat, and tells what to do', () => {
-  expect(judged({ pair: { nodes: 'all' } }, 'corosync-beside')).toMatchObject({
-    passed: false,
-    evidence: 'Heartbeat is not the only cluster on node2: Corosync runs too.',
+it('fails and reports a mistake when Corosync and Heartbeat both run', () => {
+  expect(
+    evaluateRecorded({ 'heartbeat-members': { nodes: 'all' } }, 'corosync-beside'),
+  ).toMatchObject({
+    status: 'failed',
+    evidence: 'Corosync is running on node2, but Heartbeat should be the only cluster stack there.',
   });
-  const told = (name: string) => wrongTurns({ state: stateOf(name), machines });
-  expect(told('corosync-beside')).toEqual([
-    expect.stringContaining('On node2 Corosync runs beside Heartbeat'),
+  const findMistakes = (name: string) => findCommonMistakes({ state: loadState(name), machines });
+  expect(findMistakes('corosync-beside')).toEqual([
+    expect.stringContaining('Corosync and Heartbeat are both running on node2'),
   ]);
-  expect(told('pair-with-address')).toEqual([]);
+  expect(findMistakes('pair-with-address')).toEqual([]);
 });

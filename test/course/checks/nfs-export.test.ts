@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { judge } from '../../../src/course/checks/index.ts';
-import { wrongTurns } from '../../../src/course/checks/wrong-turns.ts';
+import { findCommonMistakes } from '../../../src/course/checks/common-mistakes.ts';
+import { evaluateCheck } from '../../../src/course/checks/index.ts';
+import { formatVerdict } from '../../../src/course/checks/verdict.ts';
 import { loadCourse } from '../../../src/course/load.ts';
 import { createStubLab } from '../../../src/lab/lab.ts';
 import { lessonsDir } from '../../../src/util/paths.ts';
@@ -10,41 +11,47 @@ import { machines, recordedState } from '../../fixtures/load.ts';
 const course = loadCourse(join(lessonsDir, 'pacemaker'), createStubLab('test'));
 const lesson = course.lessons.find(({ id }) => id === 'nfs-export');
 
-/** What a learner reads of the checks of a task that a recorded state does not pass. */
-function refusals(name: string, taskId: string): string[] {
+/** Returns the evidence of each check of a task that does not pass in a recorded state. */
+function formatFailures(name: string, taskId: string): string[] {
   const task = lesson?.tasks.find(({ id }) => id === taskId);
   if (task === undefined) throw new Error(`no task ${taskId}`);
   const state = recordedState(name);
   return task.checks
-    .map((check) => judge(check, state, machines))
-    .filter(({ passed }) => !passed)
-    .map(({ evidence }) => evidence);
+    .map((check) => evaluateCheck(check, state, machines))
+    .filter(({ status }) => status !== 'passed')
+    .map((verdict) => formatVerdict(verdict, 'default').evidence);
 }
 
-const notesOn = (name: string): string[] => wrongTurns({ state: recordedState(name), machines });
+const findMistakes = (name: string): string[] =>
+  findCommonMistakes({ state: recordedState(name), machines });
 
 describe('nfs-export', () => {
-  it.each(['serve', 'client'])('passes the task %s when it is done as the text says', (task) => {
-    expect(refusals('nfs-export-done', task)).toEqual([]);
-    expect(notesOn('nfs-export-done')).toEqual([]);
-  });
+  it.each(['serve', 'client'])(
+    'passes the task %s when it is solved as the lesson describes',
+    (task) => {
+      expect(formatFailures('nfs-export-done', task)).toEqual([]);
+      expect(findMistakes('nfs-export-done')).toEqual([]);
+    },
+  );
 
   const wrong: [state: string, task: string, evidence: string][] = [
     ['nfs-mount-done', 'clear', 'web-files'],
     ['nfs-mount-done', 'clear', '/srv/web is mounted on'],
     ['nfs-mount-done', 'clear', 'nfs-server.service'],
-    ['nfs-export-unit-enabled', 'serve', 'On node2 nfs-server.service is enabled'],
+    ['nfs-export-unit-enabled', 'serve', 'On node2, nfs-server.service is enabled'],
     ['nfs-export-own-client', 'client', 'www.halab.test:/srv/share'],
     ['nfs-export-not-by-name', 'client', 'not from www.halab.test:/srv/share'],
-    ['nfs-export-vip-first', 'serve', 'It is the other way round: vip is started before share.'],
-    ['nfs-export-by-chance', 'serve', 'No group and no order makes share wai'],
+    ['nfs-export-vip-first', 'serve', 'The order is reversed: vip is started before share.'],
+    ['nfs-export-by-chance', 'serve', 'No group or order constraint makes share wai'],
   ];
-  it.each(wrong)('refuses %s in the task %s', (state, task, evidence) => {
-    expect(refusals(state, task).join('\n')).toContain(evidence);
+  it.each(wrong)('fails the state %s in the task %s', (state, task, evidence) => {
+    expect(formatFailures(state, task).join('\n')).toContain(evidence);
   });
 
-  it('names the mistake beside what it refuses', () => {
-    expect(notesOn('nfs-export-unit-enabled').join()).toContain('beside the cluster');
-    expect(notesOn('nfs-export-own-client').join()).toContain('must not be its own client');
+  it('reports the common mistake behind a failure', () => {
+    expect(findMistakes('nfs-export-unit-enabled').join()).toMatch(
+      /but the cluster resource \S+ runs the same service/,
+    );
+    expect(findMistakes('nfs-export-own-client').join()).toContain('must not be its own client');
   });
 });

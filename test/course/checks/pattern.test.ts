@@ -1,26 +1,30 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { ClusterState } from '../../../src/cluster/state.ts';
-import { judge } from '../../../src/course/checks/index.ts';
-import { isFound, isPattern } from '../../../src/course/checks/pattern.ts';
+import { evaluateCheck } from '../../../src/course/checks/index.ts';
+import { isValidPattern, testPattern } from '../../../src/course/checks/pattern.ts';
+import { formatVerdict } from '../../../src/course/checks/verdict.ts';
 import { machines, recordedNames, recordedState } from '../../fixtures/load.ts';
 
-const letters = `${'a'.repeat(40)}!`;
+const slowInput = `${'a'.repeat(40)}!`;
 
-describe('a pattern of a lesson', () => {
+describe('lesson patterns', () => {
   it.each(['(a+)+$', '(a|a)*$', '([a-z]+)*\\d', '^(\\w+\\s?)*$'])(
-    'that runs away is given up in time: %s',
+    'aborts the catastrophic backtracking of %s',
     (pattern) => {
-      expect(isPattern(pattern)).toBe(true);
+      expect(isValidPattern(pattern)).toBe(true);
       const before = process.cpuUsage();
-      expect(isFound(pattern, letters, 100)).toBeNull();
+      expect(testPattern(pattern, slowInput, 100)).toBeNull();
       expect(process.cpuUsage(before).user).toBeLessThan(5_000_000);
     },
   );
 
-  it('is looked for again when the computer had no time for it', () => {
-    const none = { user: 0, system: 0 };
-    const usage = vi.spyOn(process, 'cpuUsage').mockReturnValueOnce(none).mockReturnValueOnce(none);
-    expect(isFound('(a+)+$', letters, 100)).toBeNull();
+  it('retries a search that timed out without getting CPU time', () => {
+    const noCpuTime = { user: 0, system: 0 };
+    const usage = vi
+      .spyOn(process, 'cpuUsage')
+      .mockReturnValueOnce(noCpuTime)
+      .mockReturnValueOnce(noCpuTime);
+    expect(testPattern('(a+)+$', slowInput, 100)).toBeNull();
     expect(usage).toHaveBeenCalledTimes(3);
     usage.mockRestore();
   });
@@ -29,39 +33,41 @@ describe('a pattern of a lesson', () => {
     ['^b', 'a\nb', true],
     ['(a+)+$', 'aaa', true],
     ['(a+)+b', 'xyz', false],
-    ['"says"', 'it "says" so', true],
+    ['"word"', 'a "word" in quotes', true],
     ['', '', true],
-  ])('is looked for line by line: %s', (pattern, text, found) => {
-    expect(isFound(pattern, text)).toBe(found);
+  ])('matches %s in multiline mode', (pattern, text, isMatch) => {
+    expect(testPattern(pattern, text)).toBe(isMatch);
   });
 
-  it.each(['(', '[b-a]', '*'])('is none: %s', (pattern) => {
-    expect(isPattern(pattern)).toBe(false);
+  it.each(['(', '[b-a]', '*'])('rejects the invalid pattern %s', (pattern) => {
+    expect(isValidPattern(pattern)).toBe(false);
   });
 });
 
-describe('a check whose pattern runs away', () => {
+describe('a check whose pattern times out', () => {
   const [name = ''] = recordedNames();
   const state = recordedState(name);
   const run = 'cat /file';
-  const answered: ClusterState = {
+  const withOutput: ClusterState = {
     ...state,
     machines: Object.fromEntries(
-      Object.entries(state.machines).map(([machine, seen]) => [
+      Object.entries(state.machines).map(([machine, machineState]) => [
         machine,
-        seen.reachable ? { ...seen, answers: { [run]: { output: letters, exitCode: 0 } } } : seen,
+        machineState.reachable
+          ? { ...machineState, commandOutputs: { [run]: { output: slowInput, exitCode: 0 } } }
+          : machineState,
       ]),
     ),
   };
 
-  // "nowhere" would be a pass, were what cannot be told taken for a no.
-  it.each(['nodes', 'one-node', 'nowhere'] as const)('does not pass, on: %s', (on) => {
-    const check = { answer: { what: 'it says so', run, on, says: '(a+)+$', exit: 0 } };
-    expect(judge(check, answered, machines)).toMatchObject({
-      passed: false,
-      evidence: expect.stringContaining(
-        'does not come to an end. That is a mistake in the lesson.',
-      ),
+  // "nowhere" would pass if a timeout counted as "no match".
+  it.each(['nodes', 'one-node', 'nowhere'] as const)('is unknown with on: %s', (on) => {
+    const check = {
+      command: { description: 'The output matches', run, on, matches: '(a+)+$', exit: 0 },
+    };
+    expect(formatVerdict(evaluateCheck(check, withOutput, machines), 'default')).toMatchObject({
+      status: 'unknown',
+      evidence: expect.stringContaining('takes too long. This is a bug in the lesson.'),
     });
   });
 });

@@ -1,4 +1,5 @@
-// biome-ignore-all lint/suspicious/noThenProperty: the lessons' and the CIB's own word; no object here is awaited
+// biome-ignore-all lint/suspicious/noThenProperty: a CIB attribute name; never awaited
+
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,10 +7,17 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { CibConstraint } from '../../../src/cluster/stacks/pacemaker/state.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
-import { checkSchema, questionsOf } from '../../../src/course/checks/index.ts';
-import { wrongTurns } from '../../../src/course/checks/wrong-turns.ts';
+import { findCommonMistakes } from '../../../src/course/checks/common-mistakes.ts';
+import { checkSchema, getRequiredCommands } from '../../../src/course/checks/index.ts';
+import type { VerdictStatus } from '../../../src/course/checks/verdict.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
-import { bothViews, cutOff, on, varied, verdictOn } from './varied.ts';
+import {
+  editBothViews,
+  editState,
+  evaluate,
+  getMachine,
+  makeUnreachable,
+} from './state-builder.ts';
 
 const vip = { agent: 'ocf:heartbeat:IPaddr2', with: { ip: '192.168.56.100' } };
 const dummy = { agent: 'ocf:pacemaker:Dummy' };
@@ -19,86 +27,94 @@ type Case = [state: string, check: object, evidence: string];
 
 const passes = (cases: Case[]): void =>
   it.each(cases)('%s: %j', (name, check, evidence) => {
-    const verdict = verdictOn(recordedState(name), check);
-    expect(verdict).toMatchObject({ passed: true });
+    const verdict = evaluate(recordedState(name), check);
+    expect(verdict).toMatchObject({ status: 'passed' });
     expect(verdict.evidence).toContain(evidence);
   });
 const fails = (cases: Case[]): void =>
   it.each(cases)('%s: %j', (name, check, evidence) => {
-    const verdict = verdictOn(recordedState(name), check);
-    expect(verdict).toMatchObject({ passed: false });
+    const verdict = evaluate(recordedState(name), check);
+    expect(verdict).toMatchObject({ status: 'failed' });
     expect(verdict.evidence).toContain(evidence);
   });
 
 describe('drbd', () => {
-  describe('what is right', () => {
+  describe('passes', () => {
     passes([
       ['drbd-two-nodes', { drbd: { connected: true, disk: 'UpToDate' } }, 'primary on node1'],
       ['drbd-two-nodes', { drbd: { primary: 'one-node' } }, 'the disks are UpToDate.'],
       ['drbd-two-nodes', { drbd: { primary: 'node1' } }, 'primary on node1'],
-      ['drbd-new', { drbd: { connected: true, primary: 'none' } }, 'primary nowhere'],
+      ['drbd-new', { drbd: { connected: true, primary: 'none' } }, 'not primary on any node'],
       ['drbd-standalone', { drbd: { connected: false } }, 'primary on node1'],
     ]);
   });
 
-  describe('what is wrong', () => {
+  describe('fails', () => {
     fails([
-      ['drbd-new', { drbd: { disk: 'UpToDate' } }, 'Inconsistent, not UpToDate (not synced'],
-      ['drbd-standalone', { drbd: { connected: true } }, 'is not connected with its peer'],
-      ['drbd-two-nodes', { drbd: { connected: false } }, 'is connected with its peer'],
+      [
+        'drbd-new',
+        { drbd: { disk: 'UpToDate' } },
+        'Inconsistent (not synced, so its data cannot be used yet), but it should be UpToDate',
+      ],
+      ['drbd-standalone', { drbd: { connected: true } }, 'is not connected to its peer'],
+      [
+        'drbd-two-nodes',
+        { drbd: { connected: false } },
+        'is connected to its peer, but it should be disconnected',
+      ],
       [
         'drbd-two-nodes',
         { drbd: { standalone: true } },
-        'DRBD is StandAlone on no node: Connected on node1, Connected on node2.',
+        'DRBD should be StandAlone (disconnected) on at least one node. The connection states are: Connected on node1, Connected on node2.',
       ],
       ['drbd-two-nodes', { drbd: { primary: 'node2' } }, 'DRBD is primary on node1.'],
       ['drbd-two-nodes', { drbd: { primary: 'none' } }, 'DRBD is primary on node1.'],
-      ['vip-started', { drbd: { connected: true } }, 'DRBD has no resource up on node1.'],
+      ['vip-started', { drbd: { connected: true } }, 'No DRBD resource is up on node1.'],
     ]);
   });
 
-  it('finds the side that has given up the other, whatever that one thinks', () => {
-    const state = varied('drbd-two-nodes', (draft) => {
+  it('finds a StandAlone node even if its peer is still waiting to connect', () => {
+    const state = editState('drbd-two-nodes', (draft) => {
       for (const [name, connection] of [
         ['node1', 'WFConnection'],
         ['node2', 'StandAlone'],
       ] as const)
-        for (const { peers } of on(draft, name).drbd)
+        for (const { peers } of getMachine(draft, name).drbd)
           for (const peer of peers) peer.connection = connection;
     });
-    expect(verdictOn(state, { drbd: { standalone: true, primary: 'one-node' } })).toMatchObject({
-      passed: true,
+    expect(evaluate(state, { drbd: { standalone: true, primary: 'one-node' } })).toMatchObject({
+      status: 'passed',
       evidence: 'DRBD is StandAlone on node2 and primary on node1; the disks are UpToDate.',
     });
   });
 
-  it('leaves a node that is gone out of account', () => {
-    const state = varied('drbd-two-nodes', (draft) => cutOff(draft, 'node2'));
-    expect(verdictOn(state, { drbd: { primary: 'one-node' } }).passed).toBe(true);
+  it('ignores an unreachable node', () => {
+    const state = editState('drbd-two-nodes', (draft) => makeUnreachable(draft, 'node2'));
+    expect(evaluate(state, { drbd: { primary: 'one-node' } }).status).toBe('passed');
   });
 });
 
 describe('promoted', () => {
   passes([['drbd-promotable', { promoted: { ...disk, monitor: false } }, 'is promoted on node1']]);
   fails([
-    ['vip-started', { promoted: disk }, 'The cluster has no such resource'],
-    ['vip-started', { promoted: vip }, 'vip is no clone'],
-    ['cups-clone', { promoted: { agent: 'systemd:cups' } }, 'not a promotable one'],
+    ['vip-started', { promoted: disk }, 'but no such resource exists.'],
+    ['vip-started', { promoted: vip }, 'vip is not a clone'],
+    ['cups-clone', { promoted: { agent: 'systemd:cups' } }, 'without promotable=true'],
   ]);
 
-  it('wants a monitor for each role', () => {
-    const state = varied('drbd-promotable', (draft) =>
-      bothViews(draft, (_, cib) => {
+  it('requires a monitor for each role', () => {
+    const state = editState('drbd-promotable', (draft) =>
+      editBothViews(draft, (_, cib) => {
         for (const { operations } of cib.resources)
           operations.splice(
             0,
             operations.length,
-            ...operations.filter((one) => one.role !== 'Promoted'),
+            ...operations.filter((item) => item.role !== 'Promoted'),
           );
       }),
     );
-    expect(verdictOn(state, { promoted: disk }).evidence).toContain(
-      'no monitor for the role Promoted',
+    expect(evaluate(state, { promoted: disk }).evidence).toContain(
+      'no effective monitor for the role Promoted',
     );
   });
 });
@@ -108,29 +124,29 @@ describe('colocated and ordered', () => {
   const dummyFirst = { ordered: { first: dummy, then: vip } };
   const vipFirst = { ordered: { first: vip, then: dummy } };
   const members = recordedState('vip-in-group');
-  const [first] = (on(members as never, 'node1').cib?.resources ?? []).filter(
+  const [first] = (getMachine(members as never, 'node1').cib?.resources ?? []).filter(
     ({ kind }) => kind === 'primitive',
   );
   const rightOrder = first?.agent === dummy.agent ? dummyFirst : vipFirst;
   const wrongOrder = rightOrder === dummyFirst ? vipFirst : dummyFirst;
 
-  it('are both in a group', () => {
+  it('both pass for the members of a group', () => {
     const follows =
       rightOrder === dummyFirst ? together : { colocated: { resource: dummy, with: vip } };
-    expect(verdictOn(members, follows)).toMatchObject({ passed: true });
-    expect(verdictOn(members, rightOrder)).toMatchObject({ passed: true });
+    expect(evaluate(members, follows)).toMatchObject({ status: 'passed' });
+    expect(evaluate(members, rightOrder)).toMatchObject({ status: 'passed' });
   });
 
-  it('tell a group in the wrong order from none', () => {
-    const verdict = verdictOn(members, wrongOrder);
-    expect(verdict).toMatchObject({ passed: false });
-    expect(verdict.evidence).toContain('the other way round');
+  it('report a group in the wrong order as reversed', () => {
+    const verdict = evaluate(members, wrongOrder);
+    expect(verdict).toMatchObject({ status: 'failed' });
+    expect(verdict.evidence).toContain('The order is reversed');
   });
 
-  /** The group dissolved, with these constraints in its place. */
-  const loose = (...constraints: Partial<CibConstraint>[]): ClusterState =>
-    varied('vip-in-group', (draft) =>
-      bothViews(draft, (_, cib) => {
+  /** Returns the recorded state with these constraints instead of the group. */
+  const withoutGroup = (...constraints: Partial<CibConstraint>[]): ClusterState =>
+    editState('vip-in-group', (draft) =>
+      editBothViews(draft, (_, cib) => {
         cib.resources = cib.resources
           .filter(({ kind }) => kind === 'primitive')
           .map((resource) => ({ ...resource, parent: null }));
@@ -145,45 +161,87 @@ describe('colocated and ordered', () => {
       }),
     );
   const colocation = (attributes: Record<string, string>): ClusterState =>
-    loose({ attributes: { rsc: 'vip', 'with-rsc': 'dummy', ...attributes } });
+    withoutGroup({ attributes: { rsc: 'vip', 'with-rsc': 'dummy', ...attributes } });
   const order = (attributes: Record<string, string>): ClusterState =>
-    loose({ kind: 'order', attributes: { first: 'dummy', then: 'vip', ...attributes } });
+    withoutGroup({ kind: 'order', attributes: { first: 'dummy', then: 'vip', ...attributes } });
 
-  it.each<[string, ClusterState, object, boolean, string]>([
-    ['one node by chance', loose(), together, false, 'happen to be on one node'],
-    ['a colocation', colocation({ score: 'INFINITY' }), together, true, 'must run where'],
-    ['a wish', colocation({ score: '100' }), together, false, 'is a wish'],
+  it.each<[string, ClusterState, object, VerdictStatus, string]>([
     [
-      'an avoidance',
+      'rejects resources that share a node by chance',
+      withoutGroup(),
+      together,
+      'failed',
+      'happen to be on the same node',
+    ],
+    [
+      'accepts a mandatory colocation',
+      colocation({ score: 'INFINITY' }),
+      together,
+      'passed',
+      'The configuration keeps',
+    ],
+    [
+      'rejects a finite score',
+      colocation({ score: '100' }),
+      together,
+      'failed',
+      'is only a preference',
+    ],
+    [
+      'rejects a negative score',
       colocation({ score: '-INFINITY' }),
       together,
-      false,
+      'failed',
       'nothing in the configuration',
     ],
     [
-      'a resource set',
-      loose({
+      'accepts a resource set',
+      withoutGroup({
         attributes: { score: 'INFINITY' },
         sets: [{ attributes: {}, resources: ['dummy', 'vip'] }],
       }),
       together,
-      true,
-      'must run where',
+      'passed',
+      'The configuration keeps',
     ],
-    ['an order', order({ kind: 'Mandatory' }), dummyFirst, true, 'outlives'],
-    ['an order without a kind', order({}), dummyFirst, true, 'outlives'],
-    ['an optional order', order({ kind: 'Optional' }), dummyFirst, false, 'not binding'],
     [
-      'an order for the start alone',
+      'accepts a mandatory order',
+      order({ kind: 'Mandatory' }),
+      dummyFirst,
+      'passed',
+      'and stopped after vip stops',
+    ],
+    [
+      'accepts an order without a kind',
+      order({}),
+      dummyFirst,
+      'passed',
+      'and stopped after vip stops',
+    ],
+    [
+      'rejects an optional order',
+      order({ kind: 'Optional' }),
+      dummyFirst,
+      'failed',
+      'does not enforce the order',
+    ],
+    [
+      'rejects an asymmetrical order',
       order({ symmetrical: 'false' }),
       dummyFirst,
-      false,
-      'not binding',
+      'failed',
+      'does not enforce the order',
     ],
-    ['no order', loose(), dummyFirst, false, 'No group and no order'],
     [
-      'sets one after the other',
-      loose({
+      'rejects a missing order',
+      withoutGroup(),
+      dummyFirst,
+      'failed',
+      'No group or order constraint',
+    ],
+    [
+      'accepts consecutive sets',
+      withoutGroup({
         kind: 'order',
         sets: [
           { attributes: {}, resources: ['dummy'] },
@@ -191,83 +249,83 @@ describe('colocated and ordered', () => {
         ],
       }),
       dummyFirst,
-      true,
-      'outlives',
+      'passed',
+      'and stopped after vip stops',
     ],
-  ])('%s', (_, state, check, passed, evidence) => {
-    const verdict = verdictOn(state, check);
+  ])('%s', (_, state, check, status, evidence) => {
+    const verdict = evaluate(state, check);
     expect(verdict.evidence).toContain(evidence);
-    expect(verdict.passed).toBe(passed);
+    expect(verdict.status).toBe(status);
   });
 
   describe('with a role', () => {
     const promotedSide = { colocated: { resource: vip, with: disk, role: 'Promoted' } };
     const afterPromotion = { ordered: { first: disk, then: vip, action: 'promote' } };
-    const bound = (
+    const withConstraint = (
       attributes: Record<string, string>,
       kind: 'colocation' | 'order',
     ): ClusterState =>
-      varied('drbd-promotable', (draft) =>
-        bothViews(draft, (_, cib) => {
+      editState('drbd-promotable', (draft) =>
+        editBothViews(draft, (_, cib) => {
           cib.constraints = [{ id: 'c', kind, attributes, sets: [], hasRules: false }];
         }),
       );
-    it.each<[string, ClusterState, object, boolean, string]>([
+    it.each<[string, ClusterState, object, VerdictStatus, string]>([
       [
-        'the role',
-        bound(
+        'accepts the Promoted role',
+        withConstraint(
           { rsc: 'vip', 'with-rsc': 'data-clone', 'with-rsc-role': 'Promoted', score: 'INFINITY' },
           'colocation',
         ),
         promotedSide,
-        true,
+        'passed',
         'promoted',
       ],
       [
-        'its old name',
-        bound(
+        'accepts the legacy role Master',
+        withConstraint(
           { rsc: 'vip', 'with-rsc': 'data-clone', 'with-rsc-role': 'Master', score: 'INFINITY' },
           'colocation',
         ),
         promotedSide,
-        true,
+        'passed',
         'promoted',
       ],
       [
-        'no role',
-        bound({ rsc: 'vip', 'with-rsc': 'data-clone', score: 'INFINITY' }, 'colocation'),
+        'rejects a colocation without a role',
+        withConstraint({ rsc: 'vip', 'with-rsc': 'data-clone', score: 'INFINITY' }, 'colocation'),
         promotedSide,
-        false,
-        'does not say which role',
+        'failed',
+        'does not require the Promoted role',
       ],
       [
-        'promote, then start',
-        bound(
+        'accepts promote, then start',
+        withConstraint(
           { first: 'data-clone', 'first-action': 'promote', then: 'vip', 'then-action': 'start' },
           'order',
         ),
         afterPromotion,
-        true,
+        'passed',
         'is promoted before',
       ],
       [
-        'start, then start',
-        bound({ first: 'data-clone', then: 'vip' }, 'order'),
+        'rejects start, then start',
+        withConstraint({ first: 'data-clone', then: 'vip' }, 'order'),
         afterPromotion,
-        false,
-        'waits for the start',
+        'failed',
+        'to start, not for its promotion',
       ],
-    ])('%s', (_, state, check, passed, evidence) => {
-      const verdict = verdictOn(state, check);
+    ])('%s', (_, state, check, status, evidence) => {
+      const verdict = evaluate(state, check);
       expect(verdict.evidence).toContain(evidence);
-      expect(verdict.passed).toBe(passed);
+      expect(verdict.status).toBe(status);
     });
   });
 });
 
 describe('absent, managed and operation', () => {
   passes([
-    ['vip-started', { absent: dummy }, 'It has none.'],
+    ['vip-started', { absent: dummy }, 'No such resource is configured.'],
     ['vip-unmanaged', { managed: { ...vip, is: false, role: 'Started' } }, 'is unmanaged'],
     ['vip-maintenance-mode', { managed: { ...vip, is: false } }, 'maintenance mode'],
     ['vip-started', { managed: { ...vip, is: true, role: 'Started' } }, 'vip is managed.'],
@@ -279,14 +337,26 @@ describe('absent, managed and operation', () => {
     ['vip-started', { operation: { ...vip, name: 'stop', 'timeout-at-least': 20 } }, '20 s'],
   ]);
   fails([
-    ['vip-started', { absent: vip }, 'vip is still in the configuration.'],
-    ['vip-started', { managed: { ...vip, is: false } }, 'vip is managed: the cluster would act'],
+    [
+      'vip-started',
+      { absent: vip },
+      'vip is still in the cluster configuration, but should be removed.',
+    ],
+    [
+      'vip-started',
+      { managed: { ...vip, is: false } },
+      'vip should be unmanaged, but the cluster still manages it and would react',
+    ],
     ['vip-unmanaged', { managed: { ...vip, is: true } }, 'is-managed=false'],
-    ['vip-resource-stopped', { managed: { ...vip, is: true, role: 'Started' } }, 'for stopped.'],
+    [
+      'vip-resource-stopped',
+      { managed: { ...vip, is: true, role: 'Started' } },
+      'as stopped, but it should be started.',
+    ],
     [
       'vip-no-monitor',
       { operation: { ...vip, name: 'monitor', 'interval-at-most': 10 } },
-      'no monitor that recurs',
+      'no recurring monitor operation',
     ],
     [
       'vip-started',
@@ -297,117 +367,138 @@ describe('absent, managed and operation', () => {
   ]);
 });
 
-describe('an operation as Pacemaker takes it', () => {
+describe('effective operation settings', () => {
   const operations = (
-    edit: (list: { name: string; interval: number; timeout: number | null }[]) => void,
+    edit: (
+      list: { name: string; intervalSeconds: number; timeoutSeconds: number | null }[],
+    ) => void,
     defaults: Record<string, string> = {},
     properties: Record<string, string> = {},
   ): ClusterState =>
-    varied('vip-started', (draft) =>
-      bothViews(draft, (_, cib) => {
+    editState('vip-started', (draft) =>
+      editBothViews(draft, (_, cib) => {
         const list = cib.resources.find(({ id }) => id === 'vip')?.operations ?? [];
         edit(list);
         cib.operationDefaults = defaults;
         Object.assign(cib.properties, properties);
       }),
     );
-  const op = (name: string, interval: number, timeout: number | null, more: object = {}) => ({
+  const op = (
+    name: string,
+    intervalSeconds: number,
+    timeoutSeconds: number | null,
+    overrides: object = {},
+  ) => ({
     name,
-    interval,
-    timeout,
+    intervalSeconds,
+    timeoutSeconds,
     onFail: null,
     role: null,
     enabled: true,
-    ...more,
+    ...overrides,
   });
   const only =
     (...list: ReturnType<typeof op>[]) =>
-    (found: unknown[]): unknown =>
-      found.splice(0, found.length, ...list);
+    (actual: unknown[]): unknown =>
+      actual.splice(0, actual.length, ...list);
   const stop = { operation: { ...vip, name: 'stop', 'timeout-at-least': 60 } };
   const monitor = { operation: { ...vip, name: 'monitor', 'timeout-at-least': 60 } };
-  const stopFails = (word: string) => ({ operation: { ...vip, name: 'stop', 'on-fail': word } });
-  it.each<[string, ClusterState, object, boolean, string]>([
+  const stopFails = (onFail: string) => ({
+    operation: { ...vip, name: 'stop', 'on-fail': onFail },
+  });
+  it.each<[string, ClusterState, object, VerdictStatus, string]>([
     [
-      'a stop with an interval is not the stop',
+      'ignores a stop operation that has an interval',
       operations(only(op('stop', 60, 60))),
       stop,
-      false,
-      'The stop of vip has a timeout of 20 s; it needs at least 60 s. What is set with interval=60s does not count: a stop has the interval 0.',
+      'failed',
+      'The stop operation of vip has a timeout of 20 s; it needs at least 60 s. Pacemaker ignores the stop operation with interval=60s, because a stop operation must have interval 0.',
     ],
-    ['a stop of interval 0', operations(only(op('stop', 0, 60))), stop, true, 'has 60 s.'],
     [
-      'of two of interval 0 the first counts',
+      'uses a stop operation with interval 0',
+      operations(only(op('stop', 0, 60))),
+      stop,
+      'passed',
+      'has a timeout of 60 s.',
+    ],
+    [
+      'uses the first of two entries with interval 0',
       operations(only(op('stop', 0, 20), op('stop', 0, 90))),
       stop,
-      false,
+      'failed',
       'has a timeout of 20 s',
     ],
     [
-      'a disabled stop, whose timeout counts',
+      'uses the timeout of a disabled stop operation',
       operations(only(op('stop', 0, 60, { enabled: false }))),
       stop,
-      true,
-      'has 60 s.',
+      'passed',
+      'has a timeout of 60 s.',
     ],
-    ['the defaults', operations(only(), { timeout: '2min' }), stop, true, 'has 120 s.'],
     [
-      'defaults that are no time',
+      'uses the operation defaults',
+      operations(only(), { timeout: '2min' }),
+      stop,
+      'passed',
+      'has a timeout of 120 s.',
+    ],
+    [
+      'ignores an invalid default timeout',
       operations(only(), { timeout: 'PT2M' }),
       stop,
-      false,
+      'failed',
       'has a timeout of 20 s',
     ],
     [
-      'the probe is no monitor that recurs',
+      'does not treat the probe as the recurring monitor',
       operations(only(op('monitor', 0, 90), op('monitor', 10, 20))),
       monitor,
-      false,
-      'The monitor of vip has a timeout of 20 s; it needs at least 60 s.',
+      'failed',
+      'The monitor operation of vip has a timeout of 20 s; it needs at least 60 s.',
     ],
     [
-      'a stop that fails is fenced by default',
+      'defaults to on-fail=fence for stop',
       operations(only(), {}, { 'stonith-enabled': 'true' }),
       stopFails('fence'),
-      true,
-      'has 20 s.',
+      'passed',
+      'has a timeout of 20 s.',
     ],
     [
-      'a stop that fails blocks without fencing',
+      'defaults to on-fail=block for stop without fencing',
       operations(only()),
       stopFails('fence'),
-      false,
-      'has no on-fail, which means block; it should be fence',
+      'failed',
+      'has no on-fail setting, so it defaults to block; it should be fence',
     ],
     [
-      'on-fail=fence without fencing',
+      'treats on-fail=fence as stop without fencing',
       operations(only(op('stop', 0, 20, { onFail: 'fence' }))),
       stopFails('fence'),
-      false,
+      'failed',
       'has on-fail=stop; it should be fence',
     ],
     [
-      'a word that a stop may not have',
+      'ignores an on-fail value that is invalid for stop',
       operations(only(op('stop', 0, 20, { onFail: 'standby' })), {}, { 'stonith-enabled': 'true' }),
       stopFails('fence'),
-      true,
-      'has 20 s.',
+      'passed',
+      'has a timeout of 20 s.',
     ],
-  ])('%s', (_, state, check, passed, evidence) => {
-    const verdict = verdictOn(state, check);
+  ])('%s', (_, state, check, status, evidence) => {
+    const verdict = evaluate(state, check);
     expect(verdict.evidence).toContain(evidence);
-    expect(verdict.passed).toBe(passed);
+    expect(verdict.status).toBe(status);
   });
 
-  it('two monitors of one interval are none, though for two roles', () => {
-    const state = varied('drbd-promotable', (draft) =>
-      bothViews(draft, (_, cib) => {
+  it('rejects two monitors with the same interval, even for different roles', () => {
+    const state = editState('drbd-promotable', (draft) =>
+      editBothViews(draft, (_, cib) => {
         for (const { operations: list } of cib.resources)
-          for (const one of list) if (one.name === 'monitor') one.interval = 20;
+          for (const item of list) if (item.name === 'monitor') item.intervalSeconds = 20;
       }),
     );
-    expect(verdictOn(state, { promoted: disk })).toMatchObject({
-      passed: false,
+    expect(evaluate(state, { promoted: disk })).toMatchObject({
+      status: 'failed',
       evidence: expect.stringContaining(
         'two monitors with the interval 20 s, and Pacemaker runs neither of them',
       ),
@@ -422,130 +513,169 @@ describe('mount and exported', () => {
     type: 'nfs4',
     options: ['rw', 'hard'],
   };
-  const mounted = varied('vip-started', (draft) => {
-    on(draft, 'node1').mounts.push(nfs);
-    on(draft, 'storage').exports.push({
+  const mounted = editState('vip-started', (draft) => {
+    getMachine(draft, 'node1').mounts.push(nfs);
+    getMachine(draft, 'storage').exports.push({
       path: '/srv/export',
       client: '192.168.56.0/24',
       options: ['rw'],
     });
   });
   const target = '/srv/web';
-  it.each<[object, boolean, string]>([
-    [{ mount: { target, type: 'nfs', on: 'one-node' } }, true, 'mounted on node1.'],
-    [{ mount: { target, source: 'storage:/srv/export/', on: 'node1' } }, true, 'mounted on node1.'],
-    [{ mount: { target, on: 'nowhere' } }, false, '/srv/web is mounted on node1.'],
-    [{ mount: { target: '/srv/x', on: 'nowhere' } }, true, 'mounted nowhere.'],
-    [{ mount: { target, on: 'nodes' } }, false, 'not mounted on node2.'],
+  it.each<[object, VerdictStatus, string]>([
+    [{ mount: { target, type: 'nfs', on: 'one-node' } }, 'passed', 'mounted on node1.'],
+    [
+      { mount: { target, source: 'storage:/srv/export/', on: 'node1' } },
+      'passed',
+      'mounted on node1.',
+    ],
+    [
+      { mount: { target, on: 'nowhere' } },
+      'failed',
+      '/srv/web is mounted on node1, but it should be unmounted.',
+    ],
+    [{ mount: { target: '/srv/x', on: 'nowhere' } }, 'passed', 'is not mounted anywhere.'],
+    [{ mount: { target, on: 'nodes' } }, 'failed', 'should be mounted on node2, but is not.'],
     [
       { mount: { target, source: 'node2:/srv', on: 'one-node' } },
-      false,
+      'failed',
       'from storage:/srv/export, not from node2:/srv',
     ],
-    [{ mount: { target, type: 'ext4', on: 'one-node' } }, false, 'of type nfs4, not ext4'],
-    [{ mount: { target, options: ['soft'], on: 'one-node' } }, false, 'without soft'],
-    [{ mount: { target, on: 'one-node', managed: true } }, false, 'no cluster resource did it'],
+    [{ mount: { target, type: 'ext4', on: 'one-node' } }, 'failed', 'of type nfs4, not ext4'],
+    [
+      { mount: { target, options: ['soft'], on: 'one-node' } },
+      'failed',
+      'should be mounted with soft, but is not',
+    ],
+    [
+      { mount: { target, on: 'one-node', managed: true } },
+      'failed',
+      'not by a Filesystem resource of the cluster',
+    ],
     [
       { exported: { path: '/srv/export', to: '192.168.56.0/24', options: ['rw'], on: 'storage' } },
-      true,
+      'passed',
       'storage exports',
     ],
-    [{ exported: { path: '/srv/export', to: '*', on: 'storage' } }, false, 'not to *'],
+    [
+      { exported: { path: '/srv/export', to: '*', on: 'storage' } },
+      'failed',
+      'but it should export that directory to *',
+    ],
     [
       { exported: { path: '/srv/export', options: ['sync'], on: 'storage' } },
-      false,
+      'failed',
       'without sync',
     ],
-    [{ exported: { path: '/srv/export', on: 'one-node' } }, false, 'exported by storage.'],
-    [{ exported: { path: '/srv/export', on: 'nowhere' } }, false, 'exported by storage.'],
-    [{ exported: { path: '/srv/other', on: 'nowhere' } }, true, 'by no machine.'],
-  ])('%j', (check, passed, evidence) => {
-    const verdict = verdictOn(mounted, check);
+    [
+      { exported: { path: '/srv/export', on: 'one-node' } },
+      'failed',
+      'exported by storage, but exactly one cluster node should export it.',
+    ],
+    [
+      { exported: { path: '/srv/export', on: 'nowhere' } },
+      'failed',
+      'exported by storage, but no machine should export it.',
+    ],
+    [
+      { exported: { path: '/srv/other', on: 'nowhere' } },
+      'passed',
+      'No machine exports /srv/other.',
+    ],
+  ])('%j', (check, status, evidence) => {
+    const verdict = evaluate(mounted, check);
     expect(verdict.evidence).toContain(evidence);
-    expect(verdict.passed).toBe(passed);
+    expect(verdict.status).toBe(status);
   });
 });
 
-describe('a mount whose server is gone', () => {
+describe('the readability of an NFS mount', () => {
   const spec = { target: '/srv/web', type: 'nfs', on: 'one-node', managed: true };
-  const run = questionsOf([checkSchema.parse({ mount: spec })], machines)[0]?.run ?? '';
-  const asked = (output: string, exitCode: number | null): ClusterState =>
-    varied('nfs-mount-done', (draft) => {
+  const run = getRequiredCommands([checkSchema.parse({ mount: spec })], machines)[0]?.run ?? '';
+  const runOn = (output: string, exitCode: number | null): ClusterState =>
+    editState('nfs-mount-done', (draft) => {
       for (const name of ['node1', 'node2'])
-        on(draft, name).answers = { [run]: { output, exitCode } };
+        getMachine(draft, name).commandOutputs = { [run]: { output, exitCode } };
     });
 
-  it.each<[string, ClusterState, boolean, string]>([
-    ['it answers', asked('nfs\n', 0), true, 'by the cluster.'],
-    ['it was not asked', recordedState('nfs-mount-done'), true, 'by the cluster.'],
+  it.each<[string, ClusterState, VerdictStatus, string]>([
+    ['passes when the server responds', runOn('nfs\n', 0), 'passed', 'by the cluster.'],
     [
-      'the answer of the machine breaks off before it',
-      varied('nfs-mount-done', (draft) => {
+      'passes when the poll did not request the test',
+      recordedState('nfs-mount-done'),
+      'passed',
+      'by the cluster.',
+    ],
+    [
+      'is unknown when the collector output ends early',
+      editState('nfs-mount-done', (draft) => {
         for (const name of ['node1', 'node2'])
-          on(draft, name).problems.push({
-            part: 'probe',
-            message: 'the answer breaks off after "cib"',
+          getMachine(draft, name).problems.push({
+            part: 'collector',
+            message: 'the output ends after "cib"',
           });
       }),
-      false,
-      'whether that can be read is not known, for the answer breaks off after "cib".',
+      'unknown',
+      'could not test whether it is readable: the output ends after "cib".',
     ],
     [
-      'it does not answer within the limit',
-      asked('', null),
-      false,
-      'is mounted from storage:/srv/export, but storage does not answer: whoever reads there waits. Is storage switched on, and its NFS server running? See: halab status.',
+      'is unknown when the test times out',
+      runOn('', null),
+      'unknown',
+      'is mounted from storage:/srv/export, but storage is not responding, so reads will hang. Check that storage is powered on ("halab status") and that its NFS server is running.',
     ],
     [
-      'a soft mount gives up',
-      asked("stat: cannot read file system information for '/srv/web': Input/output error\n", 1),
-      false,
+      'fails when a soft mount returns an error',
+      runOn("stat: cannot read file system information for '/srv/web': Input/output error\n", 1),
+      'failed',
       "cannot be read: stat: cannot read file system information for '/srv/web': Input/output error.",
     ],
-  ])('%s', (_, state, passed, evidence) => {
-    const verdict = verdictOn(state, { mount: spec });
+  ])('%s', (_, state, status, evidence) => {
+    const verdict = evaluate(state, { mount: spec });
     expect(verdict.evidence).toContain(evidence);
-    expect(verdict.passed).toBe(passed);
+    expect(verdict.status).toBe(status);
   });
 
-  it('is asked for where files of another machine may be mounted, and nowhere else', () => {
-    const questions = (mount: object): readonly (readonly string[])[] =>
-      questionsOf([checkSchema.parse({ mount })], machines).map(({ on: where }) => where);
-    expect(questions(spec)).toEqual([['node1', 'node2']]);
-    expect(questions({ target: '/mnt', source: 'www:/srv', on: 'storage' })).toEqual([['storage']]);
-    expect(questions({ target: '/srv/data', source: '/dev/drbd0', on: 'one-node' })).toEqual([]);
-    expect(questions({ target: '/srv/data', type: 'ext4', on: 'one-node' })).toEqual([]);
-    expect(questions({ target: '/srv/web', type: 'nfs', on: 'nowhere' })).toEqual([]);
+  it('is only tested for mounts that may be remote', () => {
+    const getTargets = (mount: object): readonly (readonly string[])[] =>
+      getRequiredCommands([checkSchema.parse({ mount })], machines).map(({ on }) => on);
+    expect(getTargets(spec)).toEqual([['node1', 'node2']]);
+    expect(getTargets({ target: '/mnt', source: 'www:/srv', on: 'storage' })).toEqual([
+      ['storage'],
+    ]);
+    expect(getTargets({ target: '/srv/data', source: '/dev/drbd0', on: 'one-node' })).toEqual([]);
+    expect(getTargets({ target: '/srv/data', type: 'ext4', on: 'one-node' })).toEqual([]);
+    expect(getTargets({ target: '/srv/web', type: 'nfs', on: 'nowhere' })).toEqual([]);
   });
 
-  it('the question asks the file system where it is mounted from a server', () => {
-    const folder = mkdtempSync(join(tmpdir(), "it's a mount "));
-    const question =
-      questionsOf([checkSchema.parse({ mount: { ...spec, target: folder } })], machines)[0]?.run ??
-      '';
-    const mounts = join(folder, 'mounts');
-    const asks = (type: string): string => {
+  it('runs statfs only on an NFS mount', () => {
+    const dir = mkdtempSync(join(tmpdir(), "it's a mount "));
+    const statfsCommand =
+      getRequiredCommands([checkSchema.parse({ mount: { ...spec, target: dir } })], machines)[0]
+        ?.run ?? '';
+    const mounts = join(dir, 'mounts');
+    const runWithType = (type: string): string => {
       writeFileSync(
         mounts,
-        `/dev/vda1 / ext4 rw 0 0\nnas:/srv ${folder.replaceAll(' ', '\\040')} ${type} rw 0 0\n`,
+        `/dev/vda1 / ext4 rw 0 0\nnas:/srv ${dir.replaceAll(' ', '\\040')} ${type} rw 0 0\n`,
       );
-      const command = question.replace('/proc/self/mounts', `"${mounts}"`);
+      const command = statfsCommand.replace('/proc/self/mounts', `"${mounts}"`);
       return execFileSync('bash', ['-c', command], { encoding: 'utf8' });
     };
-    expect(asks('nfs4')).toMatch(/^\S+\n$/);
-    expect(asks('ext4')).toBe('');
-    rmSync(folder, { recursive: true });
+    expect(runWithType('nfs4')).toMatch(/^\S+\n$/);
+    expect(runWithType('ext4')).toBe('');
+    rmSync(dir, { recursive: true });
   });
 
-  it('the question is answered at once where nothing of a server is mounted, whatever the name', () => {
+  it('prints nothing for a directory that is not an NFS mount, whatever its name', () => {
     for (const target of ['/', "/it's here", '/a b'])
       expect(
         execFileSync(
           'bash',
           [
             '-c',
-            questionsOf([checkSchema.parse({ mount: { ...spec, target } })], machines)[0]?.run ??
-              'false',
+            getRequiredCommands([checkSchema.parse({ mount: { ...spec, target } })], machines)[0]
+              ?.run ?? 'false',
           ],
           { encoding: 'utf8' },
         ),
@@ -553,92 +683,119 @@ describe('a mount whose server is gone', () => {
   });
 });
 
-describe('answer', () => {
+describe('command', () => {
   const check = {
-    answer: { what: 'The page is there', run: 'cat page', on: 'one-node', says: '^Hello' },
+    command: {
+      description: 'The page is there',
+      run: 'cat page',
+      on: 'one-node',
+      matches: '^Hello',
+    },
   };
-  const answering = (output: Record<string, { output: string; exitCode: number | null }>) =>
-    varied('vip-started', (draft) => {
-      for (const [name, answer] of Object.entries(output))
-        on(draft, name).answers = { 'cat page': answer };
+  const withOutputs = (output: Record<string, { output: string; exitCode: number | null }>) =>
+    editState('vip-started', (draft) => {
+      for (const [name, result] of Object.entries(output))
+        getMachine(draft, name).commandOutputs = { 'cat page': result };
     });
-  const yes = { output: 'Hello\n', exitCode: 0 };
-  const no = { output: 'cat: page: No such file or directory\n', exitCode: 1 };
-  const late = { output: '', exitCode: null };
+  const matching = { output: 'Hello\n', exitCode: 0 };
+  const failing = { output: 'cat: page: No such file or directory\n', exitCode: 1 };
+  const timedOut = { output: '', exitCode: null };
 
-  it.each<[string, ClusterState, string, boolean, string]>([
+  it.each<[string, ClusterState, string, VerdictStatus, string]>([
     [
-      'one node says so',
-      answering({ node1: yes, node2: no }),
+      'passes one-node when exactly one node matches',
+      withOutputs({ node1: matching, node2: failing }),
       'one-node',
-      true,
+      'passed',
       'On node1: "Hello".',
     ],
-    ['both say so', answering({ node1: yes, node2: yes }), 'one-node', false, 'One node alone'],
     [
-      'nobody says so',
-      answering({ node1: no, node2: late }),
+      'fails one-node when both nodes match',
+      withOutputs({ node1: matching, node2: matching }),
       'one-node',
-      false,
-      'no answer in time',
+      'failed',
+      'Only one node should produce this output.',
     ],
     [
-      'every node says so',
-      answering({ node1: yes, node2: yes }),
+      'is unknown when one node does not match and the other times out',
+      withOutputs({ node1: failing, node2: timedOut }),
+      'one-node',
+      'unknown',
+      'timed out on node2',
+    ],
+    [
+      'passes nodes when every node matches',
+      withOutputs({ node1: matching, node2: matching }),
       'nodes',
-      true,
+      'passed',
       'On node1 and node2',
     ],
-    ['one of two does not', answering({ node1: yes, node2: no }), 'nodes', false, '(exit code 1)'],
     [
-      'it is gone',
-      answering({ node1: no, node2: no, storage: no }),
+      'fails nodes when one node does not match',
+      withOutputs({ node1: matching, node2: failing }),
+      'nodes',
+      'failed',
+      '(exit code 1)',
+    ],
+    [
+      'passes nowhere when no machine matches',
+      withOutputs({ node1: failing, node2: failing, storage: failing }),
       'nowhere',
-      true,
+      'passed',
       'No such file',
     ],
     [
-      'it is not gone',
-      answering({ node1: yes, node2: no, storage: no }),
+      'fails nowhere when a machine matches',
+      withOutputs({ node1: matching, node2: failing, storage: failing }),
       'nowhere',
-      false,
+      'failed',
       'On node1',
     ],
-    ['nobody asked', recordedState('vip-started'), 'node1', false, 'node1 was not asked.'],
-  ])('%s', (_, state, where, passed, evidence) => {
-    const verdict = verdictOn(state, { answer: { ...check.answer, on: where } });
+    [
+      'is unknown when the command was not run',
+      recordedState('vip-started'),
+      'node1',
+      'unknown',
+      "halab has no result for this check's shell command, because the command did not run on node1.",
+    ],
+  ])('%s', (_, state, on, status, evidence) => {
+    const verdict = evaluate(state, { command: { ...check.command, on } });
     expect(verdict.evidence).toContain(evidence);
-    expect(verdict.passed).toBe(passed);
+    expect(verdict.status).toBe(status);
   });
 
-  it('is asked where it is wanted', () => {
-    const asked = (where: string): readonly string[] | undefined =>
-      questionsOf([checkSchema.parse({ answer: { ...check.answer, on: where } })], machines)[0]?.on;
-    expect(asked('one-node')).toEqual(['node1', 'node2']);
-    expect(asked('nowhere')).toEqual(['node1', 'node2', 'storage']);
-    expect(asked('storage')).toEqual(['storage']);
+  it('runs the command on the machines that the selector needs', () => {
+    const runOn = (on: string): readonly string[] | undefined =>
+      getRequiredCommands([checkSchema.parse({ command: { ...check.command, on } })], machines)[0]
+        ?.on;
+    expect(runOn('one-node')).toEqual(['node1', 'node2']);
+    expect(runOn('nowhere')).toEqual(['node1', 'node2', 'storage']);
+    expect(runOn('storage')).toEqual(['storage']);
   });
 
-  it('is refused with a pattern that is none', () => {
-    expect(checkSchema.safeParse({ answer: { ...check.answer, says: '(' } }).success).toBe(false);
+  it('rejects an invalid pattern', () => {
+    expect(checkSchema.safeParse({ command: { ...check.command, matches: '(' } }).success).toBe(
+      false,
+    );
   });
 });
 
-describe('wrongTurns', () => {
-  const noticed = (state: ClusterState): string => wrongTurns({ state, machines }).join('\n');
+describe('findCommonMistakes', () => {
+  const formatMistakes = (state: ClusterState): string =>
+    findCommonMistakes({ state, machines }).join('\n');
 
   it.each([
-    ['no-quorum-policy-ignore', 'no-quorum-policy is ignore'],
-    ['leftover-ban', 'A manual move left the constraint cli-ban-'],
-    ['leftover-prefer', 'A manual move left the constraint cli-prefer-'],
+    ['no-quorum-policy-ignore', 'no-quorum-policy is set to "ignore"'],
+    ['leftover-ban', 'cli-ban-vip-on-node2 is left over from a manual move'],
+    ['leftover-prefer', 'cli-prefer-vip is left over from a manual move'],
     ['apache-enabled', 'apache2.service starts at boot on'],
     ['vip-maintenance-mode', 'The whole cluster is in maintenance mode'],
-    ['drbd-new', "DRBD's disk on node1 is Inconsistent"],
-  ])('names what is in %s', (name, text) => {
+    ['drbd-new', 'The disk of the DRBD resource r0 is Inconsistent on node1'],
+  ])('reports the mistake in %s', (name, text) => {
     const state =
       name === 'apache-enabled'
-        ? varied(name, (draft) =>
-            bothViews(draft, (_, cib) => {
+        ? editState(name, (draft) =>
+            editBothViews(draft, (_, cib) => {
               cib.resources.push({
                 ...(cib.resources[0] as (typeof cib.resources)[number]),
                 id: 'web',
@@ -647,32 +804,32 @@ describe('wrongTurns', () => {
             }),
           )
         : recordedState(name);
-    expect(noticed(state)).toContain(text);
+    expect(formatMistakes(state)).toContain(text);
   });
 
-  it('names fencing that was turned off although it is set up', () => {
-    const state = varied('vip-started', (draft) => {
-      on(draft, 'node1').units['sbd.service'] = {
+  it('reports fencing that is set up but disabled', () => {
+    const state = editState('vip-started', (draft) => {
+      getMachine(draft, 'node1').units['sbd.service'] = {
         load: 'loaded',
         active: 'active',
         sub: 'running',
         enabled: 'enabled',
       };
     });
-    expect(noticed(state)).toContain('Fencing is turned off (stonith-enabled is false)');
+    expect(formatMistakes(state)).toContain('Fencing is disabled (stonith-enabled is false)');
   });
 
-  it('names an NFS server that is its own client, by its name too', () => {
-    const state = varied('vip-started', (draft) => {
-      const node = on(draft, 'node1');
+  it('reports an NFS server that mounts its own export by host name', () => {
+    const state = editState('vip-started', (draft) => {
+      const node = getMachine(draft, 'node1');
       node.hosts.push({ ip: '192.168.56.11', names: ['node1'] });
       node.mounts.push({ source: 'node1:/srv/share', target: '/mnt', type: 'nfs4', options: [] });
     });
-    expect(noticed(state)).toContain('node1 mounts node1:/srv/share from itself');
+    expect(formatMistakes(state)).toContain('node1 mounts its own NFS export node1:/srv/share');
   });
 
   it.each(['bare', 'vip-started', 'two-online', 'drbd-two-nodes', 'node1-standby'])(
     'finds nothing in %s',
-    (name) => expect(noticed(recordedState(name))).toBe(''),
+    (name) => expect(formatMistakes(recordedState(name))).toBe(''),
   );
 });

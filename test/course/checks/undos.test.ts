@@ -1,77 +1,84 @@
 import { describe, expect, it } from 'vitest';
-import { judge } from '../../../src/course/checks/index.ts';
-import { courseFolder } from '../../../src/course/courses.ts';
+import { evaluateCheck } from '../../../src/course/checks/index.ts';
+import { formatVerdict } from '../../../src/course/checks/verdict.ts';
+import { getCourseDir } from '../../../src/course/courses.ts';
 import type { Lesson, Task } from '../../../src/course/lesson.ts';
 import { loadCourse } from '../../../src/course/load.ts';
 import { createStubLab } from '../../../src/lab/lab.ts';
 import type { Machine } from '../../../src/lab/machine.ts';
 import { machines, recordedNames, recordedRaw, recordedState } from '../../fixtures/load.ts';
 
-// Recorded by `npm run record -- --undos --lesson ID`: a task done on real machines, and one thing in it
-// undone. Each must be refused, in a sentence that names what is wrong.
+// Recorded by `scripts/record-state.ts --undos --lesson ID`: a task solved on VMs, with one step
+// undone. Each state must fail the task, with evidence that says what is wrong.
 const courses = [
   { name: 'pacemaker', versions: 'pacemaker-3.0.0', golden: 'golden/undos.txt' },
   { name: 'heartbeat', versions: 'heartbeat-3.0.6', golden: 'golden/undos-heartbeat.txt' },
 ] as const;
 type RecordedCourse = (typeof courses)[number];
-const lessonsFor = (course: string, machineCount: 2 | 3): readonly Lesson[] =>
-  loadCourse(courseFolder(course), createStubLab('test', { machineCount })).lessons;
+const loadLessons = (course: string, machineCount: 2 | 3): readonly Lesson[] =>
+  loadCourse(getCourseDir(course), createStubLab('test', { machineCount })).lessons;
 
-interface WrongTurn {
+interface UndoneTask {
   readonly name: string;
   readonly task: Task;
-  readonly what: string;
+  readonly description: string;
   readonly machines: readonly Machine[];
   readonly versions: string;
 }
 
-function wrongTurnsOf({ name: course, versions }: RecordedCourse): WrongTurn[] {
-  const lessons = { 2: lessonsFor(course, 2), 3: lessonsFor(course, 3) };
-  return recordedNames(versions).flatMap((name): WrongTurn[] => {
+function loadUndoneTasks({ name: course, versions }: RecordedCourse): UndoneTask[] {
+  const lessons = { 2: loadLessons(course, 2), 3: loadLessons(course, 3) };
+  return recordedNames(versions).flatMap((name): UndoneTask[] => {
     const [, path, number] = /^(.*)-without-(\d+)$/.exec(name) ?? [];
     if (path === undefined) return [];
-    const { answers } = recordedRaw(name, versions);
-    const recorded = machines.filter((machine) => machine.name in answers);
+    const { responses } = recordedRaw(name, versions);
+    const recorded = machines.filter((machine) => machine.name in responses);
     for (const lesson of lessons[recorded.length === 2 ? 2 : 3]) {
       const task = lesson.tasks.find(({ id }) => path === `${lesson.id}-${id}`);
       const undo = task?.undo[Number(number) - 1];
       if (task !== undefined && undo !== undefined) {
-        return [{ name, task, what: undo.what, machines: recorded, versions }];
+        return [{ name, task, description: undo.description, machines: recorded, versions }];
       }
     }
-    throw new Error(`${name} is of no lesson: its undo step is gone. Delete the fixture.`);
+    throw new Error(`${name} matches no undo step of any lesson. Delete the fixture.`);
   });
 }
 
-function refusals({ name, task, machines: recorded, versions }: WrongTurn): string[] {
+function formatFailures({ name, task, machines: recorded, versions }: UndoneTask): string[] {
   const state = recordedState(name, versions);
   return task.checks
-    .map((check) => judge(check, state, recorded))
-    .filter(({ passed }) => !passed)
-    .map(({ evidence }) => evidence);
+    .map((check) => evaluateCheck(check, state, recorded))
+    .filter(({ status }) => status !== 'passed')
+    .map((verdict) => formatVerdict(verdict, 'default').evidence);
 }
 
-describe.each(courses)('a task of the course $name with one thing undone', (course) => {
-  const wrongTurns = wrongTurnsOf(course);
+describe.each(courses)('a task of the course $name with one step undone', (course) => {
+  const undoneTasks = loadUndoneTasks(course);
 
-  it.each(wrongTurns.map((turn) => [turn.name, turn] as const))('is refused: %s', (_, turn) => {
-    expect(refusals(turn)).not.toEqual([]);
-  });
+  it.each(undoneTasks.map((undone) => [undone.name, undone] as const))(
+    'does not pass in %s',
+    (_, undone) => {
+      expect(formatFailures(undone)).not.toEqual([]);
+    },
+  );
 
-  it('is told what is wrong', async () => {
-    const told = wrongTurns.map((turn) =>
-      [`${turn.name}: ${turn.what}`, ...refusals(turn).map((text) => `  ${text}`)].join('\n'),
+  it('reports what is wrong', async () => {
+    const reports = undoneTasks.map((undone) =>
+      [
+        `${undone.name}: ${undone.description}`,
+        ...formatFailures(undone).map((text) => `  ${text}`),
+      ].join('\n'),
     );
-    await expect(`${told.join('\n')}\n`).toMatchFileSnapshot(course.golden);
+    await expect(`${reports.join('\n')}\n`).toMatchFileSnapshot(course.golden);
   });
 });
 
-// No undo step: the kernel writes it out within half a minute, whenever it likes.
-it('a print job whose document is only in memory is not on the disk', () => {
-  const { tasks = [] } = lessonsFor('pacemaker', 3).find(({ id }) => id === 'print-server') ?? {};
+// This cannot be an undo step, because the kernel may flush the file at any time within 30 s.
+it('fails a print job whose document has not been flushed to disk', () => {
+  const { tasks = [] } = loadLessons('pacemaker', 3).find(({ id }) => id === 'print-server') ?? {};
   const task = tasks.find(({ id }) => id === 'job') as Task;
   const name = 'print-server-document-in-memory';
-  expect(refusals({ name, task, what: 'sync', machines, versions: 'pacemaker-3.0.0' })).toEqual([
-    expect.stringContaining('its document is only in memory'),
-  ]);
+  expect(
+    formatFailures({ name, task, description: 'sync', machines, versions: 'pacemaker-3.0.0' }),
+  ).toEqual([expect.stringContaining('its document is only in memory')]);
 });

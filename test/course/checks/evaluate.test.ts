@@ -1,15 +1,25 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterState } from '../../../src/cluster/state.ts';
 import { checkSchema, findActiveNode } from '../../../src/course/checks/index.ts';
+import { formatMessage } from '../../../src/course/checks/messages.ts';
+import type { VerdictStatus } from '../../../src/course/checks/verdict.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
-import { bothViews, cutOff, type Draft, on, varied, verdictOn, viewOf } from './varied.ts';
+import {
+  type Draft,
+  editBothViews,
+  editState,
+  evaluate,
+  getMachine,
+  getNodeView,
+  makeUnreachable,
+} from './state-builder.ts';
 
 const ip = '192.168.56.100';
 const agent = 'ocf:heartbeat:IPaddr2';
 const vip = { agent, with: { ip } };
 const started = { resource: { ...vip, started: 'once', monitor: true } };
 const managed = { address: { ip, on: 'one-node', managed: true } };
-const byHand = { address: { ip, on: 'node1', managed: false } };
+const manual = { address: { ip, on: 'node1', managed: false } };
 const apache = { resource: { agent: 'ocf:heartbeat:apache', started: 'once' } };
 const online = { online: { nodes: 'all', dc: true } };
 const member = { membership: { nodes: 'all', quorate: true } };
@@ -17,24 +27,28 @@ const conf = { 'corosync-conf': { nodes: ['node1', 'node2'], 'two-node': true } 
 const node2IsKnown = { hosts: { name: 'node2', ip: '192.168.56.12', on: 'all' } };
 const stickiness = { 'resource-default': { name: 'resource-stickiness', 'at-least': 1 } };
 
-type Recorded = [state: string, check: object, evidence: string];
+type Recorded = [state: string, check: object, evidence: string, status?: VerdictStatus];
 
-describe('what is right passes', () => {
+describe('passes a correct recorded state', () => {
   const right: Recorded[] = [
     [
       'hosts-right',
       node2IsKnown,
-      '/etc/hosts on node1, node2 and storage says that node2 is 192.168.56.12.',
+      '/etc/hosts on node1, node2 and storage maps node2 to 192.168.56.12.',
     ],
     ['bare', { address: { ip, on: 'nowhere' } }, 'No machine has 192.168.56.100.'],
-    ['vip-by-hand-and-cluster-running', byHand, 'node1 has 192.168.56.100 on eth1, added by hand.'],
+    [
+      'vip-by-hand-and-cluster-running',
+      manual,
+      'node1 has 192.168.56.100 on eth1, added manually.',
+    ],
     ['vip-started', { address: { ip, on: 'node1' } }, 'node1 has 192.168.56.100 on eth1.'],
     ['corosync-conf-only', conf, 'corosync.conf is the same on node1 and node2'],
     ['corosync-only', member, 'Corosync on node1 and node2 sees node1 and node2, with quorum.'],
     ['two-online', online, 'Online: node1 and node2. The DC is node2.'],
-    ['node1-standby', { standby: { nodes: 'one' } }, 'In standby: node1.'],
-    ['node1-standby', { standby: { nodes: ['node1'] } }, 'In standby: node1.'],
-    ['node2-standby-until-reboot', { standby: { nodes: ['node2'] } }, 'In standby: node2.'],
+    ['node1-standby', { standby: { nodes: 'one' } }, 'node1 is in standby.'],
+    ['node1-standby', { standby: { nodes: ['node1'] } }, 'node1 is in standby.'],
+    ['node2-standby-until-reboot', { standby: { nodes: ['node2'] } }, 'node2 is in standby.'],
     ['two-online', { standby: { nodes: 'none' } }, 'No node is in standby.'],
     [
       'two-online',
@@ -56,7 +70,7 @@ describe('what is right passes', () => {
     [
       'apache-enabled',
       { unit: { name: 'apache2', active: false, on: 'nodes' } },
-      'apache2.service does not run on node1 and node2.',
+      'apache2.service is not running on node1 and node2.',
     ],
     [
       'apache-enabled',
@@ -66,10 +80,10 @@ describe('what is right passes', () => {
     [
       'apache-started-outside',
       { unit: { name: 'apache2.service', active: true, on: ['node1'] } },
-      'apache2.service runs on node1.',
+      'apache2.service is running on node1.',
     ],
-    ['vip-started', started, 'vip is started on node1, managed and watched.'],
-    ['vip-started', managed, 'node1 has 192.168.56.100 on eth1, put there by vip.'],
+    ['vip-started', started, 'vip is started on node1, managed and monitored.'],
+    ['vip-started', managed, 'node1 has 192.168.56.100 on eth1, managed by vip.'],
     [
       'vip-started',
       { resource: { ...vip, started: 'once', on: 'node1', 'monitor-at-most': 10 } },
@@ -86,7 +100,7 @@ describe('what is right passes', () => {
       'vip is started on node1',
     ],
     ['vip-in-group', started, 'vip is started on node1'],
-    ['vip-in-group', managed, 'put there by vip.'],
+    ['vip-in-group', managed, 'managed by vip.'],
     ['vip-on-node2', started, 'vip is started on node2'],
     [
       'vip-no-monitor',
@@ -95,8 +109,8 @@ describe('what is right passes', () => {
     ],
     ['node1-standby', started, 'vip is started on node2'],
     ['apache-resource', apache, 'web is started on node1'],
-    ['one-node-down', started, 'vip is started on node1, managed and watched.'],
-    ['one-node-down', managed, 'node1 has 192.168.56.100 on eth1, put there by vip.'],
+    ['one-node-down', started, 'vip is started on node1, managed and monitored.'],
+    ['one-node-down', managed, 'node1 has 192.168.56.100 on eth1, managed by vip.'],
     [
       'one-node-down',
       { online: { nodes: ['node1'], dc: true } },
@@ -108,127 +122,155 @@ describe('what is right passes', () => {
       'Corosync on node1 sees node1, with quorum.',
     ],
     ['node2-pacemaker-stopped', started, 'vip is started on node1'],
-    ['vip-started', { 'no-leftovers': vip }, 'No constraint, ban or failure is left of vip.'],
+    ['vip-started', { 'no-leftovers': vip }, 'No move constraint, ban or failure remains for vip.'],
   ];
   it.each(right)('%s: %j', (name, check, evidence) => {
-    const verdict = verdictOn(recordedState(name), check);
-    expect(verdict).toMatchObject({ passed: true, evidence: expect.stringContaining(evidence) });
+    const verdict = evaluate(recordedState(name), check);
+    expect(verdict).toMatchObject({
+      status: 'passed',
+      evidence: expect.stringContaining(evidence),
+    });
   });
 });
 
-describe('what is wrong fails, with the reason', () => {
+describe('reports the reason for a wrong or unreadable recorded state', () => {
   const wrong: Recorded[] = [
     ['bare', node2IsKnown, '/etc/hosts on node1 has no line for node2.'],
     [
       'hosts-wrong-address',
       node2IsKnown,
-      '/etc/hosts on node1 says that node2 is 192.168.56.13, not 192.168.56.12.',
+      '/etc/hosts on node1 maps node2 to 192.168.56.13, not 192.168.56.12.',
     ],
-    ['hosts-duplicate', node2IsKnown, ', besides 192.168.56.12: remove that name there.'],
+    [
+      'hosts-duplicate',
+      node2IsKnown,
+      ' as well as 192.168.56.12. Remove the name from the wrong line.',
+    ],
     [
       'hosts-duplicate',
       { hosts: { name: 'node1', ip: '192.168.56.11', on: 'node1' } },
-      'says that node1 is 127.0.1.1, besides 192.168.56.11',
+      'maps node1 to 127.0.1.1 as well as 192.168.56.11',
     ],
     [
       'vip-by-hand-and-cluster-running',
       { address: { ip, on: 'nowhere' } },
-      '192.168.56.100 is still on node1 (eth1).',
+      '192.168.56.100 is still on node1 (eth1), but no machine should have this address.',
     ],
     [
       'vip-by-hand-and-cluster-running',
       { address: { ip, on: 'node2', managed: false } },
-      '192.168.56.100 is on node1 (eth1), not on node2.',
+      '192.168.56.100 is on node1 (eth1), but it should be on node2.',
     ],
     [
       'vip-started',
-      byHand,
-      'but the cluster resource vip is there for it. Here node1 is to get it by hand',
+      manual,
+      'but the cluster resource vip is configured to manage this address. In this task, add the address to node1 manually',
     ],
     ['bare', conf, 'node1 has no /etc/corosync/corosync.conf.'],
     [
       'corosync-conf-only',
       { 'corosync-conf': { nodes: ['node1'] } },
-      'corosync.conf on node1 also names node2.',
+      'corosync.conf on node1 also lists node2, which should not be in the node list.',
     ],
     [
       'corosync-conf-only',
       { 'corosync-conf': { nodes: ['node1', 'node2'], 'two-node': false } },
-      'sets two_node',
+      'sets two_node, but should not',
     ],
     [
       'corosync-conf-only',
       member,
-      'Corosync does not run on node1 (corosync.service is inactive).',
+      'Corosync is not running on node1 (corosync.service is inactive).',
     ],
     [
       'corosync-only',
       { membership: { nodes: 'all', quorate: false } },
-      'Corosync on node1 has quorum: 2 of 2 votes.',
+      'Corosync on node1 has quorum (2 of 2 votes), but it should not have quorum.',
     ],
     [
       'corosync-only',
       { membership: { nodes: ['node1'], quorate: true } },
-      'Corosync on node1 also sees node2.',
+      'Corosync on node1 also sees node2, which should not be in the membership.',
     ],
-    ['corosync-only', online, 'Pacemaker does not run on node1 and node2, or does not answer yet.'],
-    ['node1-standby', online, 'node1 is in standby: it runs no resources.'],
+    [
+      'corosync-only',
+      online,
+      'Pacemaker is not running on node1 and node2, or is not responding yet.',
+    ],
+    [
+      'node1-standby',
+      online,
+      'node1 is in standby, so it runs no resources. Take it out of standby.',
+    ],
     ['node1-maintenance', online, 'node1 is in maintenance mode'],
-    ['two-online', { standby: { nodes: 'one' } }, 'No node is in standby.'],
-    ['node1-standby', { standby: { nodes: 'none' } }, 'In standby: node1.'],
+    [
+      'two-online',
+      { standby: { nodes: 'one' } },
+      'No node is in standby, but exactly one node should be.',
+    ],
+    [
+      'node1-standby',
+      { standby: { nodes: 'none' } },
+      'node1 is in standby, but no node should be.',
+    ],
     [
       'fencing-unset',
       { property: { name: 'stonith-enabled', is: false } },
-      'stonith-enabled is not set, so its default holds.',
+      'stonith-enabled is not set, so its default applies. Set it to false.',
     ],
     [
       'two-online',
       { property: { name: 'stonith-enabled', is: true } },
-      'stonith-enabled is false, not true.',
+      'stonith-enabled is false, but it should be true.',
     ],
     [
       'no-quorum-policy-ignore',
       { property: { name: 'no-quorum-policy', is: 'stop' } },
-      'no-quorum-policy is ignore, not stop.',
+      'no-quorum-policy is ignore, but it should be stop.',
     ],
-    ['vip-started', stickiness, 'No resource default is set for resource-stickiness.'],
+    [
+      'vip-started',
+      stickiness,
+      'The resource default resource-stickiness is not set; it should be at least 1.',
+    ],
     [
       'stickiness-set',
       { 'resource-default': { name: 'resource-stickiness', 'at-least': 200 } },
-      'resource-stickiness is 100, not at least 200.',
+      'resource-stickiness is 100; it should be at least 200.',
     ],
     [
       'apache-enabled',
       { unit: { name: 'apache2', enabled: false, on: 'nodes' } },
-      'On node1 apache2.service is enabled: it starts at boot.',
+      'On node1, apache2.service is enabled, but it should not start at boot.',
     ],
     [
       'two-online',
       { unit: { name: 'apache2', active: true, on: 'node1' } },
-      'On node1 apache2.service is inactive.',
+      'On node1, apache2.service is inactive, but it should be running.',
     ],
     [
       'two-online',
       { unit: { name: 'apache2', enabled: true, on: 'node1' } },
-      'is disabled: it does not start at boot.',
+      'is disabled, but it should start at boot.',
     ],
     [
       'two-online',
       { unit: { name: 'never-asked', active: false, on: 'node1' } },
       'The state of never-asked.service on node1 is not known.',
+      'unknown',
     ],
-    ['two-online', started, 'The cluster has no resource ocf:heartbeat:IPaddr2.'],
-    ['bare', started, 'Pacemaker does not run on node1 and node2'],
-    ['two-online', { 'no-leftovers': vip }, 'The cluster has no such resource'],
+    ['two-online', started, 'The cluster has no resource with the agent ocf:heartbeat:IPaddr2.'],
+    ['bare', started, 'Pacemaker is not running on node1 and node2'],
+    ['two-online', { 'no-leftovers': vip }, 'but no such resource exists.'],
     [
       'vip-started',
       { resource: { ...vip, started: 'once', on: 'node2' } },
-      'vip is started on node1, not on node2.',
+      'vip is started on node1, but not on node2, where it should run.',
     ],
     [
       'vip-started',
       { resource: { ...vip, started: 'on every node' } },
-      'vip is started on node1, not on node2.',
+      'vip is started on node1, but not on node2, where it should run.',
     ],
     [
       'vip-started',
@@ -238,7 +280,7 @@ describe('what is wrong fails, with the reason', () => {
     [
       'vip-started',
       { resource: { ...vip, started: 'once', meta: { 'resource-stickiness': 100 } } },
-      'vip does not set resource-stickiness; it should be 100.',
+      'vip does not set the meta attribute resource-stickiness; it should be 100.',
     ],
     [
       'vip-started',
@@ -248,7 +290,7 @@ describe('what is wrong fails, with the reason', () => {
     [
       'vip-start-failed',
       started,
-      'No resource ocf:heartbeat:IPaddr2 fits. vip: ip is 192.168.56.300, not 192.168.56.100.',
+      'No ocf:heartbeat:IPaddr2 resource has the required parameters. vip: ip is 192.168.56.300, not 192.168.56.100.',
     ],
     [
       'vip-start-failed',
@@ -258,144 +300,153 @@ describe('what is wrong fails, with the reason', () => {
     [
       'vip-fencing-unset',
       started,
-      'Fencing is on and there is no fence device, so the cluster starts nothing.',
+      'Fencing is enabled and there is no fence device, so the cluster starts nothing.',
     ],
     [
       'just-started',
       online,
-      'Pacemaker runs, but has no DC yet (the first election takes about 20 s).',
+      'Pacemaker is running but has no DC (Designated Controller) yet. The first election takes about 20 s.',
     ],
-    ['just-started', started, 'Pacemaker runs, but has no DC yet'],
-    ['one-node-down', online, 'Is it powered off? See: halab status.'],
-    ['one-node-down', member, 'node2 cannot be reached ('],
+    ['just-started', started, 'Pacemaker is running but has no DC (Designated Controller) yet'],
+    ['one-node-down', online, 'Run "halab status" to see if it is powered on.', 'unknown'],
+    ['one-node-down', member, 'node2 cannot be reached (', 'unknown'],
     [
       'one-node-down',
       { 'corosync-conf': { nodes: ['node1', 'node2'] } },
       'node2 cannot be reached (',
+      'unknown',
     ],
-    ['one-node-down', { address: { ip, on: 'node2' } }, 'node2 cannot be reached ('],
+    ['one-node-down', { address: { ip, on: 'node2' } }, 'node2 cannot be reached (', 'unknown'],
     [
       'node2-back-not-started',
       member,
-      'Corosync on node1 sees only node1. Is Corosync started on node2, with the same corosync.conf, and the link between them up?',
+      'Corosync on node1 sees only node1. Check that Corosync is running on node2 with the same corosync.conf, and that the link is up.',
     ],
     [
       'node2-back-not-started',
       online,
-      'node2 is offline to Pacemaker. Is Pacemaker started there?',
+      'Pacemaker shows node2 as offline. Is Pacemaker running there?',
     ],
     [
       'node2-pacemaker-stopped',
       online,
-      'node2 is offline to Pacemaker. Is Pacemaker started there?',
+      'Pacemaker shows node2 as offline. Is Pacemaker running there?',
     ],
     [
       'node2-joining',
       online,
-      'node2 is still joining: its Pacemaker has not found the others yet.',
+      'node2 is still joining the cluster: its Pacemaker has not found the other nodes yet.',
     ],
     [
       'clone-one-failed',
       { resource: { agent: 'systemd:cups', started: 'on every node' } },
-      'cups is started on node1, not on node2: its start failed on node2 (No DBus object found',
+      'cups is started on node1, but not on node2, where it should run: its start failed on node2 (No DBus object found',
     ],
     [
       'split-membership',
       online,
-      'The cluster has come apart: node1 has node1 as its DC, node2 has node2. Is the link between them cut?',
+      'The cluster is partitioned: node1 says the DC is node1, but node2 says the DC is node2. Is their network link down?',
     ],
-    ['split-membership', started, 'The cluster has come apart'],
+    ['split-membership', started, 'The cluster is partitioned'],
     [
       'split-membership',
       managed,
-      'is on node1 (eth1) and node2 (eth1) at once: two machines answer for one address',
+      'is on node1 (eth1) and node2 (eth1) at the same time. This is an address conflict',
     ],
     ['split-membership', member, 'Corosync on node1 sees only node1.'],
     [
       'vip-on-both-nodes',
       started,
-      'vip is blocked: its stop failed on node1 (Resource agent did not complete within 20s), and the cluster cannot go on safely without fencing.',
+      'vip is blocked: its stop failed on node1 (Resource agent did not complete within 20s), and the cluster cannot continue safely without fencing.',
     ],
     [
       'vip-on-both-nodes',
       { 'no-leftovers': vip },
-      'a failure that keeps it away for good of vip on node1.',
+      'vip has a fail count of INFINITY on node1, so it cannot run there.',
     ],
     [
       'vip-failed',
       { 'no-leftovers': vip },
-      'Pacemaker remembers 1 failure of vip on node1. Once the cause is mended: crm_resource --cleanup',
+      'vip has a fail count of 1 on node1. Fix the cause, then run "crm_resource --cleanup',
     ],
     [
       'leftover-ban',
       { 'no-leftovers': vip },
-      'The constraint cli-ban-vip-on-node2 was left by a manual move: it keeps vip from node2 for good.',
+      'The constraint cli-ban-vip-on-node2 is left over from a manual move. It bans vip from node2 permanently.',
     ],
     [
       'leftover-prefer',
       { 'no-leftovers': vip },
-      'The constraint cli-prefer-vip was left by a manual move: it ties vip to node2 for good.',
+      'The constraint cli-prefer-vip is left over from a manual move. It pins vip to node2 permanently.',
     ],
   ];
-  it.each(wrong)('%s: %j', (name, check, evidence) => {
-    const verdict = verdictOn(recordedState(name), check);
-    expect(verdict).toMatchObject({ passed: false, evidence: expect.stringContaining(evidence) });
+  it.each(wrong)('%s: %j', (name, check, evidence, status = 'failed') => {
+    const verdict = evaluate(recordedState(name), check);
+    expect(verdict).toMatchObject({ status, evidence: expect.stringContaining(evidence) });
   });
 });
 
-describe('a fake is refused', () => {
+describe('fails a recorded state that only looks correct', () => {
   const fakes: Recorded[] = [
     [
       'vip-by-hand-and-cluster-running',
       managed,
-      'node1 has 192.168.56.100 on eth1, but no cluster resource manages it: an address added by hand stays behind when the node dies.',
+      'node1 has 192.168.56.100 on eth1, but no cluster resource manages it. An address that was added manually does not fail over.',
     ],
     [
       'vip-by-hand-and-cluster-running',
       started,
-      'The cluster has no resource ocf:heartbeat:IPaddr2.',
+      'The cluster has no resource with the agent ocf:heartbeat:IPaddr2.',
     ],
     [
       'vip-disabled-but-address-by-hand',
       managed,
-      'but the cluster did not put it there. vip is stopped on purpose (target-role=Stopped): it is configured, but disabled. The address was added by hand.',
+      'but the address was added manually, not by the cluster. vip is configured but disabled (target-role=Stopped).',
     ],
     [
       'vip-disabled-but-address-by-hand',
       started,
-      'vip is stopped on purpose (target-role=Stopped)',
+      'vip is configured but disabled (target-role=Stopped)',
     ],
-    ['vip-resource-stopped', started, 'vip is stopped on purpose (target-role=Stopped)'],
-    ['vip-resource-stopped', managed, 'No machine that answers has 192.168.56.100.'],
+    ['vip-resource-stopped', started, 'vip is configured but disabled (target-role=Stopped)'],
+    ['vip-resource-stopped', managed, 'No reachable machine has 192.168.56.100.'],
     [
       'vip-unmanaged',
       started,
-      'vip is unmanaged (is-managed=false): the cluster would leave it alone whatever happens.',
+      'vip is unmanaged (is-managed=false), so the cluster would not recover it.',
     ],
-    ['vip-unmanaged', managed, 'put there by vip. But: vip is unmanaged (is-managed=false)'],
+    [
+      'vip-unmanaged',
+      managed,
+      'but its resource vip has a problem. vip is unmanaged (is-managed=false)',
+    ],
     [
       'vip-maintenance-mode',
       started,
       'The whole cluster is in maintenance mode (maintenance-mode)',
     ],
-    ['vip-maintenance-mode', managed, 'But: The whole cluster is in maintenance mode'],
-    ['node1-maintenance', started, 'node1, on which vip runs, is in maintenance mode'],
-    ['vip-no-monitor', started, 'vip has no monitor operation: nobody would notice if it broke.'],
+    ['vip-maintenance-mode', managed, 'has a problem. The whole cluster is in maintenance mode'],
+    ['node1-maintenance', started, 'vip runs on node1, which is in maintenance mode'],
+    ['vip-no-monitor', started, 'vip has no monitor operation, so a failure would go undetected.'],
     [
       'vip-two-resources',
       started,
-      'vip and vip2 are resources for the same thing, and would fight over it: keep one.',
+      'vip and vip2 are duplicate resources and would conflict. Keep only one.',
     ],
-    ['vip-two-resources', managed, 'two resources fight over it, vip and vip2: keep one.'],
+    [
+      'vip-two-resources',
+      managed,
+      'more than one resource manages this address: vip and vip2. Keep only one of these resources.',
+    ],
     [
       'apache-started-outside',
       apache,
-      'The cluster has no resource ocf:heartbeat:apache. systemd started apache2.service on node1, outside the cluster: it would not follow a failover.',
+      'The cluster has no resource with the agent ocf:heartbeat:apache. systemd started apache2.service on node1, outside the cluster, so that instance would not fail over.',
     ],
   ];
-  it.each(fakes)('%s: %j', (name, check, evidence) => {
-    const verdict = verdictOn(recordedState(name), check);
-    expect(verdict).toMatchObject({ passed: false, evidence: expect.stringContaining(evidence) });
+  it.each(fakes)('%s: %j', (name, check, evidence, status = 'failed') => {
+    const verdict = evaluate(recordedState(name), check);
+    expect(verdict).toMatchObject({ status, evidence: expect.stringContaining(evidence) });
   });
 });
 
@@ -405,88 +456,89 @@ type Variation = [
   edit: (draft: Draft<ClusterState>) => void,
   check: object,
   evidence: string,
+  status?: VerdictStatus,
 ];
 
-/** What crm_mon and the CIB say of vip, on both nodes. */
-const eachVip =
+/** Returns an edit that changes the crm_mon entry and the CIB primitive of vip on both nodes. */
+const editVip =
   (
     edit: (
-      instance: Draft<ReturnType<typeof instanceIn>>,
-      primitive: Draft<ReturnType<typeof primitiveIn>>,
+      instance: Draft<ReturnType<typeof findVipInstance>>,
+      primitive: Draft<ReturnType<typeof findVipPrimitive>>,
     ) => void,
   ) =>
   (draft: Draft<ClusterState>): void =>
-    bothViews(draft, (status, cib) => edit(instanceIn(status), primitiveIn(cib)));
+    editBothViews(draft, (status, cib) => edit(findVipInstance(status), findVipPrimitive(cib)));
 
-function instanceIn(status: ReturnType<typeof viewOf>['status']) {
-  const found = status.resources.find(({ id }) => id === 'vip');
-  if (found === undefined) throw new Error('no vip');
-  return found;
+function findVipInstance(status: ReturnType<typeof getNodeView>['status']) {
+  const match = status.resources.find(({ id }) => id === 'vip');
+  if (match === undefined) throw new Error('crm_mon has no resource vip.');
+  return match;
 }
 
-function primitiveIn(cib: ReturnType<typeof viewOf>['cib']) {
-  const found = cib.resources.find(({ id }) => id === 'vip');
-  if (found === undefined) throw new Error('no vip');
-  return found;
+function findVipPrimitive(cib: ReturnType<typeof getNodeView>['cib']) {
+  const match = cib.resources.find(({ id }) => id === 'vip');
+  if (match === undefined) throw new Error('The CIB has no resource vip.');
+  return match;
 }
 
 const addAddress = (draft: Draft<ClusterState>, name: string, device = 'eth1'): void =>
-  void on(draft, name).addresses.push({ device, ip, prefix: 24, family: 'inet' });
+  void getMachine(draft, name).addresses.push({ device, ip, prefix: 24, family: 'inet' });
 
-describe('variations of recorded states (not recorded themselves): refused', () => {
+describe('does not pass an edited state with', () => {
   const variations: Variation[] = [
     [
       'a failed resource',
       'vip-started',
-      eachVip((instance) => {
+      editVip((instance) => {
         instance.failed = true;
       }),
       started,
-      'vip has failed. See: crm_mon -1.',
+      'vip has failed. Run "crm_mon -1" for details.',
     ],
     [
       'an orphan of the same agent',
       'vip-started',
       (draft) =>
-        bothViews(draft, (status, cib) => {
-          instanceIn(status).orphaned = true;
+        editBothViews(draft, (status, cib) => {
+          findVipInstance(status).orphaned = true;
           cib.resources = [];
         }),
       started,
-      'vip still runs, but is orphaned: it is no longer in the configuration.',
+      'vip is still running, but is orphaned: it is no longer in the configuration.',
     ],
     [
-      'maintenance of the resource alone',
+      'one resource in maintenance mode',
       'vip-started',
-      eachVip((instance) => {
+      editVip((instance) => {
         instance.maintenance = true;
         instance.managed = false;
       }),
       started,
-      'vip is in maintenance mode: the cluster does not look after it.',
+      'vip is in maintenance mode, so the cluster does not manage it.',
     ],
     [
       'a disabled monitor',
       'vip-started',
-      eachVip((_, { operations }) => {
+      editVip((_, { operations }) => {
         for (const operation of operations) operation.enabled = false;
       }),
       started,
       'The monitor of vip never runs: it is disabled (enabled=false).',
     ],
     [
-      'a monitor of interval 0',
+      'a monitor with interval 0',
       'vip-started',
-      eachVip((_, { operations }) => {
-        for (const operation of operations) operation.interval = 0;
+      editVip((_, { operations }) => {
+        for (const operation of operations) operation.intervalSeconds = 0;
       }),
       started,
       'The monitor of vip never runs: its interval is 0.',
     ],
     [
-      'a monitor for the role Stopped alone',
+      'only a monitor for the role Stopped',
       'vip-started',
-      eachVip((_, { operations }) => {
+      editVip((_, { operations }) => {
         for (const operation of operations) operation.role = 'Stopped';
       }),
       started,
@@ -495,66 +547,66 @@ describe('variations of recorded states (not recorded themselves): refused', () 
     [
       'a monitor for the role Promoted, which an address never has',
       'vip-started',
-      eachVip((_, { operations }) => {
+      editVip((_, { operations }) => {
         for (const operation of operations) operation.role = 'Promoted';
       }),
       started,
-      'The monitor of vip never runs: it is for the role Promoted, which vip never has.',
+      'The monitor of vip never runs: it is configured for the role Promoted, and vip is never in that role.',
     ],
     [
-      'a monitor whose findings are ignored',
+      'a monitor with on-fail=ignore',
       'vip-started',
-      eachVip((_, { operations }) => {
+      editVip((_, { operations }) => {
         for (const operation of operations) operation.onFail = 'ignore';
       }),
       started,
-      'the cluster ignores what it finds (on-fail=ignore).',
+      'the cluster ignores its failures (on-fail=ignore).',
     ],
     [
-      'a monitor whose findings are ignored by the operation defaults',
+      'on-fail=ignore in the operation defaults',
       'vip-started',
       (draft) =>
-        bothViews(draft, (_, cib) => {
+        editBothViews(draft, (_, cib) => {
           cib.operationDefaults = { 'on-fail': 'Ignore' };
         }),
       started,
-      'the cluster ignores what it finds (on-fail=ignore).',
+      'the cluster ignores its failures (on-fail=ignore).',
     ],
     [
-      'two monitors of one interval',
+      'two monitors with the same interval',
       'vip-started',
-      eachVip((_, { operations }) => {
+      editVip((_, { operations }) => {
         const monitor = operations.find(({ name }) => name === 'monitor');
-        if (monitor) operations.push({ ...monitor, timeout: 90 });
+        if (monitor) operations.push({ ...monitor, timeoutSeconds: 90 });
       }),
       started,
-      'The monitor of vip never runs: it has two with the interval 10 s, and Pacemaker runs neither of them.',
+      'vip has two monitors with the interval 10 s, and Pacemaker runs neither of them.',
     ],
     [
-      'another agent under the same parameters',
+      'the right parameters under another agent',
       'vip-started',
-      eachVip((instance, primitive) => {
+      editVip((instance, primitive) => {
         primitive.agent = 'ocf:pacemaker:Dummy';
         instance.agent = 'ocf:pacemaker:Dummy';
       }),
       started,
-      'The cluster has no resource ocf:heartbeat:IPaddr2. vip is one of ocf:pacemaker:Dummy.',
+      'The cluster has no resource with the agent ocf:heartbeat:IPaddr2. There is a similar resource, vip, but it uses the agent ocf:pacemaker:Dummy.',
     ],
     [
       'a Dummy with the address as a parameter',
       'vip-started',
-      eachVip((instance, primitive) => {
+      editVip((instance, primitive) => {
         primitive.agent = 'ocf:pacemaker:Dummy';
         instance.agent = 'ocf:pacemaker:Dummy';
       }),
       managed,
-      'vip has that ip, but its agent ocf:pacemaker:Dummy sets up no address.',
+      'The resource vip has this address in its "ip" parameter, but its agent ocf:pacemaker:Dummy does not assign addresses.',
     ],
     [
-      'a clone where one is wanted',
+      'a clone where a single instance is required',
       'vip-started',
       (draft) =>
-        bothViews(draft, (_, cib) => {
+        editBothViews(draft, (_, cib) => {
           cib.resources.push({
             id: 'vip-clone',
             kind: 'clone',
@@ -564,46 +616,46 @@ describe('variations of recorded states (not recorded themselves): refused', () 
             operations: [],
             parent: null,
           });
-          primitiveIn(cib).parent = 'vip-clone';
+          findVipPrimitive(cib).parent = 'vip-clone';
         }),
       started,
-      'vip is cloned (vip-clone), so it may run on every node at once; one node alone may run it.',
+      'vip should run on only one node, but it is in the clone vip-clone, so it can run on every node at once.',
     ],
     [
-      'active on two nodes',
+      'a resource that is active on two nodes',
       'vip-started',
-      eachVip((instance) => {
+      editVip((instance) => {
         instance.nodes = ['node1', 'node2'];
       }),
       started,
       'vip is started on node1 and node2 at once',
     ],
     [
-      'still starting',
+      'a resource that is still starting',
       'vip-started',
-      eachVip((instance) => {
+      editVip((instance) => {
         instance.pending = 'Starting';
       }),
       started,
       'vip is still starting.',
     ],
     [
-      'the cluster stops everything',
+      'stop-all-resources set',
       'vip-started',
       (draft) =>
-        bothViews(draft, (status, cib) => {
+        editBothViews(draft, (status, cib) => {
           cib.properties['stop-all-resources'] = 'true';
-          Object.assign(instanceIn(status), { role: 'Stopped', active: false, nodes: [] });
+          Object.assign(findVipInstance(status), { role: 'Stopped', active: false, nodes: [] });
         }),
       started,
       'the cluster property stop-all-resources stops everything.',
     ],
     [
-      'configured, and nowhere started',
+      'a resource that is not started anywhere',
       'vip-started',
       (draft) =>
-        bothViews(draft, (status) => {
-          Object.assign(instanceIn(status), { role: 'Stopped', active: false, nodes: [] });
+        editBothViews(draft, (status) => {
+          Object.assign(findVipInstance(status), { role: 'Stopped', active: false, nodes: [] });
         }),
       started,
       'vip is configured, but not started anywhere.',
@@ -612,9 +664,9 @@ describe('variations of recorded states (not recorded themselves): refused', () 
       'no quorum',
       'vip-started',
       (draft) =>
-        bothViews(draft, (status) => {
+        editBothViews(draft, (status) => {
           status.quorate = false;
-          Object.assign(instanceIn(status), { role: 'Stopped', active: false, nodes: [] });
+          Object.assign(findVipInstance(status), { role: 'Stopped', active: false, nodes: [] });
         }),
       started,
       'vip is not started: the cluster has no quorum.',
@@ -626,21 +678,21 @@ describe('variations of recorded states (not recorded themselves): refused', () 
           (status) => {
             for (const node of status.nodes) node.standby = true;
           },
-          'vip is not started: node1 and node2 are in standby.',
+          'vip is not started: no node can run it. node1 and node2 are in standby.',
         ],
         [
           'both nodes in maintenance mode',
           (status) => {
             for (const node of status.nodes) node.maintenance = true;
           },
-          'vip is not started: node1 and node2 are in maintenance mode.',
+          'vip is not started: no node can run it. node1 and node2 are in maintenance mode.',
         ],
         [
           'the other node in standby',
           (status) => {
             for (const node of status.nodes) node.standby = node.name === 'node2';
           },
-          'vip is not started: its monitor failed on node1 (Not running) and node2 is in standby.',
+          "vip is not started: no node can run it. The resource's monitor operation failed on node1 (Not running). node2 is in standby.",
         ],
         [
           'bans from both nodes',
@@ -654,15 +706,15 @@ describe('variations of recorded states (not recorded themselves): refused', () 
                 promotedOnly: false,
               });
           },
-          'vip is not started: the constraint never-node1 keeps it from node1 and the constraint never-node2 keeps it from node2.',
+          'vip is not started: no node can run it. The constraint never-node1 bans the resource from node1. The constraint never-node2 bans the resource from node2.',
         ],
         [
-          'a node that waits to be fenced',
+          'a node that is waiting to be fenced',
           (status, cib) => {
             for (const node of status.nodes) node.unclean = node.name === 'node2';
             status.options['stonith-enabled'] = 'true';
             cib.resources.push({
-              ...primitiveIn(cib),
+              ...findVipPrimitive(cib),
               id: 'fence',
               agent: 'stonith:fence_virt',
               parameters: {},
@@ -683,24 +735,24 @@ describe('variations of recorded states (not recorded themselves): refused', () 
             cib.properties['stonith-enabled'] = 'true';
             status.options['stonith-enabled'] = 'true';
           },
-          'vip is not started. Fencing is on and there is no fence device, so the cluster starts nothing.',
+          'vip is not started. Fencing is enabled and there is no fence device, so the cluster starts nothing.',
         ],
         [
-          'nothing else, so that the failure is the reason',
+          'no other obstacle',
           (status) => {
             status.quorate = false;
             status.options['no-quorum-policy'] = 'ignore';
           },
           'vip is not started: its monitor failed on node1 (',
         ],
-      ] as [string, Parameters<typeof bothViews>[1], string][]
+      ] as [string, Parameters<typeof editBothViews>[1], string][]
     ).map(
-      ([what, edit, evidence]): Variation => [
-        `one old monitor failure, and now ${what}`,
+      ([title, edit, evidence]): Variation => [
+        `an old monitor failure and ${title}`,
         'vip-failed',
         (draft) =>
-          bothViews(draft, (status, cib) => {
-            Object.assign(instanceIn(status), { role: 'Stopped', active: false, nodes: [] });
+          editBothViews(draft, (status, cib) => {
+            Object.assign(findVipInstance(status), { role: 'Stopped', active: false, nodes: [] });
             edit(status, cib);
           }),
         started,
@@ -708,73 +760,73 @@ describe('variations of recorded states (not recorded themselves): refused', () 
       ],
     ),
     [
-      'blocked by on-fail=block of its monitor',
+      'a resource blocked by on-fail=block on its monitor',
       'vip-failed',
       (draft) =>
-        bothViews(draft, (status, cib) => {
-          Object.assign(instanceIn(status), { blocked: true, managed: false, failed: true });
-          for (const one of primitiveIn(cib).operations)
-            if (one.name === 'monitor') one.onFail = 'block';
+        editBothViews(draft, (status, cib) => {
+          Object.assign(findVipInstance(status), { blocked: true, managed: false, failed: true });
+          for (const item of findVipPrimitive(cib).operations)
+            if (item.name === 'monitor') item.onFail = 'block';
         }),
       started,
-      'and on-fail=block tells the cluster to leave it alone then. Once the cause is mended: crm_resource --cleanup --resource vip.',
+      'and on-fail=block prevents recovery. Fix the cause, then run "crm_resource --cleanup --resource vip".',
     ],
     [
-      'blocked by on-fail=block in the operation defaults',
+      'a resource blocked by on-fail=block in the operation defaults',
       'vip-failed',
       (draft) =>
-        bothViews(draft, (status, cib) => {
-          Object.assign(instanceIn(status), { blocked: true, managed: false, failed: true });
+        editBothViews(draft, (status, cib) => {
+          Object.assign(findVipInstance(status), { blocked: true, managed: false, failed: true });
           cib.operationDefaults = { 'on-fail': 'block' };
         }),
       started,
       'vip is blocked: its monitor failed on node1 (',
     ],
     [
-      'blocked by multiple-active=block',
+      'a resource blocked by multiple-active=block',
       'vip-started',
       (draft) =>
-        bothViews(draft, (status, cib) => {
-          Object.assign(instanceIn(status), {
+        editBothViews(draft, (status, cib) => {
+          Object.assign(findVipInstance(status), {
             blocked: true,
             managed: false,
             nodes: ['node1', 'node2'],
           });
-          primitiveIn(cib).meta['multiple-active'] = 'block';
+          findVipPrimitive(cib).meta['multiple-active'] = 'block';
         }),
       started,
-      'vip is blocked: it is active on node1 and node2 at once, and multiple-active=block tells the cluster to touch none of them.',
+      'vip is blocked: it is active on node1 and node2 at the same time, and multiple-active=block prevents recovery.',
     ],
     [
-      'blocked with its group, of which another member is active twice',
+      'a group blocked because another member is active twice',
       'vip-in-group',
       (draft) =>
-        bothViews(draft, (status, cib) => {
-          Object.assign(instanceIn(status), { blocked: true, managed: false });
-          for (const one of status.resources)
-            if (one.id === 'dummy') one.nodes = ['node1', 'node2'];
-          for (const one of cib.resources)
-            if (one.kind === 'group') one.meta['multiple-active'] = 'block';
+        editBothViews(draft, (status, cib) => {
+          Object.assign(findVipInstance(status), { blocked: true, managed: false });
+          for (const item of status.resources)
+            if (item.id === 'dummy') item.nodes = ['node1', 'node2'];
+          for (const item of cib.resources)
+            if (item.kind === 'group') item.meta['multiple-active'] = 'block';
         }),
       started,
-      'vip is blocked: dummy is active on node1 and node2 at once, and multiple-active=block',
+      'vip is blocked: dummy is active on node1 and node2 at the same time, and multiple-active=block',
     ],
     [
-      'blocked by a stop that failed, with fencing on and no device',
+      'a resource blocked by a failed stop, with fencing enabled and no device',
       'vip-on-both-nodes',
       (draft) =>
-        bothViews(draft, (status) => {
+        editBothViews(draft, (status) => {
           status.options['stonith-enabled'] = 'true';
         }),
       started,
-      'and the cluster cannot go on safely without a fence device.',
+      'and the cluster cannot continue safely without a fence device.',
     ],
     [
-      'blocked by a lost ticket',
+      'a resource blocked by a lost ticket',
       'vip-started',
       (draft) =>
-        bothViews(draft, (status, cib) => {
-          Object.assign(instanceIn(status), { blocked: true, managed: false });
+        editBothViews(draft, (status, cib) => {
+          Object.assign(findVipInstance(status), { blocked: true, managed: false });
           cib.constraints.push({
             id: 't',
             kind: 'ticket',
@@ -784,53 +836,53 @@ describe('variations of recorded states (not recorded themselves): refused', () 
           });
         }),
       started,
-      'vip is blocked: the ticket site-a is not granted, and loss-policy=freeze (t) leaves it as it is.',
+      'vip is blocked: it needs the cluster ticket site-a, which is not granted, and the constraint t sets loss-policy=freeze.',
     ],
     [
-      'blocked, and nothing tells why',
+      'a resource blocked for an unknown reason',
       'vip-started',
-      eachVip((instance) => {
+      editVip((instance) => {
         Object.assign(instance, { blocked: true, managed: false });
       }),
       started,
-      'vip is blocked: the cluster does not touch it any more. What happened, tells: crm_mon -1rf.',
+      'vip is blocked: the cluster no longer acts on it. Run "crm_mon -1rf" to see why.',
     ],
     [
-      'a property by a name that this Pacemaker does not know',
+      'a property name that this Pacemaker does not support',
       'fencing-unset',
       (draft) =>
-        bothViews(draft, (_, cib) => {
+        editBothViews(draft, (_, cib) => {
           cib.properties['fencing-enabled'] = 'false';
         }),
       { property: { name: 'stonith-enabled', is: false } },
-      'fencing-enabled is false, but this Pacemaker (3.0.0-3.0.0) does not know that name, which came with 3.0.2: set stonith-enabled. What is in force is stonith-enabled=true (crm_mon).',
+      'fencing-enabled is false, but Pacemaker 3.0.0-3.0.0 does not support that property name. The name was added in Pacemaker 3.0.2. Set stonith-enabled instead. According to crm_mon, the value in effect is stonith-enabled=true.',
     ],
     [
-      'a property by both names, of which this Pacemaker knows the old one',
+      'both names of a property, of which this Pacemaker supports the old one',
       'two-online',
       (draft) =>
-        bothViews(draft, (_, cib) => {
+        editBothViews(draft, (_, cib) => {
           cib.properties['fencing-enabled'] = 'true';
         }),
       { property: { name: 'stonith-enabled', is: true } },
-      'stonith-enabled is false, not true.',
+      'stonith-enabled is false, but it should be true.',
     ],
     [
-      'a property that is set, and not in force',
+      'a property that is set but not in effect',
       'two-online',
       (draft) =>
-        bothViews(draft, (status) => {
+        editBothViews(draft, (status) => {
           status.options['stonith-enabled'] = 'true';
         }),
       { property: { name: 'stonith-enabled', is: false } },
-      'stonith-enabled is set to false. What is in force is stonith-enabled=true (crm_mon).',
+      'stonith-enabled is set to false, but that value is not in effect. According to crm_mon, the value in effect is stonith-enabled=true.',
     ],
     [
-      'the address on the other node, by hand',
+      'the address added manually on the other node',
       'vip-resource-stopped',
       (draft) => {
-        bothViews(draft, (status) => {
-          Object.assign(instanceIn(status), {
+        editBothViews(draft, (status) => {
+          Object.assign(findVipInstance(status), {
             role: 'Started',
             active: true,
             targetRole: null,
@@ -840,117 +892,120 @@ describe('variations of recorded states (not recorded themselves): refused', () 
         addAddress(draft, 'node2');
       },
       managed,
-      'but vip is started on node1: the address on node2 was added by hand.',
+      'but the resource for this address, vip, is running on node1. The address on node2 was added manually.',
     ],
     [
       'the address on two machines',
       'vip-started',
       (draft) => addAddress(draft, 'node2'),
       managed,
-      'is on node1 (eth1) and node2 (eth1) at once: two machines answer for one address',
+      'is on node1 (eth1) and node2 (eth1) at the same time. This is an address conflict',
     ],
     [
       'the address twice on one node',
       'vip-started',
       (draft) => addAddress(draft, 'node1', 'eth0'),
       managed,
-      'node1 has 192.168.56.100 more than once: on eth1 and eth0.',
+      'node1 has 192.168.56.100 on eth1 and eth0, but it should have this address only once.',
     ],
     [
       'the address on storage',
       'two-online',
       (draft) => addAddress(draft, 'storage'),
       managed,
-      'is on storage (eth1), which is no node of the cluster.',
+      'is on storage (eth1), but it should be on a cluster node.',
     ],
     [
-      'Pacemaker too busy to answer',
+      'Pacemaker too busy to respond',
       'vip-started',
       (draft) => {
         for (const name of ['node1', 'node2'])
-          Object.assign(on(draft, name), {
+          Object.assign(getMachine(draft, name), {
             pacemaker: null,
             cib: null,
             problems: [{ part: 'cib', message: 'no answer in time' }],
           });
       },
       managed,
-      'Whether the cluster put it there is not known. Pacemaker on node1 could not be read: no answer in time.',
+      'halab cannot tell whether the cluster added it. The Pacemaker status on node1 could not be read: no answer in time.',
+      'unknown',
     ],
     [
-      'by hand, and Pacemaker too busy to deny it',
+      'a manual address while Pacemaker is too busy to confirm that',
       'vip-started',
       (draft) => {
         for (const name of ['node1', 'node2'])
-          Object.assign(on(draft, name), { pacemaker: null, cib: null });
+          Object.assign(getMachine(draft, name), { pacemaker: null, cib: null });
       },
-      byHand,
-      'Whether the cluster put it there is not known',
+      manual,
+      'halab cannot tell whether the cluster added it',
+      'unknown',
     ],
     [
-      'apache by the cluster and by systemd',
+      'apache started by both the cluster and systemd',
       'apache-resource',
       (draft) => {
-        Object.assign(on(draft, 'node2').units['apache2.service'] ?? {}, {
+        Object.assign(getMachine(draft, 'node2').units['apache2.service'] ?? {}, {
           active: 'active',
           sub: 'running',
         });
       },
       apache,
-      'web is started, but: systemd started apache2.service on node2, outside the cluster',
+      'The cluster runs web, but the same service is also running outside the cluster. systemd started apache2.service on node2, outside the cluster',
     ],
 
     [
-      'a cut-off node that still runs it',
+      'an isolated node that still runs the resource',
       'vip-started',
       (draft) => {
-        const cut = viewOf(draft, 'node1').status;
-        Object.assign(cut, { dc: 'node1', quorate: false });
-        instanceIn(viewOf(draft, 'node2').status).nodes = ['node2'];
+        const isolated = getNodeView(draft, 'node1').status;
+        Object.assign(isolated, { dc: 'node1', quorate: false });
+        findVipInstance(getNodeView(draft, 'node2').status).nodes = ['node2'];
       },
       started,
-      'node2 and node1 both claim to run vip: the cluster has come apart.',
+      'node2 and node1 both claim to run vip: the cluster is partitioned.',
     ],
     [
-      'one cluster, two opinions',
+      'nodes that disagree about where the resource runs',
       'vip-started',
       (draft) => {
-        instanceIn(viewOf(draft, 'node1').status).nodes = ['node2'];
+        findVipInstance(getNodeView(draft, 'node1').status).nodes = ['node2'];
       },
       started,
-      'The nodes do not agree: node2 sees vip on node1, node1 on node2.',
+      'The nodes do not agree: node2 sees vip on node1, but node1 sees it on node2.',
     ],
     [
-      'one cluster, two configurations',
+      'nodes that have different configurations',
       'vip-started',
       (draft) => {
-        viewOf(draft, 'node1').cib.version = '0.99.0';
+        getNodeView(draft, 'node1').cib.version = '0.99.0';
       },
       started,
       'do not have the same configuration (CIB 0.99.0',
     ],
     [
-      'two opinions on the DC',
+      'nodes that disagree about the DC',
       'two-online',
       (draft) => {
-        viewOf(draft, 'node1').status.dc = null;
+        getNodeView(draft, 'node1').status.dc = null;
       },
       online,
       'The nodes do not agree on one DC',
     ],
 
     [
-      'its node has just died, and the cluster has not noticed',
+      'a resource on a dead node that the cluster still shows as online',
       'vip-on-node2',
-      (draft) => cutOff(draft, 'node2'),
+      (draft) => makeUnreachable(draft, 'node2'),
       started,
-      'node1 takes vip to be started on node2, but node2 cannot be reached (no answer within 10 s).',
+      'node1 reports vip as started on node2, but node2 cannot be reached (no answer within 10 s).',
+      'unknown',
     ],
     [
-      'its node is unclean',
+      'a resource on an unclean node',
       'vip-on-node2',
       (draft) =>
-        bothViews(draft, (status) => {
+        editBothViews(draft, (status) => {
           for (const node of status.nodes) node.unclean = node.name === 'node2';
         }),
       started,
@@ -960,7 +1015,7 @@ describe('variations of recorded states (not recorded themselves): refused', () 
       'an unclean node',
       'two-online',
       (draft) =>
-        bothViews(draft, (status) => {
+        editBothViews(draft, (status) => {
           for (const node of status.nodes) node.unclean = node.name === 'node1';
         }),
       online,
@@ -970,108 +1025,111 @@ describe('variations of recorded states (not recorded themselves): refused', () 
       'a pending node',
       'two-online',
       (draft) =>
-        bothViews(draft, (status) => {
+        editBothViews(draft, (status) => {
           for (const node of status.nodes) node.pending = node.name === 'node1';
         }),
       online,
-      'node1 is still joining (pending).',
+      'node1 is still joining the cluster (Pacemaker shows it as pending).',
     ],
     [
       'all machines powered off',
       'vip-started',
       (draft) => {
-        for (const name of Object.keys(draft.machines)) cutOff(draft, name);
+        for (const name of Object.keys(draft.machines)) makeUnreachable(draft, name);
       },
       started,
-      'No node can be reached. See: halab status.',
+      'No node can be reached. Run "halab status" to see if the nodes are powered on.',
+      'unknown',
     ],
     [
-      'nowhere, while a machine is silent',
+      'an unreachable machine that might have the address',
       'bare',
-      (draft) => cutOff(draft, 'storage'),
+      (draft) => makeUnreachable(draft, 'storage'),
       { address: { ip, on: 'nowhere' } },
-      'storage cannot be reached, so it may still have 192.168.56.100.',
+      'storage cannot be reached, so it may still have the address 192.168.56.100.',
+      'unknown',
     ],
 
     [
-      'corosync.conf with other addresses',
+      'a wrong address in corosync.conf',
       'corosync-conf-only',
       (draft) => {
-        const node = on(draft, 'node1').corosyncConf?.nodes[1];
+        const node = getMachine(draft, 'node1').corosyncConf?.nodes[1];
         if (node) node.addresses = ['10.0.2.15'];
       },
       conf,
-      'corosync.conf on node1 gives node2 the address 10.0.2.15; on the cluster network it is 192.168.56.12.',
+      "corosync.conf on node1 gives node2 the address 10.0.2.15, but that node's address on the cluster network is 192.168.56.12.",
     ],
     [
-      'corosync.conf with a name that means another address',
+      'a name in corosync.conf that resolves to the wrong address',
       'corosync-conf-only',
       (draft) => {
-        const machine = on(draft, 'node1');
+        const machine = getMachine(draft, 'node1');
         machine.hosts = [{ ip: '127.0.1.1', names: ['node1'] }];
         const node = machine.corosyncConf?.nodes[0];
         if (node) node.addresses = ['node1'];
       },
       conf,
-      'gives node1 the address node1 (127.0.1.1 by /etc/hosts)',
+      'gives node1 the address node1 (127.0.1.1 in /etc/hosts)',
     ],
     [
-      'corosync.conf with a node that has no address',
+      'a node without an address in corosync.conf',
       'corosync-conf-only',
       (draft) => {
-        const node = on(draft, 'node1').corosyncConf?.nodes[1];
+        const node = getMachine(draft, 'node1').corosyncConf?.nodes[1];
         if (node) node.addresses = [];
       },
       conf,
-      'gives node2 no address: its block lacks ring0_addr',
+      'gives node2 no address: its node block lacks "ring0_addr"',
     ],
     [
-      'corosync.conf that differs',
+      'a different corosync.conf on each node',
       'corosync-conf-only',
       (draft) => {
-        const found = on(draft, 'node2').corosyncConf;
-        if (found) found.sha256 = '0';
+        const match = getMachine(draft, 'node2').corosyncConf;
+        if (match) match.sha256 = '0';
       },
       conf,
       'corosync.conf differs between node1 and node2.',
     ],
     [
-      'corosync.conf without two_node',
+      'no two_node in corosync.conf',
       'corosync-conf-only',
       (draft) => {
-        const found = on(draft, 'node1').corosyncConf;
-        if (found) found.twoNode = false;
+        const match = getMachine(draft, 'node1').corosyncConf;
+        if (match) match.twoNode = false;
       },
       conf,
       'does not set "two_node: 1" in its quorum section',
     ],
     [
-      'corosync.conf with one nodeid on both nodes',
+      'a duplicate nodeid in corosync.conf',
       'corosync-conf-only',
       (draft) => {
         for (const name of ['node1', 'node2']) {
-          const found = on(draft, name).corosyncConf;
-          if (found) found.flaw = 'is refused by Corosync: "Nodeid 1 appears twice"';
+          const match = getMachine(draft, name).corosyncConf;
+          if (match)
+            match.defect = 'corosync.conf is refused by Corosync: "Nodeid 1 appears twice"';
         }
       },
       conf,
-      'corosync.conf on node1 is refused by Corosync: "Nodeid 1 appears twice".',
+      'On node1, corosync.conf is refused by Corosync: "Nodeid 1 appears twice".',
     ],
     [
-      'corosync.conf with a node block copied whole',
+      'a duplicate node block in corosync.conf',
       'corosync-conf-only',
       (draft) => {
-        const nodes = on(draft, 'node1').corosyncConf?.nodes;
+        const nodes = getMachine(draft, 'node1').corosyncConf?.nodes;
         if (nodes?.[1]) nodes.push({ ...nodes[1], nodeId: 3 });
       },
       conf,
       'corosync.conf on node1 has two nodes with the name node2.',
     ],
     [
-      'corosync.conf that is none',
+      'a syntax error in corosync.conf',
       'corosync-conf-only',
       (draft) => {
-        Object.assign(on(draft, 'node1'), {
+        Object.assign(getMachine(draft, 'node1'), {
           corosyncConf: null,
           problems: [{ part: 'corosyncConf', message: 'line 3: a "}" without its "{"' }],
         });
@@ -1080,10 +1138,10 @@ describe('variations of recorded states (not recorded themselves): refused', () 
       'corosync.conf on node1 cannot be read: line 3',
     ],
     [
-      'a ban that is no manual move',
+      'a ban that does not come from a manual move',
       'vip-started',
       (draft) =>
-        bothViews(draft, (status) => {
+        editBothViews(draft, (status) => {
           status.bans.push({
             id: 'my-rule',
             resource: 'vip',
@@ -1099,7 +1157,7 @@ describe('variations of recorded states (not recorded themselves): refused', () 
       'a fatal failure',
       'vip-started',
       (draft) =>
-        bothViews(draft, (status) => {
+        editBothViews(draft, (status) => {
           status.failCounts.push({
             resource: 'vip',
             node: 'node2',
@@ -1107,13 +1165,13 @@ describe('variations of recorded states (not recorded themselves): refused', () 
           });
         }),
       { 'no-leftovers': vip },
-      'Pacemaker remembers a failure that keeps it away for good of vip on node2.',
+      'vip has a fail count of INFINITY on node2, so it cannot run there.',
     ],
     [
       'a group that was moved',
       'vip-in-group',
       (draft) =>
-        bothViews(draft, (_, cib) => {
+        editBothViews(draft, (_, cib) => {
           cib.constraints.push({
             id: 'cli-prefer-web',
             kind: 'location',
@@ -1123,21 +1181,21 @@ describe('variations of recorded states (not recorded themselves): refused', () 
           });
         }),
       { 'no-leftovers': vip },
-      'crm_resource --clear --resource web.',
+      'crm_resource --clear --resource web".',
     ],
   ];
-  it.each(variations)('%s', (_, name, edit, check, evidence) => {
-    const verdict = verdictOn(varied(name, edit), check);
-    expect(verdict).toMatchObject({ passed: false, evidence: expect.stringContaining(evidence) });
+  it.each(variations)('%s', (_, name, edit, check, evidence, status = 'failed') => {
+    const verdict = evaluate(editState(name, edit), check);
+    expect(verdict).toMatchObject({ status, evidence: expect.stringContaining(evidence) });
   });
 });
 
-describe('variations of recorded states (not recorded themselves): accepted', () => {
+describe('passes an edited state with', () => {
   const variations: Variation[] = [
     [
-      'whatever the resource is called',
+      'any resource ID',
       'vip-started',
-      eachVip((instance, primitive) => {
+      editVip((instance, primitive) => {
         instance.id = 'my-own';
         primitive.id = 'my-own';
       }),
@@ -1147,17 +1205,17 @@ describe('variations of recorded states (not recorded themselves): accepted', ()
     [
       'the netmask not set',
       'vip-started',
-      eachVip((_, primitive) => {
+      editVip((_, primitive) => {
         primitive.parameters = { ip };
       }),
       { resource: { agent, with: { ip, cidr_netmask: 24, nic: 'eth1' }, started: 'once' } },
       'vip is started on node1',
     ],
     [
-      'a property by its new name, of a Pacemaker that knows it',
+      'the new name of a property on a Pacemaker that supports it',
       'two-online',
       (draft) =>
-        bothViews(draft, (status, cib) => {
+        editBothViews(draft, (status, cib) => {
           status.version = '3.0.2-1.fc44';
           cib.properties = { 'stonith-enabled': 'true', 'fencing-enabled': 'false' };
         }),
@@ -1168,28 +1226,28 @@ describe('variations of recorded states (not recorded themselves): accepted', ()
       'enabled=false in the operation defaults, which disables nothing',
       'vip-started',
       (draft) =>
-        bothViews(draft, (_, cib) => {
+        editBothViews(draft, (_, cib) => {
           cib.operationDefaults = { enabled: 'false' };
         }),
       started,
-      'vip is started on node1, managed and watched.',
+      'vip is started on node1, managed and monitored.',
     ],
     [
-      'findings that are ignored by default, but not those of this monitor',
+      'a monitor that overrides a default of on-fail=ignore',
       'vip-started',
       (draft) =>
-        bothViews(draft, (_, cib) => {
+        editBothViews(draft, (_, cib) => {
           cib.operationDefaults = { 'on-fail': 'ignore' };
-          for (const operation of primitiveIn(cib).operations) operation.onFail = 'restart';
+          for (const operation of findVipPrimitive(cib).operations) operation.onFail = 'restart';
         }),
       started,
-      'vip is started on node1, managed and watched.',
+      'vip is started on node1, managed and monitored.',
     ],
     [
       'a clone that runs once',
       'vip-started',
       (draft) =>
-        bothViews(draft, (_, cib) => {
+        editBothViews(draft, (_, cib) => {
           cib.resources.push({
             id: 'vip-clone',
             kind: 'clone',
@@ -1199,7 +1257,7 @@ describe('variations of recorded states (not recorded themselves): accepted', ()
             operations: [],
             parent: null,
           });
-          primitiveIn(cib).parent = 'vip-clone';
+          findVipPrimitive(cib).parent = 'vip-clone';
         }),
       started,
       'vip is started on node1',
@@ -1208,7 +1266,7 @@ describe('variations of recorded states (not recorded themselves): accepted', ()
       'a clone on every node',
       'vip-started',
       (draft) =>
-        bothViews(draft, (status, cib) => {
+        editBothViews(draft, (status, cib) => {
           cib.resources.push({
             id: 'vip-clone',
             kind: 'clone',
@@ -1218,37 +1276,37 @@ describe('variations of recorded states (not recorded themselves): accepted', ()
             operations: [],
             parent: null,
           });
-          primitiveIn(cib).parent = 'vip-clone';
-          status.resources.push({ ...instanceIn(status), nodes: ['node2'] });
+          findVipPrimitive(cib).parent = 'vip-clone';
+          status.resources.push({ ...findVipInstance(status), nodes: ['node2'] });
         }),
       { resource: { ...vip, started: 'on every node' } },
       'vip is started on node1 and node2',
     ],
     [
-      'a cut-off node without quorum that runs nothing',
+      'an isolated node without quorum that runs nothing',
       'vip-started',
       (draft) => {
-        const cut = viewOf(draft, 'node2').status;
-        Object.assign(cut, { dc: 'node2', quorate: false });
-        Object.assign(instanceIn(cut), { nodes: [], active: false, role: 'Stopped' });
-        viewOf(draft, 'node1').status.dc = 'node1';
+        const isolated = getNodeView(draft, 'node2').status;
+        Object.assign(isolated, { dc: 'node2', quorate: false });
+        Object.assign(findVipInstance(isolated), { nodes: [], active: false, role: 'Stopped' });
+        getNodeView(draft, 'node1').status.dc = 'node1';
       },
       started,
       'vip is started on node1',
     ],
     [
-      'by hand, without any cluster',
+      'a manual address and no cluster',
       'bare',
       (draft) => addAddress(draft, 'node1'),
-      byHand,
-      'node1 has 192.168.56.100 on eth1, added by hand.',
+      manual,
+      'node1 has 192.168.56.100 on eth1, added manually.',
     ],
     [
-      'names in corosync.conf that mean the right addresses',
+      'names in corosync.conf that resolve to the right addresses',
       'corosync-conf-only',
       (draft) => {
         for (const name of ['node1', 'node2']) {
-          const machine = on(draft, name);
+          const machine = getMachine(draft, name);
           machine.hosts = machines.map((other) => ({ ip: other.ip, names: [other.name] }));
           for (const node of machine.corosyncConf?.nodes ?? []) node.addresses = [node.name];
         }
@@ -1261,7 +1319,7 @@ describe('variations of recorded states (not recorded themselves): accepted', ()
       'corosync-only',
       (draft) => {
         for (const name of ['node1', 'node2']) {
-          for (const member of on(draft, name).corosync?.members ?? []) {
+          for (const member of getMachine(draft, name).corosync?.members ?? []) {
             member.name = `192.168.56.1${member.nodeId}`;
           }
         }
@@ -1271,8 +1329,11 @@ describe('variations of recorded states (not recorded themselves): accepted', ()
     ],
   ];
   it.each(variations)('%s', (_, name, edit, check, evidence) => {
-    const verdict = verdictOn(varied(name, edit), check);
-    expect(verdict).toMatchObject({ passed: true, evidence: expect.stringContaining(evidence) });
+    const verdict = evaluate(editState(name, edit), check);
+    expect(verdict).toMatchObject({
+      status: 'passed',
+      evidence: expect.stringContaining(evidence),
+    });
   });
 });
 
@@ -1280,30 +1341,34 @@ describe('findActiveNode', () => {
   it('finds the node that runs the resource', () => {
     expect(findActiveNode(vip, recordedState('vip-started'), machines)).toEqual({ node: 'node1' });
     expect(findActiveNode(vip, recordedState('vip-on-node2'), machines)).toEqual({ node: 'node2' });
-    const none = { node: null, why: expect.stringMatching(/^No node runs a resource ocf:/) };
-    expect(findActiveNode(vip, recordedState('two-online'), machines)).toEqual(none);
-    expect(findActiveNode(vip, recordedState('vip-resource-stopped'), machines)).toEqual(none);
+    for (const name of ['two-online', 'vip-resource-stopped']) {
+      const result = findActiveNode(vip, recordedState(name), machines);
+      expect(result).toMatchObject({ node: null, reason: { code: 'active-node.none' } });
+      expect(result.node === null && formatMessage(result.reason, 'default')).toMatch(
+        /^The active node cannot be identified: no node runs a resource ocf:/,
+      );
+    }
   });
 
-  it('says why it cannot tell, where the cluster does not say', () => {
-    expect(findActiveNode(vip, recordedState('bare'), machines)).toEqual({
+  it('returns the reason when the cluster status is unavailable', () => {
+    expect(findActiveNode(vip, recordedState('bare'), machines)).toMatchObject({
       node: null,
-      why: expect.not.stringMatching(/No node runs/),
+      reason: { code: 'cluster.not-running' },
     });
   });
 });
 
-describe('a check', () => {
-  const unsound: [string, object][] = [
+describe('checkSchema', () => {
+  const invalid: [string, object][] = [
     ['two kinds', { standby: { nodes: 'one' }, ...managed }],
-    ['none', { machines: 3 }],
+    ['no kind', { machines: 3 }],
     ['an unknown machine', { unit: { name: 'apache2', active: true, on: 'node3' } }],
     ['an unknown key', { standby: { nodes: 'one', node: 'node1' } }],
-    ['no address', { address: { ip: '192.168.56', on: 'nowhere' } }],
+    ['an invalid address', { address: { ip: '192.168.56', on: 'nowhere' } }],
     ['neither active nor enabled', { unit: { name: 'apache2', on: 'node1' } }],
     ['both is and at-least', { 'resource-default': { name: 'x', is: 1, 'at-least': 1 } }],
   ];
-  it.each(unsound)('is refused with %s', (_, check) => {
+  it.each(invalid)('rejects a check with %s', (_, check) => {
     expect(checkSchema.safeParse(check).success).toBe(false);
   });
 });

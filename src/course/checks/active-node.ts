@@ -1,0 +1,60 @@
+import * as z from 'zod';
+import type { ClusterState } from '../../cluster/state.ts';
+import type { Machine } from '../../lab/machine.ts';
+import { getActiveNodes, getClusterView } from './cluster-view.ts';
+import { ipSchema } from './machine-selector.ts';
+import { type CheckContext, getReachableMachines } from './machines.ts';
+import { defineMessages, type Message } from './messages.ts';
+import { findResources, formatSelector, type Selector, selectorSchema } from './selector.ts';
+import { type Finding, isFinding } from './verdict.ts';
+
+/** Identifies the active node by a resource that it runs or by an IP address that it has. */
+export const activeNodeSchema = z.union([selectorSchema, z.strictObject({ address: ipSchema })]);
+
+type Criterion = z.infer<typeof activeNodeSchema>;
+
+const formatCriterion = (criterion: Criterion): string =>
+  'address' in criterion ? `has ${criterion.address}` : `runs ${formatSelector(criterion)}`;
+
+const message = defineMessages({
+  'active-node.none': ({ criterion }: { criterion: Criterion }) =>
+    `The active node cannot be identified: no node ${formatCriterion(criterion)}.`,
+  'active-node.ambiguous': ({ criterion, nodes }: { criterion: Criterion; nodes: string[] }) =>
+    `The active node cannot be identified: more than one node ${formatCriterion(criterion)} (${nodes.join(', ')}).`,
+});
+
+/**
+ * Returns the one node that runs the given resource or has the given address. If no node or several
+ * nodes qualify, or the cluster status is unavailable, `node` is null and `reason` explains why.
+ */
+export function findActiveNode(
+  criterion: Criterion,
+  state: ClusterState,
+  machines: readonly Machine[],
+): { readonly node: string } | { readonly node: null; readonly reason: Message } {
+  const nodes =
+    'address' in criterion
+      ? findAddressHolders(criterion.address, state)
+      : findNodesRunning(criterion, { state, machines });
+  if (isFinding(nodes)) return { node: null, reason: nodes };
+  const [node, ...others] = nodes;
+  if (node === undefined) return { node: null, reason: message('active-node.none', { criterion }) };
+  if (others.length === 0) return { node };
+  return { node: null, reason: message('active-node.ambiguous', { criterion, nodes }) };
+}
+
+const findAddressHolders = (address: string, state: ClusterState): string[] =>
+  getReachableMachines(state)
+    .filter(({ addresses }) => addresses.some(({ ip }) => ip === address))
+    .map(({ name }) => name);
+
+/**
+ * Returns the names of the nodes that run a resource matching the selector. If the Pacemaker status
+ * is unavailable, returns a `Finding` (a check result) that explains why.
+ */
+function findNodesRunning(selector: Selector, context: CheckContext): string[] | Finding {
+  const view = getClusterView(context);
+  if (isFinding(view)) return view;
+  const nodes = findResources(view, selector).flatMap(({ id }) => getActiveNodes(view.status, id));
+  return [...new Set(nodes)];
+}

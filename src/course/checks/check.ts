@@ -1,0 +1,32 @@
+import type * as z from 'zod';
+import type { GuestCommand } from '../../cluster/collect.ts';
+import type { Machine } from '../../lab/machine.ts';
+import type { CheckContext } from './machines.ts';
+import type { Message } from './messages.ts';
+import type { Finding } from './verdict.ts';
+
+/** A kind of check. `Spec` is the parsed value of the kind's key in lesson.yaml. */
+export interface CheckKind<Spec> {
+  /** Returns a message that states what the check requires. It does not depend on cluster state. */
+  readonly describe: (spec: Spec, machines: readonly Machine[]) => Message;
+  /** Evaluates the check against one snapshot of the cluster state. It must be a pure function. */
+  readonly evaluate: (spec: Spec, context: CheckContext) => Finding;
+  /** Returns the machines whose state the check reads. The cluster nodes are always included. */
+  readonly getMachines?: (spec: Spec, machines: readonly Machine[]) => readonly string[];
+  /** Returns the extra shell commands to run on the VMs, because the check reads their output. */
+  readonly getCommands?: (spec: Spec, machines: readonly Machine[]) => readonly GuestCommand[];
+  /** Set if the check reads the Corosync membership, which is expensive to collect. */
+  readonly needsMembership?: true;
+  /** Set if the check reads the fencing history, which costs one more process per node. */
+  readonly needsFencingHistory?: true;
+}
+
+/**
+ * Defines a type of check that lessons can use in lesson.yaml, such as `address`. It combines the
+ * Zod schema of the check's settings with the check's implementation. The implementation receives
+ * the settings as `spec`, whose TypeScript type is inferred from the schema.
+ */
+export const defineCheck = <Schema extends z.ZodType>(
+  schema: Schema,
+  kind: CheckKind<z.infer<Schema>>,
+): CheckKind<z.infer<Schema>> & { readonly schema: Schema } => ({ ...kind, schema });

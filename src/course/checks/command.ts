@@ -1,0 +1,129 @@
+import * as z from 'zod';
+import type { ClusterState } from '../../cluster/state.ts';
+import { defineCheck } from './check.ts';
+import { placementSchema } from './machine-selector.ts';
+import { getInspectedMachines, requireMachine } from './machines.ts';
+import { defineMessages, formatList, type Message, type Strings, toMessage } from './messages.ts';
+import { isValidPattern, testPattern } from './pattern.ts';
+import { type Finding, failed, isFinding, passed, unknown } from './verdict.ts';
+
+const text = z.string().trim().min(1);
+
+const schema = z.strictObject({
+  /** The requirement as the learner reads it, without a full stop. */
+  description: text,
+  run: text,
+  on: placementSchema,
+  matches: text
+    .refine((pattern) => isValidPattern(pattern), 'expected a JavaScript regular expression')
+    .optional(),
+  exit: z.number().int().min(0).default(0),
+});
+
+type Spec = z.infer<typeof schema>;
+
+/** The longest output that a verdict quotes, in characters. */
+const MAX_OUTPUT_LENGTH = 160;
+
+type Match = { machines: string[]; output: string };
+
+const formatOutput = (output: string): string => (output === '' ? 'no output' : `"${output}"`);
+const formatMatch = ({ machines, output }: Match): string =>
+  `On ${formatList(machines)}: ${formatOutput(output)}.`;
+
+const message = defineMessages({
+  'command.expected': ({ description }: Strings<'description'>) => description,
+  'command.matched': formatMatch,
+  'command.unwanted-match': formatMatch,
+  'command.several-matches': (match: Match) =>
+    `${formatMatch(match)} Only one node should produce this output.`,
+  'command.mismatch': ({
+    machine,
+    output,
+    exitCode,
+  }: Strings<'machine' | 'output'> & { exitCode: number }) =>
+    `On ${machine}: ${formatOutput(output)}${exitCode === 0 ? '' : ` (exit code ${exitCode})`}.`,
+  'command.no-match': ({ results }: { results: Message[] }, { format }) =>
+    results.map(format).join(' '),
+  'command.timed-out': ({ machine }: Strings<'machine'>) =>
+    `This check's shell command timed out on ${machine}.`,
+  'command.not-run': ({ machine }: Strings<'machine'>) =>
+    `halab has no result for this check's shell command, because the command did not run on ${machine}.`,
+  'command.pattern-timed-out': ({ machine, pattern }: Strings<'machine' | 'pattern'>) =>
+    `The output from ${machine} could not be checked, because matching the regular expression ${pattern} takes too long. This is a bug in the lesson.`,
+});
+
+/** The result of the command on one machine. Only a match has no finding. */
+type Result =
+  | { readonly kind: 'match'; readonly machine: string; readonly output: string }
+  | { readonly kind: 'mismatch' | 'unreachable' | 'undecided'; readonly finding: Finding };
+
+/**
+ * Checks a command's exit code and output on the selected machines.
+ *
+ * `one-node` and `nowhere` skip unreachable machines, so that they work while a drill has a node
+ * powered off. A reachable machine without a result might have matched, so the check cannot pass.
+ */
+export const commandCheck = defineCheck(schema, {
+  describe: ({ description }) => message('command.expected', { description }),
+  getMachines: getInspectedMachines,
+  getCommands: (spec, machines) => [{ run: spec.run, on: getInspectedMachines(spec, machines) }],
+  evaluate(spec, { state, machines }) {
+    const results = getInspectedMachines(spec, machines).map((name) =>
+      getResult(spec, name, state),
+    );
+    const matches = results.filter((result) => result.kind === 'match');
+    const others = results.filter((result) => result.kind !== 'match');
+    const findFirst = (kind: Result['kind']): Finding | undefined =>
+      others.find((result) => result.kind === kind)?.finding;
+    const match = {
+      machines: matches.map(({ machine }) => machine),
+      output: matches[0]?.output ?? '',
+    };
+    const matched = passed(message('command.matched', match));
+    if (spec.on !== 'nowhere' && spec.on !== 'one-node') {
+      return findFirst('mismatch') ?? others[0]?.finding ?? matched;
+    }
+    if (spec.on === 'nowhere' && matches.length > 0) {
+      return failed(message('command.unwanted-match', match));
+    }
+    if (matches.length > 1) return failed(message('command.several-matches', match));
+    const undecided = findFirst('undecided');
+    if (undecided !== undefined) return undecided;
+    if (matches.length === 1) return matched;
+    const noMatch = message('command.no-match', {
+      results: others.map(({ finding }) => toMessage(finding)),
+    });
+    if (others.every(({ kind }) => kind === 'unreachable')) return unknown(noMatch);
+    return spec.on === 'nowhere' ? passed(noMatch) : failed(noMatch);
+  },
+});
+
+function getResult({ run, matches, exit }: Spec, name: string, state: ClusterState): Result {
+  const undecided = (reason: Message): Result => ({ kind: 'undecided', finding: unknown(reason) });
+  const machine = requireMachine(state, name);
+  if (isFinding(machine)) return { kind: 'unreachable', finding: machine };
+  const result = machine.commandOutputs[run];
+  if (result === undefined) return undecided(message('command.not-run', { machine: name }));
+  const { exitCode } = result;
+  if (exitCode === null) return undecided(message('command.timed-out', { machine: name }));
+  const isMatch =
+    exitCode === exit && (matches === undefined || testPattern(matches, result.output));
+  if (isMatch === null) {
+    return undecided(
+      message('command.pattern-timed-out', { machine: name, pattern: matches ?? '' }),
+    );
+  }
+  const output = summarizeOutput(result.output);
+  if (isMatch) return { kind: 'match', machine: name, output };
+  return {
+    kind: 'mismatch',
+    finding: failed(message('command.mismatch', { machine: name, output, exitCode })),
+  };
+}
+
+/** Joins the output's lines with " | " and truncates the result to `MAX_OUTPUT_LENGTH`. */
+function summarizeOutput(output: string): string {
+  const line = output.trim().replaceAll(/\s*\n\s*/g, ' | ');
+  return line.length > MAX_OUTPUT_LENGTH ? `${line.slice(0, MAX_OUTPUT_LENGTH)} ...` : line;
+}

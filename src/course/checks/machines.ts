@@ -1,0 +1,165 @@
+import type { ClusterState, ReachableMachine } from '../../cluster/state.ts';
+import type { Machine } from '../../lab/machine.ts';
+import { defineMessages, type Strings } from './messages.ts';
+import { type Finding, isFinding, unknown } from './verdict.ts';
+
+/** The input of a check: one observation, and the machines that the lab is configured with. */
+export interface CheckContext {
+  readonly state: ClusterState;
+  readonly machines: readonly Machine[];
+}
+
+const partNames = {
+  addresses: 'IP addresses',
+  hosts: '/etc/hosts entries',
+  mounts: 'mounts',
+  exports: 'NFS exports',
+} as const;
+
+type Part = keyof typeof partNames;
+
+const message = defineMessages({
+  'machine.not-in-lab': ({ machine }: Strings<'machine'>) =>
+    `This lab has no machine named ${machine}.`,
+  'machine.unreachable': ({ machine, reason }: Strings<'machine' | 'reason'>, { halab }) =>
+    `${machine} cannot be reached (${reason}). Run "${halab('status')}" to see if it is powered on.`,
+  'machine.no-node-reachable': (_: Strings<never>, { halab }) =>
+    `No node can be reached. Run "${halab('status')}" to see if the nodes are powered on.`,
+  'machine.unreadable': ({ machine, part, error }: Strings<'machine' | 'error'> & { part: Part }) =>
+    `The ${partNames[part]} on ${machine} could not be read: ${error}.`,
+});
+
+/** Returns true if both lists contain the same names, in any order. */
+export const hasSameNames = (a: readonly string[], b: readonly string[]): boolean =>
+  a.toSorted().join() === b.toSorted().join();
+
+/**
+ * Converts the `on` setting of a check to a list of machine names. The setting is "all" (every
+ * machine), "nodes" (every cluster node), one machine name or a list of names.
+ */
+export function resolveMachineNames(
+  on: string | readonly string[],
+  machines: readonly Machine[],
+): string[] {
+  if (typeof on !== 'string') return [...on];
+  if (on === 'all') return machines.map(({ name }) => name);
+  if (on === 'nodes') return getNodeNames(machines);
+  return [on];
+}
+
+/**
+ * Returns the names of the machines that a check must inspect. The check selects machines with its
+ * `on` key:
+ * - For "one-node" (exactly one node must match), the result is every cluster node.
+ * - For "nowhere" (no machine may match), the result is every machine.
+ * - For any other value, the result is the machines that the value selects.
+ */
+export function getInspectedMachines(
+  { on }: { readonly on: string | readonly string[] },
+  machines: readonly Machine[],
+): string[] {
+  if (on === 'one-node') return getNodeNames(machines);
+  return resolveMachineNames(on === 'nowhere' ? 'all' : on, machines);
+}
+
+/**
+ * Converts the `nodes` setting of a check to a list of node names. "all" means every cluster node.
+ * A list of names is used as it is.
+ */
+export const resolveNodeNames = (
+  nodes: 'all' | readonly string[],
+  machines: readonly Machine[],
+): string[] => (nodes === 'all' ? getNodeNames(machines) : [...nodes]);
+
+/** Returns the names of the cluster nodes. The storage machine is not a cluster node. */
+export const getNodeNames = (machines: readonly Machine[]): string[] =>
+  machines.filter(({ role }) => role === 'node').map(({ name }) => name);
+
+/**
+ * Returns the state that halab collected from a machine. If the machine is unreachable or not in
+ * the lab, returns a check result with the status "unknown" instead.
+ */
+export function requireMachine(state: ClusterState, name: string): ReachableMachine | Finding {
+  const machine = state.machines[name];
+  if (machine === undefined) return unknown(message('machine.not-in-lab', { machine: name }));
+  if (machine.reachable) return machine;
+  return unknown(message('machine.unreachable', { machine: name, reason: machine.reason }));
+}
+
+/**
+ * Returns the state that halab collected from each of the given machines. If any machine is
+ * unreachable or not in the lab, returns a check result with the status "unknown" instead.
+ */
+export function requireMachines(
+  state: ClusterState,
+  names: readonly string[],
+): ReachableMachine[] | Finding {
+  const machines: ReachableMachine[] = [];
+  for (const name of names) {
+    const machine = requireMachine(state, name);
+    if (isFinding(machine)) return machine;
+    machines.push(machine);
+  }
+  return machines;
+}
+
+/** Returns the state of every machine that could be reached, including the storage machine. */
+export const getReachableMachines = (state: ClusterState): ReachableMachine[] =>
+  Object.values(state.machines).filter((machine) => machine.reachable);
+
+/**
+ * Returns the state of every cluster node that could be reached. The storage machine is not a node.
+ */
+export const getReachableNodes = ({ state, machines }: CheckContext): ReachableMachine[] =>
+  getReachableMachines(state).filter(({ name }) => getNodeNames(machines).includes(name));
+
+/**
+ * Returns the result of a check that cannot be evaluated because no node is reachable. Its status
+ * is "unknown".
+ */
+export const reportNoNodeReachable = (): Finding =>
+  unknown(message('machine.no-node-reachable', {}));
+
+/**
+ * Returns the error that halab recorded if a machine's state is incomplete, or undefined if the
+ * state is complete. halab collects the state by running a script on the machine, so the state is
+ * incomplete if that script ended early.
+ */
+export const findTruncatedOutputError = ({ problems }: ReachableMachine) =>
+  problems.find(({ part }) => part === 'collector');
+
+/**
+ * Checks that halab could read one part of each given machine's state, such as the list of mounts.
+ * Without this check, a failed read would look like an empty list. Unreachable machines are
+ * skipped.
+ * @returns A check result with the status "unknown" if a read failed, or null if all succeeded.
+ */
+export function checkStateWasRead(
+  state: ClusterState,
+  names: readonly string[],
+  part: Part,
+): Finding | null {
+  for (const machine of getReachableMachines(state)) {
+    if (!names.includes(machine.name) || machine[part].length > 0) continue;
+    const problem =
+      machine.problems.find((candidate) => candidate.part === part) ??
+      findTruncatedOutputError(machine);
+    if (problem === undefined) continue;
+    return unknown(
+      message('machine.unreadable', { machine: machine.name, part, error: problem.message }),
+    );
+  }
+  return null;
+}
+
+/**
+ * Returns the name of the interface, such as "eth1", that connects a machine to the cluster
+ * network. Returns undefined if no interface has the machine's IP address for that network.
+ */
+export function findClusterInterface(
+  { name, addresses }: ReachableMachine,
+  machines: readonly Machine[],
+): string | undefined {
+  const clusterIp = machines.find((machine) => machine.name === name)?.ip;
+  return addresses.find(({ ip }) => ip === clusterIp)?.device;
+}

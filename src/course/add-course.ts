@@ -8,93 +8,108 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { createStubLab, labExists, labNames, readLab } from '../lab/lab.ts';
+import { createStubLab, labExists, listLabNames, readLab } from '../lab/lab.ts';
 import { ExitCode, HalabError, usageError } from '../util/errors.ts';
+import { halabCommand } from '../util/halab-command.ts';
 import { makeDir } from '../util/paths.ts';
-import { formatShellCommand } from '../util/quote.ts';
-import { readOrdinaryFile } from '../util/read-file.ts';
-import { packed, unpacked } from './archive.ts';
-import { addedCoursesFolder, builtInCourses, courseFolder } from './courses.ts';
+import { readRegularFile } from '../util/read-file.ts';
+import { packCourse, unpackCourse } from './archive.ts';
+import { getAddedCoursesDir, getCourseDir, listBuiltInCourses } from './courses.ts';
+import { loadGlossary } from './glossary.ts';
+import { LessonError, summarizeDiagnostics } from './lint/diagnostic.ts';
 import { loadCourse } from './load.ts';
-import { LessonError, reasonOf } from './problem.ts';
-import { loadWords } from './words.ts';
 
 /**
- * Adds the course in a folder or an archive, in the place of one of that name that was added before. A copy is kept, with
- * what halab reads and nothing else.
- * @returns its name.
- * @throws HalabError (exit 2) when it is no course, not a sound one, or one that this halab is too old for. Then all is as it was.
+ * Installs a course from a directory or an archive. If the user installed a course with the same
+ * name earlier, that course is replaced. Files that halab does not use are not copied.
+ * @returns The name of the course.
+ * @throws HalabError (exit 2) if the source is not a valid course or needs a newer halab version.
+ * Nothing is changed in that case.
  */
 export async function addCourse(source: string): Promise<string> {
-  const found = statSync(source, { throwIfNoEntry: false });
-  if (found === undefined) throw usageError(`There is nothing at ${source}.`);
-  // Before it is packed: its author is told of mistakes where they are.
-  if (found.isDirectory()) assertSound(source);
-  const archive = found.isDirectory() ? await packed(source) : archiveIn(source);
-  const { name, files } = await unpacked(archive);
-  if (builtInCourses().includes(name))
+  const stats = statSync(source, { throwIfNoEntry: false });
+  if (stats === undefined) throw usageError(`${source} does not exist.`);
+  // Validate before packing, so that diagnostics point to the author's files.
+  if (stats.isDirectory()) assertValidCourse(source);
+  const archive = stats.isDirectory() ? await packCourse(source) : readArchive(source);
+  const { name, files } = await unpackCourse(archive);
+  if (listBuiltInCourses().includes(name))
     throw usageError(
-      `halab has a course "${name}" of its own.`,
-      'Give the folder of the new one another name.',
+      `The course cannot be added, because "${name}" is the name of a built-in course.`,
+      'A course is named after its directory. Rename the directory of the course that you want to add.',
     );
-  makeDir(addedCoursesFolder());
-  // Beside its place, so that it comes there whole or not at all.
-  const begun = mkdtempSync(join(addedCoursesFolder(), '.begun-'));
+  makeDir(getAddedCoursesDir());
+  // Stage next to the destination, so that the final rename is atomic.
+  const stagingDir = mkdtempSync(join(getAddedCoursesDir(), '.begun-'));
   try {
-    const folder = join(begun, name);
-    mkdirSync(folder);
+    const dir = join(stagingDir, name);
+    mkdirSync(dir);
     for (const [path, content] of files) {
-      makeDir(dirname(join(folder, path)));
-      writeFileSync(join(folder, path), content, { mode: 0o600 });
+      makeDir(dirname(join(dir, path)));
+      writeFileSync(join(dir, path), content, { mode: 0o600 });
     }
-    assertSound(folder);
-    const place = join(addedCoursesFolder(), name);
-    if (existsSync(place)) renameSync(place, join(begun, 'before'));
-    renameSync(folder, place);
+    assertValidCourse(dir);
+    const destination = join(getAddedCoursesDir(), name);
+    if (existsSync(destination)) renameSync(destination, join(stagingDir, 'before'));
+    renameSync(dir, destination);
   } catch (error) {
     if (!(error instanceof LessonError)) throw error;
-    // Of where it lay meanwhile nothing is left.
-    const problems = error.problems.map((one) => ({ ...one, file: relative(begun, one.file) }));
-    throw new HalabError(`The course "${name}" has mistakes, and is not added.`, {
-      reason: reasonOf(problems),
-      next: 'Tell its author. "halab lesson lint FOLDER" finds them all.',
+    // The staging directory is about to be removed, so leave it out of the paths.
+    const diagnostics = error.diagnostics.map((diagnostic) => ({
+      ...diagnostic,
+      file: relative(stagingDir, diagnostic.file),
+    }));
+    throw new HalabError(`The course "${name}" has errors and was not added.`, {
+      reason: summarizeDiagnostics(diagnostics),
+      next: `Report this to the course author, who can list all errors with: ${halabCommand(null, 'lesson lint DIR')}`,
       exitCode: ExitCode.usage,
     });
   } finally {
-    rmSync(begun, { recursive: true, force: true });
+    rmSync(stagingDir, { recursive: true, force: true });
   }
   return name;
 }
 
-/** @throws HalabError (exit 2) for what is no ordinary file, or too large; the errors of open(2) and read(2). */
-function archiveIn(file: string): Buffer {
+/**
+ * Reads a course archive into memory.
+ * @throws HalabError (exit 2) if the path is not a regular file or is too large. Errors from
+ * open(2) and read(2) are rethrown.
+ */
+function readArchive(file: string): Buffer {
   try {
-    return readOrdinaryFile(file);
+    return readRegularFile(file);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== undefined) throw error;
-    throw usageError(`${file} is no course: ${(error as Error).message}.`);
+    throw usageError(`${file} is not a course archive: ${(error as Error).message}.`);
   }
 }
 
-/** @throws LessonError when a lab of either size could not use the course. */
-function assertSound(folder: string): void {
+/**
+ * Verifies that the course in the given directory and its glossary load without errors. The course
+ * is loaded twice: once for a lab of two VMs, and once for a lab of three VMs.
+ * @throws LessonError with the problems of the first load that fails.
+ */
+function assertValidCourse(dir: string): void {
   for (const machineCount of [3, 2] as const) {
     const lab = createStubLab('any', { machineCount });
-    const ids = loadCourse(folder, lab).lessons.map(({ id }) => id);
-    loadWords(folder, ids, lab.variables);
+    const ids = loadCourse(dir, lab).lessons.map(({ id }) => id);
+    loadGlossary(dir, ids, lab.variables);
   }
 }
 
-/** Removes a course that was added. @throws HalabError (exit 2) when there is none, or a lab is for it. */
+/**
+ * Removes a course that was installed with `halab course add`.
+ * @throws HalabError (exit 2) if the course is unknown, built in, or used by a lab.
+ */
 export function removeCourse(name: string): void {
-  const folder = courseFolder(name);
-  if (builtInCourses().includes(name))
-    throw usageError(`halab comes with the course "${name}": it stays.`);
-  const labs = labNames().filter((lab) => labExists(lab) && readLab(lab).record.course === name);
+  const dir = getCourseDir(name);
+  if (listBuiltInCourses().includes(name))
+    throw usageError(`The course "${name}" is built in and cannot be removed.`);
+  const labs = listLabNames().filter((lab) => labExists(lab) && readLab(lab).state.course === name);
   if (labs.length > 0)
     throw usageError(
-      `The course "${name}" is in use: ${labs.map((lab) => `the lab "${lab}"`).join(' and ')} would be left without lessons.`,
-      `Remove ${labs.length === 1 ? 'that lab' : 'those labs'} first: ${labs.map((lab) => formatShellCommand(['halab', '--lab', lab, 'destroy'])).join(', ')}`,
+      `The course "${name}" cannot be removed, because it is used by ${labs.map((lab) => `the lab "${lab}"`).join(' and ')}.`,
+      `Destroy ${labs.length === 1 ? 'that lab' : 'those labs'} first: ${labs.map((lab) => halabCommand(lab, 'destroy')).join(', ')}`,
     );
-  rmSync(folder, { recursive: true });
+  rmSync(dir, { recursive: true });
 }

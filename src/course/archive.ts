@@ -3,147 +3,166 @@ import { basename, dirname } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { create, Parser, type ReadEntry } from 'tar';
 import { usageError } from '../util/errors.ts';
+import { halabCommand } from '../util/halab-command.ts';
 import { isCourseName } from './courses.ts';
 
-// A course as one file: a tar, compressed by gzip, with one folder that has the course's name. Whoever made it is not
-// trusted. It is taken apart in memory, and only what halab reads of a course comes out of it, by names that halab knows:
-// what else is in it is never written anywhere.
+// A course archive is a tar.gz with one directory that is named after the course. Archives are
+// untrusted, so they are unpacked in memory and only files with known names are returned. Nothing
+// else in an archive is ever written to disk.
 
-/** A course that was taken out of an archive. */
+/** The contents of a course archive. */
 export interface CourseFiles {
   readonly name: string;
-  /** What each file holds, by its path in the course: "course.yaml", "virtual-ip/lesson.md". */
+  /** File contents by path within the course, such as "course.yaml" or "virtual-ip/lesson.md". */
   readonly files: ReadonlyMap<string, Buffer>;
 }
 
-/** Ten times what the longest course has. */
-const mostBytes = 32 * 1024 * 1024;
-/** As many as a course may have lessons, with whatever else its author keeps beside them. */
-const mostEntries = 1000;
+/** The limit on the unpacked size: ten times the size of the largest course. */
+const MAX_UNPACKED_BYTES = 32 * 1024 * 1024;
+/** Allows for the maximum number of lessons, plus other files that the author keeps with them. */
+const MAX_ENTRIES = 1000;
 
-/** The files that halab reads of a course, by their path in it. */
+/**
+ * Returns true if halab uses the given file of a course, such as "course.yaml" or a lesson's
+ * "lesson.md". The path is relative to the course directory.
+ */
 const isCourseFile = (path: string): boolean =>
-  /^((course|words)\.yaml|[a-z][a-z0-9-]*\/lesson\.(yaml|md))$/.test(path);
+  /^((course|glossary)\.yaml|[a-z][a-z0-9-]*\/lesson\.(yaml|md))$/.test(path);
 
-/** Packs the course in a folder: the files that halab reads, and no others. */
-export async function packed(folder: string): Promise<Buffer> {
-  const place = realpathSync(folder);
-  const name = basename(place);
-  assertName(name);
-  const parts = create(
+/** Packs a course directory into a tar.gz that contains only the files that halab reads. */
+export async function packCourse(dir: string): Promise<Buffer> {
+  const realDir = realpathSync(dir);
+  const name = basename(realDir);
+  assertCourseName(name);
+  const stream = create(
     {
-      cwd: dirname(place),
+      cwd: dirname(realDir),
       gzip: true,
       portable: true,
-      // Folders of lessons are looked into, also when they are links: unpacked() refuses those.
-      filter: (path, found) => {
-        const inside = path.slice(name.length + 1);
+      // Lesson directories that are symlinks are included too, so that unpackCourse rejects them.
+      filter: (path, stats) => {
+        const relativePath = path.slice(name.length + 1);
         return (
-          inside === '' ||
-          isCourseFile(inside) ||
-          (!('isFile' in found && found.isFile()) && /^[a-z][a-z0-9-]*$/.test(inside))
+          relativePath === '' ||
+          isCourseFile(relativePath) ||
+          (!('isFile' in stats && stats.isFile()) && /^[a-z][a-z0-9-]*$/.test(relativePath))
         );
       },
     },
     [name],
   );
-  return parts.concat();
+  return stream.concat();
 }
 
 /**
- * Takes a course out of an archive, and writes nothing.
- * @throws HalabError (exit 2) when it is none, or has anything in it that no course has.
+ * Unpacks a course archive in memory, without writing to disk.
+ * @throws HalabError (exit 2) if the archive is damaged, too large, or has an unsafe entry.
  */
-export async function unpacked(archive: Buffer): Promise<CourseFiles> {
-  const entries = await entriesOf(tarIn(archive));
-  if (entries.length > mostEntries)
-    throw refused(
-      `It has ${entries.length} files and folders; a course has at most ${mostEntries}.`,
+export async function unpackCourse(archive: Buffer): Promise<CourseFiles> {
+  const entries = await parseTar(decompress(archive));
+  if (entries.length > MAX_ENTRIES)
+    throw createArchiveError(
+      `The archive has ${entries.length} files and directories; the limit is ${MAX_ENTRIES}.`,
     );
   const files = new Map<string, Buffer>();
-  for (const { path, type, pieces } of entries) {
-    const fault = faultOf(path, type);
-    if (fault !== null) throw refused(`${JSON.stringify(path)} in it ${fault}.`);
-    // "tar -czf FILE ./NAME" begins each path with "./".
+  for (const { path, type, chunks } of entries) {
+    const reason = explainUnsafeEntry(path, type);
+    if (reason !== null) throw createArchiveError(reason);
+    // `tar -czf FILE ./NAME` prefixes each path with "./".
     const file = path.replace(/^(\.\/+)+/, '');
     if (type === 'Directory') continue;
-    if (files.has(file)) throw refused(`${JSON.stringify(path)} is in it twice.`);
-    files.set(file, Buffer.concat(pieces));
+    if (files.has(file))
+      throw createArchiveError(`The archive entry ${JSON.stringify(path)} occurs twice.`);
+    files.set(file, Buffer.concat(chunks));
   }
   const names = new Set([...files.keys()].map((file) => file.split('/')[0] ?? ''));
   const [name = ''] = names;
-  if (names.size !== 1) throw refused('Expected one folder in it, with the course.');
-  assertName(name);
-  const inside = [...files].map(
+  if (names.size !== 1)
+    throw createArchiveError('The archive must contain exactly one top-level directory.');
+  assertCourseName(name);
+  const relativeFiles = [...files].map(
     ([file, content]) => [file.slice(name.length + 1), content] as const,
   );
-  return { name, files: new Map(inside.filter(([file]) => isCourseFile(file))) };
+  return { name, files: new Map(relativeFiles.filter(([file]) => isCourseFile(file))) };
 }
 
-function assertName(name: string): void {
+function assertCourseName(name: string): void {
   if (isCourseName(name)) return;
   throw usageError(
-    `The folder ${JSON.stringify(name)} cannot be a course's.`,
-    'Call it by up to 31 small letters, digits and hyphens, with a letter first.',
+    `The directory name ${JSON.stringify(name)} is not a valid course name.`,
+    'Use up to 31 lowercase letters, digits and hyphens, starting with a letter.',
   );
 }
 
-const refused = (reason: string): Error =>
+const createArchiveError = (reason: string): Error =>
   usageError(
-    `That is no course that halab takes. ${reason}`,
-    'Its author packs one by: halab course pack FOLDER',
+    `This is not a valid course archive. ${reason}`,
+    `Ask the course author to create the archive with: ${halabCommand(null, 'course pack DIR')}`,
   );
 
-/** The tar in an archive. What grows beyond measure is given up on the way. */
-function tarIn(archive: Buffer): Buffer {
+/** Decompresses a tar.gz, and aborts as soon as the output exceeds the size limit. */
+function decompress(archive: Buffer): Buffer {
   try {
-    const tar = gunzipSync(archive, { maxOutputLength: mostBytes });
-    // What begins as gzip and zstd do, the library would unpack once more, and without that limit.
-    const isPressed = [0x1f, 0x28].includes(tar[0] ?? 0);
-    if (tar.toString('latin1', 257, 262) === 'ustar' && !isPressed) return tar;
+    const tar = gunzipSync(archive, { maxOutputLength: MAX_UNPACKED_BYTES });
+    // If the output starts like gzip or zstd data, the tar library decompresses it again, with no
+    // size limit.
+    const isCompressedAgain = [0x1f, 0x28].includes(tar[0] ?? 0);
+    if (tar.toString('latin1', 257, 262) === 'ustar' && !isCompressedAgain) return tar;
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
     if (code === 'ERR_BUFFER_TOO_LARGE')
-      throw refused(`Unpacked it has more than ${mostBytes / 1024 / 1024} MiB.`);
+      throw createArchiveError(
+        `The archive is larger than ${MAX_UNPACKED_BYTES / 1024 / 1024} MiB when unpacked, which is the limit for a course.`,
+      );
     if (!code.startsWith('Z_')) throw error;
   }
-  throw refused('It is no tar.gz, or damaged.');
+  throw createArchiveError('The file is damaged or not a tar.gz archive.');
 }
 
 interface Entry {
   readonly path: string;
   readonly type: ReadEntry['type'];
-  readonly pieces: readonly Buffer[];
+  readonly chunks: readonly Buffer[];
 }
 
-function entriesOf(tar: Buffer): Promise<Entry[]> {
+function parseTar(tar: Buffer): Promise<Entry[]> {
   return new Promise((resolve, reject) => {
     const entries: Entry[] = [];
     const parser = new Parser({
       strict: true,
       onReadEntry(entry) {
-        const pieces: Buffer[] = [];
-        entry.on('data', (piece) => pieces.push(piece));
-        entries.push({ path: entry.path, type: entry.type, pieces });
+        const chunks: Buffer[] = [];
+        entry.on('data', (chunk) => chunks.push(chunk));
+        entries.push({ path: entry.path, type: entry.type, chunks });
       },
     });
-    parser.on('error', ({ message }: Error) => reject(refused(`It is damaged: ${message}.`)));
+    parser.on('error', ({ message }: Error) =>
+      reject(createArchiveError(`The archive is damaged: ${message}.`)),
+    );
     parser.on('end', () => resolve(entries));
     parser.end(tar);
   });
 }
 
-const strange: Partial<Record<ReadEntry['type'], string>> = {
-  Link: 'is a link',
-  SymbolicLink: 'is a link',
-  CharacterDevice: 'is a device',
-  BlockDevice: 'is a device',
-  FIFO: 'is a pipe',
+const forbiddenTypes: Partial<Record<ReadEntry['type'], string>> = {
+  Link: 'a link',
+  SymbolicLink: 'a link',
+  CharacterDevice: 'a device',
+  BlockDevice: 'a device',
+  FIFO: 'a named pipe',
 };
 
-/** What no entry of a course has, in words that go on after its path; null: nothing. */
-function faultOf(path: string, type: ReadEntry['type']): string | null {
-  if (path.startsWith('/') || path.split('/').includes('..')) return 'leads out of the course';
-  if (/\p{Cc}/u.test(path)) return 'has a name that would steer a terminal';
-  return strange[type] ?? null;
+/**
+ * Returns a sentence that explains why a tar entry is unsafe to unpack, for example because the
+ * entry is a link. Returns null if the entry is safe.
+ */
+function explainUnsafeEntry(path: string, type: ReadEntry['type']): string | null {
+  const quotedPath = JSON.stringify(path);
+  if (path.startsWith('/') || path.split('/').includes('..'))
+    return `The archive entry ${quotedPath} points outside the course directory.`;
+  if (/\p{Cc}/u.test(path))
+    return `The archive entry ${quotedPath} has control characters in its name.`;
+  const forbiddenType = forbiddenTypes[type];
+  if (forbiddenType === undefined) return null;
+  return `The archive entry ${quotedPath} is ${forbiddenType}, but a course may contain only files and directories.`;
 }

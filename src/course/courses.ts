@@ -2,42 +2,53 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { defaultCourse } from '../lab/layout.ts';
 import { usageError } from '../util/errors.ts';
+import { halabCommand } from '../util/halab-command.ts';
 import { getHalabHome, lessonsDir } from '../util/paths.ts';
-import { noSuch } from './suggest.ts';
+import { appendSuggestion } from './suggest.ts';
 
-/** The courses that halab comes with, the usual one first: each is a folder under lessons/. */
-export const builtInCourses = (): string[] => [
+/** Lists the courses that ship with halab in lessons/, with the default course first. */
+export const listBuiltInCourses = (): string[] => [
   defaultCourse,
-  ...coursesIn(lessonsDir).filter((name) => name !== defaultCourse),
+  ...findCourses(lessonsDir).filter((name) => name !== defaultCourse),
 ];
 
-/** Where copies of the courses from elsewhere lie: the folder or file from which one came may go. */
-export const addedCoursesFolder = (): string => join(getHalabHome(), 'courses');
+/**
+ * Returns the directory in which halab stores the courses that the user has added. `halab course
+ * add` copies each course there, so the user may delete the original afterwards.
+ */
+export const getAddedCoursesDir = (): string => join(getHalabHome(), 'courses');
 
-/** The names of all courses that a lab can be for: those that halab comes with, then those that were added. */
-export const courseNames = (): string[] => [
-  ...builtInCourses(),
-  ...coursesIn(addedCoursesFolder()),
+/** Lists the names of all available courses: first the built-in ones, then the added ones. */
+export const listCourses = (): string[] => [
+  ...listBuiltInCourses(),
+  ...findCourses(getAddedCoursesDir()),
 ];
 
-/** Whether a folder can be a course: a lab beside the first one may be called by its name too. */
+/**
+ * Returns whether a string is a valid course name: up to 31 lowercase letters, digits and hyphens,
+ * starting with a letter. Lab names follow the same rule, because a lab is often named after its
+ * course.
+ */
 export const isCourseName = (name: string): boolean => /^[a-z][a-z0-9-]{0,30}$/.test(name);
 
-function coursesIn(folder: string): string[] {
-  if (!existsSync(folder)) return [];
-  return readdirSync(folder)
-    .filter((name) => isCourseName(name) && existsSync(join(folder, name, 'course.yaml')))
+function findCourses(dir: string): string[] {
+  if (!existsSync(dir)) return [];
+  return readdirSync(dir)
+    .filter((name) => isCourseName(name) && existsSync(join(dir, name, 'course.yaml')))
     .sort();
 }
 
-/** The folder of a course. @throws HalabError (exit 2) when there is none of that name. */
-export function courseFolder(name: string): string {
-  if (builtInCourses().includes(name)) return join(lessonsDir, name);
-  if (coursesIn(addedCoursesFolder()).includes(name)) return join(addedCoursesFolder(), name);
+/**
+ * Returns the directory of a built-in or added course.
+ * @throws HalabError (exit 2) if no course has this name.
+ */
+export function getCourseDir(name: string): string {
+  if (listBuiltInCourses().includes(name)) return join(lessonsDir, name);
+  if (findCourses(getAddedCoursesDir()).includes(name)) return join(getAddedCoursesDir(), name);
   throw usageError(
-    noSuch(`There is no course "${name}"`, name, courseNames()),
+    appendSuggestion(`There is no course "${name}"`, name, listCourses()),
     existsSync(join(name, 'course.yaml'))
-      ? `The one in the folder here is ./${name}. All that were added: halab courses`
-      : 'All of them: halab courses',
+      ? `To use the course in the directory "${name}", write its path as "./${name}". To list the installed courses, run: ${halabCommand(null, 'courses')}`
+      : `To list the courses, run: ${halabCommand(null, 'courses')}`,
   );
 }

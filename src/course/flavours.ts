@@ -1,4 +1,14 @@
-/** The tools with which a cluster can be set up: each task has a solution with either. */
+/** The supported cluster configuration tools. Every task has a solution for each of them. */
 export const flavours = ['pcs', 'crmsh'] as const;
 
 export type Flavour = (typeof flavours)[number];
+
+/**
+ * Returns whether a lesson task has the same solution for both cluster tools, pcs and crmsh. For
+ * example, the result is true if the solution uses neither tool.
+ */
+export const hasCommonSolution = ({
+  solution,
+}: {
+  readonly solution: Readonly<Record<Flavour, unknown>>;
+}): boolean => JSON.stringify(solution.pcs) === JSON.stringify(solution.crmsh);

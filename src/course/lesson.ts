@@ -1,121 +1,137 @@
 import * as z from 'zod';
-import { machineMemory } from '../lab/layout.ts';
-import { canTakeAway } from './agents/index.ts';
-import { activeSchema, type CheckSpec, checkSchema, selectorSchema } from './checks/index.ts';
-import { machineNames, placesSchema } from './checks/places.ts';
-import { type FaultName, faultKind, faultNames, parameterNames } from './faults/kinds/index.ts';
-import { activeNode } from './fill.ts';
+import { machineMemoryMiB } from '../lab/layout.ts';
+import { canKillResource } from './agents/index.ts';
+import { activeNodeSchema, type CheckSpec, checkSchema, selectorSchema } from './checks/index.ts';
+import { machineNames, machineSelectorSchema } from './checks/machine-selector.ts';
+import { type FaultName, faultNames, getFaultKind, parameterNames } from './faults/kinds/index.ts';
 import type { Flavour } from './flavours.ts';
+import { ACTIVE_NODE } from './template.ts';
 
-/** The newest format of course.yaml and lesson.yaml that this halab knows. */
-export const lessonFormat = 1;
+/** The newest format of course.yaml, lesson.yaml and glossary.yaml that halab can read. */
+export const LESSON_FORMAT = 1;
 
 const id = z
   .string()
-  .regex(/^[a-z][a-z0-9-]*$/, 'expected small letters, digits and hyphens, with a letter first');
+  .regex(
+    /^[a-z][a-z0-9-]*$/,
+    'expected lowercase letters, digits and hyphens, starting with a letter',
+  );
 const text = z.string().trim().min(1);
-const step = z.strictObject({ on: placesSchema, run: text });
+const step = z.strictObject({ on: machineSelectorSchema, run: text });
 const seconds = z.number().positive();
 
 const solutionSchema = z
   .strictObject({
-    both: z.array(step).min(1).optional(),
+    common: z.array(step).min(1).optional(),
     pcs: z.array(step).min(1).optional(),
     crmsh: z.array(step).min(1).optional(),
   })
   .refine(
-    ({ both, pcs, crmsh }) =>
-      both === undefined
+    ({ common, pcs, crmsh }) =>
+      common === undefined
         ? pcs !== undefined && crmsh !== undefined
         : pcs === undefined && crmsh === undefined,
-    'expected pcs and crmsh, or both in their place',
+    'expected separate solutions under the keys "pcs" and "crmsh", or a single solution under the key "common"',
   );
 
-const needs = z.literal('power-switch').optional();
+const needs = z.literal('fence-device').optional();
 
 const taskSchema = z.strictObject({
   id,
   title: text,
-  within: seconds.default(30),
+  timeout: seconds.default(30),
   exercise: z.boolean().default(false),
   needs,
   checks: z.array(checkSchema).min(1),
-  hints: z.array(text).min(2, 'expected two hints or more, from a nudge to nearly the answer'),
+  hints: z
+    .array(text)
+    .min(2, 'expected at least two hints, from a gentle pointer to the full commands'),
   solution: solutionSchema,
-  undo: z.array(step.extend({ what: text, redo: text.optional() })).default([]),
+  undo: z.array(step.extend({ description: text, redo: text.optional() })).default([]),
 });
 
-/** The ways to write a fault, each by the key that it alone has. */
+/** The keys that select the form of a fault. A fault has exactly one of them. */
 const faultForms = ['power-off', 'stop-resource', 'kind', 'run'] as const;
 
-/** The keys that a fault must and may have beside that of its form. */
-function keysOf(
+/**
+ * Returns the additional keys that are required, and those that are allowed, in a `fault` mapping
+ * of lesson.yaml. Each such mapping has one main key, such as "power-off" or "run". The main key
+ * determines which additional keys are valid.
+ * @param form The main key. It is not included in the result.
+ */
+function getFaultKeys(
   form: (typeof faultForms)[number],
   kind: FaultName | undefined,
-): { readonly wanted: readonly string[]; readonly allowed: readonly string[] } {
-  if (form === 'power-off' || form === 'stop-resource') return { wanted: [], allowed: [] };
-  const { parameters = {} } = faultKind(form === 'run' ? 'script' : (kind ?? ''));
+): { readonly required: readonly string[]; readonly allowed: readonly string[] } {
+  if (form === 'power-off' || form === 'stop-resource') return { required: [], allowed: [] };
+  const { parameters = {} } = getFaultKind(form === 'run' ? 'script' : (kind ?? ''));
   const others = Object.keys(parameters).filter((name) => name !== form);
-  const wanted = others.filter((name) => parameters[name]?.optional !== true);
-  return { wanted: ['on', ...wanted], allowed: ['on', ...others] };
+  const required = others.filter((name) => parameters[name]?.optional !== true);
+  return { required: ['on', ...required], allowed: ['on', ...others] };
 }
 
-const victimSchema = z.enum([...machineNames, activeNode]);
+const faultTargetSchema = z.enum([...machineNames, ACTIVE_NODE]);
 
-/** What a kind of fault is told, each by its own key. */
-const told = Object.fromEntries(parameterNames.map((name) => [name, text.optional()]));
+/** One optional key for each parameter that any kind of fault accepts. */
+const faultParameters = Object.fromEntries(parameterNames.map((name) => [name, text.optional()]));
 
 const faultSchema = z
   .strictObject({
-    'power-off': victimSchema.optional(),
+    'power-off': faultTargetSchema.optional(),
     'stop-resource': selectorSchema
-      .refine(({ agent }) => canTakeAway(agent), 'no drill knows how to stop that agent')
+      .refine(
+        ({ agent }) => canKillResource(agent),
+        'the fault "stop-resource" does not support this resource agent',
+      )
       .optional(),
     kind: z.enum(faultNames).optional(),
-    ...told,
+    ...faultParameters,
     run: text.optional(),
-    what: text.optional(),
+    description: text.optional(),
     undo: text.optional(),
-    on: victimSchema.optional(),
+    on: faultTargetSchema.optional(),
   })
   .superRefine((fault, context) => {
-    const given = faultForms.filter((form) => fault[form] !== undefined);
-    const [form] = given;
-    if (form === undefined || given.length > 1) {
-      context.addIssue(`expected exactly one of ${faultForms.join(', ')}`);
+    const presentForms = faultForms.filter((form) => fault[form] !== undefined);
+    const [form] = presentForms;
+    if (form === undefined || presentForms.length > 1) {
+      context.addIssue(`expected exactly one of the keys ${faultForms.join(', ')}`);
       return;
     }
     const { [form]: _, ...others } = fault;
-    const { wanted, allowed } = keysOf(form, fault.kind);
-    for (const key of wanted) {
-      if (!(key in others)) context.addIssue(`a fault with ${form} needs ${key}`);
+    const { required, allowed } = getFaultKeys(form, fault.kind);
+    for (const key of required) {
+      if (!(key in others))
+        context.addIssue(`a fault with the key "${form}" also requires the key "${key}"`);
     }
     for (const key of Object.keys(others)) {
-      if (!allowed.includes(key)) context.addIssue(`a fault with ${form} has no ${key}`);
+      if (!allowed.includes(key))
+        context.addIssue(`a fault with the key "${form}" does not accept the key "${key}"`);
     }
   });
 
 const outageSchema = z
   .strictObject({
     ping: text.optional(),
-    ask: text.optional(),
+    command: text.optional(),
     from: z.enum(machineNames),
-    below: seconds.optional(),
-    above: z.number().min(0).optional(),
-    stands: z.literal(true).optional(),
+    maxSeconds: seconds.optional(),
+    minSeconds: z.number().min(0).optional(),
+    persists: z.literal(true).optional(),
     machines: z.literal(3).optional(),
   })
   .refine(
-    ({ ping, ask }) => (ping === undefined) !== (ask === undefined),
-    'expected either ping or ask',
+    ({ ping, command }) => (ping === undefined) !== (command === undefined),
+    'expected exactly one of the keys "ping" and "command"',
   )
   .refine(
-    ({ below, stands }) => (below === undefined) !== (stands === undefined),
-    'expected either below or stands',
+    ({ maxSeconds, persists }) => (maxSeconds === undefined) !== (persists === undefined),
+    'expected exactly one of the keys "maxSeconds" and "persists"',
   )
   .refine(
-    ({ above, below }) => above === undefined || below === undefined || above < below,
-    'expected above to be less than below',
+    ({ minSeconds, maxSeconds }) =>
+      minSeconds === undefined || maxSeconds === undefined || minSeconds < maxSeconds,
+    'expected minSeconds to be less than maxSeconds',
   );
 
 const drillSchema = z
@@ -123,12 +139,12 @@ const drillSchema = z
     id,
     title: text,
     fault: faultSchema,
-    active: activeSchema.optional(),
+    active: activeNodeSchema.optional(),
     outage: outageSchema.optional(),
-    within: seconds.default(60),
+    timeout: seconds.default(60),
     hold: seconds.optional(),
-    mend: z.array(step).min(1).optional(),
-    // biome-ignore lint/suspicious/noThenProperty: the lessons' own word; a list is no promise
+    repair: z.array(step).min(1).optional(),
+    // biome-ignore lint/suspicious/noThenProperty: `then` is a lesson.yaml key that holds a list
     then: z.array(checkSchema).min(1),
     never: z.array(checkSchema).min(1).optional(),
     after: z.array(checkSchema).min(1),
@@ -138,179 +154,217 @@ const drillSchema = z
   .refine(
     ({ fault, active }) =>
       active !== undefined ||
-      (fault['stop-resource'] === undefined && !JSON.stringify(fault).includes(activeNode)),
-    { path: ['active'], message: 'expected the resource whose node is the active one' },
+      (fault['stop-resource'] === undefined && !JSON.stringify(fault).includes(ACTIVE_NODE)),
+    {
+      path: ['active'],
+      message:
+        'the fault targets the active node, but the drill does not define which node is active; expected a resource or IP address that identifies that node',
+    },
   );
 
-/** lesson.yaml as it is written. */
+/** The schema of lesson.yaml. */
 export const lessonSchema = z.strictObject({
-  format: z.literal(lessonFormat),
+  format: z.literal(LESSON_FORMAT),
   id,
   title: text,
   minutes: z.number().int().positive(),
   machines: z.literal([2, 3]),
-  third: text.optional(),
+  storageRole: text.optional(),
   memory: z
     .number()
     .int()
-    .min(machineMemory.small, `expected the MiB of each machine, ${machineMemory.small} or more`)
+    .min(
+      machineMemoryMiB.small,
+      `expected the memory of each VM in MiB, at least ${machineMemoryMiB.small}`,
+    )
     .optional(),
   requires: z.array(id),
   entry: z.array(checkSchema),
-  start: z.strictObject({ what: text, as: id.optional(), steps: z.array(step).min(1) }).optional(),
+  start: z
+    .strictObject({ description: text, extends: id.optional(), steps: z.array(step).min(1) })
+    .optional(),
   tasks: z.array(taskSchema).min(1),
   drills: z.array(drillSchema).default([]),
-  knows: z.array(text).min(1),
-  pages: z
+  takeaways: z.array(text).min(1),
+  manPages: z
     .array(z.string().regex(/^[\w.:@+-]+\(\d\w*\)$/, 'expected a man page such as crm_mon(8)'))
     .min(1),
 });
 
 export type LessonFile = z.infer<typeof lessonSchema>;
 
-/** A lesson in a course's list: one of its own, or, as COURSE/LESSON, one that it shares with a course that halab comes with. */
-const listedLesson = z
+/**
+ * An entry in the lesson list of course.yaml: the id of a lesson in the same course, or
+ * COURSE/LESSON for a lesson of a built-in course.
+ */
+const lessonReference = z
   .string()
   .regex(
     /^([a-z][a-z0-9-]*\/)?[a-z][a-z0-9-]*$/,
-    'expected the name of a lesson, or COURSE/LESSON for one of another course',
+    'expected a lesson id, or COURSE/LESSON for a lesson of a built-in course',
   );
 
-export const isListedLesson = (text: string): boolean => listedLesson.safeParse(text).success;
+/**
+ * Returns whether a string is a well-formed entry for the lesson list of course.yaml: a lesson id
+ * such as "quorum", or a built-in course and a lesson id, such as "pacemaker/quorum".
+ */
+export const isLessonReference = (text: string): boolean => lessonReference.safeParse(text).success;
 
-/** The id of a lesson in a course's list. */
-export const idOf = (listed: string): string => listed.slice(listed.indexOf('/') + 1);
+/**
+ * Extracts the lesson id from an entry in the lesson list of course.yaml. For example, both
+ * "pacemaker/quorum" and "quorum" give "quorum".
+ */
+export const parseLessonId = (reference: string): string =>
+  reference.slice(reference.indexOf('/') + 1);
 
-/** course.yaml as it is written. */
+/** The schema of course.yaml. */
 export const courseSchema = z.strictObject({
-  format: z.literal(lessonFormat),
+  format: z.literal(LESSON_FORMAT),
   track: id,
   title: text,
-  /** The oldest halab that will do. As text in three parts: to YAML 0.10 is the number 0.1. */
+  /**
+   * The minimum halab version. It must have three parts, because YAML reads 0.10 as the number 0.1.
+   */
   halab: z.coerce
     .string()
-    .regex(/^\d+\.\d+\.\d+$/, 'expected the oldest halab that will do, such as 0.1.0')
+    .regex(/^\d+\.\d+\.\d+$/, 'expected the minimum halab version, such as 0.1.0')
     .optional(),
-  lessons: z.array(listedLesson).min(1),
+  lessons: z.array(lessonReference).min(1),
 });
 
 export interface Course {
-  /** That of its folder, as `--course` takes it. */
+  /** The name of the course directory, which is also the value of `--course`. */
   readonly name: string;
   readonly track: string;
   readonly title: string;
-  /** How many machines the lab has for which the course was read. */
+  /** The number of VMs in the lab that the course was loaded for. */
   readonly machineCount: number;
-  /** MiB of each of them; missing where a course is only read on paper. */
+  /** The memory of each VM in MiB. Undefined if the course was loaded without a real lab. */
   readonly memory?: number | undefined;
   readonly lessons: readonly Lesson[];
 }
 
-/** A lesson for one lab: variables filled in, machines named, what does not fit the lab left out. */
+/**
+ * A lesson resolved for one lab: variables are expanded, machine selectors are replaced by names,
+ * and anything that needs a larger lab is omitted.
+ */
 export interface Lesson {
   readonly id: string;
   readonly title: string;
   readonly minutes: number;
   readonly machines: 2 | 3;
-  /** What storage is in a lesson that needs it, to go on after "The third is". */
-  readonly third?: string | undefined;
-  /** MiB that each machine must have; missing: any lab will do. */
+  /**
+   * The role of the storage VM in a three-VM lesson. Completes the sentence "The third VM is …".
+   */
+  readonly storageRole?: string | undefined;
+  /** The minimum memory of each VM in MiB. Undefined if the lesson runs in any lab. */
   readonly memory?: number | undefined;
   readonly requires: readonly string[];
   readonly entry: readonly CheckSpec[];
-  /** What halab does to the machines when the lesson is begun, and its scripts; null: nothing. */
-  readonly start: { readonly what: string; readonly steps: readonly SolutionStep[] } | null;
+  /** The setup scripts that halab runs when the lesson starts, or null if there are none. */
+  readonly start: { readonly description: string; readonly steps: readonly SolutionStep[] } | null;
   readonly tasks: readonly Task[];
   readonly drills: readonly Drill[];
-  readonly knows: readonly string[];
-  readonly pages: readonly string[];
+  readonly takeaways: readonly string[];
+  readonly manPages: readonly string[];
   readonly text: LessonText;
 }
 
-/** Markdown. */
+/** The sections of lesson.md, as Markdown. */
 export interface LessonText {
   readonly intro: string;
-  /** By task id. */
+  /** The text of each task, by task id. */
   readonly tasks: Readonly<Record<string, string>>;
-  /** By drill id; a drill need not have one. */
+  /** The text of each drill that has one, by drill id. */
   readonly drills: Readonly<Record<string, string>>;
 }
 
 export interface Task {
   readonly id: string;
   readonly title: string;
-  /** Seconds that the cluster may take to settle. */
-  readonly within: number;
+  /** How long the cluster may take to settle. */
+  readonly timeoutSeconds: number;
   /**
-   * All exercises of a lesson together leave the machines as they were: who only has to reach a later lesson
-   * leaves them out.
+   * Marks a task that later lessons do not depend on. The exercises of a lesson, taken together,
+   * leave the VMs unchanged, so a reset to a later lesson skips them.
    */
   readonly exercise: boolean;
-  /** Labs of a provider without that do not have this task. */
-  readonly needs?: 'power-switch' | undefined;
+  /** A provider capability. The task is omitted in labs whose provider lacks it. */
+  readonly needs?: 'fence-device' | undefined;
   readonly checks: readonly CheckSpec[];
   readonly hints: readonly string[];
   readonly solution: Readonly<Record<Flavour, readonly SolutionStep[]>>;
   readonly undo: readonly UndoStep[];
 }
 
-/** A bash script to run as root on each of the machines, in order. */
+/** A bash script that runs as root on each of the listed machines. */
 export interface SolutionStep {
   readonly on: readonly string[];
   readonly run: string;
 }
 
-/** How to break one thing that the checks assert. */
+/** A script that breaks one condition of a task, to prove that the task's checks can fail. */
 export interface UndoStep extends SolutionStep {
-  readonly what: string;
+  readonly description: string;
   /**
-   * A script that puts it back, on the same machines; `wholeConfiguration`: the cluster's configuration is put back as it was.
-   * Without one, all machines go back to a checkpoint.
+   * A script that reverts `run` on the same machines, or `REDO_CONFIGURATION`. If undefined, all
+   * VMs are restored from a checkpoint instead.
    */
   readonly redo?: string | undefined;
 }
 
-/** The word that stands for a script in `redo`. */
-export const wholeConfiguration = 'configuration';
+/** The value of `redo` that restores the cluster configuration instead of running a script. */
+export const REDO_CONFIGURATION = 'configuration';
 
 export interface Drill {
   readonly id: string;
   readonly title: string;
   readonly fault: Fault;
-  /** The resource, or the address, whose node is "the active node". */
-  readonly active?: z.infer<typeof activeSchema>;
+  /** The resource or address whose location defines the active node. */
+  readonly active?: z.infer<typeof activeNodeSchema>;
   readonly outage?: OutageSpec;
-  readonly within: number;
-  /** Seconds for which `then` must go on holding. */
-  readonly hold: number | null;
+  readonly timeoutSeconds: number;
+  /** How long the `then` checks must keep passing, or null if passing once is enough. */
+  readonly holdSeconds: number | null;
   /**
-   * What puts right what stays broken when the fault is undone. Does no harm when there is nothing to put right, and is told
-   * `since`, the second (of the epoch) in which the fault hit.
+   * Scripts that repair what stays broken after the fault is reverted. They must be idempotent. The
+   * shell variable `since` holds the time of the fault in Unix seconds.
    */
-  readonly mend?: readonly SolutionStep[];
+  readonly repair?: readonly SolutionStep[];
   readonly then: readonly CheckSpec[];
-  /** What must pass at no two looks in a row, while the fault stands and while `after` is waited for. */
+  /**
+   * Conditions that must never hold in two consecutive polls, both while the fault is active and
+   * while the drill waits for `after`.
+   */
   readonly never?: readonly CheckSpec[];
   readonly after: readonly CheckSpec[];
-  /** What was broken for whom: drills with the same words are set side by side, also those of other courses. */
+  /**
+   * A label for the failure and the service. The failover times page compares drills that have the
+   * same label, across courses.
+   */
   readonly compare?: string | undefined;
-  /** Labs of a provider without that do not have this drill. */
-  readonly needs?: 'power-switch' | undefined;
+  /** A provider capability. The drill is omitted in labs whose provider lacks it. */
+  readonly needs?: 'fence-device' | undefined;
 }
 
-/** What a client asks for during a drill, and how long it may be without an answer. */
+/** Describes how a client samples the service during a drill, and the outage that is acceptable. */
 export interface OutageSpec {
-  /** An address to ping, or else a command to run: one of the two. */
+  /** The address to ping. Exactly one of `ping` and `command` is set. */
   readonly ping?: string;
-  readonly ask?: string;
+  readonly command?: string;
   readonly from: string;
-  /** Seconds; null: there must be no answer as long as the fault stands. */
-  readonly below: number | null;
-  /** Seconds that the outage must exceed, so that the fault has hit; null: none need be seen. */
-  readonly above: number | null;
+  /**
+   * The upper limit of the outage. Null means that the outage must last until the fault is
+   * reverted.
+   */
+  readonly maxSeconds: number | null;
+  /**
+   * The outage must exceed this, as proof that the fault took effect. Null allows no outage at all.
+   */
+  readonly minSeconds: number | null;
 }
 
-/** What a drill breaks. `machine` and `parameters` may hold "{{active}}". */
+/** The fault that a drill injects. `machine` and `parameters` may contain `{{active}}`. */
 export interface Fault {
   readonly kind: FaultName;
   readonly machine: string;

@@ -1,227 +1,265 @@
 import { basename, join, resolve } from 'node:path';
 import * as z from 'zod';
-import { defaultLayout, type LabLayout, machinesOf, variablesOf } from '../lab/layout.ts';
+import { defaultLayout, getLabVariables, getMachines, type LabLayout } from '../lab/layout.ts';
 import type { Machine } from '../lab/machine.ts';
 import type { LabVariables } from '../lab/variables.ts';
 import { usageError } from '../util/errors.ts';
-import { lessonsDir, packageVersion } from '../util/paths.ts';
+import { getPackageVersion, lessonsDir } from '../util/paths.ts';
 import { checkSchema, selectorSchema } from './checks/index.ts';
-import { placesSchema } from './checks/places.ts';
-import { fill } from './fill.ts';
-import { lessonFrom } from './for-lab.ts';
+import { machineSelectorSchema } from './checks/machine-selector.ts';
+import { lintGlossary } from './glossary.ts';
 import {
   type Course,
   courseSchema,
-  idOf,
-  isListedLesson,
+  isLessonReference,
   type Lesson,
   lessonSchema,
+  parseLessonId,
 } from './lesson.ts';
+import { splitLessonText } from './lesson-text.ts';
 import {
-  fieldOf,
-  idsIn,
-  reportHints,
-  reportId,
-  reportMachines,
-  reportRequires,
-  reportStart,
-  reportTooLarge,
-  reportTwins,
-  reportUnfinished,
-  stringsIn,
-} from './mistakes.ts';
-import { LessonError, type LessonProblem, problemLine, reporterFor } from './problem.ts';
-import { reportWideLines } from './prose.ts';
+  createReporter,
+  type Diagnostic,
+  formatDiagnostic,
+  LessonError,
+} from './lint/diagnostic.ts';
+import { reportWideLines } from './lint/prose.ts';
+import {
+  getField,
+  getIds,
+  getStrings,
+  reportDuplicateIds,
+  reportIdMismatch,
+  reportInvalidHints,
+  reportInvalidRequires,
+  reportInvalidStart,
+  reportLargerPrerequisites,
+  reportMissingStorage,
+  reportPlaceholders,
+} from './lint/rules.ts';
 import { type ReadText, readText } from './read-text.ts';
-import { divideText } from './text.ts';
-import { lintWords } from './words.ts';
-import { type ParseYaml, parsingOnce, YamlFile } from './yaml-file.ts';
+import { resolveLesson } from './resolve-lesson.ts';
+import { expandTemplate, HALAB_PLACEHOLDER } from './template.ts';
+import { createCachingParser, type ParseYaml, YamlFile } from './yaml-file.ts';
 
-/** What a course is read for. */
-export interface LabOfCourse {
+/** The properties of a lab that affect how a course is loaded. */
+export interface CourseTarget {
   readonly machines: readonly Machine[];
   readonly variables: LabVariables;
 }
 
 /**
- * Reads a course for one lab, each file once, by `read`. Runs nothing of it.
- * @throws LessonError with every problem in it.
+ * Loads a course from a directory, validates the course, and adapts it to the VMs of the given lab.
+ * The function does not run any of the course's scripts.
+ * @param read The function that reads a file. It is called once for each file.
+ * @throws LessonError if the course is invalid. The error lists every problem.
  */
-export function loadCourse(folder: string, lab: LabOfCourse, read: ReadText = readText): Course {
-  const { course, problems } = readCourse(folder, lab, read);
-  if (course === null || problems.length > 0) throw new LessonError(folder, inOrder(problems));
+export function loadCourse(dir: string, lab: CourseTarget, read: ReadText = readText): Course {
+  const { course, diagnostics } = readCourse(dir, lab, read);
+  if (course === null || diagnostics.length > 0)
+    throw new LessonError(dir, sortDiagnostics(diagnostics));
   return course;
 }
 
-/** Everything that is wrong in a course, for labs of two and of three machines; [] when it is sound. */
-export function lintCourse(folder: string): LessonProblem[] {
-  const parse = parsingOnce();
-  const readings = ([3, 2] as const).map((machines) =>
-    readCourse(folder, paperLab(machines), readText, parse),
+/**
+ * Lints a course, including its lesson texts and glossary. The course is validated twice: once for
+ * a lab of two VMs, and once for a lab of three VMs. Returns each problem once, or an empty list if
+ * the course is valid.
+ */
+export function lintCourse(dir: string): Diagnostic[] {
+  const parse = createCachingParser();
+  const results = ([3, 2] as const).map((machines) =>
+    readCourse(dir, createLintTarget(machines), readText, parse),
   );
-  const problems = [
-    ...readings.flatMap((reading) => reading.problems),
-    ...lintTexts(folder, readings[0]?.folders ?? new Map()),
+  const diagnostics = [
+    ...results.flatMap((result) => result.diagnostics),
+    ...lintLessonProse(dir, results[0]?.lessonDirs ?? new Map()),
   ];
   const seen = new Set<string>();
-  return inOrder(problems).filter((problem) => {
-    const line = problemLine(problem);
+  return sortDiagnostics(diagnostics).filter((diagnostic) => {
+    const line = formatDiagnostic(diagnostic);
     return !seen.has(line) && seen.add(line);
   });
 }
 
-/** What is wrong in the lessons' texts as texts: what a command would not stumble over, but a reader does. */
-function lintTexts(folder: string, folders: FoldersOfLessons): LessonProblem[] {
-  const problems: LessonProblem[] = [];
-  const { variables } = paperLab(3);
-  const shown = (line: string): string => fill(line, variables, false, () => undefined);
-  const texts = [...folders].flatMap(([id, place]) => {
-    const path = join(place, 'lesson.md');
-    // One that cannot be read has been told of.
+/**
+ * Lints the lesson.md files and the glossary of a course for readability problems: overlong lines,
+ * and terms that are used before they are explained. These problems do not prevent loading.
+ */
+function lintLessonProse(dir: string, lessonDirs: LessonDirs): Diagnostic[] {
+  const diagnostics: Diagnostic[] = [];
+  const { variables } = createLintTarget(3);
+  const expandLine = (line: string): string =>
+    expandTemplate(line, variables, [HALAB_PLACEHOLDER], () => undefined);
+  const texts = [...lessonDirs].flatMap(([id, lessonDir]) => {
+    const path = join(lessonDir, 'lesson.md');
+    // readCourse has already reported unreadable files.
     const markdown = readText(path, () => undefined);
-    return markdown === null ? [] : [{ id, markdown, report: reporterFor(path, problems) }];
+    return markdown === null ? [] : [{ id, markdown, report: createReporter(path, diagnostics) }];
   });
-  for (const { markdown, report } of texts) reportWideLines(markdown, shown, report);
-  lintWords(folder, texts, variables, problems);
-  return problems;
+  for (const { markdown, report } of texts) reportWideLines(markdown, expandLine, report);
+  lintGlossary(dir, texts, variables, diagnostics);
+  return diagnostics;
 }
 
-/** The problems by file as they came, and by line within a file. */
-function inOrder(problems: readonly LessonProblem[]): LessonProblem[] {
-  const files = [...new Set(problems.map(({ file }) => file))];
-  return problems.toSorted(
+/**
+ * Groups diagnostics by file, and sorts each group by line and column. The files stay in the order
+ * in which they first appear in the input.
+ */
+function sortDiagnostics(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+  const files = [...new Set(diagnostics.map(({ file }) => file))];
+  return diagnostics.toSorted(
     (a, b) =>
       files.indexOf(a.file) - files.indexOf(b.file) || a.line - b.line || a.column - b.column,
   );
 }
 
-/** What stands in many places of a lesson, by its name in the JSON Schema, where it stands once. */
-const shared = z
+/** Schemas that occur many times in a lesson. The JSON Schema defines each once, under this id. */
+const sharedSchemas = z
   .registry<{ id: string }>()
   .add(checkSchema, { id: 'check' })
   .add(selectorSchema, { id: 'resource' })
-  .add(placesSchema, { id: 'places' });
+  .add(machineSelectorSchema, { id: 'places' });
 
-/** The JSON Schema of lesson.yaml, for editors. */
-export const lessonJsonSchema = (): unknown =>
-  z.toJSONSchema(lessonSchema, { io: 'input', metadata: shared });
+/** Builds the JSON Schema of lesson.yaml, which editors use for completion and validation. */
+export const buildLessonJsonSchema = (): unknown =>
+  z.toJSONSchema(lessonSchema, { io: 'input', metadata: sharedSchemas });
 
-/** A lab in which lessons are judged on paper. */
-function paperLab(machineCount: LabLayout['machineCount']): LabOfCourse {
+/**
+ * Returns the machines and template variables of a default lab with the given number of VMs, so
+ * that a course can be linted without a real lab.
+ */
+function createLintTarget(machineCount: LabLayout['machineCount']): CourseTarget {
   const layout = { ...defaultLayout, machineCount };
-  return { machines: machinesOf(layout), variables: variablesOf(layout) };
+  return { machines: getMachines(layout), variables: getLabVariables(layout) };
 }
 
-/** More would keep every command waiting. */
-const mostLessons = 100;
+/** A larger course would slow down every command. */
+const MAX_LESSONS = 100;
 
-/** Where the lessons of a course lie, by their ids, in the course's order. */
-type FoldersOfLessons = ReadonlyMap<string, string>;
+/** Maps lesson ids to their directories, in course order. */
+type LessonDirs = ReadonlyMap<string, string>;
 
-/** "COURSE/LESSON" is a lesson of a course that halab comes with, which two courses share. */
-const placeOf = (folder: string, listed: string): readonly [id: string, folder: string] =>
-  listed.includes('/') ? [idOf(listed), join(lessonsDir, listed)] : [listed, join(folder, listed)];
+/**
+ * Returns the id and directory of a lesson that is listed in course.yaml. An entry such as "quorum"
+ * names a subdirectory of the course directory. An entry such as "pacemaker/quorum" names a lesson
+ * of a built-in course.
+ */
+const locateLesson = (dir: string, reference: string): readonly [id: string, dir: string] =>
+  reference.includes('/')
+    ? [parseLessonId(reference), join(lessonsDir, reference)]
+    : [reference, join(dir, reference)];
 
 function readCourse(
-  folder: string,
-  lab: LabOfCourse,
+  dir: string,
+  lab: CourseTarget,
   read: ReadText,
   parse?: ParseYaml,
-): { course: Course | null; folders: FoldersOfLessons; problems: LessonProblem[] } {
-  const problems: LessonProblem[] = [];
-  const yaml = new YamlFile(join(folder, 'course.yaml'), lab.variables, problems, read, parse);
-  assertNewEnough(folder, fieldOf(yaml.data, 'halab'));
-  reportUnfinished(yaml.source, reporterFor(yaml.path, problems));
-  const head = yaml.read(courseSchema);
-  // With a mistake elsewhere in course.yaml the lessons are still looked at.
-  const listed = stringsIn(yaml.data, 'lessons').filter((name) => isListedLesson(name));
-  const folders = new Map(listed.slice(0, mostLessons).map((name) => placeOf(folder, name)));
-  if (listed.length > mostLessons) {
-    yaml.report(['lessons'], `found ${listed.length} lessons; expected at most ${mostLessons}`);
+): { course: Course | null; lessonDirs: LessonDirs; diagnostics: Diagnostic[] } {
+  const diagnostics: Diagnostic[] = [];
+  const yaml = new YamlFile(join(dir, 'course.yaml'), lab.variables, diagnostics, read, parse);
+  assertMinimumVersion(dir, getField(yaml.data, 'halab'));
+  reportPlaceholders(yaml.source, createReporter(yaml.path, diagnostics));
+  const courseFile = yaml.read(courseSchema);
+  // Validate the lessons even if another part of course.yaml is invalid.
+  const references = getStrings(yaml.data, 'lessons').filter((name) => isLessonReference(name));
+  const lessonDirs = new Map(
+    references.slice(0, MAX_LESSONS).map((name) => locateLesson(dir, name)),
+  );
+  if (references.length > MAX_LESSONS) {
+    yaml.report(['lessons'], `found ${references.length} lessons; expected at most ${MAX_LESSONS}`);
   }
-  const ids = (head?.lessons ?? []).map(idOf);
+  const ids = (courseFile?.lessons ?? []).map(parseLessonId);
   for (const [index, name] of ids.entries()) {
     if (ids.indexOf(name) !== index) {
-      yaml.report(['lessons', index], `the lesson "${name}" is listed twice`);
+      yaml.report(
+        ['lessons', index],
+        `the lesson "${name}" is listed twice, but it must appear only once`,
+      );
     }
   }
-  const sound: Lesson[] = [];
-  for (const name of folders.keys()) {
-    const lesson = readLesson({ folders, lab, problems, read, parse, earlier: sound }, name);
-    if (lesson !== null) sound.push(lesson);
+  const validLessons: Lesson[] = [];
+  for (const name of lessonDirs.keys()) {
+    const lesson = readLesson(
+      { lessonDirs, lab, diagnostics, read, parse, earlier: validLessons },
+      name,
+    );
+    if (lesson !== null) validLessons.push(lesson);
   }
-  reportTooLarge(yaml, sound);
-  if (head === null) return { course: null, folders, problems };
+  reportLargerPrerequisites(yaml, validLessons);
+  if (courseFile === null) return { course: null, lessonDirs, diagnostics };
   return {
     course: {
-      name: basename(resolve(folder)),
-      track: head.track,
-      title: head.title,
+      name: basename(resolve(dir)),
+      track: courseFile.track,
+      title: courseFile.title,
       machineCount: lab.machines.length,
-      lessons: sound,
+      lessons: validLessons,
     },
-    folders,
-    problems,
+    lessonDirs,
+    diagnostics,
   };
 }
 
 /**
- * Before anything is judged: what a newer halab knows would be told as the author's mistakes.
- * @throws HalabError (exit 2) when the course needs a newer halab.
+ * Checks that the running halab version is at least the minimum version that course.yaml requires.
+ * Call this function before schema validation. A newer course may use keys that this version does
+ * not know, and the resulting schema errors would hide the real problem.
+ * @throws HalabError (exit 2) if the course needs a newer halab version.
  */
-function assertNewEnough(folder: string, needed: unknown): void {
-  // What is no version is told by the schema.
-  if (typeof needed !== 'string' || !/^\d+\.\d+\.\d+$/.test(needed)) return;
-  const own = packageVersion();
-  if (needed.localeCompare(own, 'en', { numeric: true }) <= 0) return;
+function assertMinimumVersion(dir: string, minimumVersion: unknown): void {
+  // The schema reports malformed versions.
+  if (typeof minimumVersion !== 'string' || !/^\d+\.\d+\.\d+$/.test(minimumVersion)) return;
+  const currentVersion = getPackageVersion();
+  if (minimumVersion.localeCompare(currentVersion, 'en', { numeric: true }) <= 0) return;
   throw usageError(
-    `The course "${basename(resolve(folder))}" needs halab ${needed} or newer; this is halab ${own}.`,
-    'Use a newer halab.',
+    `The course "${basename(resolve(dir))}" needs halab ${minimumVersion} or newer, but this is halab ${currentVersion}.`,
+    'Upgrade halab.',
   );
 }
 
-/** What is known while the lessons of a course are read. */
-interface Reading {
-  readonly folders: FoldersOfLessons;
-  readonly lab: LabOfCourse;
-  readonly problems: LessonProblem[];
+/** The state that is shared while the lessons of a course are loaded. */
+interface LoadContext {
+  readonly lessonDirs: LessonDirs;
+  readonly lab: CourseTarget;
+  readonly diagnostics: Diagnostic[];
   readonly read: ReadText;
   readonly parse: ParseYaml | undefined;
-  /** The sound lessons before this one. */
+  /** The valid lessons that precede the one being loaded. */
   readonly earlier: readonly Lesson[];
 }
 
-function readLesson(reading: Reading, name: string): Lesson | null {
-  const { folders, lab, problems, read, parse } = reading;
-  const folder = folders.get(name) ?? name;
-  const yaml = new YamlFile(join(folder, 'lesson.yaml'), lab.variables, problems, read, parse);
+function readLesson(context: LoadContext, name: string): Lesson | null {
+  const { lessonDirs, lab, diagnostics, read, parse } = context;
+  const dir = lessonDirs.get(name) ?? name;
+  const yaml = new YamlFile(join(dir, 'lesson.yaml'), lab.variables, diagnostics, read, parse);
   const file = yaml.read(lessonSchema);
-  reportId(yaml, name);
-  const names = [...folders.keys()];
-  reportRequires(yaml, name, names);
-  reportTwins(yaml, 'tasks');
-  reportTwins(yaml, 'drills');
+  reportIdMismatch(yaml, name);
+  const names = [...lessonDirs.keys()];
+  reportInvalidRequires(yaml, name, names);
+  reportDuplicateIds(yaml, 'tasks');
+  reportDuplicateIds(yaml, 'drills');
   if (file !== null) {
-    reportMachines(yaml, file, lab.machines.length);
-    reportHints(yaml, file);
-    reportStart(yaml, file, names.slice(0, names.indexOf(name)), reading.earlier);
+    reportMissingStorage(yaml, file, lab.machines.length);
+    reportInvalidHints(yaml, file);
+    reportInvalidStart(yaml, file, names.slice(0, names.indexOf(name)), context.earlier);
   }
 
-  const path = join(folder, 'lesson.md');
-  const report = reporterFor(path, problems);
+  const path = join(dir, 'lesson.md');
+  const report = createReporter(path, diagnostics);
   const markdown = read(path, report);
   if (markdown === null) return null;
-  reportUnfinished(yaml.source, reporterFor(yaml.path, problems));
-  reportUnfinished(markdown, report);
-  const text = divideText(markdown, {
+  reportPlaceholders(yaml.source, createReporter(yaml.path, diagnostics));
+  reportPlaceholders(markdown, report);
+  const text = splitLessonText(markdown, {
     machines: lab.machines.length,
     variables: lab.variables,
-    // With a mistake elsewhere in lesson.yaml the text is still looked at.
+    // Validate the text even if part of lesson.yaml is invalid.
     ids:
       yaml.data === undefined
         ? null
-        : { task: idsIn(yaml.data, 'tasks'), drill: idsIn(yaml.data, 'drills') },
+        : { task: getIds(yaml.data, 'tasks'), drill: getIds(yaml.data, 'drills') },
     report,
   });
-  return file === null ? null : { ...lessonFrom(file, lab.machines, reading.earlier), text };
+  return file === null ? null : { ...resolveLesson(file, lab.machines, context.earlier), text };
 }

@@ -1,119 +1,176 @@
-import { machineMemory } from '../lab/layout.ts';
+import { machineMemoryMiB } from '../lab/layout.ts';
 import { usageError } from '../util/errors.ts';
+import { halabCommand } from '../util/halab-command.ts';
 import type { Course, Drill, Lesson, Task } from './lesson.ts';
 import {
-  currentLesson,
-  currentTask,
-  fits,
-  lessonStatus,
-  machinesNeeded,
-  openDrills,
+  describeLabShortfall,
+  fitsLab,
+  getCurrentLesson,
+  getCurrentTask,
+  getLessonStatus,
+  getLessonsNeedingMoreMemory,
+  getPendingDrills,
   type Progress,
-  shortOfMemory,
 } from './progress.ts';
-import { noSuch } from './suggest.ts';
+import { appendSuggestion } from './suggest.ts';
 
-const list = (ids: readonly { readonly id: string }[]): string =>
-  ids.map(({ id }) => id).join(', ');
+const formatIds = (items: readonly { readonly id: string }[]): string =>
+  items.map(({ id }) => id).join(', ');
 
-/** The lesson that is named, or the current one. @throws HalabError (exit 2) when there is none, or when it is locked. */
-export function pickLesson(course: Course, progress: Progress, named: string | undefined): Lesson {
-  const lesson = namedLesson(course, progress, named);
-  assertFits(course, lesson);
-  if (lessonStatus(course, progress, lesson.id) === 'locked') {
+/**
+ * Returns the lesson with the given id or number. If `name` is undefined, returns the lesson that
+ * the learner is currently working on.
+ * @throws HalabError (exit 2) if the lesson does not exist, has unfinished prerequisites, or needs
+ * more VMs or memory than the lab has.
+ */
+export function pickLesson(
+  labName: string,
+  course: Course,
+  progress: Progress,
+  name: string | undefined,
+): Lesson {
+  const lesson = getLessonOrCurrent(labName, course, progress, name);
+  assertLessonFitsLab(course, lesson);
+  if (getLessonStatus(course, progress, lesson.id) === 'locked') {
     throw usageError(
-      `The lesson "${lesson.title}" is not open yet.`,
-      `It opens after ${lesson.requires.join(' and ')}. To skip what comes before it: halab reset ${lesson.id}`,
+      `The lesson "${lesson.title}" is still locked.`,
+      `The lesson unlocks when you have finished ${lesson.requires.join(' and ')}. To skip the earlier lessons, run: ${halabCommand(labName, `reset ${lesson.id}`)}`,
     );
   }
   return lesson;
 }
 
 /**
- * @throws HalabError (exit 2) when the lesson begins with a change of the machines that was not made yet: it would
- * be judged on other ground than its own.
+ * Throws unless the learner has started the lesson. Starting a lesson runs its setup scripts, and
+ * halab cannot check the learner's work before those scripts have run. A lesson without setup
+ * scripts is always accepted.
+ * @throws HalabError (exit 2) if the lesson has setup scripts and has not been started.
  */
-export function assertBegun(course: Course, progress: Progress, lesson: Lesson): void {
-  if (lesson.start === null || lessonStatus(course, progress, lesson.id) !== 'open') return;
+export function assertLessonStarted(
+  labName: string,
+  course: Course,
+  progress: Progress,
+  lesson: Lesson,
+): void {
+  if (lesson.start === null || getLessonStatus(course, progress, lesson.id) !== 'open') return;
   throw usageError(
-    `The lesson "${lesson.title}" has not begun. It begins with: ${lesson.start.what}.`,
-    'Begin it: halab learn',
+    `You have not started the lesson "${lesson.title}" yet. When you start it, halab prepares the VMs with this setup step: "${lesson.start.description}".`,
+    `To start the lesson, run: ${halabCommand(labName, 'learn')}`,
   );
 }
 
-/** What to do for a lesson that this lab has too few machines for, or too small ones. */
-export function largerLab(course: Course, lesson: Lesson): string {
+/** Returns advice on creating a second lab that has enough VMs and memory for the lesson. */
+export function suggestLargerLab(course: Course, lesson: Lesson): string {
   const { machines, memory = 0 } = lesson;
   const up = `up --course ${course.name}`;
-  const words = shortOfMemory(course).includes(lesson)
+  const args = getLessonsNeedingMoreMemory(course).includes(lesson)
     ? `--lab larger ${up} --machines ${course.machineCount} --memory ${memory}`
-    : `--lab three ${up} --machines ${machines}${memory > machineMemory.usual ? ` --memory ${memory}` : ''}`;
-  return `Make a second lab beside it: halab ${words}`;
+    : `--lab three ${up} --machines ${machines}${memory > machineMemoryMiB.default ? ` --memory ${memory}` : ''}`;
+  return `To create a second, larger lab, run: ${halabCommand(null, args)}`;
 }
 
-/** @throws HalabError (exit 2) when the lab has too few machines for the lesson, or too small ones. */
-export function assertFits(course: Course, lesson: Lesson): void {
-  if (fits(course, lesson)) return;
+/**
+ * Ensures that the lab is large enough for a lesson.
+ * @throws HalabError (exit 2) if the lab has too few VMs or too little memory.
+ */
+export function assertLessonFitsLab(course: Course, lesson: Lesson): void {
+  if (fitsLab(course, lesson)) return;
   throw usageError(
-    `The lesson "${lesson.title}" needs ${machinesNeeded(course, lesson)}`,
-    largerLab(course, lesson),
+    `This lab is too small for the lesson "${lesson.title}". ${describeLabShortfall(course, lesson)}`,
+    suggestLargerLab(course, lesson),
   );
 }
 
-/** The lesson that is named, by its id or its number, open or not; or the current one. @throws HalabError (exit 2) when there is none. */
-export function namedLesson(course: Course, progress: Progress, named: string | undefined): Lesson {
-  if (named === undefined) {
-    const lesson = currentLesson(course, progress);
+/**
+ * Returns the lesson with the given id or number, even if its prerequisites are unfinished. If
+ * `name` is undefined, returns the lesson that the learner is currently working on.
+ * @throws HalabError (exit 2) if the lesson is unknown or no lesson is left to do.
+ */
+export function getLessonOrCurrent(
+  labName: string,
+  course: Course,
+  progress: Progress,
+  name: string | undefined,
+): Lesson {
+  if (name === undefined) {
+    const lesson = getCurrentLesson(course, progress);
     if (lesson !== null) return lesson;
-    const [left] = shortOfMemory(course);
-    if (left !== undefined) assertFits(course, left);
-    throw usageError('You have finished the course.', 'Read a lesson again: halab learn LESSON');
+    const [remaining] = getLessonsNeedingMoreMemory(course);
+    if (remaining !== undefined) assertLessonFitsLab(course, remaining);
+    throw usageError(
+      'You have finished the course.',
+      `To read a lesson again, run: ${halabCommand(labName, 'learn LESSON')}`,
+    );
   }
-  return lessonCalled(course, named);
+  return getLesson(course, name);
 }
 
-/** The lesson of that id or number. @throws HalabError (exit 2) when there is none. */
-export function lessonCalled({ lessons }: Course, name: string): Lesson {
+/**
+ * Finds a lesson by its id or its 1-based number.
+ * @throws HalabError (exit 2) if there is no such lesson.
+ */
+export function getLesson({ lessons }: Course, name: string): Lesson {
   const lesson = lessons.find(({ id }, index) => id === name || String(index + 1) === name);
   if (lesson !== undefined) return lesson;
   const ids = lessons.map(({ id }) => id);
   throw usageError(
-    noSuch(`There is no lesson "${name}"`, name, ids),
-    `The lessons: ${ids.join(', ')}.`,
+    appendSuggestion(`There is no lesson "${name}"`, name, ids),
+    `Available lessons: ${ids.join(', ')}.`,
   );
 }
 
-/** The task that is named, or the lesson's next one. @throws HalabError (exit 2) when there is none. */
-export function pickTask(lesson: Lesson, progress: Progress, named: string | undefined): Task {
+/**
+ * Returns the named task, or the lesson's first unfinished task if no name is given.
+ * @throws HalabError (exit 2) if the task is unknown or all tasks are done.
+ */
+export function pickTask(
+  labName: string,
+  lesson: Lesson,
+  progress: Progress,
+  name: string | undefined,
+): Task {
   const task =
-    named === undefined
-      ? currentTask(lesson, progress)
-      : lesson.tasks.find(({ id }) => id === named);
+    name === undefined
+      ? getCurrentTask(lesson, progress)
+      : lesson.tasks.find(({ id }) => id === name);
   if (task !== undefined && task !== null) return task;
-  if (named !== undefined)
+  if (name !== undefined)
     throw usageError(
-      `The lesson "${lesson.title}" has no task "${named}".`,
-      `Its tasks: ${list(lesson.tasks)}.`,
+      `The lesson "${lesson.title}" has no task "${name}".`,
+      `Available tasks: ${formatIds(lesson.tasks)}.`,
     );
   throw usageError(
     `All tasks of "${lesson.title}" are done.`,
-    openDrills(lesson, progress).length > 0
-      ? 'Run its drill: halab drill'
-      : 'Check one again: halab check TASK. Or go on: halab learn',
+    getPendingDrills(lesson, progress).length > 0
+      ? `Run the lesson's drill: ${halabCommand(labName, 'drill')}`
+      : `To check a task again, run "${halabCommand(labName, 'check TASK')}". To continue with the course, run: ${halabCommand(labName, 'learn')}`,
   );
 }
 
-/** The drill that is named, or the lesson's next one that has not passed (or its first). @throws HalabError (exit 2) when there is none. */
-export function pickDrill(lesson: Lesson, progress: Progress, named: string | undefined): Drill {
+/**
+ * Returns the named drill (a guided failure test) of a lesson. If `name` is undefined, returns the
+ * first drill that the learner has not passed yet. If the learner has passed every drill, returns
+ * the lesson's first drill.
+ * @throws HalabError (exit 2) if there is no such drill.
+ */
+export function pickDrill(
+  labName: string,
+  lesson: Lesson,
+  progress: Progress,
+  name: string | undefined,
+): Drill {
   const drill =
-    named === undefined
-      ? (openDrills(lesson, progress)[0] ?? lesson.drills[0])
-      : lesson.drills.find(({ id }) => id === named);
+    name === undefined
+      ? (getPendingDrills(lesson, progress)[0] ?? lesson.drills[0])
+      : lesson.drills.find(({ id }) => id === name);
   if (drill !== undefined) return drill;
   if (lesson.drills.length === 0)
-    throw usageError(`The lesson "${lesson.title}" has no drill.`, 'halab lessons');
+    throw usageError(
+      `The lesson "${lesson.title}" has no drill.`,
+      `To list the lessons, run: ${halabCommand(labName, 'lessons')}`,
+    );
   throw usageError(
-    `The lesson "${lesson.title}" has no drill "${named}".`,
-    `Its drills: ${list(lesson.drills)}.`,
+    `The lesson "${lesson.title}" has no drill "${name}".`,
+    `Available drills: ${formatIds(lesson.drills)}.`,
   );
 }

@@ -1,11 +1,11 @@
 import type { Course, Drill, Lesson, Task } from './lesson.ts';
-import type { KeptTimeline, Progress } from './progress-record.ts';
+import type { Progress, SavedTimeline } from './progress-schema.ts';
 
-export type { Progress } from './progress-record.ts';
+export type { Progress } from './progress-schema.ts';
 
 type LessonProgress = Progress['lessons'][string];
 
-export const emptyProgress = (): Progress => ({ format: 1, chosen: null, lessons: {} });
+export const createEmptyProgress = (): Progress => ({ format: 1, chosen: null, lessons: {} });
 
 const emptyLesson: LessonProgress = {
   enteredAt: null,
@@ -15,32 +15,57 @@ const emptyLesson: LessonProgress = {
   hints: {},
 };
 
-/** A record's own entry: a lesson or a task may be called "constructor". */
-const own = <Value>(record: Readonly<Record<string, Value>>, key: string): Value | undefined =>
-  Object.hasOwn(record, key) ? record[key] : undefined;
+/**
+ * Returns `object[key]`, or undefined if the key is only inherited. Keys are lesson and task ids,
+ * and an id such as "constructor" must not find a member of `Object.prototype`.
+ */
+const getOwnProperty = <Value>(
+  object: Readonly<Record<string, Value>>,
+  key: string,
+): Value | undefined => (Object.hasOwn(object, key) ? object[key] : undefined);
 
-const of = (progress: Progress, lesson: string): LessonProgress =>
-  own(progress.lessons, lesson) ?? emptyLesson;
+const getLessonProgress = (progress: Progress, lesson: string): LessonProgress =>
+  getOwnProperty(progress.lessons, lesson) ?? emptyLesson;
 
-const change = (progress: Progress, lesson: string, part: Partial<LessonProgress>): Progress => ({
+const updateLesson = (
+  progress: Progress,
+  lesson: string,
+  changes: Partial<LessonProgress>,
+): Progress => ({
   ...progress,
-  lessons: { ...progress.lessons, [lesson]: { ...of(progress, lesson), ...part } },
+  lessons: {
+    ...progress.lessons,
+    [lesson]: { ...getLessonProgress(progress, lesson), ...changes },
+  },
 });
 
-/** The learner opened the lesson: it becomes the current one, and keeps the time when it was first opened. */
-export const lessonEntered = (progress: Progress, lesson: string, at: Date): Progress =>
-  change({ ...progress, chosen: lesson }, lesson, {
-    enteredAt: of(progress, lesson).enteredAt ?? at.toISOString(),
+/**
+ * Returns a copy of the learner's progress in which the given lesson is the current lesson and is
+ * marked as started.
+ * @param at The current time. It is saved as the lesson's start time, unless the lesson already has
+ * a start time.
+ */
+export const markLessonEntered = (progress: Progress, lesson: string, at: Date): Progress =>
+  updateLesson({ ...progress, chosen: lesson }, lesson, {
+    enteredAt: getLessonProgress(progress, lesson).enteredAt ?? at.toISOString(),
   });
 
-/** The learner turned to the lesson, but what it begins with could not be done: it becomes the current one, and is still to be begun. */
-export const lessonChosen = (progress: Progress, lesson: string): Progress => ({
+/**
+ * Returns a copy of the learner's progress in which the given lesson is the current lesson. Unlike
+ * `markLessonEntered`, it does not mark the lesson as started. It is used when the lesson's setup
+ * scripts could not run.
+ */
+export const selectLesson = (progress: Progress, lesson: string): Progress => ({
   ...progress,
   chosen: lesson,
 });
 
-/** The task is done, for good; the first time and its evidence are kept. */
-export function taskDone(
+/**
+ * Returns a copy of the learner's progress in which the task is marked as done. If the task was
+ * already done, the progress is returned unchanged.
+ * @param evidence Text that describes what the task's checks observed.
+ */
+export function markTaskDone(
   progress: Progress,
   lesson: string,
   task: string,
@@ -48,153 +73,226 @@ export function taskDone(
   at: Date,
 ): Progress {
   if (isTaskDone(progress, lesson, task)) return progress;
-  const { tasks } = of(progress, lesson);
-  return change(progress, lesson, {
+  const { tasks } = getLessonProgress(progress, lesson);
+  return updateLesson(progress, lesson, {
     tasks: { ...tasks, [task]: { doneAt: at.toISOString(), evidence } },
   });
 }
 
-/** The drill has passed; its newest outage is kept. `outage`: null for a drill that measures none. */
-export function drillPassed(
+/**
+ * Returns a copy of the learner's progress in which a drill (a guided failure test) is marked as
+ * passed. Any earlier result of that drill is replaced.
+ * @param outage The service outage during the drill, or null if the drill does not measure outages.
+ */
+export function markDrillPassed(
   progress: Progress,
   lesson: string,
   drill: string,
-  outage: (KeptTimeline & { readonly seconds: number }) | null,
+  outage: (SavedTimeline & { readonly seconds: number }) | null,
   at: Date,
 ): Progress {
-  const timeline = outage && { client: outage.client, parts: outage.parts, row: outage.row };
+  const timeline = outage && {
+    client: outage.client,
+    parts: outage.parts,
+    longestSeconds: outage.longestSeconds,
+    intervals: outage.intervals,
+  };
   const passed = {
     passedAt: at.toISOString(),
     outageSeconds: outage?.seconds ?? null,
     ...(timeline && { timeline }),
   };
-  return change(progress, lesson, { drills: { ...of(progress, lesson).drills, [drill]: passed } });
+  return updateLesson(progress, lesson, {
+    drills: { ...getLessonProgress(progress, lesson).drills, [drill]: passed },
+  });
 }
 
-/** How many hints of a task the learner has seen. */
-export const hintsShown = (progress: Progress, lesson: string, task: string): number =>
-  own(of(progress, lesson).hints, task) ?? 0;
+/** Returns how many hints of a task the learner has seen. */
+export const countHintsShown = (progress: Progress, lesson: string, task: string): number =>
+  getOwnProperty(getLessonProgress(progress, lesson).hints, task) ?? 0;
 
-/** The learner has seen one more hint of a task. */
-export const hintShown = (progress: Progress, lesson: string, task: string): Progress =>
-  change(progress, lesson, {
-    hints: { ...of(progress, lesson).hints, [task]: hintsShown(progress, lesson, task) + 1 },
+/**
+ * Records that the learner has seen one more hint for a task. Returns an updated copy of the
+ * learner's progress.
+ */
+export const markHintShown = (progress: Progress, lesson: string, task: string): Progress =>
+  updateLesson(progress, lesson, {
+    hints: {
+      ...getLessonProgress(progress, lesson).hints,
+      [task]: countHintsShown(progress, lesson, task) + 1,
+    },
   });
 
 export const isTaskDone = (progress: Progress, lesson: string, task: string): boolean =>
-  Object.hasOwn(of(progress, lesson).tasks, task);
+  Object.hasOwn(getLessonProgress(progress, lesson).tasks, task);
 
-/** Drills of the lesson that have not passed yet. */
-export const openDrills = (lesson: Lesson, progress: Progress): Drill[] =>
-  lesson.drills.filter(({ id }) => !Object.hasOwn(of(progress, lesson.id).drills, id));
+/** Lists the drills of a lesson that have not passed yet. */
+export const getPendingDrills = (lesson: Lesson, progress: Progress): Drill[] =>
+  lesson.drills.filter(
+    ({ id }) => !Object.hasOwn(getLessonProgress(progress, lesson.id).drills, id),
+  );
 
-/** The first task of the lesson that is not done; null when all are. */
-export const currentTask = (lesson: Lesson, progress: Progress): Task | null =>
+/** Returns the first unfinished task of a lesson, or null if all are done. */
+export const getCurrentTask = (lesson: Lesson, progress: Progress): Task | null =>
   lesson.tasks.find(({ id }) => !isTaskDone(progress, lesson.id, id)) ?? null;
 
 const isDone = (lesson: Lesson, progress: Progress): boolean =>
-  currentTask(lesson, progress) === null && openDrills(lesson, progress).length === 0;
+  getCurrentTask(lesson, progress) === null && getPendingDrills(lesson, progress).length === 0;
 
-/** Whether a lab has as many machines as a lesson needs. */
-export const hasMachines = ({ machineCount }: Course, { machines }: Lesson): boolean =>
+/**
+ * Returns whether the lab has at least as many VMs as the lesson needs. A course is always loaded
+ * for a specific lab, so the `Course` object holds the lab's VM count.
+ */
+export const hasEnoughMachines = ({ machineCount }: Course, { machines }: Lesson): boolean =>
   machines <= machineCount;
 
-const hasMemory = ({ memory = Infinity }: Course, lesson: Lesson): boolean =>
+const hasEnoughMemory = ({ memory = Infinity }: Course, lesson: Lesson): boolean =>
   (lesson.memory ?? 0) <= memory;
 
-/** Whether a lab has the machines that a lesson needs, and they the memory. */
-export const fits = (course: Course, lesson: Lesson): boolean =>
-  hasMachines(course, lesson) && hasMemory(course, lesson);
+/**
+ * Returns whether the lab has enough VMs and enough memory for a lesson. A course is always loaded
+ * for a specific lab, so the `Course` object holds the lab's size.
+ */
+export const fitsLab = (course: Course, lesson: Lesson): boolean =>
+  hasEnoughMachines(course, lesson) && hasEnoughMemory(course, lesson);
 
-/** The lessons for which a lab lacks nothing but memory. With those left, its course is not finished. */
-export const shortOfMemory = (course: Course): Lesson[] =>
-  course.lessons.filter((lesson) => hasMachines(course, lesson) && !hasMemory(course, lesson));
+/**
+ * Lists the lessons for which the lab has enough VMs but too little memory. As long as there is
+ * such a lesson, the course does not count as finished.
+ */
+export const getLessonsNeedingMoreMemory = (course: Course): Lesson[] =>
+  course.lessons.filter(
+    (lesson) => hasEnoughMachines(course, lesson) && !hasEnoughMemory(course, lesson),
+  );
 
-/** What a lab lacks for a lesson that does not fit, to go on after "needs". */
-export function machinesNeeded(course: Course, lesson: Lesson): string {
-  const { machines, third, memory } = lesson;
-  if (hasMachines(course, lesson))
-    return `${memory} MiB of memory in each machine; those of this lab have ${course.memory}.`;
-  return `${machines} machines; this lab has ${course.machineCount}.${third === undefined ? '' : ` The third is ${third}.`}`;
+/**
+ * Explains why the lab is too small for a lesson, for example "This lesson needs 3 VMs, but this lab
+ * has 2." Call it only for a lesson that does not fit the lab.
+ */
+export function describeLabShortfall(course: Course, lesson: Lesson): string {
+  const { machines, storageRole, memory } = lesson;
+  if (hasEnoughMachines(course, lesson))
+    return `This lesson needs ${memory} MiB of memory per VM, but this lab has ${course.memory} MiB.`;
+  return `This lesson needs ${machines} VMs, but this lab has ${course.machineCount}.${storageRole === undefined ? '' : ` The third VM is ${storageRole}.`}`;
 }
 
 /**
- * locked: something that it requires is neither done nor skipped; open: may be begun; started; done: all tasks and drills;
- * skipped: a reset went past it; unfit: the lab has too few machines for it, or too small ones.
+ * The status of a lesson:
+ * - `unfit`: the lab has too few VMs or too little memory.
+ * - `locked`: a required lesson is neither done nor skipped.
+ * - `open`: the lesson can be started.
+ * - `started`: the learner has entered the lesson or finished one of its tasks.
+ * - `done`: all tasks and drills have passed.
+ * - `skipped`: a reset jumped past the lesson.
  */
 export type LessonStatus = 'unfit' | 'locked' | 'open' | 'started' | 'done' | 'skipped';
 
-/** Whether the learner may go to a lesson that stands so. */
+/**
+ * Returns whether the learner may open a lesson that has this status. That is true unless the
+ * lesson is locked or the lab is too small for it.
+ */
 export const canBeEntered = (status: LessonStatus): boolean =>
   status !== 'unfit' && status !== 'locked';
 
-/** Whether a lesson that stands so opens those that require it. */
-export const opensOthers = (status: LessonStatus): boolean =>
+/**
+ * Returns whether a lesson with this status unlocks the lessons that require it. That is true for
+ * the statuses "done" and "skipped".
+ */
+export const unlocksDependents = (status: LessonStatus): boolean =>
   status === 'done' || status === 'skipped';
 
-/** @throws Error when the course has no such lesson. */
-export function lessonStatus(course: Course, progress: Progress, lessonId: string): LessonStatus {
+/**
+ * Returns the status of a lesson, such as "locked" or "done". The status depends on the learner's
+ * progress, and on whether the lab has enough VMs and memory for the lesson.
+ * @throws Error if the course has no such lesson.
+ */
+export function getLessonStatus(
+  course: Course,
+  progress: Progress,
+  lessonId: string,
+): LessonStatus {
   const lesson = course.lessons.find(({ id }) => id === lessonId);
-  if (lesson === undefined) throw new Error(`no lesson ${lessonId}`);
-  if (!fits(course, lesson)) return 'unfit';
+  if (lesson === undefined) throw new Error(`Unknown lesson: ${lessonId}`);
+  if (!fitsLab(course, lesson)) return 'unfit';
   if (isDone(lesson, progress)) return 'done';
-  const { enteredAt, skippedAt, tasks } = of(progress, lessonId);
+  const { enteredAt, skippedAt, tasks } = getLessonProgress(progress, lessonId);
   if (skippedAt !== null) return 'skipped';
-  const open = lesson.requires.every((required) =>
-    opensOthers(lessonStatus(course, progress, required)),
+  const isUnlocked = lesson.requires.every((required) =>
+    unlocksDependents(getLessonStatus(course, progress, required)),
   );
-  if (!open) return 'locked';
+  if (!isUnlocked) return 'locked';
   return enteredAt !== null || Object.keys(tasks).length > 0 ? 'started' : 'open';
 }
 
-/** The lesson that the learner chose if it is not done, else the first that is not done; null when the course is finished. */
-export function currentLesson(course: Course, progress: Progress): Lesson | null {
-  const left = course.lessons.filter(({ id }) =>
-    ['open', 'started'].includes(lessonStatus(course, progress, id)),
+/**
+ * Returns the lesson that the learner should work on. This is the most recently selected lesson, if
+ * that lesson is unlocked and unfinished. Otherwise it is the first unlocked, unfinished lesson of
+ * the course. Returns null if no such lesson is left.
+ */
+export function getCurrentLesson(course: Course, progress: Progress): Lesson | null {
+  const available = course.lessons.filter(({ id }) =>
+    ['open', 'started'].includes(getLessonStatus(course, progress, id)),
   );
-  return left.find(({ id }) => id === progress.chosen) ?? left[0] ?? null;
+  return available.find(({ id }) => id === progress.chosen) ?? available[0] ?? null;
 }
 
-/** All that a lesson stands on, in the course's order. */
-export function lessonsBefore(course: Course, lesson: Lesson): Lesson[] {
-  const wanted = new Set<string>();
-  const want = (id: string): void => {
-    // Once each: a hundred lessons that all require all before them have more ways than can be walked.
-    if (wanted.has(id)) return;
-    wanted.add(id);
-    course.lessons.find((candidate) => candidate.id === id)?.requires.forEach(want);
+/** Lists the direct and indirect prerequisites of a lesson, in course order. */
+export function getPrerequisites(course: Course, lesson: Lesson): Lesson[] {
+  const visited = new Set<string>();
+  const visit = (id: string): void => {
+    // Visit each lesson once. If every lesson requires all earlier ones, the number of paths is
+    // exponential.
+    if (visited.has(id)) return;
+    visited.add(id);
+    course.lessons.find((candidate) => candidate.id === id)?.requires.forEach(visit);
   };
-  lesson.requires.forEach(want);
-  return course.lessons.filter(({ id }) => wanted.has(id));
+  lesson.requires.forEach(visit);
+  return course.lessons.filter(({ id }) => visited.has(id));
 }
 
-/** Lessons that stand on this one and of which something is done. */
-export const begunAfter = (course: Course, progress: Progress, lesson: Lesson): Lesson[] =>
+/**
+ * Lists the later lessons that depend on the given lesson, directly or indirectly. Only lessons in
+ * which the learner has already finished a task or drill are included.
+ */
+export const getStartedDependents = (
+  course: Course,
+  progress: Progress,
+  lesson: Lesson,
+): Lesson[] =>
   course.lessons.filter(
     (later) =>
-      lessonsBefore(course, later).includes(lesson) &&
-      (Object.keys(of(progress, later.id).tasks).length > 0 ||
-        Object.keys(of(progress, later.id).drills).length > 0),
+      getPrerequisites(course, later).includes(lesson) &&
+      (Object.keys(getLessonProgress(progress, later.id).tasks).length > 0 ||
+        Object.keys(getLessonProgress(progress, later.id).drills).length > 0),
   );
 
 /**
- * The machines are back at the start of a lesson: its tasks and drills are open again, it is the
- * current lesson, and what it stands on counts as skipped where it was not done. With `forget`, what
- * was done in lessons that stand on it is open again too. Hints stay shown.
+ * Returns a copy of the learner's progress in which the given lesson starts over. The lesson
+ * becomes the current lesson, and its task and drill results are cleared. Its unfinished
+ * prerequisites are marked as skipped. Hints that the learner has already seen stay recorded.
+ * @param options.forget If true, the results of all lessons that depend on this lesson are cleared
+ * too.
  */
-export function lessonReset(
+export function resetLessonProgress(
   course: Course,
   progress: Progress,
   lesson: Lesson,
   { forget, at }: { forget: boolean; at: Date },
 ): Progress {
-  const undone = [lesson, ...(forget ? begunAfter(course, progress, lesson) : [])];
-  const open = undone.reduce(
-    (now, { id }) => change(now, id, { enteredAt: null, skippedAt: null, tasks: {}, drills: {} }),
+  const lessonsToReopen = [
+    lesson,
+    ...(forget ? getStartedDependents(course, progress, lesson) : []),
+  ];
+  const reopened = lessonsToReopen.reduce(
+    (updated, { id }) =>
+      updateLesson(updated, id, { enteredAt: null, skippedAt: null, tasks: {}, drills: {} }),
     progress,
   );
-  const skipped = lessonsBefore(course, lesson)
-    .filter((before) => !isDone(before, open))
-    .reduce((now, { id }) => change(now, id, { skippedAt: at.toISOString() }), open);
-  return lessonEntered(skipped, lesson.id, at);
+  const skipped = getPrerequisites(course, lesson)
+    .filter((prerequisite) => !isDone(prerequisite, reopened))
+    .reduce(
+      (updated, { id }) => updateLesson(updated, id, { skippedAt: at.toISOString() }),
+      reopened,
+    );
+  return markLessonEntered(skipped, lesson.id, at);
 }

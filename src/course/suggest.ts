@@ -1,14 +1,24 @@
 import leven from 'leven';
 
-/** A sentence that something is not there, without its end; and the nearest of the words that could have been meant. */
-export const noSuch = (sentence: string, word: string, words: readonly string[]): string =>
-  `${sentence}${didYouMean(word, words) || '.'}`;
+/**
+ * Appends a spelling suggestion to a "not found" message, as in `There is no lesson "qorum". Did
+ * you mean "quorum"?`. If no candidate is similar to the input, appends only a full stop.
+ */
+export const appendSuggestion = (
+  message: string,
+  input: string,
+  candidates: readonly string[],
+): string => `${message}${formatSuggestion(input, candidates) || '.'}`;
 
-/** ". Did you mean "x"?" for the nearest of the words that could have been meant; "" when none is near. */
-export function didYouMean(word: string, words: readonly string[]): string {
-  const tolerance = word.length < 4 ? 1 : Math.max(2, Math.floor(word.length / 3));
-  const [nearest] = words
-    .map((candidate) => ({ candidate, distance: leven(word.toLowerCase(), candidate) }))
+/**
+ * Returns a suffix for an error message that suggests a correction for a mistyped name. The suffix
+ * names the candidate that is most similar to the input. For example, the input "qorum" could give
+ * `. Did you mean "quorum"?`. Returns an empty string if no candidate is similar enough.
+ */
+export function formatSuggestion(input: string, candidates: readonly string[]): string {
+  const tolerance = input.length < 4 ? 1 : Math.max(2, Math.floor(input.length / 3));
+  const [nearest] = candidates
+    .map((candidate) => ({ candidate, distance: leven(input.toLowerCase(), candidate) }))
     .filter((entry) => entry.distance > 0 && entry.distance <= tolerance)
     .toSorted((a, b) => a.distance - b.distance);
   return nearest === undefined ? '' : `. Did you mean "${nearest.candidate}"?`;

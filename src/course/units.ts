@@ -1,22 +1,29 @@
-import { unitsOf as unitsOfAgent } from './agents/index.ts';
-import { fullUnitName } from './agents/service.ts';
+import { getAgentUnits } from './agents/index.ts';
+import { normalizeUnitName } from './agents/service.ts';
 import type { CheckSpec } from './checks/index.ts';
 import type { Course } from './lesson.ts';
 
-/** All checks of a course: of its lessons' starts, tasks and drills. */
-export const checksOf = (course: Course): CheckSpec[] =>
+/**
+ * Returns every check (a condition that halab verifies on the VMs) that a course defines. The
+ * result includes each lesson's preconditions, and the checks of all tasks and drills.
+ */
+export const listCourseChecks = (course: Course): CheckSpec[] =>
   course.lessons.flatMap(({ entry, tasks, drills }) => [
     ...entry,
     ...tasks.flatMap((task) => task.checks),
     ...drills.flatMap(({ then, never = [], after }) => [...then, ...never, ...after]),
   ]);
 
-/** Full names of the systemd units that a course's checks look at, and of those that start what its resources start, for `observe` to ask about. */
-export const unitsOf = (course: Course): string[] => [
+/**
+ * Lists the systemd units that a course's checks depend on, so that halab can read the state of
+ * those units from the VMs. A check may name a unit directly, or name a cluster resource that runs
+ * the unit. Each returned name includes its suffix, as in "apache2.service".
+ */
+export const listCourseUnits = (course: Course): string[] => [
   ...new Set(
-    checksOf(course).flatMap(({ unit, resource }) => [
-      ...(unit === undefined ? [] : [fullUnitName(unit.name)]),
-      ...(resource === undefined ? [] : unitsOfAgent(resource.agent, resource.with)),
+    listCourseChecks(course).flatMap(({ unit, resource }) => [
+      ...(unit === undefined ? [] : [normalizeUnitName(unit.name)]),
+      ...(resource === undefined ? [] : getAgentUnits(resource.agent, resource.with)),
     ]),
   ),
 ];

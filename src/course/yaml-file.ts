@@ -12,29 +12,29 @@ import {
 } from 'yaml';
 import type * as z from 'zod';
 import type { LabVariables } from '../lab/variables.ts';
-import { fill } from './fill.ts';
-import { mistakesOf } from './issue.ts';
-import { lessonFormat } from './lesson.ts';
-import { type LessonProblem, type ReportProblem, reporterFor } from './problem.ts';
+import { LESSON_FORMAT } from './lesson.ts';
+import { createReporter, type Diagnostic, type ReportProblem } from './lint/diagnostic.ts';
+import { describeIssues } from './lint/zod-errors.ts';
 import type { ReadText } from './read-text.ts';
+import { ACTIVE_NODE, expandTemplate, HALAB_PLACEHOLDER } from './template.ts';
 
 type Path = readonly PropertyKey[];
 
-/** Ten times what the longest lesson has. With more, each mistake that is looked up in the file costs too much. */
-const mostNodes = 5000;
-/** The library looks for what each stands for in the whole file. */
-const mostAliases = 100;
-/** More than twice what a lesson needs. */
-const deepest = 40;
+/** Ten times the size of the longest lesson. In a larger file, locating each error is too slow. */
+const MAX_NODES = 5000;
+/** The yaml library searches the whole file to resolve each alias. */
+const MAX_ALIASES = 100;
+/** More than twice the nesting that a lesson needs. */
+const MAX_DEPTH = 40;
 
-/** A text as YAML, and where its lines begin. */
-interface Parsed {
+/** A parsed YAML document and the offsets of its lines. */
+interface ParsedYaml {
   readonly document: Document.Parsed;
   readonly lines: LineCounter;
 }
 
-/** Parses a text; throws RangeError when it is nested too deeply, since the library calls itself for each level. */
-export type ParseYaml = (source: string) => Parsed;
+/** Parses YAML source. The library is recursive, so very deep nesting throws a RangeError. */
+export type ParseYaml = (source: string) => ParsedYaml;
 
 const parseYaml: ParseYaml = (source) => {
   const lines = new LineCounter();
@@ -42,178 +42,224 @@ const parseYaml: ParseYaml = (source) => {
     lineCounter: lines,
     prettyErrors: false,
     logLevel: 'error',
-    // The library compares each key with each: seconds for thousands of them.
+    // The library's duplicate check is quadratic, and takes seconds for thousands of keys.
     uniqueKeys: false,
   });
   return { document, lines };
 };
 
-/** Parses each text once, for who reads the same files for several labs: that is most of what it costs. */
-export function parsingOnce(): ParseYaml {
-  const known = new Map<string, Parsed>();
+/**
+ * Returns a YAML parser that caches its results by source text. `halab lesson lint` loads the same
+ * files once for each lab size, and would otherwise spend most of its time parsing them again.
+ */
+export function createCachingParser(): ParseYaml {
+  const cache = new Map<string, ParsedYaml>();
   return (source) => {
-    const parsed = known.get(source) ?? parseYaml(source);
-    known.set(source, parsed);
+    const parsed = cache.get(source) ?? parseYaml(source);
+    cache.set(source, parsed);
     return parsed;
   };
 }
 
-/** A YAML file of a course, whose mistakes are reported with line and column. */
+/**
+ * Lists the special placeholders that an author may use at a given path in lesson.yaml.
+ * `{{active}}` is allowed in a drill's fault. `{{halab}}` is allowed in hints and takeaways, but
+ * not in scripts. The reason is that `{{halab}}` expands to text that contains the lab's name.
+ * halab stores a hash of the scripts with each saved VM state, and that hash must not depend on the
+ * name.
+ */
+function getAllowedPlaceholders([section, , key]: Path): string[] {
+  if (section === 'drills' && key === 'fault') return [ACTIVE_NODE];
+  const isDisplayedText = section === 'takeaways' || (section === 'tasks' && key === 'hints');
+  return isDisplayedText ? [HALAB_PLACEHOLDER] : [];
+}
+
+/** A YAML file of a course. Reports problems with their line and column. */
 export class YamlFile {
-  /** What the file holds, with the variables filled in; undefined when it is no YAML or of a newer format. */
+  /**
+   * The content with variables expanded. Undefined if the file is invalid YAML or has a newer
+   * format.
+   */
   readonly data: unknown;
   readonly path: string;
-  /** The text of the file; "" when it cannot be read. */
+  /** The source text, or "" if the file cannot be read. */
   readonly source: string;
   readonly #report: ReportProblem;
   #lines = new LineCounter();
-  #told = false;
+  #hasReported = false;
   #document: Document.Parsed | null = null;
 
-  /** Reads the file and reports what is wrong in it as YAML, and unknown variables. */
+  /** Reads and parses the file, and reports YAML errors and unknown variables. */
   constructor(
     path: string,
     variables: LabVariables,
-    problems: LessonProblem[],
+    diagnostics: Diagnostic[],
     read: ReadText,
     parse: ParseYaml = parseYaml,
   ) {
     this.path = path;
-    const report = reporterFor(path, problems);
-    this.#report = (...problem) => {
-      this.#told = true;
-      report(...problem);
+    const report = createReporter(path, diagnostics);
+    this.#report = (...args) => {
+      this.#hasReported = true;
+      report(...args);
     };
     const source = read(path, this.#report);
     this.source = source ?? '';
     if (source === null) return;
-    const document = this.#parsed(source, parse);
+    const document = this.#parse(source, parse);
     if (document === null) return;
     this.#document = document;
-    const data = this.#plainData(document);
+    const data = this.#toPlainData(document);
     const format = (data as { format?: unknown } | null)?.format;
-    if (typeof format === 'number' && format > lessonFormat) {
+    if (typeof format === 'number' && format > LESSON_FORMAT) {
       this.report(
         ['format'],
-        `found format ${format}, which is newer than this halab knows; expected ${lessonFormat}. Use a newer halab`,
+        `the file has format version ${format}, but this halab version can only read version ${LESSON_FORMAT}. Upgrade halab`,
       );
       return;
     }
-    this.data = this.#filled(data, variables, []);
+    this.data = this.#expandVariables(data, variables, []);
   }
 
-  /** The file as YAML; null, and reports, when it is none, or has more or deeper than any lesson has. */
-  #parsed(source: string, parse: ParseYaml): Document.Parsed | null {
+  /**
+   * Parses the YAML text. If the text is invalid YAML or exceeds a limit on size or nesting,
+   * reports the problem and returns null.
+   */
+  #parse(source: string, parse: ParseYaml): Document.Parsed | null {
     try {
       const { document, lines } = parse(source);
       this.#lines = lines;
       for (const { message, pos } of [...document.errors, ...document.warnings]) {
-        this.#reportAt(pos[0], `this is no sound YAML: ${message}`);
+        this.#reportAt(pos[0], `invalid YAML: ${message}`);
       }
-      return this.#isBounded(document) && document.errors.length === 0 ? document : null;
+      return this.#validateStructure(document) && document.errors.length === 0 ? document : null;
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
-      this.report([], 'this is no sound YAML: it is nested too deeply');
+      this.report([], 'invalid YAML: nested too deeply');
       return null;
     }
   }
 
-  /** Whether a document can be looked at in bounded time; reports what is against it, and keys that are there twice. */
-  #isBounded(document: Document.Parsed): boolean {
+  /**
+   * Reports duplicate keys and any violation of the limits on size, nesting depth and aliases.
+   * Returns false if a limit is exceeded or an alias is circular.
+   */
+  #validateStructure(document: Document.Parsed): boolean {
     const counts = { nodes: 0, aliases: 0 };
-    const look = (node: unknown, above: readonly { anchor?: string | undefined }[]): boolean => {
+    const visit = (
+      node: unknown,
+      ancestors: readonly { anchor?: string | undefined }[],
+    ): boolean => {
       if (!isNode(node)) return true;
-      const refuse = (message: string, at = node.range?.[0] ?? 0): boolean => {
-        this.#reportAt(at, message);
+      const refuse = (message: string, offset = node.range?.[0] ?? 0): boolean => {
+        this.#reportAt(offset, message);
         return false;
       };
       counts.nodes += 1;
-      if (counts.nodes > mostNodes)
-        return refuse(`the file has more than ${mostNodes} entries; no lesson needs so many`, 0);
-      if (above.length > deepest) return refuse('this is no sound YAML: it is nested too deeply');
+      if (counts.nodes > MAX_NODES)
+        return refuse(`the file exceeds the limit of ${MAX_NODES} YAML nodes`, 0);
+      if (ancestors.length > MAX_DEPTH) return refuse('invalid YAML: nested too deeply');
       if (isAlias(node)) {
         counts.aliases += 1;
-        if (counts.aliases > mostAliases)
-          return refuse(`the file has more than ${mostAliases} aliases; no lesson needs so many`);
-        // To look up what it stands for costs a walk through all of the file.
-        const target = above.some(({ anchor }) => anchor === node.source)
+        if (counts.aliases > MAX_ALIASES)
+          return refuse(`the file exceeds the limit of ${MAX_ALIASES} YAML aliases`);
+        // Resolving an alias walks the whole file, so do it only if an ancestor has that anchor.
+        const target = ancestors.some(({ anchor }) => anchor === node.source)
           ? node.resolve(document)
           : undefined;
-        return target === undefined || !above.some((one) => one === target)
+        return target === undefined || !ancestors.some((ancestor) => ancestor === target)
           ? true
-          : refuse('this is no sound YAML: it stands for something that it is a part of');
+          : refuse('invalid YAML: circular alias (the alias is inside the node that it refers to)');
       }
       if (!isCollection(node)) return true;
-      if (isMap(node)) this.#reportTwins(node);
-      const path = [...above, node];
+      if (isMap(node)) this.#reportDuplicateKeys(node);
+      const path = [...ancestors, node];
       return node.items.every((item) =>
-        isPair(item) ? look(item.key, path) && look(item.value, path) : look(item, path),
+        isPair(item) ? visit(item.key, path) && visit(item.value, path) : visit(item, path),
       );
     };
-    return look(document.contents, []);
+    return visit(document.contents, []);
   }
 
-  #reportTwins({ items }: YAMLMap): void {
+  #reportDuplicateKeys({ items }: YAMLMap): void {
     const seen = new Set<unknown>();
     for (const { key } of items) {
       if (!isScalar(key)) continue;
       if (seen.has(key.value))
-        this.#reportAt(key.range?.[0] ?? 0, 'this is no sound YAML: Map keys must be unique');
+        this.#reportAt(key.range?.[0] ?? 0, 'invalid YAML: Map keys must be unique');
       seen.add(key.value);
     }
   }
 
-  /** Reports something that is wrong at a place in the file. */
+  /**
+   * Reports a problem in this YAML file at the line and column of the value at `path`, such as
+   * `['tasks', 0, 'id']`. If `isKey` is set, the position is that of the key instead.
+   */
   report(path: Path, message: string, isKey = false): void {
-    this.#reportAt(this.#offsetOf(path, isKey), message);
+    this.#reportAt(this.#getStartOffset(path, isKey), message);
   }
 
-  /** The content by a schema; null, and reports, when it does not fit. */
+  /**
+   * Validates the file's content against a zod schema and returns the parsed data. If the content
+   * is invalid, reports each violation and returns null.
+   */
   read<Schema extends z.ZodType>(schema: Schema): z.infer<Schema> | null {
     if (this.data === undefined) return null;
     const result = schema.safeParse(this.data);
     if (result.success) return result.data;
-    const mistakes = mistakesOf(result.error.issues, schema, this.data);
-    // What does not fit is told at least once: else a command would run into it.
+    const errors = describeIssues(result.error.issues, schema, this.data);
+    // Always report at least one problem, or an invalid file would appear to be valid.
     const [first] = result.error.issues;
-    if (mistakes.length === 0 && !this.#told && first !== undefined)
+    if (errors.length === 0 && !this.#hasReported && first !== undefined)
       this.report(first.path, first.message);
-    for (const { path, isKey, message } of mistakes) {
-      // {{vip}} without quotes is a map in a map to YAML.
-      const bare = !isKey && this.source.startsWith('{{', this.#offsetOf(path, false));
-      this.report(path, bare ? `${message}. Put the {{variable}} in quotes` : message, isKey);
+    for (const { path, isKey, message } of errors) {
+      // YAML parses an unquoted {{vip}} as a nested mapping.
+      const isUnquotedVariable =
+        !isKey && this.source.startsWith('{{', this.#getStartOffset(path, false));
+      this.report(
+        path,
+        isUnquotedVariable ? `${message}. Put the {{variable}} in quotes` : message,
+        isKey,
+      );
     }
     return null;
   }
 
-  #plainData(document: Document.Parsed): unknown {
+  #toPlainData(document: Document.Parsed): unknown {
     try {
       return document.toJS();
     } catch (error) {
-      // Such as aliases that multiply beyond measure.
-      this.report([], `this is no sound YAML: ${(error as Error).message}`);
+      // For example, aliases that expand exponentially.
+      this.report([], `invalid YAML: ${(error as Error).message}`);
       return undefined;
     }
   }
 
-  #filled(value: unknown, variables: LabVariables, path: Path): unknown {
+  #expandVariables(value: unknown, variables: LabVariables, path: Path): unknown {
     if (typeof value === 'string') {
-      const mayActive = path[0] === 'drills' && path[2] === 'fault';
-      return fill(value, variables, mayActive, (message, _at, found) => {
-        const start = this.#offsetOf(path, false);
-        const inside = this.source.indexOf(found, start);
-        const end = this.#endOf(path);
-        this.#reportAt(inside >= 0 && inside < end ? inside : start, message);
-      });
+      return expandTemplate(
+        value,
+        variables,
+        getAllowedPlaceholders(path),
+        (message, _offset, excerpt) => {
+          const start = this.#getStartOffset(path, false);
+          const excerptOffset = this.source.indexOf(excerpt, start);
+          const end = this.#getEndOffset(path);
+          this.#reportAt(
+            excerptOffset >= 0 && excerptOffset < end ? excerptOffset : start,
+            message,
+          );
+        },
+      );
     }
     if (Array.isArray(value)) {
-      return value.map((entry, index) => this.#filled(entry, variables, [...path, index]));
+      return value.map((entry, index) => this.#expandVariables(entry, variables, [...path, index]));
     }
     if (typeof value !== 'object' || value === null) return value;
     return Object.fromEntries(
       Object.entries(value).map(([key, entry]) => [
         key,
-        this.#filled(entry, variables, [...path, key]),
+        this.#expandVariables(entry, variables, [...path, key]),
       ]),
     );
   }
@@ -223,27 +269,30 @@ export class YamlFile {
     this.#report(message, Math.max(1, line), Math.max(1, col));
   }
 
-  #nodeAt(path: Path): unknown {
+  #getNode(path: Path): unknown {
     return path.length === 0 ? this.#document?.contents : this.#document?.getIn(path, true);
   }
 
-  /** Where a place begins in the source; what is missing is reported at what should hold it. */
-  #offsetOf(path: Path, isKey: boolean): number {
+  /**
+   * Returns the character offset in the YAML source of the value at `path`, or of its key if
+   * `isKey` is set. If the value is missing, returns the offset of its nearest existing parent.
+   */
+  #getStartOffset(path: Path, isKey: boolean): number {
     for (let length = path.length; length >= 0; length -= 1) {
       const start = path.slice(0, length);
-      const parent = this.#nodeAt(start.slice(0, -1));
+      const parent = this.#getNode(start.slice(0, -1));
       if (isKey && length > 0 && isMap(parent)) {
         const pair = parent.items.find(({ key }) => isScalar(key) && key.value === start.at(-1));
         if (isNode(pair?.key) && pair.key.range) return pair.key.range[0];
       }
-      const node = this.#nodeAt(start);
+      const node = this.#getNode(start);
       if (isNode(node) && node.range) return node.range[0];
     }
     return 0;
   }
 
-  #endOf(path: Path): number {
-    const node = this.#nodeAt(path);
+  #getEndOffset(path: Path): number {
+    const node = this.#getNode(path);
     return isNode(node) && node.range ? node.range[1] : this.source.length;
   }
 }

@@ -13,17 +13,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { runCommandLine } from '../../src/cli/commands/program.ts';
+import { runCommandLine } from '../../src/cli/program.ts';
+import { formatDiagnostic, LessonError } from '../../src/course/lint/diagnostic.ts';
 import { lintCourse, loadCourse } from '../../src/course/load.ts';
-import { newLesson } from '../../src/course/new-lesson.ts';
-import { LessonError, problemLine } from '../../src/course/problem.ts';
+import { createLesson } from '../../src/course/scaffold.ts';
 import { createStubLab } from '../../src/lab/lab.ts';
 
-const sound = fileURLToPath(new URL('../fixtures/lessons/valid', import.meta.url));
+const validCourse = fileURLToPath(new URL('../fixtures/lessons/valid', import.meta.url));
 let course = '';
 beforeEach(() => {
   course = mkdtempSync(join(tmpdir(), 'halab-hostile-'));
-  cpSync(sound, course, { recursive: true });
+  cpSync(validCourse, course, { recursive: true });
 });
 afterEach(() => rmSync(course, { recursive: true, force: true }));
 
@@ -31,23 +31,23 @@ const lesson = (): string => join(course, 'names', 'lesson.yaml');
 const text = (): string => join(course, 'names', 'lesson.md');
 
 /**
- * What lint says, which no command may say otherwise: who loads the course is told of the same, and of no stack. Only a line
- * that is too wide is lint's own affair.
+ * Returns the lint diagnostics, and asserts that loading agrees with them by throwing a
+ * LessonError. Overlong lines are reported only by lint.
  */
-function problems(): string[] {
-  const found = lintCourse(course);
-  const refused = found.filter(({ message }) => !message.startsWith('the line has'));
+function lintAndLoad(): string[] {
+  const diagnostics = lintCourse(course);
+  const fatal = diagnostics.filter(({ message }) => !message.startsWith('the line has'));
   for (const machineCount of [3, 2] as const) {
     const load = () => loadCourse(course, createStubLab('test', { machineCount }));
-    if (refused.length === 0) expect(load).not.toThrow();
+    if (fatal.length === 0) expect(load).not.toThrow();
     else if (machineCount === 3) expect(load).toThrow(LessonError);
   }
-  return found.map((problem) =>
-    problemLine({ ...problem, file: problem.file.slice(course.length + 1) }),
+  return diagnostics.map((problem) =>
+    formatDiagnostic({ ...problem, file: problem.file.slice(course.length + 1) }),
   );
 }
 
-/** The lesson with a text in the place of another, which must be in it. */
+/** Replaces text in a file. Throws if the text is not there. */
 function replace(file: string, before: string, after: string): void {
   const content = readFileSync(file, 'utf8');
   if (!content.includes(before)) throw new Error(`no ${before} in ${file}`);
@@ -57,164 +57,178 @@ function replace(file: string, before: string, after: string): void {
   );
 }
 
-/** Seconds of the processor's time that lint and two loads may take: other work on this computer does not count. */
-const within = 20;
-function secondsOf(work: () => void): number {
+/**
+ * The CPU time allowed for lint and two loads. Unlike wall time, it does not depend on host load.
+ */
+const MAX_CPU_SECONDS = 20;
+function measureCpuSeconds(work: () => void): number {
   const before = process.cpuUsage();
   work();
   const { user, system } = process.cpuUsage(before);
   return (user + system) / 1e6;
 }
 
-describe('a course folder may hold anything', () => {
+describe('loading an untrusted course', () => {
   it.each([
     ['"{{node1_ip"', '"{{node1_ip" is not closed; expected {{name}} on one line'],
     ['"{{node1_ip}"', '"{{node1_ip}" is not closed'],
     ['"{{"', '"{{" is not closed'],
     ['"{{node1_ip\\n}}"', '"{{node1_ip" is not closed'],
-  ])('a variable that is not closed: ip: %s', (written, message) => {
+  ])('reports an unclosed variable: ip: %s', (written, message) => {
     replace(lesson(), '"{{node1_ip}}"', written);
-    expect(problems()).toEqual([expect.stringMatching(/^names\/lesson\.yaml:\d+:\d+: /)]);
-    expect(problems()[0]).toContain(message);
+    expect(lintAndLoad()).toEqual([expect.stringMatching(/^names\/lesson\.yaml:\d+:\d+: /)]);
+    expect(lintAndLoad()[0]).toContain(message);
   });
 
-  it('a variable that is not closed in the text, and what is no variable', () => {
+  it('reports an unclosed variable in lesson.md, but not single braces', () => {
     appendFileSync(text(), '\nLog in to {{node1_ip. A single { or } is none.\nNor is }}.\n');
     const line = readFileSync(text(), 'utf8').split('\n').length - 2;
-    expect(problems()).toEqual([
-      `names/lesson.md:${line}:11: "{{node1_ip. A single { or } is" is not closed; expected {{name}} on one line`,
+    expect(lintAndLoad()).toEqual([
+      `names/lesson.md:${line}:11: the variable "{{node1_ip. A single { or } is" is not closed; expected {{name}} on one line`,
     ]);
   });
 
   it.each([['&r [*r]'], ['&r [[*r]]'], ['&r {a: [*r]}'], ['[&a {b: &c [*a]}, *c]']])(
-    'what stands for something that it is a part of: requires: %s',
+    'reports a circular alias: requires: %s',
     (written) => {
       replace(lesson(), 'requires: []', `requires: ${written}`);
-      expect(problems()).toContainEqual(
+      expect(lintAndLoad()).toContainEqual(
         expect.stringMatching(
-          /^names\/lesson\.yaml:\d+:\d+: this is no sound YAML: it stands for something that it is a part of$/,
+          /^names\/lesson\.yaml:\d+:\d+: invalid YAML: circular alias \(the alias is inside the node that it refers to\)$/,
         ),
       );
     },
   );
 
   it.each([
-    ['100,000 unknown keys', Array.from({ length: 100_000 }, (_, at) => `key${at}: 1`).join('\n')],
-    ['as many as fit', Array.from({ length: 25_000 }, (_, at) => `k${at}: 1`).join('\n')],
-    ['as many as are looked at', Array.from({ length: 2000 }, (_, at) => `k${at}: 1`).join('\n')],
-    ['as many tasks', `tasks:\n${'- {id: x}\n'.repeat(1500)}`],
-    ['an endless key', `${'k'.repeat(200_000)}: 1`],
+    [
+      '100,000 unknown keys',
+      Array.from({ length: 100_000 }, (_, index) => `key${index}: 1`).join('\n'),
+    ],
+    [
+      'as many keys as fit in the size limit',
+      Array.from({ length: 25_000 }, (_, index) => `k${index}: 1`).join('\n'),
+    ],
+    [
+      'as many keys as fit in the node limit',
+      Array.from({ length: 2000 }, (_, index) => `k${index}: 1`).join('\n'),
+    ],
+    ['1,500 tasks', `tasks:\n${'- {id: x}\n'.repeat(1500)}`],
+    ['a very long key', `${'k'.repeat(200_000)}: 1`],
     ['deep lists', '['.repeat(20_000)],
-    ['deep lists that end', `x: ${'['.repeat(5000)}${']'.repeat(5000)}`],
+    ['deep lists that are closed', `x: ${'['.repeat(5000)}${']'.repeat(5000)}`],
     ['deep maps', `x: ${'{a: '.repeat(10_000)}`],
     ['deep entries', '- '.repeat(20_000)],
     ['deep keys', `${'? '.repeat(10_000)}x`],
     ['aliases', `x: &a [${'1,'.repeat(500)}]\ny: [${'*a,'.repeat(4000)}]`],
-    ['an alias of nothing', 'x: *nothing'],
-    ['a variable without end', `x: "${'{{'.repeat(100_000)}"`],
-    ['a key that is named like a part of every object', '__proto__: {a: 1}\nconstructor: 1'],
-  ])('in bounded time: %s', (_, yaml) => {
+    ['an undefined alias', 'x: *nothing'],
+    ['many unclosed variables', `x: "${'{{'.repeat(100_000)}"`],
+    ['keys from Object.prototype', '__proto__: {a: 1}\nconstructor: 1'],
+  ])('rejects lesson.yaml in bounded time: %s', (_, yaml) => {
     appendFileSync(lesson(), `\n${yaml}\n`);
-    let found: string[] = [];
-    const seconds = secondsOf(() => {
-      found = problems();
+    let messages: string[] = [];
+    const seconds = measureCpuSeconds(() => {
+      messages = lintAndLoad();
     });
-    expect(seconds).toBeLessThan(within);
-    expect(found[0]).toMatch(/^names\/lesson\.yaml/);
-    expect(found.length).toBeLessThan(12_000);
+    expect(seconds).toBeLessThan(MAX_CPU_SECONDS);
+    expect(messages[0]).toMatch(/^names\/lesson\.yaml/);
+    expect(messages.length).toBeLessThan(12_000);
   });
 
   it.each([
-    ['an endless line', 'x'.repeat(10_000_000)],
+    ['a very long line', 'x'.repeat(10_000_000)],
     ['a marker that does not end', `<!-- task: ${' '.repeat(200_000)}x`],
     ['a variable that does not end', '{{'.repeat(20_000)],
-  ])('in bounded time, in the text: %s', (_, markdown) => {
+  ])('checks lesson.md in bounded time: %s', (_, markdown) => {
     appendFileSync(text(), `\n${markdown}\n`);
-    expect(secondsOf(problems)).toBeLessThan(within);
+    expect(measureCpuSeconds(lintAndLoad)).toBeLessThan(MAX_CPU_SECONDS);
   });
 
-  it('unknown keys are told one by one while they are few', () => {
-    appendFileSync(lesson(), Array.from({ length: 30 }, (_, at) => `\nkey${at}: 1`).join(''));
-    expect(problems()).toHaveLength(21);
-    expect(problems()).toContainEqual(
-      expect.stringContaining('the file: 10 more keys are none of these'),
+  it('lists 20 unknown keys and counts the rest', () => {
+    appendFileSync(lesson(), Array.from({ length: 30 }, (_, index) => `\nkey${index}: 1`).join(''));
+    expect(lintAndLoad()).toHaveLength(21);
+    expect(lintAndLoad()).toContainEqual(
+      expect.stringContaining('the file: 10 more unknown keys are not listed here'),
     );
   });
 
-  it('more lessons than anybody would read', () => {
-    const names = Array.from({ length: 20_000 }, (_, at) => `a${at}`);
+  it('rejects a course with too many lessons', () => {
+    const names = Array.from({ length: 20_000 }, (_, index) => `a${index}`);
     replace(
       join(course, 'course.yaml'),
       'lessons: [names, service]',
       `lessons:\n${names.map((name) => `  - ${name}\n`).join('')}`,
     );
-    expect(problems()).toContainEqual(expect.stringContaining('course.yaml'));
-    const few = Array.from({ length: 200 }, (_, at) => `a${at}`);
-    cpSync(join(sound, 'course.yaml'), join(course, 'course.yaml'));
+    expect(lintAndLoad()).toContainEqual(expect.stringContaining('course.yaml'));
+    const few = Array.from({ length: 200 }, (_, index) => `a${index}`);
+    cpSync(join(validCourse, 'course.yaml'), join(course, 'course.yaml'));
     replace(
       join(course, 'course.yaml'),
       'lessons: [names, service]',
       `lessons:\n${few.map((name) => `  - ${name}\n`).join('')}`,
     );
-    expect(problems()).toContainEqual(
+    expect(lintAndLoad()).toContainEqual(
       expect.stringContaining('found 200 lessons; expected at most 100'),
     );
   });
 
   it.each(['course.yaml', 'names/lesson.yaml', 'names/lesson.md'])(
-    '%s may be a pipe, a folder, a device or no text',
+    'reports %s if it is a pipe, a directory, a device or not UTF-8',
     (name) => {
       const file = join(course, name);
       rmSync(file);
       execFileSync('mkfifo', [file]);
-      expect(problems()).toContain(
-        `${name}: the file cannot be read: it is a pipe; expected an ordinary file`,
+      expect(lintAndLoad()).toContain(
+        `${name}: the file cannot be read: the path is a pipe; expected a regular file`,
       );
       rmSync(file);
       mkdirSync(file);
-      expect(problems()).toContain(
-        `${name}: the file cannot be read: it is a folder; expected an ordinary file`,
+      expect(lintAndLoad()).toContain(
+        `${name}: the file cannot be read: the path is a directory; expected a regular file`,
       );
       rmSync(file, { recursive: true });
       symlinkSync('/dev/zero', file);
-      expect(problems()).toContain(
-        `${name}: the file cannot be read: it is a device; expected an ordinary file`,
+      expect(lintAndLoad()).toContain(
+        `${name}: the file cannot be read: the path is a device; expected a regular file`,
       );
       rmSync(file);
       writeFileSync(file, Buffer.from('title: Gr\xfc\xdfe\n', 'latin1'));
-      expect(problems()).toContain(`${name}:1:1: the text is not UTF-8`);
-      writeFileSync(file, Buffer.concat([readFileSync(join(sound, name)), Buffer.from([0xc3])]));
-      const last = readFileSync(join(sound, name), 'utf8').split('\n').length;
-      expect(problems()).toContain(`${name}:${last}:1: the text is not UTF-8`);
+      expect(lintAndLoad()).toContain(`${name}:1:1: the file is not valid UTF-8`);
+      writeFileSync(
+        file,
+        Buffer.concat([readFileSync(join(validCourse, name)), Buffer.from([0xc3])]),
+      );
+      const last = readFileSync(join(validCourse, name), 'utf8').split('\n').length;
+      expect(lintAndLoad()).toContain(`${name}:${last}:1: the file is not valid UTF-8`);
     },
   );
 
-  it('a byte order mark is nothing', () => {
+  it('ignores a byte order mark', () => {
     for (const file of [lesson(), text(), join(course, 'course.yaml')])
       writeFileSync(file, `\ufeff${readFileSync(file, 'utf8')}`);
-    expect(problems()).toEqual([]);
+    expect(lintAndLoad()).toEqual([]);
   });
 
-  it('a lesson is not begun in a course that is a pipe', () => {
+  it('refuses to add a lesson if course.yaml is a pipe', () => {
     rmSync(join(course, 'course.yaml'));
     execFileSync('mkfifo', [join(course, 'course.yaml')]);
-    expect(() => newLesson(course, 'another')).toThrow(/cannot be read/);
+    expect(() => createLesson(course, 'another')).toThrow(/cannot be read/);
   });
 
-  it('what a terminal would obey is told by its number', () => {
+  it('escapes control characters in diagnostics', () => {
     appendFileSync(lesson(), '\n"\\e[2J": 1\n');
-    expect(problems()[0]).toContain('there is no key "\\u001b[2J" here');
+    expect(lintAndLoad()[0]).toContain('unknown key "\\u001b[2J"');
   });
 
-  it('wherever lesson.yaml is cut off', () => {
-    const whole = readFileSync(lesson(), 'utf8');
-    for (let length = 0; length < whole.length - 2; length += 11) {
-      writeFileSync(lesson(), whole.slice(0, length));
-      expect(() => problems(), `after ${length} letters`).not.toThrow();
+  it('does not crash wherever lesson.yaml is truncated', () => {
+    const source = readFileSync(lesson(), 'utf8');
+    for (let length = 0; length < source.length - 2; length += 11) {
+      writeFileSync(lesson(), source.slice(0, length));
+      expect(() => lintAndLoad(), `after ${length} characters`).not.toThrow();
     }
   });
 
-  it('an error tells the first problems, and how many there are besides', () => {
+  it('lists 30 diagnostics in an error and counts the rest', () => {
     appendFileSync(lesson(), `\ntasks:\n${'- {id: x}\n'.repeat(50)}`);
     const load = () => loadCourse(course, createStubLab('test'));
     expect(load).toThrow(LessonError);
@@ -226,11 +240,11 @@ describe('a course folder may hold anything', () => {
     }
   });
 
-  it('halab lesson lint ends with 1, and no stack', async () => {
+  it('makes halab lesson lint exit with 1 instead of crashing', async () => {
     replace(lesson(), 'requires: []', 'requires: &r [*r]');
-    let said = '';
+    let output = '';
     vi.spyOn(process.stdout, 'write').mockImplementation((part) => {
-      said += String(part);
+      output += String(part);
       return true;
     });
     try {
@@ -238,6 +252,6 @@ describe('a course folder may hold anything', () => {
     } finally {
       vi.restoreAllMocks();
     }
-    expect(said).toContain('it stands for something that it is a part of');
+    expect(output).toContain('circular alias (the alias is inside the node that it refers to)');
   });
 });

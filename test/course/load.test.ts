@@ -4,39 +4,39 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
 import { checkSchema } from '../../src/course/checks/index.ts';
-import { builtInCourses, courseFolder } from '../../src/course/courses.ts';
+import { getCourseDir, listBuiltInCourses } from '../../src/course/courses.ts';
+import { loadGlossary } from '../../src/course/glossary.ts';
 import { lessonSchema } from '../../src/course/lesson.ts';
-import { lessonJsonSchema, lintCourse, loadCourse } from '../../src/course/load.ts';
-import { LessonError, problemLine } from '../../src/course/problem.ts';
-import { unitsOf } from '../../src/course/units.ts';
-import { loadWords } from '../../src/course/words.ts';
+import { formatDiagnostic, LessonError } from '../../src/course/lint/diagnostic.ts';
+import { buildLessonJsonSchema, lintCourse, loadCourse } from '../../src/course/load.ts';
+import { listCourseUnits } from '../../src/course/units.ts';
 import { createStubLab } from '../../src/lab/lab.ts';
 import { lessonsDir } from '../../src/util/paths.ts';
 
 const fixtures = fileURLToPath(new URL('../fixtures/lessons/', import.meta.url));
-const ofThree = createStubLab('test');
-const ofTwo = createStubLab('test', { machineCount: 2 });
+const threeVmLab = createStubLab('test');
+const twoVmLab = createStubLab('test', { machineCount: 2 });
 
-/** What is wrong in a fixture, with paths that do not depend on the computer. */
-const problemsIn = (course: string): string =>
+/** Returns the lint output for a fixture course, with paths relative to the fixtures. */
+const lintFixture = (course: string): string =>
   lintCourse(join(fixtures, course))
-    .map((problem) => problemLine({ ...problem, file: problem.file.slice(fixtures.length) }))
+    .map((problem) => formatDiagnostic({ ...problem, file: problem.file.slice(fixtures.length) }))
     .join('\n');
 
-describe('a sound course', () => {
-  it('has nothing wrong in it', () => {
-    expect(problemsIn('valid')).toBe('');
+describe('a valid course', () => {
+  it('passes lint', () => {
+    expect(lintFixture('valid')).toBe('');
   });
 
-  const course = loadCourse(join(fixtures, 'valid'), ofThree);
+  const course = loadCourse(join(fixtures, 'valid'), threeVmLab);
   const [names, service] = course.lessons;
 
-  it('is read in the order of course.yaml', () => {
+  it('lists its lessons in the order of course.yaml', () => {
     expect(course).toMatchObject({ track: 'practice', title: 'A course for tests' });
     expect(course.lessons.map(({ id }) => id)).toEqual(['names', 'service']);
   });
 
-  it('has its variables filled in, in both files', () => {
+  it('has variables expanded in both files', () => {
     expect(names?.tasks[0]?.checks[0]).toEqual({
       hosts: { name: 'node1', ip: '192.168.56.11', on: 'all' },
     });
@@ -45,8 +45,8 @@ describe('a sound course', () => {
     expect(service?.text.tasks.vip).toBe('Create 192.168.56.100.');
   });
 
-  it('has its machines resolved, and what is for other labs left out', () => {
-    const small = loadCourse(join(fixtures, 'valid'), ofTwo).lessons[0];
+  it('resolves machine selectors and omits what needs another lab size', () => {
+    const small = loadCourse(join(fixtures, 'valid'), twoVmLab).lessons[0];
     expect(names?.tasks[0]?.checks).toHaveLength(2);
     expect(small?.tasks[0]?.checks).toHaveLength(1);
     expect(names?.tasks[0]?.solution.pcs.map(({ on }) => on)).toEqual([
@@ -67,8 +67,8 @@ describe('a sound course', () => {
     expect(service?.tasks[1]?.solution.pcs).toEqual(service?.tasks[1]?.solution.crmsh);
   });
 
-  it('has defaults where nothing is written', () => {
-    expect(service?.tasks.map(({ within }) => within)).toEqual([60, 30]);
+  it('uses defaults for omitted keys', () => {
+    expect(service?.tasks.map(({ timeoutSeconds }) => timeoutSeconds)).toEqual([60, 30]);
     expect(service?.tasks[1]?.undo).toEqual([]);
     expect(service?.tasks[0]?.undo[0]).toMatchObject({
       on: ['node1', 'node2'],
@@ -77,9 +77,9 @@ describe('a sound course', () => {
     expect(names?.drills).toEqual([]);
   });
 
-  it('begins a lesson as an earlier one, where it says so', () => {
+  it('prepends the start scripts of the lesson named by start.extends', () => {
     expect(service?.start).toEqual({
-      what: 'Sweeping and dusting',
+      description: 'Sweeping and dusting',
       steps: [
         { on: ['node1', 'node2', 'storage'], run: 'sweep' },
         { on: ['node1'], run: 'dust' },
@@ -87,20 +87,20 @@ describe('a sound course', () => {
     });
   });
 
-  it('measures and forbids in a drill what fits the lab', () => {
+  it('keeps only the outage and never checks that fit the lab', () => {
     const [, large] = service?.drills ?? [];
-    const [, small] = loadCourse(join(fixtures, 'valid'), ofTwo).lessons[1]?.drills ?? [];
-    expect(large).toMatchObject({ outage: { below: null }, never: [{}, {}] });
+    const [, small] = loadCourse(join(fixtures, 'valid'), twoVmLab).lessons[1]?.drills ?? [];
+    expect(large).toMatchObject({ outage: { maxSeconds: null }, never: [{}, {}] });
     expect(small?.outage).toBeUndefined();
     expect(small?.never).toHaveLength(1);
   });
 
-  it('has its drills, {{active}} left for the drill to fill', () => {
+  it('leaves {{active}} unexpanded in drills', () => {
     expect(service?.drills[0]).toMatchObject({
       fault: { kind: 'power-off', machine: '{{active}}' },
       active: { agent: 'ocf:heartbeat:IPaddr2', with: { ip: '192.168.56.100' } },
-      outage: { ping: '192.168.56.100', from: 'storage', below: 90, above: 0 },
-      mend: [{ on: ['node1', 'node2'], run: 'tell 192.168.56.100 "$since"' }],
+      outage: { ping: '192.168.56.100', from: 'storage', maxSeconds: 90, minSeconds: 0 },
+      repair: [{ on: ['node1', 'node2'], run: 'tell 192.168.56.100 "$since"' }],
     });
     expect(service?.drills[1]?.fault).toEqual({
       kind: 'stop-resource',
@@ -112,40 +112,40 @@ describe('a sound course', () => {
   });
 });
 
-describe('an unsound course', () => {
+describe('an invalid course', () => {
   const broken = readdirSync(fixtures).filter((name) => name.startsWith('invalid-'));
 
-  it.each(broken)('%s: every problem is told, with file, line and column', (name) => {
+  it.each(broken)('%s: reports every problem with file, line and column', (name) => {
     const expected = readFileSync(join(fixtures, name, 'expected.txt'), 'utf8').trimEnd();
     expect(expected).not.toBe('');
-    expect(problemsIn(name)).toBe(expected);
+    expect(lintFixture(name)).toBe(expected);
   });
 
-  it.each(broken)('%s: is not loaded', (name) => {
-    // One of them is sound in a lab of three machines alone.
-    const load = () => loadCourse(join(fixtures, name), ofTwo);
+  it.each(broken)('%s: fails to load', (name) => {
+    // One fixture is invalid only in a lab of two VMs.
+    const load = () => loadCourse(join(fixtures, name), twoVmLab);
     expect(load).toThrow(LessonError);
-    expect(load).toThrow(/has (a mistake|\d+ mistakes)\.$/);
+    expect(load).toThrow(/has (1 error|\d+ errors)\.$/);
   });
 
-  it('is refused with all problems, the next step and exit code 2', () => {
-    const folder = join(fixtures, 'invalid-requires');
+  it('is rejected with all problems, the next step and exit code 2', () => {
+    const dir = join(fixtures, 'invalid-requires');
     try {
-      loadCourse(folder, ofThree);
+      loadCourse(dir, threeVmLab);
       expect.unreachable();
     } catch (error) {
       expect(error).toMatchObject({
-        message: `The course in ${folder} has 4 mistakes.`,
+        message: `The course in ${dir} has 4 errors.`,
         exitCode: 2,
-        next: `Mend it, then: halab lesson lint ${folder}`,
+        next: `Fix the course, then check it with: halab lesson lint ${dir}`,
       });
       expect((error as LessonError).reason?.split('\n')).toHaveLength(4);
     }
   });
 
-  it('may be no course at all', () => {
+  it('is reported if its directory does not exist', () => {
     expect(lintCourse(join(fixtures, 'nowhere'))).toMatchObject([
-      { message: 'there is no such file', line: 0 },
+      { message: 'the file does not exist', line: 0 },
     ]);
   });
 });
@@ -155,40 +155,43 @@ describe('the JSON Schema for editors', () => {
     readonly $defs: Readonly<Record<string, { readonly properties: object }>>;
     readonly required: string[];
   }
-  const schema = lessonJsonSchema() as Schema;
+  const schema = buildLessonJsonSchema() as Schema;
 
-  it('knows the keys of lesson.yaml, and the checks', () => {
+  it('contains the keys of lesson.yaml and the checks', () => {
     expect(schema.required).toContain('tasks');
     expect(schema.required).not.toContain('drills');
     expect(Object.keys(schema.$defs.check?.properties ?? {})).toContain('no-leftovers');
   });
 
-  it('says what a check is once, and says the same as if it were written out each time', () => {
+  it('defines checks once and is equivalent to the inlined schema', () => {
     expect(JSON.stringify(schema, null, 2).split('\n').length).toBeLessThan(
       Object.keys(schema.$defs.check?.properties ?? {}).length * 60,
     );
-    const writtenOut = (value: unknown): unknown => {
-      if (Array.isArray(value)) return value.map(writtenOut);
+    const inlineRefs = (value: unknown): unknown => {
+      if (Array.isArray(value)) return value.map(inlineRefs);
       if (typeof value !== 'object' || value === null) return value;
       const { $ref, id, $defs, ...rest } = value as Record<string, unknown>;
       if (typeof $ref === 'string')
-        return { ...(writtenOut(schema.$defs[$ref.slice('#/$defs/'.length)]) as object), ...rest };
-      const kept = typeof id === 'string' ? rest : { ...rest, ...(id === undefined ? {} : { id }) };
-      return Object.fromEntries(Object.entries(kept).map(([key, one]) => [key, writtenOut(one)]));
+        return { ...(inlineRefs(schema.$defs[$ref.slice('#/$defs/'.length)]) as object), ...rest };
+      const fields =
+        typeof id === 'string' ? rest : { ...rest, ...(id === undefined ? {} : { id }) };
+      return Object.fromEntries(
+        Object.entries(fields).map(([key, child]) => [key, inlineRefs(child)]),
+      );
     };
-    expect(writtenOut(schema)).toEqual(z.toJSONSchema(lessonSchema, { io: 'input' }));
+    expect(inlineRefs(schema)).toEqual(z.toJSONSchema(lessonSchema, { io: 'input' }));
   });
 
-  it('is in the lessons folder as it is today: halab lesson schema > lessons/lesson.schema.json', () => {
-    const kept = readFileSync(join(lessonsDir, 'lesson.schema.json'), 'utf8');
-    expect(JSON.parse(kept)).toEqual(JSON.parse(JSON.stringify(lessonJsonSchema())));
+  it('is up to date; regenerate with: halab lesson schema > lessons/lesson.schema.json', () => {
+    const committed = readFileSync(join(lessonsDir, 'lesson.schema.json'), 'utf8');
+    expect(JSON.parse(committed)).toEqual(JSON.parse(JSON.stringify(buildLessonJsonSchema())));
   });
 
-  it('is named at the top of every lesson', () => {
-    const files = builtInCourses().flatMap((course) =>
-      readdirSync(courseFolder(course), { withFileTypes: true })
+  it('is referenced at the top of every lesson', () => {
+    const files = listBuiltInCourses().flatMap((course) =>
+      readdirSync(getCourseDir(course), { withFileTypes: true })
         .filter((entry) => entry.isDirectory())
-        .map(({ name }) => join(courseFolder(course), name, 'lesson.yaml')),
+        .map(({ name }) => join(getCourseDir(course), name, 'lesson.yaml')),
     );
     expect(files.length).toBeGreaterThan(0);
     for (const file of files) {
@@ -199,31 +202,31 @@ describe('the JSON Schema for editors', () => {
   });
 });
 
-describe('the courses that halab comes with', () => {
-  it.each(builtInCourses())('has nothing wrong in it: %s', (name) => {
-    expect(lintCourse(courseFolder(name))).toEqual([]);
+describe('the built-in courses', () => {
+  it.each(listBuiltInCourses())('pass lint: %s', (name) => {
+    expect(lintCourse(getCourseDir(name))).toEqual([]);
   });
 
-  it('share a lesson, with the words that it explains', () => {
-    const [first] = loadCourse(courseFolder('pacemaker'), ofThree).lessons;
-    const classic = loadCourse(courseFolder('heartbeat'), ofThree);
+  it('can share a lesson and its glossary terms', () => {
+    const [first] = loadCourse(getCourseDir('pacemaker'), threeVmLab).lessons;
+    const classic = loadCourse(getCourseDir('heartbeat'), threeVmLab);
     expect(classic.lessons[0]).toEqual(first);
     const ids = classic.lessons.map(({ id }) => id);
-    const words = loadWords(courseFolder('heartbeat'), ids, ofThree.variables);
-    const explained = words.map(({ word }) => word);
+    const entries = loadGlossary(getCourseDir('heartbeat'), ids, threeVmLab.variables);
+    const explained = entries.map(({ term }) => term);
     expect(explained).toEqual(expect.arrayContaining(['haresources', 'gratuitous ARP']));
     expect(explained).not.toContain('DC');
   });
 
-  it('are called by name', () => {
-    expect(builtInCourses()[0]).toBe('pacemaker');
-    expect(() => courseFolder('../pacemaker')).toThrow('There is no course "../pacemaker".');
+  it('are found by name, never by path', () => {
+    expect(listBuiltInCourses()[0]).toBe('pacemaker');
+    expect(() => getCourseDir('../pacemaker')).toThrow('There is no course "../pacemaker".');
   });
 });
 
-describe('unitsOf', () => {
-  it('names the units that the checks look at, and all that start what a resource starts', () => {
-    const course = loadCourse(join(fixtures, 'valid'), ofThree);
+describe('listCourseUnits', () => {
+  it('lists checked units and all units that can start a resource', () => {
+    const course = loadCourse(join(fixtures, 'valid'), threeVmLab);
     const [lesson] = course.lessons;
     if (lesson === undefined) throw new Error('no lesson');
     const withUnits = {
@@ -239,8 +242,8 @@ describe('unitsOf', () => {
         },
       ],
     };
-    expect(unitsOf(course)).toEqual([]);
-    expect(unitsOf(withUnits)).toEqual([
+    expect(listCourseUnits(course)).toEqual([]);
+    expect(listCourseUnits(withUnits)).toEqual([
       'apache2.service',
       'cups.service',
       'cups.socket',

@@ -1,13 +1,18 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadCourse } from '../../src/course/load.ts';
-import { assertBegun, largerLab, namedLesson } from '../../src/course/pick.ts';
 import {
-  emptyProgress,
-  lessonChosen,
-  lessonEntered,
-  lessonReset,
-  lessonStatus,
+  assertLessonStarted,
+  getLessonOrCurrent,
+  pickLesson,
+  suggestLargerLab,
+} from '../../src/course/pick.ts';
+import {
+  createEmptyProgress,
+  getLessonStatus,
+  markLessonEntered,
+  resetLessonProgress,
+  selectLesson,
 } from '../../src/course/progress.ts';
 import { createStubLab } from '../../src/lab/lab.ts';
 import { lessonsDir } from '../../src/util/paths.ts';
@@ -15,62 +20,77 @@ import { lessonsDir } from '../../src/util/paths.ts';
 const course = loadCourse(join(lessonsDir, 'pacemaker'), createStubLab('test'));
 const at = new Date('2026-11-30T08:00:00.000Z');
 
-describe('a lesson that is named', () => {
-  const named = (name: string) => namedLesson(course, emptyProgress(), name).id;
+describe('looking up a lesson', () => {
+  const findId = (name: string) =>
+    getLessonOrCurrent('default', course, createEmptyProgress(), name).id;
 
-  it('is known by its id and by its number', () => {
-    expect([named('virtual-ip'), named('3')]).toEqual(['virtual-ip', 'virtual-ip']);
+  it('accepts an id or a number', () => {
+    expect([findId('virtual-ip'), findId('3')]).toEqual(['virtual-ip', 'virtual-ip']);
   });
 
-  it('may be misspelt, and is then guessed', () => {
-    expect(() => named('virtal-ip')).toThrow(
+  it('suggests the closest id for a misspelt one', () => {
+    expect(() => findId('virtal-ip')).toThrow(
       'There is no lesson "virtal-ip". Did you mean "virtual-ip"?',
     );
-    expect(() => named('0')).toThrow('There is no lesson "0".');
+    expect(() => findId('0')).toThrow('There is no lesson "0".');
   });
 });
 
-describe('a lesson that begins with a change of the machines', () => {
+describe('a lesson with start scripts', () => {
   const lesson = course.lessons.find(
     ({ start, requires }) => start !== null && requires.length > 0,
   );
   if (lesson === undefined) throw new Error('no lesson of the course has a start');
-  // All that it stands on counts as skipped, and it is open.
+  // Its prerequisites count as skipped, so the lesson is open.
   const [required = ''] = lesson.requires;
-  const { lessons } = lessonReset(course, emptyProgress(), lesson, { forget: false, at });
-  const open = { ...emptyProgress(), lessons: { ...lessons } };
+  const { lessons } = resetLessonProgress(course, createEmptyProgress(), lesson, {
+    forget: false,
+    at,
+  });
+  const open = { ...createEmptyProgress(), lessons: { ...lessons } };
   delete open.lessons[lesson.id];
 
-  it('is not judged before that is done, and can still be begun when it was only turned to', () => {
-    expect(lessonStatus(course, open, required)).toBe('skipped');
-    const turnedTo = lessonChosen(open, lesson.id);
-    for (const progress of [open, turnedTo]) {
-      expect(lessonStatus(course, progress, lesson.id)).toBe('open');
-      expect(() => assertBegun(course, progress, lesson)).toThrow(
-        `The lesson "${lesson.title}" has not begun.`,
+  it('cannot be checked until it has started, even if it is selected', () => {
+    expect(getLessonStatus(course, open, required)).toBe('skipped');
+    const selected = selectLesson(open, lesson.id);
+    for (const progress of [open, selected]) {
+      expect(getLessonStatus(course, progress, lesson.id)).toBe('open');
+      expect(() => assertLessonStarted('default', course, progress, lesson)).toThrow(
+        `You have not started the lesson "${lesson.title}" yet.`,
       );
     }
-    expect(turnedTo.chosen).toBe(lesson.id);
+    expect(selected.chosen).toBe(lesson.id);
   });
 
-  it('is judged once it has begun', () => {
-    const begun = lessonEntered(open, lesson.id, at);
-    expect(() => assertBegun(course, begun, lesson)).not.toThrow();
+  it('can be checked once it has started', () => {
+    const started = markLessonEntered(open, lesson.id, at);
+    expect(() => assertLessonStarted('default', course, started, lesson)).not.toThrow();
   });
 
-  it('is no matter for one that changes nothing', () => {
-    const plain = course.lessons.find(
+  it('is the only kind of lesson that must be started first', () => {
+    const withoutStart = course.lessons.find(
       ({ start, requires }) => start === null && requires.length === 0,
     );
-    if (plain === undefined) throw new Error('every lesson has a start');
-    expect(() => assertBegun(course, emptyProgress(), plain)).not.toThrow();
+    if (withoutStart === undefined) throw new Error('every lesson has a start');
+    expect(() =>
+      assertLessonStarted('default', course, createEmptyProgress(), withoutStart),
+    ).not.toThrow();
   });
 });
 
-it('a larger lab is made for the same course', () => {
+it('names the lab in the commands that errors suggest', () => {
+  const pickLocked = () => pickLesson('classic', course, createEmptyProgress(), 'virtual-ip');
+  expect(pickLocked).toThrow(
+    expect.objectContaining({
+      next: expect.stringMatching(/halab --lab classic reset virtual-ip$/),
+    }),
+  );
+});
+
+it('suggests a larger lab for the same course', () => {
   const classic = loadCourse(join(lessonsDir, 'heartbeat'), createStubLab('test'));
   const advice = classic.lessons
     .filter(({ machines }) => machines === 3)
-    .map((lesson) => largerLab(classic, lesson));
+    .map((lesson) => suggestLargerLab(classic, lesson));
   expect(advice[0]).toMatch(/halab --lab three up --course heartbeat --machines 3$/);
 });

@@ -12,26 +12,26 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { enterLesson } from '../../src/app/session/enter.ts';
+import { findUnmetEntryChecks } from '../../src/app/session/entry-checks.ts';
 import { readProgress, writeProgress } from '../../src/app/session/progress-file.ts';
 import type { Session } from '../../src/app/session/session.ts';
 import type { Course, Lesson } from '../../src/course/lesson.ts';
 import { loadCourse } from '../../src/course/load.ts';
 import {
-  begunAfter,
-  currentLesson,
-  currentTask,
-  drillPassed,
-  emptyProgress,
-  hintShown,
-  hintsShown,
-  lessonEntered,
-  lessonReset,
-  lessonStatus,
-  lessonsBefore,
-  openDrills,
+  countHintsShown,
+  createEmptyProgress,
+  getCurrentLesson,
+  getCurrentTask,
+  getLessonStatus,
+  getPendingDrills,
+  getPrerequisites,
+  getStartedDependents,
+  markDrillPassed,
+  markHintShown,
+  markLessonEntered,
+  markTaskDone,
   type Progress,
-  taskDone,
+  resetLessonProgress,
 } from '../../src/course/progress.ts';
 import { createStubLab } from '../../src/lab/lab.ts';
 import { HalabError } from '../../src/util/errors.ts';
@@ -46,256 +46,286 @@ const [names, service] = course.lessons as readonly [Lesson, Lesson];
 const at = new Date('2026-11-22T10:00:00Z');
 const later = new Date('2026-11-22T11:00:00Z');
 
-const tasksDone = (progress: Progress, lesson: Lesson): Progress =>
-  lesson.tasks.reduce((now, { id }) => taskDone(now, lesson.id, id, 'seen', at), progress);
-
-const { client, parts, row } = recordedOutage('link-back');
-const lasting = (seconds: number) => ({ ...recordedOutage('link-back'), seconds });
-const allDone = (progress: Progress, lesson: Lesson): Progress =>
-  lesson.drills.reduce(
-    (now, { id }) => drillPassed(now, lesson.id, id, lasting(3), at),
-    tasksDone(progress, lesson),
+const completeTasks = (progress: Progress, lesson: Lesson): Progress =>
+  lesson.tasks.reduce(
+    (updated, { id }) => markTaskDone(updated, lesson.id, id, 'seen', at),
+    progress,
   );
 
-describe('the gate', () => {
-  it('opens a lesson when all that it requires is done', () => {
-    expect(lessonStatus(course, emptyProgress(), 'names')).toBe('open');
-    expect(lessonStatus(course, emptyProgress(), 'service')).toBe('locked');
-    const progress = allDone(emptyProgress(), names);
-    expect(lessonStatus(course, progress, 'names')).toBe('done');
-    expect(lessonStatus(course, progress, 'service')).toBe('open');
-    expect(currentLesson(course, progress)?.id).toBe('service');
+const { client, parts, intervals, longestSeconds } = recordedOutage('link-back');
+const outageLasting = (seconds: number) => ({ ...recordedOutage('link-back'), seconds });
+const completeLesson = (progress: Progress, lesson: Lesson): Progress =>
+  lesson.drills.reduce(
+    (updated, { id }) => markDrillPassed(updated, lesson.id, id, outageLasting(3), at),
+    completeTasks(progress, lesson),
+  );
+
+describe('lesson status', () => {
+  it('unlocks a lesson when its prerequisites are done', () => {
+    expect(getLessonStatus(course, createEmptyProgress(), 'names')).toBe('open');
+    expect(getLessonStatus(course, createEmptyProgress(), 'service')).toBe('locked');
+    const progress = completeLesson(createEmptyProgress(), names);
+    expect(getLessonStatus(course, progress, 'names')).toBe('done');
+    expect(getLessonStatus(course, progress, 'service')).toBe('open');
+    expect(getCurrentLesson(course, progress)?.id).toBe('service');
   });
 
-  it('calls a lesson started once it is entered, or a task in it is done', () => {
-    expect(lessonStatus(course, lessonEntered(emptyProgress(), 'names', at), 'names')).toBe(
-      'started',
+  it('is started once the lesson is entered or one of its tasks is done', () => {
+    expect(
+      getLessonStatus(course, markLessonEntered(createEmptyProgress(), 'names', at), 'names'),
+    ).toBe('started');
+    const progress = markTaskDone(
+      completeLesson(createEmptyProgress(), names),
+      'service',
+      'vip',
+      'seen',
+      at,
     );
-    const progress = taskDone(allDone(emptyProgress(), names), 'service', 'vip', 'seen', at);
-    expect(lessonStatus(course, progress, 'service')).toBe('started');
+    expect(getLessonStatus(course, progress, 'service')).toBe('started');
   });
 
-  it('does not open a locked lesson because it was entered', () => {
-    expect(lessonStatus(course, lessonEntered(emptyProgress(), 'service', at), 'service')).toBe(
-      'locked',
-    );
+  it('stays locked even if the lesson was entered', () => {
+    expect(
+      getLessonStatus(course, markLessonEntered(createEmptyProgress(), 'service', at), 'service'),
+    ).toBe('locked');
   });
 
-  it('goes through the tasks in order, and ends', () => {
-    expect(currentTask(service, emptyProgress())?.id).toBe('vip');
-    const progress = taskDone(emptyProgress(), 'service', 'vip', 'seen', at);
-    expect(currentTask(service, progress)?.id).toBe('stickiness');
-    expect(currentTask(service, tasksDone(progress, service))).toBeNull();
-    const everything = course.lessons.reduce(allDone, emptyProgress());
-    expect(currentLesson(course, everything)).toBeNull();
+  it('advances through the tasks in order until none is left', () => {
+    expect(getCurrentTask(service, createEmptyProgress())?.id).toBe('vip');
+    const progress = markTaskDone(createEmptyProgress(), 'service', 'vip', 'seen', at);
+    expect(getCurrentTask(service, progress)?.id).toBe('stickiness');
+    expect(getCurrentTask(service, completeTasks(progress, service))).toBeNull();
+    const everything = course.lessons.reduce(completeLesson, createEmptyProgress());
+    expect(getCurrentLesson(course, everything)).toBeNull();
   });
 
-  it('finds the task that was left out', () => {
-    const progress = taskDone(emptyProgress(), 'service', 'stickiness', 'seen', at);
-    expect(currentTask(service, progress)?.id).toBe('vip');
+  it('returns to a task that was skipped', () => {
+    const progress = markTaskDone(createEmptyProgress(), 'service', 'stickiness', 'seen', at);
+    expect(getCurrentTask(service, progress)?.id).toBe('vip');
   });
 
   it('keeps a lesson open until its drills have passed', () => {
-    const progress = tasksDone(allDone(emptyProgress(), names), service);
-    expect(lessonStatus(course, progress, 'service')).toBe('started');
-    expect(openDrills(service, progress).map(({ id }) => id)).toEqual(['power-cut', 'gone']);
-    const one = drillPassed(progress, 'service', 'power-cut', lasting(28.5), at);
-    expect(openDrills(service, one).map(({ id }) => id)).toEqual(['gone']);
-    expect(lessonStatus(course, drillPassed(one, 'service', 'gone', null, at), 'service')).toBe(
-      'done',
-    );
+    const progress = completeTasks(completeLesson(createEmptyProgress(), names), service);
+    expect(getLessonStatus(course, progress, 'service')).toBe('started');
+    expect(getPendingDrills(service, progress).map(({ id }) => id)).toEqual(['power-cut', 'gone']);
+    const afterFirst = markDrillPassed(progress, 'service', 'power-cut', outageLasting(28.5), at);
+    expect(getPendingDrills(service, afterFirst).map(({ id }) => id)).toEqual(['gone']);
+    expect(
+      getLessonStatus(course, markDrillPassed(afterFirst, 'service', 'gone', null, at), 'service'),
+    ).toBe('done');
   });
 
-  it('follows the lesson that the learner chose, while it is open and not done', () => {
+  it('keeps the selected lesson current while it is unlocked and not done', () => {
     const bothOpen: Course = { ...course, lessons: [names, { ...service, requires: [] }] };
-    const chosen = lessonEntered(emptyProgress(), 'service', at);
-    expect(currentLesson(bothOpen, chosen)?.id).toBe('service');
-    expect(currentLesson(course, chosen)?.id).toBe('names');
-    expect(currentLesson(bothOpen, allDone(chosen, service))?.id).toBe('names');
+    const chosen = markLessonEntered(createEmptyProgress(), 'service', at);
+    expect(getCurrentLesson(bothOpen, chosen)?.id).toBe('service');
+    expect(getCurrentLesson(course, chosen)?.id).toBe('names');
+    expect(getCurrentLesson(bothOpen, completeLesson(chosen, service))?.id).toBe('names');
   });
 
-  it('is not deceived by ids that every object has', () => {
+  it('handles ids such as "constructor"', () => {
     const [task] = names.tasks;
     if (task === undefined) throw new Error('no task');
     const odd: Lesson = { ...names, id: 'constructor', tasks: [{ ...task, id: 'constructor' }] };
     const oddCourse: Course = { ...course, lessons: [odd] };
-    expect(lessonStatus(oddCourse, emptyProgress(), 'constructor')).toBe('open');
-    expect(currentTask(odd, emptyProgress())?.id).toBe('constructor');
-    expect(hintsShown(emptyProgress(), 'constructor', 'constructor')).toBe(0);
+    expect(getLessonStatus(oddCourse, createEmptyProgress(), 'constructor')).toBe('open');
+    expect(getCurrentTask(odd, createEmptyProgress())?.id).toBe('constructor');
+    expect(countHintsShown(createEmptyProgress(), 'constructor', 'constructor')).toBe(0);
   });
 });
 
 describe('a reset', () => {
-  const everything = course.lessons.reduce(allDone, emptyProgress());
+  const everything = course.lessons.reduce(completeLesson, createEmptyProgress());
   const options = { forget: false, at: later };
 
-  it('opens the lesson again and makes it the current one', () => {
-    const progress = lessonReset(course, everything, names, options);
-    expect(lessonStatus(course, progress, 'names')).toBe('started');
-    expect(currentTask(names, progress)?.id).toBe('known');
-    expect(currentLesson(course, progress)?.id).toBe('names');
+  it('reopens the lesson and makes it the current one', () => {
+    const progress = resetLessonProgress(course, everything, names, options);
+    expect(getLessonStatus(course, progress, 'names')).toBe('started');
+    expect(getCurrentTask(names, progress)?.id).toBe('known');
+    expect(getCurrentLesson(course, progress)?.id).toBe('names');
   });
 
-  it('keeps what was done in later lessons, or forgets it', () => {
-    expect(begunAfter(course, everything, names).map(({ id }) => id)).toEqual(['service']);
-    const kept = lessonReset(course, everything, names, options);
-    expect(lessonStatus(course, kept, 'service')).toBe('done');
-    const forgotten = lessonReset(course, everything, names, { ...options, forget: true });
-    expect(lessonStatus(course, forgotten, 'service')).toBe('locked');
-    expect(begunAfter(course, forgotten, names)).toEqual([]);
+  it('keeps the progress of dependent lessons unless told to forget it', () => {
+    expect(getStartedDependents(course, everything, names).map(({ id }) => id)).toEqual([
+      'service',
+    ]);
+    const kept = resetLessonProgress(course, everything, names, options);
+    expect(getLessonStatus(course, kept, 'service')).toBe('done');
+    const forgotten = resetLessonProgress(course, everything, names, { ...options, forget: true });
+    expect(getLessonStatus(course, forgotten, 'service')).toBe('locked');
+    expect(getStartedDependents(course, forgotten, names)).toEqual([]);
   });
 
-  it('goes past lessons that are not done, and opens the one it goes to', () => {
-    const progress = lessonReset(course, emptyProgress(), service, options);
-    expect(lessonStatus(course, progress, 'names')).toBe('skipped');
-    expect(lessonStatus(course, progress, 'service')).toBe('started');
-    expect(currentLesson(course, progress)?.id).toBe('service');
-    // A skipped lesson can still be learned.
-    expect(lessonStatus(course, allDone(progress, names), 'names')).toBe('done');
+  it('marks unfinished prerequisites as skipped and starts the target lesson', () => {
+    const progress = resetLessonProgress(course, createEmptyProgress(), service, options);
+    expect(getLessonStatus(course, progress, 'names')).toBe('skipped');
+    expect(getLessonStatus(course, progress, 'service')).toBe('started');
+    expect(getCurrentLesson(course, progress)?.id).toBe('service');
+    // A skipped lesson can still be completed.
+    expect(getLessonStatus(course, completeLesson(progress, names), 'names')).toBe('done');
   });
 
   it('keeps the hints that were shown', () => {
-    const shown = hintShown(everything, 'names', 'known');
-    expect(hintsShown(lessonReset(course, shown, names, options), 'names', 'known')).toBe(1);
+    const shown = markHintShown(everything, 'names', 'known');
+    expect(
+      countHintsShown(resetLessonProgress(course, shown, names, options), 'names', 'known'),
+    ).toBe(1);
   });
 
-  it('finds all that a lesson stands on', () => {
-    expect(lessonsBefore(course, names)).toEqual([]);
-    expect(lessonsBefore(course, service)).toEqual([names]);
+  it('finds the prerequisites of a lesson', () => {
+    expect(getPrerequisites(course, names)).toEqual([]);
+    expect(getPrerequisites(course, service)).toEqual([names]);
   });
 
-  it('finds it in no time where a hundred lessons all require all before them', () => {
+  it('finds them quickly when each of 100 lessons requires all earlier ones', () => {
     const lessons = Array.from({ length: 100 }, (_, index) => ({
       ...names,
       id: `a${index}`,
       requires: Array.from({ length: index }, (_, before) => `a${before}`),
     }));
     const [last = names] = lessons.slice(-1);
-    expect(lessonsBefore({ ...course, lessons }, last)).toHaveLength(99);
+    expect(getPrerequisites({ ...course, lessons }, last)).toHaveLength(99);
   });
 });
 
-describe('what is remembered', () => {
-  it('latches: a task done twice keeps its first time and evidence', () => {
-    const once = taskDone(emptyProgress(), 'names', 'known', 'one', at);
-    expect(taskDone(once, 'names', 'known', 'two', later)).toEqual(once);
+describe('progress updates', () => {
+  it('keep the first time and evidence of a task that is done twice', () => {
+    const once = markTaskDone(createEmptyProgress(), 'names', 'known', 'one', at);
+    expect(markTaskDone(once, 'names', 'known', 'two', later)).toEqual(once);
     expect(once.lessons.names?.tasks.known).toEqual({ doneAt: at.toISOString(), evidence: 'one' });
   });
 
-  it('keeps when a lesson was first entered', () => {
-    const twice = lessonEntered(lessonEntered(emptyProgress(), 'names', at), 'names', later);
+  it('keep the time when a lesson was first entered', () => {
+    const twice = markLessonEntered(
+      markLessonEntered(createEmptyProgress(), 'names', at),
+      'names',
+      later,
+    );
     expect(twice).toMatchObject({
       chosen: 'names',
       lessons: { names: { enteredAt: at.toISOString() } },
     });
   });
 
-  it('keeps the newest outage of a drill', () => {
-    const twice = drillPassed(
-      drillPassed(emptyProgress(), 's', 'd', lasting(40), at),
+  it('keep the latest outage of a drill', () => {
+    const twice = markDrillPassed(
+      markDrillPassed(createEmptyProgress(), 's', 'd', outageLasting(40), at),
       's',
       'd',
-      lasting(30),
+      outageLasting(30),
       later,
     );
     expect(twice.lessons.s?.drills.d).toEqual({
       passedAt: later.toISOString(),
       outageSeconds: 30,
-      timeline: { client, parts, row },
+      timeline: { client, parts, intervals, longestSeconds },
     });
   });
 
-  it('counts hints, task by task', () => {
-    const progress = hintShown(hintShown(emptyProgress(), 'names', 'known'), 'names', 'known');
-    expect(hintsShown(progress, 'names', 'known')).toBe(2);
-    expect(hintsShown(progress, 'names', 'other')).toBe(0);
+  it('count hints per task', () => {
+    const progress = markHintShown(
+      markHintShown(createEmptyProgress(), 'names', 'known'),
+      'names',
+      'known',
+    );
+    expect(countHintsShown(progress, 'names', 'known')).toBe(2);
+    expect(countHintsShown(progress, 'names', 'other')).toBe(0);
   });
 
-  it('never changes the progress that it was given', () => {
-    const before = emptyProgress();
-    allDone(hintShown(lessonEntered(before, 'names', at), 'names', 'known'), names);
-    expect(before).toEqual(emptyProgress());
+  it('do not mutate their input', () => {
+    const before = createEmptyProgress();
+    completeLesson(markHintShown(markLessonEntered(before, 'names', at), 'names', 'known'), names);
+    expect(before).toEqual(createEmptyProgress());
   });
 });
 
-describe('what a lesson stands on', () => {
-  /** A session whose machines are always seen as they were recorded. */
-  const sessionThatSees = (name: string): Session =>
-    ({ lab: { machines }, observe: async () => recordedState(name) }) as unknown as Session;
+describe('the entry checks of a lesson', () => {
+  /** Creates a session in which every poll returns the named recorded state. */
+  const createSession = (name: string): Session =>
+    ({
+      lab: { machines, state: { name: 'default' } },
+      observe: async () => recordedState(name),
+    }) as unknown as Session;
 
-  it('is judged again at its entry', async () => {
-    expect(await enterLesson(sessionThatSees('hosts-right'), service)).toEqual([]);
-    expect(await enterLesson(sessionThatSees('bare'), names)).toEqual([]);
-    expect(await enterLesson(sessionThatSees('bare'), service)).toMatchObject([
-      { passed: false, evidence: '/etc/hosts on node1 has no line for node1.' },
+  it('are evaluated when the lesson is entered', async () => {
+    expect(await findUnmetEntryChecks(createSession('hosts-right'), service)).toEqual([]);
+    expect(await findUnmetEntryChecks(createSession('bare'), names)).toEqual([]);
+    expect(await findUnmetEntryChecks(createSession('bare'), service)).toMatchObject([
+      { status: 'failed', evidence: '/etc/hosts on node1 has no line for node1.' },
     ]);
   });
 });
 
 describe('the progress file', () => {
-  let folder: string;
+  let dir: string;
   let file: string;
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'halab-test-'));
-    file = join(folder, 'progress.json');
+    dir = mkdtempSync(join(tmpdir(), 'halab-test-'));
+    file = join(dir, 'progress.json');
   });
   afterEach(() => {
-    chmodSync(folder, 0o700);
-    rmSync(folder, { recursive: true, force: true });
+    chmodSync(dir, 0o700);
+    rmSync(dir, { recursive: true, force: true });
   });
 
-  it('comes back as it was written', () => {
-    const progress = hintShown(
-      lessonEntered(allDone(allDone(emptyProgress(), names), service), 'names', at),
+  it('is read back unchanged', () => {
+    const progress = markHintShown(
+      markLessonEntered(
+        completeLesson(completeLesson(createEmptyProgress(), names), service),
+        'names',
+        at,
+      ),
       'names',
       'known',
     );
     writeProgress(file, progress);
-    expect(readProgress(file)).toEqual({ progress, setAside: null });
-    expect(readdirSync(folder)).toEqual(['progress.json']);
+    expect(readProgress(file)).toEqual({ progress, backupPath: null });
+    expect(readdirSync(dir)).toEqual(['progress.json']);
   });
 
   it.each([
-    ['as an older halab wrote it, which kept no timelines', undefined],
-    ['without a timeline that is none', { row: 'x' }],
+    ['when a drill has no timeline', undefined],
+    ['when a timeline is invalid, which is dropped', { intervals: 'x' }],
   ])('is read %s', (_, timeline) => {
     const drills = { cut: { passedAt: at.toISOString(), outageSeconds: 12.3 } };
     const lessons = { names: { enteredAt: null, skippedAt: null, tasks: {}, drills, hints: {} } };
     const progress = { format: 1, chosen: null, lessons };
     const names = { ...lessons.names, drills: { cut: { ...drills.cut, timeline } } };
     writeFileSync(file, JSON.stringify({ ...progress, lessons: { names } }));
-    expect(readProgress(file)).toEqual({ progress, setAside: null });
+    expect(readProgress(file)).toEqual({ progress, backupPath: null });
   });
 
-  it('is empty when there is none, and its folder is made', () => {
-    const deep = join(folder, 'lab', 'progress.json');
-    expect(readProgress(deep)).toEqual({ progress: emptyProgress(), setAside: null });
-    writeProgress(deep, emptyProgress());
+  it('is empty if it does not exist, and its directory is created on write', () => {
+    const deep = join(dir, 'lab', 'progress.json');
+    expect(readProgress(deep)).toEqual({ progress: createEmptyProgress(), backupPath: null });
+    writeProgress(deep, createEmptyProgress());
     expect(existsSync(deep)).toBe(true);
   });
 
   it.each(['', '{', '{"format":1,"lessons":7}', '[]', 'null', '{"format":0}'])(
-    'keeps a corrupt file aside: %j',
+    'is moved aside if it is corrupt: %j',
     (text) => {
       writeFileSync(file, text);
-      const { progress, setAside } = readProgress(file);
-      expect(progress).toEqual(emptyProgress());
+      const { progress, backupPath } = readProgress(file);
+      expect(progress).toEqual(createEmptyProgress());
       expect(existsSync(file)).toBe(false);
-      expect(setAside).toMatch(/progress\.json\.corrupt-\d{4}-\d\d-\d\dT[\d-]+Z$/);
-      expect(readFileSync(setAside ?? '', 'utf8')).toBe(text);
+      expect(backupPath).toMatch(/progress\.json\.corrupt-\d{4}-\d\d-\d\dT[\d-]+Z$/);
+      expect(readFileSync(backupPath ?? '', 'utf8')).toBe(text);
     },
   );
 
-  it('refuses one of a newer halab, and leaves it alone', () => {
+  it('is rejected and left untouched if it has a newer format', () => {
     writeFileSync(file, '{"format":9,"anything":true}');
-    expect(() => readProgress(file)).toThrow('Your progress was written by a newer halab.');
+    expect(() => readProgress(file)).toThrow(
+      'A newer halab version wrote the file that stores your progress.',
+    );
     expect(readFileSync(file, 'utf8')).toBe('{"format":9,"anything":true}');
   });
 
-  it('says in words when it cannot be read or written', () => {
+  it('causes a readable error if it cannot be read or written', () => {
     mkdirSync(file);
     expect(() => readProgress(file)).toThrow(HalabError);
-    expect(() => readProgress(file)).toThrow('The file with your progress cannot be read.');
-    expect(() => writeProgress(file, emptyProgress())).toThrow(HalabError);
+    expect(() => readProgress(file)).toThrow('Cannot read the file that stores your progress.');
+    expect(() => writeProgress(file, createEmptyProgress())).toThrow(HalabError);
   });
 });

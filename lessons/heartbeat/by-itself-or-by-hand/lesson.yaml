@@ -7,59 +7,59 @@ machines: 2
 requires: [services-and-two-lines]
 entry:
   - ha-cf: { nodes: all, auto-failback: false }
-  - pair: { nodes: all }
-  - haresources: { ip: "{{vip}}", home: node1 }
-  - haresources: { ip: "{{vip2}}", home: node2 }
+  - heartbeat-members: { nodes: all }
+  - haresources: { ip: "{{vip}}", preferred-node: node1 }
+  - haresources: { ip: "{{vip2}}", preferred-node: node2 }
   - address: { ip: "{{vip}}", on: one-node, managed: true }
 tasks:
   - id: unseen
     title: End apache, and see who minds
-    within: 60
+    timeout: 60
     exercise: true
     checks:
-      - answer:
-          what: the address is on a node whose apache has ended, and Heartbeat is content
+      - command:
+          description: the address is on a node whose apache has ended, and Heartbeat is content
           on: one-node
           run: |
             ip -brief address | grep -q ' {{vip}}/' || { echo "{{vip}} is not here."; exit 1; }
             ! pgrep -x apache2 > /dev/null || { echo "{{vip}} is here, and apache runs."; exit 1; }
             echo "{{vip}} is here, and no apache. cl_status rscstatus says $(cl_status rscstatus)."
-          says: says (local|foreign|all)\.
-      - pair: { nodes: all }
+          matches: says (local|foreign|all)\.
+      - heartbeat-members: { nodes: all }
     hints:
       - Be the failure yourself. apache is a program, and a program can be told to end.
       - pkill does that, on the node that has the address. Not with -KILL; the text says why.
       - |
         On the node that has the address:
 
-        ```
+        ```text on=active
         $ sudo pkill -x apache2
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: pkill -x apache2 || true
 
   - id: watch
     title: Put a monitor beside Heartbeat
-    within: 240
+    timeout: 240
     checks:
       - unit: { name: watch-web.service, active: true, enabled: true, on: nodes }
-      - answer:
-          what: a node has given everything away, and no hand has told it to
+      - command:
+          description: a node has given everything away, and no hand has told it to
           on: one-node
           run: |
             ! ip -brief address | grep -q ' {{vip}}/' || { echo "{{vip}} is here."; exit 1; }
-            # What is typed by hand is not in the log of a service.
+            # Commands typed by hand do not appear in the log of a service.
             journalctl --boot --quiet --unit=watch-web --grep='Going standby' --lines=1 --output=cat | grep . ||
                 { echo "{{vip}} is not here, and watch-web has never given it away."; exit 1; }
-          says: Going standby
-      - answer: &page
-          what: every machine reads the page from {{vname}}
+          matches: Going standby
+      - command: &page
+          description: every machine reads the page from {{vname}}
           on: all
           run: &read-page |
             curl -fsS --max-time 2 http://{{vname}}/
-          says: \S
+          matches: \S
       - address: { ip: "{{vip}}", on: one-node, managed: true }
     hints:
       - A program of a dozen lines that asks apache every ten seconds, and a unit of systemd that starts it. On both nodes, for each of them may have apache one day.
@@ -67,11 +67,11 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo tee /usr/local/sbin/watch-web > /dev/null <<'END'
         #!/bin/sh
-        # Asks apache, where its address is. From the third failure in a row on
-        # it hands everything over.
+        # Probes apache on the node with its address. After three failures
+        # in a row, hands all resources over to the other node.
         failures=0
         while sleep 10
         do
@@ -104,7 +104,7 @@ tasks:
 
         If apache runs, end it once more, on the node that has the address:
 
-        ```
+        ```text on=active
         $ sudo pkill -x apache2
         ```
 
@@ -115,13 +115,13 @@ tasks:
         Hello from the replicated disk
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             cat > /usr/local/sbin/watch-web <<'END'
             #!/bin/sh
-            # Asks apache, where its address is. From the third failure in a row on
-            # it hands everything over.
+            # Probes apache on the node with its address. After three failures
+            # in a row, hands all resources over to the other node.
             failures=0
             while sleep 10
             do
@@ -151,37 +151,37 @@ tasks:
             systemctl daemon-reload
             systemctl enable --quiet watch-web
             systemctl restart watch-web
-            # For the monitor to have something to do.
+            # Cause a failure for the monitor to detect.
             pkill -x apache2 || true
     undo:
-      - what: the monitor on node2
+      - description: the monitor on node2
         on: node2
         run: systemctl stop watch-web
         redo: systemctl start watch-web
-      - what: its start at boot
+      - description: its start at boot
         on: node1
         run: systemctl disable --quiet --no-reload watch-web
         redo: systemctl enable --quiet --no-reload watch-web
 
   - id: monit
     title: Let monit do the asking
-    within: 240
+    timeout: 240
     checks:
       - unit: { name: monit.service, active: true, enabled: true, on: nodes }
       - unit: { name: watch-web.service, active: false, enabled: false, on: nodes }
-      - answer:
-          what: monit on both nodes has a rule that ends in hb_standby
+      - command:
+          description: monit on both nodes has a rule that ends in hb_standby
           on: nodes
           run: |
             monit -t -v 2>&1 | grep -o -m 1 'then exec.*hb_standby.*' || { echo "None of its rules does. Look: sudo monit -t -v"; exit 1; }
-      - answer: &handed-over
-          what: a node has given everything away, because monit has told it to
+      - command: &handed-over
+          description: a node has given everything away, because monit has told it to
           on: one-node
           run: |
             ! ip -brief address | grep -q ' {{vip}}/' || { echo "{{vip}} is here."; exit 1; }
             grep -so "exec: .*hb_standby.*" /var/log/monit.log | tail -n 1 | grep . ||
                 { echo "{{vip}} is not here, and monit has never given it away."; exit 1; }
-      - answer: *page
+      - command: *page
       - address: { ip: "{{vip}}", on: one-node, managed: true }
     hints:
       - monit reads every file in /etc/monit/conf.d. It needs the same rules on both nodes, and watch-web has to go.
@@ -189,7 +189,7 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo tee /etc/monit/conf.d/web > /dev/null <<END
         set daemon 10
         check network here with address {{vip}}
@@ -207,11 +207,11 @@ tasks:
 
         Then, on the node that has the address:
 
-        ```
+        ```text on=active
         $ sudo pkill -x apache2
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             cat > /etc/monit/conf.d/web <<END
@@ -228,47 +228,47 @@ tasks:
             systemctl restart monit
             pkill -x apache2 || true
     undo:
-      - what: the rules on node2
+      - description: the rules on node2
         on: node2
         run: mv /etc/monit/conf.d/web /run/halab-kept
         redo: mv /run/halab-kept /etc/monit/conf.d/web
-      - what: the end of watch-web (two monitors at once)
+      - description: the end of watch-web (two monitors at once)
         on: node1
         run: systemctl start watch-web
         redo: systemctl stop watch-web
 
   - id: ask-first
     title: Let a take-over wait for a human
-    within: 180
+    timeout: 180
     checks:
-      - answer:
-          what: ha.cf on both nodes names meatware as the way to make sure that node1 or node2 is off
+      - command:
+          description: ha.cf on both nodes names meatware as the way to make sure that node1 or node2 is off
           on: nodes
           run: |
             grep '^ *stonith_host' /etc/ha.d/ha.cf || echo "ha.cf has no stonith_host."
-          says: ^\s*stonith_host\s+\S+\s+meatware\s+(?=.*\bnode1\b)(?=.*\bnode2\b)
+          matches: ^\s*stonith_host\s+\S+\s+meatware\s+(?=.*\bnode1\b)(?=.*\bnode2\b)
       - ha-cf: { nodes: all, auto-failback: false }
-      - pair: { nodes: all }
+      - heartbeat-members: { nodes: all }
     hints:
       - One line more in ha.cf, the same on both nodes. The word begins with stonith, and the device is you.
       - The line is stonith_host * meatware node1 node2. Then have Heartbeat read the file again, on both nodes.
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ echo 'stonith_host * meatware node1 node2' |
             sudo tee -a /etc/ha.d/ha.cf
         $ sudo /usr/libexec/heartbeat/heartbeat -r
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             sed -i '/^ *stonith_host/d' /etc/ha.d/ha.cf
             echo 'stonith_host * meatware node1 node2' >> /etc/ha.d/ha.cf
             /usr/libexec/heartbeat/heartbeat -r
     undo:
-      - what: the line on node2
+      - description: the line on node2
         on: node2
         run: |
           cp --preserve /etc/ha.d/ha.cf /run/halab-kept
@@ -277,20 +277,20 @@ tasks:
 
   - id: silence
     title: Make node1 silent, and see node2 wait
-    within: 180
+    timeout: 180
     exercise: true
     checks:
-      - answer:
-          what: Heartbeat on node2 waits for somebody who says that node1 is off
+      - command:
+          description: Heartbeat on node2 waits for somebody who says that node1 is off
           on: node2
           run: &waits |
-            # A child of the Heartbeat that runs; one of an earlier Heartbeat may be left.
+            # Match only a child of the running Heartbeat; an earlier one may have left an orphan.
             pgrep --parent "$(systemctl show --property MainPID --value heartbeat)" --full Initiate_Reset > /dev/null ||
                 { echo "It waits for nobody."; exit 1; }
             journalctl --boot --quiet --unit=heartbeat --grep='Run "meatclient' --lines=1 --output=cat
-          says: meatclient -c node1
+          matches: meatclient -c node1
       - address: { ip: "{{vip}}", on: node1 }
-      - answer: *page
+      - command: *page
     hints:
       - node1 must have the web server, and its Heartbeat must die without a goodbye. The machine itself stays on.
       - hb_takeover all on node1. When the move is over, kill Heartbeat with pkill -KILL.
@@ -312,14 +312,14 @@ tasks:
         node2$ sudo journalctl -u heartbeat -n 5
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
             /usr/share/heartbeat/hb_takeover all
             sleep 5
         - on: nodes
           run: |
-            # Killed in the middle of a move, node1 would leave the other waiting for its end.
+            # If node1 is killed during a takeover, the other node waits for that takeover to finish.
             for _ in {1..240}; do
                 case "$HOSTNAME $(cl_status rscstatus)" in 'node1 all' | 'node2 none') exit 0 ;; esac
                 sleep 1
@@ -331,18 +331,18 @@ tasks:
 
   - id: confirm
     title: Turn node1 off, and say so
-    within: 240
+    timeout: 240
     exercise: true
     checks:
       - address: { ip: "{{vip}}", on: node2, managed: true }
       - address: { ip: "{{vip2}}", on: node2, managed: true }
-      - answer: *page
-      - pair: { nodes: all }
-      - answer:
-          what: no question is left open
+      - command: *page
+      - heartbeat-members: { nodes: all }
+      - command:
+          description: no question is left open
           on: nowhere
           run: *waits
-          says: meatclient
+          matches: meatclient
     hints:
       - First make it true, then say it. A reboot will do, if you say it while node1 is down.
       - Reboot node1. When node2 has lost it (/proc/drbd shows it too), meatclient -c node1 on node2. Start Heartbeat on node1 only after that.
@@ -364,10 +364,10 @@ tasks:
         node1$ sudo systemctl start heartbeat
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
-            # A second later, so that who has this typed hears that it went well.
+            # Wait a second, so that the command can report success first.
             systemd-run --quiet --on-active=1 --timer-property=AccuracySec=100ms systemctl reboot
         - on: node2
           run: |
@@ -388,20 +388,20 @@ drills:
     active: { address: "{{vip}}" }
     fault:
       on: "{{active}}"
-      what: apache was told to end, where the address is.
+      description: apache was told to end, where the address is.
       run: pkill -x apache2
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, below: 180, above: 0 }
-    within: 180
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 180, minSeconds: 0 }
+    timeout: 180
     then:
-      - answer: *handed-over
+      - command: *handed-over
       - address: { ip: "{{vip}}", on: one-node, managed: true }
-      - answer: *page
+      - command: *page
     after:
-      - pair: { nodes: all }
+      - heartbeat-members: { nodes: all }
       - address: { ip: "{{vip}}", on: one-node, managed: true }
-knows:
+takeaways:
   - Heartbeat watches nodes. Whether a service answers, something else has to ask.
   - A monitor asks more than once before it acts. Then it needs a single command, hb_standby.
   - With meatware a take-over waits until somebody says that the other node is off. What you say must be true before you say it.
   - A node that is silent may still have everything, and serve.
-pages: ["hb_standby(1)", "monit(1)", "meatclient(8)", "ha.cf(5)", "systemd.service(5)"]
+manPages: ["hb_standby(1)", "monit(1)", "meatclient(8)", "ha.cf(5)", "systemd.service(5)"]

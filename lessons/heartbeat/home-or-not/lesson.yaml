@@ -6,16 +6,16 @@ minutes: 15
 machines: 2
 requires: [one-address]
 entry:
-  - pair: { nodes: all }
-  - haresources: { ip: "{{vip}}", home: node1 }
+  - heartbeat-members: { nodes: all }
+  - haresources: { ip: "{{vip}}", preferred-node: node1 }
   - address: { ip: "{{vip}}", on: one-node, managed: true }
 tasks:
   - id: stay
     title: Let resources stay where they are
-    within: 90
+    timeout: 90
     checks:
       - ha-cf: { nodes: all, auto-failback: false }
-      - pair: { nodes: all }
+      - heartbeat-members: { nodes: all }
       - address: { ip: "{{vip}}", on: one-node, managed: true }
     hints:
       - You have written the word yourself, in the lesson before the last. Change it on both nodes.
@@ -23,29 +23,29 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo sed -i 's/^auto_failback.*/auto_failback off/' /etc/ha.d/ha.cf
         $ sudo /usr/libexec/heartbeat/heartbeat -r
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             sed -i '/^auto_failback/d' /etc/ha.d/ha.cf
             echo 'auto_failback off' >> /etc/ha.d/ha.cf
             /usr/libexec/heartbeat/heartbeat -r
     undo:
-      - what: the word on node2
+      - description: the word on node2
         on: node2
         run: |
           cp --preserve /etc/ha.d/ha.cf /run/halab-kept
           sed -i 's/^auto_failback.*/auto_failback on/' /etc/ha.d/ha.cf
         redo: cp --preserve /run/halab-kept /etc/ha.d/ha.cf
-      - what: the word in force (ha.cf was changed after Heartbeat had read it)
+      - description: the word in force (ha.cf was changed after Heartbeat had read it)
         on: node1
         run: touch /etc/ha.d/ha.cf
         redo: /usr/libexec/heartbeat/heartbeat -r
-      - what: the line on node1 (deleted, as if that meant "off")
+      - description: the line on node1 (deleted, as if that meant "off")
         on: node1
         run: |
           cp --preserve /etc/ha.d/ha.cf /run/halab-kept
@@ -54,13 +54,13 @@ tasks:
 
   - id: gone
     title: Stop Heartbeat on node1, and start it again
-    within: 90
+    timeout: 90
     exercise: true
     checks:
-      - pair: { nodes: all }
+      - heartbeat-members: { nodes: all }
       - address: { ip: "{{vip}}", on: node2, managed: true }
-      - answer:
-          what: Heartbeat on node1 has been stopped and started since you changed ha.cf
+      - command:
+          description: Heartbeat on node1 has been stopped and started since you changed ha.cf
           on: node1
           run: |
             started=$(systemctl show --timestamp=unix --value --property=ActiveEnterTimestamp heartbeat)
@@ -69,7 +69,7 @@ tasks:
             else
                 echo "It has not been started since ha.cf was changed."
             fi
-          says: last started after
+          matches: last started after
     hints:
       - systemctl does both, and between the two the address must have come up on node2.
       - Stop the service heartbeat on node1, look at the address on node2, start the service again.
@@ -79,7 +79,7 @@ tasks:
         node1$ sudo systemctl start heartbeat
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
             systemctl stop heartbeat
@@ -87,7 +87,7 @@ tasks:
 
   - id: fetch
     title: Bring the address home yourself
-    within: 90
+    timeout: 90
     exercise: true
     checks:
       - address: { ip: "{{vip}}", on: node1, managed: true }
@@ -99,7 +99,7 @@ tasks:
         node1$ sudo /usr/share/heartbeat/hb_takeover local
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
             /usr/share/heartbeat/hb_takeover local
@@ -107,15 +107,15 @@ drills:
   - id: power-cut
     title: Pull the plug on node1, and plug it in again
     fault: { power-off: node1 }
-    outage: { ping: "{{vip}}", from: storage, below: 90, above: 0 }
-    within: 90
+    outage: { ping: "{{vip}}", from: storage, maxSeconds: 90, minSeconds: 0 }
+    timeout: 90
     then:
       - address: { ip: "{{vip}}", on: node2, managed: true }
     after:
-      - pair: { nodes: all }
+      - heartbeat-members: { nodes: all }
       - address: { ip: "{{vip}}", on: node2, managed: true }
-knows:
+takeaways:
   - With auto_failback off a node that comes back causes no second interruption. You choose the hour.
   - ha.cf is read at the start. "heartbeat -r" has it read again, and nothing moves.
   - haresources says where the home is. Where the address is now, cl_status and ip tell.
-pages: ["ha.cf(5)", "cl_status(1)", "hb_takeover(1)"]
+manPages: ["ha.cf(5)", "cl_status(1)", "hb_takeover(1)"]

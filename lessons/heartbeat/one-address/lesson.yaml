@@ -8,13 +8,13 @@ requires: [the-pair]
 entry:
   - hosts: { name: "{{vname}}", ip: "{{vip}}", on: all }
   - ha-cf: { nodes: all, auto-failback: true }
-  - pair: { nodes: all }
+  - heartbeat-members: { nodes: all }
 tasks:
   - id: haresources
     title: Give the virtual address to Heartbeat
-    within: 90
+    timeout: 90
     checks:
-      - haresources: { ip: "{{vip}}", home: node1 }
+      - haresources: { ip: "{{vip}}", preferred-node: node1 }
       - address: { ip: "{{vip}}", on: one-node, managed: true }
     hints:
       - One line in /etc/ha.d/haresources, the same on both nodes. It begins with the name of a node.
@@ -22,7 +22,7 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ echo 'node1 IPaddr2::{{vip}}/{{prefix}}/{{device}}' |
             sudo tee /etc/ha.d/haresources
         ```
@@ -33,7 +33,7 @@ tasks:
         node1$ sudo /usr/share/heartbeat/hb_takeover local
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             echo 'node1 IPaddr2::{{vip}}/{{prefix}}/{{device}}' > /etc/ha.d/haresources
@@ -41,23 +41,23 @@ tasks:
           run: |
             /usr/share/heartbeat/hb_takeover local
     undo:
-      - what: the line on node2
+      - description: the line on node2
         on: node2
         run: |
           cp /etc/ha.d/haresources /run/halab-kept
           : > /etc/ha.d/haresources
         redo: cp /run/halab-kept /etc/ha.d/haresources
-      - what: node1 as its home on node2
+      - description: node1 as its home on node2
         on: node2
         run: sed -i 's/^node1 /node2 /' /etc/ha.d/haresources
         redo: sed -i 's/^node2 /node1 /' /etc/ha.d/haresources
-      - what: Heartbeat's part in it (no file names the address, which is there all the same)
+      - description: Heartbeat's part in it (no file names the address, which is there all the same)
         on: nodes
         run: |
           cp /etc/ha.d/haresources /run/halab-kept
           : > /etc/ha.d/haresources
         redo: cp /run/halab-kept /etc/ha.d/haresources
-      - what: the address where Heartbeat has it (it was moved to node2 by hand)
+      - description: the address where Heartbeat has it (it was moved to node2 by hand)
         on: nodes
         run: |
           ip address flush dev {{device}} to {{vip}}/32
@@ -68,7 +68,7 @@ tasks:
 
   - id: away
     title: Send it to node2
-    within: 90
+    timeout: 90
     exercise: true
     checks:
       - address: { ip: "{{vip}}", on: node2, managed: true }
@@ -80,14 +80,14 @@ tasks:
         node1$ sudo /usr/share/heartbeat/hb_standby
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
             /usr/share/heartbeat/hb_standby
 
   - id: back
     title: Fetch it back to node1
-    within: 90
+    timeout: 90
     exercise: true
     checks:
       - address: { ip: "{{vip}}", on: node1, managed: true }
@@ -99,7 +99,7 @@ tasks:
         node1$ sudo /usr/share/heartbeat/hb_takeover local
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
             /usr/share/heartbeat/hb_takeover local
@@ -109,32 +109,32 @@ drills:
     active: { address: "{{vip}}" }
     fault:
       on: "{{active}}"
-      what: Heartbeat was stopped on {{active}}, in good order.
+      description: Heartbeat was stopped on {{active}}, in good order.
       run: systemctl stop heartbeat
       undo: systemctl start heartbeat
-    outage: { ping: "{{vip}}", from: storage, below: 60, above: 0 }
-    within: 90
+    outage: { ping: "{{vip}}", from: storage, maxSeconds: 60, minSeconds: 0 }
+    timeout: 90
     then:
       - address: { ip: "{{vip}}", on: one-node, managed: true }
     after:
-      - pair: { nodes: all }
+      - heartbeat-members: { nodes: all }
       - address: { ip: "{{vip}}", on: node1, managed: true }
   - id: power-cut
     title: Pull the plug on the active node
     compare: power cut, an address
     active: { address: "{{vip}}" }
     fault: { power-off: "{{active}}" }
-    outage: { ping: "{{vip}}", from: storage, below: 90, above: 0 }
-    within: 90
+    outage: { ping: "{{vip}}", from: storage, maxSeconds: 90, minSeconds: 0 }
+    timeout: 90
     then:
       - address: { ip: "{{vip}}", on: one-node, managed: true }
     after:
-      - pair: { nodes: all }
+      - heartbeat-members: { nodes: all }
       - address: { ip: "{{vip}}", on: node1, managed: true }
-knows:
+takeaways:
   - A line of haresources is a home, and what moves together. It must be the same on both nodes.
   - Heartbeat reads that line when it takes or gives up resources, and not when you change it.
   - hb_standby gives away, hb_takeover fetches. Both are switchovers, in which the old node helps.
   - With auto_failback on, each failure costs two interruptions.
   - Heartbeat watches nodes. Whether the address is still there, it never asks.
-pages: ["cl_status(1)", "hb_standby(1)", "hb_takeover(1)", "ocf_heartbeat_IPaddr2(7)"]
+manPages: ["cl_status(1)", "hb_standby(1)", "hb_takeover(1)", "ocf_heartbeat_IPaddr2(7)"]

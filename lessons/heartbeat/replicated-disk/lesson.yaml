@@ -6,7 +6,7 @@ minutes: 40
 machines: 2
 requires: [home-or-not]
 start:
-  what: Removing what the NFS lessons left; the address stays
+  description: Removing what the NFS lessons left; the address stays
   steps:
     - on: storage
       run: |
@@ -24,16 +24,16 @@ start:
 entry:
   - hosts: { name: "{{vname}}", ip: "{{vip}}", on: all }
   - ha-cf: { nodes: all, auto-failback: false }
-  - pair: { nodes: all }
-  - haresources: { ip: "{{vip}}", home: node1 }
+  - heartbeat-members: { nodes: all }
+  - haresources: { ip: "{{vip}}", preferred-node: node1 }
   - address: { ip: "{{vip}}", on: one-node, managed: true }
 tasks:
   - id: join
     title: Join two disks
-    within: 60
+    timeout: 60
     checks:
       - drbd: { connected: true, disk: UpToDate }
-      - answer: { what: "r0 joins /dev/vdb of both nodes, by protocol C", run: "drbdadm dump r0 | tr -s ' \\n' ' '", on: nodes, says: '^(?=.* protocol C;)(?=.* on node1 [^}]*/dev/vdb;)(?=.* on node2 [^}]*/dev/vdb;)' }
+      - command: { description: "r0 joins /dev/vdb of both nodes, by protocol C", run: "drbdadm dump r0 | tr -s ' \\n' ' '", on: nodes, matches: '^(?=.* protocol C;)(?=.* on node1 [^}]*/dev/vdb;)(?=.* on node2 [^}]*/dev/vdb;)' }
       - unit: { name: drbd, enabled: true, on: nodes }
     hints:
       - One file, the same on both nodes, says everything. Then each node makes its own half ready, and one of them declares the two equal.
@@ -41,7 +41,7 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo tee /etc/drbd.d/r0.res <<END
         resource r0 {
             device    /dev/drbd0;
@@ -66,7 +66,7 @@ tasks:
         node1$ sudo drbdadm new-current-uuid --clear-bitmap r0/0
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             cat > /etc/drbd.d/r0.res <<END
@@ -83,38 +83,38 @@ tasks:
             }
             END
             modprobe drbd
-            # Metadata that is there is kept, and with it what is known of the data.
+            # Keep existing metadata, which records the state of the data.
             drbdadm dump-md r0 > /dev/null 2>&1 || drbdadm status r0 > /dev/null 2>&1 || drbdadm create-md --force r0
             drbdadm adjust r0
             systemctl enable --quiet drbd
         - on: node1
           run: |
             timeout 30 drbdadm wait-connect r0
-            # Declared equal only while neither side has data; else it is synced.
+            # Skip the initial sync only if neither side has data.
             if [ "$(drbdadm dstate r0)" = Inconsistent/Inconsistent ]; then
               drbdadm new-current-uuid --clear-bitmap r0/0
             fi
     undo:
-      - what: the connection
+      - description: the connection
         on: node2
         run: drbdadm disconnect r0
         redo: drbdadm connect r0
-      - what: the resource's file on one node
+      - description: the resource's file on one node
         on: node2
         run: mv /etc/drbd.d/r0.res /run/halab-kept
         redo: mv /run/halab-kept /etc/drbd.d/r0.res
-      - what: DRBD's start at boot
+      - description: DRBD's start at boot
         on: node1
         run: systemctl disable --quiet --no-reload drbd
         redo: systemctl enable --quiet --no-reload drbd
 
   - id: fill
     title: Put a file on it, by hand
-    within: 30
+    timeout: 30
     checks:
       - drbd: { connected: true, disk: UpToDate, primary: node1 }
       - mount: { target: /srv/data, source: /dev/drbd0, type: ext4, on: node1 }
-      - answer: { what: There is something in /srv/data/history, run: cat /srv/data/history, on: node1, says: '\w' }
+      - command: { description: There is something in /srv/data/history, run: cat /srv/data/history, on: node1, matches: '\w' }
     hints:
       - Only a primary may be written to. So node1 becomes primary, gets a file system on the device, and mounts it.
       - drbdadm primary, mkfs.ext4, mount, in this order, on node1 alone. The device is /dev/drbd0, never /dev/vdb.
@@ -127,7 +127,7 @@ tasks:
         node1$ echo "node1 was here" | sudo tee /srv/data/history
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
             drbdadm primary r0
@@ -136,31 +136,31 @@ tasks:
             mountpoint --quiet /srv/data || mount /dev/drbd0 /srv/data
             echo "node1 was here" >> /srv/data/history
     undo:
-      - what: the mount
+      - description: the mount
         on: node1
         run: umount /srv/data
         redo: mount /dev/drbd0 /srv/data
-      - what: the file
+      - description: the file
         on: node1
         run: mv /srv/data/history /srv/data/kept
         redo: mv /srv/data/kept /srv/data/history
 
   - id: line
     title: Hand all of it to Heartbeat
-    within: 240
+    timeout: 240
     checks:
-      - haresources: { ip: "{{vip}}", home: node1, before: ["drbddisk::r0", "Filesystem::/dev/drbd0::/srv/data"] }
+      - haresources: { ip: "{{vip}}", preferred-node: node1, before: ["drbddisk::r0", "Filesystem::/dev/drbd0::/srv/data"] }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
       - mount: { target: /srv/data, source: /dev/drbd0, type: ext4, on: one-node, managed: true }
       - address: { ip: "{{vip}}", on: one-node, managed: true }
-      - answer: { what: The file is where the disk is, run: cat /srv/data/history, on: one-node, says: '\w' }
+      - command: { description: The file is where the disk is, run: cat /srv/data/history, on: one-node, matches: '\w' }
     hints:
       - What you did by hand has an order. In the line it is the same, from left to right, and the address comes last.
       - "The script drbddisk makes a resource of DRBD's primary; it is given the resource's name. Filesystem mounts it. Then node1 has to take what is its own."
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo tee /etc/ha.d/haresources <<END
         node1 drbddisk::r0 Filesystem::/dev/drbd0::/srv/data::ext4 \
           IPaddr2::{{vip}}/{{prefix}}/{{device}}
@@ -173,7 +173,7 @@ tasks:
         node1$ sudo /usr/share/heartbeat/hb_takeover local
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             echo 'node1 drbddisk::r0 Filesystem::/dev/drbd0::/srv/data::ext4 IPaddr2::{{vip}}/{{prefix}}/{{device}}' > /etc/ha.d/haresources
@@ -181,23 +181,23 @@ tasks:
           run: |
             /usr/share/heartbeat/hb_takeover local
     undo:
-      - what: the disk's part of the line on node2
+      - description: the disk's part of the line on node2
         on: node2
         run: |
           cp /etc/ha.d/haresources /run/halab-kept
           sed -i 's/drbddisk::r0 //' /etc/ha.d/haresources
         redo: cp /run/halab-kept /etc/ha.d/haresources
-      - what: the order (the file system would be mounted before the disk is primary)
+      - description: the order (the file system would be mounted before the disk is primary)
         on: nodes
         run: |
           cp /etc/ha.d/haresources /run/halab-kept
           sed -i -E 's/(drbddisk\S+) (Filesystem\S+)/\2 \1/' /etc/ha.d/haresources
         redo: cp /run/halab-kept /etc/ha.d/haresources
-      - what: the second copy (node2 has lost its disk)
+      - description: the second copy (node2 has lost its disk)
         on: node2
         run: drbdadm detach r0
         redo: drbdadm attach r0
-      - what: the mount
+      - description: the mount
         on: node1
         run: umount /srv/data
         redo: mount /dev/drbd0 /srv/data
@@ -206,19 +206,19 @@ drills:
     title: Pull the plug on the node with the data
     active: { address: "{{vip}}" }
     fault: { power-off: "{{active}}" }
-    outage: { ping: "{{vip}}", from: storage, below: 240, above: 0 }
-    within: 240
+    outage: { ping: "{{vip}}", from: storage, maxSeconds: 240, minSeconds: 0 }
+    timeout: 240
     then:
       - drbd: { connected: false, primary: one-node }
       - mount: { target: /srv/data, type: ext4, on: one-node, managed: true }
-      - answer: { what: The file from before is there, run: cat /srv/data/history, on: one-node, says: 'node1' }
+      - command: { description: The file from before is there, run: cat /srv/data/history, on: one-node, matches: 'node1' }
     after:
-      - pair: { nodes: all }
+      - heartbeat-members: { nodes: all }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
       - mount: { target: /srv/data, type: ext4, on: one-node, managed: true }
-knows:
+takeaways:
   - DRBD copies every write to a second machine before it says that the write is done (protocol C), as long as the two are connected.
   - Only the primary may be mounted. drbddisk makes a node the primary, and Filesystem mounts what that opens.
   - Heartbeat asks before it starts anything. What runs already it leaves as it is.
   - DRBD itself is no resource here. It must run before Heartbeat does, on both nodes, so it starts at boot.
-pages: ["drbd.conf-8.4(5)", "drbdadm(8)", "ocf_heartbeat_Filesystem(7)"]
+manPages: ["drbd.conf-8.4(5)", "drbdadm(8)", "ocf_heartbeat_Filesystem(7)"]

@@ -6,11 +6,11 @@ minutes: 20
 machines: 2
 requires: [meet-your-machines]
 start:
-  what: Mending how a request reaches Heartbeat, so that none gets lost
+  description: Fixing how a request reaches Heartbeat, so that none gets lost
   steps:
     - on: nodes
-      # hb_takeover, hb_standby and Heartbeat's own scripts write a message in pieces. Heartbeat's reader is interrupted once a second,
-      # and between two pieces it takes what it has for the whole ("Message with zero fields"). dd writes all of it at once.
+      # hb_takeover, hb_standby and the Heartbeat scripts write a message in pieces. The reader is interrupted
+      # once a second and may take one piece for the whole (Message with zero fields). dd writes it all at once.
       run: |
         sed -i '/HA_FIFO/s/| cat - >>/| dd bs=4k iflag=fullblock status=none >>/' /etc/ha.d/shellfuncs
         grep -q iflag=fullblock /etc/ha.d/shellfuncs
@@ -28,7 +28,7 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo tee /etc/ha.d/ha.cf > /dev/null <<END
         logfacility daemon
 
@@ -47,7 +47,7 @@ tasks:
         END
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             cat > /etc/ha.d/ha.cf <<END
@@ -66,41 +66,41 @@ tasks:
             autojoin none
             auto_failback on
             END
-            # A Heartbeat that runs already goes by what it has read before.
+            # A running Heartbeat still uses the configuration that it read at startup.
             if systemctl --quiet is-active heartbeat; then /usr/libexec/heartbeat/heartbeat -r; fi
     undo:
-      - what: the name of node2
+      - description: the name of node2
         on: node1
         run: |
           cp --preserve /etc/ha.d/ha.cf /run/halab-kept
           sed -i 's/^node .*/node node1 backup/' /etc/ha.d/ha.cf
         redo: cp --preserve /run/halab-kept /etc/ha.d/ha.cf
-      - what: the way to node2
+      - description: the way to node2
         on: node1
         run: |
           cp --preserve /etc/ha.d/ha.cf /run/halab-kept
           sed -i '/^ucast .*{{node2_ip}}/d' /etc/ha.d/ha.cf
         redo: cp --preserve /run/halab-kept /etc/ha.d/ha.cf
-      - what: the port above the ways
+      - description: the port above the ways
         on: node2
         run: |
           cp --preserve /etc/ha.d/ha.cf /run/halab-kept
           sed -i '/^udpport/d' /etc/ha.d/ha.cf
           echo 'udpport 694' >> /etc/ha.d/ha.cf
         redo: cp --preserve /run/halab-kept /etc/ha.d/ha.cf
-      - what: the time that a boot takes
+      - description: the time that a boot takes
         on: node2
         run: |
           cp --preserve /etc/ha.d/ha.cf /run/halab-kept
           sed -i 's/^initdead.*/initdead 10/' /etc/ha.d/ha.cf
         redo: cp --preserve /run/halab-kept /etc/ha.d/ha.cf
-      - what: the same patience on both
+      - description: the same patience on both
         on: node2
         run: |
           cp --preserve /etc/ha.d/ha.cf /run/halab-kept
           sed -i 's/^deadtime.*/deadtime 12/' /etc/ha.d/ha.cf
         redo: cp --preserve /run/halab-kept /etc/ha.d/ha.cf
-      - what: a word on auto_failback
+      - description: a word on auto_failback
         on: node1
         run: |
           cp --preserve /etc/ha.d/ha.cf /run/halab-kept
@@ -117,7 +117,7 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo tee /etc/ha.d/authkeys > /dev/null <<END
         auth 1
         1 sha1 7c1e5b0f93a84d26
@@ -125,24 +125,24 @@ tasks:
         $ sudo chmod 600 /etc/ha.d/authkeys
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             (umask 077 && printf 'auth 1\n1 sha1 7c1e5b0f93a84d26\n' > /etc/ha.d/authkeys)
-            # A file that was there keeps its mode.
+            # An existing file keeps its old mode.
             chmod 600 /etc/ha.d/authkeys
     undo:
-      - what: the mode 600
+      - description: the mode 600
         on: node2
         run: chmod 644 /etc/ha.d/authkeys
         redo: chmod 600 /etc/ha.d/authkeys
-      - what: the same key on both
+      - description: the same key on both
         on: node2
         run: |
           cp --preserve /etc/ha.d/authkeys /run/halab-kept
           sed -i 's/sha1 .*/sha1 another-secret/' /etc/ha.d/authkeys
         redo: cp --preserve /run/halab-kept /etc/ha.d/authkeys
-      - what: a key at all (a sum stands in its place)
+      - description: a key at all (a sum stands in its place)
         on: nodes
         run: |
           cp --preserve /etc/ha.d/authkeys /run/halab-kept
@@ -151,36 +151,36 @@ tasks:
 
   - id: start
     title: Start Heartbeat on both
-    within: 90
+    timeout: 90
     checks:
       - ha-cf: { nodes: all }
       - authkeys: { nodes: all }
-      - pair: { nodes: all }
+      - heartbeat-members: { nodes: all }
     hints:
       - It is a service like any other. When it does not start, its log says why in one line.
       - It also wants a third file, /etc/ha.d/haresources, and is content with an empty one. Then start the service heartbeat on both nodes.
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo touch /etc/ha.d/haresources
         $ sudo systemctl restart heartbeat
         ```
 
         If it does not run after that: `sudo journalctl -u heartbeat -n 20`.
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             touch /etc/ha.d/haresources
-            # Not "start": one that runs already may have read other files.
+            # Restart instead of start: a running Heartbeat may have read older files.
             systemctl restart heartbeat
     undo:
-      - what: Heartbeat on node2
+      - description: Heartbeat on node2
         on: node2
         run: systemctl stop heartbeat
         redo: systemctl start heartbeat
-      - what: the file that it has read (ha.cf was changed after that)
+      - description: the file that it has read (ha.cf was changed after that)
         on: node1
         run: touch /etc/ha.d/ha.cf
         redo: /usr/libexec/heartbeat/heartbeat -r
@@ -189,35 +189,35 @@ drills:
     title: node2 is silent for six seconds
     fault:
       on: node2
-      what: Heartbeat on node2 was held for six seconds, as on a machine that is short of breath.
+      description: Heartbeat on node2 was held for six seconds, as on a machine that is short of breath.
       run: |
         systemctl kill --signal=STOP heartbeat
         sleep 6
         systemctl kill --signal=CONT heartbeat
       undo: systemctl kill --signal=CONT heartbeat
-    within: 60
+    timeout: 60
     then:
-      - answer:
-          what: Heartbeat on node1 has noticed, and says so in its log
+      - command:
+          description: Heartbeat on node1 has noticed, and says so in its log
           on: node1
           run: journalctl --boot --unit=heartbeat --grep='Late heartbeat.*node2' --lines=1 --output=cat --no-pager
-          says: Late heartbeat
-      - pair: { nodes: all }
+          matches: Late heartbeat
+      - heartbeat-members: { nodes: all }
     never:
-      - pair: { nodes: [node1] }
+      - heartbeat-members: { nodes: [node1] }
     after:
-      - pair: { nodes: all }
+      - heartbeat-members: { nodes: all }
   - id: power-cut
     title: Pull the plug on node2
     fault: { power-off: node2 }
-    within: 60
+    timeout: 60
     then:
-      - pair: { nodes: [node1] }
+      - heartbeat-members: { nodes: [node1] }
     after:
-      - pair: { nodes: all }
-knows:
+      - heartbeat-members: { nodes: all }
+takeaways:
   - A heartbeat is a small packet that says "I am alive". Nothing else tells a dead node from a living one.
   - "deadtime is a wager: too short, and the living are buried; too long, and nobody takes over."
   - A node that has just started waits longer, for initdead, or it would take a slow network for a dead neighbour.
   - Nodes whose keys differ do not hear each other, and both take everything.
-pages: ["heartbeat(8)", "ha.cf(5)", "authkeys(5)", "cl_status(1)"]
+manPages: ["heartbeat(8)", "ha.cf(5)", "authkeys(5)", "cl_status(1)"]

@@ -6,7 +6,7 @@ minutes: 45
 machines: 2
 requires: [by-itself-or-by-hand]
 start:
-  what: Taking the monitor away, and the question to a human out of ha.cf
+  description: Taking the monitor away, and the question to a human out of ha.cf
   steps:
     - on: nodes
       run: |
@@ -18,18 +18,18 @@ start:
         fi
 entry:
   - ha-cf: { nodes: all, auto-failback: false }
-  - pair: { nodes: all }
-  - haresources: { ip: "{{vip}}", home: node1 }
+  - heartbeat-members: { nodes: all }
+  - haresources: { ip: "{{vip}}", preferred-node: node1 }
   - address: { ip: "{{vip}}", on: one-node, managed: true }
   - drbd: { connected: true, disk: UpToDate, primary: one-node }
 tasks:
   - id: stuck
     title: See what a stop that fails does
-    within: 240
+    timeout: 240
     exercise: true
     checks:
-      - answer:
-          what: node1 has died while it was giving its resources away
+      - command:
+          description: node1 has died while it was giving its resources away
           on: node2
           run: |
             script=/etc/ha.d/resource.d/stuck
@@ -37,21 +37,21 @@ tasks:
             journalctl --quiet --unit=heartbeat --since="@$(stat --format=%Y $script)" \
                 --grep='Cancelling pending standby' --lines=1 --output=cat | grep . ||
                 echo "The log of Heartbeat on node2 knows nothing of that."
-          says: Cancelling pending standby
-      - answer:
-          what: no line of haresources has the script that cannot stop
+          matches: Cancelling pending standby
+      - command:
+          description: no line of haresources has the script that cannot stop
           on: nodes
           run: |
             grep -w stuck /etc/ha.d/haresources || echo "haresources is clean."
-          says: is clean
-      - pair: { nodes: all }
+          matches: is clean
+      - heartbeat-members: { nodes: all }
       - address: { ip: "{{vip}}", on: one-node, managed: true }
-      - answer: &page
-          what: every machine reads the page from {{vname}}
+      - command: &page
+          description: every machine reads the page from {{vname}}
           on: all
           run: &read-page |
             curl -fsS --max-time 2 http://{{vname}}/
-          says: \S
+          matches: \S
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
     hints:
       - Write a script whose stop fails, put it at the end of the line of node1, have it started there, and then send everything away.
@@ -59,10 +59,10 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo tee /etc/ha.d/resource.d/stuck > /dev/null <<'END'
         #!/bin/sh
-        # Starts, and cannot be stopped.
+        # Starts successfully, but always fails to stop.
         case $1 in
         start)  touch /run/stuck ;;
         stop)   [ ! -e /run/stuck ] ;;
@@ -97,7 +97,7 @@ tasks:
 
         Then on both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo sed -i 's/ stuck$//' /etc/ha.d/haresources
         ```
 
@@ -107,12 +107,12 @@ tasks:
         node1$ sudo systemctl start heartbeat
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             cat > /etc/ha.d/resource.d/stuck <<'END'
             #!/bin/sh
-            # Starts, and cannot be stopped.
+            # Starts successfully, but always fails to stop.
             case $1 in
             start)  touch /run/stuck ;;
             stop)   [ ! -e /run/stuck ] ;;
@@ -128,7 +128,7 @@ tasks:
                 { echo "Heartbeat did not start stuck on node1." >&2; exit 1; }
         - on: nodes
           run: |
-            # hb_standby is not heard while something moves.
+            # Heartbeat ignores hb_standby during a takeover.
             for _ in {1..240}; do
                 case "$HOSTNAME $(cl_status rscstatus)" in 'node1 all' | 'node2 none') exit 0 ;; esac
                 sleep 1
@@ -154,7 +154,7 @@ tasks:
 
   - id: goodbye
     title: Stop Heartbeat for good
-    within: 120
+    timeout: 120
     checks:
       - unit: { name: heartbeat.service, active: false, enabled: false, on: nodes }
       - unit: { name: drbd.service, enabled: false, on: nodes }
@@ -172,11 +172,11 @@ tasks:
 
         And on both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo systemctl disable drbd
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: systemctl disable --quiet --now heartbeat
         - on: node2
@@ -184,18 +184,18 @@ tasks:
         - on: nodes
           run: systemctl disable --quiet drbd
     undo:
-      - what: Heartbeat off at boot
+      - description: Heartbeat off at boot
         on: node2
         run: systemctl enable --quiet --no-reload heartbeat
         redo: systemctl disable --quiet --no-reload heartbeat
-      - what: the addresses gone (one was added by hand)
+      - description: the addresses gone (one was added by hand)
         on: node1
         run: ip address add {{vip}}/{{prefix}} dev {{device}}
         redo: ip address del {{vip}}/{{prefix}} dev {{device}}
 
   - id: members
     title: Start Corosync and Pacemaker
-    within: 120
+    timeout: 120
     checks:
       - corosync-conf: { nodes: [node1, node2], two-node: true }
       - membership: { nodes: all, quorate: true }
@@ -206,7 +206,7 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo tee /etc/corosync/corosync.conf > /dev/null <<END
         totem {
             version: 2
@@ -239,7 +239,7 @@ tasks:
         $ sudo systemctl start corosync pacemaker
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             cat > /etc/corosync/corosync.conf <<END
@@ -273,14 +273,14 @@ tasks:
             END
             systemctl start corosync pacemaker
     undo:
-      - what: Pacemaker on node2
+      - description: Pacemaker on node2
         on: node2
         run: systemctl stop pacemaker
         redo: systemctl start pacemaker
 
   - id: same-service
     title: Bring the same service up
-    within: 240
+    timeout: 240
     checks:
       - promoted: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 }, monitor: true }
       - resource: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/data }, started: once, on: one-node, monitor: true }
@@ -291,14 +291,14 @@ tasks:
       - colocated: { resource: *data, with: { agent: "ocf:linbit:drbd" }, role: Promoted }
       - ordered: { first: *data, then: { agent: "systemd:apache2" } }
       - colocated: { resource: { agent: "systemd:apache2" }, with: *data }
-      - answer: *page
+      - command: *page
     hints:
       - Each word of the line becomes a resource with a monitor, and the line itself a group. The disk stays outside, for it runs on both nodes.
       - The text has the whole configuration for crmsh. One node is enough; the other one gets it by itself.
       - |
         With crmsh, one file, which is loaded as a whole:
 
-        ```
+        ```text flavour=crmsh
         node1$ sudo tee plan.txt > /dev/null <<'END'
         property stonith-enabled=false
         op_defaults timeout=120s
@@ -345,10 +345,10 @@ tasks:
         node1$ sudo pcs cluster cib-push plan.xml --config
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
-            # Away with an earlier attempt. Stopped first: an orphaned clone does not come to rest.
+            # Remove any earlier attempt. Stop it first: the cluster never settles with an orphaned clone.
             if crm_resource --list-raw 2> /dev/null | grep -q .; then
                 crm_attribute --name stop-all-resources --update true
                 crm_resource --wait --timeout 240
@@ -370,15 +370,15 @@ tasks:
             order disk-then-web Mandatory: disk-clone:promote web:start
             END
     undo:
-      - what: the monitor of apache
+      - description: the monitor of apache
         on: node1
         run: cibadmin --delete --xpath "//primitive[@type='apache2']/operations/op[@name='monitor']"
         redo: configuration
-      - what: the order that waits for the promotion
+      - description: the order that waits for the promotion
         on: node1
         run: cibadmin --delete-all --force --xpath "//rsc_order"
         redo: configuration
-      - what: the tie to the promoted disk
+      - description: the tie to the promoted disk
         on: node1
         run: cibadmin --delete-all --force --xpath "//rsc_colocation"
         redo: configuration
@@ -388,19 +388,19 @@ drills:
     active: { address: "{{vip}}" }
     fault:
       on: "{{active}}"
-      what: apache was told to end, where the address is.
+      description: apache was told to end, where the address is.
       run: pkill -x apache2
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, below: 90, above: 0 }
-    within: 90
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 90, minSeconds: 0 }
+    timeout: 90
     then:
       - resource: *apache
-      - answer: { what: both nodes read the page, run: *read-page, on: nodes, says: \S }
+      - command: { description: both nodes read the page, run: *read-page, on: nodes, matches: \S }
     after:
       - online: { nodes: all, dc: true }
       - resource: *apache
-knows:
+takeaways:
   - A stop that fails leaves no safe way. Heartbeat tries ten times more, and then reboots its own machine.
   - What you wrote into ha.cf and haresources has its successors. What is new is that services are watched, and that there is one configuration and not two files that must be the same.
   - Two stacks never care for the same service. The old one stops for good before the new one starts.
   - Pacemaker without fencing guesses as Heartbeat did. The other course begins there.
-pages: ["corosync.conf(5)", "votequorum(5)", "crm_mon(8)", "pcs(8)", "crm(8)"]
+manPages: ["corosync.conf(5)", "votequorum(5)", "crm_mon(8)", "pcs(8)", "crm(8)"]

@@ -6,12 +6,12 @@ minutes: 25
 machines: 2
 requires: [virtual-ip]
 start:
-  what: Putting a small wiki behind the virtual address, on node1, and nothing on node2
+  description: Putting a small wiki behind the virtual address, on node1, and nothing on node2
   steps:
     - on: nodes
       run: |
         set -e
-        # Each listens on its own address alone, so that one node can run both.
+        # Each listens only on its own address, so that one node can run both.
         unit() {
             mkdir -p /srv/$1
             echo "$3 $(hostname)." > /srv/$1/index.html
@@ -30,15 +30,15 @@ start:
       run: |
         set -e
         resources=/run/halab-resources.xml
-        # Stopped before they are deleted: an orphan's stop has 20 seconds and no more.
+        # Stop them before deleting them: an orphan gets only 20 seconds to stop.
         for id in $(cibadmin --query --scope resources | xmllint --xpath "//primitive[not(.//nvpair[@value='{{vip}}'])]/@id" - 2> /dev/null | sed 's/.*="\(.*\)"/\1/'); do
             crm_resource --resource "$id" --meta --set-parameter target-role --parameter-value Stopped > /dev/null
         done
         crm_resource --wait --timeout 240
         cibadmin --replace --scope constraints --xml-text '<constraints/>'
-        # The text reckons with this number.
+        # The calculations in the lesson text assume this value.
         crm_attribute --type rsc_defaults --name resource-stickiness --update 100
-        # So that the text can name the nodes.
+        # Fix the placement, so that the lesson text can name the nodes.
         crm_standby --node node2 --update on
         cibadmin --query --scope resources > $resources
         python3 - $resources <<END
@@ -66,18 +66,18 @@ entry:
 tasks:
   - id: second
     title: Give the idle node a service of its own
-    within: 120
+    timeout: 120
     checks:
       - resource: &address { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip2}}" }, started: once, monitor: true }
       - resource: &tickets { agent: "systemd:tickets", started: once, on: one-node, monitor: true }
       - colocated: { resource: { agent: "systemd:tickets" }, with: &second { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip2}}" } } }
       - ordered: { first: *second, then: { agent: "systemd:tickets" } }
       - resource: &wiki { agent: "systemd:wiki", started: once, on: one-node, monitor: true }
-      - answer:
-          what: Every machine reads the tickets from {{vip2}}
+      - command:
+          description: Every machine reads the tickets from {{vip2}}
           on: all
           run: busybox wget -q -T 2 -O - http://{{vip2}}/
-          says: tickets
+          matches: tickets
     hints:
       - halab has built the wiki as you would have. `sudo pcs resource config wiki` or `sudo crm configure show wiki` shows it. The tickets are its twin.
       - An address ({{vip2}}) and a program (systemd:tickets), in a group of their own. The program listens on that address alone, so which of the two comes first?
@@ -109,7 +109,7 @@ tasks:
       pcs:
         - on: node1
           run: &away |
-            # Away with an earlier attempt: what names it goes first.
+            # Remove any earlier attempt, starting with what refers to it.
             mine="@type='tickets' or .//nvpair[@value='{{vip2}}']"
             cibadmin --delete-all --force --xpath "//constraints/*"
             cibadmin --delete-all --force --xpath "//group[primitive[$mine]][not(.//nvpair[@value='{{vip}}'])]"
@@ -133,36 +133,36 @@ tasks:
             group tickets vip2 tickets-server
             EOF
     undo:
-      - what: the monitor operation of the program
+      - description: the monitor operation of the program
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='tickets']/operations/op[@name='monitor']"
         redo: configuration
-      - what: the order of the group
+      - description: the order of the group
         on: node1
         run: |
           crm_resource --resource tickets --meta --set-parameter ordered --parameter-value false > /dev/null
         redo: configuration
-      - what: the group's common node
+      - description: the group's common node
         on: node1
         run: |
           crm_resource --resource tickets --meta --set-parameter collocated --parameter-value false > /dev/null
         redo: configuration
-      - what: the page
+      - description: the page
         on: nodes
         run: mv /srv/tickets/index.html /srv/tickets/kept
         redo: mv /srv/tickets/kept /srv/tickets/index.html
 
   - id: home
     title: Give each service a home
-    within: 60
+    timeout: 60
     checks:
-      - answer:
-          what: The wiki is at home on node1, and the tickets are on node2
+      - command:
+          description: The wiki is at home on node1, and the tickets are on node2
           on: node1
           run: |
             cib=$(cibadmin --query --scope configuration)
-            # The nodes that a location constraint prefers, for the service or a part of it.
+            # Prints the nodes that a location constraint prefers for the service or a part of it.
             home() {
                 xmllint --xpath "//rsc_location[@rsc = //primitive[@type='$1' or .//nvpair[@value='$2']]/ancestor-or-self::*/@id]
                     [@score > 0 or @score = 'INFINITY' or @score = '+INFINITY']/@node" - <<< "$cib" 2> /dev/null |
@@ -170,7 +170,7 @@ tasks:
             }
             wiki=$(home wiki {{vip}}) tickets=$(home tickets {{vip2}})
             echo "Points go to the wiki on ${wiki:-no node}, and to the tickets on ${tickets:-no node}."
-          says: the wiki on node1, and to the tickets on node2\.
+          matches: the wiki on node1, and to the tickets on node2\.
       - resource: *wiki
       - resource: *tickets
     hints:
@@ -197,7 +197,7 @@ tasks:
             cibadmin --delete-all --force --xpath "//rsc_location"
         - on: node1
           run: |
-            # A service is called as its group is, or its program where there is none.
+            # Prints the id of the group of a service, or of its primitive if it has no group.
             id() { cibadmin --query | xmllint --xpath "string(//*[self::group or self::primitive][descendant-or-self::primitive[@type='$1']]/@id)" -; }
             pcs constraint location "$(id wiki)" prefers node1=50
             pcs constraint location "$(id tickets)" prefers node2=50
@@ -206,19 +206,19 @@ tasks:
           run: *homeless
         - on: node1
           run: |
-            # A service is called as its group is, or its program where there is none.
+            # Prints the id of the group of a service, or of its primitive if it has no group.
             id() { cibadmin --query | xmllint --xpath "string(//*[self::group or self::primitive][descendant-or-self::primitive[@type='$1']]/@id)" -; }
             crm configure load update - <<EOF
             location wiki-home $(id wiki) 50: node1
             location tickets-home $(id tickets) 50: node2
             EOF
     undo:
-      - what: the home of the wiki
+      - description: the home of the wiki
         on: node1
         run: |
           cibadmin --delete-all --force --xpath "//rsc_location[@node='node1']"
         redo: configuration
-      - what: the points for the tickets' home (node1 is forbidden in their place)
+      - description: the points for the tickets' home (node1 is forbidden in their place)
         on: node1
         run: |
           cibadmin --delete-all --force --xpath "//rsc_location[@node='node2']"
@@ -227,13 +227,13 @@ tasks:
 
   - id: forbid
     title: Forbid the two to meet, and lose a node
-    within: 120
+    timeout: 120
     checks:
       - standby: { nodes: one }
       - resource: *wiki
       - managed: { agent: "systemd:tickets", is: true, role: Stopped }
-      - answer:
-          what: Only the colocation keeps the tickets from the node that is left
+      - command:
+          description: Only the colocation keeps the tickets from the node that is left
           on: node1
           run: |
             plan=/run/halab-plan.xml
@@ -241,7 +241,7 @@ tasks:
             CIB_file=$plan cibadmin --delete-all --force --xpath "//rsc_colocation"
             then=$(crm_simulate --simulate --xml-file $plan 2>&1 | sed -n '/^Revised/,$ s/.*(systemd:tickets):[[:space:]]*//p')
             echo "Without a colocation they would be: ${then:-nowhere}"
-          says: "be: Started"
+          matches: "be: Started"
     hints:
       - A colocation can also keep two resources apart. Its score is then below 0, and the lowest that there is forbids.
       - The tickets must not be where the wiki is, with the score -INFINITY. Then send node2 to standby, which is as good as a dead node here, and see what becomes of them.
@@ -279,7 +279,7 @@ tasks:
             crm configure colocation apart -inf: "$(id tickets)" "$(id wiki)"
             crm node standby node2
     undo:
-      - what: the colocation (the tickets are turned off in its place)
+      - description: the colocation (the tickets are turned off in its place)
         on: node1
         run: |
           crm_resource --resource tickets --meta --set-parameter target-role --parameter-value Stopped > /dev/null
@@ -288,13 +288,13 @@ tasks:
 
   - id: rather
     title: Keep them apart as long as there are two nodes
-    within: 120
+    timeout: 120
     checks:
       - standby: { nodes: one }
       - resource: *wiki
       - resource: *tickets
-      - answer:
-          what: As soon as both nodes are there, the two part
+      - command:
+          description: As soon as both nodes are there, the two part
           on: node1
           run: |
             plan=/run/halab-plan.xml
@@ -305,7 +305,7 @@ tasks:
             wiki=$(where wiki) tickets=$(where tickets)
             echo "With both nodes, the wiki would be on ${wiki:-none}, and the tickets on ${tickets:-none}."
             [ "$wiki" != "$tickets" ]
-          says: on node[12], and the tickets on node[12]
+          matches: on node[12], and the tickets on node[12]
     hints:
       - The cluster keeps to -INFINITY whatever it costs. A finite score is a wish, which it lets go when a service would have no node at all.
       - Leave node2 in standby. The same colocation once more, with a finite score. It must be lower than what holds the tickets where they are, and that is 100 points of stickiness for each of the two in the group.
@@ -339,12 +339,12 @@ tasks:
             id() { cibadmin --query | xmllint --xpath "string(//*[self::group or self::primitive][descendant-or-self::primitive[@type='$1']]/@id)" -; }
             crm configure colocation apart -1000: "$(id tickets)" "$(id wiki)"
     undo:
-      - what: the colocation (the two would stay together)
+      - description: the colocation (the two would stay together)
         on: node1
         run: |
           cibadmin --delete-all --force --xpath "//rsc_colocation"
         redo: configuration
-      - what: a score that outvotes the stickiness
+      - description: a score that outvotes the stickiness
         on: node1
         run: |
           id=$(cibadmin --query | xmllint --xpath "string(//rsc_colocation/@id)" -)
@@ -353,19 +353,19 @@ tasks:
 
   - id: return
     title: Bring the node back
-    within: 120
+    timeout: 120
     checks:
       - standby: { nodes: none }
       - online: { nodes: all, dc: true }
       - resource: *wiki
       - resource: *tickets
-      - answer: &apart
-          what: Each node has one of the two addresses
+      - command: &apart
+          description: Each node has one of the two addresses
           on: nodes
           run: |
             count=$(ip -brief address show dev {{device}} | grep -o -w -F -e {{vip}} -e {{vip2}} | wc -l)
             echo "This node has $count of the two."
-          says: has 1 of
+          matches: has 1 of
       - no-leftovers: { agent: "systemd:tickets" }
     hints:
       - Now nothing needs to be moved by hand. Only the node has to be there.
@@ -379,7 +379,7 @@ tasks:
 
         With crmsh, on the node in standby; on both nodes it does no harm:
 
-        ```
+        ```text on=nodes
         $ sudo crm node online
         ```
     solution:
@@ -397,13 +397,13 @@ drills:
     title: Pull the plug on the node that has the tickets
     active: { agent: "systemd:tickets" }
     fault: { power-off: "{{active}}" }
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vip2}}/", from: storage, below: 120, above: 0 }
-    within: 120
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vip2}}/", from: storage, maxSeconds: 120, minSeconds: 0 }
+    timeout: 120
     then:
       - resource: *wiki
       - resource: *tickets
-      - answer:
-          what: One node carries both, and the wiki there has not been interrupted
+      - command:
+          description: One node carries both, and the wiki there has not been interrupted
           on: one-node
           run: |
             age() { ps -o etimes= -p "$(systemctl show --property MainPID --value "$1")" 2> /dev/null; }
@@ -415,12 +415,12 @@ drills:
       - online: { nodes: all, dc: true }
       - resource: *wiki
       - resource: *tickets
-      - answer: *apart
-knows:
+      - command: *apart
+takeaways:
   - Active-active means that each node has work of its own, and is the spare for the other.
   - Two nodes that are each busy to more than half are no cluster. The failure of one takes the other along.
   - A location constraint gives a service a home. A colocation with a negative score keeps two services apart.
   - With -INFINITY the second service has no place when one node is left. A finite score asks for the same, and gives way.
   - Whether a service comes home by itself is a sum. Stickiness holds it where it is, and the home and the neighbour pull.
   - Each service has an address and data of its own. An ordinary file system is mounted on one node at a time.
-pages: ["crm_simulate(8)", "crm_mon(8)", "ocf_heartbeat_IPaddr2(7)", "pcs(8)", "crm(8)"]
+manPages: ["crm_simulate(8)", "crm_mon(8)", "ocf_heartbeat_IPaddr2(7)", "pcs(8)", "crm(8)"]

@@ -6,13 +6,13 @@ minutes: 35
 machines: 2
 requires: [web-server]
 start:
-  what: Taking the print server out of the group, if it is there; this lesson looks at apache alone
+  description: Taking the print server out of the group, if it is there; this lesson looks at apache alone
   steps:
     - on: node1
       run: |
         cups=$(cibadmin --query | xmllint --xpath "string(//primitive[@type='cups']/@id)" -)
         if [ -n "$cups" ]; then
-            # Stopped before it is deleted: an orphan would be stopped with 20 seconds.
+            # Stop it before deleting it: an orphan gets only 20 seconds to stop.
             crm_resource --resource "$cups" --meta --set-parameter target-role --parameter-value Stopped
             crm_resource --wait --timeout 240
             cibadmin --delete-all --force --xpath "//primitive[@type='cups']"
@@ -28,7 +28,7 @@ entry:
 tasks:
   - id: variables
     title: Let apache leave a node at its first failure
-    within: 60
+    timeout: 60
     checks:
       - resource: { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true, monitor-at-most: 10, meta: { migration-threshold: "1", failure-timeout: "600s" } }
       - colocated: { resource: &apache { agent: "ocf:heartbeat:apache" }, with: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } } }
@@ -62,19 +62,19 @@ tasks:
             crm resource meta "$apache" set migration-threshold 1 &&
                 crm resource meta "$apache" set failure-timeout 600s
     undo:
-      - what: a monitor that is frequent enough (every minute)
+      - description: a monitor that is frequent enough (every minute)
         on: node1
         run: |
           cibadmin --query --scope resources |
               sed '/type="apache"/,/<\/primitive>/{/name="monitor"/s/interval="[^"]*"/interval="60s"/}' |
               cibadmin --replace --scope resources --xml-pipe
         redo: configuration
-      - what: the threshold
+      - description: the threshold
         on: node1
         run: |
           cibadmin --delete-all --force --xpath "//nvpair[@name='migration-threshold']"
         redo: configuration
-      - what: the time after which a failure is forgotten
+      - description: the time after which a failure is forgotten
         on: node1
         run: |
           cibadmin --delete-all --force --xpath "//nvpair[@name='failure-timeout']"
@@ -82,12 +82,12 @@ tasks:
 
   - id: kill
     title: Kill apache, and let the cluster move it
-    within: 240
+    timeout: 240
     exercise: true
     checks:
       - resource: *running
-      - answer:
-          what: apache runs on one node, after it failed on the other
+      - command:
+          description: apache runs on one node, after it failed on the other
           on: one-node
           run: &moved |
             pgrep -x apache2 > /dev/null || { echo "No apache runs here."; exit 1; }
@@ -97,20 +97,20 @@ tasks:
                 )']/@fail-count > 0]/@name" - 2> /dev/null | tr -d ' \n')
             echo "apache runs on $(uname -n). A failure of it is remembered of: ${failed:-no node}."
             [ -n "$failed" ] && ! grep -q "\"$(uname -n)\"" <<< "$failed"
-          says: A failure of it is remembered of
-      - answer:
-          what: every machine reads the page from {{vname}}
+          matches: A failure of it is remembered of
+      - command:
+          description: every machine reads the page from {{vname}}
           on: all
           run: &page |
             curl -fsS --max-time 2 http://{{vname}}/
-          says: \S
+          matches: \S
     hints:
       - Be the failure yourself. On the node where apache runs, end its processes, so that neither systemd nor the cluster is asked.
       - "`sudo crm_mon -1` says where apache runs. There: `sudo pkill -x -KILL apache2`. Then wait for the next monitor, and watch with `sudo crm_mon`."
       - |
         On the node that runs apache:
 
-        ```
+        ```text on=active
         $ sudo pkill -x -KILL apache2
         ```
 
@@ -126,14 +126,14 @@ tasks:
         not set: `sudo crm_resource --cleanup --resource apache`, set it, and kill once
         more.
     solution:
-      both:
+      common:
         - on: nodes
           run: &kill |
-            # Only where apache runs is there anything to kill.
+            # There is a process to kill only on the node that runs apache.
             pkill -x -KILL apache2 || true
         - on: node1
           run: |
-            # The monitor has a turn every ten seconds, and its failure is what is waited for.
+            # Wait for the monitor to fail. It runs every ten seconds.
             for _ in {1..60}; do
                 ! crm_mon --one-shot | grep -q "monitor on .* returned 'Not running'" || break
                 sleep 1
@@ -142,7 +142,7 @@ tasks:
 
   - id: clean-up
     title: Clean up after the failure
-    within: 60
+    timeout: 60
     exercise: true
     checks:
       - no-leftovers: *apache
@@ -155,7 +155,7 @@ tasks:
         node1$ sudo crm_resource --cleanup --resource apache
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: &clean-up |
             crm_resource --cleanup --resource "$(cibadmin --query | xmllint --xpath "string(//primitive[@type='apache']/@id)" -)" &&
@@ -163,18 +163,18 @@ tasks:
 
   - id: move
     title: Move the service, and find what the move leaves
-    within: 240
+    timeout: 240
     exercise: true
     checks:
-      - answer:
-          what: a constraint that a manual move made ties the service to a node
+      - command:
+          description: a constraint that a manual move made ties the service to a node
           on: nodes
           run: |
             cibadmin --query | xmllint --xpath "//rsc_location[starts-with(@id, 'cli-')][
                 @rsc = //group[primitive[@type='apache']]/@id or
                 @rsc = //group[primitive[@type='apache']]/primitive/@id]" - 2> /dev/null ||
                 echo "No constraint from a manual move is in force."
-          says: id="cli-(prefer|ban)-
+          matches: id="cli-(prefer|ban)-
       - resource: *running
     hints:
       - Two of Pacemaker's own options do it, and the manual has them side by side. `man crm_resource`, and search for `--move` and `--ban`.
@@ -189,7 +189,7 @@ tasks:
         If you would rather name the node that it should go to:
         `sudo crm_resource --move --resource web --node node2`.
     solution:
-      both:
+      common:
         - on: node1
           run: |
             group=$(cibadmin --query | xmllint --xpath "string(//group[primitive[@type='apache']]/@id)" -)
@@ -201,7 +201,7 @@ tasks:
 
   - id: clear
     title: Take the constraint away again
-    within: 60
+    timeout: 60
     exercise: true
     checks:
       - no-leftovers: *apache
@@ -215,17 +215,17 @@ tasks:
         node1$ sudo crm_resource --clear --resource web
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
             crm_resource --clear --resource "$(cibadmin --query | xmllint --xpath "string(//group[primitive[@type='apache']]/@id)" -)" &&
                 crm_resource --wait --timeout 240
     undo:
-      - what: a service without a constraint from a move (it is banned from the other node)
+      - description: a service without a constraint from a move (it is banned from the other node)
         on: node1
         run: |
           id() { cibadmin --query | xmllint --xpath "string(//$1/@id)" -; }
-          # From the one where it does not run: it need not move for that.
+          # Use the node where it is not running, so that nothing has to move.
           other=node1
           [ "$(crm_resource --quiet --locate --resource "$(id "primitive[@type='apache']")")" != node1 ] || other=node2
           crm_resource --ban --node "$other" --resource "$(id "group[primitive[@type='apache']]")"
@@ -233,18 +233,18 @@ tasks:
 
   - id: hands-off
     title: Tell the cluster to leave the service alone, and kill apache
-    within: 60
+    timeout: 60
     exercise: true
     checks:
       - managed: { agent: "ocf:heartbeat:apache", is: false }
       - managed: &disk-left-alone { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 }, is: false }
-      - answer:
-          what: no apache runs on any node
+      - command:
+          description: no apache runs on any node
           on: nodes
           run: &dead |
             count=$(pgrep -c -x apache2)
             echo "$count processes of apache run."
-          says: ^0 processes
+          matches: ^0 processes
       - address: { ip: "{{vip}}", on: one-node }
       - mount: { target: /srv/data, source: /dev/drbd0, on: one-node }
     hints:
@@ -266,7 +266,7 @@ tasks:
 
         Only then, on the node that runs apache:
 
-        ```
+        ```text on=active
         $ sudo pkill -x -KILL apache2
         ```
     solution:
@@ -290,20 +290,20 @@ tasks:
         - on: nodes
           run: *kill
     undo:
-      - what: the order to leave it alone
+      - description: the order to leave it alone
         on: nodes
         run: |
-          # crmsh writes it to the group, pcs to each member.
+          # crmsh sets this on the group, pcs on each member.
           cibadmin --delete-all --force --xpath "//group[primitive[@type='apache']]//nvpair[@name='is-managed']"
         redo: |
           crm_resource --resource "$(cibadmin --query | xmllint --xpath "string(//group[primitive[@type='apache']]/@id)" -)" \
               --meta --set-parameter is-managed --parameter-value false > /dev/null
           pkill -x -KILL apache2 || true
-      - what: the order to leave the disk under it alone
+      - description: the order to leave the disk under it alone
         on: node1
         run: |
           cibadmin --delete-all --force --xpath "//clone//nvpair[@name='is-managed']"
-      - what: the kill (somebody started apache again)
+      - description: the kill (somebody started apache again)
         on: nodes
         run: |
           [ ! -e /srv/data/apache/apache2.conf ] || (. /etc/apache2/envvars && mkdir -p /run/apache2 && apache2 -DSTATUS -f /srv/data/apache/apache2.conf)
@@ -311,25 +311,25 @@ tasks:
 
   - id: hands-on
     title: Start apache by hand, and give it back to the cluster
-    within: 240
+    timeout: 240
     exercise: true
     checks:
       - managed: { agent: "ocf:heartbeat:apache", is: true, role: Started }
       - managed: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 }, is: true }
       - no-leftovers: *apache
       - resource: *running
-      - answer:
-          what: every machine reads the page from {{vname}}
+      - command:
+          description: every machine reads the page from {{vname}}
           on: all
           run: *page
-          says: \S
+          matches: \S
     hints:
-      - Mend first, then make the cluster forget, and manage last. In any other order the cluster acts on what it remembers.
+      - Repair first, then make the cluster forget, and manage last. In any other order the cluster acts on what it remembers.
       - crm_resource can have an agent start its resource on this very node, past the cluster. The option begins with `--force`.
       - |
         On the node that has the disk:
 
-        ```
+        ```text on=active
         $ sudo crm_resource --force-start --resource apache
         $ sudo crm_resource --refresh --resource apache
         $ sudo crm_resource --wait
@@ -377,20 +377,20 @@ drills:
     active: *apache
     fault:
       on: "{{active}}"
-      what: apache on {{active}} was killed, and the cluster is in charge
+      description: apache on {{active}} was killed, and the cluster is in charge
       run: |
         pkill -x -KILL apache2
       undo: |
         crm_resource --cleanup --resource "$(cibadmin --query | xmllint --xpath "string(//primitive[@type='apache']/@id)" -)"
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, below: 300, above: 0 }
-    within: 240
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 300, minSeconds: 0 }
+    timeout: 240
     then:
       - resource: *running
-      - answer:
-          what: apache runs on one node, after it failed on the other
+      - command:
+          description: apache runs on one node, after it failed on the other
           on: one-node
           run: *moved
-          says: A failure of it is remembered of
+          matches: A failure of it is remembered of
       - mount: { target: /srv/data, source: /dev/drbd0, on: one-node, managed: true }
     after:
       - resource: *running
@@ -400,7 +400,7 @@ drills:
     active: *apache
     fault:
       on: "{{active}}"
-      what: apache on {{active}} was killed, and the cluster was told to leave the service alone
+      description: apache on {{active}} was killed, and the cluster was told to leave the service alone
       run: |
         id() { cibadmin --query | xmllint --xpath "string(//$1/@id)" -; }
         for resource in "$(id "group[primitive[@type='apache']]")" "$(id "clone[primitive[@type='drbd']]")"; do
@@ -412,37 +412,37 @@ drills:
         apache=$(cibadmin --query | xmllint --xpath "string(//primitive[@type='apache']/@id)" -)
         rm -f /run/halab-drill
         pgrep -x apache2 > /dev/null || crm_resource --force-start --resource "$apache"
-        # Of an unmanaged resource, --cleanup forgets the count of failures alone.
+        # For an unmanaged resource, --cleanup resets only the fail count.
         crm_resource --refresh --resource "$apache"
         cibadmin --delete-all --force --xpath "//nvpair[@name='is-managed']"
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, stands: true }
-    within: 60
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, persists: true }
+    timeout: 60
     hold: 40
     then:
       - managed: { agent: "ocf:heartbeat:apache", is: false }
       - managed: *disk-left-alone
-      - answer:
-          what: no apache runs on any node
+      - command:
+          description: no apache runs on any node
           on: nodes
           run: *dead
-          says: ^0 processes
-      - answer:
-          what: the address and the disk are still where apache died
+          matches: ^0 processes
+      - command:
+          description: the address and the disk are still where apache died
           on: one-node
           run: |
             [ -e /run/halab-drill ] || { echo "apache did not die here."; exit 1; }
             echo "address: $(ip -brief address | grep -c '{{vip}}/'), disk: $(findmnt --noheadings --output SOURCE /srv/data)"
-          says: "^address: 1, disk: /dev/drbd0$"
+          matches: "^address: 1, disk: /dev/drbd0$"
     after:
       - managed: { agent: "ocf:heartbeat:apache", is: true, role: Started }
       - resource: *running
       - no-leftovers: *apache
-      - answer:
-          what: every machine reads the page from {{vname}}
+      - command:
+          description: every machine reads the page from {{vname}}
           on: all
           run: *page
-          says: \S
-knows:
+          matches: \S
+takeaways:
   - A monitor finds a failure at the earliest at its next turn; its interval is part of every outage.
   - migration-threshold says after how many failures a resource leaves its node, failure-timeout when they are forgotten.
   - Stickiness decides what happens afterwards; above 0, a service stays where it works.
@@ -450,4 +450,4 @@ knows:
   - What belongs together is unmanaged together; a managed disk leaves with the failure of an unmanaged service.
   - An unmanaged resource is watched but never touched. In maintenance mode it is not even watched.
   - Before you hand a resource back, bring it into the state that the cluster believes in, and let the cluster look again (--refresh).
-pages: ["crm_resource(8)", "crm_mon(8)", "pacemaker-schedulerd(7)", "ocf_heartbeat_apache(7)", "pcs(8)", "crm(8)"]
+manPages: ["crm_resource(8)", "crm_mon(8)", "pacemaker-schedulerd(7)", "ocf_heartbeat_apache(7)", "pcs(8)", "crm(8)"]

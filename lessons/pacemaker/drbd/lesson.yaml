@@ -6,7 +6,7 @@ minutes: 50
 machines: 2
 requires: [virtual-ip]
 start:
-  what: Removing what the lessons before this one left; the virtual address stays
+  description: Removing what the lessons before this one left; the virtual address stays
   steps:
     - on: storage
       run: |
@@ -15,7 +15,7 @@ start:
         systemctl disable --quiet --now nfs-server
     - on: node1
       run: |
-        # Stopped before they are deleted: an orphaned clone does not come to rest.
+        # Stop them before deleting them: the cluster never settles with an orphaned clone.
         for id in $(cibadmin --query --scope resources | xmllint --xpath "//primitive[not(@type='IPaddr2')]/@id" - 2> /dev/null | sed 's/.*="\(.*\)"/\1/'); do
             crm_resource --resource "$id" --meta --set-parameter target-role --parameter-value Stopped > /dev/null
         done
@@ -51,10 +51,10 @@ entry:
 tasks:
   - id: connect
     title: Join two disks
-    within: 30
+    timeout: 30
     checks:
       - drbd: { connected: true }
-      - answer: { what: "r0 joins /dev/vdb of both nodes, by protocol C", run: "drbdadm dump r0 | tr -s ' \\n' ' '", on: nodes, says: '^(?=.* protocol C;)(?=.* on node1 [^}]*/dev/vdb;)(?=.* on node2 [^}]*/dev/vdb;)' }
+      - command: { description: "r0 joins /dev/vdb of both nodes, by protocol C", run: "drbdadm dump r0 | tr -s ' \\n' ' '", on: nodes, matches: '^(?=.* protocol C;)(?=.* on node1 [^}]*/dev/vdb;)(?=.* on node2 [^}]*/dev/vdb;)' }
       - unit: { name: drbd, enabled: false, on: nodes }
     hints:
       - One file, the same on both nodes, says everything. Then each node makes its own half ready.
@@ -62,7 +62,7 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo tee /etc/drbd.d/r0.res <<END
         resource r0 {
             device    /dev/drbd0;
@@ -81,7 +81,7 @@ tasks:
         If one waits for the other (`cs:WFConnection`), the second is not up, or its
         file differs.
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             cat > /etc/drbd.d/r0.res <<END
@@ -97,26 +97,26 @@ tasks:
             END
             systemctl disable --quiet drbd
             modprobe drbd
-            # Metadata that is there is kept, and with it what is known of the data.
+            # Keep existing metadata, which records the state of the data.
             drbdadm dump-md r0 > /dev/null 2>&1 || drbdadm status r0 > /dev/null 2>&1 || drbdadm create-md --force r0
             drbdadm adjust r0
     undo:
-      - what: the connection
+      - description: the connection
         on: node2
         run: drbdadm disconnect r0
         redo: drbdadm connect r0
-      - what: the rule that DRBD is not started at boot beside the cluster
+      - description: the rule that DRBD is not started at boot beside the cluster
         on: node1
         run: systemctl enable --quiet --no-reload drbd
         redo: systemctl disable --quiet --no-reload drbd
-      - what: the resource's file on one node
+      - description: the resource's file on one node
         on: node2
         run: mv /etc/drbd.d/r0.res /run/halab-kept
         redo: mv /run/halab-kept /etc/drbd.d/r0.res
 
   - id: sync
     title: Make both sides equal
-    within: 120
+    timeout: 120
     checks:
       - drbd: { connected: true, disk: UpToDate }
     hints:
@@ -130,10 +130,10 @@ tasks:
         If a disk says Diskless: `sudo drbdadm attach r0` there, and wait until it is
         synced.
     solution:
-      both:
+      common:
         - on: node1
           run: |
-            # Declared equal only while neither side has data; else it is synced.
+            # Skip the initial sync only if neither side has data.
             if [ "$(drbdadm dstate r0)" = Inconsistent/Inconsistent ]; then
               drbdadm new-current-uuid --clear-bitmap r0/0
             fi
@@ -141,18 +141,18 @@ tasks:
           run: |
             if drbdadm dstate r0 | grep -q '^Diskless'; then drbdadm attach r0; fi
     undo:
-      - what: one of the disks
+      - description: one of the disks
         on: node2
         run: drbdadm detach r0
         redo: drbdadm attach r0
 
   - id: by-hand
     title: Fail over by hand
-    within: 30
+    timeout: 30
     checks:
       - drbd: { connected: true, disk: UpToDate, primary: node2 }
       - mount: { target: /srv/data, source: /dev/drbd0, type: ext4, on: node2 }
-      - answer: { what: The file has a line from node1 and below it one from node2, run: cat /srv/data/history, on: node2, says: 'node1.*\n(.*\n)*.*node2' }
+      - command: { description: The file has a line from node1 and below it one from node2, run: cat /srv/data/history, on: node2, matches: 'node1.*\n(.*\n)*.*node2' }
     hints:
       - Only a primary may be written to, and mounted. So the file system is made, mounted and written on node1 while that is primary.
       - To hand over, go back down on node1 (umount, then secondary) before you go up on node2 (primary, then mount). Write a line into the same file there.
@@ -177,7 +177,7 @@ tasks:
         node2$ echo "node2 was here" | sudo tee -a /srv/data/history
         ```
     solution:
-      both:
+      common:
         - on: node2
           run: |
             if mountpoint --quiet /srv/data; then umount /srv/data; fi
@@ -198,11 +198,11 @@ tasks:
             mount /dev/drbd0 /srv/data
             echo "node2 was here" >> /srv/data/history
     undo:
-      - what: the mount
+      - description: the mount
         on: node2
         run: umount /srv/data
         redo: mount /dev/drbd0 /srv/data
-      - what: the line from node2
+      - description: the line from node2
         on: node2
         run: |
           cp /srv/data/history /run/halab-kept
@@ -211,7 +211,7 @@ tasks:
 
   - id: clone
     title: Let the cluster promote
-    within: 120
+    timeout: 120
     checks:
       - promoted: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 }, monitor: true, meta: { notify: true } }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
@@ -260,9 +260,9 @@ tasks:
       pcs:
         - on: node1
           run: |
-            # Away with an earlier attempt of another name.
+            # Remove any earlier attempt that has a different name.
             if crm_resource --resource disk-clone --query-xml > /dev/null 2>&1; then exit; fi
-            # Stopped before they are deleted: an orphaned clone does not come to rest.
+            # Stop them before deleting them: the cluster never settles with an orphaned clone.
             for id in $(cibadmin --query --scope resources | xmllint --xpath "//primitive[not(@type='IPaddr2')]/@id" - 2> /dev/null | sed 's/.*="\(.*\)"/\1/'); do
                 crm_resource --resource "$id" --meta --set-parameter target-role --parameter-value Stopped > /dev/null
             done
@@ -301,9 +301,9 @@ tasks:
       crmsh:
         - on: node1
           run: |
-            # Away with an earlier attempt of another name.
+            # Remove any earlier attempt that has a different name.
             if crm_resource --resource disk-clone --query-xml > /dev/null 2>&1; then exit; fi
-            # Stopped before they are deleted: an orphaned clone does not come to rest.
+            # Stop them before deleting them: the cluster never settles with an orphaned clone.
             for id in $(cibadmin --query --scope resources | xmllint --xpath "//primitive[not(@type='IPaddr2')]/@id" - 2> /dev/null | sed 's/.*="\(.*\)"/\1/'); do
                 crm_resource --resource "$id" --meta --set-parameter target-role --parameter-value Stopped > /dev/null
             done
@@ -336,17 +336,17 @@ tasks:
             clone disk-clone disk meta promotable=true promoted-max=1 clone-max=2 notify=true
             END
     undo:
-      - what: the notifications
+      - description: the notifications
         on: node1
         run: |
           cibadmin --delete --xpath "//clone[primitive/@type='drbd']/meta_attributes/nvpair[@name='notify']"
         redo: configuration
-      - what: the monitor of the promoted side
+      - description: the monitor of the promoted side
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='drbd']/operations/op[@name='monitor' and (@role='Promoted' or @role='Master')]"
         redo: configuration
-      - what: the monitor of the unpromoted side
+      - description: the monitor of the unpromoted side
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='drbd']/operations/op[@name='monitor' and (@role='Unpromoted' or @role='Slave')]"
@@ -354,13 +354,13 @@ tasks:
 
   - id: data
     title: Mount it where it is promoted
-    within: 90
+    timeout: 90
     checks:
       - resource: { agent: "ocf:heartbeat:Filesystem", with: { device: /dev/drbd0, directory: /srv/data }, started: once, monitor: true }
       - colocated: { resource: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/data } }, with: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 } }, role: Promoted }
       - ordered: { first: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 } }, then: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/data } }, action: promote }
       - mount: { target: /srv/data, source: /dev/drbd0, type: ext4, on: one-node, managed: true }
-      - answer: { what: The file from before is there, run: cat /srv/data/history, on: one-node, says: 'node1.*\n(.*\n)*.*node2' }
+      - command: { description: The file from before is there, run: cat /srv/data/history, on: one-node, matches: 'node1.*\n(.*\n)*.*node2' }
     hints:
       - Where may it be mounted? Only where DRBD is promoted. And when? Only once it is. That is one constraint each.
       - A group would not do, for it knows nothing of roles. You need a colocation with the role Promoted of the clone, and an order that begins with promote.
@@ -403,7 +403,7 @@ tasks:
         - on: node1
           run: |
             cibadmin --replace --scope constraints --xml-text '<constraints/>'
-            # An earlier attempt that still runs has 20 seconds to stop: enough here.
+            # An earlier attempt that is still running gets 20 seconds to stop, which is enough here.
             cibadmin --delete-all --force --xpath "//primitive[@type='Filesystem']"
             cibadmin --query > /run/halab-cib.xml
             pcs -f /run/halab-cib.xml resource create data ocf:heartbeat:Filesystem \
@@ -411,8 +411,8 @@ tasks:
                 op start timeout=60s op stop timeout=60s op monitor interval=20s timeout=40s
             pcs -f /run/halab-cib.xml constraint colocation add data with Promoted disk-clone score=INFINITY
             pcs -f /run/halab-cib.xml constraint order promote disk-clone then start data
-            # All at once, or the file system would be started where the disk is not.
-            # Only the configuration: the status would be that of a moment ago.
+            # Apply everything at once, or the file system could start on the node without the disk.
+            # Replace only the configuration, because the saved status is already stale.
             cibadmin --replace --scope configuration --xml-file /run/halab-cib.xml
       crmsh:
         - on: node1
@@ -427,21 +427,21 @@ tasks:
             order disk-then-data Mandatory: disk-clone:promote data:start
             END
     undo:
-      - what: the role in the colocation
+      - description: the role in the colocation
         on: node1
         run: |
           cibadmin --query --scope constraints > /run/halab-constraints.xml
           sed -i 's/ with-rsc-role="[A-Za-z]*"//' /run/halab-constraints.xml
           cibadmin --replace --scope constraints --xml-file /run/halab-constraints.xml
         redo: configuration
-      - what: the promotion in the order (it waits for the start only)
+      - description: the promotion in the order (it waits for the start only)
         on: node1
         run: |
           cibadmin --query --scope constraints > /run/halab-constraints.xml
           sed -i 's/first-action="promote"/first-action="start"/' /run/halab-constraints.xml
           cibadmin --replace --scope constraints --xml-file /run/halab-constraints.xml
         redo: configuration
-      - what: the monitor of the file system
+      - description: the monitor of the file system
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='Filesystem']/operations/op[@name='monitor']"
@@ -451,7 +451,7 @@ drills:
     title: The file system is unmounted behind the cluster's back
     active: { agent: "ocf:heartbeat:Filesystem", with: { device: /dev/drbd0, directory: /srv/data } }
     fault: { stop-resource: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/data } } }
-    within: 120
+    timeout: 120
     then:
       - mount: { target: /srv/data, type: ext4, on: one-node, managed: true }
     after:
@@ -461,17 +461,17 @@ drills:
     title: Pull the plug on the node with the data
     active: { agent: "ocf:heartbeat:Filesystem", with: { device: /dev/drbd0, directory: /srv/data } }
     fault: { power-off: "{{active}}" }
-    within: 150
+    timeout: 150
     then:
       - drbd: { connected: false, primary: one-node }
       - mount: { target: /srv/data, type: ext4, on: one-node, managed: true }
-      - answer: { what: The file from before is there, run: cat /srv/data/history, on: one-node, says: 'node1.*\n(.*\n)*.*node2' }
+      - command: { description: The file from before is there, run: cat /srv/data/history, on: one-node, matches: 'node1.*\n(.*\n)*.*node2' }
     after:
       - online: { nodes: all, dc: true }
       - promoted: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 }, monitor: true }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
       - mount: { target: /srv/data, type: ext4, on: one-node, managed: true }
-knows:
+takeaways:
   - DRBD copies every write to a second machine before it says that the write is done (protocol C), as long as the two are connected.
   - Only the primary may be mounted. The secondary keeps its copy and lets nobody near it.
   - UpToDate can be used; Inconsistent cannot take over, for it is somewhere in the middle of a copy.
@@ -479,4 +479,4 @@ knows:
   - A promotable clone runs on all nodes and is promoted on one.
   - Colocation names the role, and order begins with promote. A start is not enough.
   - StandAlone means that the two sides refuse each other, most often because both were primary. That is a split brain, and you decide whose data is given up.
-pages: ["drbd.conf-8.4(5)", "drbdadm(8)", "drbdsetup(8)", "ocf_linbit_drbd(7)", "ocf_heartbeat_Filesystem(7)"]
+manPages: ["drbd.conf-8.4(5)", "drbdadm(8)", "drbdsetup(8)", "ocf_linbit_drbd(7)", "ocf_heartbeat_Filesystem(7)"]

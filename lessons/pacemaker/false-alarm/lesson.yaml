@@ -12,13 +12,13 @@ entry:
   - resource: { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true, monitor-at-most: 10, meta: { migration-threshold: "1" } }
   - no-leftovers: &apache { agent: "ocf:heartbeat:apache" }
 start:
-  what: Taking the slow ledger out of the group, and putting a log rotation on both nodes
+  description: Taking the slow ledger out of the group, and putting a log rotation on both nodes
   steps:
     - on: node1
       run: |
         ledger=$(cibadmin --query | xmllint --xpath "string(//primitive[@type='ledger']/@id)" -)
         if [ -n "$ledger" ]; then
-            # Stopped before it is deleted: an orphan would be stopped with 20 seconds.
+            # Stop it before deleting it: an orphan gets only 20 seconds to stop.
             crm_resource --resource "$ledger" --meta --set-parameter target-role --parameter-value Stopped
             crm_resource --wait --timeout 240
             cibadmin --delete-all --force --xpath "//primitive[@type='ledger']"
@@ -27,13 +27,13 @@ start:
       run: |
         cat > /usr/local/sbin/restart-apache <<'EOF'
         #!/bin/bash
-        # After a log rotation: apache must open the new file. Give the last
-        # requests half a minute before it comes back.
+        # After a log rotation, apache must open the new file. Give the last
+        # requests half a minute before it starts again.
         pgrep -x apache2 > /dev/null || exit 0
         logger -t restart-apache "stopping apache after the log rotation"
         pkill -x apache2
         sleep 30
-        # By now the cluster may have taken it elsewhere.
+        # The cluster may have moved it to the other node by now.
         crm_mon --one-shot | grep -q ":apache.*Started $(uname -n)" || exit 0
         . /etc/apache2/envvars
         mkdir -p /run/apache2
@@ -57,10 +57,10 @@ start:
 tasks:
   - id: alarm
     title: Rotate the logs, and see the service flee
-    within: 240
+    timeout: 240
     checks:
-      - answer:
-          what: apache failed on a node whose logs were rotated
+      - command:
+          description: apache failed on a node whose logs were rotated
           on: one-node
           run: |
             [ -e /var/log/apache2/error.log.1 ] || { echo "No log of apache was rotated here."; exit 1; }
@@ -68,32 +68,32 @@ tasks:
                 cibadmin --query | xmllint --xpath "string(//primitive[@type='apache']/@id)" -
             )']/@fail-count)" -)
             echo "The log was rotated here, and the cluster remembers ${count:-0} failures of apache."
-          says: remembers [1-9]\d* failures
+          matches: remembers [1-9]\d* failures
       - resource: &running { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true }
-      - answer:
-          what: every machine reads the page from {{vname}}
+      - command:
+          description: every machine reads the page from {{vname}}
           on: all
           run: &page |
             curl -fsS --max-time 2 http://{{vname}}/
-          says: \S
+          matches: \S
     hints:
       - A timer rotates the logs each night, on the node where the service is, too. You need not wait for the night.
       - "`man logrotate`, and search for `--force`. What it should rotate stands in /etc/logrotate.d/apache2."
       - |
         On the node that runs apache:
 
-        ```
+        ```text on=active
         $ sudo logrotate --force /etc/logrotate.d/apache2
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: &rotate |
             ! pgrep -x apache2 > /dev/null || logrotate --force /etc/logrotate.d/apache2
 
   - id: tolerance
     title: "First way: be more patient"
-    within: 60
+    timeout: 60
     checks:
       - resource: { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true, monitor-at-most: 10, meta: { migration-threshold: "3", failure-timeout: "600s" } }
       - no-leftovers: *apache
@@ -134,12 +134,12 @@ tasks:
         - on: node1
           run: *clean-up
     undo:
-      - what: a monitor (it was deleted, so there is no alarm at all)
+      - description: a monitor (it was deleted, so there is no alarm at all)
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='apache']/operations/op[@name='monitor']"
         redo: configuration
-      - what: the patience
+      - description: the patience
         on: node1
         run: |
           cibadmin --delete-all --force --xpath "//nvpair[@name='migration-threshold']"
@@ -147,15 +147,15 @@ tasks:
 
   - id: announce
     title: "Second way: announce the rotation"
-    within: 90
+    timeout: 90
     checks:
-      - answer:
-          what: on both nodes the rotation tells the cluster, before and after the restart
+      - command:
+          description: on both nodes the rotation tells the cluster, before and after the restart
           on: nodes
           run: |
             logrotate --debug /etc/logrotate.d/apache2 > /dev/null 2>&1 || { echo "logrotate refuses /etc/logrotate.d/apache2."; exit 1; }
             said=$(sed -n '/^ *[a-z]*\(rotate\|action\)$/,/^ *endscript/p' /etc/logrotate.d/apache2)
-            # What a script says that is called there counts too.
+            # Also inspect the scripts that the rotation calls.
             for file in $(grep -o '/[^ ;&|"]*bin/[^ ;&|"]*' <<< "$said"); do
                 [ -x "$file" ] || { echo "The rotation calls $file, and that is no program here."; exit 1; }
                 said+=$'\n'$(grep -Iv '^ *#' "$file")
@@ -163,9 +163,9 @@ tasks:
             begins=$(grep -cE 'maintenance.*(true|on|yes|1)\b|unmanage|is-managed.*(false|off|no|0)\b' <<< "$said")
             ends=$(grep -cE 'delete-parameter|maintenance.*(false|off|no|0)\b|\<manage\>|is-managed.*(true|on|yes|1)\b' <<< "$said")
             echo "Lines that tell the cluster to look away: $begins, to look again: $ends."
-          says: "look away: [1-9]\\d*, to look again: [1-9]"
-      - answer:
-          what: the logs were rotated like that, and apache writes to the new log
+          matches: "look away: [1-9]\\d*, to look again: [1-9]"
+      - command:
+          description: the logs were rotated like that, and apache writes to the new log
           on: one-node
           run: |
             pid=$(pgrep -o -x apache2) || { echo "No apache runs here."; exit 1; }
@@ -173,7 +173,7 @@ tasks:
             [ /etc/logrotate.d/apache2 -ot /var/lib/logrotate/status ] || { echo "The logs were not rotated since /etc/logrotate.d/apache2 was changed."; exit 1; }
             ls -l "/proc/$pid/fd" | grep -q ' /var/log/apache2/error.log$' || { echo "apache does not write to the new log."; exit 1; }
             echo "The logs were rotated, and apache writes to the new one."
-          says: apache writes to the new one
+          matches: apache writes to the new one
       - managed: { agent: "ocf:heartbeat:apache", is: true, role: Started }
       - no-leftovers: *apache
       - resource: *running
@@ -183,10 +183,10 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo tee /usr/local/sbin/restart-announced <<'END'
         #!/bin/bash
-        # Restarts apache after a log rotation, and tells the cluster of it.
+        # Restarts apache after a log rotation and notifies the cluster.
         pgrep -x apache2 > /dev/null || exit 0
         maintenance() { crm_resource --resource apache --meta "$@"; }
         trap 'maintenance --delete-parameter maintenance' EXIT
@@ -201,20 +201,20 @@ tasks:
 
         Then rotate, on the node that runs apache:
 
-        ```
+        ```text on=active
         $ sudo logrotate --force /etc/logrotate.d/apache2
         ```
 
         If a failure is on the books from before:
         `sudo crm_resource --cleanup --resource apache`.
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             apache=$(cibadmin --query | xmllint --xpath "string(//primitive[@type='apache']/@id)" -)
             cat > /usr/local/sbin/restart-announced <<EOF
             #!/bin/bash
-            # Restarts apache after a log rotation, and tells the cluster of it.
+            # Restarts apache after a log rotation and notifies the cluster.
             pgrep -x apache2 > /dev/null || exit 0
             maintenance() { crm_resource --resource $apache --meta "\$@"; }
             trap 'maintenance --delete-parameter maintenance' EXIT
@@ -240,14 +240,14 @@ tasks:
           run: |
             crm_resource --wait --timeout 240
     undo:
-      - what: the announcement on node2
+      - description: the announcement on node2
         on: node2
         run: |
           cp --preserve=timestamps /etc/logrotate.d/apache2 /run/halab-kept
           sed -i s/restart-announced/restart-apache/ /etc/logrotate.d/apache2
-        # With its time: the checks compare it with that of the last rotation.
+        # Preserve the timestamp: the checks compare it with the time of the last rotation.
         redo: cp --preserve=timestamps /run/halab-kept /etc/logrotate.d/apache2
-      - what: the end of the maintenance
+      - description: the end of the maintenance
         on: node1
         run: |
           crm_resource --resource "$(cibadmin --query | xmllint --xpath "string(//primitive[@type='apache']/@id)" -)" --meta --set-parameter maintenance --parameter-value true > /dev/null
@@ -255,15 +255,15 @@ tasks:
 
   - id: hardware
     title: "Third way: watch the machines only"
-    within: 60
+    timeout: 60
     checks:
-      - answer:
-          what: the monitor of apache is there, and switched off
+      - command:
+          description: the monitor of apache is there, and switched off
           on: nodes
           run: |
             cibadmin --query --xpath "//primitive[@type='apache']/operations/op[@name='monitor']" 2> /dev/null ||
                 echo "apache has no monitor operation."
-          says: enabled="(false|0|no|off)"
+          matches: enabled="(false|0|no|off)"
       - managed: { agent: "ocf:heartbeat:apache", is: true, role: Started }
     hints:
       - Do not delete the operation. An operation has an attribute that switches it off and keeps all the rest.
@@ -294,12 +294,12 @@ tasks:
                 sed '/type="apache"/,/<\/primitive>/{s/ enabled="[^"]*"//;s/name="monitor"/& enabled="false"/}' |
                 cibadmin --replace --scope resources --xml-pipe
     undo:
-      - what: the management (the resource is unmanaged as well)
+      - description: the management (the resource is unmanaged as well)
         on: node1
         run: |
           crm_resource --resource "$(cibadmin --query | xmllint --xpath "string(//primitive[@type='apache']/@id)" -)" --meta --set-parameter is-managed --parameter-value false > /dev/null
         redo: configuration
-      - what: the switch (the monitor runs)
+      - description: the switch (the monitor runs)
         on: node1
         run: |
           cibadmin --query --scope resources | sed 's/ enabled="false"//' | cibadmin --replace --scope resources --xml-pipe
@@ -307,7 +307,7 @@ tasks:
 
   - id: watch
     title: Switch the monitor on again
-    within: 60
+    timeout: 60
     checks:
       - resource: { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true, monitor-at-most: 10, meta: { migration-threshold: "3" } }
       - no-leftovers: *apache
@@ -344,25 +344,25 @@ drills:
     active: *apache
     fault:
       on: "{{active}}"
-      what: The logs on {{active}} are rotated, and apache with them
+      description: The logs on {{active}} are rotated, and apache with them
       run: |
         touch /run/halab-drill && logrotate --force /etc/logrotate.d/apache2
       undo: |
         rm -f /run/halab-drill
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, below: 90, above: 5 }
-    within: 60
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 90, minSeconds: 5 }
+    timeout: 60
     hold: 30
     then:
       - no-leftovers: *apache
       - managed: { agent: "ocf:heartbeat:apache", is: true, role: Started }
       - resource: *running
-      - answer:
-          what: apache is where it was
+      - command:
+          description: apache is where it was
           on: one-node
           run: |
             [ -e /run/halab-drill ] || { echo "The logs were not rotated here."; exit 1; }
             echo "apache: $(pgrep -x apache2 > /dev/null && echo here || echo not here)"
-          says: "apache: here"
+          matches: "apache: here"
     after:
       - no-leftovers: *apache
       - resource: *running
@@ -371,7 +371,7 @@ drills:
     active: *apache
     fault:
       on: "{{active}}"
-      what: The monitor of apache was switched off, and apache killed on {{active}}
+      description: The monitor of apache was switched off, and apache killed on {{active}}
       run: |
         cibadmin --query --scope resources |
             sed '/type="apache"/,/<\/primitive>/{s/ enabled="[^"]*"//;s/name="monitor"/& enabled="false"/}' |
@@ -381,32 +381,32 @@ drills:
         pgrep -x apache2 > /dev/null ||
             crm_resource --force-start --resource "$(cibadmin --query | xmllint --xpath "string(//primitive[@type='apache']/@id)" -)"
         cibadmin --query --scope resources | sed 's/ enabled="false"//' | cibadmin --replace --scope resources --xml-pipe
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, stands: true }
-    within: 60
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, persists: true }
+    timeout: 60
     hold: 30
     then:
       - managed: { agent: "ocf:heartbeat:apache", is: true, role: Started }
-      - answer:
-          what: no apache runs on any node
+      - command:
+          description: no apache runs on any node
           on: nodes
           run: |
             count=$(pgrep -c -x apache2)
             echo "$count processes of apache run."
-          says: ^0 processes
+          matches: ^0 processes
       - no-leftovers: *apache
     after:
       - no-leftovers: *apache
       - resource: *running
-      - answer:
-          what: every machine reads the page from {{vname}}
+      - command:
+          description: every machine reads the page from {{vname}}
           on: all
           run: *page
-          says: \S
-knows:
+          matches: \S
+takeaways:
   - A failover without a cause is an outage that the cluster made itself.
   - The cluster's log says what failed and when; the cause stands in another log, a few seconds earlier.
   - Whatever restarts a program behind the cluster's back looks like a failure to a monitor.
   - A higher threshold hides the short failures, and the first real ones too.
   - Maintenance that a script begins must end, whatever happens in between.
   - Without monitors the cluster still survives dead machines, and is blind to dead programs.
-pages: ["logrotate(8)", "logrotate.conf(5)", "crm_resource(8)", "crm_mon(8)", "journalctl(1)", "apache2ctl(8)"]
+manPages: ["logrotate(8)", "logrotate.conf(5)", "crm_resource(8)", "crm_mon(8)", "journalctl(1)", "apache2ctl(8)"]

@@ -6,8 +6,8 @@ minutes: 65
 machines: 2
 requires: [split-brain]
 start:
-  what: Sending the customers back to work, on each boot too
-  as: split-brain
+  description: Sending the customers back to work, on each boot too
+  extends: split-brain
   steps:
     - on: all
       run: |
@@ -23,8 +23,8 @@ entry:
   - resource: &running { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true }
 tasks:
   - id: device
-    title: Connect the power switch, and turn fencing on
-    within: 90
+    title: Connect the fence device, and turn fencing on
+    timeout: 90
     checks:
       - fencing: &able { proven: false }
       - resource: *running
@@ -58,7 +58,7 @@ tasks:
       pcs:
         - on: node1
           run: &without-device |
-            # Away with an earlier attempt.
+            # Remove any earlier attempt.
             cibadmin --delete-all --force --xpath "//primitive[@class='stonith']"
         - on: node1
           run: |
@@ -76,17 +76,17 @@ tasks:
             commit
             EOF
     undo:
-      - what: the monitor of the device
+      - description: the monitor of the device
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@class='stonith']/operations/op[@name='monitor']"
         redo: configuration
-      - what: the switch's name for node2
+      - description: the switch's name for node2
         on: node1
         run: |
           crm_resource --resource "$(cibadmin --query | xmllint --xpath "string(//primitive[@class='stonith']/@id)" -)" --set-parameter pcmk_host_map --parameter-value node1:halab_node1 > /dev/null
         redo: configuration
-      - what: fencing (there is a device, and nobody uses it)
+      - description: fencing (there is a device, and nobody uses it)
         on: node1
         run: |
           crm_attribute --name stonith-enabled --update false
@@ -94,7 +94,7 @@ tasks:
 
   - id: rejoin
     title: Let a node come back by itself
-    within: 30
+    timeout: 30
     checks:
       - unit: { name: corosync, enabled: true, on: nodes }
       - unit: { name: pacemaker, enabled: true, on: nodes }
@@ -104,23 +104,23 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo systemctl enable corosync pacemaker
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             systemctl enable --quiet corosync pacemaker
     undo:
-      - what: the cluster's start on node2
+      - description: the cluster's start on node2
         on: node2
         run: systemctl disable --quiet --no-reload pacemaker
         redo: systemctl enable --quiet --no-reload pacemaker
 
   - id: try
     title: Try it before you need it
-    within: 240
+    timeout: 240
     exercise: true
     checks:
       - fencing: { proven: true }
@@ -175,11 +175,11 @@ tasks:
         ...
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
             stonith_admin --reboot node2
-            # Until the cluster knows; what it says before that is of yesterday.
+            # Wait until the cluster has noticed; until then its status is stale.
             for _ in {1..20}; do
                 ! crm_mon -1 | grep -q 'OFFLINE: \[ node2 \]' || break
                 sleep 1
@@ -190,7 +190,7 @@ tasks:
                 if crm_mon -1 | grep -q 'Online: \[ node1 node2 \]' && [ "$(drbdadm dstate r0)" = UpToDate/UpToDate ]; then break; fi
                 sleep 2
             done
-            # What this node remembers, the other is to know before it is alone.
+            # Share the fencing history of this node before the other node is left alone.
             stonith_admin --history='*' --broadcast > /dev/null
         - on: node2
           run: |
@@ -202,15 +202,15 @@ tasks:
         - on: node2
           run: *until-back
     undo:
-      # Nothing brings it back but the shots: so the machines go back to a checkpoint.
-      - what: the proof (the cluster has forgotten whom it has fenced)
+      # Only fencing again would restore this, so the VMs are restored from a checkpoint.
+      - description: the proof (the cluster has forgotten whom it has fenced)
         on: node1
         run: |
           stonith_admin --cleanup --history='*'
 
   - id: race
     title: Decide who shoots first
-    within: 30
+    timeout: 30
     checks:
       - property: { name: priority-fencing-delay, is: 5s }
       - resource-default: { name: priority, at-least: 1 }
@@ -246,12 +246,12 @@ tasks:
             commit
             EOF
     undo:
-      - what: the delay
+      - description: the delay
         on: node1
         run: |
           crm_attribute --name priority-fencing-delay --delete
         redo: configuration
-      - what: the priority (all nodes count the same, so nobody waits)
+      - description: the priority (all nodes count the same, so nobody waits)
         on: node1
         run: |
           crm_attribute --type rsc_defaults --name priority --delete
@@ -259,16 +259,16 @@ tasks:
 
   - id: unanswered
     title: Be the switch, when the switch does not answer
-    within: 240
+    timeout: 240
     exercise: true
     checks:
-      - answer:
-          what: A human has confirmed that node2 was off
+      - command:
+          description: A human has confirmed that node2 was off
           on: node1
           run: |
             stonith_admin --history=node2 --verbose 2>&1 | grep 'a human' | head -n 1 | grep . ||
                 echo "The cluster knows of nobody who has confirmed it."
-          says: a human
+          matches: a human
       - fencing: *able
       - online: { nodes: all, dc: true }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
@@ -337,7 +337,7 @@ tasks:
             pcs stonith disable "$(cibadmin --query | xmllint --xpath "string(//primitive[@class='stonith']/@id)" -)"
         - on: node2
           run: &die |
-            # A second later, so that who has this typed hears that it went well.
+            # Wait a second, so that the command can report success first.
             systemd-run --quiet --on-active=1 --timer-property=AccuracySec=100ms systemctl poweroff --force --force
         - on: node1
           run: &confirm |
@@ -371,7 +371,7 @@ tasks:
         - on: node1
           run: *until-back
     undo:
-      - what: the switch (the device is still disabled)
+      - description: the switch (the device is still disabled)
         on: node1
         run: |
           crm_resource --resource "$(cibadmin --query | xmllint --xpath "string(//primitive[@class='stonith']/@id)" -)" --meta --set-parameter target-role --parameter-value Stopped > /dev/null
@@ -379,30 +379,30 @@ tasks:
 drills:
   - id: deaf
     title: The bad day again, with the nodes deaf to each other
-    needs: power-switch
+    needs: fence-device
     active: { agent: "ocf:heartbeat:apache" }
     fault:
       on: "{{active}}"
-      what: The firewall of {{active}} drops all that comes from the other node, and all that goes there
+      description: The firewall of {{active}} drops all that comes from the other node, and all that goes there
       run: |
         other={{node1_ip}}
         [ "$(uname -n)" != node1 ] || other={{node2_ip}}
         iptables -A INPUT -s $other -j DROP
         iptables -A OUTPUT -d $other -j DROP
       undo: iptables -F
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, below: 120, machines: 3 }
-    within: 240
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 120, machines: 3 }
+    timeout: 240
     hold: 60
     then: &one-alone
-      - answer:
-          what: One node alone has quorum
+      - command:
+          description: One node alone has quorum
           on: one-node
           run: |
             corosync-quorumtool -s 2>&1 | awk '$1 == "Nodes:" { nodes = $2 } $1 == "Quorate:" { quorate = $2 }
                 END { print "It sees " nodes + 0 " of 2 nodes, with quorum: " (quorate == "" ? "No" : quorate) }'
-          says: "sees 1 of 2 nodes, with quorum: Yes"
-      - answer:
-          what: One node alone has the address, the disk and apache
+          matches: "sees 1 of 2 nodes, with quorum: Yes"
+      - command:
+          description: One node alone has the address, the disk and apache
           on: one-node
           run: &has |
             address=no disk=no apache=no
@@ -410,39 +410,39 @@ drills:
             ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null || disk=yes
             ! pgrep -x apache2 > /dev/null || apache=yes
             echo "address: $address, disk: $disk, apache: $apache, DRBD: $(drbdadm role r0 2> /dev/null || echo none)"
-          says: "address: yes, disk: yes, apache: yes, DRBD: Primary"
+          matches: "address: yes, disk: yes, apache: yes, DRBD: Primary"
     never: &twice
-      - answer: { what: The address is on both nodes, on: nodes, run: *has, says: "address: yes" }
-      - answer: { what: The disk is mounted on both nodes, on: nodes, run: *has, says: "disk: yes" }
-      - answer: { what: The disk is promoted on both nodes, on: nodes, run: *has, says: "DRBD: Primary" }
+      - command: { description: The address is on both nodes, on: nodes, run: *has, matches: "address: yes" }
+      - command: { description: The disk is mounted on both nodes, on: nodes, run: *has, matches: "disk: yes" }
+      - command: { description: The disk is promoted on both nodes, on: nodes, run: *has, matches: "DRBD: Primary" }
     after: &unharmed
       - membership: { nodes: all, quorate: true }
       - online: { nodes: all, dc: true }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
       - resource: *running
-      - answer:
-          what: No record is missing that was acknowledged to a customer
+      - command:
+          description: No record is missing that was acknowledged to a customer
           on: all
           run: lost-records
-          says: ^All acknowledged records
+          matches: ^All acknowledged records
   - id: pulled-cable
     title: The bad day again, with the cable of the active node pulled
-    needs: power-switch
+    needs: fence-device
     active: { agent: "ocf:heartbeat:apache" }
     fault: { kind: unplug, on: "{{active}}" }
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, stands: true, machines: 3 }
-    within: 240
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, persists: true, machines: 3 }
+    timeout: 240
     hold: 60
     then: *one-alone
     never: *twice
     after: *unharmed
   - id: failed-stop
     title: A service that fails, and cannot be stopped
-    needs: power-switch
+    needs: fence-device
     active: { agent: "ocf:heartbeat:apache" }
     fault:
       on: "{{active}}"
-      what: The agent of apache on {{active}} answers each monitor and each stop with an error
+      description: The agent of apache on {{active}} answers each monitor and each stop with an error
       run: |
         agent=/usr/lib/ocf/resource.d/heartbeat/apache
         mkdir -p /var/lib/halab
@@ -459,8 +459,8 @@ drills:
       undo: |
         agent=/usr/lib/ocf/resource.d/heartbeat/apache
         while umount $agent 2> /dev/null; do :; done
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, below: 240, above: 2 }
-    within: 240
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 240, minSeconds: 2 }
+    timeout: 240
     then: &taken-over
       - resource: *running
       - mount: { target: /srv/data, source: /dev/drbd0, on: one-node, managed: true }
@@ -468,29 +468,29 @@ drills:
     after: *unharmed
   - id: hung
     title: The active node hangs, and would wake up
-    needs: power-switch
+    needs: fence-device
     active: { agent: "ocf:heartbeat:apache" }
     fault: { kind: hang, on: "{{active}}" }
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, below: 240, above: 5 }
-    within: 240
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 240, minSeconds: 5 }
+    timeout: 240
     then: *taken-over
     never: *twice
     after: *unharmed
   - id: power-cut
     title: Pull the plug on the active node, and see what safety costs
-    needs: power-switch
+    needs: fence-device
     compare: power cut, apache on DRBD
     active: { agent: "ocf:heartbeat:apache" }
     fault: { power-off: "{{active}}" }
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, below: 240, above: 5 }
-    within: 240
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 240, minSeconds: 5 }
+    timeout: 240
     then: *taken-over
     after: *unharmed
-knows:
+takeaways:
   - Fencing means that nobody takes over before the other is known to be off. It takes a switch that works when the network does not.
   - A device that was never tried is a guess. Every node must have fenced every other, and the switch must have seen it too.
   - When the line fails, both want to shoot. A delay decides who does, and it should favour the node with the service.
   - A failed stop no longer waits for a human. It costs the whole node, with all that ran there.
   - Without an answer from the switch the cluster waits. Whoever confirms by hand takes the place of the switch, and must be as sure.
   - A node that was shot comes back, and waits until it has seen the other.
-pages: ["stonith_admin(8)", "fence_virt(8)", "pacemaker-fenced(7)", "votequorum(5)", "drbd.conf-8.4(5)"]
+manPages: ["stonith_admin(8)", "fence_virt(8)", "pacemaker-fenced(7)", "votequorum(5)", "drbd.conf-8.4(5)"]

@@ -19,7 +19,7 @@ tasks:
       - |
         On both nodes, with pcs:
 
-        ```
+        ```text on=nodes
         $ sudo pcs cluster setup halab \
             node1 addr={{node1_ip}} node2 addr={{node2_ip}} \
             transport knet crypto cipher=none hash=none \
@@ -31,7 +31,7 @@ tasks:
         If it says that the file exists, add `--overwrite`. Whoever uses crmsh
         writes the file by hand. On both nodes, with crmsh:
 
-        ```
+        ```text on=nodes flavour=crmsh
         $ sudo tee /etc/corosync/corosync.conf <<END
         totem {
             version: 2
@@ -70,7 +70,7 @@ tasks:
       pcs:
         - on: nodes
           run: |
-            # pcs does not overwrite an earlier attempt.
+            # pcs refuses to overwrite an earlier attempt.
             rm -f /etc/corosync/corosync.conf
             pcs cluster setup halab \
                 node1 addr={{node1_ip}} \
@@ -120,13 +120,13 @@ tasks:
             }
             END
     undo:
-      - what: the same file on both nodes
+      - description: the same file on both nodes
         on: node2
         run: |
           sed -i 's/token: 5000/token: 9000/' /etc/corosync/corosync.conf
         redo: |
           sed -i 's/token: 9000/token: 5000/' /etc/corosync/corosync.conf
-      - what: two_node
+      - description: two_node
         on: nodes
         run: |
           cp /etc/corosync/corosync.conf /run/halab-kept
@@ -135,7 +135,7 @@ tasks:
 
   - id: membership
     title: Start Corosync on both nodes
-    within: 60
+    timeout: 60
     checks:
       - membership: { nodes: all, quorate: true }
     hints:
@@ -144,18 +144,18 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo systemctl start corosync
         ```
 
         If it does not start, `sudo journalctl -u corosync -n 20` says why.
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             systemctl start corosync
     undo:
-      - what: Corosync on node2
+      - description: Corosync on node2
         on: node2
         run: |
           systemctl stop corosync
@@ -163,7 +163,7 @@ tasks:
 
   - id: pacemaker
     title: Start Pacemaker on both nodes
-    within: 120
+    timeout: 120
     checks:
       - online: { nodes: all, dc: true }
       - membership: { nodes: all, quorate: true }
@@ -173,7 +173,7 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo systemctl start pacemaker
         ```
 
@@ -185,12 +185,12 @@ tasks:
           * Online: [ node1 node2 ]
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             systemctl start pacemaker
     undo:
-      - what: Pacemaker on node2
+      - description: Pacemaker on node2
         on: node2
         run: |
           systemctl stop pacemaker
@@ -198,7 +198,7 @@ tasks:
 
   - id: fencing-off
     title: Turn fencing off, for now, and know what that means
-    within: 60
+    timeout: 60
     checks:
       - property: { name: stonith-enabled, is: false }
       - online: { nodes: all, dc: true }
@@ -227,15 +227,15 @@ tasks:
           run: |
             crm configure property stonith-enabled=false
     undo:
-      - what: the property
+      - description: the property
         on: node1
         run: |
           crm_attribute --name stonith-enabled --delete
         redo: configuration
-knows:
+takeaways:
   - Corosync knows who is there, carries messages, and counts votes. Pacemaker decides what runs where, and does it.
   - A cluster may act only with quorum, the majority of the votes. Two nodes need two_node, and two_node brings wait_for_all.
   - One node is the DC, which decides for all. Any node can become it.
   - crm_mon -1 is the first thing to look at, in this cluster and in every other.
   - A node that does not answer is not known to be dead. Without fencing the cluster guesses, and a wrong guess costs data.
-pages: ["corosync_overview(7)", "corosync.conf(5)", "votequorum(5)", "corosync-quorumtool(8)", "crm_mon(8)", "pacemakerd(8)", "pcs(8)", "crm(8)"]
+manPages: ["corosync_overview(7)", "corosync.conf(5)", "votequorum(5)", "corosync-quorumtool(8)", "crm_mon(8)", "pacemakerd(8)", "pcs(8)", "crm(8)"]

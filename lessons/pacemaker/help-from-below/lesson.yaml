@@ -6,17 +6,17 @@ minutes: 35
 machines: 2
 requires: [virtual-ip]
 start:
-  what: Leaving the cluster an address and nothing else, and giving apache on node1 to systemd
+  description: Leaving the cluster an address and nothing else, and giving apache on node1 to systemd
   steps:
     - on: all
       run: |
-        # The customers and visitors of other lessons have nothing to ask for here.
+        # Stop the simulated clients of other lessons, whose service does not exist here.
         rm -f /etc/systemd/system/multi-user.target.wants/{customer,visitor}.service
         systemctl stop customer visitor 2> /dev/null || true
     - on: nodes
       run: |
         set -e
-        # Both at once, so that nothing moves. SBD ends with Corosync, and lets the card go.
+        # Stop both at once, so that nothing moves. SBD stops with Corosync and releases the watchdog.
         systemctl stop pacemaker corosync
         systemctl disable --quiet sbd corosync-qdevice
         if grep -q 'device {' /etc/corosync/corosync.conf; then
@@ -28,10 +28,10 @@ start:
         }
         END
         fi
-        # The configuration of a cluster that is down is a file, on each node.
+        # While the cluster is down, its configuration is a file on each node.
         rm -f /var/lib/pacemaker/cib/cib*
         systemctl enable --quiet corosync pacemaker
-    # Only now: a node that is still stopping would hand the old configuration back.
+    # Do this last: a node that is still stopping would restore the old configuration.
     - on: nodes
       run: systemctl start pacemaker
     - on: node1
@@ -42,7 +42,7 @@ start:
             sleep 2
         done
         crm_attribute --name stonith-enabled --update false
-        # At home on node1: each reset of that machine sends it to node2, and it comes back.
+        # Prefer node1: each reset of that node moves the address to node2 and back.
         cibadmin --create --scope resources --xml-text '
             <primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr2">
                 <instance_attributes id="vip-parameters">
@@ -57,7 +57,7 @@ start:
     - on: node1
       run: |
         set -e
-        # Away with an earlier attempt.
+        # Remove any earlier attempt.
         systemctl disable --now --quiet feeder 2> /dev/null || true
         rm -rf /etc/systemd/system/feeder.service /etc/systemd/system.conf.d/card.conf /var/lib/boots
         rm -f /etc/apache2/conf-enabled/oops.conf
@@ -69,24 +69,24 @@ entry:
   - membership: { nodes: all, quorate: true }
   - online: { nodes: all, dc: true }
   - resource: &vip { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, monitor: true }
-  - answer: &menu
-      what: node2 reads the canteen's menu from node1
+  - command: &menu
+      description: node2 reads the canteen's menu from node1
       on: node2
       run: busybox wget -q -T 2 -O - http://{{node1_ip}}/ || echo "No answer."
-      says: Today
+      matches: Today
 tasks:
   - id: hang
     title: Have apache hang, and systemd feed the card
     exercise: true
     checks:
-      - answer:
-          what: systemd feeds the card of node1
+      - command:
+          description: systemd feeds the card of node1
           on: node1
           run: &feeds |
             card=/sys/class/watchdog/watchdog0
             [ -e $card ] || { echo "The card has no driver yet, so nobody can feed it."; exit 1; }
             [ "$(cat $card/state)" = active ] || { echo "The card is off, and nobody feeds it."; exit 1; }
-            # Who has it open: the first process, whose children may have it too.
+            # Find the first process that has it open; its children may have inherited it.
             holder=$(find /proc/[0-9]*/fd -lname '/dev/watchdog*' -print -quit 2> /dev/null | cut -d / -f 3)
             unit=$(sed 's,.*/,,' "/proc/${holder:-none}/cgroup" 2> /dev/null)
             case $unit in
@@ -94,15 +94,15 @@ tasks:
                 init.scope) echo "The card is fed by systemd itself." ;;
                 *) echo "The card is fed by $unit." ;;
             esac
-          says: by systemd itself
-      - answer:
-          what: apache on node1 hangs, and to systemd it is well
+          matches: by systemd itself
+      - command:
+          description: apache on node1 hangs, and to systemd it is well
           on: node1
           run: |
             page=no
             ! busybox wget -q -T 2 -O /dev/null http://127.0.0.1/ || page=yes
             echo "apache2.service is $(systemctl is-active apache2), and a page comes: $page"
-          says: "is active, and a page comes: no"
+          matches: "is active, and a page comes: no"
     hints:
       - Two things are asked for, and both are wrong. apache must not answer, though its processes are there. And the card must be fed by somebody who does not care.
       - The signal STOP freezes a process. systemd feeds the card when RuntimeWatchdogSec is set in the section Manager, in a file in /etc/systemd/system.conf.d. Then `systemctl daemon-reload`. And the card needs its driver, i6300esb.
@@ -119,10 +119,10 @@ tasks:
         node1$ sudo systemctl kill --signal=STOP apache2
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
-            # Away with an earlier attempt. One process alone can have the card.
+            # Remove any earlier attempt. Only one process can open the watchdog device.
             systemctl stop feeder 2> /dev/null || true
             echo i6300esb > /etc/modules-load.d/i6300esb.conf
             modprobe i6300esb
@@ -132,17 +132,17 @@ tasks:
             systemctl start apache2
             systemctl kill --signal=STOP apache2
     undo:
-      - what: the hang
+      - description: the hang
         on: node1
         run: systemctl kill --signal=CONT apache2
         redo: systemctl kill --signal=STOP apache2
-      - what: processes that are there (apache was stopped, and does not hang)
+      - description: processes that are there (apache was stopped, and does not hang)
         on: node1
         run: systemctl stop apache2
         redo: |
           systemctl start apache2
           systemctl kill --signal=STOP apache2
-      - what: systemd's feeding
+      - description: systemd's feeding
         on: node1
         run: |
           mv /etc/systemd/system.conf.d/card.conf /run/halab-kept
@@ -153,15 +153,15 @@ tasks:
 
   - id: feeder
     title: Feed the card only while apache answers
-    within: 60
+    timeout: 60
     checks:
-      - answer: *menu
+      - command: *menu
       - unit: &feeder { name: feeder.service, active: true, enabled: true, on: node1 }
-      - answer: &fed
-          what: The feeder, and nobody else, feeds the card of node1
+      - command: &fed
+          description: The feeder, and nobody else, feeds the card of node1
           on: node1
           run: *feeds
-          says: by feeder\.service
+          matches: by feeder\.service
     hints:
       - One process alone can have the card. So first take it from systemd, and wake apache up. Then it needs a program that asks apache for a page, and feeds the card when it has one.
       - The text has the program and its unit. If feeder.service does not run, `sudo journalctl -u feeder` says why. "Device or resource busy" means that somebody else still has the card.
@@ -179,10 +179,10 @@ tasks:
         ```
         node1$ sudo tee /usr/local/sbin/feeder <<'END'
         #!/bin/bash
-        # Feeds the watchdog card as long as apache answers.
+        # Feeds the watchdog as long as apache responds.
         well() { curl -fs -m 5 -o /dev/null http://127.0.0.1/; }
 
-        # One file for each boot. The fourth in an hour is one too many.
+        # One file per boot. The fourth boot within an hour is too many.
         mkdir -p /var/lib/boots
         touch "/var/lib/boots/$(cat /proc/sys/kernel/random/boot_id)"
         if [ "$(find /var/lib/boots -type f -mmin -60 | wc -l)" -gt 3 ]; then
@@ -221,7 +221,7 @@ tasks:
         node1$ sync
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
             set -e
@@ -230,10 +230,10 @@ tasks:
             systemctl kill --signal=CONT apache2
             cat > /usr/local/sbin/feeder <<'END'
             #!/bin/bash
-            # Feeds the watchdog card as long as apache answers.
+            # Feeds the watchdog as long as apache responds.
             well() { curl -fs -m 5 -o /dev/null http://127.0.0.1/; }
 
-            # One file for each boot. The fourth in an hour is one too many.
+            # One file per boot. The fourth boot within an hour is too many.
             mkdir -p /var/lib/boots
             touch "/var/lib/boots/$(cat /proc/sys/kernel/random/boot_id)"
             if [ "$(find /var/lib/boots -type f -mmin -60 | wc -l)" -gt 3 ]; then
@@ -265,14 +265,14 @@ tasks:
             systemctl daemon-reload
             systemctl enable --quiet feeder
             systemctl restart feeder
-            # What is not on the disk yet is gone with the next reset.
+            # The next reset loses anything that is not on disk yet.
             sync
     undo:
-      - what: the feeder's start with apache
+      - description: the feeder's start with apache
         on: node1
         run: systemctl disable --quiet --no-reload feeder
         redo: systemctl enable --quiet --no-reload feeder
-      - what: apache's part in it (somebody feeds the card by hand, whatever apache does)
+      - description: apache's part in it (somebody feeds the card by hand, whatever apache does)
         on: node1
         run: |
           systemctl stop feeder
@@ -280,7 +280,7 @@ tasks:
         redo: |
           systemctl stop by-hand
           systemctl start feeder
-      - what: the feeder's hold of the card (systemd was quicker)
+      - description: the feeder's hold of the card (systemd was quicker)
         on: node1
         run: |
           systemctl stop feeder
@@ -294,21 +294,21 @@ tasks:
 
   - id: reset
     title: Have apache hang once more
-    within: 240
+    timeout: 240
     checks:
-      - answer: &bitten
-          what: node1 was reset by its card
+      - command: &bitten
+          description: node1 was reset by its card
           on: node1
           run: |
-            # The card remembers it, and its driver asks it at the start.
+            # The watchdog device records the reset, and the driver reads that at boot.
             if [ "$(cat /sys/class/watchdog/watchdog0/bootstatus 2>&1)" = 32 ]; then
                 echo "The card has reset this machine."
             else
                 echo "The card had no part in the last boot."
             fi
-          says: has reset
-      - answer: *menu
-      - answer: *fed
+          matches: has reset
+      - command: *menu
+      - command: *fed
       - online: { nodes: all, dc: true }
     hints:
       - You know how to freeze apache. This time leave the rest to the card.
@@ -318,14 +318,14 @@ tasks:
         node1$ sudo systemctl kill --signal=STOP apache2
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: systemctl kill --signal=STOP apache2
     undo:
-      - what: the card's part in it (the machine was rebooted by hand)
+      - description: the card's part in it (the machine was rebooted by hand)
         on: node1
         run: |
-          # A driver that starts anew forgets it, as after an ordinary boot.
+          # Reloading the driver clears the flag, as an ordinary boot does.
           systemctl stop feeder
           modprobe --remove i6300esb
           modprobe i6300esb
@@ -333,21 +333,21 @@ tasks:
 
   - id: incurable
     title: Break apache in a way that no reset cures
-    within: 60
+    timeout: 60
     exercise: true
     checks:
-      - answer:
-          what: apache on node1 cannot start
+      - command:
+          description: apache on node1 cannot start
           on: node1
           run: |
             echo "apache2.service is $(systemctl is-active apache2)."
-          says: is failed
-      - answer:
-          what: The feeder is there, and leaves the card off
+          matches: is failed
+      - command:
+          description: The feeder is there, and leaves the card off
           on: node1
           run: |
             echo "feeder.service is $(systemctl is-active feeder), the card is $(cat /sys/class/watchdog/watchdog0/state)."
-          says: is active, the card is inactive
+          matches: is active, the card is inactive
     hints:
       - What does apache do with a configuration that it does not understand?
       - Put a word that means nothing into a file in /etc/apache2/conf-enabled, with a name that ends in .conf. Then restart apache2, and do not stop the feeder.
@@ -359,29 +359,29 @@ tasks:
         node1$ sudo systemctl restart apache2
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: &oops |
             echo Oops > /etc/apache2/conf-enabled/oops.conf
             ! systemctl restart apache2 2> /dev/null
     undo:
-      - what: the failure (apache was only stopped)
+      - description: the failure (apache was only stopped)
         on: node1
         run: systemctl reset-failed apache2
         redo: *oops
-      - what: the feeder
+      - description: the feeder
         on: node1
         run: systemctl stop feeder
         redo: systemctl start feeder
 
-  - id: mend
-    title: Mend what no reset can
-    within: 60
+  - id: repair
+    title: Repair what no reset can
+    timeout: 60
     exercise: true
     checks:
-      - answer: *menu
+      - command: *menu
       - unit: *feeder
-      - answer: *fed
+      - command: *fed
     hints:
       - Somebody has to take the mistake out of the configuration. Then apache can start, and the rest follows.
       - The mistake is in /etc/apache2/conf-enabled. After `systemctl start apache2` the feeder needs some seconds until it has had a page.
@@ -391,7 +391,7 @@ tasks:
         node1$ sudo systemctl start apache2
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
             rm -f /etc/apache2/conf-enabled/oops.conf
@@ -403,44 +403,44 @@ drills:
     compare: "apache fails: watched by a cluster, or by a watchdog card"
     fault:
       on: node1
-      what: All processes of apache on node1 are frozen
+      description: All processes of apache on node1 are frozen
       run: systemctl kill --signal=STOP apache2
       undo: systemctl kill --signal=CONT apache2
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{node1_ip}}/", from: node2, above: 20, below: 300 }
-    within: 240
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{node1_ip}}/", from: node2, minSeconds: 20, maxSeconds: 300 }
+    timeout: 240
     then:
-      - answer: *bitten
-      - answer: *menu
-    mend: &uncounted
+      - command: *bitten
+      - command: *menu
+    repair: &uncounted
       - on: node1
         run: |
-          # What halab breaks does not count as a sickness of the machine.
+          # Faults that halab injects must not count as failures of the machine.
           rm -rf /var/lib/boots
     after: &whole
       - online: { nodes: all, dc: true }
       - resource: *vip
-      - answer: *menu
-      - answer: *fed
+      - command: *menu
+      - command: *fed
   - id: host-dies
     title: The computer below dies
     fault: { power-off: node1 }
-    outage: { ping: "{{vip}}", from: storage, above: 0, below: 90 }
-    within: 90
+    outage: { ping: "{{vip}}", from: storage, minSeconds: 0, maxSeconds: 90 }
+    timeout: 90
     hold: 30
     then:
       - address: { ip: "{{vip}}", on: node2, managed: true }
-      - answer:
-          what: The address has moved, and nobody answers for the menu
+      - command:
+          description: The address has moved, and nobody answers for the menu
           on: node2
           run: busybox wget -q -T 2 -O - http://{{node1_ip}}/ 2>&1 || echo "No answer."
-          says: No answer
-    mend: *uncounted
+          matches: No answer
+    repair: *uncounted
     after: *whole
-knows:
+takeaways:
   - The hypervisor can reset a machine whose application hangs. That needs no second machine, and it is what VMware HA does with its application monitoring.
   - A watchdog card helps against what its feeder looks at, and against nothing else. When systemd feeds it, that is systemd.
   - One process alone can have the card. In a cluster with SBD it is SBD.
   - A reset costs the card's patience and a boot. A cluster needs no boot, for the other node is up already.
   - What a reset does not cure, it repeats. So arm the card only after the first answer, and count the boots.
   - Help from below ends where the host ends. When that dies, all that it carries needs another host.
-pages: ["wdctl(8)", "systemd-system.conf(5)", "systemd.unit(5)", "systemd.service(5)", "sbd(8)"]
+manPages: ["wdctl(8)", "systemd-system.conf(5)", "systemd.unit(5)", "systemd.service(5)", "sbd(8)"]

@@ -6,11 +6,11 @@ minutes: 60
 machines: 2
 requires: [fencing]
 start:
-  what: Moving the service to node1, and putting a new C library on both nodes
+  description: Moving the service to node1, and putting a new C library on both nodes
   steps:
     - on: node1
       run: |
-        # So that the text can name the nodes.
+        # Fix the placement, so that the lesson text can name the nodes.
         if crm_mon -1 | grep -q 'Promoted: \[ node2 \]'; then
             crm_standby --node node2 --update on
             crm_resource --wait --timeout 240
@@ -18,7 +18,7 @@ start:
         fi
     - on: nodes
       run: |
-        # As dpkg does it: the old file lives on, without a name, in the programs that use it.
+        # Replace the file as dpkg does: running processes keep the old, unlinked file.
         library=/usr/lib/$(uname -m)-linux-gnu/libc.so.6
         cp --preserve=all $library $library.new
         mv $library.new $library
@@ -29,7 +29,7 @@ start:
         rm -f /var/lib/halab/before-tidy-up.xml /var/tmp/what-if.xml
         cat > /usr/local/sbin/tidy-up <<'EOF'
         #!/bin/bash
-        # A colleague tidies up the configuration of the cluster. He means well.
+        # Simulates a well-meaning colleague who tidies up the cluster configuration.
         kept=/var/lib/halab/before-tidy-up.xml
         [ -e $kept ] || cibadmin --query > $kept
         id() { xmllint --xpath "string(//$1/@id)" $kept; }
@@ -100,18 +100,18 @@ entry:
 tasks:
   - id: save
     title: Save the configuration, and bring it back
-    within: 90
+    timeout: 90
     exercise: true
     checks:
-      - answer:
-          what: The colleague has been at work, and the cluster remembers his configuration, without fencing
+      - command:
+          description: The colleague has made his changes, and the cluster remembers his configuration, without fencing
           on: node1
           run: |
-            # Pacemaker keeps the last hundred versions.
+            # Pacemaker keeps the last 100 versions of the CIB.
             find /var/lib/pacemaker/cib -name 'cib-*.raw' -newer /usr/local/sbin/tidy-up \
                 -exec grep -l 'name="stonith-enabled" value="false"' {} + | grep -q . ||
-                { echo "tidy-up was not at work yet."; exit 1; }
-            echo "tidy-up was at work."
+                { echo "tidy-up has not run yet."; exit 1; }
+            echo "tidy-up has run."
       - fencing: *able
       - resource: *running
       - no-leftovers: { agent: "ocf:heartbeat:apache" }
@@ -121,7 +121,7 @@ tasks:
       - |
         With pcs:
 
-        ```
+        ```text flavour=pcs
         node1$ sudo pcs cluster cib before.xml --config
         node1$ sudo tidy-up
         node1$ sudo pcs cluster cib-push before.xml --config
@@ -129,7 +129,7 @@ tasks:
 
         or with crmsh:
 
-        ```
+        ```text flavour=crmsh
         node1$ sudo crm configure save before.crm
         node1$ sudo tidy-up
         node1$ sudo crm configure load push before.crm
@@ -138,7 +138,7 @@ tasks:
       pcs:
         - on: node1
           run: &tidy |
-            # Away with what an earlier visit of the colleague has left.
+            # Remove what an earlier run of tidy-up left behind.
             kept=/var/lib/halab/before-tidy-up.xml
             [ ! -e $kept ] || cibadmin --replace --scope configuration --xml-file $kept
         - on: node1
@@ -155,16 +155,16 @@ tasks:
             tidy-up
             crm configure load push /root/before.crm
     undo:
-      - what: the colleague's visit (what the cluster remembers is from before it)
+      - description: the colleague's visit (what the cluster remembers is from before it)
         on: node1
         run: touch /usr/local/sbin/tidy-up
         redo: touch --reference=/usr/local/sbin/visitor /usr/local/sbin/tidy-up
-      - what: fencing
+      - description: fencing
         on: node1
         run: |
           crm_attribute --name stonith-enabled --update false
         redo: configuration
-      - what: the monitor of apache
+      - description: the monitor of apache
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='apache']/operations/op[@name='monitor']"
@@ -172,11 +172,11 @@ tasks:
 
   - id: ask
     title: Ask what a reboot would do if apache did not stop
-    within: 30
+    timeout: 30
     exercise: true
     checks:
-      - answer:
-          what: In /var/tmp/what-if.xml a node must be fenced
+      - command:
+          description: In /var/tmp/what-if.xml a node must be fenced
           on: node1
           run: |
             file=/var/tmp/what-if.xml
@@ -196,7 +196,7 @@ tasks:
             --op-fail apache_stop_0@node1=1 --save-output /var/tmp/what-if.xml
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: &what-if |
             plan=/run/halab-reboot.xml
@@ -204,11 +204,11 @@ tasks:
             apache=$(xmllint --xpath "string(//primitive[@type='apache']/@id)" $plan)
             here=$(crm_resource --quiet --locate --resource "$apache")
             CIB_file=$plan crm_standby --node "$here" --update on
-            # Over a file of somebody else the kernel lets nobody write there, not even root (fs.protected_regular).
+            # Even root cannot overwrite a file of another user there (fs.protected_regular).
             rm -f /var/tmp/what-if.xml
             crm_simulate --simulate --xml-file $plan --op-fail "${apache}_stop_0@$here=1" --save-output /var/tmp/what-if.xml > /dev/null
     undo:
-      - what: the failure (all stops as it should)
+      - description: the failure (all stops as it should)
         on: node1
         run: |
           crm_simulate --simulate --xml-file /run/halab-reboot.xml --save-output /var/tmp/what-if.xml > /dev/null
@@ -216,11 +216,11 @@ tasks:
 
   - id: first
     title: Reboot the node that nobody needs
-    within: 240
+    timeout: 240
     exercise: true
     checks:
-      - answer:
-          what: Every program on node2 uses the new C library
+      - command:
+          description: Every program on node2 uses the new C library
           on: node2
           run: &library |
             if grep -q 'libc\.so\.6 (deleted)' /proc/[0-9]*/maps 2> /dev/null; then
@@ -228,11 +228,11 @@ tasks:
                 exit 1
             fi
             echo "All programs use the new one."
-      - answer: &in-order
-          what: One node has stayed, has seen the other leave in order, and come back
+      - command: &in-order
+          description: One node has stayed, has seen the other leave in order, and come back
           on: one-node
           run: |
-            # What Pacemaker has written here since the lesson began.
+            # Read what Pacemaker has logged on this node since the lesson started.
             tail --bytes="+$(cat /var/lib/halab/log-before)" /var/log/pacemaker/pacemaker.log | awk '
                 /pacemakerd .*Starting Pacemaker [0-9]/ { seen = ""; left = shot = 0 }
                 /pacemaker-controld .* was terminated / { shot = 1 }
@@ -243,7 +243,7 @@ tasks:
                     else if (seen == "shot") print "The other node was shot."
                     else print "Since this node has started, the other has not left and come back."
                 }'
-          says: left in order
+          matches: left in order
       - standby: { nodes: none }
       - online: { nodes: all, dc: true }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
@@ -308,7 +308,7 @@ tasks:
             crm_resource --wait --timeout 240
         - on: node2
           run: &reboot |
-            # A second later, so that who has this typed hears that it went well.
+            # Wait a second, so that the command can report success first.
             systemd-run --quiet --on-active=1 --timer-property=AccuracySec=100ms systemctl reboot
         - on: node1
           run: &until-gone |
@@ -338,7 +338,7 @@ tasks:
         - on: node1
           run: crm node online node2
     undo:
-      - what: the witness (nobody has seen the other node leave)
+      - description: the witness (nobody has seen the other node leave)
         on: nodes
         run: |
           cp /var/lib/halab/log-before /run/halab-kept
@@ -347,25 +347,25 @@ tasks:
 
   - id: second
     title: Reboot the other one, and hardly anybody notices
-    within: 240
+    timeout: 240
     exercise: true
     checks:
-      - answer:
-          what: Every program on both nodes uses the new C library
+      - command:
+          description: Every program on both nodes uses the new C library
           on: nodes
           run: *library
-      - answer: *in-order
-      - answer:
-          what: No visitor had to wait for 90 seconds
+      - command: *in-order
+      - command:
+          description: No visitor had to wait for 90 seconds
           on: all
           run: cat /var/lib/visitor/longest-wait
-          says: ^[1-8]?\d s
+          matches: ^[1-8]?\d s
       - standby: { nodes: none }
       - online: { nodes: all, dc: true }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
       - resource: *running
     hints:
-      - The same once more, with the names exchanged. This time the service must move before the node may go. If a visitor had to wait for too long, something went wrong on the way, and `halab reset` takes you back to the beginning.
+      - The same once more, with the names exchanged. This time the service must move before the node may go. If a visitor had to wait for too long, something went wrong on the way, and `{{halab}} reset` takes you back to the beginning.
       - From node2 send node1 to standby, and wait until node2 has everything. The rest you know.
       - |
         With pcs:
@@ -436,18 +436,18 @@ tasks:
         - on: node2
           run: crm node online node1
     undo:
-      - what: a visitor's patience (he had to wait for two minutes)
+      - description: a visitor's patience (he had to wait for two minutes)
         on: node2
         run: |
           cp /var/lib/visitor/longest-wait /run/halab-kept
           echo "120 s, until 12:00:00" > /var/lib/visitor/longest-wait
         redo: cp /run/halab-kept /var/lib/visitor/longest-wait
-      - what: the end of the standby
+      - description: the end of the standby
         on: node2
         run: |
           crm_standby --node node1 --update on
         redo: crm_standby --node node1 --delete
-      - what: the reboot of node1 (a newer library has come since)
+      - description: the reboot of node1 (a newer library has come since)
         on: node1
         run: |
           library=/usr/lib/$(uname -m)-linux-gnu/libc.so.6
@@ -456,11 +456,11 @@ tasks:
 
   - id: detach
     title: Restart Pacemaker under a running service
-    within: 120
+    timeout: 120
     exercise: true
     checks:
-      - answer:
-          what: apache has been at work for longer than the Pacemaker that looks after it
+      - command:
+          description: apache has been running for longer than the Pacemaker that looks after it
           on: one-node
           run: |
             age() { ps -o etimes= -p "$(pgrep -o -x "$1")" 2> /dev/null; }
@@ -490,7 +490,7 @@ tasks:
 
         On the node that has the service:
 
-        ```
+        ```text on=active
         $ sudo systemctl restart pacemaker
         ```
 
@@ -524,7 +524,7 @@ tasks:
           run: &restart |
             if ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null; then exit; fi
             systemctl restart pacemaker
-            # Until it has joined, and its agents have found all that runs here.
+            # Wait until the node has joined and its probes have found the running resources.
             for _ in {1..120}; do
                 seen=$(crm_mon -1 2> /dev/null || true)
                 if grep -q 'Online: \[ node1 node2 \]' <<< "$seen" && grep -q "heartbeat:apache).*Started" <<< "$seen"; then break; fi
@@ -540,35 +540,35 @@ tasks:
         - on: node1
           run: crm configure property maintenance-mode=false
     undo:
-      - what: the end of the maintenance mode
+      - description: the end of the maintenance mode
         on: node1
         run: |
           crm_attribute --name maintenance-mode --update true
         redo: configuration
-      - what: the long life of apache (it was restarted, too)
+      - description: the long life of apache (it was restarted, too)
         on: node1
         run: |
           crm_resource --restart --resource "$(cibadmin --query | xmllint --xpath "string(//primitive[@type='apache']/@id)" -)"
 
   - id: history
     title: Find the decision that moved the service
-    within: 30
+    timeout: 30
     exercise: true
     checks:
-      - answer:
-          what: /var/tmp/moved names the input by which the scheduler moved apache
+      - command:
+          description: /var/tmp/moved names the input by which the scheduler moved apache
           on: one-node
           run: |
             file=$(cat /var/tmp/moved 2> /dev/null)
             [ -n "$file" ] || { echo "There is no name in /var/tmp/moved here."; exit 1; }
             [[ $file == /var/lib/pacemaker/pengine/*.bz2 && -e $file ]] || { echo "$file is no input of the scheduler on this node."; exit 1; }
             [ "$file" -nt /usr/local/sbin/visitor ] || { echo "$file is older than this lesson."; exit 1; }
-            # The id of apache stands in the status, before the moves.
+            # The id of apache appears in the status section, before the actions.
             crm_simulate --simulate --xml-file "$file" 2>&1 | awk '
                 /\(ocf:heartbeat:apache\)/ && id == "" { id = $2 }
                 ($2 == "Move" || $2 == "Recover") && $3 == id && from == "" { from = $5; to = $7 }
                 END { print from == "" ? "There apache does not move." : "There " id " moves from " from " to " to "." }'
-          says: moves from
+          matches: moves from
     hints:
       - Each decision is logged by the scheduler on the node that was the DC then, in /var/log/pacemaker/pacemaker.log. That was node1, unless you went another way than the text.
       - The scheduler writes a line for each action ("Move apache"), and then one that says where it has saved its input. The name of that file belongs in /var/tmp/moved, on the same node.
@@ -580,7 +580,7 @@ tasks:
             sudo tee /var/tmp/moved
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
             rm -f /var/tmp/moved
@@ -588,7 +588,7 @@ tasks:
             sed -n "/Move  *$apache /,/saving inputs/p" /var/log/pacemaker/pacemaker.log |
                 grep -ao '/var/lib/pacemaker/pengine/.*bz2' | tail -n 1 > /var/tmp/moved
     undo:
-      - what: the right decision (it is the latest, which moved nothing)
+      - description: the right decision (it is the latest, which moved nothing)
         on: node1
         run: |
           cp /var/tmp/moved /run/halab-kept
@@ -600,10 +600,10 @@ drills:
     active: { agent: "ocf:heartbeat:apache" }
     fault:
       on: "{{active}}"
-      what: Somebody has typed reboot on {{active}}, and nothing else
+      description: Somebody has typed reboot on {{active}}, and nothing else
       run: *reboot
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, below: 120, above: 0 }
-    within: 180
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 120, minSeconds: 0 }
+    timeout: 180
     then:
       - resource: *running
       - mount: { target: /srv/data, source: /dev/drbd0, on: one-node, managed: true }
@@ -612,40 +612,40 @@ drills:
       - online: { nodes: all, dc: true }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
       - resource: *running
-      - answer: *in-order
+      - command: *in-order
   - id: wrong-mode
     title: Somebody turns maintenance mode on, and types reboot
     active: { agent: "ocf:heartbeat:apache" }
     fault:
       on: "{{active}}"
-      what: Somebody has turned maintenance mode on, and typed reboot on {{active}}
+      description: Somebody has turned maintenance mode on, and typed reboot on {{active}}
       run: |
         crm_attribute --name maintenance-mode --update true
         systemd-run --quiet --on-active=1 --timer-property=AccuracySec=100ms systemctl reboot
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, stands: true }
-    within: 240
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, persists: true }
+    timeout: 240
     hold: 30
     then:
-      # The node is back, and still there is nothing.
+      # The node is back, but nothing is running yet.
       - membership: { nodes: all, quorate: true }
       - managed: { agent: "ocf:heartbeat:apache", is: false }
-      - answer:
-          what: apache runs on no node
+      - command:
+          description: apache runs on no node
           on: nodes
           run: |
             count=$(pgrep -c -x apache2)
             echo "$count processes of apache run."
-          says: ^0 processes
-    mend:
+          matches: ^0 processes
+    repair:
       - on: node1
         run: |
           cibadmin --delete-all --force --xpath "//nvpair[@name='maintenance-mode']"
     after: *whole
-knows:
+takeaways:
   - Before a change, save the configuration; Pacemaker keeps the last hundred versions by itself.
   - crm_simulate tells what the cluster would do. Ask it first, and press return afterwards.
   - One node after the other. Standby, reboot, end of the standby, and then wait until both disks are UpToDate.
   - A reboot in order is announced, and nobody is fenced for it. A stop that fails on the way costs the node all the same.
   - Maintenance mode is for work on the cluster, not on a machine. While it lasts nothing is watched, moved or fenced.
   - The DC keeps what it has decided by. A decision can be played again, weeks later.
-pages: ["crm_simulate(8)", "crm_standby(8)", "cibadmin(8)", "reboot(8)", "pcs(8)", "crm(8)"]
+manPages: ["crm_simulate(8)", "crm_standby(8)", "cibadmin(8)", "reboot(8)", "pcs(8)", "crm(8)"]

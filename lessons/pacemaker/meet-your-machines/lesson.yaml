@@ -21,7 +21,7 @@ tasks:
         On every machine:
 
         <!-- machines: 3 -->
-        ```
+        ```text on=all
         $ sudo tee -a /etc/hosts <<END
         {{node1_ip}}  node1
         {{node2_ip}}  node2
@@ -30,7 +30,7 @@ tasks:
         ```
         <!-- end -->
         <!-- machines: 2 -->
-        ```
+        ```text on=all
         $ sudo tee -a /etc/hosts <<END
         {{node1_ip}}  node1
         {{node2_ip}}  node2
@@ -40,25 +40,25 @@ tasks:
 
         If an older line has one of these names, take it out: `sudo nano /etc/hosts`.
     solution:
-      both:
+      common:
         - on: all
           run: |
-            # Earlier lines for these names would be in the way.
+            # Remove earlier lines for these names, which would conflict.
             sed -i -E '/[[:space:]](node1|node2|storage)([[:space:]]|$)/d' /etc/hosts
             echo '{{node1_ip}}  node1' >> /etc/hosts
             echo '{{node2_ip}}  node2' >> /etc/hosts
-            # Only in a lab of three machines:
+            # Only in a lab of three VMs:
             if [ -n '{{storage_ip}}' ]; then
               echo '{{storage_ip}}  storage' >> /etc/hosts
             fi
     undo:
-      - what: node2's line for node1
+      - description: node2's line for node1
         on: node2
         run: |
           cp /etc/hosts /run/halab-kept
           sed -i '/[[:space:]]node1$/d' /etc/hosts
         redo: cp /run/halab-kept /etc/hosts
-      - what: the right address for node2 (its address on the management network stands beside it)
+      - description: the right address for node2 (its address on the management network stands beside it)
         on: node1
         run: |
           echo '10.0.2.15  node2' >> /etc/hosts
@@ -77,17 +77,17 @@ tasks:
       - |
         On every machine:
 
-        ```
+        ```text on=all
         $ echo '{{vip}}  {{vname}}' | sudo tee -a /etc/hosts
         ```
     solution:
-      both:
+      common:
         - on: all
           run: |
             sed -i -E '/[[:space:]]{{vname}}([[:space:]]|$)/d' /etc/hosts
             echo '{{vip}}  {{vname}}' >> /etc/hosts
     undo:
-      - what: a virtual address of its own (the name leads to node1)
+      - description: a virtual address of its own (the name leads to node1)
         on: node2
         run: |
           cp /etc/hosts /run/halab-kept
@@ -107,10 +107,10 @@ tasks:
         node1$ sudo ip address add {{vip}}/{{prefix}} dev {{device}}
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
-            # Like "ip address add", but content when it is there already.
+            # Like "ip address add", but succeeds if the address already exists.
             ip address replace {{vip}}/{{prefix}} dev {{device}}
 
   - id: move-by-hand
@@ -128,10 +128,10 @@ tasks:
         node2$ sudo arping -U -I {{device}} -c 3 {{vip}}
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
-            # Like "ip address del", but content when it is gone already.
+            # Like "ip address del", but succeeds if the address is already gone.
             ip address flush dev {{device}} to {{vip}}/32
         - on: node2
           run: |
@@ -153,21 +153,21 @@ tasks:
         node2$ sudo ip address del {{vip}}/{{prefix}} dev {{device}}
         ```
     solution:
-      both:
+      common:
         - on: all
           run: |
             ip address flush dev {{device}} to {{vip}}/32
     undo:
-      - what: a clean network (node1 has the address again)
+      - description: a clean network (node1 has the address again)
         on: node1
         run: |
           ip address add {{vip}}/{{prefix}} dev {{device}}
         redo: |
           ip address delete {{vip}}/{{prefix}} dev {{device}}
-knows:
+takeaways:
   - A machine has a physical name and a physical address, which stay with it for good.
   - A service gets a virtual name and a virtual address, which go to whichever machine is to serve it.
   - The cluster talks over its own network ({{device}} here), apart from the way by which you log in.
   - Neighbours remember which network card has an address (ARP), so whoever takes an address over must announce it.
   - An address may be on one machine only. To make sure of that is the hard part of high availability.
-pages: ["ip-address(8)", "ip-neighbour(8)", "arping(8)", "getent(1)"]
+manPages: ["ip-address(8)", "ip-neighbour(8)", "arping(8)", "getent(1)"]

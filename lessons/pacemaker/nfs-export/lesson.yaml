@@ -4,7 +4,7 @@ id: nfs-export
 title: Serve it yourself
 minutes: 35
 machines: 3
-third: the NFS client
+storageRole: the NFS client
 requires: [nfs-mount]
 entry:
   - membership: { nodes: all, quorate: true }
@@ -15,7 +15,7 @@ entry:
 tasks:
   - id: clear
     title: Give up the mount
-    within: 60
+    timeout: 60
     checks:
       - absent: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web } }
       - mount: { target: /srv/web, on: nowhere }
@@ -33,7 +33,7 @@ tasks:
 
         With crmsh you stop it, wait until it is stopped, and then delete it:
 
-        ```
+        ```text flavour=crmsh
         node1$ sudo crm resource stop web-files
         node1$ sudo crm_resource --wait
         node1$ sudo crm configure delete web-files
@@ -67,7 +67,7 @@ tasks:
             rm -f /etc/exports.d/halab.exports
             systemctl disable --quiet --now nfs-server
     undo:
-      - what: the deletion (the resource is only stopped)
+      - description: the deletion (the resource is only stopped)
         on: node1
         run: |
           cibadmin --create --scope resources --xml-text '<primitive id="web-files" class="ocf" provider="heartbeat" type="Filesystem">
@@ -79,11 +79,11 @@ tasks:
             <meta_attributes id="web-files-meta"><nvpair id="web-files-role" name="target-role" value="Stopped"/></meta_attributes>
           </primitive>'
         redo: configuration
-      - what: the unmounting
+      - description: the unmounting
         on: node1
         run: mkdir -p /srv/web && mount --bind /srv /srv/web
         redo: umount /srv/web
-      - what: the end of the server on storage
+      - description: the end of the server on storage
         on: storage
         run: systemctl enable --quiet --no-reload nfs-server
         redo: systemctl disable --quiet --no-reload nfs-server
@@ -91,8 +91,8 @@ tasks:
   - id: prepare
     title: Make both nodes fit to serve
     checks:
-      - answer: { what: "Each node has a directory /srv/share with a file in it that says which node it is", run: 'grep -w "$(hostname)" /srv/share/where', on: nodes }
-      - answer: { what: "NFS clients need to wait 20 s or less to get back what they had open, on each node", run: nfsconf --get nfsd grace-time, on: nodes, says: '^(1?[0-9]|20)$' }
+      - command: { description: "Each node has a directory /srv/share with a file in it that says which node it is", run: 'grep -w "$(hostname)" /srv/share/where', on: nodes }
+      - command: { description: "NFS clients need to wait 20 s or less to get back what they had open, on each node", run: nfsconf --get nfsd grace-time, on: nodes, matches: '^(1?[0-9]|20)$' }
       - unit: { name: nfs-server, active: false, enabled: false, on: nodes }
     hints:
       - The same on node1 and node2, but for the name in the file. nfs-server must not run by itself there, since the cluster is going to start it.
@@ -100,7 +100,7 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo mkdir -p /srv/share /etc/nfs.conf.d
         $ echo "Here is $(hostname)" | sudo tee /srv/share/where
         $ sudo chown -R nobody:nogroup /srv/share
@@ -109,7 +109,7 @@ tasks:
         $ sudo systemctl disable --now nfs-server
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             set -e
@@ -120,22 +120,22 @@ tasks:
             if ! crm_mon -1 | grep -q 'heartbeat:nfsserver'; then systemctl disable --quiet --now nfs-server; fi
             systemctl disable --quiet nfs-server
     undo:
-      - what: the file on one of the nodes
+      - description: the file on one of the nodes
         on: node2
         run: mv /srv/share/where /run/halab-kept
         redo: mv /run/halab-kept /srv/share/where
-      - what: the shorter grace time
+      - description: the shorter grace time
         on: node1
         run: mv /etc/nfs.conf.d/halab.conf /run/halab-kept
         redo: mv /run/halab-kept /etc/nfs.conf.d/halab.conf
-      - what: the rule that the cluster alone starts the server
+      - description: the rule that the cluster alone starts the server
         on: node2
         run: systemctl enable --quiet --no-reload nfs-server
         redo: systemctl disable --quiet --no-reload nfs-server
 
   - id: serve
     title: Serve it under the virtual address
-    within: 150
+    timeout: 150
     checks:
       - resource: { agent: "ocf:heartbeat:nfsserver", started: once, monitor: true }
       - resource: { agent: "ocf:heartbeat:exportfs", with: { directory: /srv/share, fsid: 1 }, started: once, monitor: true }
@@ -182,8 +182,8 @@ tasks:
       pcs:
         - on: node1
           run: |
-            # Away with what is there of it, the address excepted. (What is deleted while it
-            # runs has 20 seconds to stop. This server has no clients yet, and needs a few.)
+            # Remove any existing parts except the address. (A resource that is deleted while
+            # running gets 20 seconds to stop. This server has no clients yet and needs only a few.)
             cibadmin --query --scope resources > /run/halab-resources.xml
             python3 - /run/halab-resources.xml <<END
             import sys, xml.etree.ElementTree as tree
@@ -205,8 +205,8 @@ tasks:
       crmsh:
         - on: node1
           run: |
-            # Away with what is there of it, the address excepted. (What is deleted while it
-            # runs has 20 seconds to stop. This server has no clients yet, and needs a few.)
+            # Remove any existing parts except the address. (A resource that is deleted while
+            # running gets 20 seconds to stop. This server has no clients yet and needs only a few.)
             cibadmin --query --scope resources > /run/halab-resources.xml
             python3 - /run/halab-resources.xml <<END
             import sys, xml.etree.ElementTree as tree
@@ -230,28 +230,28 @@ tasks:
             group files nfsd share vip
             END
     undo:
-      - what: the monitor of the export
+      - description: the monitor of the export
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='exportfs']/operations/op[@name='monitor']"
         redo: configuration
-      - what: the monitor of the server
+      - description: the monitor of the server
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='nfsserver']/operations/op[@name='monitor']"
         redo: configuration
-      - what: the rule that the cluster alone starts the server
+      - description: the rule that the cluster alone starts the server
         on: node2
         run: systemctl enable --quiet --no-reload nfs-server
         redo: systemctl disable --quiet --no-reload nfs-server
-      - what: the group (the three are left to chance)
+      - description: the group (the three are left to chance)
         on: node1
         run: |
           cibadmin --query --scope resources > /run/halab-resources.xml
           sed -i -E '/<\/?group/d' /run/halab-resources.xml
           cibadmin --replace --scope resources --xml-file /run/halab-resources.xml
         redo: configuration
-      - what: the order in the group (the address comes first)
+      - description: the order in the group (the address comes first)
         on: node1
         run: |
           cibadmin --query --scope resources > /run/halab-resources.xml
@@ -267,11 +267,11 @@ tasks:
 
   - id: client
     title: Use it as a client
-    within: 40
+    timeout: 40
     checks:
       - mount: { target: /mnt/share, source: "{{vname}}:/srv/share", type: nfs, options: [soft], on: storage }
-      - answer: { what: No node mounts anything by NFS, run: "grep -E ' nfs4? ' /proc/mounts", on: nodes, exit: 1 }
-      - answer: { what: What storage wrote is on exactly one of the nodes, run: cat /srv/share/from-storage, on: one-node, says: '\w' }
+      - command: { description: No node mounts anything by NFS, run: "grep -E ' nfs4? ' /proc/mounts", on: nodes, exit: 1 }
+      - command: { description: What storage wrote is on exactly one of the nodes, run: cat /srv/share/from-storage, on: one-node, matches: '\w' }
     hints:
       - The client is storage now. It mounts what it sees under the virtual name, and does not know which node serves it.
       - mount -t nfs, with soft among the options, so that your shell does not hang in the drill. Then write a file there.
@@ -283,7 +283,7 @@ tasks:
         storage$ echo precious | sudo tee /mnt/share/from-storage
         ```
     solution:
-      both:
+      common:
         - on: storage
           run: |
             if grep -q " /mnt/share nfs" /proc/mounts; then umount --force --lazy /mnt/share; fi
@@ -291,18 +291,18 @@ tasks:
             mount -t nfs -o soft,timeo=30,retrans=2 {{vname}}:/srv/share /mnt/share
             echo precious > /mnt/share/from-storage
     undo:
-      - what: the mount
+      - description: the mount
         on: storage
         run: umount /mnt/share
         redo: |
           mount -t nfs -o soft,timeo=30,retrans=2 {{vname}}:/srv/share /mnt/share
-      - what: the rule that no server is its own client
+      - description: the rule that no server is its own client
         on: node1
         run: |
           mkdir -p /mnt/share
           mount -t nfs -o soft,timeo=30,retrans=2 {{vname}}:/srv/share /mnt/share
         redo: umount /mnt/share
-      - what: the file
+      - description: the file
         on: storage
         run: mv /mnt/share/from-storage /mnt/share/kept
         redo: mv /mnt/share/kept /mnt/share/from-storage
@@ -312,21 +312,21 @@ drills:
     compare: power cut, a server of NFS
     active: { agent: "ocf:heartbeat:exportfs", with: { directory: /srv/share } }
     fault: { power-off: "{{active}}" }
-    outage: { ask: "timeout 2 bash -c '< /dev/tcp/{{vip}}/2049'", from: storage, below: 150, above: 0 }
-    within: 150
+    outage: { command: "timeout 2 bash -c '< /dev/tcp/{{vip}}/2049'", from: storage, maxSeconds: 150, minSeconds: 0 }
+    timeout: 150
     then:
       - exported: { path: /srv/share, on: one-node }
       - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, monitor: true }
-      - answer: { what: storage does not find the file that it wrote, run: timeout 3 cat /mnt/share/from-storage, on: storage, exit: 1 }
+      - command: { description: storage does not find the file that it wrote, run: timeout 3 cat /mnt/share/from-storage, on: storage, exit: 1 }
     after:
       - online: { nodes: all, dc: true }
       - exported: { path: /srv/share, on: one-node }
-      - answer: { what: The file is still on the node that had it, run: cat /srv/share/from-storage, on: one-node, says: '\w' }
-knows:
+      - command: { description: The file is still on the node that had it, run: cat /srv/share/from-storage, on: one-node, matches: '\w' }
+takeaways:
   - An NFS server is a resource too. One agent runs the server, another exports a directory, and a client comes through the address.
   - The server starts first and the address last, so that no client finds half a service.
   - After a server's start its clients have the grace time to claim what they had open; nobody else opens a file meanwhile.
   - The same fsid on both nodes makes clients take the two exports for one.
   - Two directories with the same name on two nodes are two directories. After a failover the files are others.
   - For one set of files behind a failover, the disk must be shared or replicated.
-pages: ["ocf_heartbeat_nfsserver(7)", "ocf_heartbeat_exportfs(7)", "exports(5)", "nfs.conf(5)", "nfs(5)"]
+manPages: ["ocf_heartbeat_nfsserver(7)", "ocf_heartbeat_exportfs(7)", "exports(5)", "nfs.conf(5)", "nfs(5)"]

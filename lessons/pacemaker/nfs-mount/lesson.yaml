@@ -4,7 +4,7 @@ id: nfs-mount
 title: A mount that follows (NFS)
 minutes: 30
 machines: 3
-third: the NFS server
+storageRole: the NFS server
 requires: [virtual-ip]
 entry:
   - membership: { nodes: all, quorate: true }
@@ -18,7 +18,7 @@ tasks:
     checks:
       - exported: { path: /srv/export, to: "{{network}}/{{prefix}}", options: [rw], on: storage }
       - unit: { name: nfs-server, active: true, enabled: true, on: storage }
-      - answer: { what: There is a page in /srv/export on storage, run: cat /srv/export/index.html, on: storage, says: '\w' }
+      - command: { description: There is a page in /srv/export on storage, run: cat /srv/export/index.html, on: storage, matches: '\w' }
     hints:
       - All of this happens on storage, as on any file server. It is no member of the cluster.
       - A file in /etc/exports.d whose name ends in .exports says what is exported to whom. nfs-server serves it, and exportfs makes a change known.
@@ -32,7 +32,7 @@ tasks:
         storage$ sudo exportfs -ra
         ```
     solution:
-      both:
+      common:
         - on: storage
           run: |
             set -e
@@ -42,26 +42,26 @@ tasks:
             systemctl enable --quiet --now nfs-server
             exportfs -ra
     undo:
-      - what: the export
+      - description: the export
         on: storage
         run: exportfs -u {{network}}/{{prefix}}:/srv/export
         redo: exportfs -r
-      - what: the right to write
+      - description: the right to write
         on: storage
         run: exportfs -o ro,sync,no_subtree_check {{network}}/{{prefix}}:/srv/export
         redo: exportfs -r
-      - what: the server's start at boot
+      - description: the server's start at boot
         on: storage
         run: systemctl disable --quiet --no-reload nfs-server
         redo: systemctl enable --quiet --no-reload nfs-server
-      - what: the page
+      - description: the page
         on: storage
         run: mv /srv/export/index.html /run/halab-kept
         redo: mv /run/halab-kept /srv/export/index.html
 
   - id: mount
     title: Let the cluster mount it
-    within: 120
+    timeout: 120
     checks:
       - resource: { agent: "ocf:heartbeat:Filesystem", with: { device: "storage:/srv/export", directory: /srv/web }, started: once, monitor: true }
       - mount: { target: /srv/web, source: "storage:/srv/export", type: nfs, on: one-node, managed: true }
@@ -90,13 +90,13 @@ tasks:
       pcs:
         - on: node1
           run: |
-            # Away with an earlier attempt, whatever it was called. Deleted while it runs,
-            # it has 20 seconds to stop, which is enough as long as storage answers.
+            # Remove any earlier attempt, whatever its name. If it is running, it gets
+            # 20 seconds to stop, which is enough as long as storage is reachable.
             cibadmin --delete-all --force --xpath "//primitive[@type='Filesystem'][instance_attributes/nvpair[@value='/srv/web']]"
             crm_resource --wait
         - on: nodes
           run: |
-            # And with a mount by hand.
+            # Also remove any manual mount.
             if mountpoint --quiet /srv/web; then umount /srv/web; fi
         - on: node1
           run: |
@@ -106,13 +106,13 @@ tasks:
       crmsh:
         - on: node1
           run: |
-            # Away with an earlier attempt, whatever it was called. Deleted while it runs,
-            # it has 20 seconds to stop, which is enough as long as storage answers.
+            # Remove any earlier attempt, whatever its name. If it is running, it gets
+            # 20 seconds to stop, which is enough as long as storage is reachable.
             cibadmin --delete-all --force --xpath "//primitive[@type='Filesystem'][instance_attributes/nvpair[@value='/srv/web']]"
             crm_resource --wait
         - on: nodes
           run: |
-            # And with a mount by hand.
+            # Also remove any manual mount.
             if mountpoint --quiet /srv/web; then umount /srv/web; fi
         - on: node1
           run: |
@@ -121,18 +121,18 @@ tasks:
                 op start timeout=60s interval=0s \
                 op monitor interval=10s timeout=20s
     undo:
-      - what: the monitor operation
+      - description: the monitor operation
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='Filesystem']/operations/op[@name='monitor']"
         redo: configuration
-      - what: the cluster's part in it (it is mounted by hand)
+      - description: the cluster's part in it (it is mounted by hand)
         on: node1
         run: |
           cibadmin --query --scope resources > /run/halab-kept.xml
           cibadmin --delete-all --force --xpath "//primitive[@type='Filesystem']"
           crm_resource --wait
-          # The agent made the mount point where it started, which may be the other node.
+          # The agent created the mount point where it started, which may be the other node.
           mkdir -p /srv/web
           mount -t nfs storage:/srv/export /srv/web
         redo: |
@@ -141,7 +141,7 @@ tasks:
 
   - id: group
     title: Keep mount and address together, in order
-    within: 120
+    timeout: 120
     checks:
       - colocated: { resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }, with: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web } } }
       - ordered: { first: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web } }, then: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } } }
@@ -171,7 +171,7 @@ tasks:
       pcs:
         - on: node1
           run: |
-            # A group of these two in the wrong order is mended, not made anew.
+            # If a group has these two in the wrong order, reorder it instead of recreating it.
             if cibadmin --query --xpath "//group[primitive/@type='Filesystem']" > /dev/null 2>&1; then
               pcs resource group add web web-files --before vip
             else
@@ -184,14 +184,14 @@ tasks:
             group web web-files vip
             END
     undo:
-      - what: the group (both are left to chance)
+      - description: the group (both are left to chance)
         on: node1
         run: |
           cibadmin --query --scope resources > /run/halab-resources.xml
           sed -i -E '/<\/?group/d' /run/halab-resources.xml
           cibadmin --replace --scope resources --xml-file /run/halab-resources.xml
         redo: configuration
-      - what: the right order
+      - description: the right order
         on: node1
         run: |
           cibadmin --query --scope resources > /run/halab-resources.xml
@@ -207,7 +207,7 @@ tasks:
 
   - id: patience
     title: Say how long to wait for a dead file server
-    within: 120
+    timeout: 120
     checks:
       - mount: { target: /srv/web, type: nfs, options: [soft], on: one-node, managed: true }
       - operation: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web }, name: stop, timeout-at-least: 60 }
@@ -223,7 +223,7 @@ tasks:
         ```
 
         With crmsh, either in an editor (`sudo crm configure edit web-files`) or the
-        whole resource anew:
+        whole resource again:
 
         ```
         node1$ sudo crm configure load update - <<END
@@ -252,13 +252,13 @@ tasks:
                 op stop timeout=120s interval=0s
             END
     undo:
-      - what: the mount option soft
+      - description: the mount option soft
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='Filesystem']/instance_attributes/nvpair[@name='options']"
           crm_resource --wait
         redo: configuration
-      - what: the timeout of the stop
+      - description: the timeout of the stop
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='Filesystem']/operations/op[@name='stop']"
@@ -269,8 +269,8 @@ drills:
     compare: power cut, an address with files from NFS
     active: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web } }
     fault: { power-off: "{{active}}" }
-    outage: { ping: "{{vip}}", from: storage, below: 120, above: 0 }
-    within: 120
+    outage: { ping: "{{vip}}", from: storage, maxSeconds: 120, minSeconds: 0 }
+    timeout: 120
     then:
       - mount: { target: /srv/web, type: nfs, on: one-node, managed: true }
       - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, monitor: true }
@@ -282,7 +282,7 @@ drills:
     title: The active node loses its way to the file server
     active: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web } }
     fault:
-      what: "On {{active}} every packet to the NFS server on storage is dropped"
+      description: "On {{active}} every packet to the NFS server on storage is dropped"
       on: "{{active}}"
       run: |
         nft -f - <<END
@@ -294,16 +294,16 @@ drills:
         }
         END
       undo: nft delete table inet halab_drill 2> /dev/null || true
-    outage: { ping: "{{vip}}", from: storage, below: 300, above: 5 }
-    within: 300
+    outage: { ping: "{{vip}}", from: storage, maxSeconds: 300, minSeconds: 5 }
+    timeout: 300
     then:
       - mount: { target: /srv/web, type: nfs, on: one-node, managed: true }
       - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, monitor: true }
-      - answer: { what: The page can be read on exactly one node, run: timeout 3 cat /srv/web/index.html, on: one-node, says: '\w' }
+      - command: { description: The page can be read on exactly one node, run: timeout 3 cat /srv/web/index.html, on: one-node, matches: '\w' }
     after:
       - online: { nodes: all, dc: true }
       - mount: { target: /srv/web, type: nfs, on: one-node, managed: true }
-knows:
+takeaways:
   - A mount is a resource like any other. The agent Filesystem handles every kind of file system, of the network too.
   - Without a constraint Pacemaker spreads resources over the nodes, also those that need each other.
   - A group says two things at once. Its members run on one node, and start in the order in which they are written.
@@ -311,4 +311,4 @@ knows:
   - A hard mount waits for its server for ever, and so does everything that touches it, the unmount too.
   - A stop that does not end in time is a failed stop, and without fencing the resource is then blocked.
   - A timeout of an operation must be longer than what it waits for.
-pages: ["ocf_heartbeat_Filesystem(7)", "nfs(5)", "exports(5)", "exportfs(8)", "mount(8)", "nft(8)"]
+manPages: ["ocf_heartbeat_Filesystem(7)", "nfs(5)", "exports(5)", "exportfs(8)", "mount(8)", "nft(8)"]

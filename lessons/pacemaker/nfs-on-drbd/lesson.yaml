@@ -4,14 +4,14 @@ id: nfs-on-drbd
 title: A file server that forgets nothing
 minutes: 45
 machines: 3
-third: the NFS client
+storageRole: the NFS client
 requires: [drbd]
 start:
-  what: Putting a small program on storage that writes and locks as users' programs do
+  description: Putting a small program on storage that writes and locks as users' programs do
   steps:
     - on: storage
       run: |
-        # What the lesson on exports mounted here has no server any more.
+        # The mount from the lesson on exports no longer has a server.
         for place in /mnt/share /mnt/second; do
             if grep -q " $place nfs" /proc/mounts; then umount --force --lazy $place; fi
         done
@@ -44,7 +44,7 @@ start:
 
         book = os.open(path, os.O_RDWR | os.O_APPEND | os.O_CREAT, 0o644)
         mine = has_lock(book)
-        # systemctl start waits for this word, so that of two clerks the one that is started first asks first.
+        # systemctl start waits for READY, so the clerk that starts first requests the lock first.
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
             systemd.sendto(b"READY=1", os.environ["NOTIFY_SOCKET"])
         while not mine:
@@ -54,12 +54,12 @@ start:
 
         number = int((b"0 " + os.read(book, os.fstat(book).st_size)).split()[-1])
         if number == 0 and os.path.exists(f"/run/clerk/{name}.acknowledged"):
-            # A new book: what was in another one cannot be missing from it.
+            # Start a new book, so that entries of an earlier book do not count as missing.
             os.remove(f"/run/clerk/{name}.acknowledged")
         while True:
             number += 1
             asked = time.time()
-            # Without the lock the kernel refuses to write through this file: Input/output error.
+            # Without the lock, the kernel fails writes to this file with an I/O error.
             os.write(book, f"{name} {number}\n".encode())
             os.fsync(book)
             note("acknowledged", number)
@@ -69,7 +69,7 @@ start:
         EOF
         cat > /usr/local/sbin/next-number <<'EOF'
         #!/bin/bash
-        # Waits until the clerk on /mnt/share has one more number on the disk, for 3 s at most.
+        # Waits up to 3 s until the clerk on /mnt/share has written one more number to disk.
         notes=/run/clerk/share.acknowledged
         before=$(stat --format %s $notes) || exit
         for _ in {1..15}; do
@@ -100,27 +100,27 @@ tasks:
   - id: prepare
     title: Make room on the replicated disk
     checks:
-      - answer:
-          what: "/srv/data/share is on the replicated disk, and belongs to nobody"
+      - command:
+          description: "/srv/data/share is on the replicated disk, and belongs to nobody"
           on: one-node
           run: |
             [ -d /srv/data/share ] || { echo "There is no /srv/data/share here."; exit 1; }
             echo "/srv/data/share is on $(df --output=source /srv/data/share | tail -n 1) and belongs to $(stat --format %U /srv/data/share)."
-          says: is on /dev/drbd0 and belongs to nobody
-      - answer:
-          what: "Each node would give its clients 30 to 60 s to come back (grace-time), and asks them for a sign of life every 10 s (lease-time)"
+          matches: is on /dev/drbd0 and belongs to nobody
+      - command:
+          description: "Each node would give its clients 30 to 60 s to come back (grace-time), and asks them for a sign of life every 10 s (lease-time)"
           on: nodes
           run: |
             echo "grace-time $(nfsconf --get nfsd grace-time || echo is not set), lease-time $(nfsconf --get nfsd lease-time || echo is not set)"
-          says: ^grace-time ([345]\d|60), lease-time 10$
-      - answer:
-          what: "The kernel of each node gives no leases, now and after its next start, so that the server delegates no file"
+          matches: ^grace-time ([345]\d|60), lease-time 10$
+      - command:
+          description: "The kernel of each node gives no leases, now and after its next start, so that the server delegates no file"
           on: nodes
           run: |
-            # What counts at the start is the last word on it in all the files that systemd-sysctl reads.
+            # At boot, the last setting in the files that systemd-sysctl reads takes effect.
             after=$(/lib/systemd/systemd-sysctl --cat-config | sed -nE 's/^-?fs[./]leases-enable *= *//p' | tail -n 1)
             echo "fs.leases-enable is $(sysctl -n fs.leases-enable) now, and ${after:-1} after the next start."
-          says: is 0 now, and 0 after
+          matches: is 0 now, and 0 after
       - unit: { name: nfs-server, active: false, enabled: false, on: nodes }
     hints:
       - Some of it is for the disk, and so for one node only. Some of it is about how a server starts, and either node may have to start one.
@@ -128,14 +128,14 @@ tasks:
       - |
         On the node that has the disk:
 
-        ```
+        ```text on=active
         $ sudo mkdir -p /srv/data/share
         $ sudo chown nobody:nogroup /srv/data/share
         ```
 
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo mkdir -p /etc/nfs.conf.d
         $ printf '[nfsd]\ngrace-time=45\nlease-time=10\n' \
             | sudo tee /etc/nfs.conf.d/cluster.conf
@@ -144,7 +144,7 @@ tasks:
         $ sudo systemctl disable --now nfs-server
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             mkdir -p /etc/nfs.conf.d
@@ -153,60 +153,60 @@ tasks:
             sysctl --quiet --load=/etc/sysctl.d/50-nfs.conf
             if ! crm_mon -1 | grep -q 'heartbeat:nfsserver'; then systemctl disable --quiet --now nfs-server; fi
             if ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null; then
-                # The other node has the disk. What lies under the mount point is a mistake.
+                # The other node has the disk. Anything under the mount point here is a mistake.
                 rm -rf /srv/data/share
                 exit
             fi
             mkdir -p /srv/data/share
             chown nobody:nogroup /srv/data/share
     undo:
-      - what: the directory on the replicated disk
+      - description: the directory on the replicated disk
         on: nodes
         run: |
           if [ -d /srv/data/share ]; then mv /srv/data/share /srv/data/kept; fi
         redo: |
           if [ -d /srv/data/kept ]; then mv /srv/data/kept /srv/data/share; fi
-      - what: the owner whom the clients' root turns into
+      - description: the owner whom the clients' root turns into
         on: nodes
         run: |
           if [ -d /srv/data/share ]; then chown root /srv/data/share; fi
         redo: |
           if [ -d /srv/data/share ]; then chown nobody /srv/data/share; fi
-      - what: the times on one of the nodes
+      - description: the times on one of the nodes
         on: node2
         run: mv /etc/nfs.conf.d/cluster.conf /run/halab-kept
         redo: mv /run/halab-kept /etc/nfs.conf.d/cluster.conf
-      - what: the end of leases on one of the nodes
+      - description: the end of leases on one of the nodes
         on: node2
         run: sysctl --quiet --write fs.leases-enable=1
         redo: sysctl --quiet --write fs.leases-enable=0
-      - what: the end of leases after the next start
+      - description: the end of leases after the next start
         on: node1
         run: mv /etc/sysctl.d/50-nfs.conf /run/halab-kept
         redo: mv /run/halab-kept /etc/sysctl.d/50-nfs.conf
-      - what: the rule that the cluster alone starts the server
+      - description: the rule that the cluster alone starts the server
         on: node1
         run: systemctl enable --quiet --no-reload nfs-server
         redo: systemctl disable --quiet --no-reload nfs-server
 
   - id: serve
     title: Build the server, from the disk upwards
-    within: 180
+    timeout: 180
     checks:
       - resource: &server { agent: "ocf:heartbeat:nfsserver", started: once, on: one-node, monitor: true }
-      - answer: &memory
-          what: The server keeps what it knows of its clients on the replicated disk (nfs_shared_infodir)
+      - command: &memory
+          description: The server keeps what it knows of its clients on the replicated disk (nfs_shared_infodir)
           on: one-node
           run: |
             [ -e /proc/fs/nfsd/threads ] && [ "$(cat /proc/fs/nfsd/threads)" -gt 0 ] || { echo "No NFS server runs here."; exit 1; }
             echo "/var/lib/nfs is on $(df --output=source /var/lib/nfs | tail -n 1)"
-          says: is on /dev/drbd0
-      - answer: &scope
-          what: The server has a name that is the same on both nodes (nfs_server_scope)
+          matches: is on /dev/drbd0
+      - command: &scope
+          description: The server has a name that is the same on both nodes (nfs_server_scope)
           on: one-node
           run: |
             cat /run/sysconfig/nfs-server-scope 2> /dev/null || { echo "No NFS server with such a name runs here."; exit 1; }
-          says: ^NFS_SERVER_SCOPE=\S+
+          matches: ^NFS_SERVER_SCOPE=\S+
       - resource: { agent: "ocf:heartbeat:exportfs", with: { directory: /srv/data/share, fsid: 1 }, started: once, on: one-node, monitor: true }
       - ordered: { first: &disk { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 } }, then: &data { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/data } }, action: promote }
       - ordered: { first: *data, then: &nfsd { agent: "ocf:heartbeat:nfsserver" } }
@@ -263,7 +263,7 @@ tasks:
       pcs:
         - on: node1
           run: &clear |
-            # Away with an earlier attempt: stopped first, for an orphan's stop has 20 s and no more.
+            # Remove any earlier attempt. Stop it first: an orphan gets only 20 seconds to stop.
             if cibadmin --query | grep -qE 'type="(nfsserver|exportfs)"'; then
                 for id in $(cibadmin --query --scope resources | xmllint --xpath "//primitive[@type='nfsserver' or @type='exportfs']/@id" - | sed 's/.*="\(.*\)"/\1/'); do
                     crm_resource --resource "$id" --meta --set-parameter target-role --parameter-value Stopped > /dev/null
@@ -297,7 +297,7 @@ tasks:
             data=$(id "primitive[@type='Filesystem'][.//nvpair[@value='/srv/data']]")
             vip=$(id "primitive[@type='IPaddr2']")
             group=$(id "group[primitive[@id='$data' or @id='$vip']]")
-            # The constraints are for the group from now on.
+            # From now on, the constraints apply to the group.
             cibadmin --replace --scope constraints --xml-text '<constraints/>'
             crm configure load update - <<EOF
             primitive nfsd ocf:heartbeat:nfsserver \
@@ -314,34 +314,34 @@ tasks:
             order disk-then-files Mandatory: $disk:promote ${group:-files}:start
             EOF
     undo:
-      - what: the server's memory on the disk (each node keeps its own)
+      - description: the server's memory on the disk (each node keeps its own)
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='nfsserver']//nvpair[@name='nfs_shared_infodir']"
           crm_resource --wait --timeout 120
         redo: configuration
-      - what: the one name for both servers
+      - description: the one name for both servers
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='nfsserver']//nvpair[@name='nfs_server_scope']"
           crm_resource --wait --timeout 120
         redo: configuration
-      - what: the monitor of the export
+      - description: the monitor of the export
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='exportfs']/operations/op[@name='monitor']"
         redo: configuration
-      - what: the monitor of the server
+      - description: the monitor of the server
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='nfsserver']/operations/op[@name='monitor']"
         redo: configuration
-      - what: the tie to the promoted disk
+      - description: the tie to the promoted disk
         on: node1
         run: |
           cibadmin --delete-all --force --xpath "//rsc_colocation"
         redo: configuration
-      - what: the address at the end (it comes before the export)
+      - description: the address at the end (it comes before the export)
         on: node1
         run: |
           cibadmin --query --scope resources > /run/halab-resources.xml
@@ -357,36 +357,36 @@ tasks:
 
   - id: client
     title: Two clerks, one book
-    within: 90
+    timeout: 90
     checks:
       - mount: { target: /mnt/share, source: "{{vname}}:/srv/data/share", type: nfs, options: [hard], on: storage }
-      - answer: { what: No node mounts anything by NFS, run: "grep -E ' nfs4? ' /proc/mounts", on: nodes, exit: 1 }
-      - answer:
-          what: "A clerk on storage has the lock of /mnt/share/book, and writes into it"
+      - command: { description: No node mounts anything by NFS, run: "grep -E ' nfs4? ' /proc/mounts", on: nodes, exit: 1 }
+      - command:
+          description: "A clerk on storage has the lock of /mnt/share/book, and writes into it"
           on: storage
           run: &writes |
-            [ "$(systemctl is-active clerk@share)" = active ] || { echo "No clerk is at work on /mnt/share."; exit 1; }
+            [ "$(systemctl is-active clerk@share)" = active ] || { echo "No clerk is running on /mnt/share."; exit 1; }
             last=$(tail -n 1 /run/clerk/share.acknowledged 2> /dev/null)
             [ -n "$last" ] || { echo "The clerk on /mnt/share waits for the lock."; exit 1; }
             echo "Its last number was on the disk $(($(date +%s) - ${last%%.*})) s ago."
-          says: on the disk -?[0-5] s ago
-      - answer:
-          what: To the server the second clerk is another client, and it is refused the lock
+          matches: on the disk -?[0-5] s ago
+      - command:
+          description: To the server the second clerk is another client, and it is refused the lock
           on: storage
           run: &refused |
             version() { awk -v on="/mnt/$1" '$2 == on { print $4 }' /proc/mounts | grep -o 'vers=[0-9.]*'; }
             [ -n "$(version second)" ] || { echo "Nothing is mounted by NFS on /mnt/second."; exit 1; }
             [ "$(version share)" != "$(version second)" ] || { echo "Both mounts have $(version second): to the server they are one client."; exit 1; }
-            [ "$(systemctl is-active clerk@second)" = active ] || { echo "No clerk is at work on /mnt/second."; exit 1; }
+            [ "$(systemctl is-active clerk@second)" = active ] || { echo "No clerk is running on /mnt/second."; exit 1; }
             when() { tail -n 1 "/run/clerk/$1" 2> /dev/null | cut -d . -f 1; }
             had=$(when second.lock) first=$(when share.lock)
             if [ -n "$had" ] && [ "$had" -ge "${first:-0}" ]; then
-                [ "$(systemctl is-active clerk@share)" = active ] && at_work=", while the first was at work"
-                echo "The second clerk got the lock at $(date --date="@$had" +%T)$at_work."
+                [ "$(systemctl is-active clerk@share)" = active ] && meanwhile=", while the first was running"
+                echo "The second clerk got the lock at $(date --date="@$had" +%T)$meanwhile."
                 exit 1
             fi
             echo "The second clerk was refused $(($(date +%s) - $(when second.refused))) s ago."
-          says: refused -?[0-5] s ago
+          matches: refused -?[0-5] s ago
     hints:
       - The client is storage, and no node. It mounts what it sees under the virtual name, and it waits for a server that is away instead of giving up.
       - "Mount the share twice on storage: on /mnt/share, and with vers=4.1 on /mnt/second. Then start a clerk on each, clerk@share first."
@@ -405,7 +405,7 @@ tasks:
         If it is the second clerk that has the lock, stop both and start them
         again in this order.
     solution:
-      both:
+      common:
         - on: storage
           run: |
             systemctl stop 'clerk@*'
@@ -418,7 +418,7 @@ tasks:
             systemctl start clerk@share
             systemctl start clerk@second
     undo:
-      - what: the patience of the mount (it is soft)
+      - description: the patience of the mount (it is soft)
         on: storage
         run: |
           systemctl stop clerk@second clerk@share
@@ -432,17 +432,17 @@ tasks:
           mount -t nfs {{vname}}:/srv/data/share /mnt/share
           systemctl start clerk@share
           systemctl start clerk@second
-      - what: the rule that no server is its own client
+      - description: the rule that no server is its own client
         on: node1
         run: |
           mkdir -p /mnt/share
           mount -t nfs {{vname}}:/srv/data/share /mnt/share
         redo: umount /mnt/share
-      - what: the first clerk (the second has the lock then)
+      - description: the first clerk (the second has the lock then)
         on: storage
         run: systemctl stop clerk@share
         redo: *again
-      - what: the second client (both mounts are one to the server)
+      - description: the second client (both mounts are one to the server)
         on: storage
         run: |
           systemctl stop clerk@second
@@ -459,34 +459,34 @@ drills:
     title: Pull the plug on the file server
     active: *share
     fault: { power-off: "{{active}}" }
-    outage: { ask: next-number, from: storage, below: 300, above: 0 }
-    within: 300
+    outage: { command: next-number, from: storage, maxSeconds: 300, minSeconds: 0 }
+    timeout: 300
     then:
       - exported: *exported
-      - answer: &kept
-          what: No number is missing from the book that was on the disk by the server's word
+      - command: &kept
+          description: No number is missing from the book that was on the disk by the server's word
           on: storage
           run: |
             notes=$(cat /run/clerk/share.acknowledged) || { echo "No number was acknowledged."; exit 1; }
-            # Not from this machine's own memory, but from the server.
+            # Read from the server, not from the local page cache.
             book=$(timeout 3 dd if=/mnt/second/book iflag=direct bs=64k status=none) || { echo "The book cannot be read."; exit 1; }
             missing=$(comm -23 <(sed 's/.* /share /' <<< "$notes" | sort) <(sort <<< "$book") | head -n 5 | xargs)
             [ -z "$missing" ] || { echo "Numbers are missing: $missing."; exit 1; }
             awk '{ wait = $1 - last; if (NR > 1 && wait > most) most = wait; last = $1 }
                 END { printf "None is missing. The longest wait for one was %.1f s.\n", most }' <<< "$notes"
-          says: ^None is missing
-      - answer: &holds
-          what: The first clerk still has its lock, and writes
+          matches: ^None is missing
+      - command: &holds
+          description: The first clerk still has its lock, and writes
           on: storage
           run: *writes
-          says: on the disk -?[0-5] s ago
-      - answer: &alone
-          what: The second clerk was refused the lock all the time
+          matches: on the disk -?[0-5] s ago
+      - command: &alone
+          description: The second clerk was refused the lock all the time
           on: storage
           run: *refused
-          says: refused -?[0-5] s ago
-      - answer:
-          what: The new server waited for the clients of the old one
+          matches: refused -?[0-5] s ago
+      - command:
+          description: The new server waited for the clients of the old one
           on: one-node
           run: |
             dmesg | tr -d '[]' | awk '
@@ -494,21 +494,21 @@ drills:
                 /NFSD: no clients to reclaim/ { said = "Its list of clients was empty." }
                 /NFSD: all clients done/ { said = sprintf("It waited %.1f s of the %d that it may.", $1 - from, of) }
                 END { print said }'
-          says: ^It wait
+          matches: ^It wait
     after:
       - membership: { nodes: all, quorate: true }
       - online: { nodes: all, dc: true }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
       - exported: *exported
       - unit: { name: nfs-server, enabled: false, on: nodes }
-      - answer: *kept
-      - answer: *holds
-      - answer: *alone
-knows:
+      - command: *kept
+      - command: *holds
+      - command: *alone
+takeaways:
   - A file server consists of four things that move together, the disk, the server with its memory, the export and the address. The address comes last.
   - The server's memory says which clients it waits for. On the replicated disk the other node finds it, and without it every lock is lost.
   - Both servers must give the same name (nfs_server_scope), or the clients do not even ask for their locks.
   - A server that delegates files can lose a lock when it is replaced. Without the kernel's leases (fs.leases-enable=0) it delegates none.
   - Once all clients are back the grace time ends. Its length matters only when one stays away.
   - A hard mount waits and loses nothing. A soft one gives up, and the program must cope with it.
-pages: ["ocf_heartbeat_nfsserver(7)", "ocf_heartbeat_exportfs(7)", "nfs(5)", "nfs.conf(5)", "nfsdcld(8)", "exports(5)"]
+manPages: ["ocf_heartbeat_nfsserver(7)", "ocf_heartbeat_exportfs(7)", "nfs(5)", "nfs.conf(5)", "nfsdcld(8)", "exports(5)"]

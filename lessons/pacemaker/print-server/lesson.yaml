@@ -18,10 +18,10 @@ entry:
 tasks:
   - id: disk
     title: Put the print server on the replicated disk
-    within: 60
+    timeout: 60
     checks:
-      - answer:
-          what: configuration, spool and job list of the CUPS that systemd would start are on the replicated disk
+      - command:
+          description: configuration, spool and job list of the CUPS that systemd would start are on the replicated disk
           on: one-node
           run: &where |
             line=$(systemctl show --property ExecStart --value cups.service)
@@ -37,14 +37,14 @@ tasks:
             done
             cupsd -t -c "$conf" -s "$files" > /dev/null 2>&1 || { echo "cupsd -t refuses $conf or $files."; exit 1; }
             echo "$conf, spool and job list are on /dev/drbd0."
-      - answer:
-          what: the other node's CUPS would look for all that in the same places
+      - command:
+          description: the other node's CUPS would look for all that in the same places
           on: nodes
           run: |
             systemctl show --property ExecStart --value cups.service | grep -o '/usr/sbin/cupsd -[^;]*'
-          says: /srv/data/
-      - answer:
-          what: cups writes its record of a job at once, and through to the disk (DirtyCleanInterval 0, SyncOnClose Yes)
+          matches: /srv/data/
+      - command:
+          description: cups writes its record of a job at once, and through to the disk (DirtyCleanInterval 0, SyncOnClose Yes)
           on: one-node
           run: &safe |
             line=$(systemctl show --property ExecStart --value cups.service)
@@ -54,7 +54,7 @@ tasks:
             delay=$(sed -n 's/^ *DirtyCleanInterval  *//p' "$conf" | tail -n 1)
             sync=$(sed -n 's/^ *SyncOnClose  *//p' "$files" | tail -n 1)
             echo "DirtyCleanInterval ${delay:-is not set: 30}, SyncOnClose ${sync:-is not set: No}"
-          says: ^DirtyCleanInterval 0, SyncOnClose ([Yy]es|[Oo]n|[Tt]rue)$
+          matches: ^DirtyCleanInterval 0, SyncOnClose ([Yy]es|[Oo]n|[Tt]rue)$
     hints:
       - Three directories of CUPS must follow the disk, and they all hang on two files, cups-files.conf and cupsd.conf. cupsd can be told where these are.
       - "On the node that has the disk: make etc, spool and cache in /srv/data/cups, and the two files in etc as in the text. On both nodes: a drop-in for cups.service, /etc/systemd/system/cups.service.d/cluster.conf, that starts cupsd with -c and -s; then `sudo systemctl daemon-reload`."
@@ -62,7 +62,7 @@ tasks:
         On both nodes, have the unit start cupsd with the files on the disk. The empty
         `ExecStart=` takes the package's own line away:
 
-        ```
+        ```text on=nodes
         $ sudo mkdir -p /etc/systemd/system/cups.service.d
         $ sudo tee /etc/systemd/system/cups.service.d/cluster.conf <<'END'
         [Service]
@@ -75,7 +75,7 @@ tasks:
 
         Then the files, on the node that has the disk:
 
-        ```
+        ```text on=active
         $ sudo mkdir -p /srv/data/cups/etc /srv/data/cups/spool \
             /srv/data/cups/cache
         $ sudo tee /srv/data/cups/etc/cups-files.conf <<'END'
@@ -115,7 +115,7 @@ tasks:
         END
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             set -e
@@ -127,7 +127,7 @@ tasks:
             EOF
             systemctl daemon-reload
             if ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null; then
-                # The other node has the disk. What lies under the mount point is a mistake.
+                # The other node has the disk. Anything under the mount point here is a mistake.
                 rm -rf /srv/data/cups
                 exit
             fi
@@ -168,7 +168,7 @@ tasks:
             </Location>
             EOF
     undo:
-      - what: the spool on the replicated disk
+      - description: the spool on the replicated disk
         on: nodes
         run: |
           if [ -e /srv/data/cups/etc/cups-files.conf ]; then
@@ -177,7 +177,7 @@ tasks:
           fi
         redo: |
           [ ! -e /srv/data/cups/etc/cups-files.conf ] || cp /run/halab-kept /srv/data/cups/etc/cups-files.conf
-      - what: the drop-in on the second node
+      - description: the drop-in on the second node
         on: node2
         run: |
           mv /etc/systemd/system/cups.service.d/cluster.conf /run/halab-kept
@@ -185,7 +185,7 @@ tasks:
         redo: |
           mv /run/halab-kept /etc/systemd/system/cups.service.d/cluster.conf
           systemctl daemon-reload
-      - what: writing at once
+      - description: writing at once
         on: nodes
         run: |
           if [ -e /srv/data/cups/etc/cupsd.conf ]; then
@@ -197,7 +197,7 @@ tasks:
 
   - id: cups
     title: Let the cluster run cups
-    within: 240
+    timeout: 240
     checks:
       - resource: { agent: "systemd:cups", started: once, on: one-node, monitor: true }
       - ordered: { first: *data, then: &cups { agent: "systemd:cups" } }
@@ -206,17 +206,17 @@ tasks:
       - unit: { name: cups.service, enabled: false, on: nodes }
       - unit: { name: cups.socket, enabled: false, on: nodes }
       - unit: { name: cups.path, enabled: false, on: nodes }
-      - answer:
-          what: CUPS answers on one node alone
+      - command:
+          description: CUPS answers on one node alone
           on: one-node
           run: &answers |
             lpstat -h /run/cups/cups.sock -r 2>&1
-          says: scheduler is running
-      - answer:
-          what: nobody on the network may put another cupsd.conf in place of this one
+          matches: scheduler is running
+      - command:
+          description: nobody on the network may put another cupsd.conf in place of this one
           on: one-node
           run: |
-            # Asks whether it would be taken, and sends none. cupsd refuses before it says "go on" (RFC 9110, 10.1.1).
+            # Tests whether a job would be accepted, without sending one. cupsd refuses before 100 Continue (RFC 9110, 10.1.1).
             pgrep -x cupsd > /dev/null || { echo "No cupsd runs here."; exit 1; }
             exec 3<> /dev/tcp/{{vip}}/631 || { echo "cupsd does not listen on {{vip}}."; exit 1; }
             printf 'PUT /admin/conf/cupsd.conf HTTP/1.1\r\nHost: {{vname}}\r\nContent-Length: 20\r\nExpect: 100-continue\r\n\r\n' >&3
@@ -225,20 +225,20 @@ tasks:
             "HTTP/1.1 100"*) echo "cupsd takes a cupsd.conf from the network, without a password: ${line%$'\r'}" ;;
             *) echo "cupsd refuses a cupsd.conf from the network: ${line%$'\r'}" ;;
             esac
-          says: "refuses a cupsd\\.conf from the network: HTTP/1\\.1 40[13]"
-      - answer:
-          what: every machine finds the print server as {{vname}}
+          matches: "refuses a cupsd\\.conf from the network: HTTP/1\\.1 40[13]"
+      - command:
+          description: every machine finds the print server as {{vname}}
           on: all
           run: &outside |
             lpstat -h {{vname}} -r 2>&1
-          says: scheduler is running
+          matches: scheduler is running
     hints:
       - There is no OCF agent for CUPS. A systemd unit can be a resource too, if nobody else starts it.
       - The agent is systemd:cups. It goes to the end of the group. Look at all three units on both nodes, cups.service, cups.socket and cups.path. Each of them can start cupsd.
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo systemctl disable --now cups.service cups.socket cups.path
         ```
 
@@ -264,8 +264,8 @@ tasks:
       pcs:
         - on: node1
           run: |
-            # Away with an earlier attempt, and its failures. What is deleted while it runs is stopped all the
-            # same, but with 20 seconds, whatever was configured: enough for a cups that prints nothing.
+            # Remove any earlier attempt and its failures. A resource that is deleted while running gets
+            # 20 seconds to stop, whatever its configured timeout. That is enough for an idle cups.
             cibadmin --delete-all --force --xpath "//primitive[@class='systemd'][starts-with(@type,'cups')]"
             crm_resource --wait --timeout 240
         - on: nodes
@@ -280,8 +280,8 @@ tasks:
       crmsh:
         - on: node1
           run: |
-            # Away with an earlier attempt, and its failures. What is deleted while it runs is stopped all the
-            # same, but with 20 seconds, whatever was configured: enough for a cups that prints nothing.
+            # Remove any earlier attempt and its failures. A resource that is deleted while running gets
+            # 20 seconds to stop, whatever its configured timeout. That is enough for an idle cups.
             cibadmin --delete-all --force --xpath "//primitive[@class='systemd'][starts-with(@type,'cups')]"
             crm_resource --wait --timeout 240
         - on: nodes
@@ -297,7 +297,7 @@ tasks:
             commit
             EOF
     undo:
-      - what: the closed door to the configuration
+      - description: the closed door to the configuration
         on: nodes
         run: |
           if pgrep -x cupsd > /dev/null; then
@@ -310,17 +310,17 @@ tasks:
               cp /run/halab-kept /srv/data/cups/etc/cupsd.conf
               crm_resource --restart --resource "$(cibadmin --query | xmllint --xpath "string(//primitive[@type='cups']/@id)" -)" --timeout 240
           fi
-      - what: the monitor operation
+      - description: the monitor operation
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='cups']/operations/op[@name='monitor']"
         redo: configuration
-      - what: the order of the group
+      - description: the order of the group
         on: node1
         run: |
           crm_resource --resource "$(cibadmin --query | xmllint --xpath 'string(//group/@id)' -)" --meta --set-parameter ordered --parameter-value false > /dev/null
         redo: configuration
-      - what: the socket off at boot
+      - description: the socket off at boot
         on: node2
         run: |
           systemctl enable --quiet --no-reload cups.socket
@@ -328,10 +328,10 @@ tasks:
 
   - id: job
     title: A queue that is stopped, with a job in it
-    within: 60
+    timeout: 60
     checks:
-      - answer:
-          what: a print queue takes jobs and holds them, and a job waits in it on the replicated disk
+      - command:
+          description: a print queue takes jobs and holds them, and a job waits in it on the replicated disk
           on: one-node
           run: &job |
             spool=$(sed -n 's/^ *RequestRoot  *//p' /srv/data/cups/etc/cups-files.conf 2> /dev/null | tail -n 1)
@@ -347,18 +347,18 @@ tasks:
             [ -s "$file" ] || { echo "$job waits, but is not on the disk: there is no $file."; exit 1; }
             document=$(printf '%s/d%05d-001' "$spool" "${job##*-}")
             [ -s "$document" ] || { echo "$job waits, and there is nothing to print: $document is empty, or not there."; exit 1; }
-            # ext4 gives a file its blocks when it writes it out, and not before.
+            # ext4 allocates the blocks of a file only when it writes them out.
             ! filefrag -v "$document" | grep -q delalloc ||
                 { echo "$job waits, but its document is only in memory. Write it out: sudo sync"; exit 1; }
             echo "$job and its document wait in $file on $(df --output=source "$file" | tail -n 1)."
-          says: wait in \S+ on /dev/drbd0
+          matches: wait in \S+ on /dev/drbd0
     hints:
       - A queue has two switches. One says whether it takes jobs, the other whether it prints them. You want the first on and the second off.
       - "`lpadmin` makes a queue, on the node that runs CUPS. `cupsdisable` stops the printing. `lp -d QUEUE FILE` gives it a job."
       - |
         On the node that runs cups:
 
-        ```
+        ```text on=active
         $ sudo lpadmin -p office -E -v socket://192.0.2.1:9100
         $ sudo cupsdisable office
         $ sudo lp -d office /etc/hostname
@@ -367,7 +367,7 @@ tasks:
 
         `lpstat -o` shows it there.
     solution:
-      both:
+      common:
         - on: nodes
           run: &queue |
             pgrep -x cupsd > /dev/null || exit 0
@@ -375,21 +375,21 @@ tasks:
             lpadmin -p office -E -v socket://192.0.2.1:9100
             cupsdisable office
             lp -d office /etc/hostname
-            # cups has written what is to be printed, and leaves it to the kernel when that goes to the disk.
+            # cups has written the job, but leaves it to the kernel to flush it to disk.
             sync --file-system /srv/data
     undo:
-      - what: the job
+      - description: the job
         on: nodes
         run: |
           if pgrep -x cupsd > /dev/null; then cancel -a office; fi
         redo: |
           if pgrep -x cupsd > /dev/null; then lp -d office /etc/hostname && sync --file-system /srv/data; fi
-      - what: the queue that holds its jobs
+      - description: the queue that holds its jobs
         on: nodes
         run: |
           if pgrep -x cupsd > /dev/null; then lpadmin -x office; fi
         redo: *queue
-      - what: what is to be printed (a power cut came before the document was on the disk)
+      - description: what is to be printed (a power cut came before the document was on the disk)
         on: nodes
         run: |
           if pgrep -x cupsd > /dev/null; then truncate --size 0 /srv/data/cups/spool/d*-001; fi
@@ -400,37 +400,37 @@ drills:
     title: Pull the plug with a job in the queue
     active: *cups
     fault: { power-off: "{{active}}" }
-    outage: { ask: "timeout 1 lpstat -h {{vname}} -r | grep -q 'is running'", from: storage, below: 300, above: 0 }
-    within: 240
+    outage: { command: "timeout 1 lpstat -h {{vname}} -r | grep -q 'is running'", from: storage, maxSeconds: 300, minSeconds: 0 }
+    timeout: 240
     then:
       - resource: { agent: "systemd:cups", started: once, on: one-node, monitor: true }
       - resource: { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true }
-      - answer:
-          what: the job still waits in its queue, with its document
+      - command:
+          description: the job still waits in its queue, with its document
           on: one-node
           run: *job
-          says: wait in \S+ on /dev/drbd0
+          matches: wait in \S+ on /dev/drbd0
     after:
       - membership: { nodes: all, quorate: true }
       - online: { nodes: all, dc: true }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
       - unit: { name: cups.socket, enabled: false, on: nodes }
       - resource: { agent: "systemd:cups", started: once, on: one-node, monitor: true }
-      - answer:
-          what: CUPS answers on one node alone
+      - command:
+          description: CUPS answers on one node alone
           on: one-node
           run: *answers
-          says: scheduler is running
-      - answer:
-          what: every machine sees the job on {{vname}}
+          matches: scheduler is running
+      - command:
+          description: every machine sees the job on {{vname}}
           on: all
           run: |
             lpstat -h {{vname}} -o 2>&1
-          says: ^\S+-\d+
-knows:
+          matches: ^\S+-\d+
+takeaways:
   - A configuration of your own takes over what the packaged one kept closed.
   - A systemd unit can be a resource. Then its sockets, paths and timers must be off, for each of them can start it.
   - Before a service moves to a replicated disk, find all that it writes. A program is told where by its own settings, rather than by links.
   - What a program has acknowledged is safe only if it has written it, and a cache in memory dies with the node.
   - What is in a group moves with it, so a print server that fails again and again takes the web server along, unless it is not critical.
-pages: ["cupsd(8)", "cupsd.conf(5)", "cups-files.conf(5)", "lpadmin(8)", "lp(1)", "lpstat(1)", "cupsdisable(8)", "systemd.socket(5)", "systemd.unit(5)"]
+manPages: ["cupsd(8)", "cupsd.conf(5)", "cups-files.conf(5)", "lpadmin(8)", "lp(1)", "lpstat(1)", "cupsdisable(8)", "systemd.socket(5)", "systemd.unit(5)"]

@@ -4,15 +4,15 @@ id: quorum
 title: The third vote
 minutes: 75
 machines: 3
-third: the witness, which must not be a node
+storageRole: the witness, which must not be a node
 requires: [fencing]
 start:
-  what: Sending the customers back to work, and making the certificates of the witness, which takes a while
-  as: fencing
+  description: Sending the customers back to work, and making the certificates of the witness, which takes a while
+  extends: fencing
   steps:
     - on: storage
       run: |
-        # Else the first start of corosync-qnetd does it. A machine that was not made from halab's box has them already.
+        # Otherwise the first start of corosync-qnetd creates them. VMs that are not based on the halab box already have them.
         [ ! -x /usr/lib/halab/qnetd-certificates ] || /usr/lib/halab/qnetd-certificates > /dev/null
 entry:
   - membership: { nodes: all, quorate: true }
@@ -38,40 +38,40 @@ tasks:
         storage$ sudo systemctl enable --now corosync-qnetd
         ```
     solution:
-      both:
+      common:
         - on: storage
           run: systemctl enable --quiet --now corosync-qnetd
     undo:
-      - what: the witness's start at boot
+      - description: the witness's start at boot
         on: storage
         run: systemctl disable --quiet --no-reload corosync-qnetd
         redo: systemctl enable --quiet --no-reload corosync-qnetd
-      - what: the witness itself
+      - description: the witness itself
         on: storage
         run: systemctl stop corosync-qnetd
         redo: systemctl start corosync-qnetd
 
   - id: device
     title: Give it a vote, and take the exception away
-    within: 60
+    timeout: 60
     checks:
       - corosync-conf: &conf { nodes: [node1, node2] }
       - quorum: &voting { witness: storage }
       - unit: { name: corosync-qdevice, enabled: true, on: nodes }
-      - answer:
-          what: A node that has just started waits until all three votes are there
+      - command:
+          description: A node that has just started waits until all three votes are there
           on: nodes
           run: |
             corosync-cmapctl -g quorum.expected_votes 2>&1
             corosync-cmapctl -g quorum.wait_for_all 2>&1
-          says: '= 3\n.*= 1$'
+          matches: '= 3\n.*= 1$'
     hints:
       - Three things have to change. corosync.conf must name the witness, Corosync must hear of it, and on both nodes a program must ask it.
       - In the quorum section of corosync.conf, two_node goes, and a section device comes, the same on both nodes. Then `corosync-cfgtool -R`, and the service corosync-qdevice.
       - |
-        On both nodes, write the quorum section anew:
+        On both nodes, rewrite the quorum section:
 
-        ```
+        ```text on=nodes
         $ sudo sed -i '/^quorum/,/^}/d' /etc/corosync/corosync.conf
         $ sudo tee -a /etc/corosync/corosync.conf <<END
         quorum {
@@ -101,11 +101,11 @@ tasks:
 
         Then, on both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo systemctl enable --now corosync-qdevice
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             sed -i '/^quorum/,/^}/d' /etc/corosync/corosync.conf
@@ -132,44 +132,44 @@ tasks:
         - on: nodes
           run: systemctl enable --quiet --now corosync-qdevice
     undo:
-      - what: the question to the witness, on node2
+      - description: the question to the witness, on node2
         on: node2
         run: systemctl stop corosync-qdevice
         redo: systemctl start corosync-qdevice
-      - what: the place of the witness (it would be on node1, which it is to judge)
+      - description: the place of the witness (it would be on node1, which it is to judge)
         on: nodes
         run: |
           cp /etc/corosync/corosync.conf /run/halab-kept
           sed -i 's/host: .*/host: {{node1_ip}}/' /etc/corosync/corosync.conf
         redo: &conf-back cp /run/halab-kept /etc/corosync/corosync.conf
-      - what: the choice between two_node and a witness
+      - description: the choice between two_node and a witness
         on: nodes
         run: |
           cp /etc/corosync/corosync.conf /run/halab-kept
           sed -i 's/wait_for_all: 1/two_node: 1/' /etc/corosync/corosync.conf
         redo: *conf-back
-      - what: the number of all votes (a node that starts alone would take two for all)
+      - description: the number of all votes (a node that starts alone would take two for all)
         on: node2
         run: corosync-cmapctl -d quorum.expected_votes
         redo: corosync-cmapctl -s quorum.expected_votes u32 3
-      - what: the respect for quorum
+      - description: the respect for quorum
         on: node1
         run: crm_attribute --name no-quorum-policy --update ignore
         redo: configuration
-      - what: the question's start at boot
+      - description: the question's start at boot
         on: node1
         run: systemctl disable --quiet --no-reload corosync-qdevice
         redo: systemctl enable --quiet --no-reload corosync-qdevice
 
   - id: alone
     title: Lose the witness, and then a node
-    within: 120
+    timeout: 120
     exercise: true
     checks:
       - unit: { name: corosync-qnetd, active: false, on: storage }
       - membership: { nodes: [node1], quorate: false }
-      - answer:
-          what: Nothing of the service runs anywhere
+      - command:
+          description: Nothing of the service runs anywhere
           on: nowhere
           run: &has |
             address=no disk=no apache=no
@@ -177,7 +177,7 @@ tasks:
             ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null || disk=yes
             ! pgrep -x apache2 > /dev/null || apache=yes
             echo "address: $address, disk: $disk, apache: $apache, DRBD: $(drbdadm role r0 2> /dev/null || echo none)"
-          says: "yes"
+          matches: "yes"
     hints:
       - Three votes, and two are needed. Take them away one after the other, and look at node1 each time.
       - First stop corosync-qnetd on storage. Then stop the cluster on node2, Pacemaker and Corosync.
@@ -195,7 +195,7 @@ tasks:
         ...
         ```
     solution:
-      both:
+      common:
         - on: storage
           run: systemctl stop corosync-qnetd
         - on: node2
@@ -203,7 +203,7 @@ tasks:
 
   - id: back
     title: Bring both back
-    within: 180
+    timeout: 180
     exercise: true
     checks:
       - quorum: *voting
@@ -219,7 +219,7 @@ tasks:
         node2$ sudo systemctl start pacemaker corosync-qdevice
         ```
     solution:
-      both:
+      common:
         - on: storage
           run: systemctl start corosync-qnetd
         - on: node2
@@ -230,8 +230,8 @@ tasks:
     checks:
       - corosync-conf: *conf
       - quorum: *voting
-      - answer:
-          what: When the halves are equal, the witness prefers the one with the service
+      - command:
+          description: When the halves are equal, the witness prefers the one with the service
           on: nodes
           run: |
             preferred=yes service=no
@@ -243,14 +243,14 @@ tasks:
             done <<< "$commands"
             ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null || service=yes
             echo "preferred: $preferred, has the service: $service"
-          says: 'preferred: (yes|no), has the service: \1'
+          matches: 'preferred: (yes|no), has the service: \1'
     hints:
       - The witness asks each half how it stands. Which question does only the node with the service answer with yes?
       - "`findmnt /dev/drbd0` succeeds only where the disk is mounted. It belongs into a section heuristics of the device, with its full path, on both nodes."
       - |
         On both nodes, add it below the line with the model:
 
-        ```
+        ```text on=nodes
         $ sudo sed -i '/model: net/r /dev/stdin' \
             /etc/corosync/corosync.conf <<END
                 heuristics {
@@ -266,10 +266,10 @@ tasks:
         node1$ sudo corosync-cfgtool -R
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
-            # Away with an earlier attempt.
+            # Remove any earlier attempt.
             sed -i '/heuristics {/,/}/d' /etc/corosync/corosync.conf
             sed -i '/model: net/r /dev/stdin' /etc/corosync/corosync.conf <<'END'
                     heuristics {
@@ -280,23 +280,23 @@ tasks:
         - on: node1
           run: corosync-cfgtool -R
     undo:
-      - what: the difference between the halves (both answer with yes)
+      - description: the difference between the halves (both answer with yes)
         on: nodes
         run: corosync-cmapctl -s quorum.device.heuristics.exec_disk str /usr/bin/true
         redo: corosync-cmapctl -s quorum.device.heuristics.exec_disk str '/usr/bin/findmnt /dev/drbd0'
 
   - id: patience
     title: Have DRBD wait for the vote
-    within: 60
+    timeout: 60
     checks:
-      - answer:
-          what: By its file and at work, DRBD's ping-int is longer than the vote may take (40 s or more)
+      - command:
+          description: In its file and at runtime, DRBD's ping-int is longer than the vote may take (40 s or more)
           on: nodes
           run: |
             for source in "drbdadm dump" "drbdsetup show"; do
                 $source r0 | awk '$1 == "ping-int" { seconds = $2 + 0 } END { printf "%d s ", seconds ? seconds : 10 }'
             done
-          says: '^(4\d|[5-9]\d|1\d\d) s (4\d|[5-9]\d|1\d\d) s'
+          matches: '^(4\d|[5-9]\d|1\d\d) s (4\d|[5-9]\d|1\d\d) s'
       - drbd: *in-sync
     hints:
       - A node that is cut off must not say "kept" before it is clear who goes on. How long does its DRBD wait for the other?
@@ -304,7 +304,7 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo sed -i '/ping-int/!s/protocol C;/& ping-int 40;/' /etc/drbd.d/r0.res
         $ sudo drbdadm adjust r0
         ```
@@ -316,27 +316,27 @@ tasks:
         node2$ sudo drbdadm connect r0
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
-            # Away with an earlier attempt.
+            # Remove any earlier attempt.
             sed -i 's/ *ping-int *[0-9]*;//; s/protocol C;/& ping-int 40;/' /etc/drbd.d/r0.res
             drbdadm adjust r0
         - on: node2
           run: |
-            # A busy connection keeps the old time.
+            # An established connection keeps the old timeout.
             drbdadm disconnect r0
             drbdadm connect r0
     undo:
-      - what: the patience of node2, from its next start on
+      - description: the patience of node2, from its next start on
         on: node2
         run: sed -i 's/ ping-int 40;//' /etc/drbd.d/r0.res
         redo: sed -i 's/protocol C;/& ping-int 40;/' /etc/drbd.d/r0.res
 
   - id: watchdog
     title: Have a node that is cut off reset itself
-    needs: power-switch
-    within: 120
+    needs: fence-device
+    timeout: 120
     checks:
       - watchdog: { nodes: all }
       - quorum: *voting
@@ -345,11 +345,11 @@ tasks:
       - resource: *running
     hints:
       - Each node needs three things. A driver for its watchdog, SBD with a time limit that fits, and a new start of the cluster, with which SBD comes. The cluster as a whole needs to know how long it has to wait.
-      - The driver is i6300esb, the limit is SBD_WATCHDOG_TIMEOUT=15 in /etc/default/sbd, and the service sbd can only be enabled. Start the cluster anew on one node after the other. The property comes last, stonith-watchdog-timeout=35.
+      - The driver is i6300esb, the limit is SBD_WATCHDOG_TIMEOUT=15 in /etc/default/sbd, and the service sbd can only be enabled. Restart the cluster on one node after the other. The property comes last, stonith-watchdog-timeout=35.
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ echo i6300esb | sudo tee /etc/modules-load.d/i6300esb.conf
         $ sudo modprobe i6300esb
         $ sudo sed -i 's/^SBD_WATCHDOG_TIMEOUT=.*/SBD_WATCHDOG_TIMEOUT=15/' \
@@ -357,7 +357,7 @@ tasks:
         $ sudo systemctl enable sbd
         ```
 
-        Start the cluster anew, first here and then there:
+        Restart the cluster, first here and then there:
 
         ```
         node1$ sudo systemctl stop pacemaker corosync
@@ -397,7 +397,7 @@ tasks:
             sed -i 's/^SBD_WATCHDOG_TIMEOUT=.*/SBD_WATCHDOG_TIMEOUT=15/' /etc/default/sbd
             systemctl enable --quiet sbd
         - on: node1
-          run: &anew |
+          run: &restart-cluster |
             systemctl stop pacemaker corosync
             systemctl start pacemaker corosync-qdevice
         - on: node1
@@ -407,7 +407,7 @@ tasks:
                 sleep 2
             done
         - on: node2
-          run: *anew
+          run: *restart-cluster
         - on: node2
           run: *until-back
         - on: node1
@@ -416,37 +416,37 @@ tasks:
         - on: nodes
           run: *card
         - on: node1
-          run: *anew
+          run: *restart-cluster
         - on: node1
           run: *until-back
         - on: node2
-          run: *anew
+          run: *restart-cluster
         - on: node2
           run: *until-back
         - on: node1
           run: crm configure property stonith-watchdog-timeout=35
     undo:
-      - what: the cluster's patience (it would take over before the node is reset)
+      - description: the cluster's patience (it would take over before the node is reset)
         on: node1
         run: crm_attribute --name stonith-watchdog-timeout --update 20s
         redo: configuration
-      - what: SBD's start with the cluster on node2
+      - description: SBD's start with the cluster on node2
         on: node2
         run: systemctl disable --quiet --no-reload sbd
         redo: systemctl enable --quiet --no-reload sbd
-      - what: the watchdog's time on node2 (shorter than the witness may take)
+      - description: the watchdog's time on node2 (shorter than the witness may take)
         on: node2
         run: sed -i 's/^SBD_WATCHDOG_TIMEOUT=.*/SBD_WATCHDOG_TIMEOUT=5/' /etc/default/sbd
         redo: sed -i 's/^SBD_WATCHDOG_TIMEOUT=.*/SBD_WATCHDOG_TIMEOUT=15/' /etc/default/sbd
 
   - id: levels
     title: First the switch, then the watchdog
-    needs: power-switch
-    within: 60
+    needs: fence-device
+    timeout: 60
     checks:
       - fencing: { proven: false }
-      - answer:
-          what: The power switch is tried first, and the watchdog after it
+      - command:
+          description: The fence device is tried first, and the watchdog after it
           on: node1
           run: |
             cibadmin --query | grep -o '<fencing-level [^>]*>' | while read -r level; do
@@ -455,9 +455,9 @@ tasks:
                 done
                 echo
             done | sort | awk -v known=" $(stonith_admin --list-registered | tr '\n' ' ')" '
-                { levels[$1] = levels[$1] " " $3 (index(known, " " $3 " ") ? "" : " (no device at work)") }
+                { levels[$1] = levels[$1] " " $3 (index(known, " " $3 " ") ? "" : " (no active device)") }
                 END { print "node1:" levels["node1"]; print "node2:" levels["node2"] }'
-          says: '^node1: (?!watchdog)\S+ watchdog\s+node2: (?!watchdog)\S+ watchdog\s*$'
+          matches: '^node1: (?!watchdog)\S+ watchdog\s+node2: (?!watchdog)\S+ watchdog\s*$'
       - resource: *running
     hints:
       - The watchdog must become a fence device like the switch, with a name. Then the cluster can be told in which order to try the two.
@@ -488,7 +488,7 @@ tasks:
       pcs:
         - on: node1
           run: &without-levels |
-            # Away with an earlier attempt.
+            # Remove any earlier attempt.
             cibadmin --delete-all --force --xpath "//fencing-level"
             cibadmin --delete-all --force --xpath "//primitive[@type='fence_watchdog']"
         - on: node1
@@ -511,11 +511,11 @@ tasks:
             commit
             EOF
     undo:
-      - what: the second level for node2
+      - description: the second level for node2
         on: node1
         run: cibadmin --delete --xpath "//fencing-level[@target='node2' and @index='2']"
         redo: configuration
-      - what: the switch on the first level (its name is mistyped)
+      - description: the switch on the first level (its name is mistyped)
         on: node1
         run: |
           level=$(cibadmin --query | xmllint --xpath "string(//fencing-level[@target='node2' and @index='1']/@id)" -)
@@ -526,7 +526,7 @@ drills:
     title: The witness dies
     active: &service { agent: "ocf:heartbeat:apache" }
     fault: { kind: stop-service, on: storage, unit: corosync-qnetd }
-    outage: { ask: &page "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: node1, below: 10 }
+    outage: { command: &page "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: node1, maxSeconds: 10 }
     hold: 30
     then:
       - unit: { name: corosync-qnetd, active: false, on: storage }
@@ -537,82 +537,82 @@ drills:
       - online: *both-online
       - drbd: *in-sync
       - resource: *running
-      - answer: &accounts
-          what: No record is missing that was acknowledged to a customer
+      - command: &accounts
+          description: No record is missing that was acknowledged to a customer
           on: all
           run: lost-records
-          says: ^All acknowledged records
+          matches: ^All acknowledged records
   - id: deaf
     title: The nodes are deaf to each other, and the witness hears both
-    needs: power-switch
+    needs: fence-device
     active: *service
     fault:
       on: "{{active}}"
-      what: The firewall of {{active}} drops all that comes from the other node, and all that goes there
+      description: The firewall of {{active}} drops all that comes from the other node, and all that goes there
       run: |
         other={{node1_ip}}
         [ "$(uname -n)" != node1 ] || other={{node2_ip}}
         iptables -A INPUT -s $other -j DROP
         iptables -A OUTPUT -d $other -j DROP
       undo: iptables -F
-    outage: { ask: *page, from: storage, below: 120 }
-    within: 240
+    outage: { command: *page, from: storage, maxSeconds: 120 }
+    timeout: 240
     hold: 60
     then:
-      - answer:
-          what: One node alone has quorum
+      - command:
+          description: One node alone has quorum
           on: one-node
           run: |
             corosync-quorumtool -s 2>&1 | awk '$1 == "Nodes:" { nodes = $2 } $1 == "Quorate:" { quorate = $2 }
                 END { print "It sees " nodes + 0 " of 2 nodes, with quorum: " (quorate == "" ? "No" : quorate) }'
-          says: "sees 1 of 2 nodes, with quorum: Yes"
-      - answer: &one-serves
-          what: One node alone has the address, the disk and apache
+          matches: "sees 1 of 2 nodes, with quorum: Yes"
+      - command: &one-serves
+          description: One node alone has the address, the disk and apache
           on: one-node
           run: *has
-          says: "address: yes, disk: yes, apache: yes, DRBD: Primary"
+          matches: "address: yes, disk: yes, apache: yes, DRBD: Primary"
     never: &twice
-      - answer: { what: The address is on both nodes, on: nodes, run: *has, says: "address: yes" }
-      - answer: { what: The disk is mounted on both nodes, on: nodes, run: *has, says: "disk: yes" }
-      - answer: { what: The disk is promoted on both nodes, on: nodes, run: *has, says: "DRBD: Primary" }
+      - command: { description: The address is on both nodes, on: nodes, run: *has, matches: "address: yes" }
+      - command: { description: The disk is mounted on both nodes, on: nodes, run: *has, matches: "disk: yes" }
+      - command: { description: The disk is promoted on both nodes, on: nodes, run: *has, matches: "DRBD: Primary" }
     after: *whole
   - id: pulled-cable
     title: The cable of the active node is pulled
-    needs: power-switch
+    needs: fence-device
     compare: "pulled cable, apache on DRBD: without fencing, and with it and a third vote"
     active: *service
     fault: { kind: unplug, on: "{{active}}" }
-    outage: { ask: *page, from: storage, above: 5, below: 240 }
-    within: 240
+    outage: { command: *page, from: storage, minSeconds: 5, maxSeconds: 240 }
+    timeout: 240
     then:
-      - answer: *one-serves
+      - command: *one-serves
       - resource: *running
     never: *twice
     after: *whole
   - id: dead-switch
-    title: The active node dies, and its power switch with it
-    needs: power-switch
+    title: The active node dies, and its fence device with it
+    needs: fence-device
     compare: power cut, apache on DRBD
     active: *service
     fault:
       on: "{{active}}"
-      what: The cluster has lost its power switch, and {{active}} its power
+      description: The cluster has lost its fence device, and {{active}} its power
       run: |
         switch=$(cibadmin --query | xmllint --xpath "string(//primitive[@type='fence_virt']/@id)" -)
         crm_resource --resource "$switch" --meta --set-parameter target-role --parameter-value Stopped > /dev/null
         crm_resource --wait --timeout 60 || true
-        # A second later, so that who has this typed hears that it went well.
+        # Wait a second, so that the command can report success first.
         systemd-run --quiet --on-active=1 --timer-property=AccuracySec=100ms systemctl poweroff --force --force
-    outage: { ask: *page, from: storage, above: 35, below: 240 }
-    within: 240
+    outage: { command: *page, from: storage, minSeconds: 35, maxSeconds: 240 }
+    timeout: 240
     then:
-      - answer: *one-serves
+      - command: *one-serves
       - resource: *running
     never: *twice
-    mend:
+    repair:
       - on: node1
         run: |
-          # For who is just back there is no configuration yet.
+          # A node that has just rejoined does not have the configuration yet.
           for _ in {1..60}; do
               switch=$(cibadmin --query 2> /dev/null | xmllint --xpath "string(//primitive[@type='fence_virt']/@id)" - 2> /dev/null) || true
               if [ -n "$switch" ] && crm_resource --resource "$switch" --meta --delete-parameter target-role > /dev/null; then break; fi
@@ -624,8 +624,8 @@ drills:
       - online: *both-online
       - drbd: *in-sync
       - resource: *running
-      - answer: *accounts
-knows:
+      - command: *accounts
+takeaways:
   - With a third vote, one half of a broken cluster has quorum and the other has not. Only the one with quorum shoots.
   - The witness is to share nothing with the nodes, neither power nor cables. It may serve many clusters, and holds no data.
   - When the witness dies, nothing happens. So somebody must notice it, for the next failure stops the service.
@@ -633,4 +633,4 @@ knows:
   - Time limits stand on each other. DRBD must wait for the vote, the watchdog for the witness, and the cluster for the watchdog.
   - A watchdog resets a node that has lost quorum. It needs no line to anybody, but it needs a true quorum.
   - A second way to fence belongs on a second level, and is tried when the first has failed.
-pages: ["corosync-qdevice(8)", "corosync-qnetd(8)", "votequorum(5)", "sbd(8)", "pacemaker-controld(7)", "drbd.conf-8.4(5)"]
+manPages: ["corosync-qdevice(8)", "corosync-qnetd(8)", "votequorum(5)", "sbd(8)", "pacemaker-controld(7)", "drbd.conf-8.4(5)"]

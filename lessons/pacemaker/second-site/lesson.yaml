@@ -4,18 +4,18 @@ id: second-site
 title: A copy in another place
 minutes: 75
 machines: 3
-third: the other site
+storageRole: the other site
 requires: [fencing]
 start:
-  what: Sending the customers back to work, and letting storage be a machine in another town
-  as: fencing
+  description: Sending the customers back to work, and letting storage be a machine in another town
+  extends: fencing
   steps:
     - on: nodes
       run: |
         cat > /usr/local/sbin/far-line <<'EOF'
         #!/bin/bash
-        # What the line from this node to the other town is like, in the words of tc-netem(8): far-line delay 200ms rate 1mbit.
-        # Without a word it is as good as any other. Only what leaves from the address of the copy goes that way.
+        # Shapes the link from this node to the remote site, in tc-netem(8) syntax: far-line delay 200ms rate 1mbit.
+        # Without arguments, removes the shaping. Only traffic from the replication address is affected.
         set -e
         tc qdisc delete dev {{device}} root 2> /dev/null || true
         [ $# -gt 0 ] || exit 0
@@ -25,8 +25,8 @@ start:
         EOF
         cat > /usr/local/sbin/write-time <<'EOF'
         #!/bin/bash
-        # How long a small write takes on the replicated disk: the mean of ten, each waited for.
-        # /var/tmp/write-times keeps it, behind the protocol of the copy in the other town.
+        # Measures a small synchronous write to the replicated disk, as the mean of ten.
+        # Saves the result in /var/tmp/write-times, after the protocol that the remote copy uses.
         protocol=$(sed -n 's/^ *1: cs:.* \([ABC]\) .*/\1/p' /proc/drbd)
         [ -n "$protocol" ] && findmnt --source /dev/drbd1 --target /srv/data > /dev/null ||
             { echo "The service does not run on the copied disk here."; exit 1; }
@@ -36,7 +36,7 @@ start:
         echo "A write takes $ms ms, with protocol $protocol to the other town."
         EOF
         chmod +x /usr/local/sbin/far-line /usr/local/sbin/write-time
-        # The fire of the last drill: whoever knocks at port 7 takes this machine's power away.
+        # Simulates the fire in the last drill: a connection to port 7 powers this machine off.
         cat > /etc/systemd/system/fire.socket <<'EOF'
         [Socket]
         ListenStream=7
@@ -52,9 +52,9 @@ start:
         systemctl enable --quiet --now fire.socket
     - on: storage
       run: |
-        # Whatever a lesson before has left on the second disk. DRBD puts no notes over the end of a file system.
+        # Wipe what earlier lessons left on the second disk. DRBD will not write metadata over a file system.
         [ -e /etc/drbd.d/far.res ] || wipefs --all --quiet /dev/vdb
-        # What stands on r0 can only be read where r0 is known.
+        # A resource stacked on r0 can be parsed only where r0 is defined.
         cat > /etc/drbd.d/r0.res <<'EOF'
         resource r0 {
             device    /dev/drbd0;
@@ -65,10 +65,10 @@ start:
             on node2 { address {{node2_ip}}:7789; }
         }
         EOF
-        # The program beside apache, as on the nodes.
+        # Install the same CGI script as on the nodes.
         cat > /usr/lib/cgi-bin/keep <<'EOF'
         #!/bin/bash
-        # Answers once the record is on the disk.
+        # Responds once the record is on disk.
         printf 'Content-Type: text/plain\n\n'
         [[ $QUERY_STRING =~ ^[0-9]+$ ]] || exit 0
         echo "$QUERY_STRING" >> /srv/data/records/all.txt &&
@@ -96,21 +96,21 @@ entry:
 tasks:
   - id: half
     title: Make a disk ready in the other town
-    within: 30
+    timeout: 30
     checks:
-      - answer:
-          what: "Every machine knows the resource far: on top of r0, to storage's /dev/vdb, by protocol A"
+      - command:
+          description: "Every machine knows the resource far: on top of r0, to storage's /dev/vdb, by protocol A"
           on: all
           run: |
             [ -e /etc/drbd.d/far.res ] || { echo "There is no /etc/drbd.d/far.res here."; exit 1; }
             drbdadm dump far 2>&1 | grep -v '^#' | tr -s ' \n' ' '
-          says: '^(?=.* protocol A;)(?=.* stacked-on-top-of r0 \{[^}]*\{?[^}]*\}?[^}]* {{vip2}}:\d+;)(?=.* on storage \{.* /dev/vdb;)'
-      - answer:
-          what: The half on storage is up, and waits for the other or has it
+          matches: '^(?=.* protocol A;)(?=.* stacked-on-top-of r0 \{[^}]*\{?[^}]*\}?[^}]* {{vip2}}:\d+;)(?=.* on storage \{.* /dev/vdb;)'
+      - command:
+          description: The half on storage is up, and waits for the other or has it
           on: storage
           run: |
             echo "$(drbdadm cstate far 2>&1), $(drbdadm dstate far 2>&1)"
-          says: "^(WFConnection|Connected|Sync\\w+), (Inconsistent|UpToDate)/"
+          matches: "^(WFConnection|Connected|Sync\\w+), (Inconsistent|UpToDate)/"
       - unit: { name: drbd, enabled: true, on: storage }
     hints:
       - One more file for DRBD, the same on all three machines. The one side of this disk is a disk of storage, and the other side is not a disk but r0.
@@ -118,7 +118,7 @@ tasks:
       - |
         On every machine:
 
-        ```
+        ```text on=all
         $ sudo tee /etc/drbd.d/far.res <<END
         resource far {
             device    /dev/drbd1;
@@ -146,7 +146,7 @@ tasks:
         storage$ sudo systemctl enable --now drbd
         ```
     solution:
-      both:
+      common:
         - on: all
           run: |
             cat > /etc/drbd.d/far.res <<END
@@ -169,30 +169,30 @@ tasks:
             END
         - on: storage
           run: |
-            # Metadata that is there is kept, and with it what is known of the data.
+            # Keep existing metadata, which records the state of the data.
             drbdadm dump-md far > /dev/null 2>&1 || drbdadm role far > /dev/null 2>&1 || drbdadm create-md --force far
             systemctl enable --now --quiet drbd
             drbdadm adjust far
     undo:
-      - what: the file on one node, which could not take the copy along
+      - description: the file on one node, which could not take the copy along
         on: node2
         run: mv /etc/drbd.d/far.res /run/halab-kept
         redo: mv /run/halab-kept /etc/drbd.d/far.res
-      - what: the disk on storage
+      - description: the disk on storage
         on: storage
         run: drbdadm detach far
         redo: drbdadm attach far
-      - what: its start at boot
+      - description: its start at boot
         on: storage
         run: systemctl disable --quiet --no-reload drbd
         redo: systemctl enable --quiet --no-reload drbd
 
   - id: room
     title: Make room at the end of the disk
-    within: 60
+    timeout: 60
     checks:
-      - answer:
-          what: "Behind the file system on /dev/drbd0 are the notes of far, which say that the data here is right"
+      - command:
+          description: "Behind the file system on /dev/drbd0 are the notes of far, which say that the data here is right"
           on: one-node
           run: |
             drbdadm role r0 | grep -q '^Primary' || { echo "The disk is not promoted here."; exit 1; }
@@ -205,7 +205,7 @@ tasks:
             left=$(($(blockdev --getsize64 /dev/drbd0) / 1024 - size))
             echo "Behind the file system $left KiB are left. The notes say: ${notes:-nothing}."
             ((left >= 44))
-          says: "say: (UpToDate|Consistent)"
+          matches: "say: (UpToDate|Consistent)"
     hints:
       - A file system that is mounted can grow, but not shrink. So the service has to stop for this. The disk stays promoted all the same.
       - Stop the group, check the file system, and shrink it to 250M (resize2fs). Then create-md, with --stacked. The new notes say Inconsistent, and you know better; `primary --force` tells DRBD so, where the node has far's address.
@@ -224,7 +224,7 @@ tasks:
 
         Then, with either tool, on the node that has the disk:
 
-        ```
+        ```text on=active
         $ sudo crm_resource --wait
         $ sudo e2fsck -f -p /dev/drbd0
         $ sudo resize2fs /dev/drbd0 250M
@@ -236,7 +236,7 @@ tasks:
         $ sudo ip address del {{vip2}}/{{prefix}} dev {{device}}
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
             group=$(cibadmin --query | xmllint --xpath "string(//group[primitive[@type='apache']]/@id)" -)
@@ -248,14 +248,14 @@ tasks:
             e2fsck -f -p /dev/drbd0 || [ $? -lt 2 ]
             resize2fs /dev/drbd0 250M
             drbdadm --stacked create-md --force far
-            # By it DRBD knows its side of far.
+            # DRBD uses this address to identify its own side of the resource far.
             ip address add {{vip2}}/{{prefix}} dev {{device}}
             drbdadm --stacked up far
             drbdadm --stacked primary --force far
             drbdadm --stacked down far
             ip address del {{vip2}}/{{prefix}} dev {{device}}
     undo:
-      - what: the word that the data here is right
+      - description: the word that the data here is right
         on: nodes
         run: |
           if drbdadm role r0 | grep -q '^Primary'; then drbdadm --stacked create-md --force far; fi
@@ -270,32 +270,32 @@ tasks:
 
   - id: stack
     title: Put the copy between the disk and the service
-    within: 240
+    timeout: 240
     checks:
       - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip2}}" }, started: once, on: one-node, monitor: true }
       - colocated: { resource: &address { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip2}}" } }, with: &disk { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 } }, role: Promoted }
-      # For the check colocated a clone is everywhere; there is one of this.
-      - answer:
-          what: The copy is tied to the node of its address
+      # The colocated check assumes that a clone runs on every node, but this clone has one instance.
+      - command:
+          description: The copy is tied to the node of its address
           on: node1
           run: |
             far="//clone[primitive[.//nvpair[@name='drbd_resource' and @value='far']]]"
             ip="//primitive[.//nvpair[@value='{{vip2}}']]"
             cibadmin --query | xmllint --xpath "string(//rsc_colocation[@rsc=$far/@id and @with-rsc=$ip/@id and contains(@score, 'INFINITY') and not(contains(@score, '-'))]/@id)" - |
                 sed 's/^$/No colocation with the score INFINITY/; s/$/ ties it to its address./'
-          says: "^(?!No colocation)\\S+ ties"
+          matches: "^(?!No colocation)\\S+ ties"
       - ordered: { first: *address, then: &far { agent: "ocf:linbit:drbd", with: { drbd_resource: far } } }
       - ordered: { first: *disk, then: *far, action: promote }
       - colocated: { resource: *data, with: *far, role: Promoted }
       - ordered: { first: *far, then: *data, action: promote }
-      - answer:
-          what: A start of the copy waits for the other town, which may have newer data
+      - command:
+          description: A start of the copy waits for the other town, which may have newer data
           on: node1
           run: |
             seconds=$(cibadmin --query |
                 xmllint --xpath "string(//primitive[.//nvpair[@value='far']]//nvpair[@name='wfc_timeout']/@value)" -)
             echo "It waits ${seconds:-by default 5} s."
-          says: waits ([2-9]\d|\d{3,}) s
+          matches: waits ([2-9]\d|\d{3,}) s
       - mount: { target: /srv/data, source: /dev/drbd1, on: one-node, managed: true }
       - resource: &running { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true }
       - drbd: &whole { connected: true, disk: UpToDate, primary: one-node }
@@ -365,7 +365,7 @@ tasks:
         - on: node1
           run: &unstacked |
             set -e
-            # Away with an earlier attempt. Stopped before it is deleted: an orphaned clone does not come to rest.
+            # Remove any earlier attempt. Stop it first: the cluster never settles with an orphaned clone.
             id() { cibadmin --query | xmllint --xpath "string(//$1/@id)" -; }
             stop() { crm_resource --resource "$1" --meta --set-parameter target-role --parameter-value Stopped > /dev/null; }
             stop "$(id "group[primitive[@type='apache']]")"
@@ -428,19 +428,19 @@ tasks:
             crm_resource --resource "$data" --set-parameter device --parameter-value /dev/drbd1 > /dev/null
             crm_resource --resource "$group" --meta --delete-parameter target-role > /dev/null
     undo:
-      - what: the order of the address and the copy
+      - description: the order of the address and the copy
         on: node1
         run: |
           ip=$(cibadmin --query | xmllint --xpath "string(//primitive[.//nvpair[@value='{{vip2}}']]/@id)" -)
           cibadmin --delete-all --force --xpath "//rsc_order[@first='$ip']"
         redo: configuration
-      - what: the copy's tie to its address
+      - description: the copy's tie to its address
         on: node1
         run: |
           ip=$(cibadmin --query | xmllint --xpath "string(//primitive[.//nvpair[@value='{{vip2}}']]/@id)" -)
           cibadmin --delete-all --force --xpath "//rsc_colocation[@with-rsc='$ip']"
         redo: configuration
-      - what: the service's wait for the promotion of the copy
+      - description: the service's wait for the promotion of the copy
         on: node1
         run: |
           far=$(cibadmin --query | xmllint --xpath "string(//clone[primitive[.//nvpair[@value='far']]]/@id)" -)
@@ -449,48 +449,48 @@ tasks:
 
   - id: distance
     title: Measure what the distance costs
-    within: 30
+    timeout: 30
     checks:
-      - answer:
-          what: On both nodes the line to the other town is long
+      - command:
+          description: On both nodes the line to the other town is long
           on: nodes
           run: |
             tc qdisc show dev {{device}} | grep -o 'delay [0-9.]*m\?s' || echo "The line from here is as short as any other."
-          says: delay (\d{3,}(\.\d+)?ms|\d+(\.\d+)?s)
-      - answer:
-          what: You have measured what a write costs with protocol C to the other town, and with protocol A
+          matches: delay (\d{3,}(\.\d+)?ms|\d+(\.\d+)?s)
+      - command:
+          description: You have measured what a write costs with protocol C to the other town, and with protocol A
           on: one-node
           run: |
             of() { awk -v protocol=$1 '$1 == protocol { ms = $2 } END { print ms }' /var/tmp/write-times 2> /dev/null; }
             c=$(of C) a=$(of A)
             echo "Measured here, with C: ${c:-nothing}, with A: ${a:-nothing} (ms)."
             [ -n "$c" ] && [ -n "$a" ] && ((c > a))
-      - answer: &by-a
-          what: The copy is kept by protocol A
+      - command: &by-a
+          description: The copy is kept by protocol A
           on: one-node
           run: |
             sed -n 's/^ *1: cs:\(.*\) ro.* \([ABC]\) .*/\1, protocol \2/p' /proc/drbd | grep . || echo "The copy is not kept from here."
-          says: "^(Connected|Ahead|SyncSource), protocol A"
+          matches: "^(Connected|Ahead|SyncSource), protocol A"
     hints:
       - Make the line long first, on both nodes, since either may have the service. Then measure twice on the one that has it.
       - "`far-line delay 200ms` makes the line long. `write-time` measures. In between, `drbdadm --stacked net-options --protocol=C far` changes the protocol of the connection as it stands. And back."
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo far-line delay 200ms
         ```
 
         Then, on the node that has the service:
 
-        ```
+        ```text on=active
         $ sudo write-time
         $ sudo drbdadm --stacked net-options --protocol=C far
         $ sudo write-time
         $ sudo drbdadm --stacked net-options --protocol=A far
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: far-line delay 200ms
         - on: nodes
@@ -501,34 +501,34 @@ tasks:
             drbdadm --stacked net-options --protocol=A far
             write-time
     undo:
-      - what: protocol A
+      - description: protocol A
         on: nodes
         run: |
           if findmnt --source /dev/drbd1 --target /srv/data > /dev/null; then drbdadm --stacked net-options --protocol=C far; fi
         redo: |
           if findmnt --source /dev/drbd1 --target /srv/data > /dev/null; then drbdadm --stacked net-options --protocol=A far; fi
-      - what: the long line from node2
+      - description: the long line from node2
         on: node2
         run: far-line
         redo: far-line delay 200ms
 
   - id: narrow
     title: Do not let a narrow line stop the service
-    within: 120
+    timeout: 120
     checks:
-      - answer:
-          what: "On both nodes far.res says what to do when the line is too slow: pull ahead, before the send buffer is full"
+      - command:
+          description: "On both nodes far.res says what to do when the line is too slow: pull ahead, before the send buffer is full"
           on: nodes
           run: |
             drbdadm dump far 2>&1 | grep -E 'on-congestion|congestion-fill' | tr -s ' \n' ' ' | grep . || echo "far.res says nothing of congestion."
-          says: '^(?=.*on-congestion pull-ahead;)(?=.*congestion-fill [1-9]\d*K;)'
-      - answer:
-          what: DRBD has read it, where the service is
+          matches: '^(?=.*on-congestion pull-ahead;)(?=.*congestion-fill [1-9]\d*K;)'
+      - command:
+          description: DRBD has read it, where the service is
           on: one-node
           run: |
             if ! drbdadm --stacked role far > /dev/null 2>&1; then echo "far is not up here."; exit; fi
             drbdsetup show far | grep -o 'on-congestion.*;' | tr -s ' \t' ' ' | grep . || echo "It has not: the writers wait, as by default."
-          says: pull-ahead
+          matches: pull-ahead
       - drbd: *whole
       - resource: *running
     hints:
@@ -537,18 +537,18 @@ tasks:
       - |
         On every machine:
 
-        ```
+        ```text on=all
         $ sudo sed -i '/protocol A;/a on-congestion pull-ahead;' /etc/drbd.d/far.res
         $ sudo sed -i '/protocol A;/a congestion-fill 400K;' /etc/drbd.d/far.res
         ```
 
         Then, on the node that has the service:
 
-        ```
+        ```text on=active
         $ sudo drbdadm --stacked adjust far
         ```
     solution:
-      both:
+      common:
         - on: all
           run: |
             sed -i '/congestion/d' /etc/drbd.d/far.res
@@ -557,13 +557,13 @@ tasks:
           run: |
             if findmnt --source /dev/drbd1 --target /srv/data > /dev/null; then drbdadm --stacked adjust far; fi
     undo:
-      - what: what DRBD has read
+      - description: what DRBD has read
         on: nodes
         run: |
           if findmnt --source /dev/drbd1 --target /srv/data > /dev/null; then drbdadm --stacked net-options --on-congestion=block far; fi
         redo: |
           if findmnt --source /dev/drbd1 --target /srv/data > /dev/null; then drbdadm --stacked adjust far; fi
-      - what: the word for it in the file of one node
+      - description: the word for it in the file of one node
         on: node2
         run: |
           cp /etc/drbd.d/far.res /run/halab-kept
@@ -572,11 +572,11 @@ tasks:
 
   - id: rehearse
     title: Go on in the other town, on a quiet day
-    within: 30
+    timeout: 30
     exercise: true
     checks:
-      - answer:
-          what: storage serves the site from its copy
+      - command:
+          description: storage serves the site from its copy
           on: storage
           run: &there |
             drbdadm role far 2>&1 | grep -q '^Primary' || { echo "The copy is not promoted: $(drbdadm role far 2>&1)."; exit 1; }
@@ -585,13 +585,13 @@ tasks:
             page=$(curl -fs --max-time 2 http://{{storage_ip}}/) || { echo "Nobody answers at http://{{storage_ip}}/."; exit 1; }
             [ "$page" = "$(cat /srv/data/www/index.html)" ] || { echo "http://{{storage_ip}}/ serves another page."; exit 1; }
             echo "The copy is served."
-          says: is served
-      - answer:
-          what: The pair serves on, and knows nothing of it
+          matches: is served
+      - command:
+          description: The pair serves on, and knows nothing of it
           on: nodes
           run: &pair |
             curl -fsS --max-time 2 http://{{vname}}/ > /dev/null && echo "http://{{vname}}/ answers."
-          says: answers
+          matches: answers
       - resource: *running
     hints:
       - By hand it goes as in the lesson on DRBD. First the role, then the mount, then the program. But while the pair is primary, the copy cannot be, unless they are not connected.
@@ -606,7 +606,7 @@ tasks:
         storage$ curl http://{{storage_ip}}/
         ```
     solution:
-      both:
+      common:
         - on: storage
           run: |
             if mountpoint --quiet /srv/data; then exit; fi
@@ -616,7 +616,7 @@ tasks:
             mount /dev/drbd1 /srv/data
             apache2ctl -k start -f /srv/data/apache/apache2.conf
     undo:
-      - what: the program
+      - description: the program
         on: storage
         run: &silence |
           apache2ctl -k stop -f /srv/data/apache/apache2.conf
@@ -625,16 +625,16 @@ tasks:
 
   - id: home
     title: Go home, and keep the right side
-    within: 120
+    timeout: 120
     exercise: true
     checks:
       - drbd: *whole
-      - answer:
-          what: The copy is a copy again, and nobody uses it
+      - command:
+          description: The copy is a copy again, and nobody uses it
           on: storage
           run: &copy |
             echo "$(drbdadm cstate far 2>&1), $(drbdadm role far 2>&1), $(drbdadm dstate far 2>&1)"
-          says: ^Connected, Secondary/Primary, UpToDate/UpToDate
+          matches: ^Connected, Secondary/Primary, UpToDate/UpToDate
       - resource: *running
     hints:
       - Both sides have written since you parted them, so DRBD will not join them by itself. Which side has what nobody wants to lose?
@@ -654,7 +654,7 @@ tasks:
         If the pair's side has hung up (StandAlone), then on the node that has the
         service: `sudo drbdadm --stacked adjust far`.
     solution:
-      both:
+      common:
         - on: storage
           run: *silence
         - on: storage
@@ -666,7 +666,7 @@ tasks:
           run: |
             if findmnt --source /dev/drbd1 --target /srv/data > /dev/null; then drbdadm --stacked adjust far; fi
     undo:
-      - what: the connection
+      - description: the connection
         on: storage
         run: drbdadm disconnect far
         redo: drbdadm adjust far
@@ -674,43 +674,43 @@ drills:
   - id: no-copy
     title: The other town has no power
     fault: { power-off: storage }
-    outage: { ask: send-record, from: node1, below: 30 }
-    within: 90
+    outage: { command: send-record, from: node1, maxSeconds: 30 }
+    timeout: 90
     then:
-      - answer:
-          what: The service goes on without its copy, and waits for it
+      - command:
+          description: The service goes on without its copy, and waits for it
           on: one-node
           run: |
             drbdadm --stacked cstate far 2>&1
-          says: ^WFConnection
+          matches: ^WFConnection
       - resource: *running
-      - answer:
-          what: Both nodes read the page from {{vname}}
+      - command:
+          description: Both nodes read the page from {{vname}}
           on: nodes
           run: *pair
-          says: answers
+          matches: answers
     after:
       - drbd: *whole
-      - answer:
-          what: The copy is whole again
+      - command:
+          description: The copy is whole again
           on: storage
           run: *copy
-          says: ^Connected, Secondary/Primary, UpToDate/UpToDate
+          matches: ^Connected, Secondary/Primary, UpToDate/UpToDate
   - id: fire
     title: Both nodes burn
     fault:
       on: storage
-      what: Both nodes are gone in the same second, and somebody goes on in the other town
+      description: Both nodes are gone in the same second, and somebody goes on in the other town
       run: |
         set -e
         for node in {{node1_ip}} {{node2_ip}}; do (: > /dev/tcp/$node/7) 2> /dev/null & done
         wait
-        # Whoever takes the address must know that nobody has it.
+        # Before taking the address, make sure that no other machine has it.
         for node in {{node1_ip}} {{node2_ip}}; do
-            for _ in {1..20}; do ping -q -c 1 -W 1 $node > /dev/null || break; done
+            for _ in {1..40}; do ping -q -c 1 -W 1 $node > /dev/null || break; sleep 0.5; done
             ! ping -q -c 1 -W 1 $node > /dev/null || { echo "$node is still there." >&2; exit 1; }
         done
-        # DRBD has to miss them first.
+        # Wait until DRBD has noticed that they are gone.
         for _ in {1..45}; do ! drbdadm primary far 2> /dev/null || break; sleep 1; done
         mkdir -p /srv/data
         mount /dev/drbd1 /srv/data
@@ -718,41 +718,41 @@ drills:
         apache2ctl -k start -f /srv/data/apache/apache2.conf
         arping -q -U -c 2 -I {{device}} {{vip}} || true
       undo: |
-        # Before the nodes are back: the address can only be in one place.
+        # Do this before the nodes return, because only one machine may have the address.
         if pgrep -x apache2 > /dev/null; then apache2ctl -k stop -f /srv/data/apache/apache2.conf; fi
         ip address del {{vip}}/{{prefix}} dev {{device}} 2> /dev/null || true
         for _ in {1..30}; do pgrep -x apache2 > /dev/null || break; sleep 1; done
         if mountpoint --quiet /srv/data; then umount /srv/data; fi
         drbdadm secondary far
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, below: 180, above: 0 }
-    within: 60
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 180, minSeconds: 0 }
+    timeout: 60
     then:
-      - answer:
-          what: storage serves the site from its copy
+      - command:
+          description: storage serves the site from its copy
           on: storage
           run: *there
-          says: is served
-      - answer: &few
-          what: No more is gone than the last seconds
+          matches: is served
+      - command: &few
+          description: No more is gone than the last seconds
           on: storage
           run: lost-records
-          says: "^(All acknowledged records are there|Acknowledged, and gone: \\d, )"
+          matches: "^(All acknowledged records are there|Acknowledged, and gone: \\d, )"
     after:
       - membership: { nodes: all, quorate: true }
       - online: { nodes: all, dc: true }
       - drbd: *whole
       - resource: *running
-      - answer: *few
-      - answer:
-          what: The copy is a copy again
+      - command: *few
+      - command:
+          description: The copy is a copy again
           on: storage
           run: *copy
-          says: ^Connected, Secondary/Primary, UpToDate/UpToDate
-knows:
+          matches: ^Connected, Secondary/Primary, UpToDate/UpToDate
+takeaways:
   - A cluster is no backup. It copies a mistake as fast as everything else, and so does DRBD to another town.
   - Two nodes in one room are one place. What befalls the room befalls both.
   - Protocol C over a long line makes each write wait for the way there and back. Protocol A does not, and what is on the way when the place burns is lost.
   - When the line is too slow, the writers wait. With pull-ahead they do not, and the copy cannot be used until it has caught up.
   - Nobody promotes the far copy but a human, who has made sure that the others are off.
   - DRBD knows which side is newer as long as only one has written. If both have, somebody has to give up one.
-pages: ["drbd.conf-8.4(5)", "drbdadm-8.4(8)", "ocf_linbit_drbd(7)", "tc-netem(8)", "resize2fs(8)"]
+manPages: ["drbd.conf-8.4(5)", "drbdadm-8.4(8)", "ocf_linbit_drbd(7)", "tc-netem(8)", "resize2fs(8)"]

@@ -4,7 +4,7 @@ id: shared-disk
 title: One disk that both machines see
 minutes: 40
 machines: 3
-third: the server of the shared disk
+storageRole: the server of the shared disk
 requires: [virtual-ip]
 entry:
   - membership: { nodes: all, quorate: true }
@@ -13,10 +13,10 @@ entry:
 tasks:
   - id: offer
     title: Let storage offer two disks
-    within: 30
+    timeout: 30
     checks:
-      - answer:
-          what: storage offers /dev/vdb and /srv/throw-away.img over iSCSI, to node1 and node2 alone
+      - command:
+          description: storage offers /dev/vdb and /srv/throw-away.img over iSCSI, to node1 and node2 alone
           on: storage
           run: |
             shown=$(tgtadm --lld iscsi --op show --mode target 2>&1) ||
@@ -24,7 +24,7 @@ tasks:
             disks=$(sed -n 's/.*Backing store path: //p' <<< "$shown" | grep -v None | xargs)
             clients=$(sed -n '/ACL information/,/^Target/p' <<< "$shown" | grep -v -e ACL -e ^Target | xargs)
             echo "disks: ${disks:-none}; for: ${clients:-nobody}"
-          says: "^disks: (?=[^;]*/dev/vdb)(?=[^;]*/srv/throw-away.img)[^;]*; for: (?=.*{{node1_ip}})(?=.*{{node2_ip}})(?!.*ALL)"
+          matches: "^disks: (?=[^;]*/dev/vdb)(?=[^;]*/srv/throw-away.img)[^;]*; for: (?=.*{{node1_ip}})(?=.*{{node2_ip}})(?!.*ALL)"
       - unit: { name: tgt.service, active: true, enabled: true, on: storage }
     hints:
       - The service is called tgt, and reads /etc/tgt/conf.d/*.conf. `sudo tgtadm --lld iscsi --op show --mode target` shows what it offers now.
@@ -44,7 +44,7 @@ tasks:
         storage$ sudo tgt-admin --update ALL --force
         ```
     solution:
-      both:
+      common:
         - on: storage
           run: |
             truncate --size 64M /srv/throw-away.img
@@ -58,12 +58,12 @@ tasks:
             EOF
             systemctl enable --quiet --now tgt && tgt-admin --update ALL --force
     undo:
-      - what: the limit to the two nodes
+      - description: the limit to the two nodes
         on: storage
         run: |
           tgtadm --lld iscsi --mode target --op bind --tid 1 --initiator-address ALL
         redo: tgtadm --lld iscsi --mode target --op unbind --tid 1 --initiator-address ALL
-      - what: the start at boot
+      - description: the start at boot
         on: storage
         run: |
           systemctl disable --quiet --no-reload tgt
@@ -71,23 +71,23 @@ tasks:
 
   - id: login
     title: Log in on both nodes
-    within: 60
+    timeout: 60
     checks:
-      - answer: &sessions
-          what: both nodes see the two disks of storage
+      - command: &sessions
+          description: both nodes see the two disks of storage
           on: nodes
           run: |
             for lun in 1 2; do
                 disk=$(readlink -f /dev/disk/by-path/ip-{{storage_ip}}:3260-iscsi-*-lun-$lun)
                 [ -b "$disk" ] && echo "LUN $lun: $(lsblk --noheadings --nodeps --output SIZE "$disk" | xargs)" || echo "LUN $lun is not here."
             done
-          says: "^LUN 1: \\S+\\nLUN 2: 64M$"
-      - answer:
-          what: both nodes log in again by themselves when they boot
+          matches: "^LUN 1: \\S+\\nLUN 2: 64M$"
+      - command:
+          description: both nodes log in again by themselves when they boot
           on: nodes
           run: |
             iscsiadm --mode node --op show 2>&1 | grep -e node.startup -e 'No records'
-          says: "^node.startup = automatic$"
+          matches: "^node.startup = automatic$"
       - unit: { name: open-iscsi.service, enabled: true, on: nodes }
     hints:
       - First ask storage what it has (discovery), then log in. Both are iscsiadm.
@@ -95,7 +95,7 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo iscsiadm --mode discovery --type sendtargets \
             --portal {{storage_ip}}
         $ sudo iscsiadm --mode node --op update \
@@ -106,7 +106,7 @@ tasks:
 
         If the last one says that a session exists, the service was faster than you.
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             systemctl enable --quiet --now iscsid
@@ -116,12 +116,12 @@ tasks:
             iscsiadm --mode session > /dev/null 2>&1 || iscsiadm --mode node --login
             udevadm settle --timeout 20
     undo:
-      - what: the session of node2
+      - description: the session of node2
         on: node2
         run: |
           iscsiadm --mode node --logout
         redo: iscsiadm --mode node --login
-      - what: the start at boot
+      - description: the start at boot
         on: node1
         run: |
           iscsiadm --mode node --op update --name node.startup --value manual
@@ -129,10 +129,10 @@ tasks:
 
   - id: twice
     title: Ruin a disk
-    within: 30
+    timeout: 30
     checks:
-      - answer:
-          what: the file system on the throw-away disk is damaged
+      - command:
+          description: the file system on the throw-away disk is damaged
           on: nodes
           run: |
             disk=$(readlink -f /dev/disk/by-path/ip-{{storage_ip}}:3260-iscsi-*-lun-2)
@@ -142,7 +142,7 @@ tasks:
                 4|12) echo "It has errors." ;;
                 *) grep -e 'bad magic' -ie 'no such' /run/halab-fsck | head -n 1 ;;
             esac
-          says: ^It has errors
+          matches: ^It has errors
       - mount: { target: /mnt, on: nowhere }
     hints:
       - ext4, mounted on both at once, and written to on both. Each believes that it is alone.
@@ -163,7 +163,7 @@ tasks:
 
         The order matters: node2 must have looked at the disk before node1 writes.
     solution:
-      both:
+      common:
         - on: node1
           run: |
             disk=$(readlink -f /dev/disk/by-path/ip-{{storage_ip}}:3260-iscsi-*-lun-2)
@@ -173,7 +173,7 @@ tasks:
           run: |
             ! mountpoint --quiet /mnt || umount /mnt
             mount "$(readlink -f /dev/disk/by-path/ip-{{storage_ip}}:3260-iscsi-*-lun-2)" /mnt
-            # Whoever has read the directory once does not read it again.
+            # A node that has cached the directory does not read it again.
             ls /mnt
         - on: node1
           run: |
@@ -181,47 +181,47 @@ tasks:
         - on: node2
           run: |
             touch /mnt/from-node2 && sync
-        # One after the other: the last one writes over the work of the first.
+        # Run one after the other: the second node overwrites the changes of the first.
         - on: node1
           run: umount /mnt
         - on: node2
           run: umount /mnt
     undo:
-      - what: the damage (it is repaired)
+      - description: the damage (it is repaired)
         on: node1
         run: |
           e2fsck -fy "$(readlink -f /dev/disk/by-path/ip-{{storage_ip}}:3260-iscsi-*-lun-2)" > /dev/null || true
         redo: |
-          # Its root directory is taken away: damage as good as any.
+          # Remove the root directory, as a simple form of file system damage.
           debugfs -w -R "clri <2>" "$(readlink -f /dev/disk/by-path/ip-{{storage_ip}}:3260-iscsi-*-lun-2)" 2> /dev/null
 
   - id: once
     title: Let the cluster mount the real disk, once
-    within: 120
+    timeout: 120
     checks:
       - resource: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/shared }, started: once, on: one-node, monitor: true }
       - mount: { target: /srv/shared, on: one-node, managed: true }
-      - answer:
-          what: the resource names the disk of storage by a name that is the same on both nodes
+      - command:
+          description: the resource names the disk of storage by a name that is the same on both nodes
           on: nodes
           run: |
             device=$(cibadmin --query --xpath "//primitive[.//nvpair[@value='/srv/shared']]//nvpair[@name='device']" 2> /dev/null | sed -n 's/.* value="\([^"]*\)".*/\1/p')
             here=$(readlink -f /dev/disk/by-path/ip-{{storage_ip}}:3260-iscsi-*-lun-1)
             echo "${device:-No device is named.}"
             [ "$(readlink -f "${device:-/nowhere}")" = "$here" ]
-          says: ^/dev/disk/by-
-      - answer:
-          what: the file system guards itself against a second mount (mmp)
+          matches: ^/dev/disk/by-
+      - command:
+          description: the file system guards itself against a second mount (mmp)
           on: nodes
           run: |
             dumpe2fs -h "$(readlink -f /dev/disk/by-path/ip-{{storage_ip}}:3260-iscsi-*-lun-1)" 2>&1 | grep -e 'features' -e 'magic' | grep -ow -e mmp -e 'Bad magic.*' || echo "It has no mmp."
-          says: ^mmp
-      - answer: &note
-          what: there is a file on it, /srv/shared/note
+          matches: ^mmp
+      - command: &note
+          description: there is a file on it, /srv/shared/note
           on: one-node
           run: |
             cat /srv/shared/note
-          says: \S
+          matches: \S
     hints:
       - mkfs.ext4 on one node only; once. mmp is a feature of ext4, and mkfs has an option for features. The agent you know from the lesson on the NFS mount.
       - "The device: `ls -l /dev/disk/by-path/` shows a name with lun-1 at its end, and /dev/sda behind it. Which letter it is may differ from node to node, and from boot to boot. Take the long name."
@@ -234,7 +234,7 @@ tasks:
 
         The cluster wants the whole name of the disk. With pcs:
 
-        ```
+        ```text flavour=pcs
         node1$ DISK=$(ls /dev/disk/by-path/*-lun-1) &&
             sudo pcs resource create shared ocf:heartbeat:Filesystem \
             device=$DISK directory=/srv/shared fstype=ext4 \
@@ -244,7 +244,7 @@ tasks:
 
         or with crmsh:
 
-        ```
+        ```text flavour=crmsh
         node1$ DISK=$(ls /dev/disk/by-path/*-lun-1) &&
             sudo crm configure primitive shared ocf:heartbeat:Filesystem \
             params device=$DISK directory=/srv/shared fstype=ext4 \
@@ -260,7 +260,7 @@ tasks:
 
         Last, on the node that has mounted it:
 
-        ```
+        ```text on=active
         $ echo kept | sudo tee /srv/shared/note
         $ sync
         ```
@@ -268,8 +268,8 @@ tasks:
       pcs:
         - on: node1
           run: &format |
-            # Away with an earlier attempt. Deleted while it runs, it has 20 seconds
-            # to stop, and a disk that answers is unmounted in less.
+            # Remove any earlier attempt. If it is running, it gets 20 seconds
+            # to stop, which is enough to unmount a working disk.
             cibadmin --delete-all --force --xpath "//primitive[.//nvpair[@value='/srv/shared']]"
             crm_resource --wait --timeout 240
             disk=$(ls /dev/disk/by-path/ip-{{storage_ip}}:3260-iscsi-*-lun-1)
@@ -301,35 +301,35 @@ tasks:
         - on: nodes
           run: *write
     undo:
-      - what: the monitor operation
+      - description: the monitor operation
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[.//nvpair[@value='/srv/shared']]/operations/op[@name='monitor']"
         redo: configuration
-      - what: the file
+      - description: the file
         on: nodes
         run: |
           [ ! -e /srv/shared/note ] || mv /srv/shared/note /srv/shared/kept
         redo: |
           [ -e /srv/shared/kept ] || exit 0
           mv /srv/shared/kept /srv/shared/note
-          # The drill that follows cuts the power, and a name that is only in memory goes with it.
+          # The next drill cuts the power, which would lose a name that is only in memory.
           sync --file-system /srv/shared
 drills:
   - id: power-cut
     title: Pull the plug on the node that has the disk
     active: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/shared } }
     fault: { power-off: "{{active}}" }
-    within: 180
+    timeout: 180
     then:
       - mount: { target: /srv/shared, on: one-node, managed: true }
-      - answer: *note
+      - command: *note
     after:
       - online: { nodes: all, dc: true }
-      - answer: *sessions
+      - command: *sessions
       - mount: { target: /srv/shared, on: one-node, managed: true }
-      - answer: *note
-knows:
+      - command: *note
+takeaways:
   - A shared disk is one disk that several machines can write to at once, and an ordinary file system can bear only one.
   - A file system mounted twice is destroyed in silence; no error shows until it is too late.
   - The cluster mounts it on one node at a time, as long as it knows what the other node does.
@@ -337,4 +337,4 @@ knows:
   - MMP refuses a second mount; it is a belt, not a brake.
   - What was written and not synced is in the memory of one node, and no shared disk saves it when that node dies.
   - Device letters differ from node to node. Use names that say which disk it is, or on which way it was found.
-pages: ["iscsiadm(8)", "tgtadm(8)", "targets.conf(5)", "mkfs.ext4(8)", "ext4(5)", "ocf_heartbeat_Filesystem(7)"]
+manPages: ["iscsiadm(8)", "tgtadm(8)", "targets.conf(5)", "mkfs.ext4(8)", "ext4(5)", "ocf_heartbeat_Filesystem(7)"]

@@ -14,10 +14,10 @@ entry:
 tasks:
   - id: program
     title: Install a service that takes its time
-    within: 30
+    timeout: 30
     checks:
-      - answer:
-          what: both nodes have the program /usr/local/sbin/ledger
+      - command:
+          description: both nodes have the program /usr/local/sbin/ledger
           on: nodes
           run: |
             [ -x /usr/local/sbin/ledger ] || { echo "There is no program /usr/local/sbin/ledger here."; exit 1; }
@@ -26,13 +26,13 @@ tasks:
                 grep -q -- "$word" /usr/local/sbin/ledger || { echo "The program lacks a part: $word."; exit 1; }
             done
             echo "It is whole."
-          says: It is whole
-      - answer:
-          what: systemd knows the unit ledger.service on both nodes
+          matches: It is whole
+      - command:
+          description: systemd knows the unit ledger.service on both nodes
           on: nodes
           run: |
             systemctl show ledger.service --property LoadState,ExecStart,ExecStartPre
-          says: "(?=[\\s\\S]*LoadState=loaded)(?=[\\s\\S]*ledger recover)(?=[\\s\\S]*ledger run)"
+          matches: "(?=[\\s\\S]*LoadState=loaded)(?=[\\s\\S]*ledger recover)(?=[\\s\\S]*ledger run)"
       - unit: { name: ledger.service, active: false, enabled: false, on: nodes }
     hints:
       - Two files on each of the two nodes. Copy them from the text with the mouse, or write them on one node and send them over with scp.
@@ -40,11 +40,11 @@ tasks:
       - |
         On both nodes, the program:
 
-        ```
+        ```text on=nodes
         $ sudo tee /usr/local/sbin/ledger <<'END'
         #!/bin/bash
-        # A very small database. It notes a record each second, and puts
-        # the notes in order when it is asked to end.
+        # A very small database. It appends a record each second, and
+        # consolidates the records when it is asked to stop.
         cd /srv/data/ledger || exit 1
         put_in_order() {
             sort -nu records journal > new && sync new &&
@@ -79,7 +79,7 @@ tasks:
 
         and on both nodes, the unit:
 
-        ```
+        ```text on=nodes
         $ sudo tee /etc/systemd/system/ledger.service <<'END'
         [Unit]
         Description=A very small database
@@ -93,13 +93,13 @@ tasks:
 
         Neither start nor enable it.
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             cat > /usr/local/sbin/ledger <<'EOF'
             #!/bin/bash
-            # A very small database. It notes a record each second, and puts
-            # the notes in order when it is asked to end.
+            # A very small database. It appends a record each second, and
+            # consolidates the records when it is asked to stop.
             cd /srv/data/ledger || exit 1
             put_in_order() {
                 sort -nu records journal > new && sync new &&
@@ -140,12 +140,12 @@ tasks:
             EOF
             systemctl daemon-reload
     undo:
-      - what: the program on node2
+      - description: the program on node2
         on: node2
         run: |
           chmod -x /usr/local/sbin/ledger
         redo: chmod +x /usr/local/sbin/ledger
-      - what: the unit on node2
+      - description: the unit on node2
         on: node2
         run: |
           mv /etc/systemd/system/ledger.service /run/halab-kept
@@ -156,29 +156,29 @@ tasks:
 
   - id: resource
     title: Put it between the disk and the address
-    within: 240
+    timeout: 240
     checks:
       - resource: &ledger { agent: "systemd:ledger", started: once, on: one-node, monitor: true }
       - operation: { agent: "systemd:ledger", name: start, timeout-at-least: 60 }
       - ordered: { first: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/data } }, then: { agent: "systemd:ledger" } }
       - ordered: { first: { agent: "systemd:ledger" }, then: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } } }
       - colocated: { resource: { agent: "systemd:ledger" }, with: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/data } } }
-      - answer:
-          what: the ledger notes its records on the replicated disk
+      - command:
+          description: the ledger notes its records on the replicated disk
           on: one-node
           run: |
             [ -e /srv/data/ledger/journal ] || { echo "There is no /srv/data/ledger/journal here."; exit 1; }
             age=$(( $(date +%s) - $(date +%s -r /srv/data/ledger/journal) ))
             [ $age -lt 10 ] && age="less than 10" || age="more than 10"
             echo "The journal is on $(df --output=source /srv/data/ledger/journal | tail -n 1), and was written $age seconds ago."
-          says: is on /dev/drbd0, and was written less than 10 seconds
+          matches: is on /dev/drbd0, and was written less than 10 seconds
     hints:
       - The agent is systemd:ledger, the directory /srv/data/ledger must exist on the node that has the disk, and the place in the group is behind the file system.
       - A new member of a group goes to its end, unless you say where. Both shells can say "after"; see the text. The start must have a minute, for the day on which there is something to read back.
       - |
         On the node that has the disk:
 
-        ```
+        ```text on=active
         $ sudo mkdir -p /srv/data/ledger
         ```
 
@@ -205,8 +205,8 @@ tasks:
       pcs:
         - on: node1
           run: &away |
-            # An earlier attempt is stopped first, with the time that it needs. What is deleted while it
-            # runs is stopped with 20 seconds.
+            # Stop any earlier attempt first, with its full timeout. A resource that is deleted
+            # while running gets only 20 seconds to stop.
             ledger=$(cibadmin --query | xmllint --xpath "string(//primitive[@type='ledger']/@id)" -)
             if [ -n "$ledger" ]; then
                 cibadmin --query --scope resources |
@@ -243,17 +243,17 @@ tasks:
             commit
             EOF
     undo:
-      - what: the order of the group
+      - description: the order of the group
         on: node1
         run: |
           crm_resource --resource "$(cibadmin --query | xmllint --xpath 'string(//group/@id)' -)" --meta --set-parameter ordered --parameter-value false > /dev/null
         redo: configuration
-      - what: the monitor operation
+      - description: the monitor operation
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='ledger']/operations/op[@name='monitor']"
         redo: configuration
-      - what: a minute for the start
+      - description: a minute for the start
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='ledger']/operations/op[@name='start']"
@@ -261,16 +261,16 @@ tasks:
 
   - id: blocked
     title: Ask for a move, and see it blocked
-    within: 240
+    timeout: 240
     checks:
       - standby: { nodes: one }
-      - answer:
-          what: the cluster shows the ledger as blocked
+      - command:
+          description: the cluster shows the ledger as blocked
           on: nodes
           run: |
             crm_mon --one-shot --output-as=xml | xmllint --xpath \
                 "concat('ledger: blocked=', //resource[@resource_agent='systemd:ledger']/@blocked, ', ', //resource[@resource_agent='systemd:ledger']/node/@name)" -
-          says: "ledger: blocked=true, \\S+"
+          matches: "ledger: blocked=true, \\S+"
       - mount: { target: /srv/data, source: /dev/drbd0, on: one-node, managed: true }
       - operation: { agent: "systemd:ledger", name: stop, timeout-at-most: 30 }
     hints:
@@ -279,13 +279,13 @@ tasks:
       - |
         With pcs, on the node that has the ledger:
 
-        ```
+        ```text on=active
         $ sudo pcs node standby
         ```
 
         or with crmsh, on the node that has the ledger:
 
-        ```
+        ```text on=active
         $ sudo crm node standby
         ```
 
@@ -306,7 +306,7 @@ tasks:
             pcs node standby "$(crm_mon -1 | sed -n 's/.*systemd:ledger.*Started \([^ ]*\).*/\1/p')"
         - on: node1
           run: &until-blocked |
-            # Not crm_resource --wait: the transition is not over as long as something is blocked.
+            # Do not use crm_resource --wait: the transition never ends while a resource is blocked.
             for second in $(seq 120); do
                 ! crm_mon -1 | grep -q '(blocked)' || break
                 sleep 1
@@ -320,18 +320,18 @@ tasks:
 
   - id: release
     title: Wait, give the stop its time, and release the move
-    within: 240
+    timeout: 240
     checks:
       - operation: { agent: "systemd:ledger", name: stop, timeout-at-least: 100 }
       - no-leftovers: { agent: "systemd:ledger" }
       - resource: *ledger
-      - answer: &whole
-          what: no record is missing from the ledger
+      - command: &whole
+          description: no record is missing from the ledger
           on: one-node
           run: |
             cd /srv/data/ledger 2> /dev/null || { echo "There is no /srv/data/ledger here."; exit 1; }
             sort -nu records journal | awk '$1 != NR { print "Record " NR " is missing."; missing = 1; exit 1 } END { if (!missing) print "All records are there, from 1 on." }'
-          says: All records are there
+          matches: All records are there
       - mount: { target: /srv/data, source: /dev/drbd0, on: one-node, managed: true }
     hints:
       - Look at the ledger itself before you do anything. `systemctl status ledger.service` on its node shows what it is doing.
@@ -339,7 +339,7 @@ tasks:
       - |
         Wait until the ledger has ended, on the node that had it:
 
-        ```
+        ```text on=active
         $ systemctl is-active ledger.service
         inactive
         ```
@@ -384,7 +384,7 @@ tasks:
         - on: node1
           run: *cleanup
     undo:
-      - what: a record
+      - description: a record
         on: nodes
         run: |
           cd /srv/data/ledger 2> /dev/null || exit 0
@@ -392,7 +392,7 @@ tasks:
         redo: |
           cd /srv/data/ledger 2> /dev/null || exit 0
           cp /run/halab-kept records
-      - what: the time for the stop
+      - description: the time for the stop
         on: node1
         run: |
           cibadmin --query --scope resources |
@@ -402,10 +402,10 @@ tasks:
 
   - id: escalation
     title: Set the order of patience
-    within: 240
+    timeout: 240
     checks:
-      - answer:
-          what: systemd gives the ledger more time to end than it needs, and less than the cluster gives
+      - command:
+          description: systemd gives the ledger more time to end than it needs, and less than the cluster gives
           on: nodes
           run: |
             seconds() {
@@ -418,7 +418,7 @@ tasks:
             cluster=$(seconds "$(cibadmin --query --xpath "//primitive[@type='ledger']/operations/op[@name='stop']" | sed -n 's/.*timeout="\([^"]*\)".*/\1/p')")
             echo "The ledger needs 40 s, systemd kills it after $systemd s, the cluster gives up after $cluster s."
             [ $systemd -gt 45 ] && [ $((systemd + 15)) -le $cluster ]
-          says: The ledger needs
+          matches: The ledger needs
       - standby: { nodes: none }
       - online: { nodes: all, dc: true }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
@@ -429,7 +429,7 @@ tasks:
       - |
         On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo mkdir -p /etc/systemd/system/ledger.service.d
         $ printf '[Service]\nTimeoutStopSec=60\n' |
             sudo tee /etc/systemd/system/ledger.service.d/patience.conf
@@ -444,7 +444,7 @@ tasks:
 
         With crmsh, on the node in standby; on both nodes it does no harm:
 
-        ```
+        ```text on=nodes
         $ sudo crm node online
         ```
     solution:
@@ -465,7 +465,7 @@ tasks:
             node=$(crm_mon -1 | sed -n 's/.*Node \([^ ]*\): standby.*/\1/p')
             [ -z "$node" ] || crm node online "$node"
     undo:
-      - what: more patience than the ledger needs (systemd kills it after 10 s on node2)
+      - description: more patience than the ledger needs (systemd kills it after 10 s on node2)
         on: node2
         run: |
           cp /etc/systemd/system/ledger.service.d/patience.conf /run/halab-kept
@@ -474,7 +474,7 @@ tasks:
         redo: |
           cp /run/halab-kept /etc/systemd/system/ledger.service.d/patience.conf
           systemctl daemon-reload
-      - what: less patience than the cluster has (systemd waits for an hour on node2)
+      - description: less patience than the cluster has (systemd waits for an hour on node2)
         on: node2
         run: |
           cp /etc/systemd/system/ledger.service.d/patience.conf /run/halab-kept
@@ -489,26 +489,26 @@ drills:
     active: { agent: "systemd:ledger" }
     fault:
       on: "{{active}}"
-      what: "{{active}} was sent to standby, and the ledger takes its time to end"
+      description: "{{active}} was sent to standby, and the ledger takes its time to end"
       run: |
         crm_attribute --type nodes --node {{active}} --name standby --update on
       undo: |
         crm_attribute --type nodes --node {{active}} --name standby --delete
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, below: 300, above: 20 }
-    within: 240
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 300, minSeconds: 20 }
+    timeout: 240
     then:
       - resource: *ledger
       - no-leftovers: { agent: "systemd:ledger" }
       - mount: { target: /srv/data, source: /dev/drbd0, on: one-node, managed: true }
-      - answer: *whole
-      - answer: &clean
-          what: the ledger ended in order, there was nothing to read back
+      - command: *whole
+      - command: &clean
+          description: the ledger ended in order, there was nothing to read back
           on: one-node
           run: |
             systemctl --quiet is-active ledger.service || { echo "The ledger does not run here."; exit 1; }
             run=$(systemctl show ledger.service --property InvocationID --value)
             echo "times that this run had to read back: $(journalctl "_SYSTEMD_INVOCATION_ID=$run" --output cat | grep -c 'did not end')"
-          says: "read back: 0"
+          matches: "read back: 0"
     after:
       - online: { nodes: all, dc: true }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
@@ -518,32 +518,32 @@ drills:
     active: { agent: "systemd:ledger" }
     fault:
       on: "{{active}}"
-      what: The ledger on {{active}} was frozen, and {{active}} sent to standby
+      description: The ledger on {{active}} was frozen, and {{active}} sent to standby
       run: |
-        # Not SIGSTOP: systemd sends SIGCONT behind its SIGTERM. What the kernel has frozen answers to
-        # SIGKILL alone.
+        # SIGSTOP would not work, because systemd sends SIGCONT after SIGTERM. A frozen
+        # process responds only to SIGKILL.
         echo 1 > /sys/fs/cgroup/system.slice/ledger.service/cgroup.freeze &&
             crm_attribute --type nodes --node {{active}} --name standby --update on
       undo: |
         frozen=/sys/fs/cgroup/system.slice/ledger.service/cgroup.freeze
         [ ! -e $frozen ] || echo 0 > $frozen
         crm_attribute --type nodes --node {{active}} --name standby --delete
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, below: 400, above: 40 }
-    within: 400
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 400, minSeconds: 40 }
+    timeout: 400
     then:
       - resource: *ledger
       - mount: { target: /srv/data, source: /dev/drbd0, on: one-node, managed: true }
-      - answer: *whole
+      - command: *whole
     after:
       - online: { nodes: all, dc: true }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
       - resource: *ledger
-      - answer: *whole
-knows:
+      - command: *whole
+takeaways:
   - A failed stop is the worst failure; the cluster does not know whether the resource still runs, so it may not start it elsewhere.
   - Without fencing it blocks and waits for you. With fencing it kills the node, and with it everything that ran there.
   - A stop timeout is the longest stop that you have seen, and half as much again; not the usual one.
   - Killing a program that is tidying up saves seconds at the stop and costs minutes at the next start.
   - "Patience grows outwards; the program needs the least, systemd waits longer, the cluster longest."
   - A cleanup after a failed stop says "I have looked, it is stopped". Look first.
-pages: ["systemd.service(5)", "systemd.kill(5)", "systemctl(1)", "crm_resource(8)", "ocf_heartbeat_Filesystem(7)"]
+manPages: ["systemd.service(5)", "systemd.kill(5)", "systemctl(1)", "crm_resource(8)", "ocf_heartbeat_Filesystem(7)"]

@@ -6,23 +6,23 @@ minutes: 50
 machines: 2
 requires: [web-server]
 start:
-  what: Taking slow services out of the group, and giving each machine a customer who keeps accounts
+  description: Taking slow services out of the group, and giving each machine a customer who keeps accounts
   steps:
     - on: node1
       run: |
         for type in cups ledger; do
             slow=$(cibadmin --query | xmllint --xpath "string(//primitive[@type='$type']/@id)" -)
             [ -n "$slow" ] || continue
-            # Stopped before it is deleted: an orphan would be stopped with 20 seconds.
+            # Stop it before deleting it: an orphan gets only 20 seconds to stop.
             crm_resource --resource "$slow" --meta --set-parameter target-role --parameter-value Stopped
             crm_resource --wait --timeout 140
             cibadmin --delete-all --force --xpath "//primitive[@type='$type']"
         done
-        # A node that apache may not run on cannot take over.
+        # A node from which apache is banned cannot take over.
         crm_resource --cleanup
     - on: node1
       run: |
-        # A reload is not enough: apache starts the daemon behind ScriptSock when it starts itself.
+        # A reload is not enough: apache starts the ScriptSock daemon only at startup.
         apache=$(cibadmin --query | xmllint --xpath "string(//primitive[@type='apache']/@id)" -)
         curl -fs --max-time 5 "http://{{vname}}/keep?" > /dev/null || crm_resource --resource "$apache" --restart
     - on: all
@@ -43,18 +43,18 @@ start:
                     if answer.read().decode().strip() == "kept " + record:
                         with open("/var/lib/customer/acknowledged", "a") as notes:
                             notes.write(f"{time.time():.0f} {record}\n")
-                            # The machine may be dead a second later.
+                            # The machine may lose power a second later.
                             notes.flush()
                             os.fsync(notes.fileno())
             except (OSError, http.client.HTTPException):
-                # No answer, no promise.
+                # A record counts as acknowledged only if the service responded.
                 pass
             time.sleep(2)
         EOF
         cat > /usr/local/bin/lost-records <<'EOF'
         #!/bin/bash
-        # What has become of the records that were acknowledged to the customer on this machine?
-        # First the customer's notes, then the service's file: it must have all that was acknowledged before.
+        # Checks that the service still has every record that it acknowledged to the local customer.
+        # Read the customer log first, so that the file of the service must contain all its entries.
         mine=$(cut -d ' ' -f 2 /var/lib/customer/acknowledged 2> /dev/null | sort)
         [ -n "$mine" ] || { echo "No record was acknowledged to the customer here."; exit 1; }
         there=$(curl -fs --max-time 3 http://{{vname}}/records/all.txt) ||
@@ -86,34 +86,34 @@ entry:
 tasks:
   - id: customers
     title: Send in the customers
-    within: 30
+    timeout: 30
     exercise: true
     checks:
-      - answer: &served
-          what: The customer on each machine has records acknowledged
+      - command: &served
+          description: The customer on each machine has records acknowledged
           on: all
           run: |
-            [ "$(systemctl is-active customer)" = active ] || { echo "No customer is at work here."; exit 1; }
+            [ "$(systemctl is-active customer)" = active ] || { echo "No customer is running here."; exit 1; }
             last=$(tail -n 1 /var/lib/customer/acknowledged 2> /dev/null)
             [ -n "$last" ] || { echo "No record was acknowledged here yet."; exit 1; }
             echo "The last one was acknowledged $(($(date +%s) - ${last%% *})) s ago."
-          says: acknowledged -?1?\d s ago
+          matches: acknowledged -?1?\d s ago
     hints:
       - They are there already, one on each machine, and sleep.
       - The customer is a unit of systemd, customer.service.
       - |
         On every machine:
 
-        ```
+        ```text on=all
         $ sudo systemctl start customer
         ```
     solution:
-      both:
+      common:
         - on: all
           run: |
             systemctl start customer
     undo:
-      - what: the customer on node2
+      - description: the customer on node2
         on: node2
         run: |
           systemctl stop customer
@@ -122,14 +122,14 @@ tasks:
 
   - id: cut
     title: Make the two nodes deaf to each other
-    within: 240
+    timeout: 240
     exercise: true
     checks:
       - membership: &alone1 { nodes: [node1], quorate: true }
       - membership: &alone2 { nodes: [node2], quorate: true }
       - drbd: { connected: false }
-      - answer: &everything
-          what: Each node has the address, the disk and apache
+      - command: &everything
+          description: Each node has the address, the disk and apache
           on: nodes
           run: |
             ip -brief address show | grep -q ' {{vip}}/' || { echo "{{vip}} is not here."; exit 1; }
@@ -137,8 +137,8 @@ tasks:
             findmnt --source /dev/drbd0 --target /srv/data > /dev/null || { echo "/srv/data is not mounted here."; exit 1; }
             pgrep -x apache2 > /dev/null || { echo "No apache runs here."; exit 1; }
             echo "All of it is here."
-          says: All of it
-      - answer: *served
+          matches: All of it
+      - command: *served
     hints:
       - Nothing needs to break for this. One rule too many in a firewall is enough, and only what comes from the other node must be lost. The customers must get through.
       - On node1, iptables can drop what comes from {{node2_ip}} (`-A INPUT -s`) and what goes there (`-A OUTPUT -d`). Then give node2 half a minute to make up its mind.
@@ -157,32 +157,32 @@ tasks:
         ...
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
             iptables -F
             iptables -A INPUT -s {{node2_ip}} -j DROP
             iptables -A OUTPUT -d {{node2_ip}} -j DROP
     undo:
-      - what: the second service (node2 gives up all that it has)
+      - description: the second service (node2 gives up all that it has)
         on: node2
         run: |
           crm_standby --node node2 --update on
-          # Until the last of it is gone: the disk's half.
+          # Wait for the DRBD resource, which is the last to stop.
           for _ in {1..120}; do drbdadm status r0 > /dev/null 2>&1 || break; sleep 1; done
         redo: crm_standby --node node2 --delete
 
   - id: join
     title: Let them hear each other again, and find what is left
-    within: 240
+    timeout: 240
     exercise: true
     checks:
       - membership: { nodes: all, quorate: true }
       - online: { nodes: all, dc: true }
       - resource: *running
       - drbd: { standalone: true, primary: one-node }
-      - answer:
-          what: It is a split brain, and nobody has merely disconnected the disks
+      - command:
+          description: It is a split brain, and nobody has merely disconnected the disks
           on: nodes
           run: |
             case $(drbdadm cstate r0) in
@@ -202,33 +202,33 @@ tasks:
 
         Then look, when the cluster has come to rest. On both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo crm_resource --wait
         $ cat /proc/drbd
         $ sudo journalctl -k -g Split-Brain
         ```
     solution:
-      both:
+      common:
         - on: node1
           run: |
             iptables -F
         - on: nodes
           run: &together |
-            # Until the nodes are one cluster again, and it has put one half aside.
+            # Wait until the nodes form one cluster again and it has demoted one side.
             for _ in {1..60}; do
                 ! crm_mon --one-shot | grep -q 'Online: \[ node1 node2 \]' || break
                 sleep 2
             done
-            # Where that is not yet so, what comes next says it better.
+            # If this times out, the next step reports a clearer error.
             crm_resource --wait --timeout 150 || true
 
   - id: look
     title: Look at the other half, and keep what only it has
-    within: 30
+    timeout: 30
     exercise: true
     checks:
-      - answer:
-          what: /var/tmp/only-here, on the node without the service, has each record that was acknowledged there and that the service lacks
+      - command:
+          description: /var/tmp/only-here, on the node without the service, has each record that was acknowledged there and that the service lacks
           on: one-node
           run: |
             file=/var/tmp/only-here
@@ -241,8 +241,8 @@ tasks:
             lacks=$(comm -23 <(echo "$gone") <(sort $file) | wc -l)
             [ "$lacks" = 0 ] || { echo "$file lacks $lacks of the records that are gone."; exit 1; }
             echo "$file has all $(wc -l <<< "$gone") of them."
-      - answer:
-          what: The disk under DRBD is free again
+      - command:
+          description: The disk under DRBD is free again
           on: nodes
           run: |
             at=$(findmnt --noheadings --output TARGET --source /dev/vdb)
@@ -254,19 +254,19 @@ tasks:
       - |
         With pcs, on the node without the service:
 
-        ```
+        ```text on=idle
         $ sudo pcs node standby
         ```
 
         or with crmsh, on the node without the service:
 
-        ```
+        ```text on=idle
         $ sudo crm node standby
         ```
 
         Then, when DRBD has let go of the disk, on the node without the service:
 
-        ```
+        ```text on=idle
         $ sudo crm_resource --wait
         $ sudo mkdir -p /mnt/other
         $ sudo mount -t ext4 -o ro,noload /dev/vdb /mnt/other
@@ -284,13 +284,13 @@ tasks:
           run: &keep |
             if findmnt --source /dev/drbd0 --target /srv/data > /dev/null; then exit; fi
             mkdir -p /mnt/other
-            # As soon as DRBD has let go of it.
+            # Retry until DRBD has released it.
             for _ in {1..120}; do
                 if mountpoint --quiet /mnt/other || mount -t ext4 -o ro,noload /dev/vdb /mnt/other 2> /dev/null; then break; fi
                 sleep 1
             done
             curl -fs http://{{vname}}/records/all.txt | sort > /run/served
-            # Over a file of somebody else the kernel lets nobody write there, not even root (fs.protected_regular).
+            # Even root cannot overwrite a file of another user there (fs.protected_regular).
             rm -f /var/tmp/only-here
             sort /mnt/other/records/all.txt | comm -13 /run/served - > /var/tmp/only-here
             umount /mnt/other
@@ -301,7 +301,7 @@ tasks:
         - on: nodes
           run: *keep
     undo:
-      - what: half of the records in the copy
+      - description: half of the records in the copy
         on: nodes
         run: |
           if [ -e /var/tmp/only-here ]; then
@@ -310,7 +310,7 @@ tasks:
           fi
         redo: |
           if [ -e /var/tmp/only-here ]; then cp /run/halab-kept /var/tmp/only-here; fi
-      - what: the unmount
+      - description: the unmount
         on: nodes
         run: |
           findmnt --source /dev/drbd0 --target /srv/data > /dev/null ||
@@ -320,7 +320,7 @@ tasks:
 
   - id: discard
     title: Give up one half
-    within: 120
+    timeout: 120
     exercise: true
     checks:
       - standby: { nodes: none }
@@ -340,13 +340,13 @@ tasks:
 
         With crmsh, on the node in standby; on both nodes it does no harm:
 
-        ```
+        ```text on=nodes
         $ sudo crm node online
         ```
 
         When DRBD runs on both again, on the node without the service:
 
-        ```
+        ```text on=idle
         $ sudo crm_resource --wait
         $ sudo drbdadm disconnect r0
         $ sudo drbdadm connect --discard-my-data r0
@@ -356,7 +356,7 @@ tasks:
 
         Then on the node that has the service:
 
-        ```
+        ```text on=active
         $ sudo drbdadm adjust r0
         ```
 
@@ -370,15 +370,15 @@ tasks:
           run: *together
         - on: nodes
           run: &discard |
-            # The half that does not serve gives up what it has, unless the two are connected.
+            # Unless the peers are connected, the side that is not serving discards its changes.
             if drbdadm role r0 | grep -q '^Secondary' && ! drbdadm cstate r0 | grep -qE '^(Connected|WFBitMap)|Sync'; then
-                # One that is StandAlone has no connection any more, and complains.
+                # On a StandAlone node this fails, because there is no connection.
                 drbdadm disconnect r0 2> /dev/null || true
                 drbdadm connect --discard-my-data r0
             fi
         - on: nodes
           run: &accept |
-            # Again and again: it may be about to give the other side up once more.
+            # Keep retrying: the peer may be about to drop the connection again.
             for _ in {1..30}; do
                 if drbdadm role r0 | grep -q '^Secondary' || drbdadm cstate r0 | grep -qE '^(Connected|WFBitMap)|Sync'; then break; fi
                 drbdadm adjust r0
@@ -396,40 +396,40 @@ tasks:
         - on: nodes
           run: *accept
     undo:
-      - what: the connection
+      - description: the connection
         on: node2
         run: drbdadm disconnect r0
         redo: drbdadm adjust r0
 
   - id: count
     title: Count what is gone, and bring back what can be brought back
-    within: 30
+    timeout: 30
     exercise: true
     checks:
-      - answer:
-          what: No record is missing that was acknowledged to a customer
+      - command:
+          description: No record is missing that was acknowledged to a customer
           on: all
           run: lost-records
-          says: ^All acknowledged records
+          matches: ^All acknowledged records
     hints:
       - "`lost-records` tells it on each machine. You have kept what is missing, and the service takes a record from anybody."
       - http://{{vname}}/keep?7 keeps the record 7. Ask for that with each record in /var/tmp/only-here.
       - |
         On the node without the service:
 
-        ```
+        ```text on=idle
         $ sed 's,^,http://{{vname}}/keep?,' /var/tmp/only-here |
             xargs curl -s
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             if [ -s /var/tmp/only-here ]; then
                 sed 's,^,http://{{vname}}/keep?,' /var/tmp/only-here | xargs curl -fs > /dev/null
             fi
     undo:
-      - what: a record that was acknowledged
+      - description: a record that was acknowledged
         on: node2
         run: echo "0 200235959" >> /var/lib/customer/acknowledged
         redo: sed -i '/^0 /d' /var/lib/customer/acknowledged
@@ -439,18 +439,18 @@ drills:
     compare: "pulled cable, apache on DRBD: without fencing, and with it and a third vote"
     active: { agent: "ocf:heartbeat:apache" }
     fault: { kind: unplug, on: "{{active}}" }
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, below: 300, above: 5 }
-    within: 240
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 300, minSeconds: 5 }
+    timeout: 240
     hold: 20
     then:
       - membership: *alone1
       - membership: *alone2
-      - answer: *everything
-      - answer: *served
-    mend:
+      - command: *everything
+      - command: *served
+    repair:
       - on: all
         run: |
-          # What was lost in an earlier split is not this drill's.
+          # Records that were lost in an earlier split brain do not count for this drill.
           [ -e /var/lib/customer/acknowledged ] || exit 0
           awk -v since="$since" '$1 >= since' /var/lib/customer/acknowledged > /run/halab-notes
           cp /run/halab-notes /var/lib/customer/acknowledged
@@ -465,18 +465,18 @@ drills:
       - online: { nodes: all, dc: true }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
       - resource: *running
-      - answer:
-          what: Records are gone that were acknowledged on the side that was given up
+      - command:
+          description: Records are gone that were acknowledged on the side that was given up
           on: one-node
           run: |
             ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null || { echo "The data of this node was kept."; exit 1; }
             lost-records
-          says: "^Acknowledged, and gone: \\d+"
-knows:
+          matches: "^Acknowledged, and gone: \\d+"
+takeaways:
   - When the link fails and fencing is off, both nodes are sure that the other is dead, and both are wrong.
   - Nothing looks broken while it lasts. Every customer is served, and half of the records will be thrown away.
   - Afterwards crm_mon shows a cluster in order. Only DRBD tells (StandAlone), and the kernel's log.
   - Whoever gives up one half looks at it first, and keeps a copy of what only it has.
   - "The half to be given up is disconnected, secondary, and connects with --discard-my-data. The other one just connects."
   - A policy that decides by itself knows blocks and times. It does not know what a record is worth.
-pages: ["drbdadm(8)", "drbd.conf-8.4(5)", "journalctl(1)", "iptables(8)", "ext4(5)", "comm(1)"]
+manPages: ["drbdadm(8)", "drbd.conf-8.4(5)", "journalctl(1)", "iptables(8)", "ext4(5)", "comm(1)"]

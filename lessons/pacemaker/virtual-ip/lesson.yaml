@@ -13,7 +13,7 @@ entry:
 tasks:
   - id: vip
     title: Give the virtual address to the cluster
-    within: 90
+    timeout: 90
     checks:
       - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, monitor: true }
       - address: { ip: "{{vip}}", on: one-node, managed: true }
@@ -40,9 +40,9 @@ tasks:
       pcs:
         - on: node1
           run: |
-            # Away with an earlier attempt at this address, whatever it was called.
-            # If it still runs, it has 20 seconds to stop: enough for an address.
-            # (cibadmin changes the XML of the configuration; --xpath says which part.)
+            # Remove any earlier resource for this address, whatever its name.
+            # If it is running, it gets 20 seconds to stop, which is enough for an address.
+            # (cibadmin edits the XML configuration, and --xpath selects the part to change.)
             cibadmin --delete-all --force \
                 --xpath "//primitive[instance_attributes/nvpair[@value='{{vip}}']]"
             pcs resource create vip ocf:heartbeat:IPaddr2 \
@@ -51,21 +51,21 @@ tasks:
       crmsh:
         - on: node1
           run: |
-            # Away with an earlier attempt at this address, whatever it was called.
-            # If it still runs, it has 20 seconds to stop: enough for an address.
-            # (cibadmin changes the XML of the configuration; --xpath says which part.)
+            # Remove any earlier resource for this address, whatever its name.
+            # If it is running, it gets 20 seconds to stop, which is enough for an address.
+            # (cibadmin edits the XML configuration, and --xpath selects the part to change.)
             cibadmin --delete-all --force \
                 --xpath "//primitive[instance_attributes/nvpair[@value='{{vip}}']]"
             crm configure primitive vip ocf:heartbeat:IPaddr2 \
                 params ip={{vip}} cidr_netmask={{prefix}} nic={{device}} \
                 op monitor interval=10s timeout=20s
     undo:
-      - what: the monitor operation
+      - description: the monitor operation
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[instance_attributes/nvpair[@value='{{vip}}']]/operations/op[@name='monitor']"
         redo: configuration
-      - what: the cluster's part in it (the address is added by hand)
+      - description: the cluster's part in it (the address is added by hand)
         on: node1
         run: |
           cibadmin --query --scope resources > /run/halab-kept.xml
@@ -78,7 +78,7 @@ tasks:
 
   - id: standby
     title: Send the active node to standby
-    within: 60
+    timeout: 60
     exercise: true
     checks:
       - standby: { nodes: one }
@@ -91,13 +91,13 @@ tasks:
         Without a name, both tools mean the node on which you type. So type it on the
         node that has the address. With pcs:
 
-        ```
+        ```text on=active
         $ sudo pcs node standby
         ```
 
         or with crmsh, on the node that has the address:
 
-        ```
+        ```text on=active
         $ sudo crm node standby
         ```
     solution:
@@ -112,7 +112,7 @@ tasks:
             node=$(crm_mon -1 | sed -n 's/.*IPaddr2.*Started \([^ ]*\).*/\1/p')
             crm node standby "$node"
     undo:
-      - what: the standby
+      - description: the standby
         on: node1
         run: |
           for node in node1 node2; do
@@ -124,7 +124,7 @@ tasks:
 
   - id: stickiness
     title: Let resources stay where they are
-    within: 30
+    timeout: 30
     checks:
       - resource-default: { name: resource-stickiness, at-least: 1 }
     hints:
@@ -152,7 +152,7 @@ tasks:
           run: |
             crm configure rsc_defaults resource-stickiness=100
     undo:
-      - what: the default
+      - description: the default
         on: node1
         run: |
           crm_attribute --type rsc_defaults --name resource-stickiness --delete
@@ -160,7 +160,7 @@ tasks:
 
   - id: return
     title: Bring the node back
-    within: 60
+    timeout: 60
     exercise: true
     checks:
       - standby: { nodes: none }
@@ -180,7 +180,7 @@ tasks:
 
         With crmsh, on the node in standby; on both nodes it does no harm:
 
-        ```
+        ```text on=nodes
         $ sudo crm node online
         ```
 
@@ -201,8 +201,8 @@ drills:
     title: The address vanishes behind the cluster's back
     active: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
     fault: { stop-resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } } }
-    outage: { ping: "{{vip}}", from: storage, below: 60, above: 0 }
-    within: 90
+    outage: { ping: "{{vip}}", from: storage, maxSeconds: 60, minSeconds: 0 }
+    timeout: 90
     then:
       - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, monitor: true }
       - address: { ip: "{{vip}}", on: one-node, managed: true }
@@ -215,8 +215,8 @@ drills:
     compare: power cut, an address
     active: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
     fault: { power-off: "{{active}}" }
-    outage: { ping: "{{vip}}", from: storage, below: 90, above: 0 }
-    within: 90
+    outage: { ping: "{{vip}}", from: storage, maxSeconds: 90, minSeconds: 0 }
+    timeout: 90
     then:
       - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, on: one-node, monitor: true }
       - address: { ip: "{{vip}}", on: one-node, managed: true }
@@ -225,11 +225,11 @@ drills:
       - online: { nodes: all, dc: true }
       - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, monitor: true }
       - address: { ip: "{{vip}}", on: one-node, managed: true }
-knows:
+takeaways:
   - A resource is anything that a cluster looks after. Its agent can start it, stop it, and tell whether it runs.
   - Without a monitor operation the cluster never looks again after the start.
   - Standby empties a node in good order. It is how you do maintenance.
   - Stickiness keeps a resource where it is, so that a node that comes back causes no second interruption.
   - A failed action stays on record until you clean it up. Find the cause first.
   - Most of a failover's time goes into waiting until the silence has lasted long enough and the rest agree on it. That is not proof that the other node is gone.
-pages: ["ocf_heartbeat_IPaddr2(7)", "crm_mon(8)", "crm_resource(8)", "crm_standby(8)", "crm_simulate(8)", "pcs(8)", "crm(8)"]
+manPages: ["ocf_heartbeat_IPaddr2(7)", "crm_mon(8)", "crm_resource(8)", "crm_standby(8)", "crm_simulate(8)", "pcs(8)", "crm(8)"]

@@ -6,7 +6,7 @@ minutes: 40
 machines: 2
 requires: [drbd]
 start:
-  what: Taking the file server away, and putting a small program beside apache that keeps records
+  description: Taking the file server away, and putting a small program beside apache that keeps records
   steps:
     - on: storage
       run: |
@@ -19,7 +19,7 @@ start:
         cibadmin --query > /run/halab-cib.xml
         nfs=$(xmllint --xpath "//primitive[@type='nfsserver' or @type='exportfs']/@id" /run/halab-cib.xml 2> /dev/null | sed 's/.*="\(.*\)"/\1/')
         if [ -z "$nfs" ]; then exit; fi
-        # Stopped before they are deleted: an orphan's stop has 20 s and no more.
+        # Stop them before deleting them: an orphan gets only 20 seconds to stop.
         for id in $nfs; do
             crm_resource --resource "$id" --meta --set-parameter target-role --parameter-value Stopped > /dev/null
         done
@@ -29,7 +29,7 @@ start:
         import sys, xml.etree.ElementTree as tree
         file = tree.parse(sys.argv[1])
         resources, constraints = file.find(".//resources"), file.find(".//constraints")
-        # As the lesson drbd leaves it: the file system follows the promoted disk, and the address is loose.
+        # Restore the end state of the lesson drbd: the file system follows the promoted disk, and the address is unconstrained.
         disk = resources.find("clone/primitive[@type='drbd']/..")
         data = resources.find(".//primitive[@type='Filesystem']")
         vip = resources.find(".//primitive[@type='IPaddr2']")
@@ -52,7 +52,7 @@ start:
         set -e
         cat > /usr/lib/cgi-bin/keep <<'EOF'
         #!/bin/bash
-        # Answers once the record is on the disk: DRBD's protocol C makes that both disks.
+        # Responds once the record is on disk. With DRBD protocol C, that means both disks.
         printf 'Content-Type: text/plain\n\n'
         [[ $QUERY_STRING =~ ^[0-9]+$ ]] || exit 0
         echo "$QUERY_STRING" >> /srv/data/records/all.txt &&
@@ -60,8 +60,8 @@ start:
         EOF
         chmod +x /usr/lib/cgi-bin/keep
         a2enmod --quiet cgid
-        # The learner's configuration reads what is in this directory. The socket's usual directory is made by
-        # apache2.service, which does not run here.
+        # The configuration from the lesson includes this directory. The default socket directory is
+        # created by apache2.service, which does not run here.
         cat > /etc/apache2/mods-enabled/records.conf <<'EOF'
         ScriptSock /run/keep.sock
         ScriptAlias /keep /usr/lib/cgi-bin/keep
@@ -80,7 +80,7 @@ start:
       run: |
         cat > /usr/local/sbin/send-record <<'EOF'
         #!/bin/bash
-        # Sends the next record to the service, and notes it when it was acknowledged.
+        # Sends the next record to the service, and logs it once it is acknowledged.
         number=$(($(cat /run/records-sent 2> /dev/null) + 1))
         echo $number > /run/records-sent
         [ "$(curl -fs --max-time 1 "http://{{vname}}/keep?$number")" = "kept $number" ] &&
@@ -98,11 +98,11 @@ entry:
 tasks:
   - id: site
     title: Put the site on the replicated disk
-    within: 60
+    timeout: 60
     checks:
       - unit: { name: apache2.service, active: false, enabled: false, on: nodes }
-      - answer:
-          what: the configuration /srv/data/apache/apache2.conf and the pages that it serves are on the replicated disk
+      - command:
+          description: the configuration /srv/data/apache/apache2.conf and the pages that it serves are on the replicated disk
           on: one-node
           run: &site |
             conf=/srv/data/apache/apache2.conf
@@ -114,22 +114,22 @@ tasks:
             root=$(sed -n 's/^ *DocumentRoot *//p' <<< "$whole" | tail -n 1 | tr -d '"')
             [ -s "$root/index.html" ] || { echo "There is no page index.html in the DocumentRoot ($root)."; exit 1; }
             echo "The configuration is on $(on $conf), the pages of $root on $(on "$root/index.html")."
-          says: configuration is on /dev/drbd0, the pages of \S+ on /dev/drbd0
-      - answer:
-          what: the configuration's ServerName is {{vname}}
+          matches: configuration is on /dev/drbd0, the pages of \S+ on /dev/drbd0
+      - command:
+          description: the configuration's ServerName is {{vname}}
           on: one-node
           run: |
             conf=/srv/data/apache/apache2.conf
             [ -f $conf ] || { echo "There is no $conf here."; exit 1; }
             grep -ihw ServerName $conf || { echo "There is no ServerName in $conf."; exit 1; }
-          says: ^\s*[Ss]erver[Nn]ame\s+"?(http://)?{{vname}}
+          matches: ^\s*[Ss]erver[Nn]ame\s+"?(http://)?{{vname}}
     hints:
       - Which node has the disk now? `findmnt /srv/data` finds something on one node only. All that you write goes there. On the other, /srv/data is an empty directory of its own disk.
       - Two directories, www for the pages and apache for the configuration, with index.html in the one and apache2.conf in the other. The text has a whole apache2.conf. `sudo apache2ctl -t -f /srv/data/apache/apache2.conf` tells what is wrong with it.
       - |
         On the node that has the disk:
 
-        ```
+        ```text on=active
         $ sudo mkdir -p /srv/data/www /srv/data/apache
         $ echo 'Hello from the replicated disk' | sudo tee /srv/data/www/index.html
         $ sudo tee /srv/data/apache/apache2.conf <<'END'
@@ -155,16 +155,16 @@ tasks:
 
         And on both nodes:
 
-        ```
+        ```text on=nodes
         $ sudo systemctl disable --now apache2.service
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             systemctl disable --now --quiet apache2.service
             if ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null; then
-                # The other node has the disk. What lies under the mount point is a mistake.
+                # The other node has the disk. Anything under the mount point here is a mistake.
                 rm -rf /srv/data/www /srv/data/apache
                 exit
             fi
@@ -192,12 +192,12 @@ tasks:
             </Directory>
             EOF
     undo:
-      - what: the service off at boot
+      - description: the service off at boot
         on: node2
         run: |
           systemctl enable --quiet --no-reload apache2.service
         redo: systemctl disable --quiet --no-reload apache2.service
-      - what: the pages on the replicated disk (they are on each node's own)
+      - description: the pages on the replicated disk (they are on each node's own)
         on: nodes
         run: |
           if [ -f /srv/data/apache/apache2.conf ]; then
@@ -208,7 +208,7 @@ tasks:
           if [ -f /srv/data/apache/apache2.conf ]; then
               cp /run/halab-kept /srv/data/apache/apache2.conf
           fi
-      - what: the virtual host name
+      - description: the virtual host name
         on: nodes
         run: |
           if [ -f /srv/data/apache/apache2.conf ]; then
@@ -222,7 +222,7 @@ tasks:
 
   - id: group
     title: Tie the file system and the address together
-    within: 240
+    timeout: 240
     checks:
       - ordered: { first: &disk { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 } }, then: &data { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/data } }, action: promote }
       - ordered: { first: *data, then: &vip { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } } }
@@ -262,7 +262,7 @@ tasks:
             data=$(id "primitive[@type='Filesystem'][.//nvpair[@value='/srv/data']]")
             vip=$(id "primitive[@type='IPaddr2']")
             group=$(id "group[primitive[@id='$data' or @id='$vip']]")
-            # Away with the constraints of the single resources, and with an earlier group.
+            # Remove the constraints of the individual resources, and any earlier group.
             CIB_file=$cib cibadmin --delete-all --force --xpath "//constraints/*[
                 @rsc='$data' or @rsc='$vip' or @rsc='$group' or
                 @then='$data' or @then='$vip' or @then='$group']"
@@ -270,7 +270,7 @@ tasks:
             pcs -f "$cib" resource group add web "$data" "$vip"
             pcs -f "$cib" constraint colocation add web with Promoted "$disk"
             pcs -f "$cib" constraint order promote "$disk" then start web
-            # All at once, so that nothing moves meanwhile.
+            # Apply everything at once, so that nothing moves in between.
             cibadmin --replace --scope configuration --xml-file "$cib"
       crmsh:
         - on: node1
@@ -281,7 +281,7 @@ tasks:
             data=$(id "primitive[@type='Filesystem'][.//nvpair[@value='/srv/data']]")
             vip=$(id "primitive[@type='IPaddr2']")
             group=$(id "group[primitive[@id='$data' or @id='$vip']]")
-            # Away with the constraints of the single resources; an earlier group is set right.
+            # Remove the constraints of the individual resources, and correct any earlier group.
             cibadmin --delete-all --force --xpath "//constraints/*[
                 @rsc='$data' or @rsc='$vip' or @rsc='$group' or
                 @then='$data' or @then='$vip' or @then='$group']"
@@ -291,17 +291,17 @@ tasks:
             order disk-before-web Mandatory: $disk:promote ${group:-web}:start
             EOF
     undo:
-      - what: the order that makes the group wait for the promotion
+      - description: the order that makes the group wait for the promotion
         on: node1
         run: |
           cibadmin --delete-all --force --xpath "//rsc_order"
         redo: configuration
-      - what: the group's tie to the promoted disk
+      - description: the group's tie to the promoted disk
         on: node1
         run: |
           cibadmin --delete-all --force --xpath "//rsc_colocation"
         redo: configuration
-      - what: the address in the group
+      - description: the address in the group
         on: node1
         run: |
           vip=$(cibadmin --query --xpath "//primitive[@type='IPaddr2']")
@@ -311,33 +311,33 @@ tasks:
 
   - id: apache
     title: Let the cluster run apache
-    within: 240
+    timeout: 240
     checks:
       - resource: { agent: "ocf:heartbeat:apache", with: { configfile: /srv/data/apache/apache2.conf }, started: once, on: one-node, monitor: true }
       - ordered: { first: *data, then: &apache { agent: "ocf:heartbeat:apache" } }
       - ordered: { first: *vip, then: *apache }
       - colocated: { resource: *apache, with: *vip }
-      - answer:
-          what: the monitor asks for mod_status on localhost, and gets it there
+      - command:
+          description: the monitor asks for mod_status on localhost, and gets it there
           on: one-node
           run: |
             url=$(cibadmin --query --xpath "//primitive[@type='apache']//nvpair[@name='statusurl']" 2> /dev/null | sed -n 's/.* value="\([^"]*\)".*/\1/p')
             [ -n "$url" ] || { echo "The resource has no statusurl."; exit 1; }
             pgrep -x apache2 > /dev/null || { echo "No apache runs here."; exit 1; }
             echo "$url: $(curl -s -o /dev/null --max-time 2 -w '%{http_code}' "$url")"
-          says: "^http://(localhost|127\\.0\\.0\\.1|\\[::1\\])(:\\d+)?/\\S*: 200$"
-      - answer:
-          what: the configuration /srv/data/apache/apache2.conf and the pages that it serves are on the replicated disk
+          matches: "^http://(localhost|127\\.0\\.0\\.1|\\[::1\\])(:\\d+)?/\\S*: 200$"
+      - command:
+          description: the configuration /srv/data/apache/apache2.conf and the pages that it serves are on the replicated disk
           on: one-node
           run: *site
-          says: configuration is on /dev/drbd0, the pages of \S+ on /dev/drbd0
+          matches: configuration is on /dev/drbd0, the pages of \S+ on /dev/drbd0
       - unit: { name: apache2.service, active: false, enabled: false, on: nodes }
-      - answer:
-          what: every machine reads the page from {{vname}}
+      - command:
+          description: every machine reads the page from {{vname}}
           on: all
           run: &page |
             curl -fsS --max-time 2 http://{{vname}}/
-          says: \S
+          matches: \S
     hints:
       - The agent is ocf:heartbeat:apache. What it must be told is where the configuration is, and where it finds the status page. It joins the group, at its end.
       - "Parameters: configfile=/srv/data/apache/apache2.conf and statusurl=http://127.0.0.1/server-status. Not {{vname}} in the statusurl: then every trouble of the network would count as one of apache. If it does not start: `sudo crm_mon -1` says where it failed, and `sudo journalctl -u pacemaker -g apache` on that node says why."
@@ -371,8 +371,8 @@ tasks:
             systemctl disable --now --quiet apache2.service
         - on: node1
           run: |
-            # Away with an earlier attempt, and its failures. What is deleted while it runs is stopped all the
-            # same, but with 20 seconds, whatever was configured: enough for apache.
+            # Remove any earlier attempt and its failures. A resource that is deleted while running gets
+            # 20 seconds to stop, whatever its configured timeout. That is enough for apache.
             cibadmin --delete-all --force --xpath "//primitive[@type='apache']"
             crm_resource --wait --timeout 240
             group=$(cibadmin --query | xmllint --xpath \
@@ -388,8 +388,8 @@ tasks:
             systemctl disable --now --quiet apache2.service
         - on: node1
           run: |
-            # Away with an earlier attempt, and its failures. What is deleted while it runs is stopped all the
-            # same, but with 20 seconds, whatever was configured: enough for apache.
+            # Remove any earlier attempt and its failures. A resource that is deleted while running gets
+            # 20 seconds to stop, whatever its configured timeout. That is enough for apache.
             cibadmin --delete-all --force --xpath "//primitive[@type='apache']"
             crm_resource --wait --timeout 240
             group=$(cibadmin --query | xmllint --xpath \
@@ -400,22 +400,22 @@ tasks:
             commit
             EOF
     undo:
-      - what: the monitor operation
+      - description: the monitor operation
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='apache']/operations/op[@name='monitor']"
         redo: configuration
-      - what: a status page on localhost (the monitor asks through the virtual name)
+      - description: a status page on localhost (the monitor asks through the virtual name)
         on: node1
         run: |
           crm_resource --resource apache --set-parameter statusurl --parameter-value http://{{vname}}/server-status > /dev/null
         redo: configuration
-      - what: the order of the group
+      - description: the order of the group
         on: node1
         run: |
           crm_resource --resource "$(cibadmin --query | xmllint --xpath 'string(//group/@id)' -)" --meta --set-parameter ordered --parameter-value false > /dev/null
         redo: configuration
-      - what: the service off at boot
+      - description: the service off at boot
         on: node2
         run: |
           systemctl enable --quiet --no-reload apache2.service
@@ -423,16 +423,16 @@ tasks:
 
   - id: handover
     title: Hand the service over
-    within: 240
+    timeout: 240
     exercise: true
     checks:
       - standby: { nodes: one }
       - resource: { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true }
-      - answer:
-          what: every machine reads the page from {{vname}}
+      - command:
+          description: every machine reads the page from {{vname}}
           on: all
           run: *page
-          says: \S
+          matches: \S
     hints:
       - Which node has the group? `sudo crm_mon -1` says so. You know from the lesson on the virtual address how to empty a node.
       - Standby. All that ran on the node goes to the other, the promoted role of the disk included.
@@ -440,13 +440,13 @@ tasks:
         Without a name, both tools mean the node on which you type. With pcs, on the
         node that has the group:
 
-        ```
+        ```text on=active
         $ sudo pcs node standby
         ```
 
         or with crmsh, on the node that has the group:
 
-        ```
+        ```text on=active
         $ sudo crm node standby
         ```
     solution:
@@ -463,7 +463,7 @@ tasks:
 
   - id: return
     title: Bring the node back
-    within: 240
+    timeout: 240
     exercise: true
     checks:
       - standby: { nodes: none }
@@ -483,7 +483,7 @@ tasks:
 
         With crmsh, on the node in standby; on both nodes it does no harm:
 
-        ```
+        ```text on=nodes
         $ sudo crm node online
         ```
     solution:
@@ -502,15 +502,15 @@ drills:
     compare: "apache fails: watched by a cluster, or by a watchdog card"
     active: *apache
     fault: { stop-resource: { agent: "ocf:heartbeat:apache" } }
-    outage: { ask: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, below: 90, above: 0 }
-    within: 90
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 90, minSeconds: 0 }
+    timeout: 90
     then:
       - resource: { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true }
-      - answer:
-          what: both nodes read the page from {{vname}}
+      - command:
+          description: both nodes read the page from {{vname}}
           on: nodes
           run: *page
-          says: \S
+          matches: \S
     after:
       - online: { nodes: all, dc: true }
       - resource: { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true }
@@ -519,11 +519,11 @@ drills:
     compare: power cut, apache on DRBD
     active: *apache
     fault: { power-off: "{{active}}" }
-    outage: { ask: send-record, from: storage, below: 300, above: 0 }
-    within: 240
+    outage: { command: send-record, from: storage, maxSeconds: 300, minSeconds: 0 }
+    timeout: 240
     then:
-      - answer: &kept
-          what: no record is missing that was acknowledged to the client
+      - command: &kept
+          description: no record is missing that was acknowledged to the client
           on: storage
           run: |
             all=$(curl -fs --max-time 3 http://{{vname}}/records/all.txt) ||
@@ -531,38 +531,38 @@ drills:
             [ -s /run/records-acknowledged ] || { echo "No record was acknowledged."; exit 1; }
             missing=$(comm -23 <(sort /run/records-acknowledged) <(sort <<< "$all") | head -n 5 | xargs)
             [ -z "$missing" ] && echo "All acknowledged records are there." || echo "Records are missing: $missing."
-          says: All acknowledged records
+          matches: All acknowledged records
         machines: 3
       - mount: { target: /srv/data, source: /dev/drbd0, on: one-node, managed: true }
       - resource: { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true }
-      - answer:
-          what: the survivor serves the same site from the replicated disk
+      - command:
+          description: the survivor serves the same site from the replicated disk
           on: one-node
           run: *site
-          says: configuration is on /dev/drbd0, the pages of \S+ on /dev/drbd0
-      - answer:
-          what: the page is back
+          matches: configuration is on /dev/drbd0, the pages of \S+ on /dev/drbd0
+      - command:
+          description: the page is back
           on: one-node
           run: *page
-          says: \S
+          matches: \S
     after:
       - membership: { nodes: all, quorate: true }
       - online: { nodes: all, dc: true }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
       - unit: { name: apache2.service, active: false, enabled: false, on: nodes }
       - resource: { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true }
-      - answer:
-          what: every machine reads the page from {{vname}}
+      - command:
+          description: every machine reads the page from {{vname}}
           on: all
           run: *page
-          says: \S
-      - answer: *kept
+          matches: \S
+      - command: *kept
         machines: 3
-knows:
+takeaways:
   - A service on a cluster has three layers, and each must be on the active node alone; the data, the address, the program.
   - A group is a list of resources that live on one node. They start from left to right and stop from right to left.
   - What ties a group to something else names the group, not one of its members.
   - Whatever the cluster starts, systemd must not start.
   - A monitor asks on localhost. Through the virtual address it would judge the network as well.
-  - Pacemaker mends a crash in place within seconds; a dead node costs the membership's patience besides.
-pages: ["ocf_heartbeat_apache(7)", "apache2(8)", "ocf_heartbeat_Filesystem(7)", "crm_resource(8)", "pcs(8)", "crm(8)", "curl(1)"]
+  - Pacemaker recovers from a crash in place within seconds; a dead node also costs the membership timeout.
+manPages: ["ocf_heartbeat_apache(7)", "apache2(8)", "ocf_heartbeat_Filesystem(7)", "crm_resource(8)", "pcs(8)", "crm(8)", "curl(1)"]

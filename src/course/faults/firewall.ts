@@ -1,18 +1,17 @@
-import type { Scripts } from './inside.ts';
+import { loadShellScript } from '../../util/shell-script.ts';
+import type { GuestScripts } from './guest-script.ts';
 
-const table = 'inet halab_fault';
+const NFT_TABLE = 'inet halab_fault';
 
-/** Drops packets of the cluster network by nftables, in the directions that are named. */
-export const dropping = (...directions: readonly ('in' | 'out')[]): Scripts => ({
-  begin: `nft -f - <<END
-table ${table} {
-${directions.map((direction) => `  ${chains[direction]}`).join('\n')}
-}
-END`,
-  end: `nft delete table ${table} 2>/dev/null || true`,
+/**
+ * Returns the shell scripts for a firewall fault. The inject script makes a VM drop its cluster
+ * network packets in the given directions, and the revert script removes the firewall rules again.
+ */
+export const buildFirewallScripts = (...directions: readonly ('in' | 'out')[]): GuestScripts => ({
+  buildInject: () =>
+    loadShellScript('course/faults/scripts/drop-packets.sh', {
+      table: NFT_TABLE,
+      directions: directions.join(' '),
+    }),
+  revert: `nft delete table ${NFT_TABLE} 2>/dev/null || true`,
 });
-
-const chains = {
-  in: 'chain in { type filter hook input priority -300; iifname "$device" drop; }',
-  out: 'chain out { type filter hook output priority -300; oifname "$device" drop; }',
-} as const;

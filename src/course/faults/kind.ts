@@ -4,19 +4,31 @@ import type { Shell } from '../../lab/machine.ts';
 import type { Provider } from '../../lab/providers/provider.ts';
 import type { CheckSpec } from '../checks/index.ts';
 
-/** What a fault was told, by the parameter's name: a unit, an agent, a script. */
-export type Parameters = Readonly<Record<string, string>>;
+/** A fault's parameter values by name, such as a unit name, an agent name or a script. */
+export type FaultParameters = Readonly<Record<string, string>>;
 
 /**
- * What a fault can announce. moved: another node runs what the machine ran. outlived: the machine has had another node fenced,
- * and goes on. rejoined: the machine is a member again, with
- * all that ran. noticed: a monitor found that the service was gone, and the cluster runs it again. unharmed: nothing was
- * lost, for a while. diskless: DRBD does without the disk, and all that ran runs.
+ * An effect that a fault is expected to have:
+ * - `failover`: another node takes over the machine's resources.
+ * - `peer-fenced`: the machine has another node fenced and keeps running.
+ * - `rejoined`: the machine is a cluster member again, and all resources run.
+ * - `restarted`: a monitor detects the stopped service, and the cluster starts it again.
+ * - `unaffected`: no node or resource is lost for a while.
+ * - `diskless`: DRBD continues without its local disk, and all resources run.
  */
-export type Foreseen = 'moved' | 'outlived' | 'rejoined' | 'noticed' | 'unharmed' | 'diskless';
+export type ExpectedOutcome =
+  | 'failover'
+  | 'peer-fenced'
+  | 'rejoined'
+  | 'restarted'
+  | 'unaffected'
+  | 'diskless';
 
-/** A lab as faults work on it. */
-export interface LabAtHand {
+/**
+ * What the fault code needs from a session. It is a separate type because sessions depend on
+ * faults.
+ */
+export interface FaultDeps {
   readonly lab: Lab;
   readonly provider: Provider;
   readonly shell: Shell;
@@ -26,66 +38,84 @@ export interface LabAtHand {
   }): Promise<ClusterState>;
 }
 
-/** What a fault is and may use, when it begins and when it is undone. */
-export interface FaultAtWork {
+/** The data and operations that a fault kind gets when it injects or reverts a fault. */
+export interface FaultContext {
+  readonly labName: string;
   readonly machine: string;
-  readonly parameters: Parameters;
-  /** Seconds after which it ends by itself; null: it stands until it is undone. */
-  readonly lasts: number | null;
-  /** Units of the cluster that ran on the machine before. */
+  readonly parameters: FaultParameters;
+  /** The time after which the fault expires, or null if it stays active until it is reverted. */
+  readonly durationSeconds: number | null;
+  /** The cluster units that were running on the machine before the fault. */
   readonly units: readonly string[];
-  /** Device of the cluster network inside the machine. */
+  /** The name of the cluster network's device in the guest. */
   readonly device: string;
-  /** What the hypervisor can do. */
-  readonly power: Pick<Provider, 'prepare' | 'start' | 'powerOff' | 'pause' | 'plug'>;
+  /** The hypervisor operations that a fault may use. */
+  readonly provider: Pick<Provider, 'prepare' | 'start' | 'powerOff' | 'pause' | 'setLink'>;
   readonly shell: Shell;
   observe(): Promise<ClusterState>;
   /**
-   * Waits until the machine answers, `undo` (a script) has run on it and the units have started; see waitUntilBack.
-   * @throws HalabError when that does not happen.
+   * Waits until the machine is reachable, runs the optional script on it and starts the units.
+   * @throws HalabError if the machine does not recover. See `waitForRecovery`.
    */
-  back(units: readonly string[], undo?: string): Promise<void>;
+  waitForRecovery(units: readonly string[], revertScript?: string): Promise<void>;
 }
 
-/** A kind of fault. One file in kinds/ each, and a line in its list. */
+/**
+ * The definition of a kind of fault. Each kind has a file in `kinds/` and an entry in its index.
+ */
 export interface FaultKind {
-  /** What is typed, and what stands in the lab's record. */
+  /** The name that the user types and that the lab state stores. */
   readonly name: string;
-  /** What happens, in a sentence. */
-  readonly does: string;
-  /** What to expect of the cluster, and what to look at. */
-  readonly expect: string;
-  /** What it must or may be told by who begins it; none unless given. */
-  readonly parameters?: Readonly<Record<string, Parameter>>;
-  /** Only a lesson's drill has it: a learner does that by hand. */
-  readonly onlyDrills?: true;
-  /** What the hypervisor must be able to do besides turning machines on and off. */
+  /** One sentence that tells the user what the fault does. */
+  readonly description: string;
+  /** Tells the user how the cluster should react and where to look. */
+  readonly expectation: string;
+  /** The parameters that the kind accepts, by name. */
+  readonly parameters?: Readonly<Record<string, ParameterSpec>>;
+  /** Marks a kind that only a lesson's drill can use, because a learner would do it by hand. */
+  readonly drillsOnly?: true;
+  /** A hypervisor feature that the kind needs, in addition to powering VMs on and off. */
   readonly needs?: 'unplug';
-  /** Seconds after which it ends by itself, also when halab is gone by then; null: it stands until it is undone. */
-  readonly lasts: number | null;
-  /** Whether the machine ends it itself, when it lasts for a time; otherwise a process on this computer does. */
-  readonly endsInside?: true;
-  /** What is broken, in a drill's sentences: while it is done, and afterwards. */
-  readonly words?: (machine: string, parameters: Parameters) => { doing: string; done: string };
   /**
-   * Looks whether it applies, and finds what else it must know.
-   * @returns the parameters that are to be recorded.
-   * @throws HalabError (exit 2) when it would change nothing.
+   * The default time after which the fault expires, even if halab has exited by then. Null if it
+   * stays active until it is reverted.
+   */
+  readonly durationSeconds: number | null;
+  /** True if a timer in the guest ends the fault when it expires. Otherwise a host process does. */
+  readonly expiresInGuest?: true;
+  /** Returns the texts that a drill shows while it injects the fault and afterwards. */
+  readonly describe?: (
+    machine: string,
+    parameters: FaultParameters,
+  ) => { inProgress: string; completed: string };
+  /**
+   * Checks that the fault applies to the machine and completes its parameters.
+   * @returns The parameters to store in the lab state.
+   * @throws HalabError (exit code 2) if the fault would have no effect.
    */
   readonly prepare?: (
-    seen: { readonly machine: string; readonly state: ClusterState; readonly shell: Shell },
-    parameters: Parameters,
-  ) => Promise<Parameters>;
-  /** Breaks it. It is on record by then. @throws HalabError when that does not work. */
-  readonly begin: (fault: FaultAtWork) => Promise<void>;
-  /** Puts it back; does no harm when there is nothing to put back. @throws HalabError when that does not work. */
-  readonly undo: (fault: FaultAtWork) => Promise<void>;
-  /** What must come true once it has hit, the likeliest first; []: nothing that shows by itself. */
-  readonly foresees: readonly Foreseen[];
+    target: Pick<FaultContext, 'labName' | 'machine' | 'shell'> & { readonly state: ClusterState },
+    parameters: FaultParameters,
+  ) => Promise<FaultParameters>;
+  /**
+   * Injects the fault, which is already saved in the lab state.
+   * @throws HalabError on failure.
+   */
+  readonly inject: (fault: FaultContext) => Promise<void>;
+  /**
+   * Reverts the fault. Must be harmless if the fault is no longer active.
+   * @throws HalabError on failure.
+   */
+  readonly revert: (fault: FaultContext) => Promise<void>;
+  /**
+   * The possible effects of the fault, most likely first. Empty if it has no immediately visible
+   * effect.
+   */
+  readonly expectedOutcomes: readonly ExpectedOutcome[];
 }
 
-export interface Parameter {
-  /** What it is, for who writes a lesson or types it. */
-  readonly is: string;
+export interface ParameterSpec {
+  /** A short description for lesson authors and users. */
+  readonly description: string;
   readonly optional?: true;
 }

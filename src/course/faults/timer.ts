@@ -1,34 +1,45 @@
 import { spawn } from 'node:child_process';
-import type { StandingFault } from '../../lab/lab.ts';
+import type { ActiveFault } from '../../lab/lab.ts';
 import { HalabError } from '../../util/errors.ts';
 import { mainScript } from '../../util/paths.ts';
-import { markOf } from '../../util/process.ts';
+import { getProcessIdentity } from '../../util/process.ts';
 
 /**
- * A process on this computer that undoes a fault in time, whatever becomes of the halab that made
- * it: for faults in which the machine itself cannot.
- * @returns what the fault's record says of it.
+ * Starts a background process on the host that reverts a fault after the given time. The background
+ * process keeps running if halab exits. It is needed for faults that the VM cannot revert by
+ * itself, such as a paused VM.
+ * @returns The PID and start time of the background process, to be saved in the lab's state file.
+ * @throws HalabError if the process cannot be started.
  */
-export function startTimer(
-  lab: string,
+export function startExpiryTimer(
+  labName: string,
   kind: string,
   machine: string,
   seconds: number,
-): Pick<StandingFault, 'timer' | 'timerStarted'> {
-  const main = mainScript;
-  const words = [main, '--lab', lab, 'fault', '--undo', '--after', String(seconds), kind, machine];
-  const child = spawn(process.execPath, words, { detached: true, stdio: 'ignore', cwd: '/' });
+): Pick<ActiveFault, 'timer' | 'timerStarted'> {
+  const args = [
+    mainScript,
+    '--lab',
+    labName,
+    'fault',
+    '--undo',
+    '--after',
+    String(seconds),
+    kind,
+    machine,
+  ];
+  const child = spawn(process.execPath, args, { detached: true, stdio: 'ignore', cwd: '/' });
   child.unref();
-  // It comes later than the id that is missing, which tells the same.
+  // The missing PID already reveals a failure, before this event arrives.
   child.once('error', () => undefined);
   if (child.pid === undefined) {
     throw new HalabError(
-      'What is to end the fault in time could not be started, so nothing was broken.',
+      'No fault was injected, because halab could not start the timer that would revert the fault later.',
       {
-        reason: 'This computer starts no more programs just now.',
-        next: 'End some, then try again.',
+        reason: 'The host cannot start any more processes at the moment.',
+        next: 'Close some programs and try again.',
       },
     );
   }
-  return { timer: child.pid, timerStarted: markOf(child.pid)?.started ?? null };
+  return { timer: child.pid, timerStarted: getProcessIdentity(child.pid)?.started ?? null };
 }

@@ -1,66 +1,75 @@
 import type { Emit } from '../../util/events.ts';
-import { inStep } from '../../util/step.ts';
+import { runStep } from '../../util/step.ts';
 import { waitFor } from '../../util/wait.ts';
-import type { BegunFault } from './begin.ts';
 import {
-  type Aftermath,
-  type ForeseenOutcome,
-  judgeForeseen,
-  whatIsSeen,
-  whoWasFenced,
-} from './foreseen.ts';
-import type { LabAtHand } from './kind.ts';
-import { faultKind } from './kinds/index.ts';
+  describeCluster,
+  describeNewFencings,
+  evaluateOutcomes,
+  type FaultObservation,
+  type OutcomeResult,
+} from './expected-outcome.ts';
+import type { InjectedFault } from './inject.ts';
+import type { FaultDeps } from './kind.ts';
+import { getFaultKind } from './kinds/index.ts';
 
 interface WatchOptions {
   readonly emit: Emit;
   readonly signal?: AbortSignal | undefined;
-  /** Seconds for which it may come true. Pacemaker takes a minute under emulation, a monitor its interval besides. */
-  readonly within?: number;
-  /** Milliseconds between two looks. */
-  readonly pause?: number;
+  /**
+   * How long to wait for an outcome. A failover takes a minute under emulation, and a monitor
+   * operation adds its interval.
+   */
+  readonly timeoutSeconds?: number;
+  /** The time between two polls. */
+  readonly intervalMs?: number;
 }
 
 /**
- * Looks at the cluster until what a fault has announced has come true, at most for a time, and while the fault lasts.
- * Holds no lock: it only looks.
- * @returns null when the kind announces nothing that shows by itself, or when the signal has aborted.
+ * Polls the cluster after a fault was injected, and reports whether the fault had its expected
+ * effect, such as a failover. Polling stops when the timeout passes or the fault expires. This
+ * function only reads the cluster state, so it does not lock the lab.
+ * @returns The result, or null if this type of fault has no expected effect or the signal aborts
+ * the wait.
  */
-export async function watchForeseen(
-  session: LabAtHand,
-  { fault, before }: BegunFault,
-  { emit, signal, within = 120, pause = 1000 }: WatchOptions,
-): Promise<ForeseenOutcome | null> {
-  const { foresees, lasts } = faultKind(fault.kind);
-  if (foresees.length === 0) return null;
+export async function watchForOutcome(
+  session: FaultDeps,
+  { fault, before }: InjectedFault,
+  { emit, signal, timeoutSeconds = 120, intervalMs = 1000 }: WatchOptions,
+): Promise<OutcomeResult | null> {
+  const { expectedOutcomes, durationSeconds } = getFaultKind(fault.kind);
+  if (expectedOutcomes.length === 0) return null;
   const { machine, parameters, until } = fault;
-  const hit = Date.now();
-  const left = until === null ? within : (Date.parse(until) - hit) / 1000;
-  const limit = lasts === null ? within : Math.max(1, Math.min(within, left));
-  const look = async (): Promise<Aftermath> => {
+  const injectedAt = Date.now();
+  const remainingSeconds =
+    until === null ? timeoutSeconds : (Date.parse(until) - injectedAt) / 1000;
+  const limitSeconds =
+    durationSeconds === null
+      ? timeoutSeconds
+      : Math.max(1, Math.min(timeoutSeconds, remainingSeconds));
+  const poll = async (): Promise<FaultObservation> => {
     const now = await session.observe({ fencing: true });
-    return { machine, parameters, before, now, seconds: (Date.now() - hit) / 1000 };
+    return { machine, parameters, before, now, seconds: (Date.now() - injectedAt) / 1000 };
   };
-  const title = `Watching what comes of it (at most ${Math.round(limit)} s)`;
-  return inStep(emit, { step: 'foreseen', title }, async () => {
-    let last: Aftermath | null = null;
+  const title = `Waiting for the cluster to react to the fault (up to ${Math.round(limitSeconds)} s)`;
+  return runStep(emit, { step: 'expected-outcome', title }, async () => {
+    let last: FaultObservation | null = null;
     const outcome = await waitFor(
       async () => {
-        last = await look();
-        const judged = judgeForeseen(foresees, last);
-        return judged && { ...judged, sentence: `${judged.sentence}${whoWasFenced(last)}` };
+        last = await poll();
+        const result = evaluateOutcomes(expectedOutcomes, last);
+        return result && { ...result, message: `${result.message}${describeNewFencings(last)}` };
       },
-      { timeoutMs: limit * 1000, intervalMs: pause, signal },
+      { timeoutMs: limitSeconds * 1000, intervalMs, signal },
     );
     if (outcome !== null || signal?.aborted === true || last === null) return outcome;
-    if (limit < within)
+    if (limitSeconds < timeoutSeconds)
       return {
-        cameTrue: null,
-        sentence: `The fault stood for ${Math.round(limit)} s, too short for what it announces. ${whatIsSeen(last)}${whoWasFenced(last)}`,
+        occurred: null,
+        message: `The fault lasted only ${Math.round(limitSeconds)} s, which is too short for the cluster to react. ${describeCluster(last)}${describeNewFencings(last)}`,
       };
     return {
-      cameTrue: false,
-      sentence: `What the fault announces did not come true within ${Math.round(limit)} s. ${whatIsSeen(last)}${whoWasFenced(last)}`,
+      occurred: false,
+      message: `The fault did not have its expected effect within ${Math.round(limitSeconds)} s. ${describeCluster(last)}${describeNewFencings(last)}`,
     };
   });
 }

@@ -1,68 +1,77 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { sessionOf } from '../../../src/app/session/session.ts';
-import type { BegunFault } from '../../../src/course/faults/begin.ts';
-import type { LabAtHand } from '../../../src/course/faults/kind.ts';
-import { watchForeseen } from '../../../src/course/faults/watch.ts';
-import type { StandingFault } from '../../../src/lab/lab.ts';
+import { createSession } from '../../../src/app/session/session.ts';
+import type { InjectedFault } from '../../../src/course/faults/inject.ts';
+import type { FaultDeps } from '../../../src/course/faults/kind.ts';
+import { watchForOutcome } from '../../../src/course/faults/watch.ts';
+import type { ActiveFault } from '../../../src/lab/lab.ts';
 import { recordedState } from '../../fixtures/load.ts';
-import { type LabInMemory, makeLabInMemory } from '../../support/in-memory-lab.ts';
+import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 
-let memory: LabInMemory;
+let memory: InMemoryLab;
 beforeEach(() => {
-  memory = makeLabInMemory();
+  memory = createInMemoryLab();
 });
 afterEach(() => memory.remove());
 
-const begun = (part: Partial<StandingFault> = {}): BegunFault => ({
+const injected = (overrides: Partial<ActiveFault> = {}): InjectedFault => ({
   before: recordedState('vip-started'),
   fault: {
     ...{ kind: 'power-off', machine: 'node1', since: new Date().toISOString(), until: null },
     ...{ units: [], parameters: {}, timer: null, timerStarted: null, drill: null },
-    ...part,
+    ...overrides,
   },
 });
 
-/** A lab that shows these states, one a look, and the last one for ever. */
-async function showing(...states: string[]): Promise<LabAtHand> {
-  let looks = 0;
+/** Returns a lab that shows one of the states per poll and then repeats the last one. */
+async function createLabShowing(...states: string[]): Promise<FaultDeps> {
+  let polls = 0;
   return {
-    ...(await sessionOf(memory.lab, () => {}, memory.tools)),
-    observe: async () => recordedState(states[Math.min(looks++, states.length - 1)] ?? ''),
+    ...(await createSession(memory.lab, () => {}, memory.deps)),
+    observe: async () => recordedState(states[Math.min(polls++, states.length - 1)] ?? ''),
   };
 }
 
-const options = { emit: () => {}, pause: 1, within: 0.05 };
+const options = { emit: () => {}, intervalMs: 1, timeoutSeconds: 0.05 };
 
-describe('what comes of a fault', () => {
-  it('is looked for until it comes true', async () => {
-    const lab = await showing('vip-started', 'vip-resource-stopped', 'vip-on-node2');
-    expect(await watchForeseen(lab, begun(), { ...options, within: 20 })).toMatchObject({
-      cameTrue: true,
-      sentence: expect.stringContaining('node2 took over what node1 ran (vip)'),
+describe('watchForOutcome', () => {
+  it('polls until the outcome occurs', async () => {
+    const lab = await createLabShowing('vip-started', 'vip-resource-stopped', 'vip-on-node2');
+    expect(
+      await watchForOutcome(lab, injected(), { ...options, timeoutSeconds: 20 }),
+    ).toMatchObject({
+      occurred: true,
+      message: expect.stringContaining('node2 took over the resources of node1 (vip)'),
     });
   });
 
-  it('has not come true when the time is over, and what is there is told', async () => {
-    expect(await watchForeseen(await showing('vip-started'), begun(), options)).toMatchObject({
-      cameTrue: false,
-      sentence: expect.stringContaining('vip runs on node1'),
+  it("reports a failure and the cluster's state after the timeout", async () => {
+    expect(
+      await watchForOutcome(await createLabShowing('vip-started'), injected(), options),
+    ).toMatchObject({
+      occurred: false,
+      message: expect.stringContaining('vip runs on node1'),
     });
   });
 
-  it('is not missed of a fault that ended too soon, nor of one that announces nothing', async () => {
-    const hang = begun({ kind: 'hang', until: new Date(Date.now() + 100).toISOString() });
-    const outcome = await watchForeseen(await showing('vip-started'), hang, {
+  it('reports no failure for a fault that expires early or has no expected outcome', async () => {
+    const hang = injected({ kind: 'hang', until: new Date(Date.now() + 100).toISOString() });
+    const outcome = await watchForOutcome(await createLabShowing('vip-started'), hang, {
       ...options,
-      within: 20,
+      timeoutSeconds: 20,
     });
-    expect(outcome).toMatchObject({ cameTrue: null });
-    expect(await watchForeseen(await showing('bare'), begun({ kind: 'loss' }), options)).toBeNull();
+    expect(outcome).toMatchObject({ occurred: null });
+    expect(
+      await watchForOutcome(await createLabShowing('bare'), injected({ kind: 'loss' }), options),
+    ).toBeNull();
   });
 
-  it('is nothing to who ends the watching', async () => {
+  it('returns null when aborted', async () => {
     const signal = AbortSignal.abort();
     expect(
-      await watchForeseen(await showing('vip-started'), begun(), { ...options, signal }),
+      await watchForOutcome(await createLabShowing('vip-started'), injected(), {
+        ...options,
+        signal,
+      }),
     ).toBeNull();
   });
 });

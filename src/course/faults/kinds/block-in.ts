@@ -1,13 +1,13 @@
-import { dropping } from '../firewall.ts';
-import { inside } from '../inside.ts';
+import { buildFirewallScripts } from '../firewall.ts';
+import { defineGuestFault } from '../guest-script.ts';
 import type { FaultKind } from '../kind.ts';
 
 export const blockIn = {
   name: 'block-in',
-  does: 'Drops what comes in from the cluster network; what goes out still goes.',
-  expect:
-    'The node hears nobody, and the others hear it. knet wants answers in both directions, so the link counts as down.',
-  lasts: 120,
-  ...inside('block-in', dropping('in')),
-  foresees: ['moved', 'outlived'],
+  description: 'Drops incoming packets on the cluster network. Outgoing packets still pass.',
+  expectation:
+    'The node receives no packets, although the other nodes still receive its packets. Corosync needs both directions, so it marks the link as down.',
+  durationSeconds: 120,
+  ...defineGuestFault('block-in', buildFirewallScripts('in')),
+  expectedOutcomes: ['failover', 'peer-fenced'],
 } as const satisfies FaultKind;

@@ -1,13 +1,13 @@
-import { dropping } from '../firewall.ts';
-import { inside } from '../inside.ts';
+import { buildFirewallScripts } from '../firewall.ts';
+import { defineGuestFault } from '../guest-script.ts';
 import type { FaultKind } from '../kind.ts';
 
 export const blockOut = {
   name: 'block-out',
-  does: 'Drops what goes out to the cluster network; what comes in still comes.',
-  expect:
-    'The others hear nothing of the node, and it hears them. Corosync takes the link for down.',
-  lasts: 120,
-  ...inside('block-out', dropping('out')),
-  foresees: ['moved', 'outlived'],
+  description: 'Drops outgoing packets on the cluster network. Incoming packets still pass.',
+  expectation:
+    'The other nodes receive nothing from this node, although it still receives their packets. Corosync marks the link as down.',
+  durationSeconds: 120,
+  ...defineGuestFault('block-out', buildFirewallScripts('out')),
+  expectedOutcomes: ['failover', 'peer-fenced'],
 } as const satisfies FaultKind;

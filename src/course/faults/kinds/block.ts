@@ -1,12 +1,13 @@
-import { dropping } from '../firewall.ts';
-import { inside } from '../inside.ts';
+import { buildFirewallScripts } from '../firewall.ts';
+import { defineGuestFault } from '../guest-script.ts';
 import type { FaultKind } from '../kind.ts';
 
 export const block = {
   name: 'block',
-  does: 'Drops all packets of the cluster network, in and out.',
-  expect: 'As with a pulled cable, but the link stays up: nothing on the node can see the cause.',
-  lasts: 120,
-  ...inside('block', dropping('in', 'out')),
-  foresees: ['moved', 'outlived'],
+  description: 'Drops all packets on the cluster network, in both directions.',
+  expectation:
+    'The cluster reacts as if the cable were unplugged. The network interface stays up, so the node cannot tell why it lost contact.',
+  durationSeconds: 120,
+  ...defineGuestFault('block', buildFirewallScripts('in', 'out')),
+  expectedOutcomes: ['failover', 'peer-fenced'],
 } as const satisfies FaultKind;

@@ -1,17 +1,17 @@
-import { beginInside } from '../inside.ts';
+import { loadShellScript } from '../../../util/shell-script.ts';
+import { createGuestInjector } from '../guest-script.ts';
 import type { FaultKind } from '../kind.ts';
 
 export const crash = {
   name: 'crash',
-  does: 'Crashes the kernel (sysrq c). It hangs for 20 s and then boots.',
-  expect:
-    'As with a power cut. The node comes back by itself, without the cluster unless its services are enabled.',
-  lasts: null,
-  begin: beginInside('crash', {
-    begin:
-      'sysctl -q kernel.panic=20 kernel.sysrq=1; systemd-run --quiet --on-active=1 --timer-property=AccuracySec=100ms sh -c "echo c > /proc/sysrq-trigger"',
-    end: 'true',
+  description: 'Crashes the kernel (sysrq c). The machine hangs for 20 s and then reboots.',
+  expectation:
+    'The cluster reacts as it does to a power cut. The node reboots by itself, and rejoins the cluster only if the cluster services are enabled at boot.',
+  durationSeconds: null,
+  inject: createGuestInjector('crash', {
+    buildInject: () => loadShellScript('course/faults/scripts/crash.sh'),
+    revert: 'true',
   }),
-  undo: ({ units, back }) => back(units),
-  foresees: ['moved'],
+  revert: ({ units, waitForRecovery }) => waitForRecovery(units),
+  expectedOutcomes: ['failover'],
 } as const satisfies FaultKind;

@@ -1,12 +1,13 @@
-import { inside } from '../inside.ts';
+import { defineGuestFault } from '../guest-script.ts';
 import type { FaultKind } from '../kind.ts';
-import { netem } from '../netem.ts';
+import { buildNetemScripts } from '../netem.ts';
 
 export const delay = {
   name: 'delay',
-  does: 'Delays all that leaves for the cluster network by 300 ms, give or take 100 ms.',
-  expect: 'The cluster stands it: the token timeout is longer. DRBD writes become slow.',
-  lasts: 300,
-  ...inside('delay', netem('delay 300ms 100ms')),
-  foresees: ['unharmed'],
+  description: 'Delays outgoing packets on the cluster network by 200 to 400 ms.',
+  expectation:
+    "The cluster tolerates the delay, because Corosync's token timeout is longer than the delay. DRBD writes become slow.",
+  durationSeconds: 300,
+  ...defineGuestFault('delay', buildNetemScripts('delay 300ms 100ms')),
+  expectedOutcomes: ['unaffected'],
 } as const satisfies FaultKind;

@@ -1,15 +1,15 @@
-import { inside } from '../inside.ts';
+import { defineGuestFault } from '../guest-script.ts';
 import type { FaultKind } from '../kind.ts';
 
 export const detachDisk = {
   name: 'detach-disk',
-  does: 'Takes the disk away from DRBD on that machine.',
-  expect:
-    'DRBD goes on diskless: it reads and writes over the network. Look at the disk state: cat /proc/drbd',
-  lasts: null,
-  ...inside('detach-disk', {
-    begin: 'drbdadm detach --force all',
-    end: 'drbdadm attach all 2>/dev/null || true',
+  description: 'Detaches DRBD from its backing disk on the machine.',
+  expectation:
+    'DRBD continues without its local disk, and reads and writes through its peer. To see the disk state, run: cat /proc/drbd',
+  durationSeconds: null,
+  ...defineGuestFault('detach-disk', {
+    buildInject: () => 'drbdadm detach --force all',
+    revert: 'drbdadm attach all 2>/dev/null || true',
   }),
-  foresees: ['diskless'],
+  expectedOutcomes: ['diskless'],
 } as const satisfies FaultKind;

@@ -1,21 +1,17 @@
-import { inside } from '../inside.ts';
+import { loadShellScript } from '../../../util/shell-script.ts';
+import { defineGuestFault } from '../guest-script.ts';
 import type { FaultKind } from '../kind.ts';
 
 export const fillDisk = {
   name: 'fill-disk',
-  does: 'Fills the root filesystem to the last block.',
-  expect:
-    'Logs end, and the CIB can no longer be written: a change of the configuration fails on that node.',
-  lasts: 300,
-  ...inside('fill-disk', {
-    begin: `free=$(( $(stat -f -c '%f * %S' /) ))
-for spare in 0 4 16 64; do
-  fallocate -l $(( free - spare * 1048576 )) /var/halab-fault-fill && break
-done
-dd if=/dev/zero of=/var/halab-fault-rest bs=64k 2>/dev/null || true
-[ -s /var/halab-fault-fill ]`,
-    end: 'rm -f /var/halab-fault-fill /var/halab-fault-rest',
+  description: 'Fills the root filesystem completely.',
+  expectation:
+    'Logging stops and the CIB cannot be written, so configuration changes fail on this node.',
+  durationSeconds: 300,
+  ...defineGuestFault('fill-disk', {
+    buildInject: () => loadShellScript('course/faults/scripts/fill-disk.sh'),
+    revert: 'rm -f /var/halab-fault-fill /var/halab-fault-rest',
   }),
-  // It shows at the next change of the configuration.
-  foresees: [],
+  // The effect only appears at the next configuration change.
+  expectedOutcomes: [],
 } as const satisfies FaultKind;

@@ -2,15 +2,16 @@ import type { FaultKind } from '../kind.ts';
 
 export const hang = {
   name: 'hang',
-  does: 'Stops the machine in the middle of an instruction; then it runs on as if nothing had been.',
-  expect:
-    'The cluster takes over. When the node wakes it still believes to be active: without fencing both are, for a moment.',
-  lasts: 120,
-  begin: ({ power, machine }) => power.pause(machine),
-  async undo({ power, machine, back }) {
-    await power.prepare();
-    await power.start(machine);
-    await back([]);
+  description:
+    'Pauses the VM. When the fault ends, the VM resumes without knowing that it was paused.',
+  expectation:
+    'Another node takes over the resources. When the paused node resumes, it still considers itself active. Without fencing, both nodes then briefly run the same resources.',
+  durationSeconds: 120,
+  inject: ({ provider, machine }) => provider.pause(machine),
+  async revert({ provider, machine, waitForRecovery }) {
+    await provider.prepare();
+    await provider.start(machine);
+    await waitForRecovery([]);
   },
-  foresees: ['moved'],
+  expectedOutcomes: ['failover'],
 } as const satisfies FaultKind;

@@ -1,4 +1,5 @@
 import { HalabError } from '../../../util/errors.ts';
+import { halabCommand } from '../../../util/halab-command.ts';
 import type { FaultKind } from '../kind.ts';
 import { block } from './block.ts';
 import { blockIn } from './block-in.ts';
@@ -22,7 +23,7 @@ import { stopResource } from './stop-resource.ts';
 import { stopService } from './stop-service.ts';
 import { unplug } from './unplug.ts';
 
-/** All kinds, in the order in which they are listed. */
+/** All kinds of fault, in the order in which halab lists them. */
 const kinds = [
   powerOff,
   crash,
@@ -49,22 +50,27 @@ const kinds = [
 
 export type FaultName = (typeof kinds)[number]['name'];
 
-/** Names of the kinds that a learner can begin, and a lesson by `kind`. */
+/** The kinds that a learner can inject and that a lesson can select with `kind`. */
 export const faultNames = (kinds as readonly FaultKind[])
-  .filter(({ onlyDrills }) => onlyDrills !== true)
+  .filter(({ drillsOnly }) => drillsOnly !== true)
   .map(({ name }) => name as FaultName);
 
-/** The names of all parameters of those kinds. */
+/** The names of all parameters that the kinds in `faultNames` accept. */
 export const parameterNames = [
-  ...new Set(faultNames.flatMap((name) => Object.keys(faultKind(name).parameters ?? {}))),
+  ...new Set(faultNames.flatMap((name) => Object.keys(getFaultKind(name).parameters ?? {}))),
 ];
 
-/** The kind of a name, also one that a record holds. @throws HalabError when this halab has no such kind. */
-export function faultKind(name: string): FaultKind {
-  const kind = kinds.find((one) => one.name === name);
+/**
+ * Returns the definition of the named type of fault, such as "power-off".
+ * @param labName The name of the lab. It is used only in the error message.
+ * @throws HalabError if the name is unknown. This happens when a different halab version injected
+ * the fault.
+ */
+export function getFaultKind(name: string, labName: string | null = null): FaultKind {
+  const kind = kinds.find((candidate) => candidate.name === name);
   if (kind !== undefined) return kind;
-  throw new HalabError(`This halab knows no fault "${name}".`, {
-    reason: 'Another halab has begun it.',
-    next: 'Undo it with that halab, or go back to the start of your lesson: halab reset',
+  throw new HalabError(`This halab version does not know the fault "${name}".`, {
+    reason: 'A different halab version injected this fault.',
+    next: `Revert the fault with the halab version that injected it, or restart your lesson: ${halabCommand(labName, 'reset')}`,
   });
 }

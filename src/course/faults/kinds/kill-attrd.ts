@@ -1,3 +1,3 @@
-import { killed } from '../killed.ts';
+import { defineKillFault } from '../kill-daemon.ts';
 
-export const killAttrd = killed('kill-attrd', 'pacemaker-attrd');
+export const killAttrd = defineKillFault('kill-attrd', 'pacemaker-attrd');

@@ -1,3 +1,3 @@
-import { killed } from '../killed.ts';
+import { defineKillFault } from '../kill-daemon.ts';
 
-export const killBased = killed('kill-based', 'pacemaker-based');
+export const killBased = defineKillFault('kill-based', 'pacemaker-based');

@@ -1,3 +1,3 @@
-import { killed } from '../killed.ts';
+import { defineKillFault } from '../kill-daemon.ts';
 
-export const killControld = killed('kill-controld', 'pacemaker-controld');
+export const killControld = defineKillFault('kill-controld', 'pacemaker-controld');

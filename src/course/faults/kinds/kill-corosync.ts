@@ -1,8 +1,8 @@
-import { killed } from '../killed.ts';
+import { defineKillFault } from '../kill-daemon.ts';
 
-export const killCorosync = killed('kill-corosync', 'corosync', {
-  expect:
-    'Pacemaker on that node ends too: without membership it may not act. The other node takes over.',
-  // systemd may have started both again before anybody looked.
-  foresees: ['moved', 'rejoined'],
+export const killCorosync = defineKillFault('kill-corosync', 'corosync', {
+  expectation:
+    'When Corosync is killed, Pacemaker on the same node exits too, because Pacemaker cannot work without Corosync. The other node takes over the resources.',
+  // systemd may restart both daemons before the first poll.
+  expectedOutcomes: ['failover', 'rejoined'],
 });

@@ -1,3 +1,3 @@
-import { killed } from '../killed.ts';
+import { defineKillFault } from '../kill-daemon.ts';
 
-export const killExecd = killed('kill-execd', 'pacemaker-execd');
+export const killExecd = defineKillFault('kill-execd', 'pacemaker-execd');

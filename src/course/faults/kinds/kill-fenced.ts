@@ -1,3 +1,3 @@
-import { killed } from '../killed.ts';
+import { defineKillFault } from '../kill-daemon.ts';
 
-export const killFenced = killed('kill-fenced', 'pacemaker-fenced');
+export const killFenced = defineKillFault('kill-fenced', 'pacemaker-fenced');

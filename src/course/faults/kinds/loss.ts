@@ -1,12 +1,13 @@
-import { inside } from '../inside.ts';
+import { defineGuestFault } from '../guest-script.ts';
 import type { FaultKind } from '../kind.ts';
-import { netem } from '../netem.ts';
+import { buildNetemScripts } from '../netem.ts';
 
 export const loss = {
   name: 'loss',
-  does: 'Loses 30 % of the packets that leave for the cluster network.',
-  expect: 'Corosync sends again; look at the retransmit list in its log. Membership may flap.',
-  lasts: 300,
-  ...inside('loss', netem('loss 30%')),
-  foresees: [],
+  description: 'Drops 30% of the outgoing packets on the cluster network.',
+  expectation:
+    'Corosync resends the lost packets; look for "Retransmit List" in its log. The node may repeatedly leave and rejoin the cluster.',
+  durationSeconds: 300,
+  ...defineGuestFault('loss', buildNetemScripts('loss 30%')),
+  expectedOutcomes: [],
 } as const satisfies FaultKind;

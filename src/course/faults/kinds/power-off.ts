@@ -2,19 +2,19 @@ import type { FaultKind } from '../kind.ts';
 
 export const powerOff = {
   name: 'power-off',
-  does: 'Cuts the power: nothing is flushed, nobody is told.',
-  expect:
-    'The other node misses it after the token timeout, and takes over once it is fenced (at once where fencing is off).',
-  lasts: null,
-  words: (machine) => ({
-    doing: `Cutting the power of ${machine}`,
-    done: `The power of ${machine} was cut.`,
+  description: 'Cuts the power, without flushing any data or notifying the cluster.',
+  expectation:
+    "The surviving node detects the failure after Corosync's token timeout. It takes over the resources once the failed node is fenced, or immediately if fencing is disabled.",
+  durationSeconds: null,
+  describe: (machine) => ({
+    inProgress: `Cutting the power of ${machine}`,
+    completed: `The power of ${machine} was cut.`,
   }),
-  begin: ({ power, machine }) => power.powerOff(machine),
-  async undo({ power, machine, units, back }) {
-    await power.prepare();
-    await power.start(machine);
-    await back(units);
+  inject: ({ provider, machine }) => provider.powerOff(machine),
+  async revert({ provider, machine, units, waitForRecovery }) {
+    await provider.prepare();
+    await provider.start(machine);
+    await waitForRecovery(units);
   },
-  foresees: ['moved'],
+  expectedOutcomes: ['failover'],
 } as const satisfies FaultKind;

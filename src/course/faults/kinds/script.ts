@@ -1,32 +1,33 @@
-import { runScript } from '../inside.ts';
+import { halabCommand } from '../../../util/halab-command.ts';
+import { runGuestScript } from '../guest-script.ts';
 import type { FaultKind } from '../kind.ts';
 
 export const script = {
   name: 'script',
-  does: 'Runs a script of the lesson.',
-  expect: 'What the drill says.',
-  onlyDrills: true,
+  description: 'Runs a script that the lesson defines.',
+  expectation: 'The effect depends on the script. See the description of the drill in the lesson.',
+  drillsOnly: true,
   parameters: {
-    run: { is: 'a bash script that breaks something' },
-    what: { is: 'what it breaks, in a sentence' },
-    undo: { is: 'a bash script that puts it back', optional: true },
+    run: { description: 'a bash script that injects the fault' },
+    description: { description: 'one sentence that describes the fault' },
+    undo: { description: 'a bash script that reverts the fault', optional: true },
   },
-  lasts: null,
-  words(_machine, { what = '' }) {
-    const sentence = what.replace(/\.$/, '');
-    return { doing: sentence, done: `${sentence}.` };
+  durationSeconds: null,
+  describe(_machine, { description = '' }) {
+    const text = description.replace(/\.$/, '');
+    return { inProgress: text, completed: `${text}.` };
   },
-  begin: (fault) =>
-    runScript(fault, fault.parameters.run ?? '', {
-      message: `What the drill breaks could not be broken on ${fault.machine}.`,
-      next: 'halab drill',
-      timeout: 90_000,
+  inject: (fault) =>
+    runGuestScript(fault, fault.parameters.run ?? '', {
+      message: `The drill's fault script failed on ${fault.machine}.`,
+      next: halabCommand(fault.labName, 'drill'),
+      timeoutMs: 90_000,
     }),
-  async undo({ power, machine, units, parameters, back }) {
-    // Fencing may have turned it off meanwhile.
-    await power.prepare();
-    await power.start(machine);
-    await back(units, parameters.undo);
+  async revert({ provider, machine, units, parameters, waitForRecovery }) {
+    // Fencing may have powered the machine off.
+    await provider.prepare();
+    await provider.start(machine);
+    await waitForRecovery(units, parameters.undo);
   },
-  foresees: [],
+  expectedOutcomes: [],
 } as const satisfies FaultKind;

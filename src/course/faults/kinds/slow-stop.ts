@@ -1,29 +1,33 @@
 import type { ClusterState } from '../../../cluster/state.ts';
 import { usageError } from '../../../util/errors.ts';
-import { inside } from '../inside.ts';
+import { halabCommand } from '../../../util/halab-command.ts';
+import { loadShellScript } from '../../../util/shell-script.ts';
+import { defineGuestFault } from '../guest-script.ts';
 import type { FaultKind } from '../kind.ts';
 
 export const slowStop = {
   name: 'slow-stop',
-  does: 'Makes the stop operation of a running resource hang for ten minutes.',
-  expect:
-    'A move of the resource waits for the stop timeout, and the stop fails: blocked without fencing, the node fenced with it.',
-  lasts: 600,
-  prepare: async ({ machine, state }) => ({ agent: agentFile(state, machine) }),
-  ...inside('slow-stop', {
-    begin: `mkdir -p /var/lib/halab
-cp "$agent" /var/lib/halab/agent
-printf '#!/bin/sh\\n[ "$1" != stop ] || sleep 600\\nexec /var/lib/halab/agent "$@"\\n' > /var/lib/halab/slow
-chmod 755 /var/lib/halab/slow
-mount --bind /var/lib/halab/slow "$agent"`,
-    end: 'while umount "$agent" 2>/dev/null; do :; done',
+  description: 'Makes the stop operation of a running resource hang for ten minutes.',
+  expectation:
+    'When the cluster tries to move the resource, the stop operation times out and fails. The cluster then fences the node. If fencing is disabled, the resource is blocked instead and cannot start anywhere.',
+  durationSeconds: 600,
+  prepare: async ({ labName, machine, state }) => ({
+    agent: findAgentPath(labName, state, machine),
   }),
-  // It shows at the next stop of the resource.
-  foresees: [],
+  ...defineGuestFault('slow-stop', {
+    buildInject: () => loadShellScript('course/faults/scripts/slow-stop.sh'),
+    revert: 'while umount "$agent" 2>/dev/null; do :; done',
+  }),
+  // The effect only appears when the resource is next stopped.
+  expectedOutcomes: [],
 } as const satisfies FaultKind;
 
-/** The file of the agent of a resource that runs on the machine: /usr/lib/ocf/resource.d/PROVIDER/TYPE. */
-function agentFile(state: ClusterState, name: string): string {
+/**
+ * Finds the first OCF resource that runs on the named machine, and returns the path of its resource
+ * agent, such as /usr/lib/ocf/resource.d/heartbeat/IPaddr2.
+ * @throws HalabError (exit code 2) if the machine runs no OCF resource.
+ */
+function findAgentPath(labName: string, state: ClusterState, name: string): string {
   const machine = state.machines[name];
   const running =
     machine?.reachable === true
@@ -33,8 +37,8 @@ function agentFile(state: ClusterState, name: string): string {
       : undefined;
   if (running === undefined) {
     throw usageError(
-      `${name} runs no resource with an OCF agent, so no stop can be slow there.`,
-      'See what runs where: halab watch --once',
+      `${name} runs no resource with an OCF agent, so there is no stop operation to slow down.`,
+      `See where the resources run: ${halabCommand(labName, 'watch --once')}`,
     );
   }
   const [, provider = '', type = ''] = running.agent.split(':');

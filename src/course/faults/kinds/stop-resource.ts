@@ -1,47 +1,53 @@
 import type { Shell } from '../../../lab/machine.ts';
 import { HalabError } from '../../../util/errors.ts';
-import { agentOf } from '../../agents/index.ts';
+import { halabCommand } from '../../../util/halab-command.ts';
+import { findAgent } from '../../agents/index.ts';
 import type { FaultKind } from '../kind.ts';
 
 export const stopResource = {
   name: 'stop-resource',
-  does: "Takes a resource away behind the cluster's back.",
-  expect: 'The next monitor of the resource fails, and the cluster starts it again or moves it.',
-  onlyDrills: true,
+  description: 'Stops a resource without telling the cluster.',
+  expectation:
+    "The resource's next monitor operation fails, and the cluster restarts or moves the resource.",
+  drillsOnly: true,
   parameters: {
-    agent: { is: 'full name of its agent' },
-    with: { is: 'its parameters, as JSON' },
+    agent: { description: "the full name of the resource's agent" },
+    with: { description: "the resource's parameters, as JSON" },
   },
-  lasts: null,
-  words: (machine, { agent = '' }) => ({
-    doing: `Taking ${agent} away on ${machine}, behind the cluster's back`,
-    done: `${agent} was taken away on ${machine}, behind the cluster's back.`,
+  durationSeconds: null,
+  describe: (machine, { agent = '' }) => ({
+    inProgress: `Stopping ${agent} on ${machine} without telling the cluster`,
+    completed: `${agent} was stopped on ${machine} without telling the cluster.`,
   }),
-  begin: ({ shell, machine, parameters: { agent = '', with: given = '{}' } }) =>
-    takeAway(shell, machine, agent, JSON.parse(given)),
-  // The cluster mends it: that is what the drill is about.
-  undo: async () => {},
-  foresees: [],
+  inject: ({ labName, shell, machine, parameters: { agent = '', with: parametersJson = '{}' } }) =>
+    killResource(labName, shell, machine, agent, JSON.parse(parametersJson)),
+  // The cluster recovers the resource, which is the point of the drill.
+  revert: async () => {},
+  expectedOutcomes: [],
 } as const satisfies FaultKind;
 
 /**
- * Stops the processes, or removes the address, of a resource on a machine.
- * @throws HalabError when the agent is not known or the machine refuses.
+ * Stops a cluster resource on a machine without telling the cluster, by killing its processes or
+ * removing its IP address.
+ * @throws HalabError if halab has no kill script for this resource agent, or if the script fails.
  */
-async function takeAway(
+async function killResource(
+  labName: string,
   shell: Shell,
   machine: string,
   agent: string,
   parameters: Readonly<Record<string, string>>,
 ): Promise<void> {
-  const script = agentOf(agent)?.takeAway?.(parameters);
+  const script = findAgent(agent)?.buildKillScript?.(parameters);
   if (script === undefined)
-    throw new HalabError(`No drill knows how to stop ${agent}.`, { next: 'halab lesson lint' });
+    throw new HalabError(`A drill cannot stop a resource that uses the resource agent ${agent}.`, {
+      next: halabCommand(null, 'lesson lint'),
+    });
   const result = await shell.runAsRoot(machine, script);
   if (!result.reached || result.exitCode !== 0) {
     throw new HalabError(`The resource could not be stopped on ${machine}.`, {
       reason: result.stderr,
-      next: 'halab status',
+      next: halabCommand(labName, 'status'),
     });
   }
 }

@@ -2,16 +2,16 @@ import type { FaultKind } from '../kind.ts';
 
 export const unplug = {
   name: 'unplug',
-  does: 'Pulls the cable of the cluster network. ssh still works.',
-  expect:
-    'Each node sees the other vanish. Who has quorum goes on; with two_node both do, and only fencing decides.',
+  description: 'Unplugs the cable of the cluster network. SSH still works.',
+  expectation:
+    'The nodes lose contact with each other, and the side with quorum keeps running. With the two_node option both sides have quorum, so fencing decides which node survives.',
   needs: 'unplug',
-  lasts: 120,
-  begin: ({ power, machine }) => power.plug(machine, false),
-  async undo({ power, machine, back }) {
-    await power.prepare();
-    await power.plug(machine, true);
-    await back([]);
+  durationSeconds: 120,
+  inject: ({ provider, machine }) => provider.setLink(machine, false),
+  async revert({ provider, machine, waitForRecovery }) {
+    await provider.prepare();
+    await provider.setLink(machine, true);
+    await waitForRecovery([]);
   },
-  foresees: ['moved', 'outlived'],
+  expectedOutcomes: ['failover', 'peer-fenced'],
 } as const satisfies FaultKind;

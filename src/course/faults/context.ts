@@ -1,0 +1,33 @@
+import type { ActiveFault } from '../../lab/lab.ts';
+import type { FaultContext, FaultDeps } from './kind.ts';
+import { waitForRecovery } from './wait-for-recovery.ts';
+
+/**
+ * Builds the context object that is passed to a fault's `inject` and `revert` functions. The object
+ * holds the target machine's name, the fault's parameters, and helpers that control the VM.
+ * @param onWait A progress callback. While halab waits for the machine to recover from the fault,
+ * the callback receives the reason for each failed attempt.
+ */
+export const createFaultContext = (
+  { lab, provider, shell, observe }: FaultDeps,
+  { machine, parameters, units }: Pick<ActiveFault, 'machine' | 'parameters' | 'units'>,
+  durationSeconds: number | null,
+  onWait: (reason: string) => void,
+): FaultContext => ({
+  labName: lab.state.name,
+  machine,
+  parameters,
+  durationSeconds,
+  units,
+  device: lab.variables.device,
+  provider,
+  shell,
+  observe: () => observe(),
+  waitForRecovery: (units, revertScript) =>
+    waitForRecovery(
+      shell,
+      machine,
+      { labName: lab.state.name, units, revertScript: revertScript ?? null },
+      onWait,
+    ),
+});

@@ -1,0 +1,171 @@
+import { clusterUnits } from '../../cluster/stacks/index.ts';
+import type { ClusterState } from '../../cluster/state.ts';
+import { type ActiveFault, readLab, updateLab } from '../../lab/lab.ts';
+import type { Provider } from '../../lab/providers/provider.ts';
+import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
+import type { Emit } from '../../util/events.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
+import { runStep } from '../../util/step.ts';
+import { createFaultContext } from './context.ts';
+import { getHeldGroups } from './expected-outcome.ts';
+import type { FaultDeps, FaultKind, FaultParameters } from './kind.ts';
+import { type FaultName, getFaultKind } from './kinds/index.ts';
+import { revertFault } from './revert.ts';
+import { startExpiryTimer } from './timer.ts';
+
+interface InjectOptions {
+  readonly emit: Emit;
+  /** Aborts the injection until the fault is saved in the lab state. It is ignored after that. */
+  readonly signal?: AbortSignal | undefined;
+  readonly parameters?: FaultParameters;
+  /** Overrides the kind's default duration. Ignored for a kind that does not expire. */
+  readonly durationSeconds?: number;
+  /**
+   * Set when a drill injects the fault: the drill's ID, the state it observed beforehand and its
+   * repair scripts. A drill reports the progress itself.
+   */
+  readonly drill?: {
+    readonly id: string;
+    readonly before: ClusterState;
+    readonly repair?: readonly { readonly on: readonly string[]; readonly run: string }[];
+  };
+}
+
+/** A fault that has been injected. */
+export interface InjectedFault {
+  readonly fault: ActiveFault;
+  /** The cluster's state just before the injection. */
+  readonly before: ClusterState;
+}
+
+/**
+ * Injects a fault on a machine. The fault is first saved in the lab's state file, so that a later
+ * command can revert the fault even if this process is killed.
+ * @throws HalabError (exit 2) if the fault is not possible, for example because the machine is
+ * unreachable.
+ * @throws HalabError (exit 3) if the injection fails. Any partial effect is reverted first.
+ */
+export async function injectFault(
+  session: FaultDeps,
+  name: FaultName,
+  machine: string,
+  { emit, signal, parameters: requestedParameters = {}, durationSeconds, drill }: InjectOptions,
+): Promise<InjectedFault> {
+  const { lab, provider, shell } = session;
+  const labName = lab.state.name;
+  const kind = getFaultKind(name);
+  const { activeFaults } = readLab(labName).state;
+  if (activeFaults.some((fault) => fault.kind === name && fault.machine === machine))
+    throw usageError(
+      `This fault is already active on ${machine}.`,
+      halabCommand(labName, 'fault --undo'),
+    );
+  assertSupported(labName, provider, kind, machine);
+  const before = drill?.before ?? (await session.observe({ fencing: true }));
+  // Ctrl-C also ends ssh, which must not be reported as an unreachable machine.
+  throwIfAborted(signal, createInterruptedError);
+  if (before.machines[machine]?.reachable !== true)
+    throw usageError(
+      `Cannot inject a fault on ${machine}: the machine is unreachable.`,
+      halabCommand(labName, 'up'),
+    );
+  const parameters =
+    (await kind.prepare?.({ labName, machine, state: before, shell }, requestedParameters)) ??
+    pickKnownParameters(kind, requestedParameters);
+  throwIfAborted(signal, createInterruptedError);
+  const seconds = kind.durationSeconds === null ? null : (durationSeconds ?? kind.durationSeconds);
+  const since = new Date();
+  const fault: ActiveFault = {
+    kind: name,
+    machine,
+    since: since.toISOString(),
+    until: seconds === null ? null : new Date(since.getTime() + seconds * 1000).toISOString(),
+    units: getRunningClusterUnits(before, machine),
+    unitsByMachine: Object.fromEntries(
+      lab.machines
+        .map(({ name }) => [name, getRunningClusterUnits(before, name)] as const)
+        .filter(([, units]) => units.length > 0),
+    ),
+    parameters,
+    drill: drill?.id ?? null,
+    ...(drill?.repair === undefined
+      ? {}
+      : { repair: drill.repair.map(({ on, run }) => ({ on: [...on], run })) }),
+    ...(seconds === null || kind.expiresInGuest === true
+      ? { timer: null, timerStarted: null }
+      : startExpiryTimer(labName, name, machine, seconds)),
+  };
+  updateLab(lab, { activeFaults: [...activeFaults, fault] });
+  try {
+    const inject = (): Promise<void> =>
+      kind.inject(createFaultContext(session, fault, seconds, () => undefined));
+    await (drill === undefined
+      ? runStep(emit, { step: 'fault', title: `${machine}: ${name}` }, inject)
+      : inject());
+  } catch (error) {
+    await revertFault(session, fault, emit);
+    throw error;
+  }
+  return { fault, before };
+}
+
+const createInterruptedError = (): HalabError =>
+  new HalabError('Interrupted. No fault was injected.', { exitCode: ExitCode.interrupted });
+
+const pickKnownParameters = (
+  { parameters = {} }: FaultKind,
+  requestedParameters: FaultParameters,
+): FaultParameters =>
+  Object.fromEntries(Object.entries(requestedParameters).filter(([name]) => name in parameters));
+
+/**
+ * Returns the name of the fault to inject with this VM provider. That is normally the requested
+ * fault. If the provider cannot unplug a network cable, the fault "unplug" is replaced by "block"
+ * (drop all packets). Both faults look the same to the cluster.
+ */
+export const getSupportedFault = (
+  { canUnplug }: Pick<Provider, 'canUnplug'>,
+  name: FaultName,
+): FaultName => (getFaultKind(name).needs === 'unplug' && !canUnplug ? 'block' : name);
+
+/**
+ * Checks that the lab's VM provider can inject the given type of fault. For example, not every
+ * provider can unplug a virtual network cable.
+ * @throws HalabError (exit code 2) if the provider cannot inject the fault.
+ */
+function assertSupported(
+  labName: string,
+  { canUnplug }: Pick<Provider, 'canUnplug'>,
+  { needs }: FaultKind,
+  machine: string,
+): void {
+  if (needs !== 'unplug' || canUnplug) return;
+  throw usageError(
+    `Cannot unplug the network cable of ${machine}: halab controls this lab's VMs only through Vagrant, which has no command for that.`,
+    `Block the network inside the VM instead: ${halabCommand(labName, `fault block ${machine}`)}`,
+  );
+}
+
+/**
+ * Chooses the node on which to inject a fault when the user does not name a node. Returns the node
+ * that runs the most resources. In a tie, the earlier node in the list wins.
+ */
+export function pickDefaultTarget(state: ClusterState, nodes: readonly string[]): string {
+  const countResources = (name: string): number =>
+    Object.values(state.machines)
+      .flatMap((machine) => (machine.reachable ? (machine.pacemaker?.resources ?? []) : []))
+      .filter(({ active, nodes: runningOn }) => active && runningOn.includes(name)).length +
+    getHeldGroups(state, name).length;
+  return nodes.toSorted((a, b) => countResources(b) - countResources(a))[0] ?? '';
+}
+
+/**
+ * Returns the cluster's systemd units (such as pacemaker.service) that are active on the named
+ * machine, so that halab can restart them after a fault. Returns [] if the machine is unreachable.
+ */
+function getRunningClusterUnits(state: ClusterState, name: string): string[] {
+  const machine = state.machines[name];
+  if (machine === undefined || !machine.reachable) return [];
+  return clusterUnits.filter((unit) => machine.units[unit]?.active === 'active');
+}

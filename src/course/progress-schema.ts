@@ -1,0 +1,61 @@
+import * as z from 'zod/mini';
+
+const format = 1;
+const time = z.iso.datetime();
+
+const seconds = z.nullable(z.number());
+
+/** The data that is needed to redraw a drill's timeline. */
+const timelineSchema = z.object({
+  client: z.string(),
+  parts: z.nullable(
+    z.object({ detection: seconds, fencing: seconds, promotion: seconds, start: z.number() }),
+  ),
+  longestSeconds: z.number(),
+  intervals: z.readonly(
+    z.array(
+      z.object({ answered: z.boolean(), from: z.number(), until: z.number(), samples: z.int() }),
+    ),
+  ),
+});
+
+export type SavedTimeline = z.infer<typeof timelineSchema>;
+
+const progressSchema = z.object({
+  format: z.literal(format),
+  /** The lesson that the learner selected last. Null selects the first unfinished lesson. */
+  chosen: z.nullable(z.string()),
+  lessons: z.record(
+    z.string(),
+    z.object({
+      enteredAt: z.nullable(time),
+      /**
+       * When a reset skipped this lesson. A skipped lesson unlocks others although it is not done.
+       */
+      skippedAt: z.nullable(time),
+      tasks: z.record(z.string(), z.object({ doneAt: time, evidence: z.string() })),
+      drills: z.record(
+        z.string(),
+        z.object({
+          passedAt: time,
+          outageSeconds: seconds,
+          /**
+           * Absent if the drill measures no outage. An invalid timeline is dropped, so that the
+           * rest of the progress file stays usable.
+           */
+          timeline: z.catch(z.optional(timelineSchema), undefined),
+        }),
+      ),
+      /** The number of hints shown so far, by task id. */
+      hints: z.record(z.string(), z.int().check(z.nonnegative())),
+    }),
+  ),
+});
+
+/** Describes the progress file to the state file reader and writer. */
+export const progressFileSpec = { description: 'your progress', schema: progressSchema, format };
+
+/**
+ * A learner's progress in one lab. A finished task stays finished even if the cluster breaks later.
+ */
+export type Progress = z.infer<typeof progressSchema>;

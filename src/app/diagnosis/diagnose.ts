@@ -2,250 +2,301 @@ import type { ClusterState, ReachableMachine } from '../../cluster/state.ts';
 import type { Finding } from '../../lab/host/findings.ts';
 import type { Machine } from '../../lab/machine.ts';
 import type { PowerState } from '../../lab/providers/provider.ts';
-import type { Unreadable, Vitals } from './vitals.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import type { UnreadableVitals, Vitals } from './vitals.ts';
 
-/** What is looked at when a lab is diagnosed. */
-export interface LabView {
+/** The facts about a lab that `diagnoseLabFacts` examines. */
+export interface LabFacts {
+  readonly labName: string;
   readonly machines: readonly Machine[];
   readonly power: Readonly<Record<string, PowerState>>;
   readonly state: ClusterState;
-  /** By machine; none for one that does not answer. */
-  readonly vitals: Readonly<Record<string, Vitals | Unreadable>>;
+  /** The vitals by machine name. Unreachable machines have no entry. */
+  readonly vitals: Readonly<Record<string, Vitals | UnreadableVitals>>;
 }
 
-/** Free space on / below which services fail, in MiB. */
-const leastFree = 50;
+/** Services start to fail when the root filesystem has less free space than this. */
+const MIN_FREE_MIB = 50;
 
-/** Seconds that a clock may be off; software emulation alone makes it drift by some. */
-const mostOff = 5;
+/** The tolerated clock offset. Emulation alone causes a drift of a few seconds. */
+const MAX_CLOCK_OFFSET_SECONDS = 5;
 
-/** What is wrong with a lab's machines and its cluster, each with the fix; one finding that is ok when nothing is. */
-export function diagnose(view: LabView): Finding[] {
-  const troubles = view.machines.flatMap(({ name }) => troublesOf(name, view));
-  const all = [...troubles, ...clusterTroubles(view)];
-  return all.length > 0
-    ? all
+/**
+ * Examines the collected facts about a lab's machines and cluster. Returns one warning, with a
+ * suggested fix, for each problem. Returns a single "ok" finding if there are no problems.
+ */
+export function diagnoseLabFacts(facts: LabFacts): Finding[] {
+  const machineProblems = facts.machines.flatMap(({ name }) => diagnoseMachine(name, facts));
+  const problems = [...machineProblems, ...diagnoseCluster(facts)];
+  return problems.length > 0
+    ? problems
     : [
         {
           id: 'lab',
           title: 'The lab',
           status: 'ok',
-          found: 'all machines run and answer, and nothing in the cluster is blocked',
+          found: 'all machines are running and reachable, and no cluster resource is blocked',
           needed: '',
           fix: null,
         },
       ];
 }
 
-function trouble(
+function createWarning(
   id: string,
   title: string,
   found: string,
   needed: string,
-  explain: string,
+  explanation: string,
   ...commands: string[]
 ): Finding {
-  return { id, title, status: 'warning', found, needed, fix: { explain, packages: [], commands } };
+  return {
+    id,
+    title,
+    status: 'warning',
+    found,
+    needed,
+    fix: { explanation, packages: [], commands },
+  };
 }
 
-function troublesOf(name: string, { power, state, vitals }: LabView): Finding[] {
-  const stands = power[name] ?? 'absent';
-  if (stands === 'absent')
+function diagnoseMachine(name: string, { labName, power, state, vitals }: LabFacts): Finding[] {
+  const powerState = power[name] ?? 'absent';
+  if (powerState === 'absent')
     return [
-      trouble(
+      createWarning(
         'absent',
         name,
-        'the machine is gone',
-        'a machine',
-        'Make it anew; what was on it is lost. To have all machines at the start of your lesson again, reset.',
-        'halab up',
-        'halab reset',
+        'the VM does not exist',
+        'the VM must exist',
+        'Create the VM again; its old data is lost. To return all machines to the start of your lesson, reset the lab.',
+        halabCommand(labName, 'up'),
+        halabCommand(labName, 'reset'),
       ),
     ];
-  if (stands === 'off')
-    return [trouble('off', name, 'powered off', 'a machine that runs', 'Start it.', 'halab up')];
-  if (stands === 'paused')
+  if (powerState === 'off')
     return [
-      trouble(
+      createWarning(
+        'off',
+        name,
+        'powered off',
+        'the machine must be running',
+        'Start the machine.',
+        halabCommand(labName, 'up'),
+      ),
+    ];
+  if (powerState === 'paused')
+    return [
+      createWarning(
         'paused',
         name,
-        'paused: it stands still',
-        'a machine that runs',
-        'If it was a fault of yours, undo it; otherwise let it run on.',
-        'halab fault --undo',
-        'halab up',
+        'paused',
+        'the machine must be running',
+        'If you paused the machine by injecting a fault, revert the fault. Otherwise resume the machine.',
+        halabCommand(labName, 'fault --undo'),
+        halabCommand(labName, 'up'),
       ),
     ];
   const machine = state.machines[name];
   if (machine?.reachable !== true)
     return [
-      trouble(
+      createWarning(
         'unreachable',
         name,
-        `runs and does not answer: ${machine?.reason ?? 'it was not asked'}`,
-        'a machine that answers over ssh',
-        'Give it a minute if it is booting. If it stays so, go back to the start of the lesson.',
-        'halab up',
-        'halab reset',
+        `running but unreachable: ${machine?.reason ?? 'it was not queried'}`,
+        'the machine must be reachable over SSH',
+        'If the machine is booting, wait a minute. If it stays unreachable, reset the lab to the start of the lesson.',
+        halabCommand(labName, 'up'),
+        halabCommand(labName, 'reset'),
       ),
     ];
-  return insideTroubles(machine, vitals[name]);
+  return diagnoseGuest(labName, machine, vitals[name]);
 }
 
-function insideTroubles(
+function diagnoseGuest(
+  labName: string,
   machine: ReachableMachine,
-  told: Vitals | Unreadable | undefined,
+  vitals: Vitals | UnreadableVitals | undefined,
 ): Finding[] {
-  const sick = told !== undefined && 'unreadable' in told;
+  const isUnreadable = vitals !== undefined && 'unreadable' in vitals;
   return [
-    ...(sick ? [sickness(machine, told)] : []),
-    ...(sick || told === undefined ? [] : [fullDisk(machine, told), lostPackages(machine, told)]),
-    wrongClock(machine),
-    badCorosyncConf(machine),
-    ...failedUnits(machine),
+    ...(isUnreadable ? [reportUnreadableVitals(labName, machine, vitals)] : []),
+    ...(isUnreadable || vitals === undefined
+      ? []
+      : [checkFreeSpace(labName, machine, vitals), checkPackages(labName, machine, vitals)]),
+    checkClock(labName, machine),
+    checkCorosyncConf(labName, machine),
+    ...checkUnits(labName, machine),
   ].filter((finding) => finding !== null);
 }
 
-const sickness = ({ name }: ReachableMachine, { unreadable }: Unreadable): Finding =>
-  trouble(
+const reportUnreadableVitals = (
+  labName: string,
+  { name }: ReachableMachine,
+  { unreadable }: UnreadableVitals,
+): Finding =>
+  createWarning(
     'vitals',
     name,
-    `is sick: it cannot tell its free space and its packages (${unreadable})`,
-    'a machine that can run a program',
-    'Look at what its kernel said last. If nothing helps, go back to the start of the lesson.',
-    `halab shell ${name} -- sudo dmesg`,
-    'halab reset',
+    `halab could not read the free disk space and the package list of this machine (${unreadable})`,
+    'the machine must be able to run commands',
+    'Read the latest kernel messages to find the cause. If you cannot fix the machine, reset the lab to the start of the lesson.',
+    halabCommand(labName, `shell ${name} -- sudo dmesg`),
+    halabCommand(labName, 'reset'),
   );
 
-function fullDisk({ name }: ReachableMachine, { freeMiB }: Vitals): Finding | null {
-  if (freeMiB >= leastFree) return null;
-  return trouble(
+function checkFreeSpace(
+  labName: string,
+  { name }: ReachableMachine,
+  { freeMiB }: Vitals,
+): Finding | null {
+  if (freeMiB >= MIN_FREE_MIB) return null;
+  return createWarning(
     'disk',
     name,
-    `its disk is full: ${freeMiB} MiB are free`,
-    `${leastFree} MiB or more`,
-    'Undo the fault if you filled it. Otherwise see what is large, or go back.',
-    'halab fault --undo',
-    `halab shell ${name} -- sudo du -xhd2 / | sort -h | tail`,
-    'halab reset',
+    `the VM's disk is almost full: only ${freeMiB} MiB are free`,
+    `the VM must have at least ${MIN_FREE_MIB} MiB of free disk space`,
+    'If an injected fault filled the disk, revert the fault. Otherwise find the files that use the space, or reset the lab to the start of the lesson.',
+    halabCommand(labName, 'fault --undo'),
+    halabCommand(labName, `shell ${name} -- sudo du -xhd2 / | sort -h | tail`),
+    halabCommand(labName, 'reset'),
   );
 }
 
-function lostPackages({ name }: ReachableMachine, { missingPackages }: Vitals): Finding | null {
+function checkPackages(
+  labName: string,
+  { name }: ReachableMachine,
+  { missingPackages }: Vitals,
+): Finding | null {
   if (missingPackages.length === 0) return null;
-  return trouble(
+  return createWarning(
     'packages',
     name,
-    `not installed any more: ${missingPackages.join(', ')}`,
-    'the packages of the box',
-    'The machines have no internet to install them from: go back.',
-    'halab reset',
+    `missing packages: ${missingPackages.join(', ')}`,
+    'the VM must have all its original packages installed',
+    'The packages cannot be reinstalled, because the VMs have no internet access. Reset the lab to the start of the lesson.',
+    halabCommand(labName, 'reset'),
   );
 }
 
-function wrongClock({ name, clockOffsetMs }: ReachableMachine): Finding | null {
-  const off = Math.round(clockOffsetMs / 1000);
-  if (Math.abs(off) <= mostOff) return null;
-  return trouble(
+function checkClock(labName: string, { name, clockOffsetMs }: ReachableMachine): Finding | null {
+  const offsetSeconds = Math.round(clockOffsetMs / 1000);
+  if (Math.abs(offsetSeconds) <= MAX_CLOCK_OFFSET_SECONDS) return null;
+  return createWarning(
     'clock',
     name,
-    `its clock is ${Math.abs(off)} s ${off < 0 ? 'behind' : 'ahead'}`,
-    `at most ${mostOff} s`,
-    'Logs of several machines are hard to compare then. Set it.',
-    `halab shell ${name} -- sudo date --set=@$(date +%s)`,
+    `the VM's clock is ${Math.abs(offsetSeconds)} s ${offsetSeconds < 0 ? 'behind' : 'ahead of'} the host's clock`,
+    `the VM's clock must be within ${MAX_CLOCK_OFFSET_SECONDS} s of the host's clock`,
+    "Correct the VM's clock. A wrong clock makes the logs of different machines hard to compare.",
+    halabCommand(labName, `shell ${name} -- sudo date --set=@$(date +%s)`),
   );
 }
 
-function badCorosyncConf({ name, corosyncConf, problems }: ReachableMachine): Finding | null {
-  const unread = problems.find(({ part }) => part === 'corosyncConf');
-  const flaw = unread === undefined ? corosyncConf?.flaw : `cannot be read: ${unread.message}`;
-  if (flaw == null) return null;
-  return trouble(
+function checkCorosyncConf(
+  labName: string,
+  { name, corosyncConf, problems }: ReachableMachine,
+): Finding | null {
+  const parseProblem = problems.find(({ part }) => part === 'corosyncConf');
+  const defect =
+    parseProblem === undefined
+      ? corosyncConf?.defect
+      : `corosync.conf cannot be read: ${parseProblem.message}`;
+  if (defect == null) return null;
+  return createWarning(
     'corosync-conf',
     name,
-    `corosync.conf ${flaw}`,
-    'a file that Corosync takes',
-    'Mend that line, or go back.',
-    `halab shell ${name} -- sudo corosync -t`,
-    'halab reset',
+    defect,
+    'corosync.conf must be valid',
+    'Fix corosync.conf, or reset the lab to the start of the lesson.',
+    halabCommand(labName, `shell ${name} -- sudo corosync -t`),
+    halabCommand(labName, 'reset'),
   );
 }
 
-const failedUnits = ({ name, units }: ReachableMachine): Finding[] =>
+const checkUnits = (labName: string, { name, units }: ReachableMachine): Finding[] =>
   Object.entries(units)
     .filter(([, { active }]) => active === 'failed')
     .map(([unit]) =>
-      trouble(
+      createWarning(
         'unit',
         name,
         `${unit} has failed`,
-        'a service that runs or was stopped',
-        'Its log says why.',
-        `halab shell ${name} -- sudo journalctl -u ${unit} -n 30`,
+        'the service must be running or cleanly stopped',
+        "Read the service's log to find the cause.",
+        halabCommand(labName, `shell ${name} -- sudo journalctl -u ${unit} -n 30`),
       ),
     );
 
-/** What is wrong with the cluster as a whole, as the first node that answers sees it. */
-function clusterTroubles({ state }: LabView): Finding[] {
+/**
+ * Returns a warning for each cluster-wide problem: differing corosync.conf files, no quorum,
+ * unclean nodes and blocked resources. Pacemaker's status is taken from the first node that reports
+ * one.
+ */
+function diagnoseCluster({ labName, state }: LabFacts): Finding[] {
   const nodes = Object.values(state.machines).filter((machine) => machine.reachable);
-  const found: Finding[] = [];
-  const sums = new Set(nodes.flatMap(({ corosyncConf }) => corosyncConf?.sha256 ?? []));
-  if (sums.size > 1) {
-    found.push(
-      trouble(
+  const findings: Finding[] = [];
+  const hashes = new Set(nodes.flatMap(({ corosyncConf }) => corosyncConf?.sha256 ?? []));
+  if (hashes.size > 1) {
+    findings.push(
+      createWarning(
         'corosync-conf-differs',
         'Cluster',
-        'corosync.conf is not the same on all nodes',
-        'the same file everywhere',
-        'Compare the two, and copy the right one over.',
-        'halab shell node1 -- cat /etc/corosync/corosync.conf',
-        'halab shell node2 -- cat /etc/corosync/corosync.conf',
+        'corosync.conf differs between the nodes',
+        'corosync.conf must be the same on all nodes',
+        'Compare corosync.conf on both nodes, and copy the correct version to the other node.',
+        halabCommand(labName, 'shell node1 -- cat /etc/corosync/corosync.conf'),
+        halabCommand(labName, 'shell node2 -- cat /etc/corosync/corosync.conf'),
       ),
     );
   }
-  const view = nodes.find(({ pacemaker }) => pacemaker !== null);
-  if (view?.pacemaker == null) return found;
-  const { pacemaker, name } = view;
+  const reporter = nodes.find(({ pacemaker }) => pacemaker !== null);
+  if (reporter?.pacemaker == null) return findings;
+  const { pacemaker, name } = reporter;
   if (!pacemaker.quorate) {
-    found.push(
-      trouble(
+    findings.push(
+      createWarning(
         'quorum',
         'Cluster',
-        `${name} has no quorum, so it may not start anything`,
-        'the majority of the votes',
-        'Start the cluster on the other node, or mend the link between them.',
-        'halab status',
-        `halab shell ${name} -- sudo corosync-quorumtool`,
+        `${name} has no quorum, so it is not allowed to start resources`,
+        'the node must have quorum (a majority of the votes in the cluster)',
+        'Start the cluster on the other node, or repair the link between the nodes.',
+        halabCommand(labName, 'status'),
+        halabCommand(labName, `shell ${name} -- sudo corosync-quorumtool`),
       ),
     );
   }
   for (const node of pacemaker.nodes.filter(({ unclean }) => unclean)) {
-    found.push(
-      trouble(
+    findings.push(
+      createWarning(
         'unclean',
         'Cluster',
-        `${node.name} is UNCLEAN: nobody knows what it is doing, and it has not been fenced`,
-        'a node that is known to be up or down',
-        'Until it is, its resources stay where they are. Bring it back, or confirm that it is off.',
-        'halab up',
-        `halab shell ${name} -- sudo stonith_admin --confirm ${node.name}`,
+        `${node.name} is UNCLEAN: its state is unknown and it has not been fenced`,
+        'the cluster must know whether the node is up or down',
+        "The cluster cannot move this node's resources until it knows the node's state. Start the node, or use stonith_admin to confirm that the node is powered off.",
+        halabCommand(labName, 'up'),
+        halabCommand(labName, `shell ${name} -- sudo stonith_admin --confirm ${node.name}`),
       ),
     );
   }
   for (const resource of pacemaker.resources.filter(({ blocked }) => blocked)) {
-    found.push(
-      trouble(
+    findings.push(
+      createWarning(
         'blocked',
         'Cluster',
-        `${resource.id} is blocked: the cluster does not touch it any more`,
-        'a resource that the cluster may touch',
-        pacemaker.failures.some((one) => one.resource === resource.id && one.operation === 'stop')
-          ? 'Its stop has failed. Stop it by hand, then have the failure forgotten.'
-          : 'crm_mon shows why: what failed (on-fail=block), or that it is active on several nodes (multiple-active=block). Mend that, then have the failure forgotten.',
-        `halab shell ${name} -- sudo crm_mon -1`,
-        `halab shell ${name} -- sudo crm_resource --cleanup --resource ${resource.id}`,
+        `${resource.id} is blocked: Pacemaker will not start or stop this resource`,
+        'the cluster must be able to start and stop the resource',
+        pacemaker.failures.some(
+          (failure) => failure.resource === resource.id && failure.operation === 'stop',
+        )
+          ? "The resource's stop operation failed. Stop the resource by hand, then clean up the failure."
+          : 'Run crm_mon to see why the resource is blocked. Either an operation failed (on-fail=block), or the resource is active on several nodes (multiple-active=block). Fix the cause, then clean up the failure.',
+        halabCommand(labName, `shell ${name} -- sudo crm_mon -1`),
+        halabCommand(
+          labName,
+          `shell ${name} -- sudo crm_resource --cleanup --resource ${resource.id}`,
+        ),
       ),
     );
   }
-  return found;
+  return findings;
 }

@@ -1,19 +1,20 @@
 import type { Machine, Shell } from '../../lab/machine.ts';
+import { loadShellScript } from '../../util/shell-script.ts';
 
-/** What a machine must have to be of any use in the course. */
+/** The basic resources that a machine needs for the course. */
 export interface Vitals {
-  /** Free on /, for root, in MiB. */
+  /** The free space on the root filesystem, including the blocks reserved for root. */
   readonly freeMiB: number;
-  /** Packages of the box that are not installed any more. */
+  /** Packages that the box includes but that are no longer installed. */
   readonly missingPackages: readonly string[];
 }
 
-/** A machine that answers and cannot tell its vitals: why. */
-export interface Unreadable {
+/** The result for a reachable machine whose vitals could not be read, with the reason. */
+export interface UnreadableVitals {
   readonly unreadable: string;
 }
 
-const packages = [
+const REQUIRED_PACKAGES = [
   'corosync',
   'pacemaker',
   'pcs',
@@ -25,36 +26,43 @@ const packages = [
   'cups',
 ];
 
-const script = `stat -f -c 'free %f %S' /
-dpkg-query -W -f 'package \${Package} \${db:Status-Status}\\n' ${packages.join(' ')} 2>/dev/null`;
-
-/** Reads a machine's vitals; machines that do not answer are left out. */
+/**
+ * Reads the free disk space and the missing packages of all machines in parallel. The result is
+ * keyed by machine name and omits unreachable machines.
+ */
 export async function readVitals(
   shell: Shell,
   machines: readonly Machine[],
-): Promise<Readonly<Record<string, Vitals | Unreadable>>> {
-  const answers = await Promise.all(
+): Promise<Readonly<Record<string, Vitals | UnreadableVitals>>> {
+  const script = loadShellScript('app/diagnosis/scripts/vitals.sh', {
+    packages: REQUIRED_PACKAGES.join(' '),
+  });
+  const results = await Promise.all(
     machines.map(async ({ name }) => ({ name, ...(await shell.runAsRoot(name, script)) })),
   );
   return Object.fromEntries(
-    answers.flatMap(({ name, reached, stdout, stderr }) => {
+    results.flatMap(({ name, reached, stdout, stderr }) => {
       if (!reached) return [];
-      const unreadable = stderr.trim().split('\n').at(-1) || 'its answer is cut off';
+      const unreadable = stderr.trim().split('\n').at(-1) || 'the output is incomplete';
       return [[name, parseVitals(stdout) ?? { unreadable }] as const];
     }),
   );
 }
 
-/** Reads what the script prints; null when it is cut off, as by a machine that can start no program any more. */
+/**
+ * Parses the output of `scripts/vitals.sh` into a machine's free disk space and missing packages.
+ * Returns null if the output is incomplete, for example because the machine can no longer start
+ * processes.
+ */
 export function parseVitals(text: string): Vitals | null {
   const free = /^free (\d+) (\d+)$/m.exec(text);
-  // Of a package that was removed dpkg tells nothing; of all of them, when it could not run.
+  // dpkg-query omits a removed package. If it lists none at all, it did not run.
   if (free === null || !/^package \S+ \S+$/m.test(text)) return null;
   const installed = new Set(
     [...text.matchAll(/^package (\S+) installed$/gm)].map((match) => match[1]),
   );
   return {
     freeMiB: Math.floor((Number(free[1]) * Number(free[2])) / 1024 / 1024),
-    missingPackages: packages.filter((name) => !installed.has(name)),
+    missingPackages: REQUIRED_PACKAGES.filter((name) => !installed.has(name)),
   };
 }

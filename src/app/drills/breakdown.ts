@@ -1,72 +1,90 @@
 import { clusterUnits, stacks } from '../../cluster/stacks/index.ts';
-import type { LoggedPart } from '../../cluster/stacks/stack.ts';
+import type { LoggedPhase } from '../../cluster/stacks/stack.ts';
 import type { Shell } from '../../lab/machine.ts';
-import type { Breakdown } from '../../util/events.ts';
+import type { OutageBreakdown } from '../../util/events.ts';
+import { loadShellScript } from '../../util/shell-script.ts';
 
-/** A line of a node's log; `at` in seconds since the epoch, on this computer's clock. */
+/** A line of a node's journal. `at` is in seconds since the epoch on the host's clock. */
 export interface LogLine {
   readonly at: number;
   readonly text: string;
 }
 
-const ends = (part: LoggedPart, line: string): boolean =>
-  stacks.some(({ log }) => log[part]?.test(line));
+const isPhaseEnd = (phase: LoggedPhase, line: string): boolean =>
+  stacks.some(({ logPatterns }) => logPatterns[phase]?.test(line));
 
 /**
- * Divides an outage (its ends in seconds since the epoch) by what the nodes' logs say. Each part ends with the last line of its
- * kind within the outage, and begins where the part before it ended. null when no line tells of any part.
+ * Uses the nodes' logs to divide an outage into four consecutive phases: failure detection,
+ * fencing, resource promotion and resource start. Detection ends at the first log line that reports
+ * the failure. Fencing ends at the last log line about fencing, and promotion ends at the last log
+ * line about promotion.
+ * @param outage The start and end of the outage, in seconds since the epoch.
+ * @returns The length of each phase in seconds, or null if no log line marks any phase.
  */
-export function breakdown(
+export function computeBreakdown(
   outage: { readonly from: number; readonly until: number },
   lines: readonly LogLine[],
-): Breakdown | null {
-  const within = lines.filter(({ at }) => at >= outage.from - tolerance && at <= outage.until);
-  const first = within
-    .filter(({ text }) => ends('detection', text))
+): OutageBreakdown | null {
+  const relevant = lines.filter(
+    ({ at }) => at >= outage.from - CLOCK_TOLERANCE_SECONDS && at <= outage.until,
+  );
+  const firstDetection = relevant
+    .filter(({ text }) => isPhaseEnd('detection', text))
     .map(({ at }) => at)
     .toSorted((a, b) => a - b)[0];
-  const known = Math.max(first ?? outage.from, outage.from);
-  const last = (part: LoggedPart): number | null => {
-    const times = within.filter(({ at, text }) => at >= known && ends(part, text));
+  const detectedAt = Math.max(firstDetection ?? outage.from, outage.from);
+  const findPhaseEnd = (phase: LoggedPhase): number | null => {
+    const times = relevant.filter(({ at, text }) => at >= detectedAt && isPhaseEnd(phase, text));
     return times.length === 0 ? null : Math.max(...times.map(({ at }) => at));
   };
-  const off = last('fencing');
-  const up = last('promotion');
-  if (first === undefined && off === null && up === null) return null;
-  const afterFencing = off ?? known;
-  const afterPromotion = Math.max(up ?? afterFencing, afterFencing);
+  const fencedAt = findPhaseEnd('fencing');
+  const promotedAt = findPhaseEnd('promotion');
+  if (firstDetection === undefined && fencedAt === null && promotedAt === null) return null;
+  const afterFencing = fencedAt ?? detectedAt;
+  const afterPromotion = Math.max(promotedAt ?? afterFencing, afterFencing);
   return {
-    detection: first === undefined ? null : tenths(known - outage.from),
-    fencing: off === null ? null : tenths(off - known),
-    promotion: up === null ? null : tenths(Math.max(0, up - afterFencing)),
-    start: tenths(outage.until - afterPromotion),
+    detection: firstDetection === undefined ? null : roundToTenths(detectedAt - outage.from),
+    fencing: fencedAt === null ? null : roundToTenths(fencedAt - detectedAt),
+    promotion: promotedAt === null ? null : roundToTenths(Math.max(0, promotedAt - afterFencing)),
+    start: roundToTenths(outage.until - afterPromotion),
   };
 }
 
-/** Seconds by which two machines' clocks may be read apart. */
-const tolerance = 1;
+/** The possible error when the clocks of two machines are compared. */
+const CLOCK_TOLERANCE_SECONDS = 1;
 
-const tenths = (seconds: number): number => Math.round(seconds * 10) / 10;
+const roundToTenths = (seconds: number): number => Math.round(seconds * 10) / 10;
 
-/** What the cluster's programs on some machines logged in the last seconds; a machine that does not answer has no lines. */
+/**
+ * Reads recent systemd journal lines from the given machines, skipping unreachable machines.
+ * Returns only the lines about failure detection, fencing and resource promotion. A drill uses
+ * these lines to divide an outage into phases.
+ */
 export async function readClusterLogs(
   shell: Shell,
   machines: readonly string[],
-  seconds: number,
+  maxAgeSeconds: number,
 ): Promise<LogLine[]> {
-  const units = clusterUnits.map((unit) => `--unit=${unit}`).join(' ');
-  const words = stacks.flatMap(({ logWords }) => logWords).join('|');
-  const script = `journalctl --no-pager --output=short-unix --since=-${Math.ceil(seconds)}s ${units} | grep -E '${words}'; echo "now $(date +%s.%N)"`;
-  const read = await Promise.all(
+  const script = loadShellScript('app/drills/scripts/read-cluster-log.sh', {
+    units: clusterUnits.join(' '),
+    pattern: stacks.flatMap(({ logKeywords }) => logKeywords).join('|'),
+    max_age_seconds: Math.ceil(maxAgeSeconds),
+  });
+  const logs = await Promise.all(
     machines.map(async (machine) => {
-      const result = await shell.runAsRoot(machine, script, { timeout: 30_000 });
+      const result = await shell.runAsRoot(machine, script, { timeoutMs: 30_000 });
       return result.reached ? parseLog(result.stdout, Date.now() / 1000) : [];
     }),
   );
-  return read.flat();
+  return logs.flat();
 }
 
-/** Lines as journalctl(1) prints them with short-unix, closed by "now SECONDS" with that machine's clock; `readAt` is this computer's at that moment. */
+/**
+ * Parses the output of `journalctl --output=short-unix` and converts the timestamps from the VM's
+ * clock to the host's clock. The text must end with a line that gives the VM's current time, such
+ * as "now 1700000000". Returns [] if that line is missing.
+ * @param readAt The host's time when the output arrived, in seconds since the epoch.
+ */
 export function parseLog(text: string, readAt: number): LogLine[] {
   const now = Number(/^now ([\d.]+)$/m.exec(text)?.[1] ?? Number.NaN);
   if (Number.isNaN(now)) return [];
@@ -76,12 +94,13 @@ export function parseLog(text: string, readAt: number): LogLine[] {
   }));
 }
 
-/** The parts of an outage, in the order in which they happen. */
-export const phases = ['detection', 'fencing', 'promotion', 'start'] as const;
+/** The phases of an outage in chronological order. */
+export const OUTAGE_PHASES = ['detection', 'fencing', 'promotion', 'start'] as const;
 
-/** "detection 11.0 s, promotion 2.1 s, start 4.0 s" */
-export const breakdownInWords = (parts: Breakdown): string =>
-  phases
-    .filter((phase) => parts[phase] !== null)
+/**
+ * Formats the known phases of an outage, as in "detection 11.0 s, promotion 2.1 s, start 4.0 s".
+ */
+export const formatBreakdown = (parts: OutageBreakdown): string =>
+  OUTAGE_PHASES.filter((phase) => parts[phase] !== null)
     .map((phase) => `${phase} ${parts[phase]?.toFixed(1)} s`)
     .join(', ');

@@ -1,134 +1,204 @@
-import type { Verdict } from '../../course/checks/verdict.ts';
+import { defineMessages, type Message } from '../../course/checks/messages.ts';
+import { failed, passed, type Verdict } from '../../course/checks/verdict.ts';
 import type { Drill, OutageSpec } from '../../course/lesson.ts';
 import type { Lab } from '../../lab/lab.ts';
-import type { Breakdown, Emit } from '../../util/events.ts';
-import type { Say } from '../../util/step.ts';
+import type { Emit, OutageBreakdown } from '../../util/events.ts';
+import type { ReportProgress } from '../../util/step.ts';
 import { waitFor } from '../../util/wait.ts';
 import type { Session } from '../session/session.ts';
-import { breakdown, readClusterLogs } from './breakdown.ts';
-import { type Outage, type Probe, startProbe, whatIsAsked } from './outage.ts';
+import { computeBreakdown, readClusterLogs } from './breakdown.ts';
+import { formatOutageDuration } from './format-outage.ts';
+import { describeSampler, type Outage, type Sampler, startOutageSampler } from './outage.ts';
 
-// The client of a drill: it asks for the service while something is broken, and what it saw is judged.
-
-/** How somebody looks on while a fault stands. */
-export interface Looking {
-  readonly say: Say;
+/** The progress reporter and abort signal for the waits during a drill. */
+export interface WaitOptions {
+  readonly reportProgress: ReportProgress;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A client that keeps asking for a service. */
-export interface Measured {
+/** A running outage measurement. `startedAt` is a `performance.now()` value. */
+export interface Measurement {
   readonly client: string;
-  readonly probe: Probe;
+  readonly sampler: Sampler;
   readonly spec: OutageSpec;
-  readonly started: number;
+  readonly startedAt: number;
 }
 
-/** Lets a client ask for the drill's service; null for a drill that measures no outage. */
-export async function startMeasuring(
+/**
+ * Starts measuring a drill's outage. A client VM repeatedly sends requests to the service. Returns
+ * null if the drill does not measure an outage.
+ * @param target The machine on which the drill will inject its fault.
+ */
+export async function startMeasurement(
   { lab, shell }: Session,
   drill: Drill,
-  victim: string,
+  target: string,
   emit: Emit,
-): Promise<Measured | null> {
-  const client = clientOf(lab, drill, victim);
+): Promise<Measurement | null> {
+  const client = pickClient(lab, drill, target);
   const { outage: spec } = drill;
   if (spec === undefined || client === null) return null;
-  emit({ type: 'note', code: 'client-asks', text: `${client} keeps asking: ${whatIsAsked(spec)}` });
-  const started = performance.now();
-  return { client, spec, started, probe: await startProbe(shell, client, spec) };
+  emit({
+    type: 'note',
+    code: 'sampler-started',
+    text: `Measuring the outage from ${client}: ${describeSampler(spec)}`,
+  });
+  const startedAt = performance.now();
+  return {
+    client,
+    spec,
+    startedAt,
+    sampler: await startOutageSampler(lab.state.name, shell, client, spec),
+  };
 }
 
 /**
- * The machine that plays the client: the one that the drill names, or else the node that keeps its power. A script may run on the
- * client itself: what it breaks is elsewhere, or meant so.
+ * Chooses the client machine that measures a drill's outage. Returns null if the drill does not
+ * measure an outage.
+ *
+ * The drill names its preferred client in `outage.from`. If that machine is also the target of the
+ * fault, this chooses another machine. For a fault of kind `script`, this keeps the preferred
+ * client, because the script may be meant to run on the client.
  */
-function clientOf(lab: Lab, { outage, fault }: Drill, victim: string): string | null {
+function pickClient(lab: Lab, { outage, fault }: Drill, target: string): string | null {
   if (outage === undefined) return null;
   const named = lab.machines.find(
-    ({ name }) => name === outage.from && (name !== victim || fault.kind === 'script'),
+    ({ name }) => name === outage.from && (name !== target || fault.kind === 'script'),
   );
-  return (named ?? lab.machines.find(({ name }) => name !== victim))?.name ?? null;
+  return (named ?? lab.machines.find(({ name }) => name !== target))?.name ?? null;
 }
 
 /**
- * Waits until the client has felt the fault and has an answer again, for a fault that must be felt: what
- * has not hit yet leaves everything as it should be afterwards. At most as long as the outage may last.
- * `meanwhile` is done before each question.
+ * Waits until the service has been down for longer than `minSeconds` and has then recovered.
+ * Without this wait, a drill's checks could pass before the fault takes effect. The wait times out
+ * `maxSeconds` after `startedAt`. Returns immediately if `minSeconds` or `maxSeconds` is null.
+ * @param beforeRead Called before each read of the client's measurements.
  */
-export async function untilHit(
-  probe: Probe,
-  { below, above }: OutageSpec,
-  started: number,
-  { say, signal }: Looking,
-  meanwhile: () => Promise<void>,
+export async function waitForOutageAndRecovery(
+  sampler: Sampler,
+  { maxSeconds, minSeconds }: OutageSpec,
+  startedAt: number,
+  { reportProgress, signal }: WaitOptions,
+  beforeRead: () => Promise<void>,
 ): Promise<void> {
-  if (below === null || above === null) return;
-  say('until the client has an answer again');
+  if (maxSeconds === null || minSeconds === null) return;
+  reportProgress('waiting for the client to get a response again');
   await waitFor(
     async () => {
-      await meanwhile();
-      const { recovered, seconds } = await probe.read();
-      return recovered && seconds > above ? true : null;
+      await beforeRead();
+      const { recovered, longestSeconds } = await sampler.read();
+      return recovered && longestSeconds > minSeconds ? true : null;
     },
-    { timeoutMs: started + below * 1000 - performance.now(), intervalMs: askAgain, signal },
+    {
+      timeoutMs: startedAt + maxSeconds * 1000 - performance.now(),
+      intervalMs: READ_INTERVAL_MS,
+      signal,
+    },
   );
 }
 
-/** Ends the measurement as soon as the service answers again, or when the limit and a little more are over. */
-export async function untilRecovered(
-  probe: Probe,
-  limit: number,
-  started: number,
+/**
+ * Waits until the service responds again, then stops the outage measurement and returns its result.
+ * Stops waiting once `maxSeconds + 5` seconds have passed since `startedAt`.
+ */
+export async function stopMeasurementAfterRecovery(
+  sampler: Sampler,
+  maxSeconds: number,
+  startedAt: number,
   signal?: AbortSignal,
 ): Promise<Outage> {
-  await waitFor(async () => ((await probe.read()).recovered ? true : null), {
-    timeoutMs: started + (limit + 5) * 1000 - performance.now(),
-    intervalMs: askAgain,
+  await waitFor(async () => ((await sampler.read()).recovered ? true : null), {
+    timeoutMs: startedAt + (maxSeconds + 5) * 1000 - performance.now(),
+    intervalMs: READ_INTERVAL_MS,
     signal,
   });
-  return probe.stop();
+  return sampler.stop();
 }
 
-/** Milliseconds between two looks at what a client has measured so far. */
-const askAgain = 2000;
+/** The time between two reads of the sampler's log. */
+const READ_INTERVAL_MS = 2000;
 
-/** Judges an outage against the drill's limits; also refuses one in which nothing was broken at all. */
-export function judgeOutage(outage: Outage, spec: OutageSpec, client: string): Verdict {
-  const { below, above } = spec;
-  const from = spec.ping === undefined ? '' : ` from ${spec.ping}`;
-  const expectation =
-    below === null
-      ? `${client} gets no answer${from} as long as the fault stands`
-      : `${client} gets no answer${from} for less than ${below} s`;
-  const often = spec.ping === undefined ? 'one' : 'ten';
-  const measured = `${client} had no answer for ${outage.seconds.toFixed(1)} s (${outage.lost} of ${outage.samples} samples lost, ${often} a second, on its own clock)`;
-  const refuse = (why: string): Verdict => ({
-    passed: false,
-    expectation,
-    evidence: `${measured}${why}`,
+/**
+ * Checks a measured outage against a drill's limits. The total downtime must be shorter than
+ * `spec.maxSeconds`. The longest interruption must be longer than `spec.minSeconds`, to prove that
+ * the fault affected the service. If `spec.maxSeconds` is null, the drill expects no recovery, so
+ * the check passes only if the service is still down.
+ */
+export function evaluateOutage(outage: Outage, spec: OutageSpec, client: string): Verdict {
+  const { maxSeconds, minSeconds } = spec;
+  const target = spec.ping ?? null;
+  const expected = outageMessage('outage.expected', { client, target, maxSeconds });
+  const measured = outageMessage('outage.measured', {
+    client,
+    seconds: outage.seconds,
+    longestSeconds: outage.longestSeconds,
+    lost: outage.lost,
+    samples: outage.samples,
+    samplesPerSecond: target === null ? 1 : 10,
   });
-  if (below === null) {
-    if (outage.recovered) return refuse(', but has one now: something mended it.');
-    return { passed: true, expectation, evidence: `${measured}, and has none now.` };
+  if (maxSeconds === null) {
+    if (outage.recovered)
+      return { ...failed(outageMessage('outage.ended', { measured })), expected };
+    return { ...passed(outageMessage('outage.ongoing', { measured })), expected };
   }
-  if (!outage.recovered) return refuse(', and has none now.');
-  if (outage.seconds >= below) return refuse(': too long.');
-  if (above !== null && outage.seconds <= above) {
-    return refuse(': nothing was interrupted, so the fault did not hit what the drill is about.');
+  if (!outage.recovered)
+    return { ...failed(outageMessage('outage.ongoing', { measured })), expected };
+  if (outage.seconds >= maxSeconds)
+    return { ...failed(outageMessage('outage.too-long', { measured })), expected };
+  if (minSeconds !== null && outage.longestSeconds <= minSeconds) {
+    return { ...failed(outageMessage('outage.too-short', { measured })), expected };
   }
-  return { passed: true, expectation, evidence: `${measured}.` };
+  return { ...passed(measured), expected };
 }
 
-/** What an outage that has just been read went to. */
-export async function partsOf(
+const outageMessage = defineMessages({
+  'outage.expected': ({
+    client,
+    target,
+    maxSeconds,
+  }: {
+    client: string;
+    target: string | null;
+    maxSeconds: number | null;
+  }) =>
+    maxSeconds === null
+      ? `${client} must be unable to reach ${target ?? 'the service'} while the fault is active`
+      : `${client} must be able to reach ${target ?? 'the service'} again after less than ${maxSeconds} s of downtime`,
+  'outage.measured': (outage: {
+    client: string;
+    seconds: number;
+    longestSeconds: number;
+    lost: number;
+    samples: number;
+    samplesPerSecond: number;
+  }) =>
+    `${outage.client} got no response for ${formatOutageDuration(outage)} (${outage.lost} of ${outage.samples} requests lost; the client sent ${outage.samplesPerSecond} per second).`,
+  'outage.ended': ({ measured }: { measured: Message }, { format }) =>
+    `${format(measured)} The client gets responses again, but the service should have stayed down while the fault was active.`,
+  'outage.ongoing': ({ measured }: { measured: Message }, { format }) =>
+    `${format(measured)} The service is down: the client still gets no response.`,
+  'outage.too-long': ({ measured }: { measured: Message }, { format }) =>
+    `${format(measured)} That outage is longer than the drill allows.`,
+  'outage.too-short': ({ measured }: { measured: Message }, { format }) =>
+    `${format(measured)} The fault should have interrupted the service, but the measured downtime is too short to count as an outage.`,
+});
+
+/**
+ * Reads the nodes' logs and divides an outage's longest interruption into phases: failure
+ * detection, fencing, resource promotion and resource start. Returns null if there was no
+ * interruption, if the service is still down, or if the logs show no phase.
+ *
+ * Call this right after reading the outage measurement. Any delay shifts the computed end time of
+ * the outage, which is the current time minus `endedSecondsAgo`.
+ */
+export async function readBreakdown(
   { shell, lab }: Session,
-  { seconds, endedAgo, recovered }: Outage,
-  sinceStart: number,
-): Promise<Breakdown | null> {
-  if (!recovered || seconds === 0) return null;
-  const until = Date.now() / 1000 - endedAgo;
+  { longestSeconds, endedSecondsAgo, recovered }: Outage,
+  elapsedSeconds: number,
+): Promise<OutageBreakdown | null> {
+  if (!recovered || longestSeconds === 0) return null;
+  const until = Date.now() / 1000 - endedSecondsAgo;
   const names = lab.machines.filter(({ role }) => role === 'node').map(({ name }) => name);
-  const lines = await readClusterLogs(shell, names, sinceStart + 30);
-  return breakdown({ from: until - seconds, until }, lines);
+  const lines = await readClusterLogs(shell, names, elapsedSeconds + 30);
+  return computeBreakdown({ from: until - longestSeconds, until }, lines);
 }

@@ -2,221 +2,296 @@ import { randomBytes } from 'node:crypto';
 import type { OutageSpec } from '../../course/lesson.ts';
 import type { Shell } from '../../lab/machine.ts';
 import { HalabError } from '../../util/errors.ts';
-import type { Stretch } from '../../util/events.ts';
+import type { SampleInterval } from '../../util/events.ts';
+import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand, shellQuote } from '../../util/quote.ts';
+import { loadShellScript } from '../../util/shell-script.ts';
 import { waitFor } from '../../util/wait.ts';
-import { type Answered, rowOf } from './row.ts';
+import { buildSampleIntervals, type Reply } from './sample-intervals.ts';
 
-/** Seconds between two samples. */
-const pingInterval = 0.1;
-/** Each sample starts a command: under emulation two a second take a quarter of a core from the cluster. */
-const askInterval = 1;
+const PING_INTERVAL_SECONDS = 0.1;
+/** Each sample starts a process. Under emulation, two a second take a quarter of a core. */
+const COMMAND_INTERVAL_SECONDS = 1;
 
-/** What a client saw. */
+/** A reply that takes longer than this is late, and its sample counts as lost. */
+const MAX_REPLY_SECONDS = 1;
+/** A shorter gap between ping replies is jitter. */
+const PING_JITTER_SECONDS = 1;
+/**
+ * A shorter gap with a single failed or late command is jitter. One command that hits a timeout of
+ * two seconds already makes a gap of more than three.
+ */
+const COMMAND_JITTER_SECONDS = 5;
+
+/** What a client measured during a drill. Times are on the client's clock. */
 export interface Outage {
-  /** The longest time without an answer, in seconds on the client's clock; 0 when no sample was lost. */
+  /** The total outage: the longest gap plus all other gaps that are not jitter. */
   readonly seconds: number;
-  /** How long ago it ended when the measurement was read, in seconds; 0 when it was not over. */
-  readonly endedAgo: number;
-  /** false: there was no answer at the end. */
+  /** The longest gap without a timely reply. It is 0 if no sample was lost. */
+  readonly longestSeconds: number;
+  /** How long before the read the longest gap ended. It is 0 if that gap is still open. */
+  readonly endedSecondsAgo: number;
+  /** False if the service was not responding at the end. */
   readonly recovered: boolean;
   readonly samples: number;
+  /** The number of samples that got no reply or a late one. */
   readonly lost: number;
-  /** The samples in the outage and around it. */
-  readonly row: readonly Stretch[];
+  /** The samples during and around the outage. */
+  readonly intervals: readonly SampleInterval[];
 }
 
-/** A running measurement. */
-export interface Probe {
-  /** The outage so far. */
+/** A process on the client that keeps requesting a service and logs the results. */
+export interface Sampler {
+  /** Returns the outage so far. */
   read(): Promise<Outage>;
-  /** Ends the measurement and returns what it saw. */
+  /** Stops the sampler and returns the final outage. */
   stop(): Promise<Outage>;
 }
 
-/** What the client does, in words. */
-export const whatIsAsked = ({ ping, ask = '' }: OutageSpec): string =>
-  ping === undefined ? `${ask.trim()} (once a second)` : `ping ${ping} (ten times a second)`;
+/**
+ * Describes the request that measures an outage and how often it is sent, as in "ping 10.0.0.1 (ten
+ * times a second)".
+ */
+export const describeSampler = ({ ping, command = '' }: OutageSpec): string =>
+  ping === undefined ? `${command.trim()} (once a second)` : `ping ${ping} (ten times a second)`;
 
-/** What asks an address again and again, so many seconds apart. ping(8) keeps its own time, and tells of each sample on a line. */
-export const pinging = (address: string, interval: number): string =>
-  `ping -n -D -O -i ${interval} ${formatShellCommand([address])}`;
+/**
+ * Returns a ping(8) command line that runs until it is killed. It prints a timestamped line for
+ * each reply (-D) and for each request that is still unanswered (-O).
+ */
+export const buildPingCommand = (address: string, intervalSeconds: number): string =>
+  `ping -n -D -O -i ${intervalSeconds} ${formatShellCommand([address])}`;
 
-/** What runs on the client. A command's start and end are written down around it. */
-function sampler({ ping, ask = '' }: OutageSpec): string {
-  if (ping !== undefined) return pinging(ping, pingInterval);
-  const loop = `while :; do
-  begin=$EPOCHREALTIME
-  if (eval "$1") > /dev/null 2>&1 < /dev/null; then word=yes; else word=no; fi
-  echo "$word $begin $EPOCHREALTIME"
-  sleep ${askInterval}
-done`;
-  return `bash -c ${shellQuote(loop)} sampler ${shellQuote(ask)}`;
+function buildSamplerCommand({ ping, command = '' }: OutageSpec): string {
+  if (ping !== undefined) return buildPingCommand(ping, PING_INTERVAL_SECONDS);
+  const script = loadShellScript('app/drills/scripts/sample-command.sh', {
+    interval_seconds: COMMAND_INTERVAL_SECONDS,
+  });
+  return `bash -c ${shellQuote(script)} sampler ${shellQuote(command)}`;
 }
 
 /**
- * Starts asking for a service again and again from a machine of the lab. The samples are taken and
- * timed there, by a unit of the machine's own, so that neither halab nor another clock has a part in
- * the figure. The unit ends by itself after 15 minutes.
- * @throws HalabError when there is no answer to begin with.
+ * Starts a background process on the `client` VM that repeatedly sends requests to a service, and
+ * waits for its first three replies. The process is a systemd unit and logs its own timestamps, so
+ * delays on the host do not affect the measurement. It stops by itself after 15 minutes.
+ * @throws HalabError if the process cannot start or the service does not respond.
  */
-export async function startProbe(shell: Shell, client: string, spec: OutageSpec): Promise<Probe> {
-  const unit = `halab-probe-${randomBytes(4).toString('hex')}`;
-  const log = `/run/${unit}.log`;
+export async function startOutageSampler(
+  labName: string,
+  shell: Shell,
+  client: string,
+  spec: OutageSpec,
+): Promise<Sampler> {
+  const unit = `halab-sampler-${randomBytes(4).toString('hex')}`;
+  const logFile = `/run/${unit}.log`;
   const started = await shell.runAsRoot(
     client,
-    `systemd-run --quiet --collect --expand-environment=no --unit=${unit} --property=RuntimeMaxSec=900 --property=KillSignal=SIGKILL --property=StandardOutput=file:${log} ${sampler(spec)}`,
+    `systemd-run --quiet --collect --expand-environment=no --unit=${unit} --property=RuntimeMaxSec=900 --property=KillSignal=SIGKILL --property=StandardOutput=file:${logFile} ${buildSamplerCommand(spec)}`,
   );
   if (!started.reached || started.exitCode !== 0) {
-    throw new HalabError(`The outage cannot be measured from ${client}.`, {
+    throw new HalabError(`The outage measurement could not be started on ${client}.`, {
       reason: started.stderr,
-      next: 'halab status',
+      next: halabCommand(labName, 'status'),
     });
   }
-  const readLog = spec.ping === undefined ? readAskLog : readPingLog;
-  const read = async (then = ''): Promise<Outage> => {
-    const result = await shell.runAsRoot(
-      client,
-      `echo "asked $EPOCHREALTIME"\n${then}\ncat ${log}; echo "now $EPOCHREALTIME"`,
-    );
+  const parseLog = spec.ping === undefined ? parseCommandLog : parsePingLog;
+  const readLog = async (shouldStop: boolean): Promise<Outage> => {
+    const script = loadShellScript('app/drills/scripts/read-samples.sh', {
+      log_file: logFile,
+      stop_unit: shouldStop ? unit : '',
+    });
+    const result = await shell.runAsRoot(client, script);
     if (!result.reached || result.exitCode !== 0) {
-      throw new HalabError(`What ${client} measured cannot be read.`, {
+      throw new HalabError(`The outage measurement on ${client} could not be read.`, {
         reason: result.stderr,
-        next: 'halab drill',
+        next: halabCommand(labName, 'drill'),
       });
     }
-    return readLog(result.stdout);
+    return parseLog(result.stdout);
   };
-  const probe: Probe = { read, stop: () => read(`systemctl stop ${unit}`) };
-  const isAnswered = await waitFor(
+  const sampler: Sampler = { read: () => readLog(false), stop: () => readLog(true) };
+  const isResponding = await waitFor(
     async () => {
-      const seen = await read();
-      return seen.samples - seen.lost >= 3 && seen.recovered ? true : null;
+      const { samples, lost, recovered } = await sampler.read();
+      return samples - lost >= 3 && recovered ? true : null;
     },
     { timeoutMs: 15_000, intervalMs: 700 },
   );
-  if (isAnswered !== null) return probe;
-  await probe.stop();
+  if (isResponding !== null) return sampler;
+  await sampler.stop();
   throw new HalabError(
-    `${spec.ping ?? 'What the drill asks for'} does not answer ${client} before anything was broken.`,
+    `${client} gets no response from ${spec.ping ?? 'the service'}, although no fault is active yet.`,
     {
-      reason: `An outage can only be measured of a service that works. Asked: ${whatIsAsked(spec)}.`,
-      next: 'halab check',
+      reason: `A drill needs a working service to measure an outage. The request that got no response was: ${describeSampler(spec)}.`,
+      next: halabCommand(labName, 'check'),
     },
   );
 }
 
-/** A sample of ping's; `answeredAt`: on the client's clock, in seconds; null: no answer yet, and perhaps one later. */
+/** One line of ping's output about an echo request. */
 export interface PingSample {
   readonly sequence: number;
-  readonly answeredAt: number | null;
-}
-
-/** What a line of `ping -D -O` tells; null when it is about no sample. */
-export function pingSampleIn(line: string): PingSample | null {
-  const sequence = /icmp_seq=(\d+)/.exec(line)?.[1];
-  if (sequence === undefined) return null;
-  const at = /^\[([\d.]+)\] \d+ bytes from /.exec(line)?.[1];
-  return { sequence: Number(sequence), answeredAt: at === undefined ? null : Number(at) };
+  /** When the reply arrived, in seconds on the client's clock. Null if there is none yet. */
+  readonly receivedAt: number | null;
 }
 
 /**
- * The outage in what `ping -D -O` printed, closed by a line "now SECONDS" with the client's clock, and begun by "asked
- * SECONDS". The time between two answers less one interval is time without an answer.
+ * Parses one line of `ping -D -O`. Returns null for a line that has no `icmp_seq` number, such as
+ * the heading or the final statistics.
  */
-export function readPingLog(text: string): Outage {
-  const samples = text.split('\n').flatMap((line) => pingSampleIn(line) ?? []);
-  const answers = samples.flatMap(({ sequence, answeredAt }) =>
-    answeredAt === null ? [] : [{ at: answeredAt, sequence }],
-  );
-  return outageIn(answers, Math.max(0, ...samples.map(({ sequence }) => sequence)), {
-    ...timesIn(text),
-    interval: pingInterval,
-    fresh: 1,
-    // ping says "no answer yet" of the newest samples even when all is well.
+export function parsePingSample(line: string): PingSample | null {
+  const sequence = /icmp_seq=(\d+)/.exec(line)?.[1];
+  if (sequence === undefined) return null;
+  const at = /^\[([\d.]+)\] \d+ bytes from /.exec(line)?.[1];
+  return { sequence: Number(sequence), receivedAt: at === undefined ? null : Number(at) };
+}
+
+const isLateReply = (line: string): boolean =>
+  Number(/ time=([\d.]+) ms/.exec(line)?.[1] ?? 0) > MAX_REPLY_SECONDS * 1000;
+
+/**
+ * Computes the length of an outage from the output of `ping -D -O`. A reply that takes more than a
+ * second counts as lost, so a stalled service is an outage even if no packet is dropped.
+ *
+ * The text must also contain two timestamp lines, labelled "requested" and "now". The script that
+ * fetches the output (`scripts/read-samples.sh`) adds these lines.
+ */
+export function parsePingLog(text: string): Outage {
+  let lastSequence = 0;
+  const replies: Reply[] = [];
+  for (const line of text.split('\n')) {
+    const sample = parsePingSample(line);
+    if (sample === null) continue;
+    const { sequence, receivedAt } = sample;
+    lastSequence = Math.max(lastSequence, sequence);
+    if (receivedAt !== null && !isLateReply(line)) replies.push({ at: receivedAt, sequence });
+  }
+  return computeOutage(replies, lastSequence, {
+    ...parseClockReadings(text),
+    intervalSeconds: PING_INTERVAL_SECONDS,
+    freshSeconds: 1,
+    // ping reports "no answer yet" for the newest requests even when the service is healthy.
     isNewest: () => true,
+    isJitter: ({ seconds }) => seconds < PING_JITTER_SECONDS,
   });
 }
 
 /**
- * The outage in lines "yes BEGIN END" and "no BEGIN END", closed as above. An answer that took more
- * than a second counts as one that was missing until then.
+ * Computes the length of an outage from a log of service tests. A command tests the service once a
+ * second, and `scripts/sample-command.sh` logs one line per test. Each line gives the result, the
+ * start time and the end time, as in "yes 100.0 100.2". A test that succeeds but takes more than a
+ * second counts as an interruption of the service.
+ *
+ * The text must also contain two timestamp lines, labelled "requested" and "now". The script that
+ * fetches the log (`scripts/read-samples.sh`) adds these lines.
  */
-export function readAskLog(text: string): Outage {
+export function parseCommandLog(text: string): Outage {
   const samples = [...text.matchAll(/^(yes|no) ([\d.]+) ([\d.]+)$/gm)].map((match) => ({
-    yes: match[1] === 'yes',
+    succeeded: match[1] === 'yes',
     begin: Number(match[2]),
     end: Number(match[3]),
   }));
   let sequence = 0;
   let lost = 0;
-  const answers: Answered[] = [];
-  for (const { yes, begin, end } of samples) {
-    const late = end - begin > 1;
-    sequence += yes && late ? 2 : 1;
-    if (yes) answers.push({ at: end, sequence });
-    if (!yes || late) lost += 1;
+  const replies: Reply[] = [];
+  for (const { succeeded, begin, end } of samples) {
+    const isLate = end - begin > MAX_REPLY_SECONDS;
+    sequence += succeeded && isLate ? 2 : 1;
+    if (succeeded) replies.push({ at: end, sequence });
+    if (!succeeded || isLate) lost += 1;
   }
-  const outage = outageIn(answers, sequence, {
-    ...timesIn(text),
-    interval: askInterval,
-    // A slow machine takes its time to ask.
-    fresh: 4,
-    isNewest: (answer) => answer.sequence === sequence,
+  const outage = computeOutage(replies, sequence, {
+    ...parseClockReadings(text),
+    intervalSeconds: COMMAND_INTERVAL_SECONDS,
+    // A slow machine needs some time to start each command.
+    freshSeconds: 4,
+    isNewest: (reply) => reply.sequence === sequence,
+    isJitter: ({ seconds, lostSamples }) => lostSamples === 1 && seconds < COMMAND_JITTER_SECONDS,
   });
   return { ...outage, samples: samples.length, lost };
 }
 
-function timesIn(text: string): Pick<Reading, 'asked' | 'now'> {
+function parseClockReadings(text: string): Pick<SamplingRules, 'requestedAt' | 'now'> {
   const now = Number(/^now ([\d.]+)$/m.exec(text)?.[1] ?? Number.NaN);
-  return { now, asked: Number(/^asked ([\d.]+)$/m.exec(text)?.[1] ?? now) };
+  return { now, requestedAt: Number(/^requested ([\d.]+)$/m.exec(text)?.[1] ?? now) };
 }
 
-/** How samples are to be read; times are the client's, in seconds. */
-interface Reading {
-  /** When they were asked for. To end the measurement takes a slow machine more than a second, in which nobody asks. */
-  readonly asked: number;
-  /** When they were read. */
+/** How to interpret a sampler's replies. Times are in seconds on the client's clock. */
+interface SamplingRules {
+  /**
+   * When halab requested the log. Stopping the sampler can take a slow machine more than a second,
+   * and that time must not count as an outage.
+   */
+  readonly requestedAt: number;
+  /** When the log had been read. */
   readonly now: number;
-  /** Between two samples. */
-  readonly interval: number;
-  /** For so long the last answer shows that the service answers now. */
-  readonly fresh: number;
-  /** Whether no sample after that answer has gone without one. */
-  readonly isNewest: (answer: Answered) => boolean;
+  readonly intervalSeconds: number;
+  /** For how long the last reply proves that the service is responding. */
+  readonly freshSeconds: number;
+  /** Returns true if no sample has failed since the given reply. */
+  readonly isNewest: (reply: Reply) => boolean;
+  /** Returns true if a gap is too small to be added to the total. */
+  readonly isJitter: (gap: Gap) => boolean;
 }
 
-function outageIn(
-  answers: readonly Answered[],
+/** A period without timely replies. */
+interface Gap {
+  readonly from: number;
+  readonly seconds: number;
+  readonly lostSamples: number;
+}
+
+/**
+ * Returns the gaps, which are the periods in which the service did not reply. A gap occurs wherever
+ * at least one request was lost between two replies. The length of the gap is the time between
+ * those two replies, minus the normal time between requests (`intervalSeconds`).
+ */
+function findGaps(replies: readonly Reply[], intervalSeconds: number): Gap[] {
+  return replies.flatMap(({ at, sequence }, index) => {
+    const next = replies[index + 1];
+    if (next === undefined) return [];
+    const lostSamples = next.sequence - sequence - 1;
+    const seconds = next.at - at - intervalSeconds;
+    return lostSamples > 0 && seconds > 0
+      ? [{ from: at + intervalSeconds, seconds, lostSamples }]
+      : [];
+  });
+}
+
+const roundToTenths = (seconds: number): number => Math.round(seconds * 10) / 10;
+
+function computeOutage(
+  replies: readonly Reply[],
   samples: number,
-  { asked, now, interval, fresh, isNewest }: Reading,
+  { requestedAt, now, intervalSeconds, freshSeconds, isNewest, isJitter }: SamplingRules,
 ): Outage {
-  const first = answers[0];
-  const last = answers.at(-1);
+  const first = replies[0];
+  const last = replies.at(-1);
   if (first === undefined || last === undefined || Number.isNaN(now)) {
-    return { seconds: 0, endedAgo: 0, recovered: false, samples, lost: samples, row: [] };
+    const times = { seconds: 0, longestSeconds: 0, endedSecondsAgo: 0 };
+    return { ...times, recovered: false, samples, lost: samples, intervals: [] };
   }
-  const recovered = asked - last.at < fresh && isNewest(last);
-  let longest = recovered ? 0 : now - last.at;
-  let endedAgo = 0;
-  let from = recovered ? first.at : last.at;
-  for (const [index, answer] of answers.entries()) {
-    const next = answers[index + 1];
-    // One answer late is no outage: a sample must have been lost.
-    if (next === undefined || next.sequence <= answer.sequence + 1) continue;
-    const gap = next.at - answer.at - interval;
-    if (gap <= longest) continue;
-    longest = gap;
-    endedAgo = now - next.at;
-    from = answer.at + interval;
-  }
-  const unanswered = recovered ? null : { now, sequence: samples };
+  const recovered = requestedAt - last.at < freshSeconds && isNewest(last);
+  const openGap = recovered
+    ? null
+    : { from: last.at, seconds: now - last.at, lostSamples: samples - last.sequence };
+  const gaps = [...(openGap === null ? [] : [openGap]), ...findGaps(replies, intervalSeconds)];
+  const [longest] = gaps.toSorted((a, b) => b.seconds - a.seconds);
+  const totalSeconds = gaps
+    .filter((gap) => gap === longest || gap === openGap || !isJitter(gap))
+    .reduce((sum, { seconds }) => sum + seconds, 0);
+  const hasEnded = longest !== undefined && longest !== openGap;
   return {
-    seconds: Math.round(longest * 10) / 10,
-    endedAgo: Math.round(endedAgo * 10) / 10,
+    seconds: roundToTenths(totalSeconds),
+    longestSeconds: roundToTenths(longest?.seconds ?? 0),
+    endedSecondsAgo: hasEnded ? roundToTenths(now - longest.from - longest.seconds) : 0,
     recovered,
     samples,
-    lost: samples - answers.length,
-    row: rowOf(answers, { interval, outage: { from, seconds: longest }, unanswered }),
+    lost: samples - replies.length,
+    intervals: buildSampleIntervals(replies, {
+      intervalSeconds,
+      outage: longest ?? { from: first.at, seconds: 0 },
+      unanswered: recovered ? null : { now, sequence: samples },
+    }),
   };
 }

@@ -1,53 +1,61 @@
-import { isLate, settlingReason } from '../../cluster/settling.ts';
+import { getBusyReason, hasTimedOutCommand } from '../../cluster/idle.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { findActiveNode, judge } from '../../course/checks/index.ts';
-import type { Verdict } from '../../course/checks/verdict.ts';
-import { asFarAsCan, beginFault } from '../../course/faults/begin.ts';
-import { undoDrills } from '../../course/faults/undo.ts';
+import { evaluateCheck, findActiveNode } from '../../course/checks/index.ts';
+import { defineMessages, formatMessage, type Message } from '../../course/checks/messages.ts';
+import { type FormattedVerdict, formatVerdict, isPassed } from '../../course/checks/verdict.ts';
+import { getSupportedFault, injectFault } from '../../course/faults/inject.ts';
+import { revertDrillFaults } from '../../course/faults/revert.ts';
 import type { Drill } from '../../course/lesson.ts';
-import { noteEvent } from '../../lab/event-log.ts';
+import { logEvent } from '../../lab/event-log.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
-import type { Breakdown, Emit } from '../../util/events.ts';
-import { assertGoesOn } from '../../util/interruption.ts';
-import { pressureInWords, readPressure, watchPressure } from '../../util/pressure.ts';
-import { inStep } from '../../util/step.ts';
+import type { Emit, OutageBreakdown } from '../../util/events.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
+import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
+import { runStep } from '../../util/step.ts';
 import { waitFor } from '../../util/wait.ts';
 import type { Session } from '../session/session.ts';
-import { pauseAfter, settle } from '../session/settle.ts';
-import { faultInWords, withActive } from './break.ts';
+import { getPollDelayMs, pollChecksUntilStable } from '../session/settle.ts';
 import {
-  judgeOutage,
-  type Looking,
-  type Measured,
-  partsOf,
-  startMeasuring,
-  untilHit,
-  untilRecovered,
+  evaluateOutage,
+  type Measurement,
+  readBreakdown,
+  startMeasurement,
+  stopMeasurementAfterRecovery,
+  type WaitOptions,
+  waitForOutageAndRecovery,
 } from './client.ts';
-import { keepVigil, type Vigil } from './never.ts';
+import { describeFault, substituteActiveNode } from './describe-fault.ts';
+import { createInvariantMonitor, type InvariantMonitor } from './invariants.ts';
 import type { Outage } from './outage.ts';
 
 export interface DrillResult {
   readonly drill: string;
   readonly title: string;
   readonly passed: boolean;
-  /** What was broken, in a sentence. */
+  /** One sentence that describes the injected fault. */
   readonly fault: string;
-  /** What the client saw; null for a drill that measures none. */
+  /** What the client measured, or null if the drill measures no outage. */
   readonly outage:
     | (Outage & {
         readonly client: string;
-        /** null: none was allowed to be short; there had to be no answer as long as the fault stood. */
+        /**
+         * The maximum total outage, or null if the outage had to persist while the fault was
+         * active.
+         */
         readonly limitSeconds: number | null;
-        readonly verdict: Verdict;
-        /** What its time went to; null when the nodes' logs do not tell. */
-        readonly parts: Breakdown | null;
+        readonly verdict: FormattedVerdict;
+        /** The phases of the longest gap, or null if the nodes' logs do not show them. */
+        readonly parts: OutageBreakdown | null;
       })
     | null;
-  /** What held while the fault stood, and after the machines were put back. */
-  readonly verdicts: readonly Verdict[];
-  /** What this computer was short of, in a sentence; null when the drill passed, or that explains nothing. */
+  /** The verdicts of the checks during the fault and after the recovery. */
+  readonly verdicts: readonly FormattedVerdict[];
+  /**
+   * A sentence about host overload that may explain a failure. Null if the drill passed or the host
+   * was not overloaded.
+   */
   readonly overload: string | null;
 }
 
@@ -56,14 +64,18 @@ export interface DrillOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Seconds after which a fault that ends by itself does so in a drill, which undoes it before: as long as a client measures. */
-const longest = 900;
+/**
+ * The duration of an expiring fault in a drill. The drill normally reverts it much earlier. The
+ * value matches the sampler's maximum run time.
+ */
+const FAULT_DURATION_SECONDS = 900;
 
 /**
- * Runs a drill: breaks what it names, measures the outage on a client's clock, judges the cluster,
- * and puts the machines back whatever happened. A halab that is killed meanwhile leaves the fault in
- * the lab's record, and the next one puts it back.
- * @throws HalabError when the drill cannot start, when the machines cannot be put back, or when it is interrupted.
+ * Runs a drill, which is a failover test. The drill injects a fault, measures the outage from a
+ * client VM and evaluates its checks. The fault is always reverted afterwards. If this process is
+ * killed, the fault remains recorded in the lab's state file, and a later halab command reverts the
+ * fault.
+ * @throws HalabError if the drill cannot start, is interrupted or cannot recover the machines.
  */
 export async function runDrill(
   session: Session,
@@ -71,220 +83,284 @@ export async function runDrill(
   options: DrillOptions,
 ): Promise<DrillResult> {
   const { emit, signal } = options;
-  const { state: before, active } = await quietState(session, drill, signal);
-  const kind = asFarAsCan(session.provider, drill.fault.kind);
-  const fault = withActive({ ...drill.fault, kind }, active);
-  const words = faultInWords(fault);
-  const measured = await startMeasuring(session, drill, fault.machine, emit);
-  const vigil = keepVigil(session, drill.never ?? []);
-  let seen: Seen;
+  const { state: before, active } = await waitForStartState(session, drill, signal);
+  const kind = getSupportedFault(session.provider, drill.fault.kind);
+  const fault = substituteActiveNode({ ...drill.fault, kind }, active);
+  const description = describeFault(fault);
+  const measurement = await startMeasurement(session, drill, fault.machine, emit);
+  const monitor = createInvariantMonitor(session, drill.never ?? []);
+  let during: FaultResults;
   let overload: string | null;
   const worstPressure = watchPressure(readPressure);
   try {
-    seen = await inStep(emit, { step: 'drill', title: words.doing }, async (say) => {
-      await beginFault(session, fault.kind, fault.machine, {
-        emit,
-        signal,
-        parameters: fault.parameters,
-        lasts: longest,
-        drill: { id: drill.id, before, ...(drill.mend === undefined ? {} : { mend: drill.mend }) },
-      });
-      return lookOn(vigil, drill, measured, { say, signal });
-    });
+    during = await runStep(
+      emit,
+      { step: 'drill', title: description.inProgress },
+      async (reportProgress) => {
+        await injectFault(session, fault.kind, fault.machine, {
+          emit,
+          signal,
+          parameters: fault.parameters,
+          durationSeconds: FAULT_DURATION_SECONDS,
+          drill: {
+            id: drill.id,
+            before,
+            ...(drill.repair === undefined ? {} : { repair: drill.repair }),
+          },
+        });
+        return observeFault(monitor, drill, measurement, { reportProgress, signal });
+      },
+    );
   } catch (error) {
-    // A probe that cannot be stopped now (its machine is gone) ends by itself.
-    await measured?.probe.stop().catch(() =>
+    // If the client is unreachable, the sampler cannot be stopped, but it has a time limit.
+    await measurement?.sampler.stop().catch(() =>
       emit({
         type: 'note',
-        code: 'probe-not-stopped',
-        text: 'The measurement on the client ends by itself in 15 minutes.',
+        code: 'sampler-not-stopped',
+        text: 'The outage measurement on the client VM could not be stopped. It ends by itself within 15 minutes.',
       }),
     );
     throw error;
   } finally {
-    overload = pressureInWords(worstPressure());
-    await undoDrills(session, emit);
+    overload = describeOverload(worstPressure());
+    await revertDrillFaults(session, emit);
   }
-  assertGoesOn(signal, interrupted);
-  const after = await judgeAfter(vigil.session, drill, options);
-  const verdicts = [...seen.verdicts, ...vigil.verdicts(), ...after];
+  throwIfAborted(signal, () => createInterruptedError(session.lab));
+  const after = await evaluateAfterRecovery(monitor.session, drill, options);
+  const verdicts = [...during.verdicts, ...monitor.getVerdicts(), ...after];
   const passed =
-    verdicts.every((verdict) => verdict.passed) && (seen.outage?.verdict.passed ?? true);
+    verdicts.every(isPassed) && (during.outage === null || isPassed(during.outage.verdict));
   const result = {
     drill: drill.id,
     title: drill.title,
     passed,
-    fault: words.done,
-    outage: seen.outage,
+    fault: description.completed,
+    outage: during.outage,
     verdicts,
-    overload: passed ? null : (overload ?? pressureInWords(readPressure())),
+    overload: passed ? null : (overload ?? describeOverload(readPressure())),
   };
-  noteResult(session.lab, result);
+  logDrillResult(session.lab, result);
   return result;
 }
 
-/** What was seen while the fault stood. */
-type Seen = Pick<DrillResult, 'outage' | 'verdicts'>;
+/** The results that a drill gathers while its fault is active. */
+type FaultResults = Pick<DrillResult, 'outage' | 'verdicts'>;
 
-/** Judges what must hold while the fault stands, and measures the outage to its end. */
-async function lookOn(
-  { session, look }: Vigil,
+/**
+ * Observes the cluster while a drill's fault is active. Evaluates the checks that must pass during
+ * the fault and, if `measurement` is set, finishes measuring the outage.
+ */
+async function observeFault(
+  { session, poll }: InvariantMonitor,
   drill: Drill,
-  measured: Measured | null,
-  looking: Looking,
-): Promise<Seen> {
-  // From here the limits count: what it took to break it is not the cluster's time.
-  const hit = performance.now();
-  if (measured === null)
-    return { outage: null, verdicts: await judgeDuring(session, drill, looking) };
-  const { client, probe, spec, started } = measured;
-  await untilHit(probe, spec, hit, looking, look);
-  const verdicts = await judgeDuring(session, drill, looking);
+  measurement: Measurement | null,
+  waitOptions: WaitOptions,
+): Promise<FaultResults> {
+  // The time limits start now, because the injection time is not the cluster's responsibility.
+  const injectedAt = performance.now();
+  if (measurement === null)
+    return { outage: null, verdicts: await evaluateDuringFault(session, drill, waitOptions) };
+  const { client, sampler, spec, startedAt } = measurement;
+  await waitForOutageAndRecovery(sampler, spec, injectedAt, waitOptions, poll);
+  const verdicts = await evaluateDuringFault(session, drill, waitOptions);
   const outage =
-    spec.below === null
-      ? await probe.stop()
-      : await untilRecovered(probe, spec.below, hit, looking.signal);
-  const parts = await partsOf(session, outage, (performance.now() - started) / 1000);
-  const verdict = judgeOutage(outage, spec, client);
-  return { verdicts, outage: { ...outage, client, limitSeconds: spec.below, verdict, parts } };
+    spec.maxSeconds === null
+      ? await sampler.stop()
+      : await stopMeasurementAfterRecovery(
+          sampler,
+          spec.maxSeconds,
+          injectedAt,
+          waitOptions.signal,
+        );
+  const parts = await readBreakdown(session, outage, (performance.now() - startedAt) / 1000);
+  const verdict = formatVerdict(evaluateOutage(outage, spec, client), session.lab.state.name);
+  return { verdicts, outage: { ...outage, client, limitSeconds: spec.maxSeconds, verdict, parts } };
 }
 
-/** Whether the cluster is whole again once the machines are put back. */
-async function judgeAfter(
+/**
+ * Evaluates the checks that must pass after a drill's fault is reverted (`drill.after`). Waits up
+ * to three minutes for the checks to pass.
+ */
+async function evaluateAfterRecovery(
   session: Session,
   drill: Drill,
   { emit, signal }: DrillOptions,
-): Promise<readonly Verdict[]> {
-  const after = await settle({
+): Promise<readonly FormattedVerdict[]> {
+  const after = await pollChecksUntilStable({
     observe: session.observe,
     checks: drill.after,
+    labName: session.lab.state.name,
     machines: session.lab.machines,
-    within: 180,
-    patient: true,
+    timeoutSeconds: 180,
+    waitUntilDeadline: true,
     expected: 'pass',
-    untilRest: session.untilRest,
+    waitUntilIdle: session.waitForIdle,
     onWait: (reason) =>
       emit({
         type: 'note',
         code: 'waiting',
-        text: `Waiting until the cluster is whole: ${reason}`,
+        text: `Waiting for the cluster to recover: ${reason}`,
       }),
     signal,
   });
-  if (!after.passed) assertGoesOn(signal, interrupted);
+  if (!after.passed) throwIfAborted(signal, () => createInterruptedError(session.lab));
   return after.verdicts;
 }
 
-/** Notes for who follows the lab's events what was measured and judged. */
-export function noteResult(lab: Lab, { drill, outage, verdicts }: DrillResult): void {
-  const { name } = lab.record;
+/**
+ * Appends a drill's outage measurement and check results to the lab's event log. `halab watch` and
+ * the web UI read that log.
+ */
+export function logDrillResult(lab: Lab, { drill, outage, verdicts }: DrillResult): void {
+  const { name } = lab.state;
   if (outage !== null) {
-    const { client, samples, lost, seconds, parts } = outage;
+    const { client, samples, lost, seconds, longestSeconds, parts } = outage;
     const answered = samples - lost;
-    noteEvent(name, { type: 'sampled', drill, client, answered, lost, seconds, parts });
+    logEvent(name, {
+      type: 'sampled',
+      drill,
+      client,
+      answered,
+      lost,
+      seconds,
+      longestSeconds,
+      parts,
+    });
   }
-  for (const { expectation, passed, evidence } of [
+  for (const { expectation, status, code, data, evidence } of [
     ...(outage === null ? [] : [outage.verdict]),
     ...verdicts,
   ])
-    noteEvent(name, { type: 'judged', of: { drill }, expectation, passed, evidence });
+    logEvent(name, { type: 'evaluated', of: { drill }, expectation, status, code, data, evidence });
 }
 
-const interrupted = (): HalabError =>
-  new HalabError('The drill was interrupted. The machines are put back.', {
-    next: 'halab drill',
+const createInterruptedError = (lab: Lab): HalabError =>
+  new HalabError('The drill was interrupted. The fault is no longer active.', {
+    next: halabCommand(lab.state.name, 'drill'),
     exitCode: ExitCode.interrupted,
   });
 
-/** What holds while the fault stands, and for as long as it must. */
-async function judgeDuring(
+/**
+ * Waits for the checks that must pass while a drill's fault is active (`drill.then`), and returns
+ * their verdicts. If `drill.holdSeconds` is set, the checks must also keep passing for that long.
+ */
+async function evaluateDuringFault(
   session: Session,
   drill: Drill,
-  { say, signal }: Looking,
-): Promise<readonly Verdict[]> {
+  { reportProgress, signal }: WaitOptions,
+): Promise<readonly FormattedVerdict[]> {
   const { machines } = session.lab;
-  const settled = await settle({
+  const settled = await pollChecksUntilStable({
     observe: session.observe,
     checks: drill.then,
     machines,
-    within: drill.within,
-    patient: true,
+    labName: session.lab.state.name,
+    timeoutSeconds: drill.timeoutSeconds,
+    waitUntilDeadline: true,
     expected: 'pass',
-    untilRest: session.untilRest,
-    onWait: say,
+    waitUntilIdle: session.waitForIdle,
+    onWait: reportProgress,
     signal,
   });
-  if (drill.hold === null || !settled.passed) return settled.verdicts;
-  say(`watching for ${drill.hold} s that it stays so`);
-  const { hold } = drill;
+  if (drill.holdSeconds === null || !settled.passed) return settled.verdicts;
+  reportProgress(`verifying that the checks keep passing for ${drill.holdSeconds} s`);
+  const { holdSeconds } = drill;
   const since = performance.now();
   const held = await waitFor(
     async () => {
       const state = await session.observe({ checks: drill.then });
       const seconds = (performance.now() - since) / 1000;
-      const verdicts = drill.then.map((check) => judge(check, state, machines));
-      if (verdicts.every(({ passed }) => passed)) return seconds >= hold ? verdicts : null;
-      // An answer that is late on a busy machine shows nothing; it is asked again.
-      if (isLate(state) && seconds < hold + latest) return null;
-      const until = ` It had held for ${Math.round(seconds)} s.`;
+      const verdicts = drill.then.map((check) => evaluateCheck(check, state, machines));
+      if (verdicts.every(isPassed)) return seconds >= holdSeconds ? verdicts : null;
+      // A timeout on a busy machine proves nothing, so poll again.
+      if (hasTimedOutCommand(state) && seconds < holdSeconds + TIMEOUT_GRACE_SECONDS) return null;
       return verdicts.map((verdict) =>
-        verdict.passed ? verdict : { ...verdict, evidence: `${verdict.evidence}${until}` },
+        isPassed(verdict)
+          ? verdict
+          : {
+              ...verdict,
+              ...holdMessage('drill.stopped-holding', {
+                cause: { code: verdict.code, data: verdict.data },
+                heldSeconds: Math.round(seconds),
+              }),
+            },
       );
     },
     {
       timeoutMs: Number.POSITIVE_INFINITY,
-      intervalMs: (took) => pauseAfter(took, { patient: true }),
+      intervalMs: (elapsedMs) => getPollDelayMs(elapsedMs, { unattended: true }),
       signal,
     },
   );
-  // null: interrupted, and runDrill says so.
-  return held ?? settled.verdicts;
+  // The result is null after an interruption, which runDrill reports.
+  return held?.map((verdict) => formatVerdict(verdict, session.lab.state.name)) ?? settled.verdicts;
 }
 
-/** Seconds for which an answer that came too late is asked for again. */
-const latest = 60;
+/** How long after the hold time a command that times out is still retried. */
+const TIMEOUT_GRACE_SECONDS = 60;
 
-/** Seconds that a cluster is given to come to rest. */
-const restWithin = 90;
-/** Looks at one at rest in which it must show the active node: a busy node may not tell at once. */
-const looksForActive = 5;
+/** How long a drill waits for the cluster to become idle before it starts. */
+const IDLE_TIMEOUT_SECONDS = 90;
+/**
+ * How many polls of an idle cluster may fail to show the active node. A busy node may respond late.
+ */
+const MAX_POLLS_WITHOUT_ACTIVE = 5;
 
-/** A cluster that a drill can begin with; `active`: null when the drill needs no active node. */
-interface Quiet {
+/** The state in which a drill starts. `active` is null if the drill needs no active node. */
+interface StartState {
   readonly state: ClusterState;
   readonly active: string | null;
 }
 
 /**
- * The cluster's state once it is quiet, and the active node when the drill needs one.
- * @throws HalabError when a machine is missing, the cluster does not come to rest (exit 3), or no node is the active one (exit 1).
+ * Waits until a drill can start: all machines are reachable and the cluster is idle. If the drill
+ * needs to know which node runs the service (the active node), this also finds that node.
+ * @throws HalabError with exit code 3 on a timeout, or with exit code 1 if no node is active.
  */
-async function quietState(session: Session, drill: Drill, signal?: AbortSignal): Promise<Quiet> {
+async function waitForStartState(
+  session: Session,
+  drill: Drill,
+  signal?: AbortSignal,
+): Promise<StartState> {
   const message = `The drill "${drill.title}" cannot start.`;
   let reason = '';
-  let withoutActive = 0;
-  const look = async (): Promise<Quiet | null> => {
+  let pollsWithoutActive = 0;
+  const poll = async (): Promise<StartState | null> => {
     const state = await session.observe();
-    const gone = Object.values(state.machines).find((machine) => !machine.reachable);
-    reason = gone === undefined ? (settlingReason(state) ?? '') : `${gone.name} cannot be reached.`;
+    const unreachable = Object.values(state.machines).find((machine) => !machine.reachable);
+    reason =
+      unreachable === undefined
+        ? (getBusyReason(state) ?? '')
+        : `${unreachable.name} is unreachable.`;
     if (reason !== '') return null;
     if (drill.active === undefined) return { state, active: null };
-    const found = findActiveNode(drill.active, state, session.lab.machines);
-    if (found.node !== null) return { state, active: found.node };
-    reason = found.why;
-    withoutActive += 1;
-    if (withoutActive < looksForActive) return null;
+    const active = findActiveNode(drill.active, state, session.lab.machines);
+    if (active.node !== null) return { state, active: active.node };
+    reason = formatMessage(active.reason, session.lab.state.name);
+    pollsWithoutActive += 1;
+    if (pollsWithoutActive < MAX_POLLS_WITHOUT_ACTIVE) return null;
     throw new HalabError(message, {
       reason,
-      next: 'halab check',
+      next: halabCommand(session.lab.state.name, 'check'),
       exitCode: ExitCode.failed,
     });
   };
-  const quiet = await waitFor(look, { timeoutMs: restWithin * 1000, intervalMs: 1000, signal });
-  if (quiet !== null) return quiet;
-  assertGoesOn(signal, interrupted);
+  const startState = await waitFor(poll, {
+    timeoutMs: IDLE_TIMEOUT_SECONDS * 1000,
+    intervalMs: 1000,
+    signal,
+  });
+  if (startState !== null) return startState;
+  throwIfAborted(signal, () => createInterruptedError(session.lab));
   throw new HalabError(message, {
-    reason: `It needs a cluster at rest with all machines up. ${reason}`,
-    next: 'halab up, then halab check',
+    reason: `A drill needs an idle cluster with all machines running. ${reason}`,
+    next: `Start the VMs with "${halabCommand(session.lab.state.name, 'up')}", then check your work with "${halabCommand(session.lab.state.name, 'check')}".`,
   });
 }
+
+const holdMessage = defineMessages({
+  'drill.stopped-holding': (
+    { cause, heldSeconds }: { cause: Message; heldSeconds: number },
+    { format },
+  ) => `${format(cause)} The check should have kept passing, but it failed after ${heldSeconds} s.`,
+});

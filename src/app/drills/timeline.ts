@@ -1,98 +1,101 @@
-import type { Breakdown } from '../../util/events.ts';
-import { phases } from './breakdown.ts';
-import { fitting, letter, margin, Sheet, stepOf } from './sheet.ts';
+import type { OutageBreakdown } from '../../util/events.ts';
+import { OUTAGE_PHASES } from './breakdown.ts';
+import { CHAR_WIDTH_PX, MARGIN_PX, pickFittingText, pickTickStep, SvgCanvas } from './svg.ts';
 
-/** An outage to be drawn. */
+/** One outage in a timeline. */
 export interface TimelineRow {
   readonly name: string;
   readonly seconds: number;
-  /** Whether the service answered again. */
+  /** False if the service was still down at the end. */
   readonly recovered: boolean;
-  /** What the seconds went to; null when that is not known. */
-  readonly parts: Breakdown | null;
+  /** The phases of the outage, or null if they are unknown. */
+  readonly parts: OutageBreakdown | null;
 }
 
-const width = 860;
-const rowHeight = 26;
-const barHeight = 18;
-/** Room for "not over after 900.0 s", behind the longest bar. */
-const roomForTotal = 22 * letter;
+const WIDTH_PX = 860;
+const ROW_HEIGHT_PX = 26;
+const BAR_HEIGHT_PX = 18;
+/** The space after the longest bar, which fits "still down at 900.0 s". */
+const TOTAL_LABEL_WIDTH_PX = 22 * CHAR_WIDTH_PX;
 
-/** A part of an outage; `from`: seconds from the outage's beginning. */
-export interface Piece {
-  readonly phase: (typeof phases)[number] | 'unknown';
+/** One phase of an outage. `from` is in seconds since the start of the outage. */
+export interface PhaseSegment {
+  readonly phase: (typeof OUTAGE_PHASES)[number] | 'unknown';
   readonly from: number;
   readonly seconds: number;
 }
 
-export function piecesOf({
+/**
+ * Converts an outage's phase durations into consecutive segments for a stacked bar, each with its
+ * start time. If the phases are unknown, the result is one "unknown" segment for the entire outage.
+ */
+export function getPhaseSegments({
   seconds,
   parts,
-}: Pick<TimelineRow, 'seconds' | 'parts'>): readonly Piece[] {
+}: Pick<TimelineRow, 'seconds' | 'parts'>): readonly PhaseSegment[] {
   if (parts === null) return [{ phase: 'unknown', from: 0, seconds }];
   let from = 0;
-  return phases.flatMap((phase) => {
-    const took = parts[phase] ?? 0;
-    if (took === 0) return [];
-    const piece = { phase, from, seconds: took };
-    from += took;
-    return [piece];
+  return OUTAGE_PHASES.flatMap((phase) => {
+    const phaseSeconds = parts[phase] ?? 0;
+    if (phaseSeconds === 0) return [];
+    const segment = { phase, from, seconds: phaseSeconds };
+    from += phaseSeconds;
+    return [segment];
   });
 }
 
-const phaseInWords = (phase: Piece['phase']): string => (phase === 'unknown' ? 'not known' : phase);
-
-const inSeconds = (seconds: number): string => `${seconds.toFixed(1)} s`;
+const formatSeconds = (seconds: number): string => `${seconds.toFixed(1)} s`;
 
 /**
- * Draws outages one below the other, on one scale, with what their time went to, below headings where there are any: an SVG
- * that follows the reader's light or dark theme.
+ * Draws a chart with one stacked bar per outage. Each segment of a bar is one phase of the outage,
+ * such as fencing. All bars share one time axis, and `rows` may contain headings between the bars.
+ * Returns an SVG document that follows the viewer's light or dark theme.
  */
 export function drawTimeline(
   title: string,
   rows: readonly (TimelineRow | { readonly heading: string })[],
 ): string {
   const outages = rows.filter((row) => 'seconds' in row);
-  const left = margin + Math.max(...outages.map(({ name }) => name.length)) * letter + 10;
+  const left = MARGIN_PX + Math.max(...outages.map(({ name }) => name.length)) * CHAR_WIDTH_PX + 10;
   const longest = Math.max(1, ...outages.map(({ seconds }) => seconds));
-  const scale = (width - margin - roomForTotal - left) / longest;
-  const top = margin + 2 * rowHeight;
-  const bottom = top + rows.length * rowHeight;
-  const sheet = new Sheet();
-  sheet.text(title, margin, margin + 12, 'title');
-  const step = stepOf(longest);
+  const scale = (WIDTH_PX - MARGIN_PX - TOTAL_LABEL_WIDTH_PX - left) / longest;
+  const top = MARGIN_PX + 2 * ROW_HEIGHT_PX;
+  const bottom = top + rows.length * ROW_HEIGHT_PX;
+  const canvas = new SvgCanvas();
+  canvas.addText(title, MARGIN_PX, MARGIN_PX + 12, 'title');
+  const step = pickTickStep(longest);
   for (let at = 0; at <= longest; at += step) {
-    sheet.rect('tick', [left + at * scale, top - 6, 1, bottom - top + 6]);
-    sheet.text(at === 0 ? '0 s' : String(at), left + at * scale, top - 10, 'middle');
+    canvas.addRect('tick', [left + at * scale, top - 6, 1, bottom - top + 6]);
+    canvas.addText(at === 0 ? '0 s' : String(at), left + at * scale, top - 10, 'middle');
   }
   for (const [index, row] of rows.entries()) {
-    const y = top + index * rowHeight + (rowHeight - barHeight) / 2;
-    const line = y + 13;
+    const y = top + index * ROW_HEIGHT_PX + (ROW_HEIGHT_PX - BAR_HEIGHT_PX) / 2;
+    const textY = y + 13;
     if ('heading' in row) {
-      sheet.text(row.heading, left, line, 'title');
+      canvas.addText(row.heading, left, textY, 'title');
       continue;
     }
-    sheet.text(row.name, left - 10, line, 'end');
-    for (const { phase, from, seconds } of piecesOf(row)) {
-      const [x, wide] = [left + from * scale, seconds * scale];
-      const whole = `${phaseInWords(phase)} ${inSeconds(seconds)}`;
-      sheet.rect(phase, [x, y, wide, barHeight], whole);
-      const words = phase === 'unknown' ? '' : fitting(wide, [whole, phase, seconds.toFixed(1)]);
-      if (words !== '') sheet.text(words, x + wide / 2, line, 'middle');
+    canvas.addText(row.name, left - 10, textY, 'end');
+    for (const { phase, from, seconds } of getPhaseSegments(row)) {
+      const [x, barWidth] = [left + from * scale, seconds * scale];
+      const tooltip = `${phase} ${formatSeconds(seconds)}`;
+      canvas.addRect(phase, [x, y, barWidth, BAR_HEIGHT_PX], tooltip);
+      const label =
+        phase === 'unknown' ? '' : pickFittingText(barWidth, [tooltip, phase, seconds.toFixed(1)]);
+      if (label !== '') canvas.addText(label, x + barWidth / 2, textY, 'middle');
     }
-    const total = inSeconds(row.seconds);
-    sheet.text(
-      row.recovered ? total : `not over after ${total}`,
+    const total = formatSeconds(row.seconds);
+    canvas.addText(
+      row.recovered ? total : `still down at ${total}`,
       left + row.seconds * scale + 6,
-      line,
+      textY,
     );
   }
   let x = left;
-  for (const phase of [...phases, 'unknown'] as const) {
-    const words = phaseInWords(phase);
-    sheet.rect(phase, [x, bottom + 15, 12, 12]);
-    sheet.text(words, x + 17, bottom + 26);
-    x += 17 + words.length * letter + 16;
+  for (const phase of [...OUTAGE_PHASES, 'unknown'] as const) {
+    canvas.addRect(phase, [x, bottom + 15, 12, 12]);
+    canvas.addText(phase, x + 17, bottom + 26);
+    x += 17 + phase.length * CHAR_WIDTH_PX + 16;
   }
-  return sheet.svg(title, width, bottom + 2 * rowHeight);
+  return canvas.render(title, WIDTH_PX, bottom + 2 * ROW_HEIGHT_PX);
 }

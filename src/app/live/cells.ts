@@ -1,153 +1,197 @@
 import type { LessonStatus } from '../../course/progress.ts';
 import type {
-  DrbdNow,
-  HeartbeatNow,
-  HolderNow,
-  NodeNow,
-  ResourceNow,
-  Standing,
-} from './cluster.ts';
-import type { MachineNow } from './now.ts';
-import { text as all } from './text.ts';
+  AddressHolder,
+  DrbdView,
+  HeartbeatView,
+  NodeStatus,
+  NodeView,
+  ResourceView,
+} from './cluster-view.ts';
+import type { MachineView } from './lab-view.ts';
+import { messages } from './messages.ts';
 
-// What a window says of each thing in a lab, and of a lesson: a sign, and a word or a few that say the same. The windows draw the signs.
+// Maps each status in the lab view to a symbol and a short label. The terminal and the web UI share
+// this mapping, and each draws the symbols in its own way.
 
-export type Sign = 'good' | 'bad' | 'warning' | 'started' | 'open' | 'locked' | 'bullet';
+export type SymbolName = 'good' | 'bad' | 'warning' | 'started' | 'open' | 'locked' | 'bullet';
 
 export interface Cell {
-  readonly sign: Sign;
+  readonly sign: SymbolName;
   readonly text: string;
 }
 
-export const cell = (sign: Sign, text: string): Cell => ({ sign, text });
+export const cell = (sign: SymbolName, text: string): Cell => ({ sign, text });
 
-const words = all.cells;
+const labels = messages.cells;
 
-const powers: Readonly<Record<NonNullable<MachineNow['power']>, Cell>> = {
-  on: cell('good', words.power.on),
-  silent: cell('bad', words.power.silent),
-  off: cell('bad', words.power.off),
-  paused: cell('warning', words.power.paused),
-  absent: cell('bad', words.power.absent),
+const powerCells: Readonly<Record<NonNullable<MachineView['power']>, Cell>> = {
+  on: cell('good', labels.power.on),
+  unreachable: cell('bad', labels.power.unreachable),
+  off: cell('bad', labels.power.off),
+  paused: cell('warning', labels.power.paused),
+  absent: cell('bad', labels.power.absent),
 };
 
-/** The machine itself: its power, and its cable when that is out. */
-export function machineCell({ power, cable }: MachineNow): Cell {
-  if (power === null) return cell('locked', words.notKnown);
-  return power === 'on' && cable === false ? cell('bad', all.cablePulled) : powers[power];
+/**
+ * Returns the status symbol and label for a machine's power state, such as "on" or "off". A running
+ * machine whose network cable is disconnected gets "cable unplugged".
+ */
+export function getMachineCell({ power, isCableConnected }: MachineView): Cell {
+  if (power === null) return cell('locked', labels.unknown);
+  return power === 'on' && isCableConnected === false
+    ? cell('bad', messages.cableUnplugged)
+    : powerCells[power];
 }
 
-/** Whom its Corosync hears. */
-export function ringCell({ ring }: NodeNow): Cell {
-  if (ring === null) return cell('locked', words.notInRing);
-  return ring.with.length === 0 ? cell('bad', words.alone) : cell('good', words.with(ring.with));
+/**
+ * Returns the status symbol and label for a node's Corosync membership, such as "with node2" or
+ * "only member".
+ */
+export function getMembershipCell({ membership }: NodeView): Cell {
+  if (membership === null) return cell('locked', labels.notAMember);
+  return membership.peers.length === 0
+    ? cell('bad', labels.onlyMember)
+    : cell('good', labels.withPeers(membership.peers));
 }
 
-/** Whether its part of the ring may act. */
-export function quorumCell({ ring, standing }: NodeNow): Cell {
-  if (ring === null)
-    return cell('locked', standing === 'unknown' ? words.votesUnknown : words.noVote);
-  const { votes, expected, quorate } = ring;
+/**
+ * Returns the status symbol and label that show whether the node's partition has quorum, such as "2
+ * of 3 votes" or "no quorum (1/3)".
+ */
+export function getQuorumCell({ membership, status }: NodeView): Cell {
+  if (membership === null)
+    return cell('locked', status === 'unknown' ? labels.votesUnknown : labels.noVote);
+  const { votes, expectedVotes, quorate } = membership;
   return quorate
-    ? cell('good', words.votes(votes, expected))
-    : cell('bad', words.tooFewVotes(votes, expected));
+    ? cell('good', labels.quorate(votes, expectedVotes))
+    : cell('bad', labels.notQuorate(votes, expectedVotes));
 }
 
-const standings: Readonly<Record<Standing, Cell>> = {
-  online: cell('good', words.pacemaker.online),
-  standby: cell('warning', words.pacemaker.standby),
-  maintenance: cell('warning', words.pacemaker.maintenance),
-  joining: cell('started', words.pacemaker.joining),
-  electing: cell('started', words.pacemaker.electing),
-  starting: cell('started', words.pacemaker.starting),
-  stopped: cell('open', words.pacemaker.stopped),
-  offline: cell('bad', words.pacemaker.offline),
-  unclean: cell('bad', words.pacemaker.unclean),
-  unnoticed: cell('warning', words.pacemaker.unnoticed),
-  none: cell('locked', words.pacemaker.none),
-  unknown: cell('locked', words.pacemaker.unknown),
+const pacemakerCells: Readonly<Record<NodeStatus, Cell>> = {
+  online: cell('good', labels.pacemaker.online),
+  standby: cell('warning', labels.pacemaker.standby),
+  maintenance: cell('warning', labels.pacemaker.maintenance),
+  pending: cell('started', labels.pacemaker.pending),
+  electing: cell('started', labels.pacemaker.electing),
+  starting: cell('started', labels.pacemaker.starting),
+  stopped: cell('open', labels.pacemaker.stopped),
+  offline: cell('bad', labels.pacemaker.offline),
+  unclean: cell('bad', labels.pacemaker.unclean),
+  undetected: cell('warning', labels.pacemaker.undetected),
+  unconfigured: cell('locked', labels.pacemaker.unconfigured),
+  unknown: cell('locked', labels.pacemaker.unknown),
 };
 
-/** Whether there is anything of Pacemaker to tell of a node. */
-export const hasPacemaker = ({ standing }: NodeNow): boolean =>
-  standing !== 'none' && standing !== 'unknown';
+/** Returns true if Pacemaker is configured on the node and its status is known. */
+export const hasKnownPacemakerStatus = ({ status }: NodeView): boolean =>
+  status !== 'unconfigured' && status !== 'unknown';
 
-/** How a node stands in Pacemaker. */
-export function nodeCell({ standing, isDc }: NodeNow): Cell {
-  const { sign, text } = standings[standing];
-  return cell(sign, isDc ? `${text}, ${all.dc}` : text);
+/**
+ * Returns the status symbol and label for a node's Pacemaker status, such as "standby". The
+ * Designated Controller gets a suffix: "online, DC".
+ */
+export function getPacemakerCell({ status, isDc }: NodeView): Cell {
+  const { sign, text } = pacemakerCells[status];
+  return cell(sign, isDc ? `${text}, ${messages.dc}` : text);
 }
 
-const heartbeats: Readonly<Record<HeartbeatNow['standing'], Cell>> = {
-  active: cell('good', words.heartbeat.active),
-  alone: cell('warning', words.heartbeat.alone),
-  joining: cell('started', words.heartbeat.joining),
-  listening: cell('started', words.heartbeat.listening),
-  stopped: cell('open', words.heartbeat.stopped),
-  dead: cell('bad', words.heartbeat.dead),
-  unnoticed: cell('warning', words.heartbeat.unnoticed),
-  none: cell('locked', words.heartbeat.none),
+const heartbeatCells: Readonly<Record<HeartbeatView['status'], Cell>> = {
+  active: cell('good', labels.heartbeat.active),
+  'peer-dead': cell('warning', labels.heartbeat['peer-dead']),
+  joining: cell('started', labels.heartbeat.joining),
+  starting: cell('started', labels.heartbeat.starting),
+  stopped: cell('open', labels.heartbeat.stopped),
+  dead: cell('bad', labels.heartbeat.dead),
+  undetected: cell('warning', labels.heartbeat.undetected),
+  unconfigured: cell('locked', labels.heartbeat.unconfigured),
 };
 
-/** How a node stands in Heartbeat. */
-export const heartbeatCell = ({ standing }: HeartbeatNow): Cell => heartbeats[standing];
+/**
+ * Returns the status symbol and label for a node's Heartbeat status, such as "active" or "dead".
+ */
+export const getHeartbeatCell = ({ status }: HeartbeatView): Cell => heartbeatCells[status];
 
-/** Whose resources a node holds, in the words of cl_status. */
-export function holdsCell({ holds }: HeartbeatNow): Cell {
-  if (holds === null) return cell('locked', words.holdsUnknown);
-  if (holds === 'transition') return cell('started', words.movesResources);
-  return cell(holds === 'none' ? 'open' : 'bullet', words.holds(holds));
+/**
+ * Returns the status symbol and label that show which resources a Heartbeat node holds. The label
+ * is "holds" followed by the output of `cl_status rscstatus`, for example "holds all".
+ */
+export function getHeldResourcesCell({ holds }: HeartbeatView): Cell {
+  if (holds === null) return cell('locked', labels.holdsUnknown);
+  if (holds === 'transition') return cell('started', labels.inTransition);
+  return cell(holds === 'none' ? 'open' : 'bullet', labels.holds(holds));
 }
 
-/** A node in two cells: how it stands in its cluster, and what it has there, votes or, in the classic, resources. */
-export const clusterCells = (node: NodeNow): { readonly standing: Cell; readonly has: Cell } =>
-  node.heartbeat !== null && !hasPacemaker(node)
-    ? { standing: heartbeatCell(node.heartbeat), has: holdsCell(node.heartbeat) }
-    : { standing: nodeCell(node), has: quorumCell(node) };
+/**
+ * Returns two labels that summarize a node, each with a status symbol. `status` is the node's
+ * cluster status, such as "online". `detail` shows the quorum of a Pacemaker node ("2 of 3 votes")
+ * or the resources of a Heartbeat node ("holds all").
+ */
+export const getClusterCells = (
+  node: NodeView,
+): { readonly status: Cell; readonly detail: Cell } =>
+  node.heartbeat !== null && !hasKnownPacemakerStatus(node)
+    ? { status: getHeartbeatCell(node.heartbeat), detail: getHeldResourcesCell(node.heartbeat) }
+    : { status: getPacemakerCell(node), detail: getQuorumCell(node) };
 
-/** What a machine that has the virtual address is told of it; `all`: every one that has it. */
-export function holderCell({ isByHand }: HolderNow, all: readonly HolderNow[]): Cell {
-  if (all.length > 1) return cell('bad', words.hereAsWell);
-  return isByHand ? cell('warning', words.hereByHand) : cell('bullet', words.here);
-}
-
-/** A resource on a node where it is. */
-export function placeCell(
-  { trouble }: ResourceNow,
-  { role, sure }: ResourceNow['on'][number],
+/**
+ * Returns the status symbol and label for a machine that has the virtual IP address: "assigned",
+ * "added manually" or "duplicate IP". The address is a duplicate if `holders`, the list of all
+ * machines that have it, has more than one entry.
+ */
+export function getAddressHolderCell(
+  { isManual }: AddressHolder,
+  holders: readonly AddressHolder[],
 ): Cell {
-  const text = `${role}${sure ? '' : '?'}${trouble === null ? '' : `, ${words.trouble[trouble]}`}`;
-  if (trouble === 'unmanaged' || !sure) return cell('warning', text);
-  return cell(trouble === null ? signOf(role) : 'bad', text);
+  if (holders.length > 1) return cell('bad', labels.address.duplicate);
+  return isManual
+    ? cell('warning', labels.address.manual)
+    : cell('bullet', labels.address.assigned);
 }
 
-/** A resource that runs nowhere. */
-export const idleCell = ({ trouble }: ResourceNow): Cell =>
-  cell(trouble === 'disabled' ? 'open' : 'bad', words.trouble[trouble ?? 'stopped']);
+/**
+ * Returns the status symbol and label for a resource on one node. The label shows the resource's
+ * role and any problem, as in "Started" or "Started, failed". If the node is unreachable or
+ * offline, the label shows the last known role followed by "?".
+ */
+export function getResourceLocationCell(
+  { problem }: ResourceView,
+  { role, isConfirmed }: ResourceView['locations'][number],
+): Cell {
+  const text = `${role}${isConfirmed ? '' : '?'}${problem === null ? '' : `, ${labels.problem[problem]}`}`;
+  if (problem === 'unmanaged' || !isConfirmed) return cell('warning', text);
+  return cell(problem === null ? getRoleSymbol(role) : 'bad', text);
+}
 
-function signOf(role: string): Sign {
+/**
+ * Returns the status symbol and label for a resource that is not running on any node, such as
+ * "disabled" or "failed".
+ */
+export const getInactiveResourceCell = ({ problem }: ResourceView): Cell =>
+  cell(problem === 'disabled' ? 'open' : 'bad', labels.problem[problem ?? 'stopped']);
+
+function getRoleSymbol(role: string): SymbolName {
   if (['Started', 'Promoted', 'Primary'].includes(role)) return 'bullet';
   return ['Unpromoted', 'Secondary'].includes(role) ? 'open' : 'started';
 }
 
-type Side = DrbdNow['on'][number];
+type DrbdNode = DrbdView['nodes'][number];
 
-export const drbdRoleCell = ({ role }: Side): Cell => cell(signOf(role), role);
+export const getDrbdRoleCell = ({ role }: DrbdNode): Cell => cell(getRoleSymbol(role), role);
 
-export const diskCell = ({ disk, done }: Side): Cell =>
-  done === null
+export const getDrbdDiskCell = ({ disk, syncPercent }: DrbdNode): Cell =>
+  syncPercent === null
     ? cell(disk === 'UpToDate' ? 'good' : 'warning', disk)
-    : cell('started', words.copied(done));
+    : cell('started', labels.synced(syncPercent));
 
-export const linkCell = ({ connection }: Side): Cell =>
+export const getDrbdConnectionCell = ({ connection }: DrbdNode): Cell =>
   cell(connection === 'Connected' ? 'good' : 'bad', connection);
 
-/** How a lesson stands. */
+/** The cell for each lesson status. */
 export const lessonCells: Readonly<Record<LessonStatus, Cell>> = {
-  unfit: cell('locked', words.lesson.unfit),
-  locked: cell('locked', words.lesson.locked),
-  open: cell('open', words.lesson.open),
-  started: cell('started', words.lesson.started),
-  done: cell('good', words.lesson.done),
-  skipped: cell('open', words.lesson.skipped),
+  unfit: cell('locked', labels.lesson.unfit),
+  locked: cell('locked', labels.lesson.locked),
+  open: cell('open', labels.lesson.open),
+  started: cell('started', labels.lesson.started),
+  done: cell('good', labels.lesson.done),
+  skipped: cell('open', labels.lesson.skipped),
 };

@@ -1,126 +1,174 @@
 import { wrapAnsi } from 'fast-wrap-ansi';
-import type { Breakdown, Stretch } from '../../util/events.ts';
-import { type Box, fitting, letter, margin, Sheet, stepOf } from '../drills/sheet.ts';
-import { type Piece, piecesOf } from '../drills/timeline.ts';
-import { text } from './text.ts';
+import type { OutageBreakdown, SampleInterval } from '../../util/events.ts';
+import {
+  type Box,
+  CHAR_WIDTH_PX,
+  MARGIN_PX,
+  pickFittingText,
+  pickTickStep,
+  SvgCanvas,
+} from '../drills/svg.ts';
+import { getPhaseSegments, type PhaseSegment } from '../drills/timeline.ts';
+import { messages } from './messages.ts';
 
-/** What a drill's client saw. */
-export interface SeenOutage {
+/** The outage of a drill, as the drill's client measured it. */
+export interface MeasuredOutage {
   readonly client: string;
-  readonly seconds: number;
-  readonly parts: Breakdown | null;
-  readonly row: readonly Stretch[];
+  /** The timeline marks the longest gap. Other gaps appear as lost samples. */
+  readonly longestSeconds: number;
+  readonly parts: OutageBreakdown | null;
+  readonly intervals: readonly SampleInterval[];
 }
 
-const words = text.timeline;
-const line = 20;
-const barHeight = 22;
-const rowHeight = 24;
-/** Pixels from one sample's stroke to the next, at least: where samples are closer, a stroke stands for several. */
-const pitch = 4;
-/** Pixels that a letter of the title takes. */
-const boldLetter = 8;
+const labels = messages.timeline;
+const LINE_HEIGHT_PX = 20;
+const BAR_HEIGHT_PX = 22;
+const ROW_HEIGHT_PX = 24;
+/**
+ * The minimum distance between two sample marks. If samples are closer, one mark covers several.
+ */
+const MIN_MARK_SPACING_PX = 4;
+/** The estimated width of one character in the bold title font. */
+const TITLE_CHAR_WIDTH_PX = 8;
 
-/** A sheet so many pixels wide, and how far from its left each second of the outage is. */
-interface Scaled {
-  readonly sheet: Sheet;
+/** An SVG canvas with its width in pixels and a function that maps seconds to an x coordinate. */
+interface Plot {
+  readonly canvas: SvgCanvas;
   readonly width: number;
-  readonly xOf: (seconds: number) => number;
+  readonly toX: (seconds: number) => number;
 }
 
-/** Draws a drill's outage, from the fault to the first answer, over the row of the client's samples: an SVG. */
-export function drawOutage(title: string, outage: SeenOutage, width = 860): string {
-  const { seconds, row } = outage;
-  const sheet = new Sheet();
-  const room = width - 2 * margin;
-  const from = Math.min(0, row[0]?.from ?? 0);
-  const until = Math.max(from + 1, seconds, row.at(-1)?.until ?? 0);
-  const xOf = (at: number): number => margin + ((at - from) / (until - from)) * room;
-  const scaled = { sheet, width, xOf };
+/**
+ * Renders a drill's outage as an SVG document, `width` pixels wide. A bar shows the phases of the
+ * outage, from the fault to the first response. Below the bar, a row of marks shows which of the
+ * client's requests were answered.
+ */
+export function drawOutage(title: string, outage: MeasuredOutage, width = 860): string {
+  const { longestSeconds: seconds, intervals } = outage;
+  const canvas = new SvgCanvas();
+  const plotWidth = width - 2 * MARGIN_PX;
+  const from = Math.min(0, intervals[0]?.from ?? 0);
+  const until = Math.max(from + 1, seconds, intervals.at(-1)?.until ?? 0);
+  const toX = (time: number): number => MARGIN_PX + ((time - from) / (until - from)) * plotWidth;
+  const plot = { canvas, width, toX };
 
-  const titles = wrapAnsi(title, Math.floor(room / boldLetter), { hard: true }).split('\n');
-  for (const [index, one] of titles.entries())
-    sheet.text(one, margin, margin + 12 + index * line, 'title');
-  const top = margin + titles.length * line + 8;
-  const bar = top + line + 4;
-  const samples = bar + barHeight + 6;
-  const bottom = samples + rowHeight;
+  const titles = wrapAnsi(title, Math.floor(plotWidth / TITLE_CHAR_WIDTH_PX), { hard: true }).split(
+    '\n',
+  );
+  for (const [index, titleLine] of titles.entries())
+    canvas.addText(titleLine, MARGIN_PX, MARGIN_PX + 12 + index * LINE_HEIGHT_PX, 'title');
+  const top = MARGIN_PX + titles.length * LINE_HEIGHT_PX + 8;
+  const bar = top + LINE_HEIGHT_PX + 4;
+  const samples = bar + BAR_HEIGHT_PX + 6;
+  const bottom = samples + ROW_HEIGHT_PX;
 
-  const step = stepOf(until - from);
-  for (let at = 0; at <= until; at += step) {
-    sheet.rect('tick', [xOf(at), bottom, 1, 6]);
-    sheet.text(at === 0 ? text.gap(0) : String(at), xOf(at), bottom + 19, 'middle');
+  const step = pickTickStep(until - from);
+  for (let tick = 0; tick <= until; tick += step) {
+    canvas.addRect('tick', [toX(tick), bottom, 1, 6]);
+    canvas.addText(
+      tick === 0 ? messages.wholeSeconds(0) : String(tick),
+      toX(tick),
+      bottom + 19,
+      'middle',
+    );
   }
-  const pieces = seconds === 0 ? [] : piecesOf(outage);
-  for (const piece of pieces) drawPiece(scaled, piece, bar);
-  for (const stretch of row) drawStretch(scaled, stretch, samples);
-  drawMoments(scaled, outage, top, bottom);
-  const height = drawKey(scaled, pieces, outage.client, bottom + 2 * line + 6);
-  return sheet.svg(title, width, height);
+  const phases = seconds === 0 ? [] : getPhaseSegments({ seconds, parts: outage.parts });
+  for (const segment of phases) drawPhase(plot, segment, bar);
+  for (const interval of intervals) drawSamples(plot, interval, samples);
+  drawOutageBounds(plot, outage, top, bottom);
+  const height = drawLegend(plot, phases, outage.client, bottom + 2 * LINE_HEIGHT_PX + 6);
+  return canvas.render(title, width, height);
 }
 
-function drawPiece({ sheet, xOf }: Scaled, { phase, from, seconds }: Piece, y: number): void {
-  const [x, wide] = [xOf(from), xOf(from + seconds) - xOf(from)];
-  const whole = words.took(words.phases[phase], seconds);
-  sheet.rect(phase, [x, y, wide, barHeight], whole);
-  const label = phase === 'unknown' ? '' : fitting(wide, [whole, words.phases[phase]]);
-  if (label !== '') sheet.text(label, x + wide / 2, y + 15.5, 'middle');
+function drawPhase({ canvas, toX }: Plot, { phase, from, seconds }: PhaseSegment, y: number): void {
+  const [x, widthPx] = [toX(from), toX(from + seconds) - toX(from)];
+  const fullLabel = labels.phaseDuration(labels.phases[phase], seconds);
+  canvas.addRect(phase, [x, y, widthPx, BAR_HEIGHT_PX], fullLabel);
+  const label =
+    phase === 'unknown' ? '' : pickFittingText(widthPx, [fullLabel, labels.phases[phase]]);
+  if (label !== '') canvas.addText(label, x + widthPx / 2, y + 15.5, 'middle');
 }
 
-/** High strokes for answers; for what was lost low ones on a line, since one question may wait all that time. */
-function drawStretch({ sheet, xOf }: Scaled, stretch: Stretch, y: number): void {
-  const { answered, from, until, samples } = stretch;
-  const [x, wide] = [xOf(from), xOf(until) - xOf(from)];
-  const count = Math.min(samples, Math.max(1, Math.floor(wide / pitch)));
-  const high = answered ? rowHeight : 6;
-  const strokes = Array.from(
+/**
+ * Draws one time interval of the outage chart, with a mark for each request that the client sent.
+ * Answered requests get tall marks, and lost requests get short marks. An interval of lost requests
+ * also gets a horizontal line. A single hanging request can fill a long interval, and the line
+ * shows how long that interval lasted.
+ */
+function drawSamples({ canvas, toX }: Plot, interval: SampleInterval, y: number): void {
+  const { answered, from, until, samples } = interval;
+  const [x, widthPx] = [toX(from), toX(until) - toX(from)];
+  const count = Math.min(samples, Math.max(1, Math.floor(widthPx / MIN_MARK_SPACING_PX)));
+  const heightPx = answered ? ROW_HEIGHT_PX : 6;
+  const marks = Array.from(
     { length: count },
-    (_, index): Box => [x + (index * wide) / count + 1, y + rowHeight - high, 2, high],
+    (_, index): Box => [
+      x + (index * widthPx) / count + 1,
+      y + ROW_HEIGHT_PX - heightPx,
+      2,
+      heightPx,
+    ],
   );
   if (answered) {
-    sheet.boxes('answered', strokes);
+    canvas.addBoxes('answered', marks);
     return;
   }
-  sheet.boxes('lost', [...strokes, [x, y + rowHeight - 1.5, wide, 1.5]]);
-  const label = samples === 0 ? '' : fitting(wide, [words.lostSamples(samples)]);
-  if (label !== '') sheet.text(label, x + wide / 2, y + 12, 'middle');
+  canvas.addBoxes('lost', [...marks, [x, y + ROW_HEIGHT_PX - 1.5, widthPx, 1.5]]);
+  const label = samples === 0 ? '' : pickFittingText(widthPx, [labels.lostSamples(samples)]);
+  if (label !== '') canvas.addText(label, x + widthPx / 2, y + 12, 'middle');
 }
 
-/** The two ends of the outage, each a line with its words. */
-function drawMoments(scaled: Scaled, outage: SeenOutage, top: number, bottom: number): void {
-  const { sheet, width, xOf } = scaled;
-  const { seconds, row } = outage;
+/**
+ * Draws a labelled vertical line at the start and at the end of the outage, or the text "no outage"
+ * if there was none.
+ */
+function drawOutageBounds(plot: Plot, outage: MeasuredOutage, top: number, bottom: number): void {
+  const { canvas, width, toX } = plot;
+  const { longestSeconds: seconds, intervals } = outage;
   if (seconds === 0) {
-    sheet.text(words.noOutage, margin, top + line + 19);
+    canvas.addText(labels.noOutage, MARGIN_PX, top + LINE_HEIGHT_PX + 19);
     return;
   }
-  const isOver = row.some(({ answered, until }) => answered && until > seconds);
-  const last = isOver ? words.firstAnswer(seconds) : text.outage(seconds, false);
-  const [begin, end] = [xOf(0), xOf(seconds)];
-  for (const x of [begin, end]) sheet.rect('moment', [x - 0.5, top + 17, 1, bottom - top - 17]);
-  // Each begins or ends at its line, and they draw apart where the outage is too short for both.
-  const [faultWide, lastWide] = [words.fault.length * letter + 12, last.length * letter];
-  const lacking = Math.max(0, faultWide + lastWide - (end - begin));
-  const wanted = Math.max(margin, begin - Math.min(lacking, faultWide));
-  const left = Math.min(wanted, width - margin - faultWide - lastWide);
-  sheet.text(words.fault, left, top + 12);
-  sheet.text(last, Math.max(end, left + faultWide + lastWide), top + 12, 'end');
+  const hasRecovered = intervals.some(({ answered, until }) => answered && until > seconds);
+  const endLabel = hasRecovered ? labels.firstResponse(seconds) : messages.outage(seconds, false);
+  const [begin, end] = [toX(0), toX(seconds)];
+  for (const x of [begin, end]) canvas.addRect('moment', [x - 0.5, top + 17, 1, bottom - top - 17]);
+  // Each label starts or ends at its line. They move apart if the outage is too short for both.
+  const [faultLabelWidth, endLabelWidth] = [
+    labels.outageStart.length * CHAR_WIDTH_PX + 12,
+    endLabel.length * CHAR_WIDTH_PX,
+  ];
+  const overlap = Math.max(0, faultLabelWidth + endLabelWidth - (end - begin));
+  const preferredLeft = Math.max(MARGIN_PX, begin - Math.min(overlap, faultLabelWidth));
+  const left = Math.min(preferredLeft, width - MARGIN_PX - faultLabelWidth - endLabelWidth);
+  canvas.addText(labels.outageStart, left, top + 12);
+  canvas.addText(endLabel, Math.max(end, left + faultLabelWidth + endLabelWidth), top + 12, 'end');
 }
 
-/** What each look means, with the seconds for which a short piece has no room. @returns where it ends. */
-function drawKey({ sheet, width }: Scaled, pieces: readonly Piece[], client: string, top: number) {
-  let [x, y] = [margin, top];
-  const entry = (look: string, says: string, [wide, high] = [12, 12]): void => {
-    const needed = wide + 5 + says.length * letter;
-    if (x > margin && x + needed > width - margin) [x, y] = [margin, y + line];
-    sheet.rect(look, [x, y + 1 - high, wide, high]);
-    sheet.text(says, x + wide + 5, y);
+/**
+ * Draws the legend of the outage chart. The legend includes the duration of each phase, because a
+ * short bar has no room for that text.
+ * @returns The y coordinate of the bottom of the drawing.
+ */
+function drawLegend(
+  { canvas, width }: Plot,
+  phases: readonly PhaseSegment[],
+  client: string,
+  top: number,
+) {
+  let [x, y] = [MARGIN_PX, top];
+  const drawEntry = (className: string, label: string, [widthPx, heightPx] = [12, 12]): void => {
+    const needed = widthPx + 5 + label.length * CHAR_WIDTH_PX;
+    if (x > MARGIN_PX && x + needed > width - MARGIN_PX) [x, y] = [MARGIN_PX, y + LINE_HEIGHT_PX];
+    canvas.addRect(className, [x, y + 1 - heightPx, widthPx, heightPx]);
+    canvas.addText(label, x + widthPx + 5, y);
     x += needed + 8;
   };
-  for (const { phase, seconds } of pieces) entry(phase, words.took(words.phases[phase], seconds));
-  if (pieces.length > 0) [x, y] = [margin, y + line];
-  entry('answered', words.answered(client), [3, 12]);
+  for (const { phase, seconds } of phases)
+    drawEntry(phase, labels.phaseDuration(labels.phases[phase], seconds));
+  if (phases.length > 0) [x, y] = [MARGIN_PX, y + LINE_HEIGHT_PX];
+  drawEntry('answered', labels.answered(client), [3, 12]);
   x += 8;
-  entry('lost', words.lost, [3, 5]);
-  return y + margin;
+  drawEntry('lost', labels.lost, [3, 5]);
+  return y + MARGIN_PX;
 }

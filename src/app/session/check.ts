@@ -1,68 +1,92 @@
 import type { CheckSpec } from '../../course/checks/index.ts';
-import type { Verdict } from '../../course/checks/verdict.ts';
+import { type FormattedVerdict, isPassed } from '../../course/checks/verdict.ts';
 import type { Lesson, Task } from '../../course/lesson.ts';
-import { taskDone } from '../../course/progress.ts';
-import { noteEvent } from '../../lab/event-log.ts';
+import { markTaskDone } from '../../course/progress.ts';
+import { logEvent } from '../../lab/event-log.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
 import type { Session } from './session.ts';
-import { type SettleResult, settle } from './settle.ts';
+import { pollChecksUntilStable, type SettleResult } from './settle.ts';
 
 export interface CheckOptions {
-  /** Wait to the task's limit, even for a cluster that looks settled. */
-  readonly patient?: boolean;
-  /** Do not wait: one observation of a cluster at rest refuses, and two decide anything. */
-  readonly now?: boolean;
-  /** As in settle. */
+  /** Keeps polling for a pass until the task's timeout, even if the cluster is idle. */
+  readonly waitUntilDeadline?: boolean;
+  /**
+   * Ignores the task's timeout and stops after two polls, or after one if an idle cluster fails.
+   */
+  readonly noWait?: boolean;
+  /** See `SettleOptions.expected`. */
   readonly expected?: 'pass' | 'refusal';
-  /** As in settle. */
-  readonly also?: readonly CheckSpec[];
+  /** See `SettleOptions.extraChecks`. */
+  readonly extraChecks?: readonly CheckSpec[];
   readonly onWait?: (reason: string) => void;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Judges a task against the machines. Records nothing. */
-export function judgeTask(
+/**
+ * Evaluates a task's checks against the running VMs, repeating until the result is stable. Unlike
+ * `checkTask`, it does not mark the task as done.
+ */
+export function evaluateTask(
   session: Session,
   task: Task,
-  { now = false, patient = false, expected, also, onWait, signal }: CheckOptions = {},
+  {
+    noWait = false,
+    waitUntilDeadline = false,
+    expected,
+    extraChecks,
+    onWait,
+    signal,
+  }: CheckOptions = {},
 ): Promise<SettleResult> {
-  return settle({
+  return pollChecksUntilStable({
     observe: session.observe,
     checks: task.checks,
-    also,
+    extraChecks,
     machines: session.lab.machines,
-    within: now ? 0 : task.within,
-    patient,
+    labName: session.lab.state.name,
+    timeoutSeconds: noWait ? 0 : task.timeoutSeconds,
+    waitUntilDeadline,
     expected,
-    untilRest: session.untilRest,
+    waitUntilIdle: session.waitForIdle,
     onWait,
     signal,
   });
 }
 
-/** The first thing that a task still lacks, by one look at the machines; null when it lacks nothing. Records nothing. */
-export async function firstMissing(
+/**
+ * Returns the verdict of the task's first check that does not pass, or null if all checks pass.
+ * Does not wait for the cluster and does not update progress.
+ * @throws HalabError (exit code 130) if the signal aborts before there is a result.
+ */
+export async function findFirstFailure(
   session: Session,
   task: Task,
   signal?: AbortSignal,
-): Promise<Verdict | null> {
-  const { passed, verdicts } = await judgeTask(session, task, { now: true, signal });
-  if (!passed) assertDecided(signal);
-  return verdicts.find(({ passed }) => !passed) ?? null;
-}
-
-/** @throws HalabError (exit 130) when the signal has aborted: what was seen until then is no verdict. */
-function assertDecided(signal: AbortSignal | undefined): void {
-  if (signal?.aborted !== true) return;
-  throw new HalabError('Interrupted before it was decided. Nothing was recorded.', {
-    next: 'Look again: halab check',
-    exitCode: ExitCode.interrupted,
-  });
+): Promise<FormattedVerdict | null> {
+  const { passed, verdicts } = await evaluateTask(session, task, { noWait: true, signal });
+  if (!passed) assertNotInterrupted(session, signal);
+  return verdicts.find((verdict) => !isPassed(verdict)) ?? null;
 }
 
 /**
- * Judges a task and, when it passed, records it as done.
- * @throws HalabError (exit 130) when it is asked to end before that is decided.
+ * Throws a HalabError (exit code 130) if the signal has aborted. An interrupted check must not be
+ * reported as failed, because the check might have passed with more time.
+ */
+function assertNotInterrupted({ lab }: Session, signal: AbortSignal | undefined): void {
+  if (signal?.aborted !== true) return;
+  throw new HalabError(
+    'The check was interrupted before it had a result. Your progress is unchanged.',
+    {
+      next: `Run the check again: ${halabCommand(lab.state.name, 'check')}`,
+      exitCode: ExitCode.interrupted,
+    },
+  );
+}
+
+/**
+ * Evaluates a task, logs each verdict as a lab event, and marks the task as done if it passes.
+ * @throws HalabError (exit code 130) if the signal aborts before there is a result.
  */
 export async function checkTask(
   session: Session,
@@ -70,15 +94,23 @@ export async function checkTask(
   task: Task,
   options: CheckOptions = {},
 ): Promise<SettleResult> {
-  const result = await judgeTask(session, task, options);
-  if (!result.passed) assertDecided(options.signal);
-  for (const { expectation, passed, evidence } of result.verdicts) {
+  const result = await evaluateTask(session, task, options);
+  if (!result.passed) assertNotInterrupted(session, options.signal);
+  for (const { expectation, status, code, data, evidence } of result.verdicts) {
     const of = { lesson: lesson.id, task: task.id };
-    noteEvent(session.lab.record.name, { type: 'judged', of, expectation, passed, evidence });
+    logEvent(session.lab.state.name, {
+      type: 'evaluated',
+      of,
+      expectation,
+      status,
+      code,
+      data,
+      evidence,
+    });
   }
   if (result.passed) {
     const evidence = result.verdicts.map((verdict) => verdict.evidence).join(' ');
-    session.update((progress) => taskDone(progress, lesson.id, task.id, evidence, new Date()));
+    session.update((progress) => markTaskDone(progress, lesson.id, task.id, evidence, new Date()));
   }
   return result;
 }

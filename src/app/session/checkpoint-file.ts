@@ -1,111 +1,143 @@
 import { statfsSync } from 'node:fs';
 import * as z from 'zod';
-import { pulseSchema } from '../../cluster/pulse.ts';
-import { wholenessSchema } from '../../cluster/whole.ts';
-import { getLabFiles, type Lab } from '../../lab/lab.ts';
+import { healthBaselineSchema } from '../../cluster/health-baseline.ts';
+import { livenessSchema } from '../../cluster/liveness.ts';
+import { type Lab, labFiles } from '../../lab/lab.ts';
 import type { Provider } from '../../lab/providers/provider.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
-import { readRecord, writeRecord } from '../../util/record-file.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { readStateFile, writeStateFile } from '../../util/state-file.ts';
+
+const resourceFailureSchema = z.object({
+  resource: z.string(),
+  node: z.string(),
+  count: z.number(),
+});
+
+/** How often a resource has failed on a node, according to Pacemaker. */
+export type ResourceFailure = z.infer<typeof resourceFailureSchema>;
 
 const checkpointSchema = z.object({
   name: z.string(),
-  /** The lesson at whose start it was taken; null: the learner took it. */
+  /** The lesson whose start this checkpoint holds, or null if the learner saved it. */
   lesson: z.string().nullable(),
-  madeAt: z.iso.datetime(),
-  whole: wholenessSchema,
-  /** The machines' pulses just before; null when one of them had none. */
-  pulses: z.record(z.string(), pulseSchema).nullable().default(null),
-  /** Hash of all that a lesson's start was built from; null when a learner built it. */
+  createdAt: z.iso.datetime(),
+  baseline: healthBaselineSchema,
+  /** Each VM's liveness sample from just before the save, or null if any VM gave none. */
+  liveness: z.record(z.string(), livenessSchema).nullable(),
+  /** The nodes on which Pacemaker was running. */
+  pacemakerNodes: z.array(z.string()),
+  /** The resource failures that belong to the saved state. */
+  failures: z.array(resourceFailureSchema),
+  /** Hash of the inputs that produced a lesson's start, or null if the learner saved it. */
   builtFrom: z.string().nullable(),
 });
 
-/** A snapshot of all machines of a lab, and what held together on them when it was taken. */
+/** A consistent set of snapshots of all VMs in a lab, with the cluster's health at that time. */
 export type Checkpoint = z.infer<typeof checkpointSchema>;
 
-const format = 1;
+const FORMAT_VERSION = 1;
 
-const listKind = {
-  holds: "the list of the lab's checkpoints",
-  schema: z.object({ format: z.literal(format), checkpoints: z.array(checkpointSchema) }),
-  format,
+const checkpointFileKind = {
+  description: "the lab's checkpoint list",
+  schema: z.object({ format: z.literal(FORMAT_VERSION), checkpoints: z.array(checkpointSchema) }),
+  format: FORMAT_VERSION,
 };
 
-/** The name of the checkpoint at a lesson's start. */
-export const lessonCheckpoint = (lesson: string): string => `lesson-${lesson}`;
+/**
+ * Returns the name of the checkpoint that halab saves at the start of a lesson, such as
+ * "lesson-quorum".
+ */
+export const getLessonCheckpointName = (lesson: string): string => `lesson-${lesson}`;
 
-/** @throws HalabError (exit 2) when a learner's checkpoint cannot have that name. */
+/**
+ * Validates a checkpoint name chosen by the user.
+ * @throws HalabError (exit 2) if the name is malformed or reserved.
+ */
 export function assertCheckpointName(name: string): void {
   if (!/^[a-z0-9][a-z0-9-]{0,40}$/.test(name)) {
     throw usageError(
-      `"${name}" cannot be a checkpoint's name.`,
-      'Use up to 41 small letters, digits and hyphens, with a letter or digit first.',
+      `"${name}" is not a valid checkpoint name.`,
+      'Use up to 41 lowercase letters, digits and hyphens, starting with a letter or digit.',
     );
   }
   if (name.startsWith('lesson-')) {
     throw usageError(
-      `"${name}" is kept for the starts of lessons.`,
-      'Choose a name that does not begin with "lesson-".',
+      `The name "${name}" is reserved for lesson checkpoints.`,
+      'Choose a name that does not start with "lesson-".',
     );
   }
 }
 
-/** How many lessons' starts are kept; those beyond go, the oldest first. A learner's own are never deleted. */
-export const startsKept = 3;
+/** How many lesson checkpoints are retained. The learner's checkpoints are never pruned. */
+export const MAX_LESSON_CHECKPOINTS = 3;
 
-/** Names of the checkpoints that are one too many. */
-export const toPrune = (checkpoints: readonly Checkpoint[]): string[] =>
+/**
+ * Returns the names of the checkpoints that are old enough to delete. halab saves a checkpoint
+ * automatically at the start of each lesson, and keeps only the newest MAX_LESSON_CHECKPOINTS of
+ * these. Checkpoints that the learner saved are never returned.
+ */
+export const selectCheckpointsToPrune = (checkpoints: readonly Checkpoint[]): string[] =>
   checkpoints
     .filter(({ lesson }) => lesson !== null)
-    .toSorted((one, other) => other.madeAt.localeCompare(one.madeAt))
-    .slice(startsKept)
+    .toSorted((a, b) => b.createdAt.localeCompare(a.createdAt))
+    .slice(MAX_LESSON_CHECKPOINTS)
     .map(({ name }) => name);
 
 /**
- * The checkpoints of a lab on record, also those that have gone from a machine since. A record that cannot be read is
- * set aside, which is told; the snapshots that it told of are then removed when their names are used again.
- * @throws HalabError when a newer halab wrote the record (exit 2), or when its file cannot be read (exit 3).
+ * Returns all checkpoints listed in the lab's checkpoint file, even those whose VM snapshots no
+ * longer exist. If the file is corrupt, this renames the file, emits a note and returns an empty
+ * list. The VM snapshots then stay on disk until a new checkpoint with the same name replaces them.
+ * @throws HalabError if a newer halab version wrote the file (exit 2) or it is unreadable (exit 3).
  */
-export function recordedCheckpoints(lab: Lab, emit: Emit): Checkpoint[] {
-  const { record, setAside } = readRecord(getLabFiles.checkpoints(lab), listKind);
-  if (setAside !== null) {
+export function readCheckpointFile(lab: Lab, emit: Emit): Checkpoint[] {
+  const { data, backupPath } = readStateFile(labFiles.checkpoints(lab), checkpointFileKind);
+  if (backupPath !== null) {
     emit({
       type: 'note',
-      code: 'checkpoints-set-aside',
-      text: `The list of the lab's checkpoints could not be read. It was kept as ${setAside}; what it told of can no longer be restored.`,
+      code: 'checkpoints-corrupt',
+      text: `The lab's checkpoint list is corrupt and was moved to ${backupPath}. The checkpoints in it can no longer be restored.`,
     });
   }
-  return record?.checkpoints ?? [];
+  return data?.checkpoints ?? [];
 }
 
-/** The checkpoints of a lab that can be restored: those on record that every machine still has. @throws as recordedCheckpoints. */
-export async function readCheckpoints(
+/**
+ * Lists the checkpoints that are in the checkpoint file and whose snapshot exists on every VM.
+ * @throws HalabError under the same conditions as `readCheckpointFile`.
+ */
+export async function listRestorableCheckpoints(
   lab: Lab,
   provider: Provider,
   emit: Emit,
 ): Promise<Checkpoint[]> {
-  const recorded = recordedCheckpoints(lab, emit);
-  if (recorded.length === 0) return [];
-  const present = new Set(await provider.checkpoints());
-  return recorded.filter(({ name }) => present.has(name));
+  const registered = readCheckpointFile(lab, emit);
+  if (registered.length === 0) return [];
+  const present = new Set(await provider.listCheckpoints());
+  return registered.filter(({ name }) => present.has(name));
 }
 
-/** Writes the record of a lab's checkpoints, all of it or nothing. */
-export function writeCheckpoints(lab: Lab, checkpoints: readonly Checkpoint[]): void {
-  writeRecord(getLabFiles.checkpoints(lab), listKind, { format, checkpoints: [...checkpoints] });
+/** Replaces the lab's checkpoint file atomically. The caller must hold the lab lock. */
+export function writeCheckpointFile(lab: Lab, checkpoints: readonly Checkpoint[]): void {
+  writeStateFile(labFiles.checkpoints(lab), checkpointFileKind, {
+    format: FORMAT_VERSION,
+    checkpoints: [...checkpoints],
+  });
 }
 
 /**
- * Refuses a checkpoint for which the disk may not suffice: at most, all memory of all machines is written.
- * @throws HalabError (exit 3)
+ * Checks that the disk has space for a checkpoint. In the worst case, a checkpoint contains the
+ * entire memory of every VM.
+ * @throws HalabError (exit 3) if there is too little free space.
  */
-export function assertRoomForCheckpoint(lab: Lab): void {
-  const { bavail, bsize } = statfsSync(lab.folder);
+export function assertDiskSpaceForCheckpoint(lab: Lab): void {
+  const { bavail, bsize } = statfsSync(lab.dir);
   const freeMiB = Math.floor((bavail * bsize) / 1024 / 1024);
-  const neededMiB = lab.record.memory * lab.machines.length + 256;
+  const neededMiB = lab.state.memory * lab.machines.length + 256;
   if (freeMiB >= neededMiB) return;
-  throw new HalabError('There is not enough room on the disk for a checkpoint.', {
-    reason: `It may take up to ${neededMiB} MiB, and ${freeMiB} MiB are free for ${lab.folder}.`,
-    next: 'Delete one that you no longer need: halab checkpoint list, then halab checkpoint delete NAME',
+  throw new HalabError('There is not enough disk space for a checkpoint.', {
+    reason: `A checkpoint can need up to ${neededMiB} MiB, but only ${freeMiB} MiB are free in ${lab.dir}.`,
+    next: `To free space, list the checkpoints with "${halabCommand(lab.state.name, 'checkpoint list')}" and delete one with "${halabCommand(lab.state.name, 'checkpoint delete NAME')}".`,
   });
 }

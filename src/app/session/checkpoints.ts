@@ -1,94 +1,126 @@
-import { livesOn, type Pulse, readPulses } from '../../cluster/pulse.ts';
-import { missingFrom, type Wholeness, wholenessOf } from '../../cluster/whole.ts';
-import { changeLab, readLab } from '../../lab/lab.ts';
+import {
+  describeUnmetBaseline,
+  getHealthBaseline,
+  type HealthBaseline,
+} from '../../cluster/health-baseline.ts';
+import { hasResumedCleanly, type Liveness, readLiveness } from '../../cluster/liveness.ts';
+import type { ClusterState } from '../../cluster/state.ts';
+import { readLab, updateLab } from '../../lab/lab.ts';
 import type { Machine } from '../../lab/machine.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
-import { endTimer } from '../../util/process.ts';
-import { inStep, type Say } from '../../util/step.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { terminateFaultTimer } from '../../util/process.ts';
+import { type ReportProgress, runStep } from '../../util/step.ts';
 import { waitFor } from '../../util/wait.ts';
 import {
-  assertRoomForCheckpoint,
+  assertDiskSpaceForCheckpoint,
   type Checkpoint,
-  toPrune,
-  writeCheckpoints,
+  selectCheckpointsToPrune,
+  writeCheckpointFile,
 } from './checkpoint-file.ts';
+import {
+  clearNewFailures,
+  listPacemakerNodes,
+  listResourceFailures,
+  waitForRunningOperations,
+} from './restore-failures.ts';
 import type { Session } from './session.ts';
 
-/** What is to be saved, and why. */
-type Wanted = Pick<Checkpoint, 'name' | 'lesson' | 'builtFrom'>;
+/** The name and origin of a checkpoint that is about to be saved. */
+type CheckpointRequest = Pick<Checkpoint, 'name' | 'lesson' | 'builtFrom'>;
 
 /**
- * Saves all machines under a name. A halab that is killed
- * meanwhile leaves a note in the lab's record, and the next one lets the machines run on.
- * @throws HalabError when there is one of that name (exit 2), or when saving fails (exit 3).
+ * Saves a snapshot of every VM as one checkpoint. The VMs are paused during the save. The save is
+ * first recorded in the lab's state file, so that the next command can resume the VMs if this
+ * process is killed. The caller must hold the lab lock.
+ * @throws HalabError if the name is taken or a fault is active (exit 2), or saving fails (exit 3).
  */
 export async function saveCheckpoint(
   session: Session,
-  wanted: Wanted,
+  request: CheckpointRequest,
   emit: Emit,
 ): Promise<Checkpoint> {
-  await assertCanBeSaved(session, wanted.name);
-  const title = `Saving ${checkpointInWords(session, wanted)}`;
-  return inStep(emit, { step: 'checkpoint', title, estimateSeconds: 8 }, () =>
-    save(session, wanted),
+  await assertCanSaveCheckpoint(session, request.name);
+  const title = `Saving ${describeCheckpoint(session, request)}`;
+  return runStep(emit, { step: 'checkpoint', title, estimateSeconds: 8 }, () =>
+    saveSnapshots(session, request),
   );
 }
 
-/** @throws HalabError when the machines cannot be saved under that name as they are (exit 2), or the disk could fill up (exit 3). */
-async function assertCanBeSaved({ lab, checkpoints }: Session, name: string): Promise<void> {
+/**
+ * Checks the preconditions for saving a checkpoint.
+ * @throws HalabError if the name is taken or a fault is active (exit 2), or the disk could fill up
+ * (exit 3).
+ */
+async function assertCanSaveCheckpoint({ lab, checkpoints }: Session, name: string): Promise<void> {
   if ((await checkpoints()).some((checkpoint) => checkpoint.name === name)) {
     throw usageError(
-      `There is a checkpoint "${name}" already.`,
-      `Delete it first: halab checkpoint delete ${name}`,
+      `Checkpoint "${name}" already exists.`,
+      `Delete it first: ${halabCommand(lab.state.name, `checkpoint delete ${name}`)}`,
     );
   }
-  const [fault] = readLab(lab.record.name).record.standing;
+  const [fault] = readLab(lab.state.name).state.activeFaults;
   if (fault !== undefined) {
     throw usageError(
-      `${fault.machine} has a fault (${fault.kind}), and a checkpoint would keep half of it.`,
-      'halab fault --undo',
+      `Cannot save a checkpoint while ${fault.machine} has an active fault (${fault.kind}). The checkpoint might restore only part of the fault.`,
+      halabCommand(lab.state.name, 'fault --undo'),
     );
   }
-  assertRoomForCheckpoint(lab);
+  assertDiskSpaceForCheckpoint(lab);
 }
 
-async function save(session: Session, wanted: Wanted): Promise<Checkpoint> {
+async function saveSnapshots(session: Session, request: CheckpointRequest): Promise<Checkpoint> {
   const { lab, provider, connections } = session;
-  const { name } = wanted;
-  const whole = wholenessOf(await session.observe());
-  changeLab(lab, { checkpointing: { doing: 'saving', name } });
-  let isRecorded = false;
+  const { name } = request;
+  const state = await session.observe();
+  const pacemakerNodes = listPacemakerNodes(state);
+  updateLab(lab, { pendingCheckpoint: { operation: 'saving', name } });
+  let isRegistered = false;
   try {
-    // What an interrupted or unrecorded one left under this name.
+    // Remove snapshots that an interrupted or unregistered save left under this name.
     await provider.deleteCheckpoint(name);
-    // Or every restore would begin with ending the sessions of connections that are gone by then.
+    // An operation in the snapshot would resume with part of its timeout already used.
+    await waitForRunningOperations(session, pacemakerNodes);
+    // Disconnect, or every restore would start by cleaning up SSH sessions without a client.
     await Promise.all(lab.machines.map((machine) => connections.drop(machine.name)));
-    const pulses = await pulsesNow(session);
+    const liveness = await sampleLiveness(session);
     await provider.saveCheckpoint(name);
-    const checkpoint = { ...wanted, madeAt: new Date().toISOString(), whole, pulses };
-    const others = session.checkpointsOnRecord().filter((known) => known.name !== name);
-    writeCheckpoints(lab, [...others, checkpoint]);
-    isRecorded = true;
-    await endSaving(session, name, isRecorded);
+    const checkpoint = {
+      ...request,
+      createdAt: new Date().toISOString(),
+      baseline: getHealthBaseline(state),
+      liveness,
+      pacemakerNodes,
+      failures: listResourceFailures(state),
+    };
+    const others = session.registeredCheckpoints().filter((known) => known.name !== name);
+    writeCheckpointFile(lab, [...others, checkpoint]);
+    isRegistered = true;
+    await finishSave(session, name, isRegistered);
     return checkpoint;
   } catch (error) {
-    // Where that fails too the note stays, and the next command does it. What failed first is what is to be told.
-    await endSaving(session, name, isRecorded).catch(() => undefined);
+    // Report the original error. If the cleanup fails too, the marker stays in the lab state and
+    // the next command retries it.
+    await finishSave(session, name, isRegistered).catch(() => undefined);
     throw error;
   }
 }
 
-/** The pulse of every machine; null when there is no quick way to feel it, or one has none. */
-async function pulsesNow({ lab, provider }: Session): Promise<Checkpoint['pulses']> {
+/**
+ * Reads each VM's Corosync and DRBD status through the guest agent. The status is saved with a
+ * checkpoint and used to verify the VMs after a restore. Returns null if the provider has no guest
+ * agent or any VM returns no status.
+ */
+async function sampleLiveness({ lab, provider }: Session): Promise<Checkpoint['liveness']> {
   if (provider.agent === null) return null;
-  const pulses = Object.entries(await readPulses(provider.agent, lab.machines));
-  const felt = pulses.filter((entry): entry is [string, Pulse] => entry[1] !== null);
-  return felt.length === pulses.length ? Object.fromEntries(felt) : null;
+  const liveness = Object.entries(await readLiveness(provider.agent, lab.machines));
+  const available = liveness.filter((entry): entry is [string, Liveness] => entry[1] !== null);
+  return available.length === liveness.length ? Object.fromEntries(available) : null;
 }
 
-/** What a checkpoint is, in a sentence. */
-function checkpointInWords(
+/** Returns a phrase that names a checkpoint in a message, such as `the start of "Quorum"`. */
+function describeCheckpoint(
   { course }: Session,
   { name, lesson }: Pick<Checkpoint, 'name' | 'lesson'>,
 ): string {
@@ -96,169 +128,228 @@ function checkpointInWords(
   return `the start of "${course.lessons.find(({ id }) => id === lesson)?.title ?? lesson}"`;
 }
 
-/** Deletes the checkpoints that are one too many by now, and what is left of those that were half deleted. */
+/**
+ * Deletes the oldest of the automatic lesson checkpoints, keeping at most MAX_LESSON_CHECKPOINTS.
+ * Also deletes every checkpoint that cannot be restored because a VM's snapshot is missing.
+ */
 export async function pruneCheckpoints(session: Session): Promise<void> {
   const restorable = await session.checkpoints();
-  const halfGone = session
-    .checkpointsOnRecord()
+  const partlyDeleted = session
+    .registeredCheckpoints()
     .map(({ name }) => name)
     .filter((name) => !restorable.some((checkpoint) => checkpoint.name === name));
-  await deleteCheckpoints(session, [...toPrune(restorable), ...halfGone]);
+  await deleteCheckpoints(session, [...selectCheckpointsToPrune(restorable), ...partlyDeleted]);
 }
 
-/** Deletes checkpoints by name; names of none are left out. */
+/** Deletes the named checkpoints and ignores names that do not exist. */
 export async function deleteCheckpoints(
-  { lab, provider, checkpointsOnRecord }: Session,
+  { lab, provider, registeredCheckpoints }: Session,
   names: readonly string[],
 ): Promise<void> {
   if (names.length === 0) return;
-  // First from the machines: what is on none of them and on record is no checkpoint, but what is on record nowhere would lie there for ever.
+  // Delete the snapshots first. A file entry without snapshots is harmless, but snapshots without
+  // an entry would never be cleaned up.
   for (const name of names) await provider.deleteCheckpoint(name);
-  const left = checkpointsOnRecord().filter(({ name }) => !names.includes(name));
-  writeCheckpoints(lab, left);
+  const remaining = registeredCheckpoints().filter(({ name }) => !names.includes(name));
+  writeCheckpointFile(lab, remaining);
 }
 
 /**
- * Brings all machines back to a checkpoint, and waits until they answer, their clocks are right and
- * the cluster is as whole as it was then. Run again after an interruption it begins anew.
- * @throws HalabError when there is none of that name (exit 2), or when the machines do not come back (exit 3).
+ * Restores all VMs to a checkpoint. Returns once the VMs are reachable, their clocks are set and
+ * the cluster is as healthy as it was when saved. If a restore is interrupted, it is safe to call
+ * this again.
+ * @throws HalabError if the checkpoint does not exist (exit 2) or the VMs do not recover (exit 3).
  */
 export async function restoreCheckpoint(session: Session, name: string, emit: Emit): Promise<void> {
-  const all = await session.checkpoints();
-  const checkpoint = all.find((candidate) => candidate.name === name);
+  const checkpoints = await session.checkpoints();
+  const checkpoint = checkpoints.find((candidate) => candidate.name === name);
   if (checkpoint === undefined)
-    throw usageError(`There is no checkpoint "${name}".`, 'halab checkpoint list');
-  // A save that was cut short has left a part of a checkpoint, and this one's note takes the place of its.
-  const unfinished = readLab(session.lab.record.name).record.checkpointing;
-  if (unfinished?.doing === 'saving') {
-    const isRecorded = all.some((known) => known.name === unfinished.name);
-    await leaveSaving(session, unfinished.name, isRecorded);
+    throw usageError(
+      `Checkpoint "${name}" does not exist.`,
+      halabCommand(session.lab.state.name, 'checkpoint list'),
+    );
+  // Clean up after an interrupted save now, because the restore overwrites its marker.
+  const unfinished = readLab(session.lab.state.name).state.pendingCheckpoint;
+  if (unfinished?.operation === 'saving') {
+    const isRegistered = checkpoints.some((known) => known.name === unfinished.name);
+    await resumeAfterSave(session, unfinished.name, isRegistered);
   }
-  const title = `Bringing the machines back to ${checkpointInWords(session, checkpoint)}`;
-  await inStep(emit, { step: 'restore', title, estimateSeconds: 8 }, (say) =>
-    restore(session, checkpoint, say),
+  const title = `Restoring the VMs to ${describeCheckpoint(session, checkpoint)}`;
+  await runStep(emit, { step: 'restore', title, estimateSeconds: 8 }, (reportProgress) =>
+    restoreSnapshots(session, checkpoint, reportProgress, emit),
   );
 }
 
-async function restore(
+/**
+ * No operation can have timed out if all of them end this soon after the VMs resume, so such a
+ * restore skips the expensive search for new failures. This is half of Pacemaker's default timeout.
+ */
+const QUICK_RESTORE_MS = 10_000;
+
+async function restoreSnapshots(
   session: Session,
-  { name, pulses, whole }: Checkpoint,
-  say: Say,
+  { name, liveness, baseline, pacemakerNodes, failures }: Checkpoint,
+  reportProgress: ReportProgress,
+  emit: Emit,
 ): Promise<void> {
   const { lab, provider, connections } = session;
-  changeLab(lab, { checkpointing: { doing: 'restoring', name } });
+  updateLab(lab, { pendingCheckpoint: { operation: 'restoring', name } });
   await provider.prepare();
-  await connections.assurePorts();
-  // A connection that is kept open to a machine that has gone back in time hangs.
-  await Promise.all(lab.machines.map((machine) => connections.end(machine.name)));
+  await connections.ensureFreePorts();
+  // An open SSH connection hangs once its VM has gone back in time.
+  await Promise.all(lab.machines.map((machine) => connections.closeAll(machine.name)));
   await provider.restoreCheckpoint(name);
-  const ranSince = performance.now();
-  say('they run; looking whether all is whole');
-  if (!(await allLiveOn(session, pulses, ranSince))) await waitUntilWhole(session, whole, say);
+  const resumedAt = performance.now();
+  reportProgress('VMs resumed; checking cluster health');
+  const pollWhenHealthy = () => waitForBaseline(session, baseline, reportProgress);
+  const isConfirmed = await confirmLiveness(session, liveness, resumedAt);
+  if (!isConfirmed) await pollWhenHealthy();
+  if (pacemakerNodes.length > 0) {
+    const areFinished = await waitForRunningOperations(session, pacemakerNodes);
+    const wasQuick = performance.now() - resumedAt < QUICK_RESTORE_MS;
+    if (!(isConfirmed && areFinished && wasQuick))
+      await clearNewFailures(
+        session,
+        { pacemakerNodes, failures },
+        { poll: pollWhenHealthy, reportProgress, emit },
+      );
+  }
   for (const machine of lab.machines) connections.open(machine.name);
-  // Faults from before the restore are gone with it.
-  for (const fault of readLab(lab.record.name).record.standing) await endTimer(fault);
-  changeLab(lab, { standing: [], checkpointing: null });
+  // The restore has removed all active faults, so their timers must not fire.
+  for (const fault of readLab(lab.state.name).state.activeFaults) await terminateFaultTimer(fault);
+  updateLab(lab, { activeFaults: [], pendingCheckpoint: null });
 }
 
-/** Finishes what a killed halab began: a restore is done again, if its checkpoint is still there; a save is undone. */
-export async function finishCheckpointing(session: Session, emit: Emit): Promise<void> {
-  const { checkpointing } = session.lab.record;
-  if (checkpointing === null) return;
-  const { doing, name } = checkpointing;
-  const isRecorded = (await session.checkpoints()).some((known) => known.name === name);
-  if (doing === 'saving') {
-    const outcome = isRecorded
-      ? 'was cut short when all was saved: the checkpoint is whole.'
-      : 'was cut short: it is undone.';
+/**
+ * Cleans up after a halab process that was killed while saving or restoring a checkpoint. If a save
+ * was incomplete, this removes the partial checkpoint. If a restore was incomplete, this repeats
+ * the restore, provided that the checkpoint still exists. Does nothing if no save or restore was
+ * interrupted.
+ */
+export async function recoverInterruptedCheckpoint(session: Session, emit: Emit): Promise<void> {
+  const { pendingCheckpoint } = session.lab.state;
+  if (pendingCheckpoint === null) return;
+  const { operation, name } = pendingCheckpoint;
+  const isRegistered = (await session.checkpoints()).some((known) => known.name === name);
+  if (operation === 'saving') {
     emit({
       type: 'note',
-      code: 'save-cut-short',
-      text: `Saving the machines as "${name}" ${outcome}`,
+      code: 'save-interrupted',
+      text: isRegistered
+        ? `Saving checkpoint "${name}" was interrupted after all VMs were saved. The checkpoint is complete.`
+        : `Saving checkpoint "${name}" was interrupted. The partial checkpoint is being removed.`,
     });
-    return endSaving(session, name, isRecorded);
+    return finishSave(session, name, isRegistered);
   }
   emit({
     type: 'note',
-    code: 'restore-cut-short',
-    text: `Bringing the machines back to "${name}" was cut short.`,
+    code: 'restore-interrupted',
+    text: `Restoring checkpoint "${name}" was interrupted.`,
   });
-  if (isRecorded) return restoreCheckpoint(session, name, emit);
-  await leaveRestoring(session);
+  if (isRegistered) return restoreCheckpoint(session, name, emit);
+  await abandonRestore(session);
   emit({
     type: 'note',
-    code: 'checkpoint-gone',
-    text: `It cannot be finished, since that checkpoint is gone, and the machines may be of different moments. If the cluster is not whole: halab reset`,
+    code: 'checkpoint-missing',
+    text: `The restore cannot be finished because the checkpoint no longer exists. Some VMs may have been restored while others were not. If the cluster is unhealthy, run: ${halabCommand(session.lab.state.name, 'reset')}`,
   });
 }
 
-/** Lets the machines run on as a part of a restore has left them, with the cables that it had pulled, and their power switch. */
-async function leaveRestoring(session: Session): Promise<void> {
+/**
+ * Makes the lab usable after an interrupted restore that cannot be finished. Resumes the VMs in
+ * their current state, reconnects their network links, sets their clocks and restarts the fence
+ * device.
+ */
+async function abandonRestore(session: Session): Promise<void> {
   const { lab, provider } = session;
   await provider.resumePaused();
-  for (const [machine, power] of Object.entries(await provider.states()))
-    if (provider.canUnplug && power === 'running') await provider.plug(machine, true);
+  for (const [machine, power] of Object.entries(await provider.getStates()))
+    if (provider.canUnplug && power === 'running') await provider.setLink(machine, true);
   await session.observe({ setClocks: true });
-  changeLab(lab, { checkpointing: null });
+  updateLab(lab, { pendingCheckpoint: null });
   await provider.prepare();
 }
 
-/** Lets the machines run on after a save, or a part of one, which goes unless it is on record. */
-async function leaveSaving(
+/**
+ * Resumes the VMs that were paused while a checkpoint was being saved. If the save did not
+ * complete, this also deletes the checkpoint's snapshots.
+ * @param isRegistered True if the save completed and the checkpoint is in the checkpoint file.
+ */
+async function resumeAfterSave(
   { provider }: Session,
   name: string,
-  isRecorded: boolean,
+  isRegistered: boolean,
 ): Promise<void> {
   await provider.resumePaused();
-  if (!isRecorded) await provider.deleteCheckpoint(name);
+  if (!isRegistered) await provider.deleteCheckpoint(name);
 }
 
-/** Leaves a save behind, with the machines as they were but for the time that it took. */
-async function endSaving(session: Session, name: string, isRecorded: boolean): Promise<void> {
-  await leaveSaving(session, name, isRecorded);
-  // While they were paused their clocks stood still.
+/**
+ * Cleans up after a checkpoint save, whether or not it succeeded. Resumes the VMs, sets their
+ * clocks and clears `pendingCheckpoint` in the lab's state file.
+ */
+async function finishSave(session: Session, name: string, isRegistered: boolean): Promise<void> {
+  await resumeAfterSave(session, name, isRegistered);
+  // The guest clocks stopped while the VMs were paused.
   await session.observe({ setClocks: true });
-  changeLab(session.lab, { checkpointing: null });
+  updateLab(session.lab, { pendingCheckpoint: null });
 }
 
-/** Milliseconds in which the machines' pulses must have come back; after that, all of their state is looked at. */
-const pulseWithin = 6000;
+/** How long the quick liveness check may take before halab falls back to polling the full state. */
+const LIVENESS_TIMEOUT_MS = 6000;
 
-/** Sets the machines' clocks; true when all of them live on as they were saved. False says nothing against them. */
-async function allLiveOn(
+/**
+ * Sets the guest clocks after a restore, then quickly checks that the VMs resumed cleanly. The
+ * check compares each VM's Corosync and DRBD status with the status saved in the checkpoint.
+ * Returns true if all VMs pass. A false result is inconclusive: the cluster may still be healthy.
+ */
+async function confirmLiveness(
   { lab, provider }: Session,
-  saved: Checkpoint['pulses'],
-  ranSince: number,
+  saved: Checkpoint['liveness'],
+  resumedAt: number,
 ): Promise<boolean> {
   const { agent } = provider;
   if (agent === null || saved === null) return false;
-  const live = async (): Promise<true | null> => {
-    const ranFor = performance.now() - ranSince;
-    const now = await readPulses(agent, lab.machines, { setClocks: true });
-    const alive = ({ name }: Machine): boolean => {
+  const pollLiveness = async (): Promise<true | null> => {
+    const elapsedMs = performance.now() - resumedAt;
+    const now = await readLiveness(agent, lab.machines, { setClocks: true });
+    const isAlive = ({ name }: Machine): boolean => {
       const before = saved[name];
-      return before !== undefined && livesOn(before, now[name] ?? null, ranFor);
+      return before !== undefined && hasResumedCleanly(before, now[name] ?? null, elapsedMs);
     };
-    return lab.machines.every(alive) ? true : null;
+    return lab.machines.every(isAlive) ? true : null;
   };
-  return (await waitFor(live, { timeoutMs: pulseWithin, intervalMs: 200 })) ?? false;
+  return (
+    (await waitFor(pollLiveness, { timeoutMs: LIVENESS_TIMEOUT_MS, intervalMs: 200 })) ?? false
+  );
 }
 
-/** Milliseconds for the machines to answer and the cluster to be whole after they were let run on. */
-const wholeWithin = 180_000;
+/** How long the resumed VMs may take to become reachable and return to the health baseline. */
+const RECOVERY_TIMEOUT_MS = 180_000;
 
-/** Sets the machines' clocks, and waits until all holds together that did. */
-async function waitUntilWhole(session: Session, whole: Wholeness, say: Say): Promise<void> {
-  let missing: string | null = null;
-  const isWhole = async (): Promise<true | null> => {
-    missing = missingFrom(whole, await session.observe({ setClocks: true }));
-    if (missing === null) return true;
-    say(missing);
+/**
+ * Sets the guest clocks after a restore, then polls until the cluster is as healthy as it was when
+ * the checkpoint was saved (`baseline`).
+ * @returns The first cluster state that meets the baseline.
+ * @throws HalabError if that takes longer than RECOVERY_TIMEOUT_MS.
+ */
+async function waitForBaseline(
+  session: Session,
+  baseline: HealthBaseline,
+  reportProgress: ReportProgress,
+): Promise<ClusterState> {
+  let unmetReason: string | null = null;
+  const pollBaseline = async (): Promise<ClusterState | null> => {
+    const state = await session.observe({ setClocks: true });
+    unmetReason = describeUnmetBaseline(baseline, state);
+    if (unmetReason === null) return state;
+    reportProgress(unmetReason);
     return null;
   };
-  if ((await waitFor(isWhole, { timeoutMs: wholeWithin, intervalMs: 500 })) === true) return;
-  throw new HalabError('The cluster does not come back as it was.', {
-    reason: missing ?? '',
-    next: 'Look at it: halab shell node1 -- sudo crm_mon -1. Or take an earlier start: halab reset LESSON',
+  const healthy = await waitFor(pollBaseline, { timeoutMs: RECOVERY_TIMEOUT_MS, intervalMs: 500 });
+  if (healthy !== null) return healthy;
+  throw new HalabError('The cluster did not return to its saved state after the restore.', {
+    reason: unmetReason ?? '',
+    next: `Inspect the cluster with "${halabCommand(session.lab.state.name, 'shell node1 -- sudo crm_mon -1')}", or reset to an earlier lesson with "${halabCommand(session.lab.state.name, 'reset LESSON')}".`,
   });
 }

@@ -1,91 +1,113 @@
-import { undoDrills } from '../../course/faults/undo.ts';
+import { revertDrillFaults } from '../../course/faults/revert.ts';
 import { readLab } from '../../lab/lab.ts';
-import { LabBusy, withLock } from '../../lab/lock.ts';
+import { LabBusyError, withLock } from '../../lab/lock.ts';
 import type { Emit } from '../../util/events.ts';
-import { finishCheckpointing } from './checkpoints.ts';
-import { type Session, sessionOf, type Tools } from './session.ts';
-import { isDrilled, isHalfDone } from './standing.ts';
-import { notesToStderr } from './study.ts';
+import { hasDrillFault, hasUnfinishedOperation } from './active-faults.ts';
+import { recoverInterruptedCheckpoint } from './checkpoints.ts';
+import { printNotesToStderr } from './course-state.ts';
+import { createSession, type Session, type SessionDeps } from './session.ts';
+import { assertStartupComplete } from './startup.ts';
 
-// The ways to open a lab. What an earlier command left broken is mended only by those that work on the
-// cluster as it should be; who looks on, or throws the machines' state away, must get in whatever stands.
+// The ways to open a lab. Only commands that need a healthy cluster run crash recovery. Read-only
+// and destructive commands skip it, so they work on a broken lab.
 
 export interface OpenOptions {
-  /** The caller holds the lab's lock: nothing else could be mended under it. */
+  /**
+   * Set this if the caller already holds the lab lock. Recovery then runs without taking it again.
+   */
   readonly isLocked?: boolean;
-  readonly tools?: Tools;
+  readonly deps?: SessionDeps;
 }
 
 /**
- * Opens a lab to work on its cluster: mends the switch when it is gone, puts back what a drill that was killed had
- * broken, and finishes a checkpoint that was being saved or restored; all that under the lab's lock.
- * @throws HalabError when there is no such lab (exit 2), when another halab is at work on it or it cannot be mended (exit 3).
+ * Opens a session on a lab, for use by a command that needs a healthy cluster.
+ *
+ * An earlier halab command may have been interrupted. In that case, this first takes the lab's lock
+ * and repairs the lab. As needed, the repair restarts the virtual switch, finishes a checkpoint
+ * save or restore, and reverts a drill's faults.
+ * @throws HalabError if the lab does not exist (exit 2), or if it is still starting, is locked by
+ * another process or cannot be recovered (exit 3).
  */
 export async function openSession(
-  name: string,
+  labName: string,
   emit: Emit,
   options: OpenOptions = {},
 ): Promise<Session> {
-  const session = await openAsItIs(name, emit, options);
-  if (!isHalfDone(session.lab.record)) return session;
-  const { tools } = options;
-  return underLock(name, 'putting the machines back', options, async () => {
-    // Read again under the lock: who still worked on them has put them back itself.
-    await finishCheckpointing(await sessionOf(readLab(name), emit, tools), emit);
-    // A restored machine has no fault any more.
-    const { standing } = readLab(name).record;
-    const drill = standing.find((one) => one.drill !== null)?.drill;
+  assertStartupComplete(readLab(labName));
+  const session = await openSessionWithoutRecovery(labName, emit, options);
+  if (!hasUnfinishedOperation(session.lab.state)) return session;
+  const { deps } = options;
+  return runLocked(labName, 'recovering from an interrupted command', options, async () => {
+    // Read the lab state again under the lock: the previous lock holder may have cleaned up.
+    await recoverInterruptedCheckpoint(await createSession(readLab(labName), emit, deps), emit);
+    // Read the faults only now, because a restore removes them.
+    const { activeFaults } = readLab(labName).state;
+    const drill = activeFaults.find((fault) => fault.drill !== null)?.drill;
     if (drill !== undefined) {
       emit({
         type: 'note',
-        code: 'drill-cut-short',
-        text: `The drill "${drill}" was cut short. Putting the machines back.`,
+        code: 'drill-interrupted',
+        text: `The drill "${drill}" was interrupted. Reverting its faults.`,
       });
-      await undoDrills(await sessionOf(readLab(name), emit, tools), emit);
+      await revertDrillFaults(await createSession(readLab(labName), emit, deps), emit);
     }
-    return sessionOf(readLab(name), emit, tools);
+    return createSession(readLab(labName), emit, deps);
   });
 }
 
-/** As openSession; but while another halab runs a drill, which puts back what it breaks, the lab can be looked at as it is. */
-export async function openBesideDrill(
-  name: string,
+/**
+ * Opens a session like `openSession`, but also succeeds while another process is running a drill
+ * and holds the lab lock. In that case, this does not revert the drill's faults. The process that
+ * runs the drill reverts them.
+ */
+export async function openSessionAllowingDrill(
+  labName: string,
   emit: Emit,
   options: OpenOptions = {},
 ): Promise<Session> {
   try {
-    return await openSession(name, emit, options);
+    return await openSession(labName, emit, options);
   } catch (error) {
-    if (!(error instanceof LabBusy)) throw error;
-    const lab = readLab(name);
-    if (!isDrilled(lab.record) || lab.record.checkpointing !== null) throw error;
-    return sessionOf(lab, emit, options.tools);
+    if (!(error instanceof LabBusyError)) throw error;
+    const lab = readLab(labName);
+    if (!hasDrillFault(lab.state) || lab.state.pendingCheckpoint !== null) throw error;
+    return createSession(lab, emit, options.deps);
   }
 }
 
 /**
- * Opens a lab with what its machines need around them, mended under the lab's lock when it is gone, and undoes nothing:
- * for a reset or a checkpoint, with which all that stands goes anyway, and for who undoes one fault.
- * @throws HalabError when there is no such lab (exit 2), or when what the machines need around them cannot be made (exit 3).
+ * Opens a session on a lab, without cleaning up after an interrupted command. Injected faults stay
+ * active, and an interrupted checkpoint save or restore stays unfinished. The only repair is to
+ * restart the virtual switch or the fence device if it is not running. That restart takes the lab's
+ * lock.
+ *
+ * The reset and restore commands use this function, because they discard the VMs' state anyway. The
+ * command that reverts a single fault also uses this function.
+ * @throws HalabError if the lab does not exist (exit 2) or the restart fails (exit 3).
  */
-export async function openAsItIs(
-  name: string,
+export async function openSessionWithoutRecovery(
+  labName: string,
   emit: Emit,
   options: OpenOptions = {},
 ): Promise<Session> {
-  const session = await sessionOf(readLab(name), emit, options.tools);
+  const session = await createSession(readLab(labName), emit, options.deps);
   const { provider } = session;
   if (!provider.isPrepared())
-    await underLock(name, 'mending the switch', options, () => provider.prepare());
+    await runLocked(labName, 'restarting the virtual switch', options, () => provider.prepare());
   return session;
 }
 
-const underLock = <T>(
-  name: string,
+const runLocked = <T>(
+  labName: string,
   purpose: string,
   { isLocked = false }: OpenOptions,
   work: () => Promise<T>,
-): Promise<T> => (isLocked ? work() : withLock(name, purpose, work));
+): Promise<T> => (isLocked ? work() : withLock(labName, purpose, work));
 
-/** A session on a lab as it is, for who asks its machines and changes nothing. @throws HalabError (exit 2) when there is no such lab. */
-export const watchLab = (name: string): Promise<Session> => sessionOf(readLab(name), notesToStderr);
+/**
+ * Opens a session on a lab for a command that only reads from the VMs. It takes no lock, so it
+ * works while another process is using the lab.
+ * @throws HalabError (exit 2) if the lab does not exist.
+ */
+export const openReadOnlySession = (labName: string): Promise<Session> =>
+  createSession(readLab(labName), printNotesToStderr);

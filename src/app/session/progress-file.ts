@@ -1,17 +1,20 @@
-import { emptyProgress } from '../../course/progress.ts';
-import { type Progress, progressKind } from '../../course/progress-record.ts';
-import { readRecord, writeRecord } from '../../util/record-file.ts';
+import { createEmptyProgress } from '../../course/progress.ts';
+import { type Progress, progressFileSpec } from '../../course/progress-schema.ts';
+import { readStateFile, writeStateFile } from '../../util/state-file.ts';
 
 /**
- * Reads progress from a file; empty when there is none. A file that is no progress is renamed and
- * its new name told in `setAside`.
- * @throws HalabError when a newer halab wrote it (exit 2), or when the file cannot be read (exit 3).
+ * Reads a progress file, or returns empty progress if it does not exist. A corrupt file is renamed,
+ * and its new path is returned in `backupPath`.
+ * @throws HalabError if a newer halab version wrote the file (exit 2) or it is unreadable (exit 3).
  */
-export function readProgress(file: string): { progress: Progress; setAside: string | null } {
-  const { record, setAside } = readRecord(file, progressKind);
-  return { progress: record ?? emptyProgress(), setAside };
+export function readProgress(file: string): { progress: Progress; backupPath: string | null } {
+  const { data, backupPath } = readStateFile(file, progressFileSpec);
+  return { progress: data ?? createEmptyProgress(), backupPath };
 }
 
-/** Writes progress, all of it or nothing. @throws HalabError when it cannot. */
+/**
+ * Writes a progress file atomically.
+ * @throws HalabError if the file cannot be written.
+ */
 export const writeProgress = (file: string, progress: Progress): void =>
-  writeRecord(file, progressKind, progress);
+  writeStateFile(file, progressFileSpec, progress);

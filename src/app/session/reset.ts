@@ -1,68 +1,79 @@
 import { createHash } from 'node:crypto';
+import { isPassed } from '../../course/checks/verdict.ts';
 import type { Flavour } from '../../course/flavours.ts';
 import type { Course, Lesson } from '../../course/lesson.ts';
-import { lessonStatus, lessonsBefore } from '../../course/progress.ts';
+import { getLessonStatus, getPrerequisites } from '../../course/progress.ts';
 import { withLock } from '../../lab/lock.ts';
 import { ExitCode, HalabError, warnOnFailure } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
-import { assertGoesOn } from '../../util/interruption.ts';
-import { inStep } from '../../util/step.ts';
-import { judgeTask } from './check.ts';
-import { lessonCheckpoint } from './checkpoint-file.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
+import { runStep } from '../../util/step.ts';
+import { evaluateTask } from './check.ts';
+import { getLessonCheckpointName } from './checkpoint-file.ts';
 import {
   deleteCheckpoints,
   pruneCheckpoints,
   restoreCheckpoint,
   saveCheckpoint,
 } from './checkpoints.ts';
-import { judgeEntry } from './enter.ts';
+import { evaluateEntryChecks } from './entry-checks.ts';
 import type { Session } from './session.ts';
 import { runSolution, runSteps } from './solve.ts';
 
 /**
- * How a lesson's start is reached: a checkpoint to restore (null: machines made anew), and the
- * lessons whose solutions are then run, in order.
+ * How to reach a lesson's start: the checkpoint to restore (null to recreate the VMs), and the
+ * lessons whose solutions then run, in order.
  */
-export interface WayToStart {
+export interface ResetRoute {
   readonly checkpoint: string | null;
-  readonly solve: readonly Lesson[];
+  readonly lessonsToSolve: readonly Lesson[];
 }
 
 /**
- * The shortest way to a lesson's start, by the checkpoints that there are: from the start of an earlier
- * lesson that stands on nothing but what this one stands on too, and that itself belongs to the way or
- * begins with changing nothing.
+ * Plans the quickest way to bring the VMs to the start of a lesson (the target). Returns a
+ * checkpoint to restore, and the lessons whose solutions must run after the restore. If no
+ * checkpoint is usable, `checkpoint` is null and the VMs must be recreated.
+ *
+ * The best choice is the target's own checkpoint. An earlier lesson's checkpoint is usable only if
+ * it contains no configuration that the target does not need. This means that:
+ * - Every prerequisite of the earlier lesson is also a prerequisite of the target.
+ * - If the earlier lesson has setup scripts, that lesson is itself a prerequisite of the target.
  */
-export function wayToStart(
+export function findResetRoute(
   course: Course,
   lesson: Lesson,
   checkpoints: readonly string[],
-): WayToStart {
-  if (checkpoints.includes(lessonCheckpoint(lesson.id)))
-    return { checkpoint: lessonCheckpoint(lesson.id), solve: [] };
-  const before = lessonsBefore(course, lesson);
-  const ways = course.lessons
+): ResetRoute {
+  if (checkpoints.includes(getLessonCheckpointName(lesson.id)))
+    return { checkpoint: getLessonCheckpointName(lesson.id), lessonsToSolve: [] };
+  const prerequisites = getPrerequisites(course, lesson);
+  const routes = course.lessons
     .slice(0, course.lessons.indexOf(lesson))
     .filter(
       (earlier) =>
-        checkpoints.includes(lessonCheckpoint(earlier.id)) &&
-        (before.includes(earlier) || earlier.start === null) &&
-        lessonsBefore(course, earlier).every((one) => before.includes(one)),
+        checkpoints.includes(getLessonCheckpointName(earlier.id)) &&
+        (prerequisites.includes(earlier) || earlier.start === null) &&
+        getPrerequisites(course, earlier).every((candidate) => prerequisites.includes(candidate)),
     )
     .map((earlier) => {
-      const done = lessonsBefore(course, earlier);
+      const done = getPrerequisites(course, earlier);
       return {
-        checkpoint: lessonCheckpoint(earlier.id),
-        solve: before.filter((one) => !done.includes(one)),
+        checkpoint: getLessonCheckpointName(earlier.id),
+        lessonsToSolve: prerequisites.filter((candidate) => !done.includes(candidate)),
       };
     });
-  const [shortest] = ways.toSorted((one, other) => one.solve.length - other.solve.length);
-  return shortest ?? { checkpoint: null, solve: before };
+  const [shortest] = routes.toSorted((a, b) => a.lessonsToSolve.length - b.lessonsToSolve.length);
+  return shortest ?? { checkpoint: null, lessonsToSolve: prerequisites };
 }
 
-/** Hash of all that makes a lesson's start: equal hashes, equal starts. */
-export function startHash(course: Course, lesson: Lesson, box: string): string {
-  const solutions = lessonsBefore(course, lesson).map(({ id, start, tasks }) => [
+/**
+ * Returns a hash of everything that determines the VMs' state when a lesson begins. The inputs are
+ * the Vagrant box, the lessons' setup scripts, and the solutions of the prerequisite lessons. A
+ * lesson checkpoint that was saved with a different hash is out of date.
+ */
+export function hashLessonStart(course: Course, lesson: Lesson, box: string): string {
+  const solutions = getPrerequisites(course, lesson).map(({ id, start, tasks }) => [
     id,
     start,
     tasks.map(({ solution }) => solution),
@@ -72,13 +83,18 @@ export function startHash(course: Course, lesson: Lesson, box: string): string {
     .digest('hex');
 }
 
-/** Deletes the starts of lessons that were built from other solutions or another box than today's. */
-export async function dropStaleStarts(session: Session): Promise<void> {
+/**
+ * Deletes each lesson checkpoint that is out of date because the Vagrant box, a setup script or a
+ * solution has changed. Also deletes every checkpoint that does not belong to a lesson of the
+ * course. This includes the checkpoints that the learner saved.
+ */
+export async function deleteStaleCheckpoints(session: Session): Promise<void> {
   const { course, lab } = session;
   const stale = (await session.checkpoints()).filter((checkpoint) => {
     const lesson = course.lessons.find(({ id }) => id === checkpoint.lesson);
     return (
-      lesson === undefined || checkpoint.builtFrom !== startHash(course, lesson, lab.record.box)
+      lesson === undefined ||
+      checkpoint.builtFrom !== hashLessonStart(course, lesson, lab.state.box)
     );
   });
   await deleteCheckpoints(
@@ -89,133 +105,168 @@ export async function dropStaleStarts(session: Session): Promise<void> {
 
 export interface ResetOptions {
   readonly emit: Emit;
-  /** Whose solutions build a start for which there is no checkpoint. */
+  /** The tool whose solutions are run when the lesson has no checkpoint. */
   readonly flavour: Flavour;
-  /** false: take no checkpoint of the start. */
-  readonly keepStarts?: boolean;
-  /** Makes all machines anew, when there is no checkpoint to begin at. @returns a session on them. */
+  /** Set to false to skip saving a checkpoint of the lesson's start. */
+  readonly saveCheckpoint?: boolean;
+  /** Recreates all VMs and returns a session on them. Called when no checkpoint is usable. */
   readonly rebuild: () => Promise<Session>;
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
- * Brings all machines to the start of a lesson: by its checkpoint, or else from the nearest one before
- * it, with the solutions of the lessons between; then that start has a checkpoint too, unless none is wanted. Progress is left alone.
- * @returns the session on the machines as they are then.
- * @throws HalabError when they do not get there (exit 3), or on an interruption.
+ * Brings all VMs to the start of a lesson by restoring the lesson's checkpoint. The learner's
+ * progress is not changed.
+ *
+ * If the lesson has no checkpoint, this restores an earlier lesson's checkpoint or recreates the
+ * VMs. This then runs the solutions of the missing prerequisite lessons and saves a new checkpoint,
+ * unless `options.saveCheckpoint` is false.
+ * @returns The session to use from now on. This is a new session if the VMs had to be recreated.
+ * @throws HalabError if the VMs do not meet the lesson's preconditions afterwards (exit 3), or if
+ * the reset is interrupted.
  */
-export async function bringToStart(
+export async function resetToLessonStart(
   session: Session,
   lesson: Lesson,
   options: ResetOptions,
 ): Promise<Session> {
   const { emit, signal } = options;
-  const present = await session.checkpoints();
-  const way = wayToStart(
+  const labName = session.lab.state.name;
+  const checkpoints = await session.checkpoints();
+  const route = findResetRoute(
     session.course,
     lesson,
-    present.map(({ name }) => name),
+    checkpoints.map(({ name }) => name),
   );
-  assertGoesOn(signal, notBegun);
-  let at = session;
-  if (way.checkpoint === null) at = await options.rebuild();
-  else await restoreCheckpoint(session, way.checkpoint, emit);
-  if (way.checkpoint === lessonCheckpoint(lesson.id)) return at;
-  await solveOnTheWay(at, way.solve, options);
-  assertGoesOn(signal, interrupted);
-  await beginLesson(at, lesson, emit);
-  const { verdicts } = await judgeEntry(at, lesson, { patient: true, signal });
-  const failed = verdicts.find(({ passed }) => !passed);
+  throwIfAborted(signal, () => createNotStartedError(labName));
+  let currentSession = session;
+  if (route.checkpoint === null) currentSession = await options.rebuild();
+  else await restoreCheckpoint(session, route.checkpoint, emit);
+  if (route.checkpoint === getLessonCheckpointName(lesson.id)) return currentSession;
+  await solveLessons(currentSession, route.lessonsToSolve, options);
+  throwIfAborted(signal, () => createInterruptedError(session.lab.state.name));
+  await runLessonStart(currentSession, lesson, emit);
+  const { verdicts } = await evaluateEntryChecks(currentSession, lesson, {
+    waitUntilDeadline: true,
+    signal,
+  });
+  const failed = verdicts.find((verdict) => !isPassed(verdict));
   if (failed !== undefined) {
-    assertGoesOn(signal, interrupted);
-    throw new HalabError(`The start of "${lesson.title}" was not reached.`, {
+    throwIfAborted(signal, () => createInterruptedError(session.lab.state.name));
+    throw new HalabError(`The VMs could not be reset to the start of "${lesson.title}".`, {
       reason: failed.evidence,
-      next: 'Try again: halab reset. Or make the lab anew: halab destroy, then halab up',
+      next: `Try again with "${halabCommand(labName, 'reset')}", or recreate the lab with "${halabCommand(labName, 'destroy')}" and then "${halabCommand(labName, 'up')}".`,
     });
   }
-  if (options.keepStarts !== false)
-    await toldIfNotSaved(emit, () => saveLessonStart(at, lesson, emit));
-  return at;
+  if (options.saveCheckpoint !== false)
+    await trySaveCheckpoint(session.lab.state.name, emit, () =>
+      saveLessonStart(currentSession, lesson, emit),
+    );
+  return currentSession;
 }
 
-/** Does to the machines what a lesson begins with. @throws HalabError when a script fails. */
-export async function beginLesson(
+/**
+ * Runs the setup scripts that prepare the VMs for a lesson. The scripts are listed under the
+ * lesson's `start` key. Does nothing if the lesson has no such scripts.
+ * @throws HalabError if a script fails.
+ */
+export async function runLessonStart(
   session: Session,
   { id, start }: Lesson,
   emit: Emit,
 ): Promise<void> {
   if (start === null) return;
-  await inStep(emit, { step: `begin-${id}`, title: start.what }, () =>
-    runSteps(session, start.steps, start.what),
+  await runStep(emit, { step: `begin-${id}`, title: start.description }, () =>
+    runSteps(session, start.steps, start.description),
   );
 }
 
-/** Takes the checkpoint of a lesson's start, in place of an older one, and deletes those that are one too many. */
+/**
+ * Saves the VMs' current state as the checkpoint for the beginning of a lesson. An existing
+ * checkpoint for that lesson is replaced. Old lesson checkpoints are then deleted. If the old
+ * checkpoints cannot be deleted, this emits a note instead of throwing.
+ */
 export async function saveLessonStart(session: Session, lesson: Lesson, emit: Emit): Promise<void> {
-  const name = lessonCheckpoint(lesson.id);
+  const name = getLessonCheckpointName(lesson.id);
   await deleteCheckpoints(session, [name]);
   await saveCheckpoint(
     session,
     {
       name,
       lesson: lesson.id,
-      builtFrom: startHash(session.course, lesson, session.lab.record.box),
+      builtFrom: hashLessonStart(session.course, lesson, session.lab.state.box),
     },
     emit,
   );
-  await warnOnFailure(pruneCheckpoints(session), (why) =>
+  await warnOnFailure(pruneCheckpoints(session), (reason) =>
     emit({
       type: 'note',
       code: 'start-not-deleted',
-      text: `An older lesson's start still takes up room, since it was not deleted; the next start that is saved takes it along. ${why}`,
+      text: `An old lesson checkpoint could not be deleted and still uses disk space. halab will try again when it saves the next lesson checkpoint. ${reason}`,
     }),
   );
 }
 
 /**
- * When the learner comes to a lesson for the first time: does what it begins with, and takes the
- * checkpoint of its start. One that cannot be taken is told of and is no reason not to learn.
- * @throws HalabError when the machines do not get to the start.
+ * Prepares the VMs when the learner opens a lesson for the first time. Runs the lesson's setup
+ * scripts, then saves a checkpoint. If the checkpoint cannot be saved, this emits a note instead of
+ * throwing, so that the learner can continue.
+ * @throws HalabError if a setup script fails.
  */
-export async function keepStart(session: Session, lesson: Lesson, emit: Emit): Promise<void> {
-  if (lessonStatus(session.course, session.progress(), lesson.id) !== 'open') return;
-  await withLock(session.lab.record.name, `beginning "${lesson.title}"`, () =>
-    beginLesson(session, lesson, emit),
+export async function prepareLessonOnFirstEntry(
+  session: Session,
+  lesson: Lesson,
+  emit: Emit,
+): Promise<void> {
+  if (getLessonStatus(session.course, session.progress(), lesson.id) !== 'open') return;
+  await withLock(session.lab.state.name, `starting "${lesson.title}"`, () =>
+    runLessonStart(session, lesson, emit),
   );
-  await toldIfNotSaved(emit, () =>
-    withLock(session.lab.record.name, `saving the start of "${lesson.title}"`, () =>
+  await trySaveCheckpoint(session.lab.state.name, emit, () =>
+    withLock(session.lab.state.name, `saving a checkpoint for the lesson "${lesson.title}"`, () =>
       saveLessonStart(session, lesson, emit),
     ),
   );
 }
 
-/** Saves a lesson's start; one that cannot be saved is told of, and is no reason not to learn. */
-async function toldIfNotSaved(emit: Emit, save: () => Promise<void>): Promise<void> {
-  await warnOnFailure(save(), (why) =>
+/**
+ * Calls `save` to save a lesson checkpoint. If the call fails, this emits a note instead of
+ * throwing, because the learner can do the lesson without the checkpoint.
+ */
+async function trySaveCheckpoint(
+  labName: string,
+  emit: Emit,
+  save: () => Promise<void>,
+): Promise<void> {
+  await warnOnFailure(save(), (reason) =>
     emit({
       type: 'note',
       code: 'start-not-saved',
-      text: `halab reset will take longer, since the start of this lesson was not saved. ${why}`,
+      text: `The checkpoint for the start of this lesson could not be saved, so "${halabCommand(labName, 'reset')}" will take longer. ${reason}`,
     }),
   );
 }
 
-/** Solves lessons in order, each after what it begins with: later ones may use what that puts on the machines. */
-export async function solveOnTheWay(
+/**
+ * Completes the given lessons in order. For each lesson, this runs the setup scripts and then the
+ * solutions. The setup scripts are needed because they may install software that later lessons use.
+ */
+export async function solveLessons(
   session: Session,
   lessons: readonly Lesson[],
   options: Pick<ResetOptions, 'emit' | 'flavour' | 'signal'>,
 ): Promise<void> {
   for (const lesson of lessons) {
-    assertGoesOn(options.signal, interrupted);
-    await beginLesson(session, lesson, options.emit);
+    throwIfAborted(options.signal, () => createInterruptedError(session.lab.state.name));
+    await runLessonStart(session, lesson, options.emit);
     await solveLesson(session, lesson, options);
   }
 }
 
 /**
- * Runs the solutions of a lesson's tasks but for exercises, and sees each task's checks pass.
- * @throws HalabError when one does not, or on an interruption.
+ * Runs the solution of each task in a lesson and waits for the task's checks to pass. Tasks that
+ * are marked as exercises are skipped.
+ * @throws HalabError if a task's checks do not pass or the run is interrupted.
  */
 export async function solveLesson(
   session: Session,
@@ -223,34 +274,34 @@ export async function solveLesson(
   { emit, flavour, signal }: Pick<ResetOptions, 'emit' | 'flavour' | 'signal'>,
 ): Promise<void> {
   for (const task of lesson.tasks.filter(({ exercise }) => !exercise)) {
-    assertGoesOn(signal, interrupted);
-    const step = { step: `solve-${lesson.id}-${task.id}`, title: `Doing "${task.title}"` };
-    await inStep(emit, step, async (say) => {
+    throwIfAborted(signal, () => createInterruptedError(session.lab.state.name));
+    const step = { step: `solve-${lesson.id}-${task.id}`, title: `Solving "${task.title}"` };
+    await runStep(emit, step, async (reportProgress) => {
       await runSolution(session, task, flavour);
-      const { passed, verdicts } = await judgeTask(session, task, {
-        patient: true,
+      const { passed, verdicts } = await evaluateTask(session, task, {
+        waitUntilDeadline: true,
         expected: 'pass',
-        onWait: say,
+        onWait: reportProgress,
         signal,
       });
       if (passed) return;
-      assertGoesOn(signal, interrupted);
-      throw new HalabError(`"${task.title}" could not be done by its solution.`, {
-        reason: verdicts.find((verdict) => !verdict.passed)?.evidence ?? '',
-        next: 'Try again: halab reset',
+      throwIfAborted(signal, () => createInterruptedError(session.lab.state.name));
+      throw new HalabError(`The checks of "${task.title}" did not pass after its solution ran.`, {
+        reason: verdicts.find((verdict) => !isPassed(verdict))?.evidence ?? '',
+        next: `Try again: ${halabCommand(session.lab.state.name, 'reset')}`,
       });
     });
   }
 }
 
-const notBegun = (): HalabError =>
-  new HalabError('The reset was interrupted before it began. The machines are as they were.', {
-    next: 'Begin it again: halab reset',
+const createNotStartedError = (labName: string): HalabError =>
+  new HalabError('The reset was interrupted before it started. The VMs are unchanged.', {
+    next: `Run it again: ${halabCommand(labName, 'reset')}`,
     exitCode: ExitCode.interrupted,
   });
 
-const interrupted = (): HalabError =>
-  new HalabError('The reset was interrupted. The machines are somewhere on the way.', {
-    next: 'Begin it again: halab reset',
+const createInterruptedError = (labName: string): HalabError =>
+  new HalabError('The reset was interrupted. The VMs are not yet set up for the lesson.', {
+    next: `Run it again: ${halabCommand(labName, 'reset')}`,
     exitCode: ExitCode.interrupted,
   });

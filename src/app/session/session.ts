@@ -1,127 +1,155 @@
-import { machineTimeout } from '../../cluster/collect.ts';
+import { MACHINE_TIMEOUT_MS } from '../../cluster/collect.ts';
+import { findAgreedDc } from '../../cluster/idle.ts';
 import { observe } from '../../cluster/observe.ts';
-import { dcIn } from '../../cluster/settling.ts';
-import { untilAtRest } from '../../cluster/stacks/pacemaker/rest.ts';
+import { waitForIdle } from '../../cluster/stacks/pacemaker/wait-idle.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import {
   type CheckSpec,
-  lookAtFencing,
-  lookAtRing,
-  machinesAbout,
-  questionsOf,
+  getRelevantMachines,
+  getRequiredCommands,
+  needsFencingHistory,
+  needsMembership,
 } from '../../course/checks/index.ts';
-import { unitsOf } from '../../course/units.ts';
-import { type Connections, sshConnections } from '../../lab/connections.ts';
-import { noteEvent } from '../../lab/event-log.ts';
+import { listCourseUnits } from '../../course/units.ts';
+import { type Connections, createSshConnections } from '../../lab/connections.ts';
+import { logEvent } from '../../lab/event-log.ts';
 import type { Lab } from '../../lab/lab.ts';
 import type { Shell } from '../../lab/machine.ts';
-import { providerOf } from '../../lab/providers/index.ts';
+import { createProvider } from '../../lab/providers/index.ts';
 import type { Provider } from '../../lab/providers/provider.ts';
-import { sshShell, standingConnection } from '../../lab/ssh.ts';
+import { createSshShell, ensureConnection } from '../../lab/ssh.ts';
 import type { Emit } from '../../util/events.ts';
 import { runLocally } from '../../util/local-runner.ts';
-import { type Checkpoint, readCheckpoints, recordedCheckpoints } from './checkpoint-file.ts';
-import { type Study, studyOf } from './study.ts';
+import {
+  type Checkpoint,
+  listRestorableCheckpoints,
+  readCheckpointFile,
+} from './checkpoint-file.ts';
+import { type CourseState, loadCourseState } from './course-state.ts';
 
-/** A lab at work: its machines at hand, the course, and how far the learner is. */
-export interface Session extends Study {
+/** An open lab: its course and progress, plus access to its VMs. */
+export interface Session extends CourseState {
   readonly provider: Provider;
   readonly shell: Shell;
   readonly connections: Connections;
   /**
-   * `setClocks`: also set the machines' clocks to this computer's. `checks`: ask what these need to know besides, and
-   * leave out what is costly and none of them looks at.
-   * `fencing`: ask what was fenced, also where no check looks at that.
-   * `patient`: give the machines twice the time, where nobody sits and waits.
-   * `brief`: of `checks`, look only at the machines that they are about, and do not have the DC's view told again by
-   * nodes that follow it (ObserveOptions.dc): that saves about a third of what an observation costs.
-   * `answersOnly`: as in ObserveOptions.
+   * Collects the current cluster state from the VMs over SSH.
+   * - `setClocks`: also set the guest clocks to the host's time.
+   * - `checks`: collect the extra data that these checks need, and skip expensive data that none of
+   *   them uses.
+   * - `fencing`: collect the fencing history even if no check uses it.
+   * - `extendedTimeout`: double the timeout per VM, for unattended runs.
+   * - `brief`: poll only the VMs that `checks` refer to, and do not collect the DC's view again
+   *   from the other nodes (ObserveOptions.dc). This saves about a third of the cost.
+   * - `commandsOnly`: see ObserveOptions.
    */
   observe(options?: {
     readonly setClocks?: boolean;
     readonly checks?: readonly CheckSpec[];
     readonly fencing?: boolean;
-    readonly patient?: boolean;
+    readonly extendedTimeout?: boolean;
     readonly brief?: boolean;
-    readonly answersOnly?: boolean;
+    readonly commandsOnly?: boolean;
   }): Promise<ClusterState>;
-  /** Waits until Pacemaker has nothing left to do, at most so many seconds; see untilAtRest. */
-  untilRest(seconds: number): Promise<void>;
-  /** The checkpoints that can be restored; see readCheckpoints. */
+  /**
+   * Waits until Pacemaker has no transition in progress, for at most the given number of seconds.
+   */
+  waitForIdle(seconds: number): Promise<void>;
+  /** Lists the checkpoints that can be restored: those whose snapshot exists on every VM. */
   checkpoints(): Promise<Checkpoint[]>;
-  /** The checkpoints on record, asking no machine; see recordedCheckpoints. */
-  checkpointsOnRecord(): Checkpoint[];
+  /** Lists the checkpoints in the lab's checkpoint file without querying the hypervisor. */
+  registeredCheckpoints(): Checkpoint[];
 }
 
-/** How a lab's machines are reached: through ssh and a hypervisor, or in a test otherwise. */
-export interface Tools {
-  shellOf(lab: Lab): Shell;
-  providerOf(lab: Lab): Provider;
-  connectionsOf(lab: Lab): Connections;
+/** External dependencies of a session (SSH and the hypervisor). Tests replace them with fakes. */
+export interface SessionDeps {
+  createShell(lab: Lab): Shell;
+  createProvider(lab: Lab): Provider;
+  createConnections(lab: Lab): Connections;
 }
 
-export const realTools: Tools = {
-  shellOf: (lab) => sshShell(lab, runLocally),
-  providerOf: (lab) => providerOf(lab, runLocally),
-  connectionsOf: (lab) => sshConnections(lab, runLocally),
+export const defaultSessionDeps: SessionDeps = {
+  createShell: (lab) => createSshShell(lab, runLocally),
+  createProvider: (lab) => createProvider(lab, runLocally),
+  createConnections: (lab) => createSshConnections(lab, runLocally),
 };
 
-/** A session on a lab as it is: nothing is asked, waited for or mended. */
-export async function sessionOf(lab: Lab, emit: Emit, tools: Tools = realTools): Promise<Session> {
-  const shell = tools.shellOf(lab);
-  const provider = tools.providerOf(lab);
-  const study = await studyOf(lab, emit);
-  const units = unitsOf(study.course);
-  /** The DC as it was seen last. */
+/**
+ * Creates a session: an object that holds a lab's course and the clients that control the lab's
+ * VMs. This function does not contact the VMs, lock the lab or clean up after a crashed process.
+ */
+export async function createSession(
+  lab: Lab,
+  emit: Emit,
+  deps: SessionDeps = defaultSessionDeps,
+): Promise<Session> {
+  const shell = deps.createShell(lab);
+  const provider = deps.createProvider(lab);
+  const courseState = await loadCourseState(lab, emit);
+  const units = listCourseUnits(courseState.course);
+  /** The Designated Controller in the most recent observation. */
   let dc: string | null = null;
   return {
-    ...study,
+    ...courseState,
     provider,
     shell,
-    connections: tools.connectionsOf(lab),
+    connections: deps.createConnections(lab),
     async observe({
       setClocks = false,
       checks,
-      fencing = lookAtFencing(checks ?? []),
-      patient = false,
+      fencing = needsFencingHistory(checks ?? []),
+      extendedTimeout = false,
       brief = false,
-      answersOnly = false,
+      commandsOnly = false,
     } = {}) {
       const machines =
-        brief && checks !== undefined ? machinesAbout(checks, lab.machines) : lab.machines;
-      // The time that they are set to is that at which it is sent: a handshake may take seconds under emulation.
+        brief && checks !== undefined ? getRelevantMachines(checks, lab.machines) : lab.machines;
+      // Connect first. The clocks are set to the time at which the script is sent, and an SSH
+      // handshake can take seconds under emulation.
       if (setClocks)
-        await Promise.all(machines.map(({ name }) => standingConnection(shell, lab, name)));
-      const started = performance.now();
+        await Promise.all(machines.map(({ name }) => ensureConnection(shell, lab, name)));
+      const startedAt = performance.now();
       const state = await observe(shell, machines, {
         units,
         setClocks,
-        answersOnly,
+        commandsOnly,
         dc: brief ? dc : null,
         ...(fencing
-          ? { fencing, switchings: provider.noPowerSwitch === null ? provider.switchings() : null }
+          ? {
+              fencing,
+              fenceEvents: provider.noFenceDeviceReason === null ? provider.getFenceEvents() : null,
+            }
           : {}),
-        ...(patient ? { timeout: 2 * machineTimeout } : {}),
+        ...(extendedTimeout ? { timeoutMs: 2 * MACHINE_TIMEOUT_MS } : {}),
         ...(checks === undefined
           ? {}
-          : { ring: lookAtRing(checks), questions: questionsOf(checks, machines) }),
+          : {
+              membership: needsMembership(checks),
+              commands: getRequiredCommands(checks, machines),
+            }),
       });
-      if (!answersOnly) dc = dcIn(state);
-      const seconds = (performance.now() - started) / 1000;
-      noteEvent(lab.record.name, { type: 'observed', ...whoAnswered(state), seconds });
+      if (!commandsOnly) dc = findAgreedDc(state);
+      const seconds = (performance.now() - startedAt) / 1000;
+      logEvent(lab.state.name, { type: 'observed', ...groupByReachability(state), seconds });
       return state;
     },
-    untilRest: (seconds) => untilAtRest(shell, lab.machines, seconds, dc),
-    checkpoints: () => readCheckpoints(lab, provider, emit),
-    checkpointsOnRecord: () => recordedCheckpoints(lab, emit),
+    waitForIdle: (seconds) => waitForIdle(shell, lab.machines, seconds, dc),
+    checkpoints: () => listRestorableCheckpoints(lab, provider, emit),
+    registeredCheckpoints: () => readCheckpointFile(lab, emit),
   };
 }
 
-/** The machines that were looked at, by whether they answered. */
-function whoAnswered({ machines }: ClusterState): { answered: string[]; silent: string[] } {
+/**
+ * Returns two lists of VM names: the VMs that responded when halab read the cluster state, and the
+ * VMs that did not respond.
+ */
+function groupByReachability({ machines }: ClusterState): {
+  reachable: string[];
+  unreachable: string[];
+} {
   const names = (reachable: boolean): string[] =>
     Object.values(machines)
       .filter((machine) => machine.reachable === reachable)
       .map(({ name }) => name);
-  return { answered: names(true), silent: names(false) };
+  return { reachable: names(true), unreachable: names(false) };
 }

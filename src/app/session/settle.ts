@@ -1,193 +1,262 @@
-import { setTimeout as sleepFor } from 'node:timers/promises';
-import { isAllRead, isLate, isSettled, settlingReason } from '../../cluster/settling.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  getBusyReason,
+  hasTimedOutCommand,
+  isFullyCollected,
+  isSettled,
+} from '../../cluster/idle.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { type CheckSpec, judge } from '../../course/checks/index.ts';
-import type { Verdict } from '../../course/checks/verdict.ts';
-import { wrongTurns } from '../../course/checks/wrong-turns.ts';
+import { findCommonMistakes } from '../../course/checks/common-mistakes.ts';
+import { type CheckSpec, evaluateCheck } from '../../course/checks/index.ts';
+import { formatMessage } from '../../course/checks/messages.ts';
+import {
+  type FormattedVerdict,
+  formatVerdict,
+  isPassed,
+  type Verdict,
+} from '../../course/checks/verdict.ts';
 import type { Machine } from '../../lab/machine.ts';
+import type { Session } from './session.ts';
 
 export interface SettleOptions {
-  readonly observe: (options: {
-    checks: readonly CheckSpec[];
-    patient: boolean;
-    brief: boolean;
-  }) => Promise<ClusterState>;
+  readonly observe: Session['observe'];
   readonly checks: readonly CheckSpec[];
-  /** Ask the machines also what these checks need to know, for whoever reads the state afterwards. */
-  readonly also?: readonly CheckSpec[] | undefined;
+  /** Checks that are not evaluated, but whose data is collected into `SettleResult.state`. */
+  readonly extraChecks?: readonly CheckSpec[] | undefined;
   readonly machines: readonly Machine[];
-  /** Seconds that the cluster may take. */
-  readonly within: number;
-  /** Wait to the limit for a pass, even when the cluster is at rest. */
-  readonly patient: boolean;
-  /** What is expected with good reason, as by the smoke: of that, one observation of a cluster at rest is believed. */
+  /** The lab that halab commands in the verdicts' text apply to. */
+  readonly labName: string;
+  /** How long the cluster may take to pass the checks. */
+  readonly timeoutSeconds: number;
+  /** Keeps polling for a pass until the timeout, even if the cluster is idle. */
+  readonly waitUntilDeadline: boolean;
+  /**
+   * The result that the caller has good reason to expect, as the smoke test does. One poll of an
+   * idle cluster is enough to confirm that result.
+   */
   readonly expected?: 'pass' | 'refusal' | undefined;
   /**
-   * Waits until the cluster has nothing left to do, at most so many seconds, at less cost than a look. Used where
-   * nobody sits and waits: when the look is patient, or its outcome expected.
+   * Waits up to the given time for the cluster to become idle, which is cheaper than polling. It is
+   * only used in unattended runs, that is, with `waitUntilDeadline` or `expected`.
    */
-  readonly untilRest?: (seconds: number) => Promise<void>;
-  /** Told, once for each, what is waited for. */
+  readonly waitUntilIdle?: (seconds: number) => Promise<void>;
+  /** Called once for each distinct reason to keep waiting. */
   readonly onWait?: ((reason: string) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** For tests: how time passes. */
+  /** The time source, in milliseconds. Tests replace it with a fake. */
   readonly clock?: { now(): number; sleep(milliseconds: number): Promise<void> };
 }
 
 export interface SettleResult {
   readonly passed: boolean;
-  readonly verdicts: readonly Verdict[];
-  /** Wrong turns that were seen besides, for a result that is no pass. */
-  readonly noticed: readonly string[];
+  readonly verdicts: readonly FormattedVerdict[];
+  /** Common mistakes found in the cluster, which may explain a failure. Empty after a pass. */
+  readonly commonMistakes: readonly string[];
+  /** The state from the last poll. */
   readonly state: ClusterState;
   readonly waitedSeconds: number;
 }
 
-const realClock = {
+const systemClock = {
   now: () => performance.now(),
-  sleep: (milliseconds: number) => sleepFor(milliseconds),
+  sleep: (milliseconds: number) => sleep(milliseconds),
 };
 
-/** The longest pause between two observations, in milliseconds. */
-const longestPause = 5000;
+const MIN_POLL_DELAY_MS = 500;
+const MAX_POLL_DELAY_MS = 5000;
 
 /**
- * How long to wait after an observation that took so long, in milliseconds. An observation takes some hundred itself, so two begin
- * about a second apart: enough to be two, short enough to be waited for. On a busy machine under
- * emulation one takes seconds, of the cluster's own time: what is waited for would come later for it.
- * So nobody looks for more than half of the time; nor for more than a third where nobody sits and waits.
- * One that took very long was itself kept waiting, by machines with other work: what it costs them has an upper bound, and so has the pause.
+ * Returns how long to wait before the next poll (the next read of the cluster state).
+ *
+ * Polling takes CPU time away from the cluster, so halab waits for as long as the last poll took.
+ * If no user is waiting (`unattended` is true), halab waits twice as long. The delay is at least
+ * 0.5 s and at most 5 s. A longer delay is unnecessary, because a very slow poll is mostly idle and
+ * uses little CPU time.
  */
-export const pauseAfter = (observation: number, { patient = false } = {}): number =>
-  Math.min(Math.max(500, patient ? 2 * observation : observation), longestPause);
+export const getPollDelayMs = (pollDurationMs: number, { unattended = false } = {}): number =>
+  Math.min(
+    Math.max(MIN_POLL_DELAY_MS, unattended ? 2 * pollDurationMs : pollDurationMs),
+    MAX_POLL_DELAY_MS,
+  );
 
 /**
- * Seconds that a patient look waits on, beyond its limit, for a machine that does not answer: that
- * says nothing of the cluster yet. A busy machine under emulation can be silent for that long.
+ * Extra time that `waitUntilDeadline` allows while a machine is unreachable. A busy emulated
+ * machine can be unresponsive for this long without anything being wrong with the cluster.
  */
-const silence = 60;
+const UNREACHABLE_GRACE_SECONDS = 60;
 
-/** Seconds after which one looks again even at a cluster that does not come to rest: the checks may pass all the same. */
-const restless = 20;
+/** The longest wait for an idle cluster between polls. Checks can pass while it is still busy. */
+const MAX_IDLE_WAIT_SECONDS = 20;
 
-/** What one observation shows. */
-interface Look {
+/** The result of evaluating the checks against one observation. */
+interface Poll {
   readonly state: ClusterState;
   readonly verdicts: readonly Verdict[];
   readonly passed: boolean;
-  /** Whether the observation before it had the same outcome. */
-  readonly agrees: boolean;
-  /** What the cluster is still doing; null: it is at rest. */
-  readonly moving: string | null;
+  /** True if the previous poll had the same verdicts. */
+  readonly matchesPrevious: boolean;
+  /** What the cluster is still doing, or null if it is idle. */
+  readonly busyReason: string | null;
 }
 
 /**
- * Observes until the checks are decided. A pass is believed only when two observations in a row agree.
- * A refusal is given at once when all that fails is set up wrongly, which no waiting will mend, or when no time is given and the
- * cluster is at rest; when two in a row agree and the cluster is at rest or something is set up wrongly; or when the time is over. A
- * pass in the last moment gets one observation more to be confirmed. What is `expected` needs no second one when
- * the cluster is at rest. A stop by `signal` counts as no pass unless it was confirmed.
+ * Reads the cluster state repeatedly and evaluates `options.checks` after each read (poll), until
+ * the result is stable.
+ *
+ * The result is a pass when all checks pass in two consecutive polls, with identical details. If
+ * the checks pass for the first time just as the timeout expires, one extra poll is allowed. The
+ * result is a failure if the timeout expires, if `options.signal` aborts, or if waiting cannot help
+ * (see `isFinalFailure`).
+ *
+ * The caller can predict the result in `options.expected`. If the prediction is right and the
+ * cluster is idle, one poll is enough.
  */
-export async function settle(options: SettleOptions): Promise<SettleResult> {
-  const { checks, also = [], machines, within, patient, expected, signal } = options;
-  const { clock = realClock } = options;
-  const started = clock.now();
-  const waited = (): number => (clock.now() - started) / 1000;
-  const rest = async (): Promise<void> => {
-    if (!patient && expected === undefined) return;
-    const left = Math.min(within - waited(), restless);
-    if (left > 0) await options.untilRest?.(left);
+export async function pollChecksUntilStable(options: SettleOptions): Promise<SettleResult> {
+  const {
+    checks,
+    extraChecks = [],
+    machines,
+    labName,
+    timeoutSeconds,
+    waitUntilDeadline,
+  } = options;
+  const { expected, signal, clock = systemClock } = options;
+  const startedAt = clock.now();
+  const getElapsedSeconds = (): number => (clock.now() - startedAt) / 1000;
+  const waitUntilIdle = async (): Promise<void> => {
+    if (!waitUntilDeadline && expected === undefined) return;
+    const seconds = Math.min(timeoutSeconds - getElapsedSeconds(), MAX_IDLE_WAIT_SECONDS);
+    if (seconds > 0) await options.waitUntilIdle?.(seconds);
   };
-  const tell = onceEach(options.onWait);
-  let before: readonly Verdict[] | null = null;
-  let hadLastChance = false;
-  if (patient) await rest();
+  const reportWait = deduplicateWaitReasons(options.onWait);
+  let previous: readonly Verdict[] | null = null;
+  let hadExtraPoll = false;
+  if (waitUntilDeadline) await waitUntilIdle();
   for (;;) {
-    const began = clock.now();
+    const pollStartedAt = clock.now();
     const state = await options.observe({
-      checks: [...checks, ...also],
-      patient,
+      checks: [...checks, ...extraChecks],
+      extendedTimeout: waitUntilDeadline,
       brief: expected !== undefined,
     });
-    const took = clock.now() - began;
-    const look = lookAt(state, before, options);
-    const { verdicts, passed } = look;
-    const waitedSeconds = waited();
-    const isConfirmed = passed && (look.agrees || isAsExpected(look, options));
-    const isOver = before !== null && waitedSeconds >= limitFor(look, options);
+    const pollDurationMs = clock.now() - pollStartedAt;
+    const poll = evaluatePoll(state, previous, options);
+    const { verdicts, passed } = poll;
+    const waitedSeconds = getElapsedSeconds();
+    const isConfirmed = passed && (poll.matchesPrevious || isExpectedResult(poll, options));
+    const isTimedOut = previous !== null && waitedSeconds >= getDeadlineSeconds(poll, options);
     if (
       isConfirmed ||
-      isRefused(look, options) ||
-      (isOver && (!passed || hadLastChance)) ||
+      isFinalFailure(poll, options) ||
+      (isTimedOut && (!passed || hadExtraPoll)) ||
       signal?.aborted === true
     ) {
-      const noticed = isConfirmed ? [] : wrongTurns({ state, machines });
-      return { passed: isConfirmed, verdicts, noticed, state, waitedSeconds };
+      return {
+        passed: isConfirmed,
+        verdicts: verdicts.map((verdict) => formatVerdict(verdict, labName)),
+        commonMistakes: isConfirmed ? [] : findCommonMistakes({ state, machines }),
+        state,
+        waitedSeconds,
+      };
     }
-    hadLastChance ||= isOver;
-    if (before !== null && !passed) tell(look.moving ?? firstFailure(verdicts));
-    before = verdicts;
-    await Promise.all([clock.sleep(pauseAfter(took, { patient })), rest()]);
+    hadExtraPoll ||= isTimedOut;
+    const failure = verdicts.find((verdict) => !isPassed(verdict));
+    if (previous !== null && failure !== undefined) {
+      reportWait(poll.busyReason ?? formatMessage(failure, labName));
+    }
+    previous = verdicts;
+    await Promise.all([
+      clock.sleep(getPollDelayMs(pollDurationMs, { unattended: waitUntilDeadline })),
+      waitUntilIdle(),
+    ]);
   }
 }
 
-function lookAt(
+function evaluatePoll(
   state: ClusterState,
-  before: readonly Verdict[] | null,
+  previous: readonly Verdict[] | null,
   { checks, machines }: SettleOptions,
-): Look {
-  const verdicts = checks.map((check) => judge(check, state, machines));
+): Poll {
+  const verdicts = checks.map((check) => evaluateCheck(check, state, machines));
   return {
     state,
     verdicts,
-    passed: verdicts.every(({ passed }) => passed),
-    agrees: before !== null && sameOutcome(before, verdicts),
-    moving: settlingReason(state),
+    passed: verdicts.every(isPassed),
+    matchesPrevious:
+      previous !== null && serializeVerdicts(previous) === serializeVerdicts(verdicts),
+    busyReason: getBusyReason(state),
   };
 }
 
-const isAsExpected = ({ passed, state }: Look, { expected }: SettleOptions): boolean =>
+const isExpectedResult = ({ passed, state }: Poll, { expected }: SettleOptions): boolean =>
   expected === (passed ? 'pass' : 'refusal') && isSettled(state);
 
-/** Whether the checks fail, and would go on failing. */
-function isRefused(look: Look, options: SettleOptions): boolean {
-  if (look.passed) return false;
-  if (isAsExpected(look, options)) return true;
-  if (options.patient) return false;
-  if (options.within === 0 && isPlain(look.state)) return true;
-  const failing = look.verdicts.filter(({ passed }) => !passed);
-  if (failing.every(({ lasting }) => lasting)) return true;
-  return look.agrees && (look.moving === null || failing.some(({ lasting }) => lasting));
+/**
+ * Returns true if a check has failed and there is no point in polling until the timeout.
+ *
+ * Polling stops early in these cases:
+ * 1. The caller expects a failure, and the cluster is idle.
+ * 2. The timeout is 0, the cluster is idle, and the cluster state was read completely.
+ * 3. Every failure is permanent, such as a configuration error.
+ * 4. The last two polls gave the same results, and the cluster is idle.
+ * 5. The last two polls gave the same results, and at least one failure is permanent.
+ *
+ * If `options.waitUntilDeadline` is set, only case 1 applies.
+ */
+function isFinalFailure(poll: Poll, options: SettleOptions): boolean {
+  if (poll.passed) return false;
+  if (isExpectedResult(poll, options)) return true;
+  if (options.waitUntilDeadline) return false;
+  if (options.timeoutSeconds === 0 && isConclusive(poll.state)) return true;
+  const failures = poll.verdicts.filter((verdict) => !isPassed(verdict));
+  if (failures.every(({ permanent }) => permanent)) return true;
+  return (
+    poll.matchesPrevious &&
+    (poll.busyReason === null || failures.some(({ permanent }) => permanent))
+  );
 }
 
-/** Whether the cluster is at rest and all of it could be read: a second look would show the same. */
-const isPlain = (state: ClusterState): boolean =>
-  isSettled(state) && !isLate(state) && isAllRead(state);
+/**
+ * Returns true if the cluster is idle and its state was read completely, so that reading the state
+ * again would not change the result of a check.
+ */
+const isConclusive = (state: ClusterState): boolean =>
+  isSettled(state) && !hasTimedOutCommand(state) && isFullyCollected(state);
 
-/** Seconds after which a failure is one. */
-function limitFor({ passed, state }: Look, { within, patient }: SettleOptions): number {
-  const isSilent = Object.values(state.machines).some((machine) => !machine.reachable);
-  return patient && isSilent && !passed ? within + silence : within;
+/**
+ * Returns the time limit for polling the cluster, in seconds. The limit is normally
+ * `options.timeoutSeconds`. An unreachable VM may only be slow, so the limit is 60 s longer if all
+ * of these conditions are true: a VM is unreachable, a check has not passed, and
+ * `options.waitUntilDeadline` is set.
+ */
+function getDeadlineSeconds({ passed, state }: Poll, options: SettleOptions): number {
+  const hasUnreachable = Object.values(state.machines).some((machine) => !machine.reachable);
+  const hasGrace = options.waitUntilDeadline && hasUnreachable && !passed;
+  return options.timeoutSeconds + (hasGrace ? UNREACHABLE_GRACE_SECONDS : 0);
 }
 
-/** Tells each reason once, however often it is given. */
-function onceEach(tell: SettleOptions['onWait']): (reason: string) => void {
-  const told = new Set<string>();
+/**
+ * Returns a wrapper for the progress callback `onWait`. The wrapper passes each distinct reason to
+ * `onWait` once and ignores duplicates.
+ */
+function deduplicateWaitReasons(onWait: SettleOptions['onWait']): (reason: string) => void {
+  const reported = new Set<string>();
   return (reason) => {
-    if (!told.has(reason)) tell?.(reason);
-    told.add(reason);
+    if (!reported.has(reason)) onWait?.(reason);
+    reported.add(reason);
   };
 }
 
-const firstFailure = (verdicts: readonly Verdict[]): string =>
-  verdicts.find(({ passed }) => !passed)?.evidence ?? '';
-
-const sameOutcome = (one: readonly Verdict[], other: readonly Verdict[]): boolean =>
-  one.every(
-    ({ passed, evidence }, index) =>
-      passed === other[index]?.passed && steady(evidence) === steady(other[index]?.evidence ?? ''),
+/**
+ * Serialises check results (verdicts) to a string, so that the results of two polls can be
+ * compared. Durations such as "0.4 ms" are replaced with a placeholder, because commands such as
+ * ping print a different time on every run.
+ */
+const serializeVerdicts = (verdicts: readonly Verdict[]): string =>
+  JSON.stringify(
+    verdicts.map(({ status, code, data }) => [status, code, data]),
+    (_, value: unknown) =>
+      typeof value === 'string'
+        ? value.replaceAll(/\b\d+(\.\d+)? ?(ms|milliseconds|s|seconds)\b/g, 'DURATION')
+        : value,
   );
-
-/** Evidence without how long something took: a command says another time each time that it is asked. */
-const steady = (evidence: string): string =>
-  evidence.replaceAll(/\b\d+(\.\d+)? ?(ms|milliseconds|s|seconds)\b/g, 'some time');

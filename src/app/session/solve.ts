@@ -1,19 +1,20 @@
 import type { Flavour } from '../../course/flavours.ts';
+import { hasCommonSolution } from '../../course/flavours.ts';
 import type { SolutionStep, Task } from '../../course/lesson.ts';
-import { hasOneWay } from '../../course/one-way.ts';
 import { HalabError } from '../../util/errors.ts';
 import { forEachMachine } from '../../util/for-each-machine.ts';
+import { halabCommand } from '../../util/halab-command.ts';
 import type { Session } from './session.ts';
 
-/** How long one script of a solution may take, in milliseconds. */
-const limit = 300_000;
+/** Timeout for one script of a solution. */
+const SCRIPT_TIMEOUT_MS = 300_000;
 
-/** Told of each step as it begins. */
+/** Called just before each step runs. */
 type OnStep = (step: SolutionStep) => void;
 
 /**
- * Runs a task's solution on the machines, one script after another, as root.
- * @throws HalabError when a script fails.
+ * Runs the scripts of a task's solution on the VMs, in order, as root.
+ * @throws HalabError if a script fails.
  */
 export async function runSolution(
   session: Session,
@@ -21,39 +22,45 @@ export async function runSolution(
   flavour: Flavour,
   onStep: OnStep = () => {},
 ): Promise<void> {
-  const tool = hasOneWay(task) ? '' : `${flavour} `;
-  const what = `The ${tool}solution of "${task.title}"`;
-  await runSteps(session, task.solution[flavour], what, onStep);
+  const tool = hasCommonSolution(task) ? '' : `${flavour} `;
+  const description = `The ${tool}solution of "${task.title}"`;
+  await runSteps(session, task.solution[flavour], description, onStep);
 }
 
 /**
- * Runs scripts of a lesson in their order, each on all the machines that it names at once; `what` is
- * how an error calls them.
- * @throws HalabError when a script fails, once it has ended on the other machines too.
+ * Runs a list of steps in order, such as the steps of a task's solution. Each step has a shell
+ * script and a list of VMs. The script runs on those VMs in parallel.
+ * @param description The subject of the error message. For example, "The solution" produces the
+ * message "The solution failed on node1."
+ * @throws HalabError if a script fails on any VM. The error is thrown after that script has
+ * finished on the other VMs.
  */
 export async function runSteps(
   session: Session,
   steps: readonly SolutionStep[],
-  what: string,
+  description: string,
   onStep: OnStep = () => {},
 ): Promise<void> {
   for (const step of steps) {
     onStep(step);
-    await forEachMachine(step.on, (machine) => runStep(session, step, machine, what));
+    await forEachMachine(step.on, (machine) => runStep(session, step, machine, description));
   }
 }
 
 async function runStep(
-  { shell }: Session,
+  { lab, shell }: Session,
   { run }: SolutionStep,
   machine: string,
-  what: string,
+  scriptDescription: string,
 ): Promise<void> {
-  const result = await shell.runAsRoot(machine, `set -e\n${run}`, { timeout: limit });
+  const result = await shell.runAsRoot(machine, `set -e\n${run}`, { timeoutMs: SCRIPT_TIMEOUT_MS });
   if (result.reached && result.exitCode === 0) return;
-  const said = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-8).join('\n');
-  throw new HalabError(`${what} failed on ${machine}.`, {
-    reason: result.reached ? `Exit code ${result.exitCode}: ${said}` : said,
-    next: 'halab status',
+  const outputTail = (result.stderr.trim() || result.stdout.trim())
+    .split('\n')
+    .slice(-8)
+    .join('\n');
+  throw new HalabError(`${scriptDescription} failed on ${machine}.`, {
+    reason: result.reached ? `Exit code ${result.exitCode}: ${outputTail}` : outputTail,
+    next: halabCommand(lab.state.name, 'status'),
   });
 }

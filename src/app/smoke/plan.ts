@@ -1,73 +1,109 @@
-import type { Flavour } from '../../course/flavours.ts';
+import { type Flavour, hasCommonSolution } from '../../course/flavours.ts';
 import type { Drill, Lesson, Task, UndoStep } from '../../course/lesson.ts';
-import { hasOneWay } from '../../course/one-way.ts';
 import type { SmokeResult } from './results.ts';
 
-/** By what the tasks are done, and with which tool: the solutions, or what the last hints say. */
-export interface Way {
+/** Selects the commands that solve tasks: the solutions or the last hints, for one tool. */
+export interface SolveMode {
   readonly by: 'solutions' | 'hints';
   readonly flavour: Flavour;
 }
 
-/** The names of what the smoke tries, of which the plan is made before anything is played. */
-export const names = {
-  start: 'its start is reached',
-  entry: 'what it stands on holds at its start',
+/**
+ * The names of the smoke's test cases. They are known in advance, so that skipped cases can be
+ * reported too.
+ */
+export const caseNames = {
+  start: 'the VMs can be prepared for the lesson',
+  entry: 'the entry checks pass',
   before: ({ id }: Task) => `task ${id}: the checks fail before the solution`,
-  after: (task: Task, { by, flavour }: Way) => {
-    const isOne = hasOneWay(task);
-    const what =
+  after: (task: Task, { by, flavour }: SolveMode) => {
+    const isCommon = hasCommonSolution(task);
+    const source =
       by === 'hints'
-        ? `last hint${isOne ? '' : ` with ${flavour}`}`
-        : `${isOne ? '' : `${flavour} `}solution`;
-    return `task ${task.id}: the checks pass after the ${what}`;
+        ? `last hint${isCommon ? '' : ` with ${flavour}`}`
+        : `${isCommon ? '' : `${flavour} `}solution`;
+    return `task ${task.id}: the checks pass after the ${source}`;
   },
-  undone: ({ id }: Task, what: string) => `task ${id}: the checks fail without ${what}`,
-  redone: ({ id }: Task, what: string) => `task ${id}: the checks pass again with ${what}`,
+  undone: ({ id }: Task, description: string) =>
+    `task ${id}: the checks fail without ${description}`,
+  redone: ({ id }: Task, description: string) =>
+    `task ${id}: the checks pass again with ${description}`,
   drill: (id: string) => `drill ${id}`,
 } as const;
 
-/** What of a task is undone: nothing by hints, since what the checks are worth is proven with the solutions. */
-export const undosOf = (task: Task, { by }: Way): readonly UndoStep[] =>
+/**
+ * Returns the undo steps that the smoke test runs for a task. An undo step removes part of the
+ * task's solution, to prove that the task's checks then fail.
+ *
+ * The smoke test can solve tasks with their solutions (the default) or with the commands in their
+ * hints. In hint mode, this function returns [], because the default mode already tests the undo
+ * steps.
+ */
+export const selectUndoSteps = (task: Task, { by }: SolveMode): readonly UndoStep[] =>
   by === 'hints' ? [] : task.undo;
 
-/** The drills that are played: none by hints, which lead to where the solutions lead. */
-export const drillsOf = (lesson: Lesson, { by }: Way): readonly Drill[] =>
+/**
+ * Returns the drills (failure tests) that the smoke test runs for a lesson.
+ *
+ * The smoke test can solve tasks with their solutions (the default) or with the commands in their
+ * hints. In hint mode, this function returns [], because the default mode builds the same cluster
+ * and already runs the drills.
+ */
+export const selectDrills = (lesson: Lesson, { by }: SolveMode): readonly Drill[] =>
   by === 'hints' ? [] : lesson.drills;
 
-/** All that is tried in a lesson, by name, in turn. Its start need be reached only where no lesson was played just before. */
-export const planOf = (lesson: Lesson, way: Way): readonly string[] => [
-  names.entry,
+/**
+ * Lists the names of the test cases that the smoke test runs for a lesson, in order.
+ *
+ * One test case is omitted: `caseNames.start`, which prepares the VMs for the lesson. That case is
+ * reported only if it fails, resets the VMs, or has to solve earlier lessons.
+ */
+export const listTestCases = (lesson: Lesson, mode: SolveMode): readonly string[] => [
+  caseNames.entry,
   ...lesson.tasks.flatMap((task) => [
-    names.before(task),
-    names.after(task, way),
-    ...namesOfUndos(task, undosOf(task, way)),
+    caseNames.before(task),
+    caseNames.after(task, mode),
+    ...listUndoCases(task, selectUndoSteps(task, mode)),
   ]),
-  ...drillsOf(lesson, way).map(({ id }) => names.drill(id)),
+  ...selectDrills(lesson, mode).map(({ id }) => caseNames.drill(id)),
 ];
 
-/** A result for all of a lesson's plan that has none yet; `why` follows the word "since". */
-export const notPlayed = (
+/**
+ * Builds a "skipped" result for each test case of a lesson that has no result yet.
+ * @param reason Completes the sentence "skipped because …".
+ */
+export const buildSkippedResults = (
   lesson: Lesson,
-  way: Way,
+  mode: SolveMode,
   results: readonly SmokeResult[],
-  why: string,
+  reason: string,
 ): SmokeResult[] =>
-  planOf(lesson, way)
-    .filter((name) => !results.some((one) => one.lesson === lesson.id && one.name === name))
+  listTestCases(lesson, mode)
+    .filter(
+      (name) => !results.some((result) => result.lesson === lesson.id && result.name === name),
+    )
     .map((name) => ({
       lesson: lesson.id,
       name,
       passed: false,
       isSkipped: true,
       seconds: 0,
-      detail: `not played, since ${why}`,
+      detail: `skipped because ${reason}`,
     }));
 
-/** Those that are put back by hand come first, as they are played. */
-const namesOfUndos = (task: Task, undos: readonly UndoStep[]): string[] => [
+/**
+ * Lists the names of the test cases for a task's undo steps, in run order. An undo step removes
+ * part of the task's solution and has one test case. If the step has a `redo` script that restores
+ * the removed part, the step has a second test case. Steps with a `redo` script run first.
+ */
+const listUndoCases = (task: Task, undos: readonly UndoStep[]): string[] => [
   ...undos
     .filter(({ redo }) => redo !== undefined)
-    .flatMap(({ what }) => [names.undone(task, what), names.redone(task, what)]),
-  ...undos.filter(({ redo }) => redo === undefined).map(({ what }) => names.undone(task, what)),
+    .flatMap(({ description }) => [
+      caseNames.undone(task, description),
+      caseNames.redone(task, description),
+    ]),
+  ...undos
+    .filter(({ redo }) => redo === undefined)
+    .map(({ description }) => caseNames.undone(task, description)),
 ];

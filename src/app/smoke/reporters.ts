@@ -2,30 +2,35 @@ import { XMLBuilder } from 'fast-xml-parser';
 import { stripControlChars } from '../../util/sanitize.ts';
 import type { SmokeResult } from './results.ts';
 
-/** Turns results into text as they come; `end` gives what closes the report. */
+/**
+ * Formats smoke results. `result` returns the text for one result, and `end` the end of the report.
+ */
 export interface SmokeReporter {
   result(result: SmokeResult): string;
   end(results: readonly SmokeResult[]): string;
 }
 
-/** What was seen, which may be what a machine printed. */
-const detailOf = ({ detail }: SmokeResult): string => stripControlChars(detail);
+/**
+ * Returns a test result's detail text with control characters removed, because the text may contain
+ * output from a VM.
+ */
+const sanitizeDetail = ({ detail }: SmokeResult): string => stripControlChars(detail);
 
-const nameOf = ({ lesson, name }: SmokeResult): string => `${lesson}: ${name}`;
+const formatCaseName = ({ lesson, name }: SmokeResult): string => `${lesson}: ${name}`;
 
-/** Test Anything Protocol 14: https://testanything.org/tap-version-14-specification.html */
-function tap(): SmokeReporter {
+/** Creates a reporter for TAP 14: https://testanything.org/tap-version-14-specification.html */
+function createTapReporter(): SmokeReporter {
   let count = 0;
   return {
     result(result) {
       count += 1;
       const head = count === 1 ? 'TAP version 14\n' : '';
-      const detail = detailOf(result);
+      const detail = sanitizeDetail(result);
       const comment = detail
         .split('\n')
         .map((line) => `  # ${line}\n`)
         .join('');
-      const name = `${count} - ${nameOf(result).replaceAll('#', '\\#')}`;
+      const name = `${count} - ${formatCaseName(result).replaceAll('#', '\\#')}`;
       if (result.isSkipped === true) return `${head}ok ${name} # SKIP ${detail}\n`;
       const line = `${result.passed ? 'ok' : 'not ok'} ${name} # ${result.seconds.toFixed(1)} s\n`;
       return `${head}${line}${comment}`;
@@ -34,24 +39,27 @@ function tap(): SmokeReporter {
   };
 }
 
-/** The JUnit XML that CI servers read: a suite for each lesson. */
-function junit(): SmokeReporter {
+/**
+ * Creates a reporter for JUnit XML, with one test suite per lesson. It produces no output until all
+ * results are in.
+ */
+function createJunitReporter(): SmokeReporter {
   return {
     result: () => '',
     end(results) {
       const suites = [...new Set(results.map(({ lesson }) => lesson))].map((lesson) => {
-        const own = results.filter((result) => result.lesson === lesson);
+        const lessonResults = results.filter((result) => result.lesson === lesson);
         return {
           '@_name': lesson,
-          '@_tests': own.length,
-          '@_failures': own.filter(isFailed).length,
-          '@_skipped': own.filter(({ isSkipped }) => isSkipped === true).length,
-          '@_time': own.reduce((sum, { seconds }) => sum + seconds, 0).toFixed(1),
-          testcase: own.map((result) => ({
+          '@_tests': lessonResults.length,
+          '@_failures': lessonResults.filter(isFailed).length,
+          '@_skipped': lessonResults.filter(({ isSkipped }) => isSkipped === true).length,
+          '@_time': lessonResults.reduce((sum, { seconds }) => sum + seconds, 0).toFixed(1),
+          testcase: lessonResults.map((result) => ({
             '@_classname': lesson,
             '@_name': result.name,
             '@_time': result.seconds.toFixed(1),
-            ...outcomeOf(result),
+            ...buildJunitOutcome(result),
           })),
         };
       });
@@ -63,21 +71,22 @@ function junit(): SmokeReporter {
 
 const isFailed = ({ passed, isSkipped }: SmokeResult): boolean => !passed && isSkipped !== true;
 
-function outcomeOf(result: SmokeResult): Record<string, unknown> {
+function buildJunitOutcome(result: SmokeResult): Record<string, unknown> {
   const { passed, isSkipped } = result;
-  const detail = detailOf(result);
+  const detail = sanitizeDetail(result);
   if (isSkipped === true) return { skipped: { '@_message': detail } };
   if (passed) return { 'system-out': detail };
   return { failure: { '@_message': detail.split('\n')[0], '#text': detail } };
 }
 
-function json(): SmokeReporter {
+function createJsonReporter(): SmokeReporter {
   return { result: () => '', end: (results) => `${JSON.stringify({ results }, null, 2)}\n` };
 }
 
-/** The reporters by name. */
-export const reporters = { tap, junit, json } as const satisfies Record<
-  string,
-  () => SmokeReporter
->;
+/** Reporter factories by `--reporter` format. */
+export const reporters = {
+  tap: createTapReporter,
+  junit: createJunitReporter,
+  json: createJsonReporter,
+} as const satisfies Record<string, () => SmokeReporter>;
 export type ReporterName = keyof typeof reporters;

@@ -1,25 +1,30 @@
-import type { Breakdown } from '../../util/events.ts';
+import type { OutageBreakdown } from '../../util/events.ts';
 
-/** One thing that the smoke tried. */
+/** The result of one smoke test case. */
 export interface SmokeResult {
   readonly lesson: string;
-  /** "task vip: passes after the solution", "drill power-cut". */
+  /** The name of the test case, such as "drill power-cut". */
   readonly name: string;
   readonly passed: boolean;
-  /** What was seen: evidence, or why it failed, or why it was not played. */
+  /** The evidence, or the reason why the case failed or was skipped. */
   readonly detail: string;
-  /** It was not played, since what it stands on failed. It is neither passed nor failed. */
+  /**
+   * Set if the case did not run because an earlier one failed. It counts as neither passed nor
+   * failed.
+   */
   readonly isSkipped?: true;
   readonly seconds: number;
-  /** Seconds without an answer, where a drill measured them. */
+  /** The id of the drill, if the test case is a drill that ran to its end. */
+  readonly drill?: string;
+  /** The outage that the drill measured, if any. */
   readonly outageSeconds?: number;
-  /** What the outage went to, where the logs told. */
-  readonly parts?: Breakdown;
+  /** The phases of the outage, if the logs reveal them. */
+  readonly breakdown?: OutageBreakdown;
 }
 
-/** Whether nothing failed, and everything was played. */
-export const isGreen = (results: readonly SmokeResult[]): boolean =>
+/** Returns whether every test case ran and passed. */
+export const haveAllPassed = (results: readonly SmokeResult[]): boolean =>
   results.every(({ passed, isSkipped }) => passed && isSkipped !== true);
 
-/** How one thing went, before it has a name and a time. */
+/** The result of a test case, without its name and duration. */
 export type Outcome = Omit<SmokeResult, 'lesson' | 'name' | 'seconds'>;

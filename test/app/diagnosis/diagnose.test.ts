@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { diagnose } from '../../../src/app/diagnosis/diagnose.ts';
+import { diagnoseLabFacts } from '../../../src/app/diagnosis/diagnose.ts';
 import { parseVitals, readVitals, type Vitals } from '../../../src/app/diagnosis/vitals.ts';
 import type { Shell } from '../../../src/lab/machine.ts';
 import type { PowerState } from '../../../src/lab/providers/provider.ts';
-import { on, varied } from '../../course/checks/varied.ts';
+import { editState, getMachine } from '../../course/checks/state-builder.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 
 const fine: Vitals = { freeMiB: 900, missingPackages: [] };
@@ -13,18 +13,18 @@ const power: Record<string, PowerState> = {
   storage: 'running',
 };
 const vitals = { node1: fine, node2: fine, storage: fine };
-const healthy = { machines, power, vitals, state: recordedState('vip-started') };
+const healthy = { labName: 'b', machines, power, vitals, state: recordedState('vip-started') };
 
-/** "ID TITLE" of all that was found. */
-const found = (view: typeof healthy): string[] =>
-  diagnose(view).map(({ id, title }) => `${id} ${title}`);
+/** Returns each finding as "ID TITLE". */
+const listFindings = (facts: typeof healthy): string[] =>
+  diagnoseLabFacts(facts).map(({ id, title }) => `${id} ${title}`);
 
-describe('a diagnosis of the lab', () => {
+describe('diagnose', () => {
   it.each(['bare', 'two-online', 'vip-started', 'drbd-promotable', 'node2-standby-until-reboot'])(
-    'finds nothing wrong: %s',
+    'finds no problem in %s',
     (name) => {
-      // Recorded long ago by the machine's clock or not: the offset is against the recorder's own.
-      expect(diagnose({ ...healthy, state: recordedState(name) })).toMatchObject([
+      // The age of a recording does not matter, because clock offsets are relative to the recorder.
+      expect(diagnoseLabFacts({ ...healthy, state: recordedState(name) })).toMatchObject([
         { id: 'lab', status: 'ok' },
       ]);
     },
@@ -34,43 +34,57 @@ describe('a diagnosis of the lab', () => {
     ['off', 'off node2'],
     ['paused', 'paused node2'],
     ['absent', 'absent node2'],
-  ] as const)('a machine that is %s', (state, expected) => {
-    expect(found({ ...healthy, power: { ...power, node2: state } })).toEqual([expected]);
+  ] as const)('reports a machine that is %s', (state, expected) => {
+    expect(listFindings({ ...healthy, power: { ...power, node2: state } })).toEqual([expected]);
   });
 
-  it('a machine that runs and does not answer (recorded)', () => {
-    expect(found({ ...healthy, state: recordedState('one-node-down') })).toContain(
+  it('reports a running machine that is unreachable', () => {
+    expect(listFindings({ ...healthy, state: recordedState('one-node-down') })).toContain(
       'unreachable node2',
     );
   });
 
-  it('a full disk, and packages that were removed', () => {
+  it('reports a full disk and removed packages', () => {
     const node1 = { freeMiB: 0, missingPackages: ['corosync'] };
-    expect(found({ ...healthy, vitals: { ...vitals, node1 } })).toEqual([
+    expect(listFindings({ ...healthy, vitals: { ...vitals, node1 } })).toEqual([
       'disk node1',
       'packages node1',
     ]);
   });
 
-  it('a clock that is off (a variation of vip-started)', () => {
-    const state = varied('vip-started', (draft) => {
-      on(draft, 'node1').clockOffsetMs = -61_000;
+  it('reports a wrong clock', () => {
+    const state = editState('vip-started', (draft) => {
+      getMachine(draft, 'node1').clockOffsetMs = -61_000;
     });
-    const [finding] = diagnose({ ...healthy, state });
-    expect(finding).toMatchObject({ id: 'clock', found: 'its clock is 61 s behind' });
+    const [finding] = diagnoseLabFacts({ ...healthy, state });
+    expect(finding).toMatchObject({
+      id: 'clock',
+      found: "the VM's clock is 61 s behind the host's clock",
+    });
   });
 
   it.each([
     ['corosync-conf-broken', 'corosync-conf node2'],
     ['corosync-conf-differs', 'corosync-conf-differs Cluster'],
     ['vip-stop-failed-blocked', 'blocked Cluster'],
-  ])('recorded: %s', (name, expected) => {
-    expect(found({ ...healthy, state: recordedState(name) })).toContain(expected);
+  ])('reports the problem in %s', (name, expected) => {
+    expect(listFindings({ ...healthy, state: recordedState(name) })).toContain(expected);
   });
 
-  it('gives each trouble a fix with something to type', () => {
+  it('names the lab in every suggested command', () => {
+    const state = recordedState('vip-stop-failed-blocked');
+    const node1 = { freeMiB: 0, missingPackages: ['corosync'] };
+    const facts = { ...healthy, state, vitals: { ...vitals, node1 } };
+    const commands = diagnoseLabFacts({ ...facts, power: { ...power, storage: 'off' } }).flatMap(
+      ({ fix }) => fix?.commands ?? [],
+    );
+    expect(commands.length).toBeGreaterThan(5);
+    for (const command of commands) expect(command).toMatch(/^halab --lab b /);
+  });
+
+  it('suggests a command for every problem', () => {
     for (const name of ['corosync-conf-broken', 'vip-stop-failed-blocked', 'one-node-down'])
-      for (const { fix, id } of diagnose({ ...healthy, state: recordedState(name) }))
+      for (const { fix, id } of diagnoseLabFacts({ ...healthy, state: recordedState(name) }))
         expect(fix?.commands.length, id).toBeGreaterThan(0);
   });
 });
@@ -81,38 +95,35 @@ describe("a machine's vitals", () => {
     .map((name) => `package ${name} installed\n`)
     .join('');
 
-  it('are read from what the script prints', () => {
+  it("are parsed from the script's output", () => {
     expect(parseVitals(`free 256 4096\n${all}`)).toEqual({ freeMiB: 1, missingPackages: [] });
   });
 
-  it('tell packages that are gone, also when their configuration is still there', () => {
+  it('list removed packages, even if their configuration files remain', () => {
     const text = all.replace('pcs installed', 'pcs config-files').replace(/package cups .*\n/, '');
     expect(parseVitals(`free 256 4096\n${text}`)?.missingPackages).toEqual(['pcs', 'cups']);
   });
 
-  it.each(['', 'free 25', 'free 256 4096\n'])(
-    'are none when the output is cut off after "%s"',
-    (text) => {
-      expect(parseVitals(text)).toBeNull();
-    },
-  );
+  it.each(['', 'free 25', 'free 256 4096\n'])('are null if the output ends after "%s"', (text) => {
+    expect(parseVitals(text)).toBeNull();
+  });
 
-  it('of a sick machine are told as such, and no mistake of halab', async () => {
+  it('that cannot be read are reported as a problem of the machine', async () => {
     const shell: Shell = {
       runAsRoot: async (name) => ({
         reached: name !== 'storage',
         exitCode: 127,
         stdout: name === 'node2' ? `free 256 4096\n${all}` : '',
         stderr: 'bash: line 1: /usr/bin/stat: Input/output error\n',
-        milliseconds: 1,
+        durationMs: 1,
       }),
     };
-    const read = await readVitals(shell, machines);
-    expect(read).toEqual({
+    const results = await readVitals(shell, machines);
+    expect(results).toEqual({
       node1: { unreadable: 'bash: line 1: /usr/bin/stat: Input/output error' },
       node2: { freeMiB: 1, missingPackages: [] },
     });
-    const [finding] = diagnose({ ...healthy, vitals: { ...vitals, ...read } });
+    const [finding] = diagnoseLabFacts({ ...healthy, vitals: { ...vitals, ...results } });
     expect(finding).toMatchObject({
       id: 'vitals',
       title: 'node1',

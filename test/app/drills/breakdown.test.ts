@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { breakdown, breakdownInWords, parseLog } from '../../../src/app/drills/breakdown.ts';
+import { computeBreakdown, formatBreakdown, parseLog } from '../../../src/app/drills/breakdown.ts';
 
-// Lines as the machines of the box wrote them; the times are the test's own.
+// These lines were recorded on the VMs. The times are made up.
 const lost = 'node2 corosync[222]:   [TOTEM ] Failed to receive the leave message. failed: 1';
-const leftInOrder =
+const leftCleanly =
   'node2 corosync[219]:   [TOTEM ] A new membership (2.81) was formed. Members left: 1';
 const joined =
   'node2 corosync[512]:   [TOTEM ] A new membership (1.11) was formed. Members joined: 1';
@@ -24,27 +24,27 @@ const fenced =
 
 const outage = { from: 100, until: 130 };
 
-describe('breakdown', () => {
-  it('divides an outage at what the nodes noticed and did', () => {
+describe('computeBreakdown', () => {
+  it('divides an outage at the logged events', () => {
     const lines = [
       { at: 111, text: lost },
       { at: 120, text: fenced },
       { at: 124.5, text: promoted },
       { at: 129, text: started },
     ];
-    const parts = breakdown(outage, lines);
+    const parts = computeBreakdown(outage, lines);
     expect(parts).toEqual({ detection: 11, fencing: 9, promotion: 4.5, start: 5.5 });
-    expect(breakdownInWords(parts as NonNullable<typeof parts>)).toBe(
+    expect(formatBreakdown(parts as NonNullable<typeof parts>)).toBe(
       'detection 11.0 s, fencing 9.0 s, promotion 4.5 s, start 5.5 s',
     );
   });
 
-  it('gives all after the detection to the start when nothing was fenced or promoted', () => {
+  it('assigns everything after detection to the start phase if nothing was fenced or promoted', () => {
     const lines = [
       { at: 108, text: monitorFailed },
       { at: 129, text: started },
     ];
-    expect(breakdown(outage, lines)).toEqual({
+    expect(computeBreakdown(outage, lines)).toEqual({
       detection: 8,
       fencing: null,
       promotion: null,
@@ -52,12 +52,12 @@ describe('breakdown', () => {
     });
   });
 
-  it('knows no detection where somebody asked for the move', () => {
+  it('has no detection phase for a requested move', () => {
     const lines = [
       { at: 105, text: monitorPromoted },
       { at: 124, text: promoted },
     ];
-    expect(breakdown(outage, lines)).toEqual({
+    expect(computeBreakdown(outage, lines)).toEqual({
       detection: null,
       fencing: null,
       promotion: 24,
@@ -66,27 +66,27 @@ describe('breakdown', () => {
   });
 
   it.each([
-    ['a monitor that found all well', monitorFine],
-    ['a monitor that found the promoted clone promoted', monitorPromoted],
+    ['a successful monitor', monitorFine],
+    ['a monitor of a healthy promoted instance', monitorPromoted],
     ['a probe', probe],
     ['a node that joins', joined],
-    ['a node that has said goodbye', leftInOrder],
+    ['a clean shutdown', leftCleanly],
     ['a start', started],
-  ])('takes %s for no detection', (_, text) => {
-    expect(breakdown(outage, [{ at: 110, text }])).toBeNull();
+  ])('does not treat %s as detection', (_, text) => {
+    expect(computeBreakdown(outage, [{ at: 110, text }])).toBeNull();
   });
 
-  it('leaves out what came before or after', () => {
+  it('ignores lines outside the outage', () => {
     const lines = [
       { at: 90, text: lost },
       { at: 131, text: monitorFailed },
     ];
-    expect(breakdown(outage, lines)).toBeNull();
+    expect(computeBreakdown(outage, lines)).toBeNull();
   });
 });
 
 describe('parseLog', () => {
-  it("brings the machine's times to this computer's clock", () => {
+  it("converts the guest's times to the host's clock", () => {
     const text = `1795425514.250000 ${lost}\n1795425520.000000 ${started}\nnow 1795425530.0\n`;
     expect(parseLog(text, 1000)).toEqual([
       { at: 984.25, text: lost },
@@ -94,7 +94,7 @@ describe('parseLog', () => {
     ]);
   });
 
-  it('has nothing without the clock to compare with', () => {
+  it("returns no lines without the guest's clock reading", () => {
     expect(parseLog(`1795425514.250000 ${lost}\n`, 1000)).toEqual([]);
   });
 });

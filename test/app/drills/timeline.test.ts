@@ -9,8 +9,8 @@ interface Rect {
   readonly title?: string;
 }
 
-/** What a picture shows: its bars' pieces from left to right, and all words in it. */
-function read(svg: string): { pieces: readonly Rect[]; words: readonly string[] } {
+/** Returns the bar segments of an SVG from left to right, and all of its text labels. */
+function parseSvg(svg: string): { segments: readonly Rect[]; labels: readonly string[] } {
   const parser = new XMLParser({
     ignoreAttributes: false,
     attributeNamePrefix: '',
@@ -19,13 +19,13 @@ function read(svg: string): { pieces: readonly Rect[]; words: readonly string[] 
   });
   const { rect, text } = parser.parse(svg).svg;
   return {
-    pieces: rect.filter(({ title }: Rect) => title !== undefined),
-    words: text.map((one: { '#text': string }) => one['#text']),
+    segments: rect.filter(({ title }: Rect) => title !== undefined),
+    labels: text.map((element: { '#text': string }) => element['#text']),
   };
 }
 
-it('draws the parts of an outage one after the other, as long as they took', () => {
-  const { pieces, words } = read(
+it('draws the phases end to end, in proportion to their duration', () => {
+  const { segments, labels } = parseSvg(
     drawTimeline('The power of node1 is cut', [
       {
         name: 'power-cut',
@@ -35,39 +35,39 @@ it('draws the parts of an outage one after the other, as long as they took', () 
       },
     ]),
   );
-  expect(pieces.map(({ title }) => title)).toEqual([
+  expect(segments.map(({ title }) => title)).toEqual([
     'detection 10.0 s',
     'promotion 5.0 s',
     'start 5.0 s',
   ]);
-  const [detection, promotion, start] = pieces as [Rect, Rect, Rect];
+  const [detection, promotion, start] = segments as [Rect, Rect, Rect];
   expect(detection.width).toBeCloseTo(2 * promotion.width, 0);
   expect(promotion.x).toBeCloseTo(detection.x + detection.width, 0);
   expect(start.x).toBeCloseTo(promotion.x + promotion.width, 0);
-  expect(words).toContain('20.0 s');
+  expect(labels).toContain('20.0 s');
 });
 
-it('says that an outage was not over, and nothing of parts that are not known', () => {
-  const { pieces, words } = read(
+it('labels an ongoing outage and unknown phases', () => {
+  const { segments, labels } = parseSvg(
     drawTimeline('Both nodes <off> & gone', [
       { name: 'both', seconds: 305.2, recovered: false, parts: null },
     ]),
   );
-  expect(pieces.map((piece) => [piece.class, piece.title])).toEqual([
-    ['unknown', 'not known 305.2 s'],
+  expect(segments.map((segment) => [segment.class, segment.title])).toEqual([
+    ['unknown', 'unknown 305.2 s'],
   ]);
-  expect(words).toContain('not over after 305.2 s');
+  expect(labels).toContain('still down at 305.2 s');
 });
 
-it('draws all on one scale, also an outage of no length', () => {
+it('uses one scale for all outages, including one of zero length', () => {
   const row = { recovered: true, parts: null };
-  const { pieces } = read(
+  const { segments } = parseSvg(
     drawTimeline('Two', [
       { name: 'none', seconds: 0, ...row },
       { name: 'long', seconds: 900, ...row },
     ]),
   );
-  const [none, long] = pieces as [Rect, Rect];
+  const [none, long] = segments as [Rect, Rect];
   expect(none.width).toBe(0);
   expect(none.x).toBe(long.x);
   expect(long.x + long.width).toBeLessThan(860);

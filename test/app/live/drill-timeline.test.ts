@@ -1,6 +1,6 @@
 import { XMLParser } from 'fast-xml-parser';
 import { expect, it } from 'vitest';
-import { drawOutage, type SeenOutage } from '../../../src/app/live/drill-timeline.ts';
+import { drawOutage, type MeasuredOutage } from '../../../src/app/live/drill-timeline.ts';
 import { recordedOutage } from '../../fixtures/outage.ts';
 
 interface Shape {
@@ -12,8 +12,10 @@ interface Shape {
   readonly '#text': string;
 }
 
-/** What a picture shows: the parts of its bar, where each stroke of a kind stands, and all words. */
-function drawn(outage: SeenOutage) {
+/**
+ * Draws an outage and returns its phase bars, the x positions of its sample marks and its labels.
+ */
+function drawAndParse(outage: MeasuredOutage) {
   const parser = new XMLParser({
     ...{ ignoreAttributes: false, attributeNamePrefix: '' },
     ...{ parseAttributeValue: true, parseTagValue: false },
@@ -23,42 +25,47 @@ function drawn(outage: SeenOutage) {
   const { rect, path, text }: Record<'rect' | 'path' | 'text', Shape[]> = parser.parse(svg).svg;
   return {
     pieces: rect.filter(({ title }) => title !== undefined),
-    strokes: (look: string): number[] =>
+    strokes: (className: string): number[] =>
       path
-        .filter((one) => one.class === look)
+        .filter((shape) => shape.class === className)
         .flatMap(({ d }) => [...d.matchAll(/M([\d.]+) [\d.]+h2v/g)].map(([, x]) => Number(x))),
-    words: text.map((one) => one['#text']),
+    labels: text.map((shape) => shape['#text']),
   };
 }
 
-it('draws a stroke for each sample: the lost ones under the parts of the outage, the answered beside', () => {
-  const { pieces, strokes, words } = drawn(recordedOutage('link-back'));
+it('draws lost samples below the outage phases and answered samples outside them', () => {
+  const { pieces, strokes, labels } = drawAndParse(recordedOutage('link-back'));
   const [detection, start] = pieces as [Shape, Shape];
   expect([detection.title, start.title]).toEqual(['detection 3.3 s', 'start 1.3 s']);
   const isUnder = (x: number): boolean => x >= detection.x && x <= start.x + start.width;
   expect(strokes('lost').map(isUnder)).toEqual(Array(42).fill(true));
   expect(strokes('answered').map(isUnder)).toEqual(Array(35).fill(false));
-  expect(words).toEqual(
-    expect.arrayContaining(['fault felt', 'first answer after 4.6 s', '42 lost']),
+  expect(labels).toEqual(
+    expect.arrayContaining(['outage starts', 'first response after 4.6 s', '42 lost']),
   );
 });
 
-it('has no first answer where none came', () => {
-  const { words } = drawn(recordedOutage('link-down'));
-  expect(words).toContain('Still no answer after 4.5 s');
-  expect(words.join()).not.toContain('first answer');
+it('shows no first response if the client never got one', () => {
+  const { labels } = drawAndParse(recordedOutage('link-down'));
+  expect(labels).toContain('Service still down after 4.5 s');
+  expect(labels.join()).not.toContain('first response');
 });
 
-it('draws the samples alone where there was no outage', () => {
-  const { pieces, strokes, words } = drawn(recordedOutage('steady'));
+it('draws only the samples if there was no outage', () => {
+  const { pieces, strokes, labels } = drawAndParse(recordedOutage('steady'));
   expect([pieces.length, strokes('answered').length, strokes('lost').length]).toEqual([0, 11, 0]);
-  expect(words).toContain('no outage');
-  expect(words).not.toContain('fault felt');
+  expect(labels).toContain('no outage');
+  expect(labels).not.toContain('outage starts');
 });
 
-it('stays small however long the outage is', () => {
-  const row = [{ answered: false, from: 0, until: 900, samples: 9000 }];
-  const { strokes, words } = drawn({ client: 'storage', seconds: 900, parts: null, row });
+it('limits the number of marks for a long outage', () => {
+  const intervals = [{ answered: false, from: 0, until: 900, samples: 9000 }];
+  const { strokes, labels } = drawAndParse({
+    client: 'storage',
+    longestSeconds: 900,
+    parts: null,
+    intervals,
+  });
   expect(strokes('lost').length).toBeLessThan(250);
-  expect(words).toContain('9000 lost');
+  expect(labels).toContain('9000 lost');
 });

@@ -1,17 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { schedulerInputs } from '../../../src/app/report/collect.ts';
+import { parseSchedulerInputs } from '../../../src/app/report/collect.ts';
 import { parseXml } from '../../../src/cluster/stacks/pacemaker/parse/xml.ts';
 
-/** What the report's script printed on a node of a real cluster. */
+/** The output of scheduler-inputs.sh, recorded on a cluster node. */
 const recorded = readFileSync(
   new URL('../../fixtures/report/scheduler-inputs.txt', import.meta.url),
   'utf8',
 );
 
-describe("the scheduler's inputs in a report", () => {
-  it('are a file each, named as Pacemaker named them and by their time', () => {
-    const inputs = schedulerInputs(recorded);
+describe('parseSchedulerInputs', () => {
+  it("returns one XML file per input, named after Pacemaker's file and its time", () => {
+    const inputs = parseSchedulerInputs(recorded);
     expect(inputs.map(({ file }) => file)).toEqual([
       'pe-warn-0-at-2026-11-30T080134+0000.xml',
       expect.stringMatching(/^pe-(input|warn)-\d+-at-2026-11-30T\d{6}\+0000\.xml$/),
@@ -22,7 +22,7 @@ describe("the scheduler's inputs in a report", () => {
     }
   });
 
-  it('are none where there is no cluster', () => {
-    expect(schedulerInputs('')).toEqual([]);
+  it('returns nothing for a machine without a cluster', () => {
+    expect(parseSchedulerInputs('')).toEqual([]);
   });
 });

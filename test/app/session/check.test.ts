@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { checkTask, firstMissing } from '../../../src/app/session/check.ts';
+import { checkTask, findFirstFailure } from '../../../src/app/session/check.ts';
 import type { Session } from '../../../src/app/session/session.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
 import type { Lesson, Task } from '../../../src/course/lesson.ts';
@@ -7,35 +7,41 @@ import type { Lesson, Task } from '../../../src/course/lesson.ts';
 const lesson = { id: 'a-lesson' } as Lesson;
 const task = {
   id: 'a-task',
-  within: 60,
+  timeoutSeconds: 60,
   checks: [{ online: { nodes: ['node1'] } }],
 } as unknown as Task;
 
-/** A lab whose only machine does not answer, so that nothing is decided before the time is over. */
-const sessionThat = (onLook: () => void): Session =>
+/** Returns a session whose only machine is unreachable, so the first poll decides nothing. */
+const createFakeSession = (onPoll: () => void): Session =>
   ({
-    lab: { machines: [{ name: 'node1', role: 'node', ip: '192.168.56.11' }] },
+    lab: { state: { name: 'b' }, machines: [{ name: 'node1', role: 'node', ip: '192.168.56.11' }] },
     observe: async () => {
-      onLook();
+      onPoll();
       return {
         machines: { node1: { name: 'node1', reachable: false, reason: 'it is off' } },
       } as unknown as ClusterState;
     },
-    untilRest: async () => {},
+    waitForIdle: async () => {},
     update: vi.fn(),
   }) as unknown as Session;
 
-describe('a check that is interrupted', () => {
+describe('an interrupted check', () => {
   it.each([
     [
-      'a task’s',
+      'checkTask',
       (session: Session, signal: AbortSignal) => checkTask(session, lesson, task, { signal }),
     ],
-    ['a hint’s', (session: Session, signal: AbortSignal) => firstMissing(session, task, signal)],
-  ])('gives no verdict, and ends with 130 (%s)', async (_, look) => {
+    [
+      'findFirstFailure',
+      (session: Session, signal: AbortSignal) => findFirstFailure(session, task, signal),
+    ],
+  ])('throws with exit code 130 and records nothing (%s)', async (_, run) => {
     const controller = new AbortController();
-    const session = sessionThat(() => controller.abort());
-    await expect(look(session, controller.signal)).rejects.toMatchObject({ exitCode: 130 });
+    const session = createFakeSession(() => controller.abort());
+    await expect(run(session, controller.signal)).rejects.toMatchObject({
+      exitCode: 130,
+      next: 'Run the check again: halab --lab b check',
+    });
     expect(session.update).not.toHaveBeenCalled();
   });
 });

@@ -1,22 +1,22 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { openAsItIs, openSession } from '../../../src/app/session/open.ts';
-import { changeLab, type LabState, readLab } from '../../../src/lab/lab.ts';
+import { openSession, openSessionWithoutRecovery } from '../../../src/app/session/open.ts';
+import { type LabState, readLab, updateLab } from '../../../src/lab/lab.ts';
 import type { Emit } from '../../../src/util/events.ts';
 import { getHalabHome } from '../../../src/util/paths.ts';
-import { type LabInMemory, makeLabInMemory } from '../../support/in-memory-lab.ts';
+import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 
-let memory: LabInMemory;
+let memory: InMemoryLab;
 let notes: string[];
 const emit: Emit = (event) => {
   if (event.type === 'note') notes.push(event.text);
 };
-const open = () => openSession('test', emit, { tools: memory.tools });
-const record = (): LabState => readLab('test').record;
+const open = () => openSession('test', emit, { deps: memory.deps });
+const readState = (): LabState => readLab('test').state;
 
-const cutShort: Partial<LabState> = {
-  standing: [
+const interruptedDrill: Partial<LabState> = {
+  activeFaults: [
     {
       kind: 'power-off',
       machine: 'node1',
@@ -33,102 +33,106 @@ const cutShort: Partial<LabState> = {
 
 beforeEach(() => {
   notes = [];
-  memory = makeLabInMemory();
+  memory = createInMemoryLab();
 });
 afterEach(() => memory.remove());
 
-describe('a lab in which nothing stands', () => {
-  it('is opened without a word, and no machine is asked', async () => {
+describe('opening a healthy lab', () => {
+  it('emits no note and contacts no VM', async () => {
     await open();
-    expect(memory.asked).toEqual([]);
+    expect(memory.calls).toEqual([]);
     expect(notes).toEqual([]);
   });
 
-  it('gets its switch back, under the lock', async () => {
+  it('restarts the virtual switch under the lock', async () => {
     memory.isPrepared = false;
-    memory.before = () => {
-      expect(readFileSync(join(getHalabHome(), 'locks', 'test.held'), 'utf8')).toContain('mending');
+    memory.beforeCall = () => {
+      expect(readFileSync(join(getHalabHome(), 'locks', 'test.held'), 'utf8')).toContain(
+        'restarting the virtual switch',
+      );
     };
     await open();
-    expect(memory.asked).toEqual(['prepare']);
+    expect(memory.calls).toEqual(['prepare']);
   });
 });
 
-describe('a drill that was cut short', () => {
+describe('opening a lab after an interrupted drill', () => {
   beforeEach(() => {
-    changeLab(memory.lab, cutShort);
+    updateLab(memory.lab, interruptedDrill);
     memory.power.node1 = 'off';
   });
 
-  it('is put back by who works on the cluster', async () => {
+  it('reverts the fault', async () => {
     const { lab } = await open();
-    expect(lab.record.standing).toEqual([]);
-    expect(record().standing).toEqual([]);
+    expect(lab.state.activeFaults).toEqual([]);
+    expect(readState().activeFaults).toEqual([]);
     expect(memory.power.node1).toBe('running');
-    expect(memory.asked.at(-1)).toContain('systemctl start corosync.service');
-    expect(notes).toEqual(['The drill "power-cut" was cut short. Putting the machines back.']);
+    expect(memory.calls.at(-1)).toContain('systemctl start corosync.service');
+    expect(notes).toEqual(['The drill "power-cut" was interrupted. Reverting its faults.']);
   });
 
-  it('keeps nobody out who looks on, or replaces the machines', async () => {
-    memory.before = (question) => {
-      if (question.startsWith('start')) throw new Error('it does not start');
+  it('works without recovery when the fault cannot be reverted', async () => {
+    memory.beforeCall = (call) => {
+      if (call.startsWith('start')) throw new Error('it does not start');
     };
     await expect(open()).rejects.toThrow('it does not start');
-    const { lab } = await openAsItIs('test', emit, { tools: memory.tools });
-    expect(lab.record.standing).toHaveLength(1);
+    const { lab } = await openSessionWithoutRecovery('test', emit, { deps: memory.deps });
+    expect(lab.state.activeFaults).toHaveLength(1);
   });
 
-  it('is put back by the next command, wherever this one dies', async () => {
+  it('completes the recovery on the next attempt after a crash at any call', async () => {
     await open();
-    const questions = memory.asked.length;
-    expect(questions).toBeGreaterThan(2);
-    for (let deadline = 1; deadline <= questions; deadline++) {
-      changeLab(memory.lab, cutShort);
+    const callCount = memory.calls.length;
+    expect(callCount).toBeGreaterThan(2);
+    for (let crashAt = 1; crashAt <= callCount; crashAt++) {
+      updateLab(memory.lab, interruptedDrill);
       memory.power.node1 = 'off';
-      let asked = 0;
-      memory.before = () => {
-        asked += 1;
-        if (asked === deadline) throw new Error('killed');
+      let callsSeen = 0;
+      memory.beforeCall = () => {
+        callsSeen += 1;
+        if (callsSeen === crashAt) throw new Error('killed');
       };
-      await expect(open(), `dies at question ${deadline}`).rejects.toThrow('killed');
-      memory.before = () => {};
+      await expect(open(), `crash at call ${crashAt}`).rejects.toThrow('killed');
+      memory.beforeCall = () => {};
       await open();
-      expect(record().standing, `after a death at question ${deadline}`).toEqual([]);
+      expect(readState().activeFaults, `after a crash at call ${crashAt}`).toEqual([]);
       expect(memory.power.node1).toBe('running');
     }
   });
 });
 
-describe('saving the machines that was cut short', () => {
+describe('opening a lab after an interrupted save', () => {
   beforeEach(() => {
-    changeLab(memory.lab, { checkpointing: { doing: 'saving', name: 'mine' } });
+    updateLab(memory.lab, { pendingCheckpoint: { operation: 'saving', name: 'mine' } });
     memory.power.node1 = 'paused';
-    memory.checkpoints.set('mine', { node1: { power: 'running', deeds: [] } });
+    memory.checkpoints.set('mine', { node1: { power: 'running', executedScripts: [] } });
   });
 
-  it('is undone: they run on, and the part that was saved goes', async () => {
+  it('resumes the VMs and deletes the partial checkpoint', async () => {
     await open();
-    expect(record().checkpointing).toBeNull();
+    expect(readState().pendingCheckpoint).toBeNull();
     expect(memory.power.node1).toBe('running');
     expect([...memory.checkpoints.keys()]).toEqual([]);
-    expect(notes).toEqual(['Saving the machines as "mine" was cut short: it is undone.']);
+    expect(notes).toEqual([
+      'Saving checkpoint "mine" was interrupted. The partial checkpoint is being removed.',
+    ]);
   });
 });
 
-describe('bringing the machines back that was cut short', () => {
-  it('keeps nobody out when its checkpoint is gone, and says what that means', async () => {
-    changeLab(memory.lab, { checkpointing: { doing: 'restoring', name: 'gone' } });
+describe('opening a lab after an interrupted restore', () => {
+  it('resumes the VMs and warns if the checkpoint no longer exists', async () => {
+    updateLab(memory.lab, { pendingCheckpoint: { operation: 'restoring', name: 'gone' } });
     memory.power.node2 = 'paused';
     await open();
-    expect(record().checkpointing).toBeNull();
+    expect(readState().pendingCheckpoint).toBeNull();
     expect(memory.power.node2).toBe('running');
     expect(notes).toEqual([
-      'Bringing the machines back to "gone" was cut short.',
-      expect.stringContaining('the machines may be of different moments'),
+      'Restoring checkpoint "gone" was interrupted.',
+      expect.stringContaining('Some VMs may have been restored while others were not'),
     ]);
-    expect(notes[1]).toContain('halab reset');
-    expect(memory.asked).not.toContain('restore gone');
-    // A restore begins by pulling them.
-    expect(memory.asked).toEqual(expect.arrayContaining(['plug node1 in', 'plug node2 in']));
+    expect(notes[1]).toContain('halab --lab test reset');
+    expect(memory.calls).not.toContain('restore gone');
+    // A restore starts by disconnecting the network links.
+    expect(memory.calls).toEqual(expect.arrayContaining(['plug node1 in', 'plug node2 in']));
   });
 });

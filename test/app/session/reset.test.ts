@@ -5,23 +5,23 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   assertCheckpointName,
-  assertRoomForCheckpoint,
+  assertDiskSpaceForCheckpoint,
   type Checkpoint,
-  readCheckpoints,
-  startsKept,
-  toPrune,
-  writeCheckpoints,
+  listRestorableCheckpoints,
+  MAX_LESSON_CHECKPOINTS,
+  selectCheckpointsToPrune,
+  writeCheckpointFile,
 } from '../../../src/app/session/checkpoint-file.ts';
 import {
-  bringToStart,
+  findResetRoute,
+  hashLessonStart,
+  resetToLessonStart,
   solveLesson,
-  startHash,
-  wayToStart,
 } from '../../../src/app/session/reset.ts';
 import type { Session } from '../../../src/app/session/session.ts';
 import type { Lesson } from '../../../src/course/lesson.ts';
 import { loadCourse } from '../../../src/course/load.ts';
-import { createStubLab, getLabFiles, type Lab } from '../../../src/lab/lab.ts';
+import { createStubLab, type Lab, labFiles } from '../../../src/lab/lab.ts';
 import type { Provider } from '../../../src/lab/providers/provider.ts';
 import type { Emit } from '../../../src/util/events.ts';
 import { machines as labMachines, recordedState } from '../../fixtures/load.ts';
@@ -33,13 +33,13 @@ const course = loadCourse(
 const [machines, cluster, address] = course.lessons as readonly [Lesson, Lesson, Lesson];
 const ids = (lessons: readonly Lesson[]): string[] => lessons.map(({ id }) => id);
 
-describe("the way to a lesson's start", () => {
-  const start = { what: 'Clearing away', steps: [] };
+describe('findResetRoute', () => {
+  const start = { description: 'Clearing away', steps: [] };
   const lesson = (id: string, requires: string[], begins: Lesson['start'] = null): Lesson => ({
     ...address,
     ...{ id, requires, start: begins },
   });
-  // Two branches stand on the second lesson; one lesson on each of them begins with a change of the machines.
+  // Several branches depend on the second lesson. One of them has a start script.
   const first = lesson('first', []);
   const second = lesson('second', ['first']);
   const left = lesson('left', ['second']);
@@ -48,89 +48,96 @@ describe("the way to a lesson's start", () => {
   const onLeft = lesson('on-left', ['left']);
   const right = lesson('right', ['second']);
   const lessons = [first, second, left, changing, onChanging, onLeft, right];
-  const way = (to: Lesson, ...starts: string[]) => {
+  const route = (to: Lesson, ...starts: string[]) => {
     const checkpoints = starts.map((id) => (id === 'mine' ? id : `lesson-${id}`));
-    const { checkpoint, solve } = wayToStart({ ...course, lessons }, to, checkpoints);
+    const { checkpoint, lessonsToSolve: solve } = findResetRoute(
+      { ...course, lessons },
+      to,
+      checkpoints,
+    );
     return { checkpoint, solve: ids(solve) };
   };
 
-  it('is its own checkpoint', () => {
-    expect(way(right, 'first', 'right')).toEqual({ checkpoint: 'lesson-right', solve: [] });
+  it("uses the lesson's checkpoint if it exists", () => {
+    expect(route(right, 'first', 'right')).toEqual({ checkpoint: 'lesson-right', solve: [] });
   });
 
-  it('begins at the nearest checkpoint before it', () => {
-    expect(way(right, 'first', 'second', 'mine')).toEqual({
+  it('starts from the nearest earlier checkpoint', () => {
+    expect(route(right, 'first', 'second', 'mine')).toEqual({
       checkpoint: 'lesson-second',
       solve: ['second'],
     });
   });
 
-  it('begins at the start of an earlier lesson that stands on the same', () => {
-    // Neither stands on the other; both stand on the second.
-    expect(way(right, 'left')).toEqual({ checkpoint: 'lesson-left', solve: [] });
-    expect(way(onChanging, 'first', 'left')).toEqual({
+  it('starts from an earlier lesson with the same prerequisites', () => {
+    // `left` and `right` are independent, and both require `second`.
+    expect(route(right, 'left')).toEqual({ checkpoint: 'lesson-left', solve: [] });
+    expect(route(onChanging, 'first', 'left')).toEqual({
       checkpoint: 'lesson-left',
       solve: ['changing'],
     });
-    // One that stands on more may hold what this one begins without; so may a later one, and one that changed something.
-    expect(way(right, 'on-left').checkpoint).toBeNull();
-    expect(way(left, 'right').checkpoint).toBeNull();
-    expect(way(right, 'changing').checkpoint).toBeNull();
-    expect(way(onChanging, 'changing').checkpoint).toBe('lesson-changing');
+    // These checkpoints may contain unwanted changes: a lesson with more prerequisites, a later
+    // lesson, and a lesson with a start script.
+    expect(route(right, 'on-left').checkpoint).toBeNull();
+    expect(route(left, 'right').checkpoint).toBeNull();
+    expect(route(right, 'changing').checkpoint).toBeNull();
+    expect(route(onChanging, 'changing').checkpoint).toBe('lesson-changing');
   });
 
-  it('begins with new machines where there is no checkpoint', () => {
-    expect(way(left, 'mine')).toEqual({ checkpoint: null, solve: ['first', 'second'] });
-    expect(way(first)).toEqual({ checkpoint: null, solve: [] });
+  it('recreates the VMs if no checkpoint is usable', () => {
+    expect(route(left, 'mine')).toEqual({ checkpoint: null, solve: ['first', 'second'] });
+    expect(route(first)).toEqual({ checkpoint: null, solve: [] });
   });
 });
 
-describe("the hash of a lesson's start", () => {
-  it('changes with the solutions before it and with the box, and with nothing else', () => {
-    const hash = startHash(course, address, 'box1');
-    expect(startHash(course, address, 'box1')).toBe(hash);
-    expect(startHash(course, address, 'box2')).not.toBe(hash);
+describe('hashLessonStart', () => {
+  it("depends on the box and earlier solutions, but not on the lesson's tasks", () => {
+    const hash = hashLessonStart(course, address, 'box1');
+    expect(hashLessonStart(course, address, 'box1')).toBe(hash);
+    expect(hashLessonStart(course, address, 'box2')).not.toBe(hash);
     const changed = (lesson: Lesson): typeof course => ({
       ...course,
       lessons: course.lessons.map((known) =>
         known === lesson ? { ...lesson, tasks: lesson.tasks.slice(1) } : known,
       ),
     });
-    expect(startHash(changed(cluster), address, 'box1')).not.toBe(hash);
-    expect(startHash(changed(address), address, 'box1')).toBe(hash);
+    expect(hashLessonStart(changed(cluster), address, 'box1')).not.toBe(hash);
+    expect(hashLessonStart(changed(address), address, 'box1')).toBe(hash);
   });
 });
 
-const whole = { answering: [], online: [], quorate: false, connected: [] };
+const baseline = { reachable: [], online: [], quorate: false, connected: [] };
 const checkpoint = (name: string, lesson: string | null, hour: number): Checkpoint => ({
   name,
   lesson,
-  madeAt: new Date(Date.UTC(2026, 10, 23, hour)).toISOString(),
-  whole,
-  pulses: null,
+  createdAt: new Date(Date.UTC(2026, 10, 23, hour)).toISOString(),
+  baseline,
+  liveness: null,
+  pacemakerNodes: [],
+  failures: [],
   builtFrom: null,
 });
 
-describe('solving a lesson on the way', () => {
-  it('leaves out the exercises, which leave nothing that a later lesson stands on', async () => {
+describe('solveLesson', () => {
+  it('skips exercises, because later lessons do not depend on them', async () => {
     const scripts: string[] = [];
     const session = {
-      lab: { machines: labMachines },
+      lab: { machines: labMachines, state: { name: 'test' } },
       shell: {
         runAsRoot: async (_machine: string, script: string) => {
           scripts.push(script);
-          return { reached: true, exitCode: 0, stdout: '', stderr: '', milliseconds: 1 };
+          return { reached: true, exitCode: 0, stdout: '', stderr: '', durationMs: 1 };
         },
       },
       observe: async () => recordedState('vip-started'),
-      untilRest: async () => {},
+      waitForIdle: async () => {},
     } as unknown as Session;
-    const solutionOf = (run: string) => ({ pcs: [{ on: ['node1'], run }], crmsh: [] });
-    const [given] = address.tasks;
-    if (given === undefined) throw new Error('no task');
+    const createSolution = (run: string) => ({ pcs: [{ on: ['node1'], run }], crmsh: [] });
+    const [template] = address.tasks;
+    if (template === undefined) throw new Error('no task');
     const tasks = [
-      { ...given, id: 'vip', exercise: false, solution: solutionOf('create it') },
-      { ...given, id: 'standby', exercise: true, solution: solutionOf('move it') },
+      { ...template, id: 'vip', exercise: false, solution: createSolution('create it') },
+      { ...template, id: 'standby', exercise: true, solution: createSolution('move it') },
     ];
     const steps: string[] = [];
     await solveLesson(
@@ -147,7 +154,7 @@ describe('solving a lesson on the way', () => {
     expect(steps).toEqual(['solve-virtual-ip-vip']);
   });
 
-  it('has exercises in the course, and what later lessons stand on is none', () => {
+  it('finds exercises marked only on tasks that later lessons do not need', () => {
     expect(address.tasks.map(({ id, exercise }) => [id, exercise])).toEqual([
       ['vip', false],
       ['standby', true],
@@ -157,8 +164,8 @@ describe('solving a lesson on the way', () => {
   });
 });
 
-describe('a reset that is asked to end', () => {
-  it('does not begin the lesson once the machines were made anew', async () => {
+describe('an interrupted reset', () => {
+  it('does not run the start scripts after the VMs were recreated', async () => {
     const controller = new AbortController();
     const runAsRoot = vi.fn();
     const session = {
@@ -167,8 +174,8 @@ describe('a reset that is asked to end', () => {
       checkpoints: async () => [],
       shell: { runAsRoot },
     } as unknown as Session;
-    const start = { what: 'Clearing away', steps: [{ on: ['node1'], run: 'true' }] };
-    const reset = bringToStart(session, { ...machines, start } as Lesson, {
+    const start = { description: 'Clearing away', steps: [{ on: ['node1'], run: 'true' }] };
+    const reset = resetToLessonStart(session, { ...machines, start } as Lesson, {
       emit: () => {},
       flavour: 'pcs',
       signal: controller.signal,
@@ -183,74 +190,79 @@ describe('a reset that is asked to end', () => {
 });
 
 describe('pruning', () => {
-  it(`keeps the newest ${startsKept} starts and all of the learner's own`, () => {
+  it(`keeps the newest ${MAX_LESSON_CHECKPOINTS} lesson checkpoints and all user checkpoints`, () => {
     const starts = [0, 1, 2, 3, 4].map((hour) => checkpoint(`lesson-${hour}`, `${hour}`, hour));
-    expect(toPrune([checkpoint('mine', null, 0), ...starts])).toEqual(['lesson-1', 'lesson-0']);
-    expect(toPrune(starts.slice(2))).toEqual([]);
+    expect(selectCheckpointsToPrune([checkpoint('mine', null, 0), ...starts])).toEqual([
+      'lesson-1',
+      'lesson-0',
+    ]);
+    expect(selectCheckpointsToPrune(starts.slice(2))).toEqual([]);
   });
 });
 
-describe('the record of checkpoints', () => {
+describe('the checkpoint file', () => {
   let lab: Lab;
-  const having = (...names: string[]): Provider =>
-    ({ checkpoints: async () => names }) as Partial<Provider> as Provider;
+  const providerWith = (...names: string[]): Provider =>
+    ({ listCheckpoints: async () => names }) as Partial<Provider> as Provider;
 
-  let told: string[];
-  const tell: Emit = (event) => {
-    if (event.type === 'note') told.push(event.text);
+  let notes: string[];
+  const emit: Emit = (event) => {
+    if (event.type === 'note') notes.push(event.text);
   };
 
   beforeEach(() => {
-    told = [];
-    lab = { ...createStubLab('test'), folder: mkdtempSync(join(tmpdir(), 'halab-checkpoints-')) };
+    notes = [];
+    lab = { ...createStubLab('test'), dir: mkdtempSync(join(tmpdir(), 'halab-checkpoints-')) };
   });
-  afterEach(() => rmSync(lab.folder, { recursive: true }));
+  afterEach(() => rmSync(lab.dir, { recursive: true }));
 
-  it('tells those that the machines still have', async () => {
-    expect(await readCheckpoints(lab, having('mine'), tell)).toEqual([]);
+  it('lists only checkpoints whose snapshots still exist', async () => {
+    expect(await listRestorableCheckpoints(lab, providerWith('mine'), emit)).toEqual([]);
     const both = [checkpoint('mine', null, 1), checkpoint('gone', null, 2)];
-    writeCheckpoints(lab, both);
-    expect(await readCheckpoints(lab, having('mine', 'strange'), tell)).toEqual([both[0]]);
+    writeCheckpointFile(lab, both);
+    expect(await listRestorableCheckpoints(lab, providerWith('mine', 'strange'), emit)).toEqual([
+      both[0],
+    ]);
   });
 
   it.each(['{', '{"format":1}', '[]', '', '{"format":1,"checkpoints":[{"name":"x"}]}'])(
-    'is set aside and told when it is %s',
+    'is moved aside with a note when it contains %s',
     async (text) => {
-      writeFileSync(getLabFiles.checkpoints(lab), text);
-      expect(await readCheckpoints(lab, having('mine'), tell)).toEqual([]);
-      const [kept = '', ...others] = readdirSync(lab.folder);
-      expect(kept).toMatch(/^checkpoints.json.corrupt-/);
+      writeFileSync(labFiles.checkpoints(lab), text);
+      expect(await listRestorableCheckpoints(lab, providerWith('mine'), emit)).toEqual([]);
+      const [backup = '', ...others] = readdirSync(lab.dir);
+      expect(backup).toMatch(/^checkpoints.json.corrupt-/);
       expect(others).toEqual([]);
-      expect(readFileSync(join(lab.folder, kept), 'utf8')).toBe(text);
-      expect(told).toEqual([
-        `The list of the lab's checkpoints could not be read. It was kept as ${join(lab.folder, kept)}; what it told of can no longer be restored.`,
+      expect(readFileSync(join(lab.dir, backup), 'utf8')).toBe(text);
+      expect(notes).toEqual([
+        `The lab's checkpoint list is corrupt and was moved to ${join(lab.dir, backup)}. The checkpoints in it can no longer be restored.`,
       ]);
     },
   );
 
-  it('is left alone when a newer halab wrote it', async () => {
+  it('is left unchanged if a newer halab version wrote it', async () => {
     const text = '{"format":2,"checkpoints":{"other":true}}';
-    writeFileSync(getLabFiles.checkpoints(lab), text);
-    await expect(readCheckpoints(lab, having('mine'), tell)).rejects.toMatchObject({
+    writeFileSync(labFiles.checkpoints(lab), text);
+    await expect(listRestorableCheckpoints(lab, providerWith('mine'), emit)).rejects.toMatchObject({
       exitCode: 2,
-      message: "The list of the lab's checkpoints was written by a newer halab.",
+      message: "A newer halab version wrote the file that stores the lab's checkpoint list.",
     });
-    expect(readFileSync(getLabFiles.checkpoints(lab), 'utf8')).toBe(text);
+    expect(readFileSync(labFiles.checkpoints(lab), 'utf8')).toBe(text);
   });
 
-  it('is refused when the disk could fill up', () => {
-    expect(() => assertRoomForCheckpoint(lab)).not.toThrow();
-    const huge = { ...lab, record: { ...lab.record, memory: 1_000_000_000 } };
-    expect(() => assertRoomForCheckpoint(huge)).toThrow('not enough room');
+  it('refuses a checkpoint that could fill the disk', () => {
+    expect(() => assertDiskSpaceForCheckpoint(lab)).not.toThrow();
+    const huge = { ...lab, state: { ...lab.state, memory: 1_000_000_000 } };
+    expect(() => assertDiskSpaceForCheckpoint(huge)).toThrow('not enough disk space');
   });
 });
 
-describe("a checkpoint's name", () => {
-  it.each(['before-drbd', '1', 'a'.repeat(41)])('may be %s', (name) => {
+describe('assertCheckpointName', () => {
+  it.each(['before-drbd', '1', 'a'.repeat(41)])('accepts %s', (name) => {
     expect(() => assertCheckpointName(name)).not.toThrow();
   });
   it.each(['', 'Übung', '-a', 'a b', 'a'.repeat(42), 'lesson-virtual-ip', '../x'])(
-    'may not be "%s"',
+    'rejects "%s"',
     (name) => {
       expect(() => assertCheckpointName(name)).toThrow();
     },

@@ -1,37 +1,40 @@
 import { describe, expect, it } from 'vitest';
 import {
-  pauseAfter,
+  getPollDelayMs,
+  pollChecksUntilStable,
   type SettleOptions,
   type SettleResult,
-  settle,
 } from '../../../src/app/session/settle.ts';
 import type { ClusterState, Problem } from '../../../src/cluster/state.ts';
 import { checkSchema } from '../../../src/course/checks/index.ts';
-import { bothViews, on, varied } from '../../course/checks/varied.ts';
+import { editBothViews, editState, getMachine } from '../../course/checks/state-builder.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 
 const check = checkSchema.parse({
   resource: { agent: 'ocf:heartbeat:IPaddr2', with: { ip: '192.168.56.100' }, started: 'once' },
 });
 
-const none = recordedState('two-online');
+const noResource = recordedState('two-online');
 const onNode1 = recordedState('vip-started');
 const onNode2 = recordedState('vip-on-node2');
-const busy = varied('vip-resource-stopped', (draft) =>
-  bothViews(draft, (status) => {
+const busy = editState('vip-resource-stopped', (draft) =>
+  editBothViews(draft, (status) => {
     status.dcState = 'S_TRANSITION_ENGINE';
   }),
 );
 
-/** Lets `settle` see these states one after the other, the last one for ever; an observation takes half a second. */
-function see(
+/**
+ * Runs `pollChecksUntilStable` on a fake clock. Each poll takes 500 ms, and the last state repeats
+ * forever.
+ */
+function runSettle(
   states: readonly ClusterState[],
   options: Partial<SettleOptions> = {},
 ): { result: Promise<SettleResult>; observed: () => number; waits: string[] } {
   let time = 0;
   let count = 0;
   const waits: string[] = [];
-  const result = settle({
+  const result = pollChecksUntilStable({
     observe: async () => {
       time += 500;
       const state = states[Math.min(count, states.length - 1)];
@@ -41,8 +44,9 @@ function see(
     },
     checks: [check],
     machines,
-    within: 30,
-    patient: false,
+    labName: 'default',
+    timeoutSeconds: 30,
+    waitUntilDeadline: false,
     onWait: (reason) => waits.push(reason),
     clock: {
       now: () => time,
@@ -55,144 +59,166 @@ function see(
   return { result, observed: () => count, waits };
 }
 
-describe('settle', () => {
-  it('believes a pass when two observations agree, about a second apart', async () => {
-    const { result, observed } = see([onNode1]);
+describe('pollChecksUntilStable', () => {
+  it('passes when two polls, about a second apart, agree', async () => {
+    const { result, observed } = runSettle([onNode1]);
     expect(await result).toMatchObject({ passed: true, waitedSeconds: 1.5, state: onNode1 });
     expect(observed()).toBe(2);
   });
 
-  it('believes what is expected after one observation of a cluster at rest, and nothing else', async () => {
-    const pass = see([onNode1], { expected: 'pass', patient: true });
+  it('accepts only an expected result after one poll of an idle cluster', async () => {
+    const pass = runSettle([onNode1], { expected: 'pass', waitUntilDeadline: true });
     expect(await pass.result).toMatchObject({ passed: true, waitedSeconds: 0.5 });
-    const refusal = see([none], { expected: 'refusal' });
+    const refusal = runSettle([noResource], { expected: 'refusal' });
     expect(await refusal.result).toMatchObject({ passed: false, waitedSeconds: 0.5 });
-    const otherwise = see([onNode1], { expected: 'refusal' });
-    expect(await otherwise.result).toMatchObject({ passed: true });
-    expect(otherwise.observed()).toBe(2);
-    const moving = see([busy, busy, onNode1], { expected: 'pass', patient: true });
-    expect(await moving.result).toMatchObject({ passed: true });
-    expect(moving.observed()).toBe(3);
-    const refused = see([busy, onNode1], { expected: 'refusal' });
+    const unexpected = runSettle([onNode1], { expected: 'refusal' });
+    expect(await unexpected.result).toMatchObject({ passed: true });
+    expect(unexpected.observed()).toBe(2);
+    const busyRun = runSettle([busy, busy, onNode1], { expected: 'pass', waitUntilDeadline: true });
+    expect(await busyRun.result).toMatchObject({ passed: true });
+    expect(busyRun.observed()).toBe(3);
+    const refused = runSettle([busy, onNode1], { expected: 'refusal' });
     expect(await refused.result).toMatchObject({ passed: true });
   });
 
-  it('asks the machines also for what others want to know, and judges by its own checks alone', async () => {
+  it('collects data for the extra checks without evaluating them', async () => {
     const other = checkSchema.parse({
-      answer: { what: 'a page', run: 'cat /page', on: 'all', says: 'page' },
+      command: { description: 'a page', run: 'cat /page', on: 'all', matches: 'page' },
     });
-    const asked: unknown[] = [];
-    const { result } = see([], {
-      also: [other],
-      observe: async ({ checks }) => {
-        asked.push(checks);
+    const requests: unknown[] = [];
+    const { result } = runSettle([], {
+      extraChecks: [other],
+      observe: async ({ checks } = {}) => {
+        requests.push(checks);
         return onNode1;
       },
     });
     const { passed, verdicts } = await result;
     expect(passed).toBe(true);
     expect(verdicts).toHaveLength(1);
-    expect(asked[0]).toEqual([check, other]);
+    expect(requests[0]).toEqual([check, other]);
   });
 
-  it('waits for a cluster at rest before it looks, where it can and nobody sits and waits', async () => {
-    const asked: number[] = [];
-    const untilRest = async (seconds: number): Promise<void> => {
-      asked.push(seconds);
+  it('waits for an idle cluster between polls in unattended runs', async () => {
+    const requests: number[] = [];
+    const waitForIdle = async (seconds: number): Promise<void> => {
+      requests.push(seconds);
     };
-    const pass = see([onNode1], { expected: 'pass', patient: true, untilRest });
+    const pass = runSettle([onNode1], {
+      expected: 'pass',
+      waitUntilDeadline: true,
+      waitUntilIdle: waitForIdle,
+    });
     expect(await pass.result).toMatchObject({ passed: true });
-    expect(asked).toEqual([20]);
-    asked.length = 0;
-    const moving = see([busy, onNode1], { expected: 'pass', patient: true, within: 10, untilRest });
-    expect(await moving.result).toMatchObject({ passed: true });
-    expect(moving.observed()).toBe(2);
-    expect(asked).toHaveLength(2);
-    expect(asked[0]).toBe(10);
-    expect(asked[1]).toBeLessThan(10);
-    asked.length = 0;
-    // A refusal mostly needs one look alone.
-    const refusal = see([none], { expected: 'refusal', untilRest });
+    expect(requests).toEqual([20]);
+    requests.length = 0;
+    const busyRun = runSettle([busy, onNode1], {
+      expected: 'pass',
+      waitUntilDeadline: true,
+      timeoutSeconds: 10,
+      waitUntilIdle: waitForIdle,
+    });
+    expect(await busyRun.result).toMatchObject({ passed: true });
+    expect(busyRun.observed()).toBe(2);
+    expect(requests).toHaveLength(2);
+    expect(requests[0]).toBe(10);
+    expect(requests[1]).toBeLessThan(10);
+    requests.length = 0;
+    // An expected failure usually needs only one poll.
+    const refusal = runSettle([noResource], { expected: 'refusal', waitUntilIdle: waitForIdle });
     expect(await refusal.result).toMatchObject({ passed: false });
-    expect(asked).toEqual([]);
-    const late = see([busy, none], { expected: 'refusal', untilRest });
+    expect(requests).toEqual([]);
+    const late = runSettle([busy, noResource], { expected: 'refusal', waitUntilIdle: waitForIdle });
     expect(await late.result).toMatchObject({ passed: false });
-    expect(asked).toEqual([20]);
+    expect(requests).toEqual([20]);
   });
 
-  it('looks for no more than a part of the time, and pauses no longer than 5 s', () => {
-    expect([100, 600, 2000, 9000].map((took) => pauseAfter(took))).toEqual([500, 600, 2000, 5000]);
-    const patient = [100, 600, 2000, 9000].map((took) => pauseAfter(took, { patient: true }));
-    expect(patient).toEqual([500, 1200, 4000, 5000]);
+  it('scales the poll delay with the poll duration, up to 5 s', () => {
+    expect([100, 600, 2000, 9000].map((durationMs) => getPollDelayMs(durationMs))).toEqual([
+      500, 600, 2000, 5000,
+    ]);
+    const unattended = [100, 600, 2000, 9000].map((durationMs) =>
+      getPollDelayMs(durationMs, { unattended: true }),
+    );
+    expect(unattended).toEqual([500, 1200, 4000, 5000]);
   });
 
-  it('looks as often as it can for somebody who sits and waits', async () => {
-    const asked: number[] = [];
-    const untilRest = async (seconds: number): Promise<void> => {
-      asked.push(seconds);
+  it('does not wait for an idle cluster in interactive runs', async () => {
+    const requests: number[] = [];
+    const waitForIdle = async (seconds: number): Promise<void> => {
+      requests.push(seconds);
     };
-    const { result } = see([busy, busy, onNode1], { untilRest });
+    const { result } = runSettle([busy, busy, onNode1], { waitUntilIdle: waitForIdle });
     expect(await result).toMatchObject({ passed: true });
-    expect(asked).toEqual([]);
+    expect(requests).toEqual([]);
   });
 
-  it('does not wait for rest when its time is over', async () => {
-    const asked: number[] = [];
-    const untilRest = async (seconds: number): Promise<void> => {
-      asked.push(seconds);
+  it('does not wait for an idle cluster after the timeout', async () => {
+    const requests: number[] = [];
+    const waitForIdle = async (seconds: number): Promise<void> => {
+      requests.push(seconds);
     };
-    const { result } = see([busy], { patient: true, within: 0, untilRest });
+    const { result } = runSettle([busy], {
+      waitUntilDeadline: true,
+      timeoutSeconds: 0,
+      waitUntilIdle: waitForIdle,
+    });
     expect(await result).toMatchObject({ passed: false });
-    expect(asked).toEqual([]);
+    expect(requests).toEqual([]);
   });
 
-  it('takes answers that differ in how long they took for the same', async () => {
+  it('treats outputs that differ only in a duration as equal', async () => {
     const run = 'curl page';
     const refused = ['13 ms', '2 ms'].map((time) =>
-      varied('vip-started', (draft) => {
-        on(draft, 'storage').answers = {
+      editState('vip-started', (draft) => {
+        getMachine(draft, 'storage').commandOutputs = {
           [run]: { output: `curl: (7) Failed to connect after ${time}`, exitCode: 7 },
         };
       }),
     );
-    const asked = checkSchema.parse({ answer: { what: 'The page is there', run, on: 'storage' } });
-    const { result, observed } = see(refused, { checks: [asked] });
+    const requests = checkSchema.parse({
+      command: { description: 'The page is there', run, on: 'storage' },
+    });
+    const { result, observed } = runSettle(refused, { checks: [requests] });
     expect((await result).passed).toBe(false);
     expect(observed()).toBe(2);
   });
 
-  it('does not believe a single pass', async () => {
+  it('does not accept a single passing poll', async () => {
     const stopped = recordedState('vip-resource-stopped');
-    const { result, observed } = see([onNode1, stopped, stopped]);
+    const { result, observed } = runSettle([onNode1, stopped, stopped]);
     expect(await result).toMatchObject({ passed: false });
     expect(observed()).toBe(3);
   });
 
-  it('does not believe two passes that tell different things', async () => {
-    const { result, observed } = see([onNode1, onNode2, onNode2]);
+  it('does not accept two passes with different data', async () => {
+    const { result, observed } = runSettle([onNode1, onNode2, onNode2]);
     const { passed, verdicts } = await result;
     expect(passed).toBe(true);
     expect(verdicts[0]?.evidence).toContain('node2');
     expect(observed()).toBe(3);
   });
 
-  it('waits on, when it is patient, for a machine that does not answer', async () => {
-    // A second for each: the limit of 30 s passes while node2 is silent.
-    const silent = Array<ClusterState>(40).fill(recordedState('one-node-down'));
+  it('extends the deadline for an unreachable machine with waitUntilDeadline', async () => {
+    // Each poll takes at least a second, so the 30 s timeout expires while node2 is unreachable.
+    const unreachable = Array<ClusterState>(40).fill(recordedState('one-node-down'));
     const wanted = checkSchema.parse({ membership: { nodes: 'all', quorate: true } });
-    const options = { checks: [wanted], within: 30 };
-    const patient = await see([...silent, onNode1], { ...options, patient: true }).result;
-    expect(patient).toMatchObject({ passed: true });
-    expect(patient.waitedSeconds).toBeGreaterThan(35);
-    const gone = await see(silent, { ...options, patient: true }).result;
-    expect(gone.passed).toBe(false);
-    expect(gone.waitedSeconds).toBeGreaterThanOrEqual(90);
-    expect(gone.waitedSeconds).toBeLessThan(92);
+    const options = { checks: [wanted], timeoutSeconds: 30 };
+    const unattended = await runSettle([...unreachable, onNode1], {
+      ...options,
+      waitUntilDeadline: true,
+    }).result;
+    expect(unattended).toMatchObject({ passed: true });
+    expect(unattended.waitedSeconds).toBeGreaterThan(35);
+    const neverBack = await runSettle(unreachable, { ...options, waitUntilDeadline: true }).result;
+    expect(neverBack.passed).toBe(false);
+    expect(neverBack.waitedSeconds).toBeGreaterThanOrEqual(90);
+    expect(neverBack.waitedSeconds).toBeLessThan(92);
   });
 
-  it('refuses early when the cluster is at rest', async () => {
+  it('fails early when the cluster is idle', async () => {
     const here = checkSchema.parse({ address: { ip: '192.168.56.100', on: 'node1' } });
-    const { result, observed, waits } = see([onNode2], { checks: [here] });
+    const { result, observed, waits } = runSettle([onNode2], { checks: [here] });
     const { passed, verdicts } = await result;
     expect(passed).toBe(false);
     expect(verdicts[0]?.evidence).toContain('node2');
@@ -200,115 +226,117 @@ describe('settle', () => {
     expect(waits).toEqual([]);
   });
 
-  it('waits while the cluster is on the move, and says once for what', async () => {
-    const { result, waits } = see([busy, busy, busy, onNode1]);
+  it('waits while the cluster is busy and reports the reason once', async () => {
+    const { result, waits } = runSettle([busy, busy, busy, onNode1]);
     expect(await result).toMatchObject({ passed: true });
-    expect(waits).toEqual(['The cluster is at work: its DC is in S_TRANSITION_ENGINE.']);
+    expect(waits).toEqual([
+      'The cluster is busy: its designated controller is in state S_TRANSITION_ENGINE.',
+    ]);
   });
 
-  it('refuses at once what no waiting will mend, though the cluster is on the move', async () => {
-    const moving = varied('vip-no-monitor', (draft) =>
-      bothViews(draft, (status) => {
+  it('returns a permanent failure immediately, even if the cluster is busy', async () => {
+    const busyRun = editState('vip-no-monitor', (draft) =>
+      editBothViews(draft, (status) => {
         status.dcState = 'S_TRANSITION_ENGINE';
       }),
     );
-    const { result, observed } = see([moving]);
-    expect((await result).verdicts[0]).toMatchObject({ passed: false, lasting: true });
+    const { result, observed } = runSettle([busyRun]);
+    expect((await result).verdicts[0]).toMatchObject({ status: 'failed', permanent: true });
     expect(observed()).toBe(1);
     const other = checkSchema.parse({ unit: { name: 'apache2', active: true, on: 'node1' } });
-    const both = see([moving], { checks: [check, other] });
+    const both = runSettle([busyRun], { checks: [check, other] });
     expect((await both.result).passed).toBe(false);
     expect(both.observed()).toBe(2);
-    const patient = see([moving, moving, onNode1], { patient: true });
-    expect((await patient.result).passed).toBe(true);
+    const unattended = runSettle([busyRun, busyRun, onNode1], { waitUntilDeadline: true });
+    expect((await unattended.result).passed).toBe(true);
   });
 
-  it('gives up on a cluster that does not come to rest in time', async () => {
-    const { result } = see([busy], { within: 10 });
+  it('gives up on a cluster that does not become idle in time', async () => {
+    const { result } = runSettle([busy], { timeoutSeconds: 10 });
     const { passed, waitedSeconds } = await result;
     expect(passed).toBe(false);
     expect(waitedSeconds).toBeGreaterThanOrEqual(10);
     expect(waitedSeconds).toBeLessThan(12);
   });
 
-  it('waits for a pass even at rest when it is patient', async () => {
-    const states = [...Array.from({ length: 8 }, () => none), onNode1];
-    const { result, waits } = see(states, { patient: true });
+  it('keeps polling an idle cluster with waitUntilDeadline', async () => {
+    const states = [...Array.from({ length: 8 }, () => noResource), onNode1];
+    const { result, waits } = runSettle(states, { waitUntilDeadline: true });
     expect(await result).toMatchObject({ passed: true });
-    expect(waits).toEqual(['The cluster has no resource ocf:heartbeat:IPaddr2.']);
+    expect(waits).toEqual(['The cluster has no resource with the agent ocf:heartbeat:IPaddr2.']);
   });
 
-  it('gives up at its limit when it is patient', async () => {
-    const { result } = see([none], { patient: true, within: 5 });
+  it('gives up at the timeout with waitUntilDeadline', async () => {
+    const { result } = runSettle([noResource], { waitUntilDeadline: true, timeoutSeconds: 5 });
     const { passed, waitedSeconds } = await result;
     expect(passed).toBe(false);
     expect(waitedSeconds).toBeGreaterThanOrEqual(5);
     expect(waitedSeconds).toBeLessThan(7);
   });
 
-  it('confirms a pass of the last moment', async () => {
-    const { result, observed } = see([busy, onNode1], { within: 1 });
+  it('confirms a pass at the deadline with one more poll', async () => {
+    const { result, observed } = runSettle([busy, onNode1], { timeoutSeconds: 1 });
     expect(await result).toMatchObject({ passed: true });
     expect(observed()).toBe(3);
   });
 
-  it('ends also when the passes never agree', async () => {
+  it('stops when passing polls never agree', async () => {
     const flapping = Array.from({ length: 100 }, (_, index) =>
       index % 2 === 0 ? onNode1 : onNode2,
     );
-    const { result, observed } = see(flapping, { within: 5 });
+    const { result, observed } = runSettle(flapping, { timeoutSeconds: 5 });
     expect(await result).toMatchObject({ passed: false });
     expect(observed()).toBeLessThan(10);
   });
 
-  it('observes twice even when no time is given', async () => {
-    const { result, observed } = see([onNode1], { within: 0 });
+  it('polls twice to confirm a pass even with a timeout of 0', async () => {
+    const { result, observed } = runSettle([onNode1], { timeoutSeconds: 0 });
     expect(await result).toMatchObject({ passed: true });
     expect(observed()).toBe(2);
   });
 
-  it('refuses after one observation when no time is given and the cluster is at rest', async () => {
+  it('fails after one poll of an idle cluster with a timeout of 0', async () => {
     const stopped = (dcState: string, ...problems: Problem[]): ClusterState =>
-      varied('vip-started', (draft) => {
-        on(draft, 'node1').problems = problems;
-        bothViews(draft, (status) => {
+      editState('vip-started', (draft) => {
+        getMachine(draft, 'node1').problems = problems;
+        editBothViews(draft, (status) => {
           status.dcState = dcState;
           for (const resource of status.resources)
             Object.assign(resource, { active: false, role: 'Stopped', nodes: [] });
         });
       });
     const counts = [];
-    for (const [state, within] of [
+    for (const [state, timeoutSeconds] of [
       [stopped('S_IDLE'), 0],
       [stopped('S_IDLE'), 30],
       [stopped('S_POLICY_ENGINE'), 0],
       [stopped('S_IDLE', { part: 'drbd', message: 'no answer in time' }), 0],
     ] as const) {
-      const { result, observed } = see([state], { within });
+      const { result, observed } = runSettle([state], { timeoutSeconds });
       expect(await result).toMatchObject({ passed: false });
       counts.push(observed());
     }
     expect(counts).toEqual([1, 2, 2, 2]);
   });
 
-  it('stops when it is told to, and passes nothing unconfirmed', async () => {
-    const { result, observed } = see([onNode1], { signal: AbortSignal.abort() });
+  it('stops on abort without accepting an unconfirmed pass', async () => {
+    const { result, observed } = runSettle([onNode1], { signal: AbortSignal.abort() });
     expect(await result).toMatchObject({ passed: false });
     expect(observed()).toBe(1);
   });
 
-  it('lets an error of the observation through', async () => {
+  it('propagates an error from a poll', async () => {
     const observe = async (): Promise<ClusterState> => {
       throw new Error('no ssh');
     };
-    await expect(see([], { observe }).result).rejects.toThrow('no ssh');
+    await expect(runSettle([], { observe }).result).rejects.toThrow('no ssh');
   });
 
-  it('judges every check', async () => {
+  it('evaluates every check', async () => {
     const online = checkSchema.parse({ online: { nodes: 'all', dc: true } });
-    const { result } = see([none], { checks: [online, check] });
+    const { result } = runSettle([noResource], { checks: [online, check] });
     const { passed, verdicts } = await result;
     expect(passed).toBe(false);
-    expect(verdicts.map((verdict) => verdict.passed)).toEqual([true, false]);
+    expect(verdicts.map((verdict) => verdict.status)).toEqual(['passed', 'failed']);
   });
 });

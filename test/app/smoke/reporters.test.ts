@@ -8,54 +8,56 @@ const results: SmokeResult[] = [
     lesson: 'virtual-ip',
     name: 'task vip: passes',
     passed: true,
-    detail: 'yes: started once.',
+    detail: 'passed: started once.',
     seconds: 12.34,
   },
   {
     lesson: 'virtual-ip',
     name: 'drill power-cut',
     passed: false,
-    detail: 'NO: too long & <late>.\nmore',
+    detail: 'failed: too long & <late>.\nmore',
     seconds: 99,
     outageSeconds: 91.2,
   },
 ];
 
 describe('the reporters', () => {
-  it('tap numbers the results and closes with the plan', () => {
+  it('tap numbers the results and ends with the plan', () => {
     const reporter = reporters.tap();
     const text = results.map((result) => reporter.result(result)).join('') + reporter.end(results);
     expect(text.split('\n')).toEqual([
       'TAP version 14',
       'ok 1 - virtual-ip: task vip: passes # 12.3 s',
-      '  # yes: started once.',
+      '  # passed: started once.',
       'not ok 2 - virtual-ip: drill power-cut # 99.0 s',
-      '  # NO: too long & <late>.',
+      '  # failed: too long & <late>.',
       '  # more',
       '1..2',
       '',
     ]);
   });
 
-  it('junit is valid XML with a failure for what failed', () => {
+  it('junit writes valid XML with a failure element for each failed case', () => {
     const text = reporters.junit().end(results);
     expect(XMLValidator.validate(text)).toBe(true);
     const { testsuites } = new XMLParser({ ignoreAttributes: false }).parse(text);
     expect(testsuites.testsuite['@_failures']).toBe('1');
-    expect(testsuites.testsuite.testcase[1].failure['@_message']).toBe('NO: too long & <late>.');
+    expect(testsuites.testsuite.testcase[1].failure['@_message']).toBe(
+      'failed: too long & <late>.',
+    );
   });
 
-  it('tap and junit do not hand on what would steer a terminal, and what XML may not hold', () => {
+  it('tap and junit strip control characters', () => {
     const printed = { ...results[0], detail: '\u001b[31mred\u001b[0m\u0007' } as SmokeResult;
     expect(reporters.tap().result(printed)).toContain('  # red\n');
     expect(reporters.junit().end([printed])).toContain('<system-out>red</system-out>');
   });
 
-  it('json holds the measured outage', () => {
+  it('json includes the measured outage', () => {
     expect(JSON.parse(reporters.json().end(results)).results[1].outageSeconds).toBe(91.2);
   });
 
-  it('what was not played is neither passed nor failed, and has its reason', () => {
+  it('report a skipped case as neither passed nor failed, with its reason', () => {
     const skipped: SmokeResult[] = [
       {
         lesson: 'drbd',
@@ -63,11 +65,11 @@ describe('the reporters', () => {
         passed: false,
         isSkipped: true,
         seconds: 0,
-        detail: 'not played',
+        detail: 'not run',
       },
     ];
     expect(reporters.tap().result(skipped[0] as SmokeResult)).toBe(
-      'TAP version 14\nok 1 - drbd: drill cut # SKIP not played\n',
+      'TAP version 14\nok 1 - drbd: drill cut # SKIP not run\n',
     );
     const { testsuites } = new XMLParser({ ignoreAttributes: false }).parse(
       reporters.junit().end(skipped),
@@ -75,7 +77,7 @@ describe('the reporters', () => {
     expect(testsuites.testsuite).toMatchObject({
       '@_failures': '0',
       '@_skipped': '1',
-      testcase: { skipped: { '@_message': 'not played' } },
+      testcase: { skipped: { '@_message': 'not run' } },
     });
   });
 });

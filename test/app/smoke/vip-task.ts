@@ -1,11 +1,11 @@
 import { checkSchema } from '../../../src/course/checks/index.ts';
 import type { Task, UndoStep } from '../../../src/course/lesson.ts';
 
-/** A task that asks for the virtual address, watched: solved in the recorded state vip-started. */
+/** Builds a task that requires a monitored virtual IP. The recorded state vip-started solves it. */
 export const vipTask = (undo: readonly UndoStep[] = []): Task => ({
   id: 'vip',
   title: 'The address',
-  within: 0,
+  timeoutSeconds: 0,
   exercise: false,
   checks: [
     checkSchema.parse({

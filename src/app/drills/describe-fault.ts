@@ -1,0 +1,35 @@
+import { getFaultKind } from '../../course/faults/kinds/index.ts';
+import type { Fault } from '../../course/lesson.ts';
+import { ACTIVE_NODE } from '../../course/template.ts';
+
+/**
+ * Returns a copy of a drill's fault in which every "{{active}}" placeholder is replaced by a node
+ * name. The `active` argument is the name of the node that currently runs the service.
+ */
+export function substituteActiveNode(fault: Fault, active: string | null): Fault {
+  const fill = (text: string): string => text.replaceAll(ACTIVE_NODE, active ?? '');
+  return {
+    ...fault,
+    machine: fill(fault.machine),
+    parameters: Object.fromEntries(
+      Object.entries(fault.parameters).map(([name, value]) => [name, fill(value)]),
+    ),
+  };
+}
+
+/**
+ * Returns two descriptions of a drill's fault: `inProgress` is the progress title shown during the
+ * injection, and `completed` appears in the drill's result.
+ */
+export function describeFault({ kind, machine, parameters }: Fault): {
+  inProgress: string;
+  completed: string;
+} {
+  const { description, describe } = getFaultKind(kind);
+  return (
+    describe?.(machine, parameters) ?? {
+      inProgress: `${machine}: ${kind}`,
+      completed: `${machine}, ${kind}: ${description}`,
+    }
+  );
+}

@@ -1,0 +1,81 @@
+import type { FormattedVerdict } from '../../course/checks/verdict.ts';
+import type { Flavour } from '../../course/flavours.ts';
+import type { Task } from '../../course/lesson.ts';
+import { assertLessonStarted, pickLesson, pickTask } from '../../course/pick.ts';
+import { readLab } from '../../lab/lab.ts';
+import { withLock } from '../../lab/lock.ts';
+import type { Emit } from '../../util/events.ts';
+import { Interrupted } from '../../util/interruption.ts';
+import { runStep } from '../../util/step.ts';
+import { isLabUp } from '../lifecycle/status.ts';
+import { hasUnfinishedOperation } from '../session/active-faults.ts';
+import { checkTask, findFirstFailure } from '../session/check.ts';
+import { openSession } from '../session/open.ts';
+import { runSolution } from '../session/solve.ts';
+
+/**
+ * Evaluates a task's checks on the VMs, and records the task as done if the checks pass. If
+ * `selection` names no task, this uses the next unfinished task. If it names no lesson, this uses
+ * the current lesson. If `noWait` is true, this does not wait for the cluster to become stable.
+ * @throws Interrupted if the signal aborts before the task passes.
+ */
+export async function checkSelectedTask(
+  labName: string,
+  selection: { readonly lessonId: string | undefined; readonly taskId: string | undefined },
+  { noWait, emit, signal }: { noWait: boolean; emit: Emit; signal: AbortSignal },
+) {
+  const session = await openSession(labName, emit);
+  const progress = session.progress();
+  const lesson = pickLesson(labName, session.course, progress, selection.lessonId);
+  assertLessonStarted(labName, session.course, progress, lesson);
+  const task = pickTask(labName, lesson, progress, selection.taskId);
+  const result = await checkTask(session, lesson, task, {
+    noWait,
+    signal,
+    onWait: (text) => emit({ type: 'note', code: 'waiting', text }),
+  });
+  if (signal.aborted && !result.passed) throw new Interrupted();
+  return { lesson, task, result };
+}
+
+/**
+ * Returns true if a task's checks can be evaluated right away. The VMs must be running. Every
+ * drill, checkpoint save and checkpoint restore must have finished.
+ */
+export const canInspectTask = async (labName: string): Promise<boolean> =>
+  (await isLabUp(labName)) && !hasUnfinishedOperation(readLab(labName).state);
+
+/**
+ * Evaluates a task's checks on the VMs once, without waiting. Returns the verdict of the first
+ * check that did not pass, or null if all passed.
+ * @throws Interrupted if the signal aborts.
+ */
+export const inspectTask = (
+  labName: string,
+  task: Task,
+  emit: Emit,
+  signal: AbortSignal,
+): Promise<FormattedVerdict | null> =>
+  runStep(emit, { step: 'inspect', title: 'Checking the VMs' }, async () => {
+    const failure = await findFirstFailure(await openSession(labName, emit), task, signal);
+    if (signal.aborted) throw new Interrupted();
+    return failure;
+  });
+
+/**
+ * Runs a task's solution scripts for the given tool (pcs or crmsh) on the VMs, while holding the
+ * lab's lock.
+ */
+export async function solveTask(
+  labName: string,
+  task: Task,
+  flavour: Flavour,
+  emit: Emit,
+): Promise<void> {
+  const session = await openSession(labName, emit);
+  await withLock(labName, `running the solution of "${task.title}"`, () =>
+    runSolution(session, task, flavour, ({ on }) =>
+      emit({ type: 'note', code: 'solution-runs', text: `Running on ${on.join(' and ')}` }),
+    ),
+  );
+}

@@ -1,0 +1,106 @@
+import type { Lesson, Task } from '../../course/lesson.ts';
+import { getCurrentLesson, getCurrentTask } from '../../course/progress.ts';
+import { type Lab, labExists, readLab } from '../../lab/lab.ts';
+import type { Machine } from '../../lab/machine.ts';
+import type { FenceEvent, PowerState } from '../../lab/providers/provider.ts';
+import { sumOverFiles } from '../../util/disk-usage.ts';
+import { warnOnFailure } from '../../util/errors.ts';
+import { openReadOnlySession } from '../session/open.ts';
+import { defaultSessionDeps, type SessionDeps } from '../session/session.ts';
+import { findPendingStartup, type PendingStartup } from '../session/startup.ts';
+
+export interface MachineStatus extends Machine {
+  readonly power: PowerState | 'unknown';
+  /** Whether the VM responds over SSH. Null while the lab is starting, when no VM is contacted. */
+  readonly reachable: boolean | null;
+  /** Why a VM that may be running does not respond. Null if it responds or is not running. */
+  readonly unreachableReason: string | null;
+}
+
+/** Everything that `halab status` reports about an existing lab. */
+export interface StatusReport {
+  readonly lab: Lab;
+  readonly pendingStartup: PendingStartup | null;
+  readonly machines: readonly MachineStatus[];
+  /** The current lesson, or null if no lesson is left. */
+  readonly lesson: Lesson | null;
+  readonly task: Task | null;
+  readonly checkpointNames: readonly string[];
+  /** Size of the saved memory in checkpoints, or null if it is unknown. */
+  readonly checkpointSizeBytes: number | null;
+  /** Disk space used by the lab's directory. */
+  readonly diskBytes: number;
+  /** Why the lab has no fence device, or null if it has one. */
+  readonly noFenceDeviceReason: string | null;
+  readonly fenceEvents: readonly FenceEvent[];
+  /** Errors of provider queries. A failed query does not prevent the rest of the report. */
+  readonly problems: readonly string[];
+}
+
+/**
+ * Collects the status of a lab without changing it, even while another process is working on it.
+ * @throws HalabError (exit 2) if the lab does not exist.
+ */
+export async function collectStatus(labName: string): Promise<StatusReport> {
+  const session = await openReadOnlySession(labName);
+  const { lab, provider } = session;
+  const pendingStartup = findPendingStartup(lab);
+  const problems: string[] = [];
+  const tryQuery = <T>(query: Promise<T>) => warnOnFailure(query, (text) => problems.push(text));
+  const [powerStates, cluster] = await Promise.all([
+    tryQuery(provider.getStates()),
+    pendingStartup === null ? session.observe() : null,
+  ]);
+  const machines = lab.machines.map((machine): MachineStatus => {
+    const observed = cluster?.machines[machine.name];
+    const power = powerStates === null ? 'unknown' : (powerStates[machine.name] ?? 'absent');
+    const mayBeRunning = power === 'running' || power === 'unknown';
+    return {
+      ...machine,
+      power,
+      reachable: cluster === null ? null : observed?.reachable === true,
+      unreachableReason: mayBeRunning && observed?.reachable === false ? observed.reason : null,
+    };
+  });
+  const progress = session.progress();
+  const lesson = getCurrentLesson(session.course, progress);
+  const checkpoints = (await tryQuery(session.checkpoints())) ?? session.registeredCheckpoints();
+  return {
+    lab,
+    pendingStartup,
+    machines,
+    lesson,
+    task: lesson === null ? null : getCurrentTask(lesson, progress),
+    checkpointNames: checkpoints.map(({ name }) => name),
+    checkpointSizeBytes: await tryQuery(provider.getCheckpointBytes()),
+    // Count allocated blocks instead of file lengths, because disk images are sparse.
+    diskBytes: sumOverFiles(lab.dir, ({ blocks }) => blocks * 512),
+    noFenceDeviceReason: provider.noFenceDeviceReason,
+    fenceEvents: provider.getFenceEvents(),
+    problems,
+  };
+}
+
+/**
+ * Returns true if the lab exists and the learner does not need to start any VM. A VM also counts as
+ * up if a drill has powered it off, because the drill will start the VM again. A VM that is paused
+ * for a checkpoint save or restore counts as up too.
+ */
+export async function isLabUp(
+  labName: string,
+  deps: SessionDeps = defaultSessionDeps,
+): Promise<boolean> {
+  if (!labExists(labName)) return false;
+  const lab = readLab(labName);
+  const { complete, activeFaults, pendingCheckpoint } = lab.state;
+  if (!complete) return false;
+  const drillTargets = activeFaults
+    .filter(({ drill }) => drill !== null)
+    .map(({ machine }) => machine);
+  return Object.entries(await deps.createProvider(lab).getStates()).every(
+    ([machine, power]) =>
+      power === 'running' ||
+      (power !== 'absent' && drillTargets.includes(machine)) ||
+      (power === 'paused' && pendingCheckpoint !== null),
+  );
+}

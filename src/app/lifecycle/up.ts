@@ -1,0 +1,197 @@
+import { existsSync } from 'node:fs';
+import { getCourseDir } from '../../course/courses.ts';
+import type { Box } from '../../lab/box/box.ts';
+import { importBox, resolveBoxSource } from '../../lab/box/transfer.ts';
+import { bringUp } from '../../lab/bring-up/bring-up.ts';
+import {
+  createLabState,
+  type Lab,
+  type LabState,
+  labExists,
+  labFiles,
+  readLab,
+  updateLab,
+  writeLab,
+} from '../../lab/lab.ts';
+import { withLock } from '../../lab/lock.ts';
+import { chooseNetwork } from '../../lab/network.ts';
+import { getDefaultProvider } from '../../lab/providers/index.ts';
+import { getDefaultArch, type ProviderName } from '../../lab/providers/names.ts';
+import { HalabError, usageError } from '../../util/errors.ts';
+import type { Emit } from '../../util/events.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { runLocally } from '../../util/local-runner.ts';
+import { ensureHostReady, findAccelerator } from './preflight.ts';
+
+/** Requested settings of a lab. An omitted setting keeps the lab's current or default value. */
+export interface LabSettings {
+  /** Name of a course that is built in or has been added. */
+  readonly course?: string;
+  readonly machines?: 2 | 3;
+  readonly provider?: ProviderName;
+  /** Memory of each VM, in MiB. */
+  readonly memory?: number;
+  readonly cpus?: number;
+  /** Location of a prebuilt box: a file, a URL, or the address of `halab box serve`. */
+  readonly box?: string;
+  /** Expected SHA-256 checksum of that box, in hex. */
+  readonly sha256?: string;
+}
+
+/** Progress reporting and cancellation for a long operation. */
+interface OperationContext {
+  readonly emit: Emit;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Creates or starts a lab while holding the lab's lock. This imports the requested Vagrant box,
+ * applies the settings, checks the host and starts the VMs. If `installMissing` is true, this also
+ * installs missing host packages.
+ */
+export const startLab = (
+  labName: string,
+  settings: LabSettings,
+  context: OperationContext & { readonly installMissing: boolean },
+): Promise<Lab> =>
+  withLock(labName, 'starting the lab', async () => {
+    const box = await importRequestedBox(labName, settings, context);
+    const lab = configureLab(labName, settings, box);
+    await ensureHostReady(lab, context);
+    return startMachines(lab, context);
+  });
+
+/** Creates or starts the VMs of a configured lab. The caller must hold the lab's lock. */
+export const startMachines = (lab: Lab, { emit, signal }: OperationContext): Promise<Lab> =>
+  bringUp(lab, { run: runLocally, emit, signal, findAccelerator });
+
+/**
+ * Imports the prebuilt Vagrant box at `settings.box` (a file or URL) into halab's box store.
+ * Returns null if `settings.box` is not set.
+ * @throws HalabError if the box cannot be fetched or fails verification.
+ */
+export async function importRequestedBox(
+  labName: string,
+  settings: LabSettings,
+  { emit, signal }: OperationContext,
+): Promise<Box | null> {
+  const { box: location, sha256 } = settings;
+  if (location === undefined) return null;
+  const provider =
+    settings.provider ??
+    (labExists(labName) ? readLab(labName).state.provider : getDefaultProvider());
+  const checksum = sha256 === undefined ? {} : { sha256 };
+  return importBox(resolveBoxSource(location, provider), emit, { signal, ...checksum });
+}
+
+/**
+ * Writes the state file of a new lab, or applies the settings to an existing lab. The settings of
+ * an existing lab can change only while the lab has no VMs. A lab can exist without VMs if, for
+ * example, the first `halab up` failed the host checks.
+ * @throws HalabError if the course does not exist, or the settings conflict with the lab's VMs.
+ */
+export function configureLab(labName: string, settings: LabSettings, box: Box | null = null): Lab {
+  const requestedProvider = settings.provider ?? box?.for;
+  // Check this before writing anything, or a lab with the wrong provider would be left behind.
+  if (box !== null && requestedProvider !== box.for)
+    throw usageError(
+      `The Vagrant box was built for the provider "${box.for}", but you requested "${requestedProvider}".`,
+      halabCommand(labName, `up --provider ${box.for} --box FILE`),
+    );
+  // The lookup throws if there is no such course.
+  if (settings.course !== undefined) getCourseDir(settings.course);
+  const size = pickSize(settings);
+  if (labExists(labName)) {
+    const lab = applySize(applyCourse(readLab(labName), settings.course), size);
+    return applyBox(applyProvider(lab, requestedProvider), box);
+  }
+  const provider = requestedProvider ?? getDefaultProvider();
+  const initialState: Partial<LabState> = {
+    provider,
+    network: chooseNetwork(labName, provider),
+    ...size,
+    ...(settings.course === undefined ? {} : { course: settings.course }),
+  };
+  return applyBox(writeLab(createLabState(labName, initialState)), box);
+}
+
+type LabSize = Partial<Pick<LabState, 'machineCount' | 'memory' | 'cpus'>>;
+
+const pickSize = ({ machines, memory, cpus }: LabSettings): LabSize => ({
+  ...(machines === undefined ? {} : { machineCount: machines }),
+  ...(memory === undefined ? {} : { memory }),
+  ...(cpus === undefined ? {} : { cpus }),
+});
+
+/** Returns true if Vagrant has created, or begun to create, any of the lab's VMs. */
+const hasMachines = (lab: Lab): boolean =>
+  lab.state.complete || existsSync(labFiles.vagrantState(lab));
+
+const formatRecreateHint = ({ state }: Lab): string =>
+  `To start over with other settings, delete the lab first: ${halabCommand(state.name, 'destroy')}`;
+
+/** Changes the number and size of a lab's VMs. Throws a HalabError if the VMs already exist. */
+function applySize(lab: Lab, size: LabSize): Lab {
+  const { state } = lab;
+  if (Object.entries(size).every(([key, value]) => state[key as keyof LabSize] === value))
+    return lab;
+  if (!hasMachines(lab)) return updateLab(lab, size);
+  const cpus = state.cpus === 1 ? '1 CPU' : `${state.cpus} CPUs`;
+  throw new HalabError(`Cannot resize the lab "${state.name}", because it already has VMs.`, {
+    reason: `The number and size of existing VMs cannot be changed. This lab has ${state.machineCount} VMs, each with ${state.memory} MiB of memory and ${cpus}.`,
+    next: formatRecreateHint(lab),
+  });
+}
+
+/**
+ * Changes the Vagrant box (the VM image) that a lab uses. Throws a HalabError if the lab's VMs were
+ * already created from another box.
+ */
+function applyBox(lab: Lab, box: Box | null): Lab {
+  if (box === null || lab.state.box === box.name) return lab;
+  if (!hasMachines(lab)) return updateLab(lab, { box: box.name, arch: box.arch });
+  throw new HalabError(
+    `Cannot change the Vagrant box of the lab "${lab.state.name}", because the lab already has VMs.`,
+    {
+      reason: 'The box cannot be changed after the VMs have been created.',
+      next: formatRecreateHint(lab),
+    },
+  );
+}
+
+/**
+ * Changes a lab's course. Throws a HalabError if the lab already has VMs, because the learner may
+ * then have progress in the current course.
+ */
+function applyCourse(lab: Lab, course: string | undefined): Lab {
+  const { state } = lab;
+  if (course === undefined || course === state.course) return lab;
+  if (!hasMachines(lab)) return updateLab(lab, { course });
+  throw usageError(
+    `The lab "${state.name}" uses the course "${state.course}", and a lab can have only one course.`,
+    `Create a second lab: ${halabCommand(course, `up --course ${course}`)}`,
+  );
+}
+
+/**
+ * Changes a lab's VM provider. The Vagrant box, the CPU architecture and the network settings are
+ * reset to the new provider's defaults. Throws a HalabError if the lab already has VMs.
+ */
+function applyProvider(lab: Lab, provider: ProviderName | undefined): Lab {
+  const { state } = lab;
+  if (provider === undefined || provider === state.provider) return lab;
+  if (!hasMachines(lab))
+    return updateLab(lab, {
+      provider,
+      arch: getDefaultArch(provider),
+      box: '',
+      network: chooseNetwork(state.name, provider),
+    });
+  throw new HalabError(
+    `Cannot switch the lab "${state.name}" from the provider "${state.provider}" to "${provider}".`,
+    {
+      reason: 'The provider cannot be changed after the VMs have been created.',
+      next: formatRecreateHint(lab),
+    },
+  );
+}

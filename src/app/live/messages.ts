@@ -1,0 +1,329 @@
+import type { FenceEvent } from '../../lab/providers/provider.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { formatDuration } from '../../util/time-format.ts';
+import { formatOutageDuration } from '../drills/format-outage.ts';
+import type { DrillSummary } from './activity.ts';
+import type { HeartbeatView, NodeStatus, ResourceProblem } from './cluster-view.ts';
+
+const formatSeconds = (value: number): string => `${value.toFixed(1)} s`;
+
+/**
+ * The UI text of the web UI and of the lab view in `halab watch`. Lessons, verdicts, steps and
+ * errors bring their own text. Pacemaker and DRBD states, such as "Promoted", are shown unchanged.
+ */
+export const messages = {
+  /** The page's `lang` attribute, from which a screen reader chooses its voice. */
+  language: 'en',
+  skipToLesson: 'Skip to the lesson',
+  skipToTerminals: 'Skip to the terminals',
+  skipToLab: 'Skip to the lab status',
+  connecting: 'Connecting to halab …',
+  // A restarted server has a new token, so an open page cannot reconnect to it.
+  connectionLost: (lab: string): string =>
+    `The connection to halab was lost. This page shows the last known state. If halab has exited, run this in a terminal and open the address that it prints: ${halabCommand(lab, 'desk')}`,
+  serverStopped: (lab: string): string =>
+    `The web UI has stopped. To restart it, run this in a terminal and open the address that it prints: ${halabCommand(lab, 'desk')}`,
+  noResponse: {
+    message: 'halab did not respond.',
+    reason: null,
+    next: 'Check that halab is still running in the terminal where you started the web UI.',
+    exitCode: 3,
+  },
+
+  // Lab status
+  lab: (name: string): string => `Lab ${name}`,
+  labStatus: 'Current lab status',
+  updated: (ageSeconds: number): string =>
+    ageSeconds < 1.5 ? 'updated just now' : `updated ${formatDuration(ageSeconds)} ago`,
+  notPolledYet: 'waiting for data',
+  unchanged: 'no changes',
+  moreNotices: (noticeCount: number): string => `${noticeCount} more`,
+  dc: 'DC',
+  dcTooltip: 'Designated Controller: the node that makes decisions for the whole cluster',
+  membership: 'membership',
+  noMembership: 'no membership',
+  inSync: 'in sync',
+  notConnected: 'not connected',
+  cableUnplugged: 'cable unplugged',
+  more: (count: number): string => `+${count}`,
+  allHealthy: 'all healthy',
+  unhealthyCount: (resourceCount: number): string => `${resourceCount} unhealthy`,
+  noClient: ['No client is running yet:', 'the virtual IP is not in use.'],
+  clientPings: (machineName: string, virtualIp: string): string =>
+    `${machineName} pings ${virtualIp}`,
+  client: 'Client',
+  reachable: 'reachable',
+  unreachableFor: (seconds: number): string => `no reply for ${seconds} s`,
+  cannotPing: 'no machine is available to ping from',
+  lastOutage: (seconds: number): string => `last outage: ${seconds} s`,
+  wholeSeconds: (seconds: number): string => `${seconds} s`,
+  partitioned: (dcNames: readonly string[]): string =>
+    `The cluster is partitioned: ${dcNames.join(' and ')} are each the DC of a separate partition.`,
+  allOff: 'All machines are off.',
+  labDaemonDown: (lab: string): string =>
+    `The lab's virtual switch or fence device is not running. To start it, run: ${halabCommand(lab, 'up')}`,
+  drillRunning: (title: string): string => `Drill: ${title}`,
+  step: (title: string, progress: string): string =>
+    progress === '' ? title : `${title}: ${progress}`,
+  fenceEvent: ({ by: requester, machine, action }: FenceEvent): string =>
+    action === 'on'
+      ? `${requester} powered ${machine} on`
+      : `${requester} fenced ${machine} (${action})`,
+  activeFault: (lab: string, machine: string, faultKind: string): string =>
+    `Fault active on ${machine}: ${faultKind}. To revert it, run: ${halabCommand(lab, 'fault --undo')}`,
+  failedAction: (resourceId: string, actionAndError: string): string =>
+    `Failed action: ${resourceId} ${actionAndError}`,
+  drillEnded: ({ title, outageSeconds, failure }: DrillSummary & { title: string }): string =>
+    `Drill ${failure === null ? 'passed' : 'failed'}: ${title}${
+      outageSeconds === null ? '' : `. Outage: ${formatSeconds(outageSeconds)}`
+    }`,
+  drbdResource: (resourceName: string): string => `DRBD ${resourceName}`,
+  percent: (value: number): string => `${value.toFixed(0)}%`,
+  nodeResources: (resourceNames: readonly string[]): string => `has ${resourceNames.join(', ')}`,
+  inactiveResources: (resourceNames: readonly string[]): string =>
+    `Not running: ${resourceNames.join(', ')}`,
+
+  // Status labels (see cells.ts). At 80 columns, a cell of `halab watch` fits 18 characters.
+  cells: {
+    power: {
+      on: 'on',
+      unreachable: 'unreachable',
+      off: 'off',
+      paused: 'paused',
+      absent: 'not created',
+    },
+    unknown: 'unknown',
+    notAMember: 'not a member',
+    onlyMember: 'only member',
+    withPeers: (peerNodeNames: readonly string[]): string => `with ${peerNodeNames.join(', ')}`,
+    noVote: 'no vote',
+    votesUnknown: 'votes unknown',
+    quorate: (votes: number, expected: number): string => `${votes} of ${expected} votes`,
+    notQuorate: (votes: number, expected: number): string => `no quorum (${votes}/${expected})`,
+    pacemaker: {
+      online: 'online',
+      standby: 'standby',
+      maintenance: 'maintenance',
+      pending: 'pending',
+      electing: 'no DC yet',
+      // Pacemaker is either starting or too busy to respond in time.
+      starting: 'no response yet',
+      stopped: 'not running',
+      offline: 'offline',
+      unclean: 'offline, unclean',
+      undetected: 'lost, undetected',
+      unconfigured: 'not configured',
+      unknown: 'unknown',
+    } satisfies Record<NodeStatus, string>,
+    heartbeat: {
+      active: 'active',
+      'peer-dead': 'active, peer dead',
+      joining: 'joining',
+      starting: 'waiting for peer',
+      stopped: 'not running',
+      dead: 'dead',
+      undetected: 'lost, undetected',
+      unconfigured: 'not configured',
+    } satisfies Record<HeartbeatView['status'], string>,
+    holds: (heldResources: string): string => `holds ${heldResources}`,
+    holdsUnknown: 'resources unknown',
+    inTransition: 'in transition',
+    address: {
+      assigned: 'assigned',
+      notAssigned: 'not assigned',
+      duplicate: 'duplicate IP',
+      manual: 'added manually',
+    },
+    problem: {
+      blocked: 'blocked',
+      failed: 'failed',
+      orphaned: 'orphaned',
+      'multiple-active': 'duplicate',
+      unmanaged: 'unmanaged',
+      disabled: 'disabled',
+      stopped: 'stopped',
+    } satisfies Record<ResourceProblem, string>,
+    synced: (percent: number): string => `${percent.toFixed(0)}% synced`,
+    lesson: {
+      unfit: 'needs a larger lab',
+      locked: 'locked',
+      open: 'open',
+      started: 'started',
+      done: 'done',
+      skipped: 'skipped',
+    },
+  },
+
+  // Text that only `halab watch` shows
+  watch: {
+    rows: {
+      machine: 'Machine',
+      membership: 'Membership',
+      quorum: 'Quorum',
+      pacemaker: 'Pacemaker',
+      heartbeat: 'Heartbeat',
+      heldResources: 'Resources',
+      drbdDisk: '  disk',
+      drbdConnection: '  connection',
+    },
+    updated: (ageSeconds: number): string => `updated ${ageSeconds} s ago`,
+    nextUpdate: (seconds: number): string => `next in ${seconds} s`,
+    showingLastState: 'The last known state is shown below.',
+    startMachines: (lab: string): string =>
+      `To start the machines, run: ${halabCommand(lab, 'up')}`,
+    activeFault: (lab: string, machine: string, faultKind: string, time: string): string =>
+      `Fault on ${machine} since ${time}: ${faultKind}. To revert it: ${halabCommand(lab, 'fault --undo')}`,
+    eventAt: (eventDescription: string, time: string): string => `${eventDescription} at ${time}`,
+    drillEnded: (
+      { title, outageSeconds, failure }: DrillSummary & { title: string },
+      time: string,
+    ): string =>
+      `Drill ${failure === null ? 'passed' : 'failed'} at ${time}${
+        outageSeconds === null ? '' : `: ${formatSeconds(outageSeconds)} outage`
+      } (${title})`,
+    pingFrom: (machine: string): string => `${machine} pings`,
+    reachable: (ip: string): string => `${ip} is reachable`,
+    unreachableFor: (ip: string, seconds: number): string => `no reply from ${ip} for ${seconds} s`,
+    lesson: (title: string): string => `Lesson: ${title}`,
+    allChecksPass: (lab: string): string =>
+      `All checks pass. To complete the task, run: ${halabCommand(lab, 'check')}`,
+    moreLines: (count: number): string => `${count} more lines (enlarge the terminal to see them)`,
+  },
+
+  // Lessons
+  lessons: 'Lessons',
+  lessonNumber: (number: number, total: number): string => `Lesson ${number} of ${total}`,
+  minutes: (count: number): string => `about ${count} minutes`,
+  currentLesson: (title: string): string => `Your current lesson: ${title}`,
+  goToCurrentLesson: 'Go to it',
+  startLesson: 'Start this lesson',
+  startAnyway: 'Start anyway',
+  startingLesson: 'Checking the machines …',
+  lessonLocked: 'This lesson unlocks when you finish the earlier ones. You can read it now.',
+  prerequisitesMissing:
+    'Some of the configuration that this lesson needs is missing on the machines. Add it in a terminal (the previous lesson shows how), or reset the lab to the start of this lesson.',
+  taskNumber: (number: number, total: number): string => `Task ${number} of ${total}`,
+  taskDone: 'done',
+  taskCurrent: 'current',
+  liveChecks: 'Checks (updated live)',
+  passedCount: (passedChecks: number, totalChecks: number): string =>
+    `${passedChecks} of ${totalChecks} passed`,
+  checksPending: 'Waiting for the first results from the machines.',
+  check: 'Check',
+  checking: 'Checking …',
+  taskNotDone: 'The task is not done yet. The checks found:',
+  noticed: (commonMistake: string): string => `Note: ${commonMistake}`,
+  hint: (left: number): string => (left === 0 ? 'No more hints' : `Hint (${left} left)`),
+  hintTitle: (number: number): string => `Hint ${number}`,
+  solution: 'Solution',
+  withFlavour: (toolName: string): string => `With ${toolName}`,
+  confirmSolution: 'Show the solution?',
+  confirmSolutionDetail:
+    'You learn more if you solve the task yourself. The last hint gives most of the answer.',
+  showSolution: 'Show solution',
+  runAsRoot: (machines: readonly string[]): string => `As root on ${machines.join(', then on ')}`,
+  drills: 'Drills',
+  drillsIntro:
+    'A drill injects a fault, measures the outage that a client sees, and then reverts the fault.',
+  drillsLocked: 'Drills unlock when all tasks are done.',
+  runDrill: 'Run the drill',
+  runAgain: 'Run it again',
+  drillPassed: (outageSeconds: number | null): string =>
+    outageSeconds === null ? 'passed' : `passed, ${formatSeconds(outageSeconds)} outage`,
+  drillResult: (passed: boolean): string => (passed ? 'Drill passed' : 'Drill failed'),
+  injectedFault: (description: string): string => `Fault: ${description}`,
+  outage: (seconds: number, recovered: boolean, longestSeconds = seconds): string => {
+    const duration = formatOutageDuration({ seconds, longestSeconds });
+    return recovered ? `Outage: ${duration}` : `Service still down after ${duration}`;
+  },
+  outageLimit: (seconds: number | null): string =>
+    seconds === null
+      ? 'In this drill, the service is expected to stay down while the fault is active.'
+      : `The outage may last at most ${seconds} s.`,
+  timeline: {
+    outageStart: 'outage starts',
+    phases: {
+      detection: 'detection',
+      fencing: 'fencing',
+      promotion: 'promotion',
+      start: 'start',
+      unknown: 'phases unknown:',
+    },
+    phaseDuration: (phase: string, seconds: number): string => `${phase} ${formatSeconds(seconds)}`,
+    firstResponse: (seconds: number): string => `first response after ${formatSeconds(seconds)}`,
+    noOutage: 'no outage',
+    answered: (client: string): string => `${client} got a response`,
+    lost: 'no response',
+    lostSamples: (requestCount: number): string => `${requestCount} lost`,
+    phaseSummary: (phaseDurations: readonly string[]): string =>
+      `Phases: ${phaseDurations.join(', ')}.`,
+    lostSummary: (client: string, count: number): string =>
+      `${client} lost ${count === 1 ? 'one sample' : `${count} samples`}.`,
+    saveAs: (format: string): string => `Save as ${format}`,
+  },
+  lessonDone: 'You have finished this lesson.',
+  takeaways: 'What you have learned',
+  manPages: (manPages: readonly string[]): string =>
+    `Man pages for further reading (installed on the VMs): ${manPages.join(', ')}`,
+  nextLesson: (title: string): string => `Next lesson: ${title}`,
+  /** Avoids "the course is finished", because some lessons may need a larger lab. */
+  noLessonsLeft: 'You have finished every lesson that this lab can run.',
+  reset: 'Reset this lesson',
+  confirmReset: (title: string): string => `Reset the lab to the start of "${title}"?`,
+  resetReopens: (lessonTitles: readonly string[]): string =>
+    `These later lessons build on this one, so your progress in them will be cleared: ${lessonTitles.join(', ')}.`,
+  confirmResetButton: 'Reset the lab',
+  cancel: 'Cancel',
+  stop: 'Stop',
+  startMachines: 'Start the machines',
+  shutDown: 'Shut down',
+  confirmShutDown: 'Shut down the machines?',
+  confirmShutDownDetail:
+    'The machines keep their disks, and you can start them again from this page. Anything that is running in the terminals will stop.',
+  confirmShutDownButton: 'Shut down the machines',
+  next: (nextStep: string): string => `Next: ${nextStep}`,
+
+  // Titles of running actions
+  actions: {
+    check: (task: string): string => `Checking "${task}"`,
+    hint: (task: string): string => `Getting a hint for "${task}"`,
+    drill: (title: string): string => `Running the drill "${title}"`,
+    begin: (lesson: string): string => `Starting "${lesson}"`,
+    reset: (lesson: string): string => `Resetting to the start of "${lesson}"`,
+    up: 'Starting the machines',
+    down: 'Shutting down the machines',
+    poll: 'Checking the machines',
+  },
+
+  // Terminals
+  terminals: 'Terminals',
+  terminalLabel: (machine: string): string => `Terminal on ${machine}`,
+  showAllTerminals: 'Show all',
+  showOneTerminal: 'Show one',
+  terminalKeys: 'Ctrl+Shift+C copies, Ctrl+Shift+V pastes, F6 leaves the terminal',
+  screenReaderMode: 'Screen reader mode',
+  openingShell: (machine: string): string => `Opening a shell on ${machine} …`,
+  noShellReason: {
+    unreachable: (machine: string): string => `${machine} is unreachable.`,
+    off: (machine: string): string => `${machine} is off.`,
+    shutDown: (machine: string, lab: string): string =>
+      `${machine} is off (start it with: ${halabCommand(lab, 'up')}).`,
+    busy: 'The shell is unavailable while halab is working on the machines.',
+    paused: (machine: string): string => `${machine} is paused.`,
+    absent: (machine: string): string => `${machine} has not been created.`,
+  },
+  noShell: (reason: string): string =>
+    `${reason} A new shell will open automatically as soon as possible.`,
+  terminalDisconnected: 'No connection to halab.',
+
+  // Announcements for screen readers
+  announcements: {
+    task: (title: string): string => `Task done: ${title}`,
+    lesson: (title: string): string => `Lesson done: ${title}`,
+    drill: (title: string, passed: boolean): string =>
+      `Drill ${passed ? 'passed' : 'failed'}: ${title}`,
+    partitioned: 'The cluster is partitioned.',
+    disconnected: 'No connection to halab.',
+    reconnected: 'Reconnected to halab.',
+  },
+} as const;

@@ -1,0 +1,109 @@
+import { isFullyCollected } from '../../cluster/idle.ts';
+import type { ClusterState } from '../../cluster/state.ts';
+import { type CheckContext, getReachableMachines } from '../../course/checks/machines.ts';
+import type { Lab } from '../../lab/lab.ts';
+import type { Shell } from '../../lab/machine.ts';
+import { buildPingCommand, parsePingSample } from '../drills/outage.ts';
+import { findAddressHolders } from './cluster-view.ts';
+import type { LabView, LabViewInput } from './lab-view.ts';
+import { addGap, addSample } from './samples.ts';
+
+/** Pings the virtual IP address once a second from a lab machine and collects the results. */
+export class PingClient {
+  /** The samples so far, or null if no ping has run yet or the address is not in use. */
+  history: LabViewInput['client'];
+  private readonly lab: Lab;
+  /** The result of the last poll, or null while the address is not in use. */
+  private context: CheckContext | null = null;
+
+  /**
+   * Creates a ping client for the lab's virtual IP address.
+   * @param previous The ping results from the halab process that polled the lab before this one, or
+   * null. New results are appended to them.
+   */
+  constructor(lab: Lab, previous: LabView['client']) {
+    this.lab = lab;
+    this.history = previous && {
+      from: previous.from,
+      // The sequence number -1 keeps new replies from matching these samples.
+      samples: previous.results.map((result) => ({ sequence: -1, result })),
+    };
+  }
+
+  /**
+   * Stores the latest cluster state, which shows which machine has the virtual IP address. If the
+   * address is not in use, this also clears the ping history. The address is in use if a machine
+   * has it or a Pacemaker resource is configured for it.
+   */
+  update(state: ClusterState): void {
+    const context = { state, machines: this.lab.machines };
+    // A poll during a failover may lack one node's state. Keep pinging in that case, because this
+    // is the outage that the client should show.
+    const mayBeInUse = this.context !== null && !isFullyCollected(state);
+    this.context = mayBeInUse || isAddressInUse(this.lab.variables.vip, context) ? context : null;
+    if (this.context === null) this.history = null;
+  }
+
+  /**
+   * Chooses the machine that pings the virtual IP address. Skips machines that hold the address,
+   * and picks the last remaining machine in the `connected` list. Returns null if no machine
+   * remains or the address is not in use.
+   */
+  selectSource(connected: readonly string[]): string | null {
+    const { context } = this;
+    if (context === null) return null;
+    const holders = findAddressHolders(this.lab.variables.vip, context).map(
+      ({ machine }) => machine,
+    );
+    // A machine that the last poll missed may hold the address by now, so it is eligible only if it
+    // is already pinging.
+    const isEligible = (name: string): boolean =>
+      context.state.machines[name]?.reachable === true || name === this.history?.from;
+    return connected.findLast((name) => isEligible(name) && !holders.includes(name)) ?? null;
+  }
+
+  /**
+   * Pings the virtual IP address and appends each result to `history`. Returns when the SSH
+   * connection drops or `selectSource` picks another machine.
+   * @param from The name of the machine that sends the pings.
+   */
+  async run(
+    shell: Shell,
+    from: string,
+    {
+      connected,
+      onChange,
+      signal,
+    }: { connected(): string[]; onChange(): void; signal: AbortSignal },
+  ): Promise<void> {
+    const replaced = new AbortController();
+    await shell.runAsRoot(from, `exec ${buildPingCommand(this.lab.variables.vip, 1)}`, {
+      onLine: (line) => {
+        const sample = parsePingSample(line);
+        if (this.selectSource(connected()) !== from) replaced.abort();
+        else if (sample !== null)
+          this.history = { from, samples: addSample(this.history?.samples ?? [], sample) };
+        onChange();
+      },
+      signal: AbortSignal.any([signal, replaced.signal]),
+    });
+  }
+
+  /**
+   * Records that no machine was available to send a ping during the last second. The ping history
+   * gets a "skipped" entry.
+   */
+  recordGap(): void {
+    this.history &&= { ...this.history, samples: addGap(this.history.samples) };
+  }
+}
+
+/**
+ * Returns true if the IP address is assigned to a machine or appears in the configuration of a
+ * Pacemaker resource.
+ */
+const isAddressInUse = (ip: string, context: CheckContext): boolean =>
+  findAddressHolders(ip, context).length > 0 ||
+  getReachableMachines(context.state).some(({ cib }) =>
+    cib?.resources.some(({ parameters }) => parameters.ip?.trim() === ip),
+  );

@@ -1,0 +1,71 @@
+import type { ActiveFault, LabState } from '../../lab/lab.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { formatTimeOfDay } from '../../util/time-format.ts';
+
+/**
+ * Returns true if a drill or a checkpoint operation has started but not finished. The process that
+ * started it may still be running, or may have been killed.
+ */
+export const hasUnfinishedOperation = ({
+  activeFaults,
+  pendingCheckpoint,
+}: Pick<LabState, 'activeFaults' | 'pendingCheckpoint'>): boolean =>
+  pendingCheckpoint !== null || hasDrillFault({ activeFaults });
+
+/**
+ * Returns true if at least one active fault was injected by a drill, rather than by the learner
+ * with `halab fault`.
+ */
+export const hasDrillFault = ({ activeFaults }: Pick<LabState, 'activeFaults'>): boolean =>
+  activeFaults.some(({ drill }) => drill !== null);
+
+/**
+ * Returns the injected faults that have passed their scheduled end time but are still recorded as
+ * active.
+ */
+export const findOverdueFaults = (
+  { activeFaults }: Pick<LabState, 'activeFaults'>,
+  now: Date,
+): ActiveFault[] => activeFaults.filter(({ until }) => until !== null && new Date(until) <= now);
+
+/**
+ * Returns one message for each active fault, and one for an unfinished checkpoint save or restore.
+ * Each message names the command that returns the lab to normal. This reads only the lab's state
+ * file and contacts no VM.
+ */
+export function describeActiveFaults(
+  {
+    name,
+    activeFaults,
+    pendingCheckpoint,
+  }: Pick<LabState, 'name' | 'activeFaults' | 'pendingCheckpoint'>,
+  now: Date,
+): string[] {
+  const undoCommand = halabCommand(name, 'fault --undo');
+  const messages: string[] = [];
+  if (pendingCheckpoint !== null)
+    messages.push(
+      pendingCheckpoint.operation === 'saving'
+        ? `Checkpoint "${pendingCheckpoint.name}" is being saved, which pauses the VMs for a few seconds. If the save was interrupted, your work is not lost. To resume the VMs, run: ${halabCommand(name, 'check')}`
+        : `Checkpoint "${pendingCheckpoint.name}" is being restored. If the restore was interrupted, finish it by running: ${halabCommand(name, 'check')}`,
+    );
+  for (const { kind, machine, since, until, drill } of activeFaults) {
+    const byDrill = drill === null ? '' : ` by the drill "${drill}"`;
+    const faultDescription = `Fault ${kind} was injected on ${machine}${byDrill} at ${formatTimeOfDay(since)}`;
+    if (until === null)
+      messages.push(
+        drill === null
+          ? `${faultDescription}. To revert it, run: ${undoCommand}`
+          : `${faultDescription}. The drill will revert it. If the drill was interrupted, revert the fault by running: ${halabCommand(name, 'check')}`,
+      );
+    else if (new Date(until) > now)
+      messages.push(
+        `${faultDescription}. It ends automatically at ${formatTimeOfDay(until)}. To revert it now, run: ${undoCommand}`,
+      );
+    else
+      messages.push(
+        `${faultDescription}. It should have ended at ${formatTimeOfDay(until)}. To make sure that it is reverted, run: ${undoCommand}`,
+      );
+  }
+  return messages;
+}

@@ -1,0 +1,37 @@
+import { findGroupHolders } from '../../cluster/stacks/heartbeat/status.ts';
+import type { RunningResource } from '../../cluster/stacks/pacemaker/state.ts';
+import type { ClusterState } from '../../cluster/state.ts';
+import { getReachableMachines } from '../../course/checks/machines.ts';
+
+/**
+ * Tests for the resource that identifies the active node, in order of priority: the node with the
+ * data (promoted DRBD, then a file system), then any resource that is not cloned.
+ */
+const ACTIVE_NODE_TESTS: readonly ((resource: RunningResource) => boolean)[] = [
+  ({ role }) => role === 'Promoted',
+  ({ agent, parents }) => agent === 'ocf:heartbeat:Filesystem' && isUncloned(parents),
+  ({ parents }) => isUncloned(parents),
+];
+
+const isUncloned = (parents: RunningResource['parents']): boolean =>
+  parents.every(({ kind }) => kind !== 'clone');
+
+/**
+ * Returns the name of the node that runs the cluster's service, or null if no service is running.
+ */
+export function findServiceNode(state: ClusterState): string | null {
+  const groups = getReachableMachines(state).flatMap(
+    ({ heartbeat }) => heartbeat?.haresources?.groups ?? [],
+  );
+  for (const group of groups) {
+    const [holder] = findGroupHolders(group, getReachableMachines(state));
+    if (holder !== undefined) return holder.name;
+  }
+  const views = getReachableMachines(state).flatMap(({ pacemaker }) => pacemaker ?? []);
+  const view = views.find(({ quorate, dc }) => quorate && dc !== null) ?? views[0];
+  const active = (view?.resources ?? []).filter(({ active, nodes }) => active && nodes.length > 0);
+  const resource = ACTIVE_NODE_TESTS.map((test) => active.find(test)).find(
+    (match) => match !== undefined,
+  );
+  return resource?.nodes[0] ?? null;
+}

@@ -1,0 +1,195 @@
+import { createHash } from 'node:crypto';
+import { lstatSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import writeFileAtomic from 'write-file-atomic';
+import { getCourseDir } from '../../course/courses.ts';
+import { expandHalabInCourse } from '../../course/halab-placeholder.ts';
+import type { Course } from '../../course/lesson.ts';
+import type { CourseTarget } from '../../course/load.ts';
+import { readText } from '../../course/read-text.ts';
+import { providersWithFenceDevice } from '../../lab/providers/names.ts';
+import { getHalabHome, makeDir } from '../../util/paths.ts';
+import { decodeUtf8, readRegularFile } from '../../util/read-file.ts';
+
+// Loading a course (YAML, schema validation, lesson text) takes about half a second. The result is
+// cached as JSON, which loads 100 times faster and needs neither yaml nor zod. The cache holds only
+// data; nothing in it runs on the host.
+// Entries are validated by content hash, not by mtime and size: an author can save twice within one
+// clock tick, and hashing the files takes only 3 ms.
+
+/** There is one entry per combination of course, lab variables and halab version. */
+const MAX_CACHE_ENTRIES = 8;
+
+/** Upper limit for one cache entry. A real course takes a few megabytes at most. */
+const MAX_ENTRY_BYTES = 16 * 1024 * 1024;
+
+/** Returns the directory of the course cache under HALAB_HOME. */
+export const getCourseCacheDir = (): string => join(getHalabHome(), 'cache', 'courses');
+
+/**
+ * Loads the course that a lab uses, and sets `course.memory` to the memory size of the lab's VMs.
+ * If the lab's provider has no fence device, the tasks and drills that need one are omitted.
+ * @throws LessonError listing every problem in the course.
+ * @throws HalabError (exit 2) if the course does not exist.
+ */
+export async function loadLabCourse(
+  lab: CourseTarget & {
+    readonly state: {
+      readonly name: string;
+      readonly course: string;
+      readonly provider?: string;
+      readonly memory?: number;
+    };
+  },
+): Promise<Course> {
+  const { name, provider, memory } = lab.state;
+  const cached = await loadCachedCourse(getCourseDir(lab.state.course), lab);
+  // Expanded after the cache, which labs with different names share.
+  const course = { ...expandHalabInCourse(cached, name), memory };
+  if (provider === undefined || providersWithFenceDevice.includes(provider)) return course;
+  const lessons = course.lessons.map((lesson) => ({
+    ...lesson,
+    tasks: lesson.tasks.filter(({ needs }) => needs !== 'fence-device'),
+    drills: lesson.drills.filter(({ needs }) => needs !== 'fence-device'),
+  }));
+  return { ...course, lessons };
+}
+
+/**
+ * Loads the course in `dir`. Uses the parsed copy in the disk cache if none of the course's files
+ * has changed. If the cache cannot be read or written, the course is parsed from its files instead.
+ * @throws LessonError listing every problem in the course.
+ */
+export async function loadCachedCourse(dir: string, lab: CourseTarget): Promise<Course> {
+  const file = join(getCourseCacheDir(), `${computeCacheKey(dir, lab)}.json`);
+  const cached = readCacheEntry(file);
+  if (cached !== null) return cached;
+  const { loadCourse } = await import('../../course/load.ts');
+  const fileHashes: Record<string, string> = {};
+  const course = loadCourse(dir, lab, (path, report) => {
+    const text = readText(path, report);
+    // Hash the text that was read. The file may change before loading has finished.
+    if (text !== null) fileHashes[resolve(path)] = sha256(text);
+    return text;
+  });
+  writeCacheEntry(file, course, fileHashes);
+  return course;
+}
+
+const sha256 = (text: string | Buffer): string => createHash('sha256').update(text).digest('hex');
+
+/**
+ * Returns the hash that is used as the name of a course's cache file. The inputs of the hash are
+ * the course directory, the lab's VMs, the lab's template variables and the course loader's source
+ * code.
+ */
+const computeCacheKey = (dir: string, { machines, variables }: CourseTarget): string =>
+  sha256(JSON.stringify([resolve(dir), machines, variables, getLoaderHash()])).slice(0, 32);
+
+/** The source directories that determine how a course is loaded. A test verifies this list. */
+const LOADER_DIRS = ['course', 'cluster/stacks'];
+
+/** The loader hash of a bundled build, defined by scripts/build/cli.ts. */
+declare const bundledLoaderHash: string | undefined;
+
+/** Computed once, because a process never reloads its modules. */
+let memoizedLoaderHash: string | null = null;
+
+/**
+ * Returns a hash of the course loader's source code, so that a code change invalidates cached
+ * courses. The package version is not enough, because it does not change during development.
+ */
+export function getLoaderHash(): string {
+  if (typeof bundledLoaderHash === 'string') return bundledLoaderHash;
+  memoizedLoaderHash ??= hashLoaderSources();
+  return memoizedLoaderHash;
+}
+
+function hashLoaderSources(): string {
+  const sourceDir = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+  const hash = createHash('sha256').update(readFileSync(join(dirname(sourceDir), 'package.json')));
+  for (const file of listLoaderFiles(sourceDir))
+    hash.update(`\n${file}\n`).update(readFileSync(join(sourceDir, file)));
+  return hash.digest('hex');
+}
+
+/**
+ * Lists the source files of the course loader (the files under LOADER_DIRS), as sorted paths
+ * relative to `sourceDir`.
+ */
+export const listLoaderFiles = (sourceDir: string): string[] =>
+  LOADER_DIRS.flatMap((dir) =>
+    readdirSync(join(sourceDir, dir), { recursive: true, encoding: 'utf8' }).map((name) =>
+      join(dir, name),
+    ),
+  )
+    .filter((name) => /(?<!\.d)\.[jt]s$/.test(name))
+    .sort();
+
+/**
+ * Reads a parsed course from a cache file. Returns null if the file is missing, corrupt or writable
+ * by another user. Also returns null if a lesson file has changed since the course was cached.
+ */
+function readCacheEntry(file: string): Course | null {
+  try {
+    if (!isPrivate(dirname(file)) || !isPrivate(file)) return null;
+    const text = decodeUtf8(readRegularFile(file, MAX_ENTRY_BYTES));
+    const end = text.indexOf('\n');
+    const content = text.slice(end + 1);
+    const { fileHashes, contentHash } = JSON.parse(text.slice(0, end)) as {
+      fileHashes: Record<string, string>;
+      contentHash: string;
+    };
+    if (sha256(content) !== contentHash) return null;
+    for (const [path, expected] of Object.entries(fileHashes)) {
+      const current = readText(path, () => undefined);
+      if (current === null || sha256(current) !== expected) return null;
+    }
+    return JSON.parse(content) as Course;
+  } catch {
+    // Treat every failure as a cache miss. The entry is then rewritten.
+    return null;
+  }
+}
+
+/**
+ * Returns true if the path is not a symlink, belongs to this user and is not writable by others.
+ * Lesson scripts run as root in the VMs, so another user must not be able to plant a cache entry.
+ */
+function isPrivate(path: string): boolean {
+  const stats = lstatSync(path);
+  return !stats.isSymbolicLink() && stats.uid === process.getuid?.() && (stats.mode & 0o022) === 0;
+}
+
+/**
+ * Writes a cache entry atomically. Failures are ignored, because they only cause a later cache
+ * miss.
+ */
+function writeCacheEntry(file: string, course: Course, fileHashes: Record<string, string>): void {
+  const dir = dirname(file);
+  try {
+    makeDir(dir);
+    if (!isPrivate(dir)) return;
+    const content = JSON.stringify(course);
+    const header = JSON.stringify({ fileHashes, contentHash: sha256(content) });
+    writeFileAtomic.sync(file, `${header}\n${content}`, { mode: 0o600 });
+    evictOldEntries(dir);
+  } catch {
+    // The disk is full or read-only.
+  }
+}
+
+/**
+ * Deletes all but the newest MAX_CACHE_ENTRIES files in the cache directory. Old files are left
+ * over from earlier halab versions, destroyed labs or interrupted writes.
+ */
+function evictOldEntries(dir: string): void {
+  const files = readdirSync(dir).map((name) => join(dir, name));
+  const entries = files.flatMap((file) => {
+    const stats = statSync(file, { throwIfNoEntry: false });
+    return stats === undefined ? [] : [{ file, time: stats.mtimeMs }];
+  });
+  for (const { file } of entries.toSorted((a, b) => b.time - a.time).slice(MAX_CACHE_ENTRIES))
+    rmSync(file, { force: true });
+}

@@ -1,0 +1,94 @@
+import { join } from 'node:path';
+import type { Course, Lesson, Task } from '../../course/lesson.ts';
+import { countHintsShown, markHintShown, type Progress } from '../../course/progress.ts';
+import { withFileLockSync } from '../../lab/flock.ts';
+import { createStubLab, type Lab, labExists, labFiles, readLab } from '../../lab/lab.ts';
+import type { Emit } from '../../util/events.ts';
+import { getHalabHome } from '../../util/paths.ts';
+import { loadLabCourse } from './course-cache.ts';
+import { readProgress, writeProgress } from './progress-file.ts';
+
+/** A lab's course and the learner's progress in it. Using it never contacts a VM. */
+export interface CourseState {
+  readonly lab: Lab;
+  readonly course: Course;
+  progress(): Progress;
+  /**
+   * Applies a change to the progress file and returns the new progress. The file is locked from the
+   * read to the write, so concurrent halab processes do not lose each other's changes.
+   */
+  update(change: (progress: Progress) => Progress): Progress;
+}
+
+/**
+ * Loads a lab's course, and returns it with functions that read and update the learner's progress.
+ * If the progress file is corrupt, the file is renamed and a note is sent to `emit`.
+ */
+export async function loadCourseState(lab: Lab, emit: Emit): Promise<CourseState> {
+  return {
+    lab,
+    course: await loadLabCourse(lab),
+    progress: () => loadProgress(lab, emit),
+    update: (change) =>
+      withFileLockSync(getProgressLockFile(lab), () => {
+        const previous = loadProgress(lab, emit);
+        const progress = change(previous);
+        if (progress !== previous) writeProgress(labFiles.progress(lab), progress);
+        return progress;
+      }),
+  };
+}
+
+/**
+ * Loads the course and the learner's progress for the named lab. If the lab does not exist yet,
+ * this uses a placeholder lab with default settings.
+ */
+export const openCourseState = (labName: string): Promise<CourseState> =>
+  loadCourseState(
+    labExists(labName) ? readLab(labName) : createStubLab(labName),
+    printNotesToStderr,
+  );
+
+/**
+ * Advances to the next hint for a lesson task, and records in the learner's progress that the hint
+ * was shown.
+ * @returns The index of the hint to show. Once all hints have been shown, this is always the index
+ * of the last hint.
+ */
+export function revealNextHint(
+  courseState: Pick<CourseState, 'update'>,
+  lesson: Lesson,
+  task: Task,
+): number {
+  let shown = 0;
+  // Count under the lock, so that concurrent requests reveal different hints.
+  courseState.update((progress) => {
+    shown = countHintsShown(progress, lesson.id, task.id);
+    return shown < task.hints.length ? markHintShown(progress, lesson.id, task.id) : progress;
+  });
+  return Math.min(shown, task.hints.length - 1);
+}
+
+/** Prints each "note" event (a message for the user) to stderr. Ignores all other events. */
+export const printNotesToStderr: Emit = (event) => {
+  if (event.type === 'note') process.stderr.write(`${event.text}\n`);
+};
+
+/**
+ * Returns the path of the lock file that protects the learner's progress file. Progress updates do
+ * not use the lab's main lock, because a drill or a reset can hold that lock for minutes.
+ */
+const getProgressLockFile = (lab: Lab): string =>
+  join(getHalabHome(), 'locks', `${lab.state.name}.progress`);
+
+function loadProgress(lab: Lab, emit: Emit): Progress {
+  const { progress, backupPath } = readProgress(labFiles.progress(lab));
+  if (backupPath !== null) {
+    emit({
+      type: 'note',
+      code: 'progress-corrupt',
+      text: `Your progress file is corrupt and was moved to ${backupPath}. To get credit for tasks that you have completed, check them again.`,
+    });
+  }
+  return progress;
+}

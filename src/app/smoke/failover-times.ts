@@ -1,0 +1,317 @@
+import type { Flavour } from '../../course/flavours.ts';
+import type { Drill } from '../../course/lesson.ts';
+import { drawTimeline, type TimelineRow } from '../drills/timeline.ts';
+import type { SmokeResult } from './results.ts';
+
+const columns = ['lesson', 'drill', 'outage', 'detection', 'fencing', 'promotion', 'start'];
+
+/**
+ * Builds one table row for each outage that a failure drill measured. The columns are the lesson,
+ * the drill, the total outage in seconds, and the seconds spent in each phase of the failover.
+ */
+function buildRows(results: readonly SmokeResult[]): string[][] {
+  return results.flatMap(({ lesson, drill, outageSeconds, breakdown }) => {
+    if (drill === undefined || outageSeconds === undefined) return [];
+    const seconds = [
+      outageSeconds,
+      breakdown?.detection ?? null,
+      breakdown?.fencing ?? null,
+      breakdown?.promotion ?? null,
+      breakdown?.start ?? null,
+    ];
+    const cells = seconds.map((value) => (value === null ? '-' : value.toFixed(1)));
+    return [[lesson, drill, ...cells]];
+  });
+}
+
+/** Formats the measured outages as a plain-text table, in seconds. Returns "" if there are none. */
+export function formatOutageTable(results: readonly SmokeResult[]): string {
+  const lines = buildRows(results);
+  if (lines.length === 0) return '';
+  const table = [columns, ...lines];
+  const widths = columns.map((_, index) =>
+    Math.max(...table.map((line) => line[index]?.length ?? 0)),
+  );
+  return table
+    .map((line) =>
+      line
+        .map((cell, index) =>
+          index < 2 ? cell.padEnd(widths[index] ?? 0) : cell.padStart(widths[index] ?? 0),
+        )
+        .join('  ')
+        .trimEnd(),
+    )
+    .map((line) => `${line}\n`)
+    .join('');
+}
+
+/**
+ * Parses the Markdown page that lists failover times, and returns the rows of the results table.
+ * Each row is an array of cells. The page also contains other tables. To exclude them, this
+ * function keeps only the rows whose third cell is a number.
+ */
+const parseRows = (page: string): string[][] =>
+  page
+    .split('\n')
+    .filter((line) => line.startsWith('| '))
+    .map((line) => line.slice(2, -2).split(' | '))
+    .filter((cells) => /^[\d.]+$/.test(cells[2] ?? ''));
+
+const formatMarkdownTable = (lines: readonly (readonly string[])[]): string =>
+  lines.map((line) => `| ${line.join(' | ')} |`).join('\n');
+
+/**
+ * Merges newly measured table rows into the existing ones. A new row replaces the old row for the
+ * same lesson and drill. The result is sorted by `lessonOrder`.
+ */
+function mergeRows(
+  oldRows: readonly string[][],
+  newRows: readonly string[][],
+  lessonOrder: readonly string[],
+): string[][] {
+  const isSameDrill = (row: readonly string[], other: readonly string[]): boolean =>
+    row[0] === other[0] && row[1] === other[1];
+  const updated = oldRows.map(
+    (row) => newRows.find((candidate) => isSameDrill(candidate, row)) ?? row,
+  );
+  const added = newRows.filter((row) => !oldRows.some((candidate) => isSameDrill(candidate, row)));
+  const getLessonIndex = ([lesson = '']: readonly string[]): number => lessonOrder.indexOf(lesson);
+  return [...updated, ...added].sort((a, b) => getLessonIndex(a) - getLessonIndex(b));
+}
+
+/**
+ * Converts one row of the failover times table to the data for one bar of a chart. The row's cells
+ * are the lesson, the drill, the total outage, and the duration of each failover phase in seconds.
+ */
+function toTimelineRow(name: string, [, , outage, ...cells]: readonly string[]): TimelineRow {
+  const [detection = '', fencing = '', promotion = '', start = ''] = cells;
+  const parts = {
+    detection: parseSeconds(detection),
+    fencing: parseSeconds(fencing),
+    promotion: parseSeconds(promotion),
+    start: Number(start),
+  };
+  return { name, seconds: Number(outage), recovered: true, parts: start === '-' ? null : parts };
+}
+
+/** Draws an SVG bar chart of outage times. `page` is the Markdown text that lists those times. */
+export const drawOutageChart = (page: string): string =>
+  drawTimeline(
+    'Outage in seconds, by drill',
+    parseRows(page).map((row) => toTimelineRow(`${row[0]}: ${row[1]}`, row)),
+  );
+
+/** Courses and their drills, in the order in which the page lists their lessons. */
+export type CourseDrills = readonly {
+  readonly track: string;
+  readonly lessons: readonly {
+    readonly id: string;
+    readonly drills: readonly Pick<Drill, 'id' | 'compare'>[];
+  }[];
+}[];
+
+/** The outages of drills in different lessons that share a `compare` label. */
+interface Comparison {
+  readonly heading: string;
+  readonly outages: readonly (TimelineRow & { readonly track: string })[];
+}
+
+/**
+ * Reads outage times from a Markdown page and groups them by kind of failure. A drill (a failure
+ * test) declares its kind of failure with the `compare` key in lesson.yaml. Groups with fewer than
+ * two measurements are omitted.
+ */
+function findComparisons(page: string, courses: CourseDrills): Comparison[] {
+  const measured = parseRows(page);
+  const drills = courses.flatMap(({ track, lessons }) =>
+    lessons.flatMap(({ id, drills }) => drills.map((drill) => ({ track, lesson: id, drill }))),
+  );
+  const headings = new Set(drills.flatMap(({ drill }) => drill.compare ?? []));
+  return [...headings].flatMap((heading) => {
+    const outages = drills.flatMap(({ track, lesson, drill }) => {
+      const row = measured.find(
+        (candidate) => candidate[0] === lesson && candidate[1] === drill.id,
+      );
+      if (drill.compare !== heading || row === undefined) return [];
+      return [{ ...toTimelineRow(lesson, row), track }];
+    });
+    return outages.length < 2 ? [] : [{ heading, outages }];
+  });
+}
+
+/**
+ * Draws an SVG bar chart that compares outage times, grouped by kind of failure. A drill (a failure
+ * test) declares its kind of failure with the `compare` key in lesson.yaml. Returns null if every
+ * group has fewer than two measurements.
+ */
+export function drawComparisonChart(page: string, courses: CourseDrills): string | null {
+  const chartRows = findComparisons(page, courses).flatMap(({ heading, outages }) => [
+    { heading },
+    ...outages.map(({ track, ...outage }) => ({ ...outage, name: `${track}: ${outage.name}` })),
+  ]);
+  return chartRows.length === 0
+    ? null
+    : drawTimeline('Outage in seconds, for comparable drills', chartRows);
+}
+
+/**
+ * Formats outage times as a Markdown table. The table has one row for each kind of failure and one
+ * column for each cluster stack, such as Pacemaker or Heartbeat.
+ */
+function formatComparisonTable(comparisons: readonly Comparison[]): string {
+  const tracks = [...new Set(comparisons.flatMap(({ outages }) => outages.map((o) => o.track)))];
+  const lines = comparisons.map(({ heading, outages }) => [
+    heading,
+    ...tracks.map(
+      (track) =>
+        outages
+          .filter((outage) => outage.track === track)
+          .map(({ seconds, name }) => `${seconds.toFixed(1)} (${name})`)
+          .join(', ') || '-',
+    ),
+  ]);
+  const head = ['failure', ...tracks];
+  return formatMarkdownTable([head, head.map(() => '---'), ...lines]);
+}
+
+const parseSeconds = (cell: string): number | null => (cell === '-' ? null : Number(cell));
+
+/** The host and software on which outages were measured. */
+export interface MeasurementEnvironment {
+  readonly at: Date;
+  readonly halab: string;
+  /** The tool whose solutions ran, or null if the course has only common solutions. */
+  readonly flavour: Flavour | null;
+  readonly processor: string;
+  readonly cores: number;
+  /** Either "software emulation" or "KVM". */
+  readonly accelerator: string;
+  readonly provider: string;
+  /** The software versions on a node, one "name: version" per line. */
+  readonly software: string;
+}
+
+/**
+ * Extracts the software versions from the Markdown page that lists failover times. The result has
+ * one "name: version" entry per line.
+ */
+const parseSoftwareVersions = (page: string): string =>
+  (/^<!-- software -->\n\n((?:- .*\n)*)/m.exec(page)?.[1] ?? '').replaceAll(/^- /gm, '');
+
+/**
+ * Merges lists of software versions. Each line has the form "name: version". If a name occurs
+ * twice, the later line wins. The lists come from different test runs, because no single run uses
+ * all the software. For example, only some lessons load DRBD, and the Heartbeat course does not run
+ * Corosync.
+ */
+function mergeVersions(...texts: readonly string[]): string[] {
+  const lines = texts.flatMap((text) => text.split('\n')).filter((line) => line.includes(': '));
+  return [...new Map(lines.map((line) => [line.slice(0, line.indexOf(': ')), line])).values()];
+}
+
+/**
+ * Builds the Markdown page that lists the failover time of each drill. If a drill is not in
+ * `results`, its row is copied from `previousPage`. A course can therefore be measured in several
+ * runs.
+ *
+ * The `name` option is the page's file name without the extension. The file names of the linked
+ * charts are derived from that name.
+ */
+export function buildFailoverTimesPage(
+  results: readonly SmokeResult[],
+  environment: MeasurementEnvironment,
+  {
+    previousPage,
+    courses,
+    name,
+  }: {
+    readonly previousPage: string | null;
+    readonly courses: CourseDrills;
+    readonly name: string;
+  },
+): string {
+  const day = environment.at.toISOString().slice(0, 10);
+  const measured = [day, environment.flavour, `${environment.cores} cores`, environment.accelerator]
+    .filter(Boolean)
+    .join(', ');
+  const lines = mergeRows(
+    parseRows(previousPage ?? ''),
+    buildRows(results).map((row) => [...row, measured]),
+    courses.flatMap(({ lessons }) => lessons.map(({ id }) => id)),
+  );
+  const head = [...columns, 'measured'];
+  const align = head.map((_, index) => (index < 2 || index === columns.length ? '---' : '---:'));
+  const software = mergeVersions(parseSoftwareVersions(previousPage ?? ''), environment.software);
+  const table = formatMarkdownTable([head, align, ...lines]);
+  const comparisons = findComparisons(table, courses);
+  return `# Failover times
+
+This page shows how long a client could not reach the service during each drill. It is generated
+from real runs, so do not edit it by hand. To measure on your own host, run:
+
+    halab smoke --times docs/learners/failover-times.md
+
+A run of selected lessons updates only their rows.
+
+## Test environment
+
+Last updated on ${day} by halab ${environment.halab}: ${environment.cores} cores of ${environment.processor},
+provider ${environment.provider}. Each row names its own date, configuration tool and host.
+
+${software.length === 0 ? 'The software versions are unknown because the node was unreachable.' : 'The most recently seen software versions on the nodes:'}
+
+<!-- software -->
+
+${software.map((fact) => `- ${fact}\n`).join('')}
+Under software emulation, starting, stopping and promoting a resource takes about ten times as long
+as on real hardware. Timers are not affected: the token and consensus timeouts, and the intervals
+and timeouts of operations.
+
+## Results
+
+All times are in seconds.
+
+![Bar chart of the outages in the table below, split into phases](${name}.svg)
+
+${table}
+${comparisons.length === 0 ? '' : formatComparisonSection(comparisons, name)}
+## Method
+
+One VM acts as the client. It pings the service ten times a second, or runs the drill's command once
+a second. A gap is the time between two replies with at least one lost or late sample between them,
+measured on the client's clock. **outage** is the sum of the gaps, ignoring jitter. Rows dated
+before 2026-12-26 give only the longest gap.
+
+The phases describe the longest gap. They come from the Corosync and Pacemaker logs, or the
+Heartbeat logs, of the reachable nodes:
+
+- **detection**: until a monitor operation failed, Corosync formed a membership without the lost
+  node, or Heartbeat declared the node dead. "-" means that nothing failed because the move was
+  requested; stop operations then count as promotion.
+- **fencing**: from detection until Pacemaker knew that the node was fenced. "-" means that fencing
+  was disabled or not needed.
+- **promotion**: from then until a clone was promoted. "-" means that there was no clone. Heartbeat
+  has no clones, so its drbddisk script counts as start.
+- **start**: the remainder, which covers stops, starts and the time for the client to reconnect.
+
+The clocks of two VMs can be compared to within about 0.3 s. A drill has no phases if the logs do
+not show when the failure was detected.
+`;
+}
+
+const formatComparisonSection = (comparisons: readonly Comparison[], name: string): string => `
+## Comparison
+
+This table compares the same failure of the same service across the courses, with and without
+fencing. The lessons configure similar timeouts for both stacks. Corosync declares a node lost after
+about 10 seconds (the 5 s token timeout set in first-cluster, plus the consensus timeout), and so
+does Heartbeat (deadtime). The rest depends on the speed and load of the host, and can take several
+times as long when other labs are running.
+
+Among the power cuts, web-server has no fencing, fencing uses the fence device, and quorum uses only
+the watchdog.
+
+${formatComparisonTable(comparisons)}
+
+![Bar chart of the comparable outages](${name}-compared.svg)
+`;

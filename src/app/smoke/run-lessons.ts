@@ -1,0 +1,306 @@
+import type { ClusterState } from '../../cluster/state.ts';
+import type { CheckSpec } from '../../course/checks/index.ts';
+import { isPassed } from '../../course/checks/verdict.ts';
+import type { Flavour } from '../../course/flavours.ts';
+import type { Drill, Lesson, Task } from '../../course/lesson.ts';
+import { getPrerequisites } from '../../course/progress.ts';
+import { ExitCode, HalabError } from '../../util/errors.ts';
+import type { Emit } from '../../util/events.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
+import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
+import { runDrill } from '../drills/run.ts';
+import { evaluateEntryChecks } from '../session/entry-checks.ts';
+import {
+  resetToLessonStart,
+  runLessonStart,
+  saveLessonStart,
+  solveLessons,
+} from '../session/reset.ts';
+import {
+  formatTranscript,
+  hasDeprecationWarning,
+  runLastHint,
+} from '../session/run-lesson-commands.ts';
+import type { Session } from '../session/session.ts';
+import { runSolution } from '../session/solve.ts';
+import {
+  formatVerdictLines,
+  type ObservedOutcome,
+  verifyTaskUnsolved,
+  waitUntilTaskSolved,
+} from './expectations.ts';
+import {
+  buildSkippedResults,
+  caseNames,
+  type SolveMode,
+  selectDrills,
+  selectUndoSteps,
+} from './plan.ts';
+import { haveAllPassed, type Outcome, type SmokeResult } from './results.ts';
+import { type OnUndone, runUndoSteps } from './undo-steps.ts';
+
+export interface RunOptions extends SolveMode {
+  readonly emit: Emit;
+  /** Whether to save a checkpoint at the start of each lesson. */
+  readonly keepStarts: boolean;
+  /** Recreates all VMs. Called when no checkpoint is available as a starting point. */
+  readonly rebuild: () => Promise<Session>;
+  readonly onResult: (result: SmokeResult) => void | Promise<void>;
+  /** Called on the first failure, before anything changes the VMs again. */
+  readonly onFailure: (session: Session) => Promise<void>;
+  readonly onUndone?: OnUndone;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * The tool whose solutions build the starting point of a lesson in mid-course, as in `halab reset`.
+ * Both tools reach the same state (see hashLessonStart), and pcs commands take at least twice as
+ * long under emulation.
+ */
+const prerequisiteFlavour: Flavour = 'crmsh';
+
+/**
+ * Tests lessons on the VMs. For each task, this function runs either the solution or the commands
+ * in the last hint. The task's checks must fail before those commands run, and must pass
+ * afterwards. The checks must fail again after each undo step, which removes one part of the
+ * solution. Every drill (failure test) must pass.
+ *
+ * A lesson may require earlier lessons that have not run yet. Those lessons are solved with crmsh,
+ * even when pcs is being tested. If a solution fails, the rest of its lesson is reported as
+ * skipped. The next lesson then starts from a checkpoint or from new VMs.
+ */
+export async function runLessons(
+  initialSession: Session,
+  lessons: readonly Lesson[],
+  options: RunOptions,
+): Promise<SmokeResult[]> {
+  const results: SmokeResult[] = [];
+  let session = initialSession;
+  /** The lessons that are solved on the VMs, or null if the state of the VMs is unknown. */
+  let solved: ReadonlySet<string> | null = null;
+  for (const lesson of lessons) {
+    const runCase = createCaseRunner(lesson, results, options, () => session);
+    const reached = await reachLessonStart(session, lesson, solved, options, runCase);
+    if (reached !== null) {
+      session = reached.session;
+      solved = new Set([...reached.solved, lesson.id]);
+    }
+    if (reached !== null && (await runLesson(session, lesson, options, runCase))) continue;
+    await reportSkipped(lesson, results, options);
+    solved = null;
+  }
+  return results;
+}
+
+/** An outcome. A drill adds its own description of host overload while its fault was active. */
+type CaseOutcome = Outcome & { readonly overload?: string | null };
+
+/** Runs one test case, stores and reports its result, and returns whether it passed. */
+type RunCase = (name: string, work: () => Promise<CaseOutcome>) => Promise<boolean>;
+
+const createCaseRunner =
+  (
+    lesson: Lesson,
+    results: SmokeResult[],
+    { signal, onResult, onFailure }: RunOptions,
+    getSession: () => Session,
+  ): RunCase =>
+  async (name, work) => {
+    throwIfAborted(signal, createInterruptedError);
+    const startedAtMs = performance.now();
+    const outcome = await captureOutcome(work);
+    const seconds = (performance.now() - startedAtMs) / 1000;
+    const result = { lesson: lesson.id, name, seconds, ...outcome };
+    const isFirstFailure = !result.passed && haveAllPassed(results);
+    results.push(result);
+    await onResult(result);
+    if (isFirstFailure) await onFailure(getSession());
+    return result.passed;
+  };
+
+const createInterruptedError = (): HalabError =>
+  new HalabError('The smoke test was interrupted.', { exitCode: ExitCode.interrupted });
+
+/**
+ * Runs a test case and returns its outcome. A thrown HalabError becomes a failed outcome. If the
+ * test case fails while the host is overloaded, the failure text also mentions the overload.
+ */
+async function captureOutcome(work: () => Promise<CaseOutcome>): Promise<Outcome> {
+  const worstPressure = watchPressure(readPressure);
+  const { overload: drillOverload, ...outcome } = await work()
+    .finally(worstPressure)
+    .catch((error: unknown): CaseOutcome => {
+      if (!(error instanceof HalabError) || error.exitCode === ExitCode.interrupted) throw error;
+      return { passed: false, detail: [error.message, error.reason].filter(Boolean).join('\n') };
+    });
+  const overload = outcome.passed ? null : (drillOverload ?? describeOverload(worstPressure()));
+  return overload === null ? outcome : { ...outcome, detail: `${outcome.detail}\n${overload}` };
+}
+
+/** Reports a "skipped" result for each of the lesson's test cases that did not run. */
+async function reportSkipped(
+  lesson: Lesson,
+  results: SmokeResult[],
+  { by, flavour, onResult }: RunOptions,
+): Promise<void> {
+  const failedCase = results.findLast(({ passed }) => !passed)?.name ?? '';
+  for (const skipped of buildSkippedResults(
+    lesson,
+    { by, flavour },
+    results,
+    `"${failedCase}" failed`,
+  )) {
+    results.push(skipped);
+    await onResult(skipped);
+  }
+}
+
+/**
+ * Prepares the VMs for a lesson. If the state of the VMs is known from the previous lesson, this
+ * function builds on that state. Otherwise, it restores a checkpoint (VM snapshots) or recreates
+ * the VMs. Returns null on failure.
+ */
+async function reachLessonStart(
+  initialSession: Session,
+  lesson: Lesson,
+  solved: ReadonlySet<string> | null,
+  options: RunOptions,
+  runCase: RunCase,
+): Promise<{ session: Session; solved: ReadonlySet<string> } | null> {
+  const prerequisiteOptions = { ...options, flavour: prerequisiteFlavour };
+  const prerequisites = getPrerequisites(initialSession.course, lesson);
+  const missing = prerequisites.filter(({ id }) => solved?.has(id) !== true);
+  let session = initialSession;
+  const reach = async (): Promise<Outcome> => {
+    if (solved === null) session = await resetToLessonStart(session, lesson, prerequisiteOptions);
+    else {
+      await solveLessons(session, missing, prerequisiteOptions);
+      await runLessonStart(session, lesson, options.emit);
+      if (options.keepStarts) await saveLessonStart(session, lesson, options.emit);
+    }
+    return { passed: true, detail: '' };
+  };
+  if (solved === null || missing.length > 0) {
+    if (!(await runCase(caseNames.start, reach))) return null;
+  } else {
+    // When the previous lesson leads straight to this one, report only a failure.
+    try {
+      await reach();
+    } catch (error) {
+      await runCase(caseNames.start, () => Promise.reject(error));
+      return null;
+    }
+  }
+  return { session, solved: new Set([...(solved ?? []), ...prerequisites.map(({ id }) => id)]) };
+}
+
+/**
+ * Tests one lesson: first its preconditions (entry checks), then its tasks, then its drills.
+ * Returns true if the next lesson can continue on the same VMs. Returns false if a failure has left
+ * the VMs in an unknown state.
+ */
+async function runLesson(
+  session: Session,
+  lesson: Lesson,
+  options: RunOptions,
+  runCase: RunCase,
+): Promise<boolean> {
+  /** The last polled state, or null if the VMs may have changed since. */
+  let knownState: ClusterState | null = null;
+  const remember = ({ state, ...outcome }: ObservedOutcome): Outcome => {
+    knownState = state;
+    return outcome;
+  };
+  if (!(await runCase(caseNames.entry, async () => remember(await checkEntry(session, lesson)))))
+    return false;
+  for (const [index, task] of lesson.tasks.entries()) {
+    const undos = selectUndoSteps(task, options);
+    const next = lesson.tasks[index + 1]?.checks ?? [];
+    await runCase(caseNames.before(task), () => verifyTaskUnsolved(session, task, knownState));
+    const isSolved = await runCase(caseNames.after(task, options), async () =>
+      remember(await solveTask(session, task, options, undos.length === 0 ? next : [])),
+    );
+    if (!isSolved) return false;
+    if (undos.length === 0) continue;
+    const { emit, onUndone } = options;
+    const undone = await runUndoSteps(session, lesson, task, {
+      emit,
+      nextChecks: next,
+      runCase,
+      onUndone,
+    });
+    if (!undone.solved) return false;
+    knownState = undone.knownState;
+  }
+  const drillResults: boolean[] = [];
+  for (const drill of selectDrills(lesson, options))
+    drillResults.push(
+      await runCase(caseNames.drill(drill.id), () => runDrillCase(session, drill, options)),
+    );
+  // A failed drill may have left the cluster broken.
+  return drillResults.every(Boolean);
+}
+
+/**
+ * Solves a task on the VMs and then evaluates the task's checks. Depending on the `by` option, this
+ * function runs either the task's solution or the commands in the task's last hint.
+ *
+ * If the hint's commands do not solve the task, the outcome includes the commands and their output.
+ * The test also fails if one of the hint's commands prints a deprecation warning.
+ */
+async function solveTask(
+  session: Session,
+  task: Task,
+  { by, flavour }: SolveMode,
+  extraChecks: readonly CheckSpec[],
+): Promise<ObservedOutcome> {
+  if (by === 'solutions') {
+    await runSolution(session, task, flavour);
+    return waitUntilTaskSolved(session, task, extraChecks);
+  }
+  const runs = await runLastHint(session, task, flavour);
+  const outcome = await waitUntilTaskSolved(session, task, extraChecks);
+  if (!outcome.passed)
+    return { ...outcome, detail: `${outcome.detail}\n${formatTranscript(runs)}` };
+  const deprecated = runs.filter(hasDeprecationWarning);
+  if (deprecated.length === 0) return outcome;
+  return {
+    ...outcome,
+    passed: false,
+    detail: `The commands in the hint solve the task, but they use deprecated syntax.\n${formatTranscript(deprecated)}`,
+  };
+}
+
+async function runDrillCase(
+  session: Session,
+  drill: Drill,
+  options: RunOptions,
+): Promise<CaseOutcome> {
+  const { passed, fault, outage, verdicts, overload } = await runDrill(session, drill, options);
+  const allVerdicts = outage === null ? verdicts : [outage.verdict, ...verdicts];
+  return {
+    passed,
+    overload,
+    drill: drill.id,
+    detail: [fault, formatVerdictLines(allVerdicts)].join('\n'),
+    ...(outage === null ? {} : { outageSeconds: outage.seconds }),
+    ...(outage === null || outage.parts === null ? {} : { breakdown: outage.parts }),
+  };
+}
+
+async function checkEntry(session: Session, lesson: Lesson): Promise<ObservedOutcome> {
+  const extraChecks = lesson.tasks[0]?.checks ?? [];
+  const { verdicts, state } = await evaluateEntryChecks(session, lesson, {
+    waitUntilDeadline: true,
+    extraChecks,
+  });
+  const noChecksDetail =
+    verdicts.length === 0
+      ? 'The lesson defines no entry checks (preconditions), so there is nothing to verify.'
+      : '';
+  return {
+    passed: verdicts.every(isPassed),
+    detail: noChecksDetail || formatVerdictLines(verdicts),
+    state,
+  };
+}

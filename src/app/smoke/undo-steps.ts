@@ -1,0 +1,105 @@
+import type { ClusterState } from '../../cluster/state.ts';
+import type { CheckSpec } from '../../course/checks/index.ts';
+import { type Lesson, REDO_CONFIGURATION, type Task, type UndoStep } from '../../course/lesson.ts';
+import type { Emit } from '../../util/events.ts';
+import { loadShellScript } from '../../util/shell-script.ts';
+import { deleteCheckpoints, restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
+import type { Session } from '../session/session.ts';
+import { runSteps } from '../session/solve.ts';
+import { verifyTaskUnsolved, waitUntilTaskSolved } from './expectations.ts';
+import { caseNames } from './plan.ts';
+import type { Outcome } from './results.ts';
+
+/**
+ * Called after each undo step, before the step is reverted. `number` starts at 1. The fixture
+ * recorder uses this hook.
+ */
+export type OnUndone = (
+  session: Session,
+  lesson: Lesson,
+  task: Task,
+  number: number,
+) => Promise<void>;
+
+interface UndoOptions {
+  readonly emit: Emit;
+  readonly runCase: (name: string, work: () => Promise<Outcome>) => Promise<boolean>;
+  readonly onUndone: OnUndone | undefined;
+  /** The checks of the next task. The last poll also collects what they need. */
+  readonly nextChecks: readonly CheckSpec[];
+}
+
+/** The checkpoint of a solved task, which is restored after each undo step that has no `redo`. */
+const solvedCheckpoint = 'smoke-solved';
+
+/**
+ * Verifies that a task's checks detect an incomplete solution. The task must already be solved. The
+ * task defines a list of undo steps. Each step removes one part of the solution, and the checks
+ * must then fail. The step's `redo` script restores that part, and the checks must then pass again.
+ *
+ * If a step has no `redo` script, the VMs are restored from a checkpoint (VM snapshots) instead. On
+ * emulated VMs, this is several times slower, because QEMU must translate all guest code again.
+ * @returns An object with two fields. `solved` is true if the task is solved at the end.
+ * `knownState` is the last cluster state that was read, or null if a checkpoint was restored or
+ * there were no steps.
+ */
+export async function runUndoSteps(
+  session: Session,
+  lesson: Lesson,
+  task: Task,
+  { emit, runCase, onUndone, nextChecks }: UndoOptions,
+): Promise<{ readonly solved: boolean; readonly knownState: ClusterState | null }> {
+  const undo = async (step: UndoStep, number: number): Promise<void> => {
+    await runCase(caseNames.undone(task, step.description), async () => {
+      if (step.redo === REDO_CONFIGURATION)
+        await runSteps(
+          session,
+          [{ ...step, run: saveConfiguration }],
+          'Saving the cluster configuration',
+        );
+      await runSteps(session, [step], `Undoing ${step.description}`);
+      return verifyTaskUnsolved(session, task);
+    });
+    await onUndone?.(session, lesson, task, number);
+  };
+  const numbered = task.undo.map((step, index) => ({ step, number: index + 1 }));
+
+  const withoutRedo = numbered.filter(({ step }) => step.redo === undefined);
+  const lastWithRedo = numbered.findLast(({ step }) => step.redo !== undefined);
+  let knownState: ClusterState | null = null;
+
+  for (const { step, number } of numbered) {
+    const { redo } = step;
+    if (redo === undefined) continue;
+    await undo(step, number);
+    const run = redo === REDO_CONFIGURATION ? loadRestoreScript() : redo;
+    const solved = await runCase(caseNames.redone(task, step.description), async () => {
+      await runSteps(session, [{ ...step, run }], `Restoring ${step.description}`);
+      const { state, ...outcome } = await waitUntilTaskSolved(
+        session,
+        task,
+        number === lastWithRedo?.number ? nextChecks : [],
+      );
+      knownState = state;
+      return outcome;
+    });
+    if (!solved) return { solved, knownState };
+  }
+
+  if (withoutRedo.length === 0) return { solved: true, knownState };
+  await deleteCheckpoints(session, [solvedCheckpoint]);
+  await saveCheckpoint(session, { name: solvedCheckpoint, lesson: null, builtFrom: null }, emit);
+  for (const { step, number } of withoutRedo) {
+    await undo(step, number);
+    await restoreCheckpoint(session, solvedCheckpoint, emit);
+  }
+  await deleteCheckpoints(session, [solvedCheckpoint]);
+  return { solved: true, knownState: null };
+}
+
+const savedCibPath = '/run/halab-kept.xml';
+
+const saveConfiguration = `cibadmin --query > ${savedCibPath}`;
+
+const loadRestoreScript = (): string =>
+  loadShellScript('app/smoke/scripts/restore-configuration.sh', { saved_cib: savedCibPath });

@@ -1,0 +1,192 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { restoreCheckpoint, saveCheckpoint } from '../../../src/app/session/checkpoints.ts';
+import { openSession } from '../../../src/app/session/open.ts';
+import type { Session } from '../../../src/app/session/session.ts';
+import type { FailCount } from '../../../src/cluster/stacks/pacemaker/state.ts';
+import type { ClusterState } from '../../../src/cluster/state.ts';
+import { readLab } from '../../../src/lab/lab.ts';
+import type { Shell } from '../../../src/lab/machine.ts';
+import type { Emit } from '../../../src/util/events.ts';
+import { loadShellScript } from '../../../src/util/shell-script.ts';
+import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
+
+let memory: InMemoryLab;
+beforeEach(() => {
+  memory = createInMemoryLab();
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  memory.remove();
+});
+
+describe('restoring a Pacemaker cluster', () => {
+  const vip = { resource: 'vip', node: 'node1', count: 1 };
+  const apache = { resource: 'apache', node: 'node1', count: 1 };
+  let session: Session;
+  let failCounts: FailCount[];
+  let notes: string[];
+  let pollCount: number;
+  let elapsedMs: number;
+  /** Runs whenever halab waits for Pacemaker's running operations on a node. */
+  let onOperationsEnd: () => void;
+  const emit: Emit = (event) => {
+    if (event.type === 'note') notes.push(event.text);
+  };
+  const listCleanups = () => memory.calls.filter((call) => call.includes('crm_resource --cleanup'));
+
+  function addFailCounts(state: ClusterState): ClusterState {
+    const machines = Object.entries(state.machines).map(([name, machine]) =>
+      machine.reachable && machine.pacemaker !== null
+        ? [name, { ...machine, pacemaker: { ...machine.pacemaker, failCounts } }]
+        : [name, machine],
+    );
+    return { ...state, machines: Object.fromEntries(machines) };
+  }
+
+  beforeEach(async () => {
+    failCounts = [];
+    notes = [];
+    elapsedMs = 0;
+    onOperationsEnd = () => {};
+    const realNow = performance.now.bind(performance);
+    vi.spyOn(performance, 'now').mockImplementation(() => realNow() + elapsedMs);
+    memory.hasAgent = true;
+    memory.fixture = () => 'vip-started';
+    memory.beforeCall = (call) => {
+      const cleaned = /--cleanup --force --resource '?(\w+)/.exec(call)?.[1];
+      failCounts = failCounts.filter(({ resource }) => resource !== cleaned);
+    };
+    const opened = await openSession('test', emit, { deps: memory.deps });
+    const agent: Shell = {
+      runAsRoot(machine, script) {
+        if (script.includes('pacemaker-execd')) onOperationsEnd();
+        return (opened.provider.agent as Shell).runAsRoot(machine, script);
+      },
+    };
+    session = {
+      ...opened,
+      provider: { ...opened.provider, agent },
+      async observe(options) {
+        pollCount += 1;
+        return addFailCounts(await opened.observe(options));
+      },
+    };
+  });
+
+  const save = () => saveCheckpoint(session, { name: 'mine', lesson: null, builtFrom: null }, emit);
+
+  /** Restores on a busy host: the running monitors take 20 s and leave these fail counts. */
+  function restoreSlowly(...after: FailCount[]): Promise<void> {
+    onOperationsEnd = () => {
+      elapsedMs += 20_000;
+      failCounts = after;
+      onOperationsEnd = () => {};
+    };
+    return restoreCheckpoint(session, 'mine', emit);
+  }
+
+  it('lets running operations finish before the snapshot is taken', async () => {
+    const wasSaved: boolean[] = [];
+    onOperationsEnd = () => wasSaved.push(memory.checkpoints.has('mine'));
+    await save();
+    expect(wasSaved).toEqual([false, false]);
+  });
+
+  it('does not poll the cluster after a quick restore', async () => {
+    await save();
+    pollCount = 0;
+    await restoreCheckpoint(session, 'mine', emit);
+    expect(pollCount).toBe(0);
+    expect(listCleanups()).toEqual([]);
+  });
+
+  it('clears the failures of monitors that time out after the restore', async () => {
+    await save();
+    await restoreSlowly(vip, apache);
+    expect(failCounts).toEqual([]);
+    expect(listCleanups()).toHaveLength(2);
+    expect(notes).toEqual([]);
+  });
+
+  it('keeps the failures that were part of the checkpoint', async () => {
+    const saved = { ...apache, count: Number.POSITIVE_INFINITY };
+    failCounts = [saved];
+    await save();
+    await restoreSlowly(saved, vip);
+    expect(failCounts).toEqual([saved]);
+    expect(notes).toEqual([]);
+  });
+
+  it('reports a new failure that cannot be cleared without erasing a saved one', async () => {
+    failCounts = [apache];
+    await save();
+    await restoreSlowly({ ...apache, count: 2 });
+    expect(listCleanups()).toEqual([]);
+    expect(notes).toEqual([expect.stringContaining('during the restore: apache on node1.')]);
+  });
+
+  it('gives up and reports a failure that returns after every cleanup', async () => {
+    await save();
+    memory.beforeCall = () => {};
+    await restoreSlowly(vip);
+    expect(listCleanups()).toHaveLength(3);
+    expect(notes).toEqual([expect.stringContaining('during the restore: vip on node1.')]);
+  });
+
+  it('completes the restore and reports the error if the cleanup command fails', async () => {
+    await save();
+    const { shell } = session;
+    const failingShell: Shell = {
+      runAsRoot: async (machine, script, options) =>
+        script.includes('crm_resource --cleanup')
+          ? { reached: true, exitCode: 105, stdout: '', stderr: 'No such object\n', durationMs: 1 }
+          : shell.runAsRoot(machine, script, options),
+    };
+    session = { ...session, shell: failingShell };
+    await restoreSlowly(vip);
+    expect(readLab('test').state.pendingCheckpoint).toBeNull();
+    expect(notes).toEqual([
+      expect.stringContaining('The cleanup of vip on node1 failed (No such object).'),
+    ]);
+  });
+});
+
+describe.runIf(process.platform === 'linux')('wait-for-operations.sh', () => {
+  /** Starts a process with the given name and a child, and returns the script's exit code. */
+  async function runBeside(name: string, childSeconds: number, timeoutSeconds: number) {
+    const executable = join(memory.lab.dir, name);
+    symlinkSync('/bin/bash', executable);
+    const parent = spawn(executable, ['-c', `sleep ${childSeconds} & echo $!; wait`], {
+      detached: true,
+    });
+    onTestFinished(() => {
+      if (childSeconds > timeoutSeconds) process.kill(-(parent.pid as number));
+    });
+    const [childPid] = await once(parent.stdout, 'data');
+    const procs = join(memory.lab.dir, 'cgroup.procs');
+    writeFileSync(procs, `${parent.pid}\n${childPid}`);
+    const script = loadShellScript('app/session/scripts/wait-for-operations.sh', {
+      timeout_seconds: timeoutSeconds,
+    }).replace(/^procs=.*/m, `procs=${procs}`);
+    return spawnSync('bash', ['-s'], { input: script }).status;
+  }
+
+  it('succeeds once a running agent has exited', async () => {
+    expect(await runBeside('pacemaker-execd', 1, 60)).toBe(0);
+  });
+
+  it.each(['pacemaker-execd', 'pacemaker-fenced'])(
+    'fails if a child of %s is still running at the deadline',
+    async (name) => {
+      expect(await runBeside(name, 600, 1)).toBe(1);
+    },
+  );
+
+  it('ignores the children of other daemons', async () => {
+    expect(await runBeside('pacemakerd', 600, 1)).toBe(0);
+  });
+});

@@ -1,0 +1,156 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import {
+  buildFailoverTimesPage,
+  drawComparisonChart,
+  drawOutageChart,
+  formatOutageTable,
+} from '../../../src/app/smoke/failover-times.ts';
+import type { SmokeResult } from '../../../src/app/smoke/results.ts';
+
+const drill = (lesson: string, id: string, outageSeconds: number): SmokeResult => ({
+  lesson,
+  name: `drill ${id}`,
+  passed: true,
+  seconds: 60,
+  detail: '',
+  drill: id,
+  outageSeconds,
+  breakdown: { detection: 10.04, fencing: null, promotion: 2.5, start: 4 },
+});
+
+/** The recorded output of software-versions.sh on a node. */
+const software = readFileSync(
+  new URL('../../fixtures/smoke/software.txt', import.meta.url),
+  'utf8',
+);
+
+const environmentOn = (day: string) => ({
+  at: new Date(`2026-11-${day}T12:00:00Z`),
+  halab: '1.2.3',
+  flavour: 'pcs' as const,
+  processor: 'a processor',
+  cores: 2,
+  accelerator: 'KVM',
+  provider: 'libvirt',
+  software,
+});
+
+const getTableLines = (page: string): string[] =>
+  page.split('\n').filter((line) => line.startsWith('| '));
+
+describe('the failover times page', () => {
+  const lesson = (id: string, compare?: string) => ({ id, drills: [{ id: 'power-cut', compare }] });
+  const courses = [
+    {
+      track: 'new',
+      lessons: [lesson('virtual-ip', 'an address'), lesson('nfs-mount'), lesson('drbd', 'a disk')],
+    },
+    { track: 'classic', lessons: [lesson('one-address', 'an address')] },
+  ];
+  const first = buildFailoverTimesPage(
+    [drill('virtual-ip', 'power-cut', 17.12), drill('drbd', 'power-cut', 40)],
+    environmentOn('22'),
+    { previousPage: null, courses, name: 'times' },
+  );
+
+  it('has a row for each drill that measured an outage', () => {
+    expect(getTableLines(first)).toEqual([
+      '| lesson | drill | outage | detection | fencing | promotion | start | measured |',
+      '| --- | --- | ---: | ---: | ---: | ---: | ---: | --- |',
+      '| virtual-ip | power-cut | 17.1 | 10.0 | - | 2.5 | 4.0 | 2026-11-22, pcs, 2 cores, KVM |',
+      '| drbd | power-cut | 40.0 | 10.0 | - | 2.5 | 4.0 | 2026-11-22, pcs, 2 cores, KVM |',
+    ]);
+  });
+
+  it('lists software versions, and keeps those that a later run does not see', () => {
+    const getVersions = (page: string) => page.match(/(?<=^- )[^*\n]*: .*/gm);
+    const facts = software.trim().split('\n');
+    expect(getVersions(first)).toEqual(facts);
+    const context = { previousPage: first, courses, name: 'times' };
+    const newer = 'kernel: 6.12.122\nDRBD in the kernel: 8.4.11\n';
+    const second = buildFailoverTimesPage([], { ...environmentOn('23'), software: newer }, context);
+    expect(getVersions(second)).toEqual([
+      ...facts.map((fact) => (fact.startsWith('kernel: ') ? 'kernel: 6.12.122' : fact)),
+      'DRBD in the kernel: 8.4.11',
+    ]);
+    // The node is unreachable.
+    const third = buildFailoverTimesPage(
+      [],
+      { ...environmentOn('24'), software: '' },
+      { ...context, previousPage: second },
+    );
+    expect(getVersions(third)).toEqual(getVersions(second));
+  });
+
+  it('has a chart of its rows', () => {
+    expect(first).toContain('](times.svg)\n');
+    expect(drawOutageChart(first).match(/<title>.*<\/title>/g)).toEqual([
+      '<title>Outage in seconds, by drill</title>',
+      '<title>detection 10.0 s</title>',
+      '<title>promotion 2.5 s</title>',
+      '<title>start 4.0 s</title>',
+      '<title>detection 10.0 s</title>',
+      '<title>promotion 2.5 s</title>',
+      '<title>start 4.0 s</title>',
+    ]);
+  });
+
+  it('compares drills with the same label once two are measured', () => {
+    expect(first).not.toContain('## Comparison');
+    expect(drawComparisonChart(first, courses)).toBeNull();
+    const both = buildFailoverTimesPage(
+      [drill('one-address', 'power-cut', 30)],
+      { ...environmentOn('24'), flavour: null },
+      { previousPage: first, courses, name: 'times' },
+    );
+    expect(both).toContain('](times-compared.svg)\n');
+    expect(getTableLines(both).slice(-4)).toEqual([
+      expect.stringMatching(/^\| one-address .* 2026-11-24, 2 cores, KVM \|$/),
+      '| failure | new | classic |',
+      '| --- | --- | --- |',
+      expect.stringMatching(/^\| an address \| [\d.]+ \(virtual-ip\) \| 30\.0 \(one-address\) \|$/),
+    ]);
+    // The comparison table is derived from the main table and must not be parsed as part of it.
+    expect(
+      buildFailoverTimesPage([], environmentOn('24'), {
+        previousPage: both,
+        courses,
+        name: 'times',
+      }),
+    ).toBe(both);
+    const labels = [...(drawComparisonChart(both, courses) ?? '').matchAll(/<text [^>]*>([^<]*)/g)];
+    expect(
+      labels.map(([, label]) => label).filter((label) => /^(an|new|classic)\b/.test(label ?? '')),
+    ).toEqual(['an address', 'new: virtual-ip', 'classic: one-address']);
+  });
+
+  it('keeps the rows of drills that a later run did not include', () => {
+    const second = buildFailoverTimesPage(
+      [drill('virtual-ip', 'power-cut', 20), drill('nfs-mount', 'power-cut', 50)],
+      environmentOn('23'),
+      { previousPage: first, courses, name: 'times' },
+    );
+    expect(getTableLines(second).slice(2)).toEqual([
+      '| virtual-ip | power-cut | 20.0 | 10.0 | - | 2.5 | 4.0 | 2026-11-23, pcs, 2 cores, KVM |',
+      '| nfs-mount | power-cut | 50.0 | 10.0 | - | 2.5 | 4.0 | 2026-11-23, pcs, 2 cores, KVM |',
+      '| drbd | power-cut | 40.0 | 10.0 | - | 2.5 | 4.0 | 2026-11-22, pcs, 2 cores, KVM |',
+    ]);
+  });
+});
+
+it('the committed chart matches the committed page', () => {
+  const read = (name: string): string =>
+    readFileSync(new URL(`../../../docs/learners/${name}`, import.meta.url), 'utf8');
+  expect(read('failover-times.svg')).toBe(drawOutageChart(read('failover-times.md')));
+});
+
+describe('formatOutageTable', () => {
+  it('formats a table, or nothing if no outage was measured', () => {
+    expect(formatOutageTable([drill('drbd', 'power-cut', 40)])).toBe(
+      'lesson  drill      outage  detection  fencing  promotion  start\n' +
+        'drbd    power-cut    40.0       10.0        -        2.5    4.0\n',
+    );
+    expect(formatOutageTable([])).toBe('');
+  });
+});

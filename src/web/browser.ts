@@ -4,46 +4,52 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-/** Milliseconds that a browser has to start and read the file: long, since the lab's machines keep the computer busy. */
-const keptFor = 120_000;
+/** How long the redirect file exists. A browser can start slowly while the VMs load the host. */
+const REDIRECT_FILE_LIFETIME_MS = 120_000;
 
-/** Where halab was started. */
-interface Surroundings {
+/** The environment in which halab was started. */
+interface LaunchEnvironment {
   readonly isTerminal: boolean;
   readonly platform: string;
   readonly env: NodeJS.ProcessEnv;
 }
 
-/** The program that hands a file to the user's browser; null: nobody sits at this computer's screen, as far as can be told. */
-export function openerIn({ isTerminal, platform, env }: Surroundings): string | null {
+/**
+ * Returns the command that opens a file in the user's browser. Returns null if halab does not
+ * appear to be running in a terminal on a local graphical desktop.
+ */
+export function findBrowserOpener({ isTerminal, platform, env }: LaunchEnvironment): string | null {
   if (!isTerminal || env.SSH_CONNECTION || env.SSH_TTY) return null;
   if (platform === 'darwin') return 'open';
-  // Without a screen xdg-open would start a browser of text.
+  // Without a display, xdg-open would start a text browser.
   return env.DISPLAY || env.WAYLAND_DISPLAY ? 'xdg-open' : null;
 }
 
 /**
- * Has the user's browser open the desk's address, if it can. Other users can read a program's arguments, so the browser is given a file
- * that leads there, and that the user alone can read. It lies in the home itself: a snap reads neither hidden folders nor /tmp.
- * The file goes after a while, or when halab ends.
+ * Tries to open the web UI in the user's browser by running the command `opener`. The URL contains
+ * a secret token, and other users can read a process's arguments. The browser therefore gets the
+ * path of a private HTML file that redirects to the URL.
+ *
+ * The file is in the home directory, because browsers installed as snaps cannot read hidden
+ * directories or /tmp. It is removed after two minutes or when halab exits.
  */
-export function openInBrowser(address: string, opener: string): void {
+export function openInBrowser(url: string, opener: string): void {
   const file = join(homedir(), `halab-desk-${randomBytes(4).toString('hex')}.html`);
-  const page = `<!doctype html><meta http-equiv="refresh" content="0; url=${address}"><a href="${address}">halab desk</a>\n`;
+  const page = `<!doctype html><meta http-equiv="refresh" content="0; url=${url}"><a href="${url}">halab desk</a>\n`;
   const remove = (): void => rmSync(file, { force: true });
   try {
     writeFileSync(file, page, { mode: 0o600, flag: 'wx' });
   } catch {
-    // A home that takes no files: the address is printed all the same.
+    // The home directory is not writable. The user can still open the printed URL.
     return;
   }
-  setTimeout(remove, keptFor).unref();
+  setTimeout(remove, REDIRECT_FILE_LIFETIME_MS).unref();
   process.once('exit', remove);
-  // A terminal that is closed ends halab without that event.
+  // Closing the terminal kills halab without an `exit` event.
   process.once('SIGHUP', () => {
     remove();
     process.kill(process.pid, 'SIGHUP');
   });
-  // Apart from the terminal: Ctrl-C is not to end a browser that has the user's other pages by then.
+  // Detach, so that Ctrl-C does not also kill the browser and the user's other tabs.
   spawn(opener, [file], { detached: true, stdio: 'ignore' }).on('error', remove).unref();
 }

@@ -5,71 +5,91 @@ import writeFileAtomic from 'write-file-atomic';
 import { HalabError } from '../util/errors.ts';
 import { describeFailure } from '../util/local-runner.ts';
 import { getHalabHome, makeDir } from '../util/paths.ts';
-import { textOf } from '../util/read-file.ts';
+import { tryReadText } from '../util/read-file.ts';
 import type { Runner } from '../util/run.ts';
 
-const day = 24 * 60 * 60 * 1000;
-/** Days that a certificate lasts: Safari and Chrome on a Mac take none of more than 825, not even from who insists. */
-const lasts = 365;
-/** One with fewer days left is made anew: it must outlast a course. */
-const spare = 30;
+const DAY_MS = 24 * 60 * 60 * 1000;
+/**
+ * Safari and Chrome on macOS reject certificates valid for over 825 days, with no way to override.
+ */
+const VALIDITY_DAYS = 365;
+/**
+ * A certificate is renewed when it has fewer days left, so that it cannot expire during a course.
+ */
+const MIN_REMAINING_DAYS = 30;
 
 /**
- * The certificate for one of this computer's addresses, and its key, both as PEM in one text. They are kept, so that a browser that was
- * told to go on does so the next time, and belong to no lab: all labs share the computer's addresses.
- * @throws HalabError when openssl is not there, or fails.
+ * Returns a self-signed TLS certificate and its private key for an IP address of the host, as one
+ * PEM string. Creates the certificate if none is stored or the stored one expires soon. All labs
+ * share the stored certificate, so the user has to accept it in the browser only once.
+ * @throws HalabError if openssl is missing or fails.
  */
-export async function certificateFor(address: string, run: Runner): Promise<string> {
-  const folder = join(getHalabHome(), 'desk');
-  const file = join(folder, `${address}.pem`);
-  const kept = textOf(file);
-  if (kept !== null && isGood(kept)) return kept;
-  makeDir(folder);
-  const pem = await make(address, folder, run);
+export async function ensureCertificate(address: string, run: Runner): Promise<string> {
+  const dir = join(getHalabHome(), 'desk');
+  const file = join(dir, `${address}.pem`);
+  const stored = tryReadText(file);
+  if (stored !== null && isCertificateUsable(stored)) return stored;
+  makeDir(dir);
+  const pem = await createCertificate(address, dir, run);
   writeFileAtomic.sync(file, pem, { mode: 0o600 });
   return pem;
 }
 
-/** The SHA-256 fingerprint, as browsers show it. */
-export const fingerprintOf = (pem: string): string => new X509Certificate(pem).fingerprint256;
+/** Returns a certificate's SHA-256 fingerprint in the format that browsers display. */
+export const getFingerprint = (pem: string): string => new X509Certificate(pem).fingerprint256;
 
-function isGood(pem: string): boolean {
+function isCertificateUsable(pem: string): boolean {
   try {
-    return Date.parse(new X509Certificate(pem).validTo) > Date.now() + spare * day;
+    return Date.parse(new X509Certificate(pem).validTo) > Date.now() + MIN_REMAINING_DAYS * DAY_MS;
   } catch {
-    // A damaged one is none.
+    // Treat a corrupt certificate as missing.
     return false;
   }
 }
 
-async function make(address: string, folder: string, run: Runner): Promise<string> {
+async function createCertificate(address: string, dir: string, run: Runner): Promise<string> {
   const { privateKey } = generateKeyPairSync('ec', {
     namedCurve: 'P-256',
     privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
     publicKeyEncoding: { type: 'spki', format: 'pem' },
   });
-  const workshop = mkdtempSync(join(folder, 'new-'));
+  const tempDir = mkdtempSync(join(dir, 'new-'));
   try {
-    const [key, settings] = [join(workshop, 'key.pem'), join(workshop, 'openssl.cnf')];
-    writeFileSync(key, privateKey, { mode: 0o600 });
-    writeFileSync(settings, settingsFor(address));
-    const made = await run(
-      ['openssl', 'req', '-new', '-x509', '-key', key, '-config', settings, '-days', `${lasts}`],
-      { timeout: 60_000 },
+    const [keyFile, configFile] = [join(tempDir, 'key.pem'), join(tempDir, 'openssl.cnf')];
+    writeFileSync(keyFile, privateKey, { mode: 0o600 });
+    writeFileSync(configFile, formatOpensslConfig(address));
+    const result = await run(
+      [
+        'openssl',
+        'req',
+        '-new',
+        '-x509',
+        '-key',
+        keyFile,
+        '-config',
+        configFile,
+        '-days',
+        `${VALIDITY_DAYS}`,
+      ],
+      { timeoutMs: 60_000 },
     );
-    if (made.exitCode !== 0)
-      throw new HalabError('The certificate for the desk could not be made.', {
-        reason: describeFailure(made),
-        next: 'Install the package openssl, or mend it, then type the command again.',
+    if (result.exitCode !== 0)
+      throw new HalabError('Cannot create the TLS certificate for the web UI.', {
+        reason: describeFailure(result),
+        next: 'Install or repair the openssl package, then run the command again.',
       });
-    return `${made.stdout.trim()}\n${privateKey}`;
+    return `${result.stdout.trim()}\n${privateKey}`;
   } finally {
-    rmSync(workshop, { recursive: true });
+    rmSync(tempDir, { recursive: true });
   }
 }
 
-/** All of it said here: the computer's own openssl.cnf may make it an authority, which Firefox does not take for a server. */
-const settingsFor = (address: string): string => `[req]
+/**
+ * Returns the openssl configuration for creating a TLS server certificate for the given IP address.
+ * The host's openssl.cnf is not used, because it may mark the certificate as a CA certificate.
+ * Firefox rejects a server that presents a CA certificate.
+ */
+const formatOpensslConfig = (address: string): string => `[req]
 prompt = no
 distinguished_name = name
 x509_extensions = use

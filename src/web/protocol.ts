@@ -1,25 +1,28 @@
 import type { DrillResult } from '../app/drills/run.ts';
-import type { LabNow } from '../app/live/now.ts';
-import type { Verdict } from '../course/checks/verdict.ts';
+import type { LabView } from '../app/live/lab-view.ts';
+import type { FormattedVerdict } from '../course/checks/verdict.ts';
 import type { Flavour } from '../course/flavours.ts';
 import type { LessonStatus } from '../course/progress.ts';
 
-// What the desk's server and its page say to each other. Types alone: the page imports this file too.
-// Paths are those under the desk's own (see door.ts), so the page asks by relative addresses.
+// The API between the web UI's server and its page. This file contains only types, because the page
+// imports it too. All paths are relative to the secret base path (see auth.ts).
 
 /**
- * What the server tells over the WebSocket /live, each a JSON text. A page that has just connected is told all of it, and then
- * each part again whenever it is another one, whoever changed it: the page, the guide in a terminal, or a command.
+ * A JSON message that the server sends on the WebSocket `api/events`. A new client first receives
+ * the complete state. After that, each part is sent again whenever it changes, whether the page,
+ * the guided CLI or another command changed it.
  */
-export type Told =
-  | { readonly kind: 'now'; readonly now: LabNow }
+export type ServerMessage =
+  /** How the user starts halab. It is sent first, before the page can suggest any command. */
+  | { readonly kind: 'launch'; readonly isStartedByNpm: boolean }
+  | { readonly kind: 'lab'; readonly lab: LabView }
   | { readonly kind: 'course'; readonly course: CourseView }
-  /** One lesson. All of them come at first, so that any can be read at any time. */
+  /** One lesson. All lessons are sent on connect, so that the user can read any of them. */
   | { readonly kind: 'lesson'; readonly lesson: LessonView }
-  /** What the desk itself is doing at the page's word; null: nothing. */
-  | { readonly kind: 'work'; readonly work: WorkView | null }
-  /** The desk is about to end; the sockets close after this. null: somebody has ended it. */
-  | { readonly kind: 'end'; readonly error: ErrorView | null };
+  /** The action that the server is running for a page, or null if it is idle. */
+  | { readonly kind: 'action'; readonly action: ActionView | null }
+  /** Sent just before the server closes all sockets. `error` is null for a requested shutdown. */
+  | { readonly kind: 'shutdown'; readonly error: ErrorView | null };
 
 export interface CourseView {
   readonly title: string;
@@ -29,31 +32,34 @@ export interface CourseView {
     readonly minutes: number;
     readonly status: LessonStatus;
   }[];
-  /** The id of the lesson that the learner is at; null: none is left to do. */
+  /** The id of the learner's current lesson, or null if no lesson is left. */
   readonly current: string | null;
 }
 
-/** Texts are markdown, and may be a stranger's: what makes HTML of them must clean it. Titles are plain text. */
+/**
+ * A lesson as the learner may see it. Titles are plain text. The other texts are Markdown from a
+ * possibly untrusted course, so the HTML made from them must be sanitised.
+ */
 export interface LessonView {
   readonly id: string;
   readonly title: string;
   readonly minutes: number;
   /**
-   * open: `begin` comes before its tasks. (After a `begin` with `anyway` it stays open until a task is done, and they can be done all the
-   * same.)
+   * With the status `open`, the `begin` action must run before the tasks. After a forced `begin`,
+   * the tasks can be done, but the status stays `open` until the first one passes.
    */
   readonly status: LessonStatus;
   readonly intro: string;
-  /** What halab does to the machines when the lesson is begun, in a sentence; null: nothing. */
+  /** Describes what halab does to the VMs when the lesson begins, or null if it does nothing. */
   readonly start: string | null;
-  /** In their order; the first that is not done is the one at hand. */
+  /** The tasks in order. The first one that is not done is the current task. */
   readonly tasks: readonly TaskView[];
-  /** To be run when all tasks are done. */
+  /** The drills, which become available when all tasks are done. */
   readonly drills: readonly DrillView[];
-  /** What the learner knows at its end; markdown. */
-  readonly knows: readonly string[];
-  /** Manual pages to read on in: "crm_mon(8)". */
-  readonly pages: readonly string[];
+  /** What the learner knows after the lesson, as Markdown. */
+  readonly takeaways: readonly string[];
+  /** Man pages for further reading, such as "crm_mon(8)". */
+  readonly manPages: readonly string[];
 }
 
 export interface TaskView {
@@ -61,157 +67,169 @@ export interface TaskView {
   readonly title: string;
   readonly text: string;
   readonly done: boolean;
-  /** The hints that were shown; markdown. */
+  /** The hints revealed so far, as Markdown. */
   readonly hints: readonly string[];
-  /** How many more there are. */
+  /** The number of hints not yet revealed. */
   readonly hintsLeft: number;
-  /** The tools with which it can be solved; one: there is no choice to offer. */
+  /** The tools that have a solution. With only one, the page offers no choice. */
   readonly flavours: readonly Flavour[];
 }
 
 export interface DrillView {
   readonly id: string;
   readonly title: string;
-  /** "": it has none. */
+  /** The drill's description, or "" if it has none. */
   readonly text: string;
-  /** When it has passed last; null: never. */
+  /** ISO time of the last passing run, or null if the drill has never passed. */
   readonly passedAt: string | null;
-  /** Of the last one that passed; null: none has, or it measures none. */
+  /**
+   * The outage of the last passing run, or null if there is none or the drill measures no outage.
+   */
   readonly outageSeconds: number | null;
-  /** Of that one, as the lesson's record has it; null: it has none. */
+  /** The timeline of the last passing run from the progress file, or null if none is stored. */
   readonly timeline: TimelineView | null;
 }
 
-/** A drill's outage over the row of the client's samples. */
+/** An SVG chart of a drill's outage phases above the client's samples. */
 export interface TimelineView {
   readonly svg: string;
-  /** The same, for who does not see it. */
+  /** A text alternative to the chart. */
   readonly caption: string;
 }
 
-export interface WorkView {
-  readonly deed: Deed;
-  /** What it is, for a heading: 'The drill "Power cut"'. */
-  readonly what: string;
-  readonly since: string;
-  /** What it went through, the newest last. */
+export interface ActionView {
+  readonly name: ActionName;
+  /** A heading for the action, such as `Running the drill "Power cut"`. */
+  readonly title: string;
+  readonly startedAt: string;
+  /** The steps started so far, oldest first. */
   readonly steps: readonly {
-    /** Its name: a deed may go through one twice. */
+    /** The step's id. An action may run the same step twice. */
     readonly step: string;
     readonly title: string;
-    /** How it gets on, or how it ended; "": nothing was said. */
+    /** The step's latest progress or result text, or "" if there is none. */
     readonly text: string;
     readonly state: 'running' | 'done' | 'failed';
   }[];
-  /** What it says besides; the newest last. */
+  /** Notes that the action has emitted, oldest first. */
   readonly notes: readonly string[];
 }
 
 /**
- * What the page may ask for: POST /do/NAME with the JSON of `asks`, answered with the JSON of `answers`, or with
- * `{ error: ErrorView }` and a status of 400 or more. All but `solution` need the machines: one of these at a time, and a second is
- * refused (409). `stop` ends the one that runs as Ctrl-C does; that one is then answered with an error (exitCode 130).
+ * The actions that the page can request. Each is `POST api/actions/NAME` with `request` as its JSON
+ * body. The reply is `response`, or `{ error: ErrorView }` with a status of 400 or higher.
+ * Only one action that uses the VMs runs at a time; a second one gets status 409. `stop` aborts the
+ * running action like Ctrl-C, and that action then fails with exit code 130.
  */
-export interface Deeds {
-  /** Judges a task; takes as long as the cluster needs to settle. */
+export interface Actions {
+  /** Evaluates a task's checks. Takes as long as the cluster needs to settle. */
   check: {
-    asks: { readonly lesson: string; readonly task: string };
-    answers: {
+    request: { readonly lesson: string; readonly task: string };
+    response: {
       readonly passed: boolean;
-      readonly verdicts: readonly Verdict[];
-      /** Wrong turns that were seen besides. */
-      readonly noticed: readonly string[];
+      readonly verdicts: readonly FormattedVerdict[];
+      /** Common mistakes that were detected in addition to the verdicts. */
+      readonly commonMistakes: readonly string[];
     };
   };
-  /** Shows one more hint, or the last again. */
+  /** Reveals the next hint, or repeats the last one. A stopped request reveals nothing. */
   hint: {
-    asks: { readonly lesson: string; readonly task: string };
-    answers: {
-      /** Markdown. */
+    request: { readonly lesson: string; readonly task: string };
+    response: {
+      /** The hint as Markdown. */
       readonly hint: string;
-      /** It is the how manieth, of how many. */
+      /** The hint's position among `total` hints, starting at 1. */
       readonly number: number;
-      readonly of: number;
-      /** What the task lacks first, as the machines are now; null: nothing; left out: they could not be looked at. */
-      readonly missing?: Verdict | null;
+      readonly total: number;
+      /**
+       * The task's first check that does not pass. Null if all pass, and absent if the VMs could
+       * not be polled.
+       */
+      readonly firstFailure?: FormattedVerdict | null;
     };
   };
   solution: {
-    asks: { readonly lesson: string; readonly task: string; readonly flavour: Flavour };
-    answers: {
-      /** In this order: on which machines, one after another, and what to type there as root. */
+    request: { readonly lesson: string; readonly task: string; readonly flavour: Flavour };
+    response: {
+      /** The scripts to run as root, in order, each with the VMs to run it on. */
       readonly solution: readonly { readonly on: readonly string[]; readonly run: string }[];
     };
   };
   drill: {
-    asks: { readonly lesson: string; readonly drill: string };
-    answers: {
+    request: { readonly lesson: string; readonly drill: string };
+    response: {
       readonly result: DrillResult;
-      /** null: the drill measures no outage. */
+      /** Null if the drill measures no outage. */
       readonly timeline: TimelineView | null;
     };
   };
   /**
-   * Makes a lesson the current one, when what it builds on is there. `anyway`: also when it is not (only a lesson whose `start` is
-   * null).
+   * Makes a lesson the current one if its entry checks pass. `force` ignores the entry checks, and
+   * is only allowed for a lesson whose `start` is null.
    */
   begin: {
-    asks: { readonly lesson: string; readonly anyway?: boolean };
-    answers: {
-      readonly begun: boolean;
-      /** What it builds on and is not there. */
-      readonly gone: readonly Verdict[];
+    request: { readonly lesson: string; readonly force?: boolean };
+    response: {
+      readonly started: boolean;
+      /** The entry checks that did not pass. */
+      readonly unmetChecks: readonly FormattedVerdict[];
     };
   };
-  /** What a reset to the lesson's start would do; to be shown before `reset`. */
-  plan: {
-    asks: { readonly lesson: string };
-    answers: {
-      /** What happens to the machines, and how long it takes. */
-      readonly sentence: string;
-      /** Titles of lessons that build on it and of which something is done: `forget` makes them open again. */
-      readonly later: readonly string[];
+  /** Previews a reset to the lesson's start. The page shows this before it requests `reset`. */
+  'plan-reset': {
+    request: { readonly lesson: string };
+    response: {
+      /** Says what will happen to the VMs and how long it takes. */
+      readonly summary: string;
+      /** Titles of dependent lessons that have progress. `forget` clears that progress. */
+      readonly laterLessons: readonly string[];
     };
   };
-  /** Brings the machines to the lesson's start. What was done on them since is lost. */
+  /** Resets the VMs to the lesson's start, discarding all later changes on them. */
   reset: {
-    asks: { readonly lesson: string; readonly forget: boolean };
-    answers: { readonly reset: true };
+    request: { readonly lesson: string; readonly forget: boolean };
+    response: { readonly reset: true };
   };
-  /** Brings the machines up, from whatever state they are in. */
-  up: { asks: Record<string, never>; answers: { readonly up: true } };
-  /** Shuts the machines down; they keep all that is on them. Once begun it goes to its end. */
-  down: { asks: Record<string, never>; answers: { readonly down: true } };
-  stop: { asks: Record<string, never>; answers: { readonly stopped: boolean } };
+  /** Starts the VMs from any state. */
+  up: { request: Record<string, never>; response: { readonly up: true } };
+  /** Shuts the VMs down and keeps their disks. It cannot be stopped once it has started. */
+  down: { request: Record<string, never>; response: { readonly down: true } };
+  stop: { request: Record<string, never>; response: { readonly stopped: boolean } };
 }
 
-export type Deed = keyof Deeds;
+export type ActionName = keyof Actions;
 
-/** What went wrong, for a person. */
+/** An error in the form in which the page displays it. */
 export interface ErrorView {
   readonly message: string;
-  /** In a sentence or more; may have several lines. */
-  readonly why: string | null;
+  /** The cause, possibly on several lines. */
+  readonly reason: string | null;
   /** What to type or do next. */
   readonly next: string | null;
-  /** As the command would exit: 1 failed, 2 wrong use, 3 broken, 130 interrupted. */
+  /**
+   * The exit code that the CLI would use: 1 check failed, 2 usage, 3 lab error, 130 interrupted.
+   */
   readonly exitCode: number;
 }
 
 /**
- * A terminal: WebSocket /terminal/MACHINE?columns=80&rows=24. Binary frames are bytes both ways. Text frames are JSON: TerminalAsks
- * from the page, TerminalTold to it. The socket stays open while the machine is away, and a new shell begins when it is back.
- * A message from the page may have 1 MiB, and a flood of them (`messageRate` in server.ts) ends the socket.
+ * A control message from the page on the WebSocket `api/terminals/MACHINE?columns=80&rows=24`. Text
+ * frames carry JSON control messages, and binary frames carry terminal data in both directions. The
+ * socket stays open while the VM is down, and a new shell starts when it is back.
+ * A message over 1 MiB, or exceeding MESSAGE_RATE_LIMIT in server.ts, closes the socket.
  */
-export type TerminalAsks =
+export type TerminalClientMessage =
   | { readonly resize: { readonly columns: number; readonly rows: number } }
   /**
-   * So many bytes more are on the screen (xterm's write calls back then). The server is never more than 256 KiB ahead
-   * of that: who does not say so sees no more. Every 16 KiB is often enough.
+   * Acknowledges that this many more bytes have been rendered. The server stops sending when 256
+   * KiB are unacknowledged. One acknowledgement per 16 KiB is enough.
    */
-  | { readonly shown: number };
+  | { readonly ackBytes: number };
 
-/** shell: a new one has begun, and prints its prompt by itself; away: there is none now, and why. */
-export type TerminalTold =
-  | { readonly state: 'shell' }
-  | { readonly state: 'away'; readonly why: string };
+/**
+ * A control message from the server on a terminal socket. `connected` means that a new shell has
+ * started and will print its prompt. `disconnected` says why there is no shell.
+ */
+export type TerminalServerMessage =
+  | { readonly state: 'connected' }
+  | { readonly state: 'disconnected'; readonly reason: string };

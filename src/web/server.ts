@@ -7,124 +7,158 @@ import { Hono, type MiddlewareHandler } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
 import { secureHeaders } from 'hono/secure-headers';
 import { type WebSocket, WebSocketServer } from 'ws';
-import type { LabNow } from '../app/live/now.ts';
-import { text } from '../app/live/text.ts';
-import type { Watcher } from '../app/live/watcher.ts';
-import type { Study } from '../app/session/study.ts';
-import type { GuideActions } from '../cli/terminal/guide-actions.ts';
+import type { LabActions } from '../app/lab-actions.ts';
+import type { LabView } from '../app/live/lab-view.ts';
+import type { Watcher } from '../app/live/leader-election.ts';
+import { messages } from '../app/live/messages.ts';
+import type { CourseState } from '../app/session/course-state.ts';
 import type { Lab } from '../lab/lab.ts';
 import type { Shell } from '../lab/machine.ts';
 import { HalabError } from '../util/errors.ts';
-import { hostOf } from '../util/own-addresses.ts';
-import { Connections } from './connections.ts';
-import { DeskBusy, Doer, isDeed } from './deeds.ts';
-import { door, pathOf } from './door.ts';
-import { listenAt } from './listen.ts';
-import { Live } from './live.ts';
-import type { Place } from './place.ts';
-import { Allowance, holdTo, type Rate } from './rate.ts';
-import { sizeIn, Terminal } from './terminal.ts';
-import { courseView, errorView, lessonView } from './views.ts';
+import { wasStartedByNpm } from '../util/halab-command.ts';
+import { formatUrlHost } from '../util/local-addresses.ts';
+import { ActionRunner, isActionName, ServerBusyError } from './actions.ts';
+import { createAuthMiddleware, getBasePath } from './auth.ts';
+import { Broadcaster } from './broadcaster.ts';
+import { ConnectionPool } from './connection-pool.ts';
+import { listen } from './listen.ts';
+import type { ListenAddress } from './listen-address.ts';
+import { enforceRateLimit, type RateLimit, TokenBucket } from './rate-limit.ts';
+import { parseTerminalSize, Terminal } from './terminal.ts';
+import { buildCourseView, buildErrorView, buildLessonView } from './views.ts';
 
-/** Bytes that a request may have, and a message of a socket. */
-const mostAsked = 16 * 1024;
-const mostSaid = 1024 * 1024;
-/** Connections of any kind, pages that listen, and terminals on a machine (sshd has ten on a connection). */
-const mostConnections = 100;
-const mostPages = 20;
-const mostTerminals = 8;
-/** Requests of all pages together, those for a socket too. A page makes about ten as it is loaded, and all may be loaded at once. */
-export const requestRate: Rate = { atOnce: 300, perSecond: 20 };
-/** Messages on one socket. A key that is held makes 30 a second, a mouse one for each picture of the screen, and a paste is one. */
-export const messageRate: Rate = { atOnce: 5000, perSecond: 1000 };
-/** Milliseconds between two looks at what others have changed. */
-const tick = 1000;
-/** Milliseconds between a change and its being told: much may change at once. */
-const soon = 100;
+/** Size limits for an HTTP request body and a WebSocket message. */
+const MAX_BODY_BYTES = 16 * 1024;
+const MAX_MESSAGE_BYTES = 1024 * 1024;
+/**
+ * Limits on TCP connections, event subscribers and terminals per VM. By default, sshd allows ten
+ * sessions per connection.
+ */
+const MAX_CONNECTIONS = 100;
+const MAX_PAGES = 20;
+const MAX_TERMINALS_PER_VM = 8;
+/**
+ * Rate limit for all authenticated requests together, including WebSocket upgrades. Loading a page
+ * takes about ten requests, and all pages may reload at once.
+ */
+export const REQUEST_RATE_LIMIT: RateLimit = { burst: 300, perSecond: 20 };
+/**
+ * Rate limit per WebSocket. A held key sends 30 messages per second, a mouse one per frame, and a
+ * paste is a single message.
+ */
+export const MESSAGE_RATE_LIMIT: RateLimit = { burst: 5000, perSecond: 1000 };
+/** How often to check for changes made by other processes. */
+const REFRESH_INTERVAL_MS = 1000;
+/** How long to wait after a change before publishing it, so that bursts are sent together. */
+const DEBOUNCE_MS = 100;
 
-interface DeskOptions {
+interface WebServerOptions {
   readonly lab: Lab;
-  readonly study: Study;
-  /** Watches already. */
+  readonly courseState: CourseState;
+  /** A watcher that is already running. */
   readonly watcher: Watcher;
   readonly shell: Shell;
-  /** See Doer. */
-  actions(): Promise<GuideActions>;
-  /** The folder with the built page. */
-  readonly page: string;
-  readonly at: Place;
-  /** What rates are measured by; see Allowance. */
+  /** Returns the lab's actions. Called for each request, because the lab may have changed. */
+  getActions(): Promise<LabActions>;
+  /** The directory that contains the built page. */
+  readonly pageDir: string;
+  readonly listenAddress: ListenAddress;
+  /** The clock for rate limiting, in milliseconds. Tests replace it. */
   readonly clock?: (() => number) | undefined;
 }
 
-/** The lab in a browser, as it is served. */
-export interface Desk {
-  /** With the token. */
-  readonly address: string;
-  /** What the desk is doing at the page's word; null: nothing. */
-  atWork(): string | null;
-  /** Ends what the page has begun, in order, and then all that the desk has open. `error`: why it ends; null: somebody wants it to. */
+/** A running web UI server. */
+export interface WebServer {
+  /** The URL to open, including the token. */
+  readonly url: string;
+  /** Returns the title of the running action, or null if the server is idle. */
+  getRunningAction(): string | null;
+  /**
+   * Stops the running action, waits for it, notifies the pages and closes all connections.
+   * @param error The cause of the shutdown, or null if the user requested it.
+   */
   close(error: unknown): Promise<void>;
 }
 
-/** Serves the lab at a place. @throws HalabError when its address or port are not to be had. */
-export async function openDesk(options: DeskOptions): Promise<Desk> {
-  const { address, pem } = options.at;
+/**
+ * Starts the web UI server for a lab, with a new random access token.
+ * @throws HalabError if the address or port is unavailable.
+ */
+export async function startWebServer(options: WebServerOptions): Promise<WebServer> {
+  const { address, pem } = options.listenAddress;
   const scheme = pem === null ? 'http' : 'https';
-  const host = hostOf(address);
-  const live = new Live();
-  const doer = new Doer({
-    actions: options.actions,
-    onWork: (work) => live.tell({ kind: 'work', work }),
+  const host = formatUrlHost(address);
+  const broadcaster = new Broadcaster();
+  const runner = new ActionRunner({
+    getActions: options.getActions,
+    onProgress: (action) => broadcaster.publish({ kind: 'action', action }),
   });
   const token = randomBytes(32).toString('base64url');
-  const guard = door(token, { scheme, hosts: pem === null ? [host, 'localhost'] : [host] });
-  const sockets = new WebSocketServer({ noServer: true, maxPayload: mostSaid });
-  const connections = new Connections(mostConnections);
-  const app = appOf(options, { guard, path: pathOf(token), connections, live, doer });
-  const server = await listenAt(options.at, app, sockets);
+  const auth = createAuthMiddleware(token, options.lab.state.name, {
+    scheme,
+    hosts: pem === null ? [host, 'localhost'] : [host],
+  });
+  const sockets = new WebSocketServer({ noServer: true, maxPayload: MAX_MESSAGE_BYTES });
+  const connections = new ConnectionPool(MAX_CONNECTIONS);
+  const app = createApp(options, {
+    auth,
+    basePath: getBasePath(token),
+    connections,
+    broadcaster,
+    runner,
+  });
+  const server = await listen(options.lab.state.name, options.listenAddress, app, sockets);
   server.on('connection', (socket) => connections.add(socket));
-  const stopTelling = keepTelling(options, live);
-  const { port: taken } = server.address() as AddressInfo;
+  const stopPublishing = startPublishing(options, broadcaster);
+  const { port: boundPort } = server.address() as AddressInfo;
   return {
-    address: `${scheme}://${host}:${taken}/?token=${token}`,
-    atWork: () => doer.atWork,
+    url: `${scheme}://${host}:${boundPort}/?token=${token}`,
+    getRunningAction: () => runner.runningTitle,
     async close(error) {
-      await doer.stop();
-      stopTelling();
-      live.tellLast({ kind: 'end', error: error === null ? null : errorView(error) });
+      await runner.stop();
+      stopPublishing();
+      broadcaster.publishFinal({
+        kind: 'shutdown',
+        error: error === null ? null : buildErrorView(error),
+      });
       const closed = once(server, 'close');
       server.close();
       server.closeIdleConnections();
       for (const socket of sockets.clients) socket.close(1001);
-      const late = setTimeout(() => connections.destroy(), 1000);
+      const forceCloseTimer = setTimeout(() => connections.destroy(), 1000);
       await closed;
-      clearTimeout(late);
+      clearTimeout(forceCloseTimer);
     },
   };
 }
 
-interface Parts {
-  /** Lets in who may, or answers. */
-  readonly guard: MiddlewareHandler;
-  /** All is served under it. */
-  readonly path: string;
-  readonly connections: Connections;
-  readonly live: Live;
-  readonly doer: Doer;
+interface AppDeps {
+  /** The middleware that rejects unauthenticated requests. */
+  readonly auth: MiddlewareHandler;
+  /** The secret prefix of all routes. */
+  readonly basePath: string;
+  readonly connections: ConnectionPool;
+  readonly broadcaster: Broadcaster;
+  readonly runner: ActionRunner;
 }
 
-/** What is answered to whom. */
-function appOf(options: DeskOptions, { guard, path, connections, live, doer }: Parts): Hono {
-  const { lab, page, shell, watcher, clock } = options;
-  const requests = new Allowance(requestRate, clock);
+/**
+ * Builds the Hono app: security headers, authentication, rate limiting, API routes and static
+ * files.
+ */
+function createApp(
+  options: WebServerOptions,
+  { auth, basePath, connections, broadcaster, runner }: AppDeps,
+): Hono {
+  const { lab, pageDir, shell, watcher, clock } = options;
+  const requests = new TokenBucket(REQUEST_RATE_LIMIT, clock);
   const app = new Hono();
   app.use(
     secureHeaders({
       contentSecurityPolicy: {
         defaultSrc: ["'none'"],
         scriptSrc: ["'self'"],
-        // xterm writes style elements.
+        // xterm.js creates style elements.
         styleSrc: ["'self'", "'unsafe-inline'"],
         imgSrc: ["'self'", 'data:', 'blob:'],
         fontSrc: ["'self'"],
@@ -134,129 +168,163 @@ function appOf(options: DeskOptions, { guard, path, connections, live, doer }: P
         frameAncestors: ["'none'"],
       },
       xFrameOptions: 'DENY',
-      // A link in a lesson must not tell the path.
+      // Links in lessons must not leak the secret base path.
       referrerPolicy: 'no-referrer',
       strictTransportSecurity: false,
     }),
-    guard,
+    auth,
     (c, next) => {
-      connections.trust((c.env as HttpBindings).incoming.socket);
+      connections.markAuthenticated((c.env as HttpBindings).incoming.socket);
       return next();
     },
-    // Behind the door: a stranger comes from the same address as the owner, and would use up what is the owner's.
+    // Rate-limit after authentication. An unauthenticated client can have the same address as the
+    // user, and must not be able to use up the user's quota.
     async (c, next) =>
-      requests.take() ? next() : c.text('That is too fast.', 429, { 'Retry-After': '1' }),
+      requests.take()
+        ? next()
+        : c.text('Too many requests. Try again in a second.', 429, { 'Retry-After': '1' }),
   );
 
   app.get(
-    `${path}/live`,
-    async (c, next) => (live.size < mostPages ? next() : c.text('Too many pages are open.', 503)),
+    `${basePath}/api/events`,
+    async (c, next) =>
+      broadcaster.size < MAX_PAGES
+        ? next()
+        : c.text(
+            'Too many browser tabs are connected to halab. Close one and reload this page.',
+            503,
+          ),
     upgradeWebSocket(() => ({
       onOpen(_, { raw }) {
-        holdTo(new Allowance(messageRate, clock), raw as WebSocket);
-        live.join(raw as WebSocket);
+        enforceRateLimit(new TokenBucket(MESSAGE_RATE_LIMIT, clock), raw as WebSocket);
+        broadcaster.subscribe(raw as WebSocket);
       },
     })),
   );
 
-  const open = new Map(lab.machines.map(({ name }) => [name, 0]));
+  const terminalCounts = new Map(lab.machines.map(({ name }) => [name, 0]));
   app.get(
-    `${path}/terminal/:machine`,
+    `${basePath}/api/terminals/:machine`,
     async (c, next) => {
-      const count = open.get(c.req.param('machine'));
-      if (count === undefined) return c.text('The lab has no such machine.', 404);
-      return count < mostTerminals ? next() : c.text('It has too many terminals open.', 503);
+      const count = terminalCounts.get(c.req.param('machine'));
+      if (count === undefined) return c.text('This lab has no VM with that name.', 404);
+      return count < MAX_TERMINALS_PER_VM
+        ? next()
+        : c.text('Too many terminals are open on this VM. Close one and try again.', 503);
     },
     upgradeWebSocket((c) => ({
       onOpen(_, { raw }) {
         const machine = c.req.param('machine') as string;
-        const count = (by: number) => open.set(machine, (open.get(machine) ?? 0) + by);
-        const whyNone = () => whyNoShell(watcher.now(), machine);
-        const size = sizeIn(c.req.query('columns'), c.req.query('rows'));
+        const count = (delta: number) =>
+          terminalCounts.set(machine, (terminalCounts.get(machine) ?? 0) + delta);
+        const getUnavailableReason = () => explainUnavailableShell(watcher.getView(), machine);
+        const size = parseTerminalSize(c.req.query('columns'), c.req.query('rows'));
         count(1);
-        const place = { lab, machine, shell, whyNone };
-        const allowance = new Allowance(messageRate, clock);
-        const terminal = new Terminal(raw as WebSocket, place, size, allowance);
+        const target = { lab, machine, shell, getUnavailableReason };
+        const bucket = new TokenBucket(MESSAGE_RATE_LIMIT, clock);
+        const terminal = new Terminal(raw as WebSocket, target, size, bucket);
         void terminal.serve().finally(() => count(-1));
       },
     })),
   );
 
   app.post(
-    `${path}/do/:deed`,
-    bodyLimit({ maxSize: mostAsked, onError: (c) => c.text('That is too much.', 413) }),
+    `${basePath}/api/actions/:name`,
+    bodyLimit({
+      maxSize: MAX_BODY_BYTES,
+      onError: (c) => c.text('The request body is too large.', 413),
+    }),
     async (c) => {
-      const deed = c.req.param('deed');
-      if (!isDeed(deed)) return c.notFound();
-      return c.json(await doer.do(deed, await c.req.json().catch(() => null)));
+      const actionName = c.req.param('name');
+      if (!isActionName(actionName)) return c.notFound();
+      return c.json(await runner.run(actionName, await c.req.json().catch(() => null)));
     },
   );
   app.onError((error, c) => {
     const isKnown = error instanceof HalabError;
     if (!isKnown) console.error(error);
     return c.json(
-      { error: errorView(error) },
-      error instanceof DeskBusy ? 409 : isKnown ? 400 : 500,
+      { error: buildErrorView(error) },
+      error instanceof ServerBusyError ? 409 : isKnown ? 400 : 500,
     );
   });
 
   app.get(
-    `${path}/*`,
+    `${basePath}/*`,
     serveStatic({
-      root: page,
-      rewriteRequestPath: (asked) => asked.slice(path.length),
+      root: pageDir,
+      rewriteRequestPath: (requestPath) => requestPath.slice(basePath.length),
       onFound(file, c) {
-        // Vite names what lies there by its content.
-        const isFixed = file.includes('/assets/');
-        c.header('Cache-Control', isFixed ? 'private, max-age=31536000, immutable' : 'no-cache');
+        // Vite puts a content hash in the names of these files.
+        const isImmutable = file.includes('/assets/');
+        c.header(
+          'Cache-Control',
+          isImmutable ? 'private, max-age=31536000, immutable' : 'no-cache',
+        );
       },
     }),
   );
   return app;
 }
 
-/** As Terminal asks it. */
-function whyNoShell(
-  { blind, machines, drill, faults, steps }: LabNow,
+/**
+ * Returns a message that explains why the page cannot open a shell on a VM, such as "node1 is off."
+ * Returns null if a shell can be opened. Returns an empty string if the VM's state is not known
+ * yet.
+ */
+function explainUnavailableShell(
+  { pausedReason, machines, drill, faults, steps, lab }: LabView,
   name: string,
 ): string | null {
-  if (blind !== null) return blind;
+  if (pausedReason !== null) return pausedReason;
   const power = machines.find((machine) => machine.name === name)?.power ?? null;
-  // While halab turns a machine on its power is not known: that it is off must not stay in its terminal.
-  if (power === null) return steps.length === 0 ? '' : text.away.atWork;
-  if (power === 'off' && drill === null && faults.length === 0) return text.away.leftOff(name);
-  return power === 'on' ? null : text.away[power](name);
+  // The power state is unknown while halab starts a VM. Replace the outdated "is off" message.
+  if (power === null) return steps.length === 0 ? '' : messages.noShellReason.busy;
+  if (power === 'off' && drill === null && faults.length === 0)
+    return messages.noShellReason.shutDown(name, lab);
+  return power === 'on' ? null : messages.noShellReason[power](name);
 }
 
-/** Tells the pages of the lab, the course and the progress, whoever changes them. @returns what ends that. */
-function keepTelling({ watcher, study }: DeskOptions, live: Live): () => void {
-  const { course } = study;
-  let told = '';
-  const tell = (): void => {
-    const now = watcher.now();
-    // By itself the time is no news.
-    live.tell({ kind: 'now', now }, { ...now, at: null, againAt: now.againAt !== null });
-    const progress = study.progress();
-    const asText = JSON.stringify(progress);
-    if (asText === told) return;
-    told = asText;
-    live.tell({ kind: 'course', course: courseView(course, progress) });
+/**
+ * Sends the lab's status, the course and the learner's progress to all connected browser tabs
+ * whenever that data changes.
+ * @returns A function that stops the updates.
+ */
+function startPublishing(
+  { watcher, courseState }: WebServerOptions,
+  broadcaster: Broadcaster,
+): () => void {
+  const { course } = courseState;
+  let lastProgressJson = '';
+  const publish = (): void => {
+    const view = watcher.getView();
+    // Leave the timestamps out of the comparison, so that they alone do not trigger a message.
+    broadcaster.publish(
+      { kind: 'lab', lab: view },
+      { ...view, at: null, nextPollAt: view.nextPollAt !== null },
+    );
+    const progress = courseState.progress();
+    const progressJson = JSON.stringify(progress);
+    if (progressJson === lastProgressJson) return;
+    lastProgressJson = progressJson;
+    broadcaster.publish({ kind: 'course', course: buildCourseView(course, progress) });
     for (const lesson of course.lessons)
-      live.tell({ kind: 'lesson', lesson: lessonView(course, lesson, progress) });
+      broadcaster.publish({ kind: 'lesson', lesson: buildLessonView(course, lesson, progress) });
   };
-  live.tell({ kind: 'work', work: null });
-  tell();
-  const timer = setInterval(tell, tick);
-  let next: NodeJS.Timeout | undefined;
+  broadcaster.publish({ kind: 'launch', isStartedByNpm: wasStartedByNpm() });
+  broadcaster.publish({ kind: 'action', action: null });
+  publish();
+  const timer = setInterval(publish, REFRESH_INTERVAL_MS);
+  let debounceTimer: NodeJS.Timeout | undefined;
   watcher.onChange = () => {
-    next ??= setTimeout(() => {
-      next = undefined;
-      tell();
-    }, soon);
+    debounceTimer ??= setTimeout(() => {
+      debounceTimer = undefined;
+      publish();
+    }, DEBOUNCE_MS);
   };
   return () => {
     watcher.onChange = () => {};
     clearInterval(timer);
-    clearTimeout(next);
+    clearTimeout(debounceTimer);
   };
 }

@@ -4,204 +4,235 @@ import type { WebSocket } from 'ws';
 import * as z from 'zod/mini';
 import type { Lab } from '../lab/lab.ts';
 import type { Shell } from '../lab/machine.ts';
-import { patiently, sshCommand, sshReason } from '../lab/ssh.ts';
+import { buildSshCommand, describeSshError, interactiveSshOptions } from '../lab/ssh.ts';
 import { onAbort } from '../util/interruption.ts';
 import { shellQuote } from '../util/quote.ts';
-import { jsonIn } from '../util/read-file.ts';
+import { tryParseJson } from '../util/read-file.ts';
+import { loadShellScript } from '../util/shell-script.ts';
 import { sleepUnlessAborted } from '../util/wait.ts';
-import type { TerminalTold } from './protocol.ts';
-import { type Allowance, holdTo } from './rate.ts';
+import type { TerminalServerMessage } from './protocol.ts';
+import { enforceRateLimit, type TokenBucket } from './rate-limit.ts';
 
-/** Bytes that may be on their way to the screen: with more, the machine waits. */
-const mostAhead = 256 * 1024;
-/** Bytes that may wait for the machine to read them. */
-const mostTyped = 4 * 1024 * 1024;
+/** Output is paused when this many bytes have been sent but not acknowledged by the page. */
+const MAX_UNACKED_BYTES = 256 * 1024;
+/** The socket is closed when this much input is waiting for the VM to read it. */
+const MAX_PENDING_INPUT_BYTES = 4 * 1024 * 1024;
 
-const side = z.int().check(z.minimum(2), z.maximum(1000));
-const sizeSchema = z.object({ columns: side, rows: side });
-const askedSchema = z.union([
+const dimensionSchema = z.int().check(z.minimum(2), z.maximum(1000));
+const sizeSchema = z.object({ columns: dimensionSchema, rows: dimensionSchema });
+const clientMessageSchema = z.union([
   z.strictObject({ resize: sizeSchema }),
-  z.strictObject({ shown: z.int().check(z.nonnegative()) }),
+  z.strictObject({ ackBytes: z.int().check(z.nonnegative()) }),
 ]);
 
 type Size = z.infer<typeof sizeSchema>;
 
-/** A terminal's size as the page gives it in its address, or the usual one. */
-export const sizeIn = (columns: string | undefined, rows: string | undefined): Size =>
+/**
+ * Parses a terminal size from query parameters. Returns 80x24 if the parameters are missing or
+ * invalid.
+ */
+export const parseTerminalSize = (columns: string | undefined, rows: string | undefined): Size =>
   sizeSchema.safeParse({ columns: Number(columns), rows: Number(rows) }).data ?? {
     columns: 80,
     rows: 24,
   };
 
-interface Place {
+interface TerminalTarget {
   readonly lab: Lab;
-  /** One of the lab's. */
+  /** The name of a VM in the lab. */
   readonly machine: string;
-  /** By which root sets the size of a terminal there. */
+  /** Used to resize the terminal on the VM as root. */
   readonly shell: Shell;
-  /** Why no shell can be begun on it now, in a sentence; "": that is not known yet; null: one can. */
-  whyNone(): string | null;
+  /**
+   * Returns a message that explains why no shell can be opened on the VM now. Returns null if a
+   * shell can be opened, and an empty string if the VM's state is not known yet.
+   */
+  getUnavailableReason(): string | null;
 }
 
 /**
- * A terminal in a page, with a shell on a machine of the lab for as long as the page has it open: when the machine was away, or the
- * shell has ended, another begins. The terminal itself is sshd's, on the machine; what is here are pipes.
+ * Connects a terminal in the page to a shell on a VM for as long as the WebSocket is open. A new
+ * shell starts when the previous one exits or the VM comes back. sshd allocates the pseudo-terminal
+ * on the VM, so the host needs only pipes.
  */
 export class Terminal {
   private readonly socket: WebSocket;
-  private readonly place: Place;
-  /** Of the page's messages. */
-  private readonly allowance: Allowance;
+  private readonly target: TerminalTarget;
+  /** Rate limiter for the page's messages. */
+  private readonly bucket: TokenBucket;
   private readonly closed = new AbortController();
   private size: Size;
   private ssh: ChildProcess | null = null;
-  /** Its device on the machine; null: no shell has begun. */
+  /** The path of the pseudo-terminal on the VM, or null while no shell is running. */
   private device: string | null = null;
-  private isFitting = false;
-  /** Bytes that were sent and are not on the screen yet. */
-  private ahead = 0;
-  private onShown: () => void = () => {};
+  private isResizing = false;
+  /** Bytes sent to the page that it has not acknowledged yet. */
+  private unackedBytes = 0;
+  private onAck: () => void = () => {};
 
-  constructor(socket: WebSocket, place: Place, size: Size, allowance: Allowance) {
+  constructor(socket: WebSocket, target: TerminalTarget, size: Size, bucket: TokenBucket) {
     this.socket = socket;
-    this.place = place;
+    this.target = target;
     this.size = size;
-    this.allowance = allowance;
-    holdTo(allowance, socket);
+    this.bucket = bucket;
+    enforceRateLimit(bucket, socket);
     socket.on('close', () => {
       this.closed.abort();
-      this.onShown();
+      this.onAck();
     });
     socket.on('message', (data: Buffer, isBinary: boolean) =>
-      isBinary ? this.type(data) : this.hear(data.toString()),
+      isBinary ? this.writeInput(data) : this.handleMessage(data.toString()),
     );
   }
 
-  /** Keeps a shell in it until the page closes it. */
+  /**
+   * Keeps a shell running on the VM until the page closes the WebSocket. When a shell ends, starts
+   * a new one. If a shell cannot be started, sends the reason to the page.
+   */
   async serve(): Promise<void> {
     const { signal } = this.closed;
-    for (let told: string | null = null; !signal.aborted; await sleepUnlessAborted(1000, signal)) {
-      const why = this.place.whyNone() ?? (await this.runShell());
-      if (why === '') continue;
-      if (why !== null && why !== told) this.tell({ state: 'away', why });
-      told = why;
+    for (
+      let message: string | null = null;
+      !signal.aborted;
+      await sleepUnlessAborted(1000, signal)
+    ) {
+      const reason = this.target.getUnavailableReason() ?? (await this.runShell());
+      if (reason === '') continue;
+      if (reason !== null && reason !== message)
+        this.sendMessage({ state: 'disconnected', reason });
+      message = reason;
     }
   }
 
-  /** @returns why there is no shell any more, or was none; null when it has ended by itself. */
+  /**
+   * Opens a shell on the VM over SSH, and forwards the shell's output to the page until the shell
+   * ends.
+   * @returns An error message if the SSH connection failed, or null if the shell exited.
+   */
   private async runShell(): Promise<string | null> {
-    const begun = this.size;
-    const ssh = startShell(this.place, begun);
+    const initialSize = this.size;
+    const ssh = startShell(this.target, initialSize);
     this.ssh = ssh;
-    const forget = onAbort(this.closed.signal, () => ssh.kill('SIGHUP'));
-    let complaint = '';
+    const removeAbortListener = onAbort(this.closed.signal, () => ssh.kill('SIGHUP'));
+    let stderrTail = '';
     ssh.stderr.on('data', (text) => {
-      complaint = `${complaint}${text}`.slice(-1000);
+      stderrTail = `${stderrTail}${text}`.slice(-1000);
     });
-    // When not even a process can be started, that is told as ssh's own failures are.
+    // Report a failure to spawn like a failure of ssh itself.
     const ended = once(ssh, 'exit').catch(({ message }: Error) => {
-      complaint = message;
+      stderrTail = message;
       return [255];
     });
     let head = '';
     for await (const bytes of ssh.stdout as AsyncIterable<Buffer>) {
       if (this.device !== null) {
-        await this.show(bytes);
+        await this.sendOutput(bytes);
         continue;
       }
       head += bytes.toString('latin1');
       const end = head.indexOf('\n');
       if (end < 0) continue;
       this.device = head.slice(0, end).trim();
-      this.tell({ state: 'shell' });
-      if (this.size !== begun) void this.fit();
-      await this.show(Buffer.from(head.slice(end + 1), 'latin1'));
+      this.sendMessage({ state: 'connected' });
+      if (this.size !== initialSize) void this.resize();
+      await this.sendOutput(Buffer.from(head.slice(end + 1), 'latin1'));
     }
     const [code] = await ended;
-    forget();
+    removeAbortListener();
     this.ssh = null;
     this.device = null;
-    // ssh(1): 255 is its own failure.
+    // ssh exits with 255 when ssh itself fails; see ssh(1).
     if (code !== 255) return null;
-    const why = complaint.trim() === '' ? 'the connection broke off' : sshReason(complaint);
-    return `${this.place.machine}: ${why}.`;
+    const reason =
+      stderrTail.trim() === '' ? 'the connection was lost' : describeSshError(stderrTail);
+    return `${this.target.machine}: ${reason}.`;
   }
 
-  private tell(told: TerminalTold): void {
-    this.socket.send(JSON.stringify(told));
+  private sendMessage(message: TerminalServerMessage): void {
+    this.socket.send(JSON.stringify(message));
   }
 
-  /** Sends what the machine has printed, and waits while the screen is far behind. */
-  private async show(bytes: Buffer): Promise<void> {
+  /**
+   * Sends the VM's output to the page. The page acknowledges the bytes that it has displayed. If
+   * too many bytes are unacknowledged, this method waits for the page to catch up.
+   */
+  private async sendOutput(bytes: Buffer): Promise<void> {
     if (bytes.length === 0) return;
     this.socket.send(bytes);
-    this.ahead += bytes.length;
-    while (this.ahead > mostAhead && !this.closed.signal.aborted)
+    this.unackedBytes += bytes.length;
+    while (this.unackedBytes > MAX_UNACKED_BYTES && !this.closed.signal.aborted)
       await new Promise<void>((resolve) => {
-        this.onShown = resolve;
+        this.onAck = resolve;
       });
   }
 
-  /** Hands on what was typed. What is typed while there is no shell is lost, as with a machine that is off. */
-  private type(bytes: Buffer): void {
+  /** Forwards keyboard input to the shell. Input is dropped while there is no shell. */
+  private writeInput(bytes: Buffer): void {
     const input = this.ssh?.stdin;
     if (!input?.writable) return;
     input.write(bytes);
-    if (input.writableLength > mostTyped) this.socket.close(1009, 'more than the machine reads');
+    if (input.writableLength > MAX_PENDING_INPUT_BYTES)
+      this.socket.close(1009, 'input buffer full');
   }
 
-  private hear(text: string): void {
-    const asked = askedSchema.safeParse(jsonIn(text)).data;
-    if (asked === undefined) this.socket.close(1008, 'not understood');
-    else if ('shown' in asked) {
-      // How often the page must say so is the machine's doing.
-      if (asked.shown > 0 && asked.shown <= this.ahead) this.allowance.giveBack();
-      this.ahead = Math.max(0, this.ahead - asked.shown);
-      this.onShown();
+  private handleMessage(text: string): void {
+    const message = clientMessageSchema.safeParse(tryParseJson(text)).data;
+    if (message === undefined) this.socket.close(1008, 'invalid message');
+    else if ('ackBytes' in message) {
+      // The VM's output determines how many acknowledgements are needed, so they are not
+      // rate-limited.
+      if (message.ackBytes > 0 && message.ackBytes <= this.unackedBytes) this.bucket.refund();
+      this.unackedBytes = Math.max(0, this.unackedBytes - message.ackBytes);
+      this.onAck();
     } else {
-      this.size = asked.resize;
-      void this.fit();
+      this.size = message.resize;
+      void this.resize();
     }
   }
 
-  /** Gives the terminal on the machine the size of the page's; of many changes at once, the last. */
-  private async fit(): Promise<void> {
-    if (this.isFitting) return;
-    this.isFitting = true;
-    const { shell, machine } = this.place;
-    for (let done: Size | null = null; this.device !== null && done !== this.size; ) {
-      done = this.size;
-      // The kernel tells whatever runs there (SIGWINCH).
-      await shell.runAsRoot(machine, `stty -F ${shellQuote(this.device)} ${sttySize(done)}`);
+  /**
+   * Resizes the pseudo-terminal on the VM to match the terminal in the page. If several new sizes
+   * arrive while a resize is in progress, only the last of them is applied afterwards.
+   */
+  private async resize(): Promise<void> {
+    if (this.isResizing) return;
+    this.isResizing = true;
+    const { shell, machine } = this.target;
+    for (let applied: Size | null = null; this.device !== null && applied !== this.size; ) {
+      applied = this.size;
+      // The kernel then sends SIGWINCH to the foreground process.
+      await shell.runAsRoot(
+        machine,
+        `stty -F ${shellQuote(this.device)} ${formatSttySize(applied)}`,
+      );
     }
-    this.isFitting = false;
+    this.isResizing = false;
   }
 }
 
-const sttySize = ({ columns, rows }: Size): string => `rows ${rows} columns ${columns}`;
+const formatSttySize = ({ columns, rows }: Size): string => `rows ${rows} columns ${columns}`;
 
 /**
- * Becomes the program that it is given, and leaves one behind that ends it when halab has gone without a word: ssh itself does not mind
- * that nobody hears it, and would keep the shell on the machine for ever.
+ * Starts an ssh process that runs a login shell on the VM. The first line of the output is the path
+ * of the shell's pseudo-terminal, such as /dev/pts/0.
  */
-export const untilHalabEnds =
-  '(exec <&3 3<&- >/dev/null 2>&1; read -r _ || kill -HUP $$) & exec 3<&-; exec "$@"';
-
-/** ssh with a login shell on the machine, in a terminal whose device it prints first. */
-function startShell({ lab, machine }: Place, size: Size) {
-  // Over a kept connection ssh hands on the settings of a terminal of its own, and it has none: not even an echo is on.
-  const shell = `stty sane iutf8 38400 ${sttySize(size)}; tty; exec "$SHELL" -l`;
-  // "-e none": without ssh's own commands ("~C" forwards ports of this computer). The connection is kept as long as there are terminals:
-  // who takes the machine away closes it, and the shell ends at once.
-  const options = ['-tt', '-e', 'none', '-o', 'ControlPersist=5', ...patiently];
-  const command = sshCommand(lab, machine, [shell], options);
-  const ssh = spawn('sh', ['-c', untilHalabEnds, 'sh', ...command], {
+function startShell({ lab, machine }: TerminalTarget, size: Size) {
+  // Over a ControlMaster connection, ssh copies the modes of its local terminal. It has none here,
+  // so even echo would be off without `stty sane`.
+  const shell = `stty sane iutf8 38400 ${formatSttySize(size)}; tty; exec "$SHELL" -l`;
+  // `-e none` disables ssh's escape commands, because "~C" could forward ports of the host. The
+  // shared connection stays open while terminals use it. Whatever takes the VM away closes that
+  // connection, which ends the shell at once.
+  const options = ['-tt', '-e', 'none', '-o', 'ControlPersist=5', ...interactiveSshOptions];
+  const command = buildSshCommand(lab, machine, [shell], options);
+  const wrapper = loadShellScript('web/scripts/exec-until-parent-exits.sh');
+  const ssh = spawn('sh', ['-c', wrapper, 'sh', ...command], {
     stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
     env: { ...process.env, TERM: 'xterm-256color' },
   });
-  const alive = ssh.stdio[3] as NodeJS.WritableStream;
-  ssh.once('exit', () => alive.end('\n'));
-  // What is written to one that has just ended is lost with it.
-  for (const stream of [ssh.stdin, alive]) stream.on('error', () => {});
+  const lifeline = ssh.stdio[3] as NodeJS.WritableStream;
+  ssh.once('exit', () => lifeline.end('\n'));
+  // Ignore errors from writing to a process that has just exited.
+  for (const stream of [ssh.stdin, lifeline]) stream.on('error', () => {});
   return ssh;
 }

@@ -1,146 +1,169 @@
-import { piecesOf } from '../app/drills/timeline.ts';
-import { drawOutage, type SeenOutage } from '../app/live/drill-timeline.ts';
-import { text as words } from '../app/live/text.ts';
-import { typeable } from '../cli/terminal/which-lab.ts';
-import { flavours } from '../course/flavours.ts';
+import { getPhaseSegments } from '../app/drills/timeline.ts';
+import { drawOutage, type MeasuredOutage } from '../app/live/drill-timeline.ts';
+import { messages } from '../app/live/messages.ts';
+import { flavours, hasCommonSolution } from '../course/flavours.ts';
 import type { Course, Lesson, Task } from '../course/lesson.ts';
-import { hasOneWay } from '../course/one-way.ts';
 import {
-  currentLesson,
-  hintsShown,
+  countHintsShown,
+  getCurrentLesson,
+  getLessonStatus,
   isTaskDone,
-  lessonStatus,
   type Progress,
 } from '../course/progress.ts';
-import { ExitCode, fileSystemError, HalabError } from '../util/errors.ts';
+import { ExitCode, explainFileSystemError, HalabError } from '../util/errors.ts';
 import type { WorkEvent } from '../util/events.ts';
 import type {
+  ActionView,
   CourseView,
   ErrorView,
   LessonView,
   TaskView,
   TimelineView,
-  WorkView,
 } from './protocol.ts';
 
-// What the page is told, made of what halab knows. Pure. Commands in texts can be typed as they stand, whichever lab it is.
+// Pure functions that convert halab's state into the views that the page receives.
 
-/** The course, and where the learner is in it. */
-export const courseView = (course: Course, progress: Progress): CourseView => ({
+/** Builds the course overview: every lesson with its status, and the current lesson. */
+export const buildCourseView = (course: Course, progress: Progress): CourseView => ({
   title: course.title,
   lessons: course.lessons.map(({ id, title, minutes }) => ({
     id,
     title,
     minutes,
-    status: lessonStatus(course, progress, id),
+    status: getLessonStatus(course, progress, id),
   })),
-  current: currentLesson(course, progress)?.id ?? null,
+  current: getCurrentLesson(course, progress)?.id ?? null,
 });
 
-/** A lesson as far as the learner may see it: no solutions, and of the hints those that were shown. */
-export function lessonView(course: Course, lesson: Lesson, progress: Progress): LessonView {
-  const { id, title, minutes, start, text, knows, pages } = lesson;
+/**
+ * Builds the data that the page needs to display a lesson. The data includes only those solutions
+ * and hints that the learner has already revealed.
+ */
+export function buildLessonView(course: Course, lesson: Lesson, progress: Progress): LessonView {
+  const { id, title, minutes, start, text, takeaways, manPages } = lesson;
   const passed = Object.hasOwn(progress.lessons, id) ? progress.lessons[id]?.drills : undefined;
   return {
     id,
     title,
     minutes,
-    status: lessonStatus(course, progress, id),
-    intro: typeable(text.intro),
-    start: start?.what ?? null,
-    tasks: lesson.tasks.map((task) => taskView(lesson, task, progress)),
+    status: getLessonStatus(course, progress, id),
+    intro: text.intro,
+    start: start?.description ?? null,
+    tasks: lesson.tasks.map((task) => buildTaskView(lesson, task, progress)),
     drills: lesson.drills.map((drill) => {
       const last =
         passed !== undefined && Object.hasOwn(passed, drill.id) ? passed[drill.id] : null;
       return {
         id: drill.id,
         title: drill.title,
-        text: typeable(text.drills[drill.id] ?? ''),
+        text: text.drills[drill.id] ?? '',
         passedAt: last?.passedAt ?? null,
         outageSeconds: last?.outageSeconds ?? null,
-        timeline: timelineOf({
+        timeline: buildTimelineView({
           title: drill.title,
-          outage: last?.timeline ? { ...last.timeline, seconds: last.outageSeconds ?? 0 } : null,
+          outage: last?.timeline ?? null,
         }),
       };
     }),
-    knows: knows.map(typeable),
-    pages,
+    takeaways,
+    manPages,
   };
 }
 
-function taskView(lesson: Lesson, task: Task, progress: Progress): TaskView {
-  const shown = Math.min(hintsShown(progress, lesson.id, task.id), task.hints.length);
+function buildTaskView(lesson: Lesson, task: Task, progress: Progress): TaskView {
+  const shown = Math.min(countHintsShown(progress, lesson.id, task.id), task.hints.length);
   return {
     id: task.id,
     title: task.title,
-    text: typeable(lesson.text.tasks[task.id] ?? ''),
+    text: lesson.text.tasks[task.id] ?? '',
     done: isTaskDone(progress, lesson.id, task.id),
-    hints: task.hints.slice(0, shown).map(typeable),
+    hints: task.hints.slice(0, shown),
     hintsLeft: task.hints.length - shown,
-    flavours: hasOneWay(task) ? ['pcs'] : flavours,
+    flavours: hasCommonSolution(task) ? ['pcs'] : flavours,
   };
 }
 
-/** A drill's timeline, as wide as the page's lesson at 1280 pixels; null: it measures no outage. */
-export function timelineOf(drill: {
+/**
+ * Renders the service outage during a drill (a failure test) as a timeline with a caption. The
+ * timeline is sized to fit the lesson pane in a browser window that is 1280 pixels wide. Returns
+ * null if the drill did not measure an outage.
+ */
+export function buildTimelineView(drill: {
   readonly title: string;
-  readonly outage: SeenOutage | null;
+  readonly outage: MeasuredOutage | null;
 }): TimelineView | null {
   const { title, outage } = drill;
   if (outage === null) return null;
-  const { phases, took, wentTo, lostOf } = words.timeline;
-  const pieces = outage.parts === null ? [] : piecesOf(outage);
-  const parts = pieces.map(({ phase, seconds }) => took(phases[phase], seconds));
-  const lost = outage.row.reduce((sum, one) => sum + (one.answered ? 0 : one.samples), 0);
-  const caption = [...(parts.length === 0 ? [] : [wentTo(parts)]), lostOf(outage.client, lost)];
+  const { phases, phaseDuration, phaseSummary, lostSummary } = messages.timeline;
+  const segments =
+    outage.parts === null
+      ? []
+      : getPhaseSegments({ seconds: outage.longestSeconds, parts: outage.parts });
+  const parts = segments.map(({ phase, seconds }) => phaseDuration(phases[phase], seconds));
+  const lost = outage.intervals.reduce(
+    (sum, interval) => sum + (interval.answered ? 0 : interval.samples),
+    0,
+  );
+  const caption = [
+    ...(parts.length === 0 ? [] : [phaseSummary(parts)]),
+    lostSummary(outage.client, lost),
+  ];
   return { svg: drawOutage(title, outage, 560), caption: caption.join(' ') };
 }
 
-/** Notes that are kept of one deed. */
-const mostNotes = 50;
+/** Only the most recent notes of an action are sent to the page. */
+const MAX_NOTES = 50;
 
-/** What the desk is doing, after one more event of it. */
-export function afterWork(work: WorkView, event: WorkEvent): WorkView {
-  const { steps, notes } = work;
-  const change = (name: string, part: Partial<WorkView['steps'][number]>): WorkView => {
-    const at = steps.findLastIndex(({ step }) => step === name);
-    const step = steps[at];
-    return step === undefined ? work : { ...work, steps: steps.with(at, { ...step, ...part }) };
+/**
+ * Applies one event to the progress display of a running action, such as a reset, and returns the
+ * updated display data. An event that reports progress, such as a finished step or a note to the
+ * user, changes the data. All other events are ignored.
+ */
+export function applyActionEvent(action: ActionView, event: WorkEvent): ActionView {
+  const { steps, notes } = action;
+  const updateStep = (name: string, part: Partial<ActionView['steps'][number]>): ActionView => {
+    const index = steps.findLastIndex(({ step }) => step === name);
+    const step = steps[index];
+    return step === undefined
+      ? action
+      : { ...action, steps: steps.with(index, { ...step, ...part }) };
   };
   switch (event.type) {
     case 'step-started': {
-      const step = { step: event.step, title: typeable(event.title), text: '' };
-      return { ...work, steps: [...steps, { ...step, state: 'running' }] };
+      const step = { step: event.step, title: event.title, text: '' };
+      return { ...action, steps: [...steps, { ...step, state: 'running' }] };
     }
     case 'step-progress':
-      return change(event.step, { text: typeable(event.text) });
+      return updateStep(event.step, { text: event.text });
     case 'step-done':
-      return change(event.step, { text: typeable(event.text ?? ''), state: 'done' });
+      return updateStep(event.step, { text: event.text ?? '', state: 'done' });
     case 'step-failed':
-      return change(event.step, { text: typeable(event.text), state: 'failed' });
+      return updateStep(event.step, { text: event.text, state: 'failed' });
     case 'note':
-      return { ...work, notes: [...notes, typeable(event.text)].slice(-mostNotes) };
+      return { ...action, notes: [...notes, event.text].slice(-MAX_NOTES) };
     default:
-      return work;
+      return action;
   }
 }
 
-/** An error in words for the page; one that is a mistake in halab says so. */
-export function errorView(thrown: unknown): ErrorView {
-  const error = fileSystemError(thrown) ?? thrown;
+/**
+ * Converts a thrown value into an error that the page can display. Unexpected errors are reported
+ * as bugs in halab.
+ */
+export function buildErrorView(thrown: unknown): ErrorView {
+  const error = explainFileSystemError(thrown) ?? thrown;
   if (!(error instanceof HalabError))
     return {
-      message: 'halab failed, and this is a mistake in halab itself.',
-      why: error instanceof Error ? error.message : String(error),
-      next: 'The terminal in which the desk runs has the details. What the machines hold is not touched.',
+      message: 'halab hit an internal error. This is a bug in halab.',
+      reason: error instanceof Error ? error.message : String(error),
+      next: 'For details, see the terminal in which you started the web UI. The data on your VMs is not affected.',
       exitCode: ExitCode.error,
     };
   const { message, reason, next, exitCode } = error;
   return {
-    message: typeable(message),
-    why: reason === undefined || reason.trim() === '' ? null : typeable(reason.trimEnd()),
-    next: next === undefined ? null : typeable(next),
+    message,
+    reason: reason === undefined || reason.trim() === '' ? null : reason.trimEnd(),
+    next: next === undefined ? null : next,
     exitCode,
   };
 }

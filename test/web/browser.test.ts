@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { openerIn } from '../../src/web/browser.ts';
+import { findBrowserOpener } from '../../src/web/browser.ts';
 
-// The opening itself is in test/e2e/web/opening.browser.ts.
+// test/e2e/web/opening.browser.ts tests actually opening the browser.
 
 it.each([
   ['under X', true, 'linux', { DISPLAY: ':0' }, 'xdg-open'],
@@ -11,6 +11,6 @@ it.each([
   ['in a script', false, 'linux', { DISPLAY: ':0' }, null],
   ['over ssh -X', true, 'linux', { DISPLAY: 'localhost:10', SSH_CONNECTION: 'a 1 b 22' }, null],
   ['over ssh to a Mac', true, 'darwin', { SSH_TTY: '/dev/ttys001' }, null],
-])('knows whether a browser is to be opened %s', (_, isTerminal, platform, env, opener) => {
-  expect(openerIn({ isTerminal, platform, env })).toBe(opener);
+])('chooses the browser opener %s', (_, isTerminal, platform, env, opener) => {
+  expect(findBrowserOpener({ isTerminal, platform, env })).toBe(opener);
 });

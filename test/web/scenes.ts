@@ -1,25 +1,25 @@
-import type { ResourceNow } from '../../src/app/live/cluster.ts';
-import type { LabNow } from '../../src/app/live/now.ts';
-import { noWork } from '../../src/app/live/work.ts';
-import { ago, pictureOf, progressAt, samples, standing } from '../app/live/scene.ts';
+import { noActivity } from '../../src/app/live/activity.ts';
+import type { ResourceView } from '../../src/app/live/cluster-view.ts';
+import type { LabView } from '../../src/app/live/lab-view.ts';
+import { ago, buildTestView, labWithFault, progressAt, samples } from '../app/live/view-builder.ts';
 import { recordedState } from '../fixtures/load.ts';
 
-// What a lab may be like, made of states that were recorded on real machines: each scene is what a page is told, in turn.
+// Lab views built from states recorded on real VMs. Each scene is a sequence of views for a page.
 
 const answered = (seconds: number): string => '|'.repeat(seconds);
 const lost = (seconds: number): string => '_'.repeat(seconds);
 const progress = progressAt('virtual-ip', 'vip');
 const node2Off = { node1: 'running', node2: 'off', storage: 'running' } as const;
 
-const healthy = pictureOf(recordedState('vip-on-node2'), {
+const healthy = buildTestView(recordedState('vip-on-node2'), {
   progress,
   client: samples(answered(200)),
 });
 
-/** The power of the active node is cut in a drill. */
-const failover: readonly LabNow[] = [
+/** A drill powers off the active node. */
+const failover: readonly LabView[] = [
   healthy,
-  // The others do not know yet.
+  // The other node has not detected the failure yet.
   {
     ...healthy,
     machines: healthy.machines.map((machine) =>
@@ -27,93 +27,93 @@ const failover: readonly LabNow[] = [
         ? {
             ...machine,
             power: 'off',
-            cable: null,
-            node: { ...machine.node, standing: 'unnoticed', isDc: false, ring: null },
+            isCableConnected: null,
+            node: { ...machine.node, status: 'undetected', isDc: false, membership: null },
           }
         : machine,
     ),
     resources: healthy.resources.map((resource) => ({
       ...resource,
-      on: resource.on.map((place) => ({ ...place, sure: false })),
+      locations: resource.locations.map((location) => ({ ...location, isConfirmed: false })),
     })),
-    address: { ...healthy.address, on: [] },
-    client: { from: 'storage', marks: [...answered(180), ...lost(9)].map(markOf) },
+    address: { ...healthy.address, holders: [] },
+    client: { from: 'storage', results: [...answered(180), ...lost(9)].map(parseSample) },
     drill: { title: 'Pull the plug on the active node', since: ago(10) },
   },
-  pictureOf(recordedState('one-node-down'), {
+  buildTestView(recordedState('one-node-down'), {
     progress,
-    lab: standing('power-off', 'power-cut', 34),
+    lab: labWithFault('power-off', 'power-cut', 34),
     power: node2Off,
     client: samples(`${answered(150)}${lost(21)}${answered(13)}`),
-    work: {
+    activity: {
       lastDrill: null,
       steps: {
         '1 drill': {
           ...{ title: 'Cutting the power of node2', text: 'until the client has an answer again' },
-          ...{ since: ago(35), process: 1 },
+          ...{ since: ago(35), pid: 1 },
         },
       },
     },
   }),
-  pictureOf(recordedState('vip-started'), {
+  buildTestView(recordedState('vip-started'), {
     progress,
     client: samples(`${answered(50)}${lost(21)}${answered(60)}`),
-    work: {
+    activity: {
       steps: {},
       lastDrill: {
-        ...{ drill: 'power-cut', at: ago(60), seconds: 22.6, failure: null },
-        parts: { detection: 11, fencing: null, promotion: 2.1, start: 9.5 },
+        ...{ drill: 'power-cut', at: ago(60), outageSeconds: 22.6, failure: null },
+        breakdown: { detection: 11, fencing: null, promotion: 2.1, start: 9.5 },
       },
     },
   }),
 ];
 
-function markOf(sign: string): 'answered' | 'lost' {
+function parseSample(sign: string): 'answered' | 'lost' {
   return sign === '|' ? 'answered' : 'lost';
 }
 
-const promoted = pictureOf(recordedState('drbd-promotable'), {
+const promoted = buildTestView(recordedState('drbd-promotable'), {
   progress: progressAt('drbd', 'clone'),
   client: samples(answered(200)),
 });
 
-/** So many resources, on both nodes; a few of them with trouble. */
-function crowd(count: number): LabNow {
-  const [one] = promoted.resources;
-  if (one === undefined) throw new Error('no resource was recorded');
+/** Returns a view with `count` resources on both nodes, two of them unhealthy. */
+function createCrowdedView(count: number): LabView {
+  const [template] = promoted.resources;
+  if (template === undefined) throw new Error('no resource was recorded');
   const resources = Array.from(
     { length: count },
-    (_, index): ResourceNow => ({
-      ...{ ...one, id: `web-${index + 1}`, failures: [] },
-      on:
+    (_, index): ResourceView => ({
+      ...{ ...template, id: `web-${index + 1}`, failures: [] },
+      locations:
         index === 6
           ? []
-          : [{ node: index % 2 === 0 ? 'node1' : 'node2', role: 'Started', sure: true }],
-      trouble: index === 6 ? 'stopped' : index === 11 ? 'failed' : null,
+          : [{ node: index % 2 === 0 ? 'node1' : 'node2', role: 'Started', isConfirmed: true }],
+      problem: index === 6 ? 'stopped' : index === 11 ? 'failed' : null,
     }),
   );
   return { ...promoted, resources };
 }
 
-export const scenes: Readonly<Record<string, readonly LabNow[]>> = {
-  bare: [pictureOf(recordedState('bare'))],
+export const scenes: Readonly<Record<string, readonly LabView[]>> = {
+  bare: [buildTestView(recordedState('bare'))],
   healthy: [promoted],
   failover,
   apart: [
-    pictureOf(recordedState('split-membership'), {
+    buildTestView(recordedState('split-membership'), {
       progress,
-      lab: standing('unplug', null, 90),
+      lab: labWithFault('unplug', null, 90),
       client: samples('||||__||||__||||||||_|||'),
     }),
   ],
   copying: [
-    pictureOf(recordedState('drbd-copying'), {
+    buildTestView(recordedState('drbd-copying'), {
       progress: progressAt('drbd', 'clone'),
       client: samples(`${answered(30)}${lost(14)}${answered(50)}`),
     }),
   ],
   dead: [
-    pictureOf(
+    buildTestView(
       {
         observedAt: 0,
         machines: Object.fromEntries(
@@ -123,28 +123,32 @@ export const scenes: Readonly<Record<string, readonly LabNow[]>> = {
           ]),
         ),
       },
-      { progress, power: { node1: 'off', node2: 'off', storage: 'off' }, work: noWork },
+      { progress, power: { node1: 'off', node2: 'off', storage: 'off' }, activity: noActivity },
     ),
   ],
   reset: [
     failover[1] ?? healthy,
     {
-      ...pictureOf(recordedState('vip-started'), { progress, client: samples('||||||||   ') }),
-      blind:
-        'halab is at work: bringing the machines to the start of "A virtual address that moves by itself" (since 14:03:01).',
-      machines: healthy.machines.map((machine) => ({ ...machine, power: null, cable: null })),
+      ...buildTestView(recordedState('vip-started'), { progress, client: samples('||||||||   ') }),
+      pausedReason:
+        'Another halab process is using the lab: resetting the lab to the start of "A virtual address that moves by itself" (since 14:03:01).',
+      machines: healthy.machines.map((machine) => ({
+        ...machine,
+        power: null,
+        isCableConnected: null,
+      })),
     },
   ],
   crowded: [
-    pictureOf(recordedState('fencing-race-without-1'), {
+    buildTestView(recordedState('fencing-race-without-1'), {
       progress: progressAt('fencing', 'race'),
       client: samples(answered(200)),
     }),
   ],
-  'two hundred': [crowd(200)],
+  'two hundred': [createCrowdedView(200)],
   classic: [
-    pictureOf(recordedState('pair-with-address', 'heartbeat-3.0.6')),
-    pictureOf(recordedState('node1-gone', 'heartbeat-3.0.6'), {
+    buildTestView(recordedState('pair-with-address', 'heartbeat-3.0.6')),
+    buildTestView(recordedState('node1-gone', 'heartbeat-3.0.6'), {
       power: { node1: 'off', node2: 'running', storage: 'running' },
     }),
   ],

@@ -1,13 +1,13 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { untilHalabEnds } from '../../src/web/terminal.ts';
-import { putProgram } from '../support/fake-executable.ts';
+import { loadShellScript } from '../../src/util/shell-script.ts';
+import { writeFakeExecutable } from '../support/fake-executable.ts';
 import { until } from '../support/wait.ts';
-import { type ServedDesk, serveInMemory } from './served.ts';
-import { Listener, Screen, Visitor } from './visitor.ts';
+import { EventSubscriber, TerminalClient, TestClient } from './client.ts';
+import { type InMemoryServer, serveInMemory } from './in-memory-server.ts';
 
-let served: ServedDesk;
+let served: InMemoryServer;
 beforeAll(async () => {
   served = await serveInMemory();
 });
@@ -16,86 +16,90 @@ beforeEach(() => {
   served.memory.power.node1 = 'running';
 });
 
-const open = (query = ''): Screen =>
-  new Screen(new Visitor(served.desk).socket(`/terminal/node1${query}`));
-const shows = (screen: Screen, what: RegExp): Promise<void> =>
-  until(() => expect(screen.text).toMatch(what));
-const tells = (screen: Screen, ...what: string[]): Promise<void> =>
-  until(() => expect(screen.told.slice(-what.length)).toEqual(what));
+const open = (query = ''): TerminalClient =>
+  new TerminalClient(new TestClient(served.server).socket(`/api/terminals/node1${query}`));
+const expectOutput = (terminal: TerminalClient, expected: RegExp): Promise<void> =>
+  until(() => expect(terminal.text).toMatch(expected));
+const expectStatuses = (terminal: TerminalClient, ...expected: string[]): Promise<void> =>
+  until(() => expect(terminal.received.slice(-expected.length)).toEqual(expected));
 
-it('has the size of the page, and takes another one', async () => {
-  // What root does on the machine is done here to the terminal that is really there.
-  served.memory.answer = (_, script) => {
+it("starts with the page's size and follows resizes", async () => {
+  // Run the resize command on the host, where the test's pseudo-terminal is.
+  served.memory.respond = (_, script) => {
     if (script.startsWith('stty')) execFileSync('bash', ['-c', script]);
-    return { reached: true, exitCode: 0, stdout: '', stderr: '', milliseconds: 1 };
+    return { reached: true, exitCode: 0, stdout: '', stderr: '', durationMs: 1 };
   };
-  const screen = open('?columns=100&rows=30');
-  await tells(screen, 'shell');
-  screen.type('stty size\n');
-  await shows(screen, /30 100\r\n/);
-  for (const columns of [110, 120, 132]) screen.say({ resize: { columns, rows: 40 } });
+  const terminal = open('?columns=100&rows=30');
+  await expectStatuses(terminal, 'connected');
+  terminal.type('stty size\n');
+  await expectOutput(terminal, /30 100\r\n/);
+  for (const columns of [110, 120, 132]) terminal.send({ resize: { columns, rows: 40 } });
   await until(() => {
-    screen.type('stty size\n');
-    expect(screen.text).toMatch(/40 132\r\n/);
+    terminal.type('stty size\n');
+    expect(terminal.text).toMatch(/40 132\r\n/);
   });
-  screen.socket.close();
+  terminal.socket.close();
 });
 
-it('begins another shell when one has ended', async () => {
-  const screen = open();
-  await tells(screen, 'shell');
-  screen.type('exit\n');
-  await tells(screen, 'shell', 'shell');
-  screen.type('echo $((40 + 2))\n');
-  await shows(screen, /42\r\n/);
-  screen.socket.close();
+it('starts a new shell when the previous one exits', async () => {
+  const terminal = open();
+  await expectStatuses(terminal, 'connected');
+  terminal.type('exit\n');
+  await expectStatuses(terminal, 'connected', 'connected');
+  terminal.type('echo $((40 + 2))\n');
+  await expectOutput(terminal, /42\r\n/);
+  terminal.socket.close();
 });
 
-it('says that its machine is off, and comes back with it', async () => {
+it('reports that the VM is off, and reconnects when it is back', async () => {
   served.memory.power.node1 = 'off';
-  const page = new Listener(new Visitor(served.desk).socket('/live'));
-  await until(() => expect(page.told.now?.now.machines[0]).toMatchObject({ power: 'off' }));
-  const screen = open();
-  await tells(screen, 'node1 is off (halab up turns it on).');
+  const page = new EventSubscriber(new TestClient(served.server).socket('/api/events'));
+  await until(() => expect(page.received.lab?.lab.machines[0]).toMatchObject({ power: 'off' }));
+  const terminal = open();
+  await expectStatuses(terminal, 'node1 is off (start it with: halab --lab test up).');
   served.memory.power.node1 = 'running';
-  await tells(screen, 'node1 is off (halab up turns it on).', 'shell');
-  screen.socket.close();
+  await expectStatuses(terminal, 'node1 is off (start it with: halab --lab test up).', 'connected');
+  terminal.socket.close();
 });
 
-it('says why ssh fails, and tries again', async () => {
-  const { programs } = served;
-  const screen = open();
-  await tells(screen, 'shell');
-  putProgram(programs, 'ssh', 'echo "ssh: connect: Connection refused" >&2; exit 255');
-  screen.type('exit\n');
-  await tells(screen, 'node1: the connection was refused.');
-  screen.socket.close();
+it('reports why ssh failed', async () => {
+  const { binDir } = served;
+  const terminal = open();
+  await expectStatuses(terminal, 'connected');
+  writeFakeExecutable(binDir, 'ssh', 'echo "ssh: connect: Connection refused" >&2; exit 255');
+  terminal.type('exit\n');
+  await expectStatuses(terminal, 'node1: the connection was refused.');
+  terminal.socket.close();
 });
 
-it('ends its shell with the page', async () => {
-  const { programs } = served;
-  putProgram(programs, 'ssh', `echo /dev/pts/0; echo "process $$"; exec sleep 1000`);
-  const screen = open();
-  await shows(screen, /process \d+/);
-  const id = Number(/process (\d+)/.exec(screen.text)?.[1]);
+it('kills ssh when the page closes the socket', async () => {
+  const { binDir } = served;
+  writeFakeExecutable(binDir, 'ssh', `echo /dev/pts/0; echo "process $$"; exec sleep 1000`);
+  const terminal = open();
+  await expectOutput(terminal, /process \d+/);
+  const id = Number(/process (\d+)/.exec(terminal.text)?.[1]);
   expect(process.kill(id, 0)).toBe(true);
-  screen.socket.close();
+  terminal.socket.close();
   await until(() => expect(() => process.kill(id, 0)).toThrow('ESRCH'));
 });
 
-it('ends ssh when halab has gone without a word, and lets it be when it ends by itself', async () => {
+it('kills ssh if halab dies, and otherwise passes its exit code on', async () => {
   const run = (...command: string[]) =>
-    spawn('sh', ['-c', untilHalabEnds, 'sh', ...command], {
-      stdio: ['pipe', 'ignore', 'ignore', 'pipe'],
-    });
-  const left = run('sleep', '1000');
-  // As the kernel does at halab's death.
-  left.stdio[3]?.destroy();
-  expect(await once(left, 'exit')).toEqual([null, 'SIGHUP']);
+    spawn(
+      'sh',
+      ['-c', loadShellScript('web/scripts/exec-until-parent-exits.sh'), 'sh', ...command],
+      {
+        stdio: ['pipe', 'ignore', 'ignore', 'pipe'],
+      },
+    );
+  const orphan = run('sleep', '1000');
+  // Close the pipe, as the kernel does when halab dies.
+  orphan.stdio[3]?.destroy();
+  expect(await once(orphan, 'exit')).toEqual([null, 'SIGHUP']);
   expect(await once(run('sh', '-c', 'exit 3'), 'exit')).toEqual([3, null]);
 });
 
-it('closes on who does not speak its language', async () => {
+it('closes the socket on an invalid message', async () => {
   const { socket } = open();
   socket.once('open', () => socket.send('{"resize":{"columns":-1,"rows":"; reboot"}}'));
   expect(await new Promise((resolve) => socket.once('close', resolve))).toBe(1008);

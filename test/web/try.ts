@@ -1,33 +1,28 @@
-// The desk with machines in memory, to try its page in a browser without a lab:
-//   node test/web/try.ts [PORT [STATE]]
-// STATE is a name from test/fixtures; a line on standard input changes it. Ctrl-C ends it.
+// Serves the built web UI for an in-memory lab, to work on the page without VMs:
+//   npx tsx test/web/try.ts [PORT [FIXTURE]]
+// FIXTURE names a recorded state in test/fixtures. While the server runs, enter another fixture
+// name, or a VM and a power state such as "node2 off". Ctrl-C stops the server.
 
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { createServer } from 'vite';
+import type { PowerState } from '../../src/lab/providers/provider.ts';
+import { serveInMemory } from './in-memory-server.ts';
 
-const here = (path) => fileURLToPath(new URL(path, import.meta.url));
-const [port = '0', state = 'vip-started'] = process.argv.slice(2);
-const modules = await createServer({
-  configFile: false,
-  appType: 'custom',
-  server: { middlewareMode: true, ws: false, watch: null },
-});
-const { serveInMemory } = await modules.ssrLoadModule(here('served.ts'));
+const [port = '0', fixture = 'vip-started'] = process.argv.slice(2);
 const served = await serveInMemory({
-  ...{ port: Number(port), state, second: 1000 },
-  page: here('../../dist/web/page'),
+  port: Number(port),
+  fixture,
+  secondMs: 1000,
+  pageDir: fileURLToPath(new URL('../../dist/web/page', import.meta.url)),
 });
-console.log(served.desk.address);
+console.log(served.server.url);
 const lines = createInterface({ input: process.stdin });
 lines.on('line', (line) => {
-  // "node2 off", or the name of a recorded state.
   const [name = '', power] = line.trim().split(' ');
-  if (power === undefined) served.memory.recorded = () => name;
-  else served.memory.power[name] = power;
+  if (power === undefined) served.memory.fixture = () => name;
+  else served.memory.power[name] = power as PowerState;
 });
 process.once('SIGINT', async () => {
   lines.close();
   await served.close();
-  await modules.close();
 });

@@ -1,66 +1,82 @@
 import { useEffect, useReducer, useRef, useState } from 'preact/hooks';
-import { text } from '../../app/live/text.ts';
+import { messages } from '../../app/live/messages.ts';
+import { formatAnnouncement } from './a11y-text.ts';
 import { keepConnected } from './connection.ts';
-import { newsInWords } from './in-words.ts';
-import { Lab } from './lab.tsx';
-import { Lesson } from './lesson.tsx';
-import { afterHappening, type Desk, knownIn, newDesk, newsIn } from './state.ts';
-import { Terminals } from './terminals.tsx';
+import { LabPane } from './lab.tsx';
+import { LessonPane } from './lesson.tsx';
+import { receiveServerMessage } from './server-message.ts';
+import {
+  findAnnouncements,
+  initialState,
+  type PageState,
+  reducePageState,
+  selectPageData,
+} from './state.ts';
+import { TerminalPane } from './terminals.tsx';
 
-/** The whole page. Until it has been told everything there is nothing on it that could be wrong. */
+/**
+ * Renders the whole page. Until the server has sent the full state, the page only says that it is
+ * connecting.
+ */
 export function App() {
-  const [desk, happen] = useReducer(afterHappening, newDesk);
+  const [state, dispatch] = useReducer(reducePageState, initialState);
   useEffect(
     () =>
-      keepConnected(() => 'live', {
-        onOpen: () => happen({ kind: 'link', link: 'open' }),
+      keepConnected(() => 'api/events', {
+        onOpen: () => dispatch({ kind: 'connection', connection: 'open' }),
         onMessage: (data) =>
-          happen({ kind: 'told', told: JSON.parse(data as string), at: Date.now() }),
-        onLost: () => happen({ kind: 'link', link: 'lost' }),
+          dispatch({
+            kind: 'message',
+            message: receiveServerMessage(data as string),
+            receivedAt: Date.now(),
+          }),
+        onLost: () => dispatch({ kind: 'connection', connection: 'lost' }),
       }),
     [],
   );
   const time = useTime();
-  const news = useNews(desk);
-  useLeavingByKey();
-  const known = knownIn(desk);
-  if (known === null) return <p class="waiting">{text.connecting}</p>;
-  const { now, course, lesson } = known;
+  const announcements = useAnnouncement(state);
+  usePaneCycling();
+  const pageData = selectPageData(state);
+  if (pageData === null) return <p class="connecting">{messages.connecting}</p>;
+  const { lab, course, lesson } = pageData;
   return (
     <>
-      <nav class="skip">
-        <a href="#lab">{text.toLab}</a>
-        <a href="#lesson">{text.toLesson}</a>
-        <a href="#terminals">{text.toTerminals}</a>
+      <nav class="skip-links">
+        <a href="#lab">{messages.skipToLab}</a>
+        <a href="#lesson">{messages.skipToLesson}</a>
+        <a href="#terminals">{messages.skipToTerminals}</a>
       </nav>
-      <p class="unseen" role="status">
-        {/* A new element each time: the same words again would be no change, and not be read. */}
-        <span key={news.count}>{news.words}</span>
+      <p class="visually-hidden" role="status">
+        {/* A new key forces a new element, so that a repeated message is announced again. */}
+        <span key={announcements.count}>{announcements.text}</span>
       </p>
-      {desk.link === 'lost' && (
-        <p class="lost">
-          {desk.end === null ? text.lost : `${desk.end.error?.message ?? ''} ${text.ended}`}
+      {state.connection === 'lost' && (
+        <p class="connection-lost">
+          {state.shutdown === null
+            ? messages.connectionLost(lab.lab)
+            : `${state.shutdown.error?.message ?? ''} ${messages.serverStopped(lab.lab)}`}
         </p>
       )}
-      <Lab
-        now={now}
-        at={Math.max(time - desk.ahead, Date.parse(now.at))}
-        isTold={desk.link === 'open'}
+      <LabPane
+        lab={lab}
+        nowMs={Math.max(time - state.clockOffsetMs, Date.parse(lab.at))}
+        isConnected={state.connection === 'open'}
       />
-      <Lesson
+      <LessonPane
         course={course}
         lesson={lesson}
-        now={now}
-        work={desk.work}
-        at={time - desk.ahead}
-        onShow={(id) => happen({ kind: 'show', lesson: id })}
+        lab={lab}
+        action={state.action}
+        nowMs={time - state.clockOffsetMs}
+        onShow={(id) => dispatch({ kind: 'select-lesson', lesson: id })}
       />
-      <Terminals machines={now.machines.map(({ name }) => name)} />
+      <TerminalPane machines={lab.machines.map(({ name }) => name)} />
     </>
   );
 }
 
-/** This browser's time in milliseconds, told anew each second. */
+/** Returns the browser's time in milliseconds and re-renders once per second. */
 function useTime(): number {
   const [time, setTime] = useState(Date.now);
   useEffect(() => {
@@ -70,29 +86,38 @@ function useTime(): number {
   return time;
 }
 
-/** What was last worth an interruption, and how often something was. */
-function useNews(desk: Desk) {
-  const before = useRef(desk);
-  const said = useRef({ words: '', count: 0 });
-  const news = newsIn(before.current, desk);
-  before.current = desk;
-  if (news.length > 0)
-    said.current = { words: news.map(newsInWords).join('. '), count: said.current.count + 1 };
-  return said.current;
+/**
+ * Returns the latest text for screen readers to announce, and the number of announcements so far.
+ */
+function useAnnouncement(state: PageState) {
+  const previous = useRef(state);
+  const latest = useRef({ text: '', count: 0 });
+  const announcements = findAnnouncements(previous.current, state);
+  previous.current = state;
+  if (announcements.length > 0)
+    latest.current = {
+      text: announcements.map(formatAnnouncement).join('. '),
+      count: latest.current.count + 1,
+    };
+  return latest.current;
 }
 
-/** F6 goes from part to part, out of a terminal too, which takes every other key. */
-function useLeavingByKey(): void {
+/**
+ * Makes F6 and Shift+F6 move the keyboard focus between the page's three panes (lab, lesson and
+ * terminals). These keys are the only way to leave a terminal without a mouse, because a terminal
+ * captures every other key.
+ */
+function usePaneCycling(): void {
   useEffect(() => {
     const onKey = (event: KeyboardEvent): void => {
       if (event.key !== 'F6') return;
       event.preventDefault();
-      const parts = ['lab', 'lesson', 'terminals'].flatMap(
+      const panes = ['lab', 'lesson', 'terminals'].flatMap(
         (id) => document.getElementById(id) ?? [],
       );
-      const at = parts.findIndex((part) => part.contains(document.activeElement));
-      const step = event.shiftKey ? parts.length - 1 : 1;
-      parts[(Math.max(at, 0) + step) % parts.length]?.focus();
+      const index = panes.findIndex((pane) => pane.contains(document.activeElement));
+      const step = event.shiftKey ? panes.length - 1 : 1;
+      panes[(Math.max(index, 0) + step) % panes.length]?.focus();
     };
     addEventListener('keydown', onKey, { capture: true });
     return () => removeEventListener('keydown', onKey, { capture: true });

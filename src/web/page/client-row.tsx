@@ -1,42 +1,51 @@
-import type { LabNow } from '../../app/live/now.ts';
-import { fareIn, lastSilence, type Stretch, stretchesOf } from '../../app/live/samples.ts';
-import { text } from '../../app/live/text.ts';
-import type { Box } from './drawing.ts';
-import { fareInWords } from './in-words.ts';
-import { cutToFit } from './measure.ts';
-import { Sign } from './sign.tsx';
+import type { LabView } from '../../app/live/lab-view.ts';
+import { messages } from '../../app/live/messages.ts';
+import {
+  getLastOutageSeconds,
+  getVirtualIpStatus,
+  groupIntoIntervals,
+  type ResultInterval,
+} from '../../app/live/samples.ts';
+import { describeClientStatus } from './a11y-text.ts';
+import type { Box } from './diagram-layout.ts';
+import { truncateToWidth } from './measure-text.ts';
+import { StatusIcon } from './status-icon.tsx';
 
-/** Units that a second takes. */
-const pitch = 4;
-const most = 56;
+/** The width of one second in diagram units. */
+const UNITS_PER_SECOND = 4;
+const MAX_BAR_HEIGHT = 56;
 
-const signs = { answered: 'good', silent: 'bad', unseen: 'locked' } as const;
+const STATUS_ICONS = { reachable: 'good', unreachable: 'bad', unknown: 'locked' } as const;
 
-/** Whether a client gets an answer, and how it fared: a high stroke for each second with one, a gap with its length for those without. */
-export function ClientRow({ now, box, isAlone }: { now: LabNow; box: Box; isAlone: boolean }) {
-  const { client, address } = now;
+/**
+ * Draws the status and history of the pings to the virtual IP address. The history has one bar for
+ * each second in which a ping was answered. An outage is drawn as a rectangle that is labelled with
+ * its duration.
+ */
+export function ClientRow({ lab, box, hasFrame }: { lab: LabView; box: Box; hasFrame: boolean }) {
+  const { client, address } = lab;
   const left = box.x + 14;
-  const room = box.width - 28;
-  // The address may well be in use: nobody has looked, or the first question is on its way.
-  if (client === null && (now.seenAt === null || address.on.length > 0)) return null;
+  const innerWidth = box.width - 28;
+  // The address may be in use although there is no sample yet, so do not claim that it is unused.
+  if (client === null && (lab.polledAt === null || address.holders.length > 0)) return null;
   if (client === null)
     return (
-      <text class="aside">
-        {text.nobodyAsks.map((line, index) => (
+      <text class="muted">
+        {messages.noClient.map((line, index) => (
           <tspan key={line} x={left} y={box.y + 50 + index * 19}>
-            {cutToFit(line, room, 13.5)}
+            {truncateToWidth(line, innerWidth, 13.5)}
           </tspan>
         ))}
       </text>
     );
-  const fare = fareIn(client.marks);
-  const height = Math.min(box.height - 100, most);
-  const shown = Math.floor(room / pitch);
-  const stretches = stretchesOf(client.marks, shown);
-  const silence = lastSilence(client.marks, shown);
+  const status = getVirtualIpStatus(client.results);
+  const height = Math.min(box.height - 100, MAX_BAR_HEIGHT);
+  const visibleSeconds = Math.floor(innerWidth / UNITS_PER_SECOND);
+  const intervals = groupIntoIntervals(client.results, visibleSeconds);
+  const lastOutageSeconds = getLastOutageSeconds(client.results, visibleSeconds);
   return (
-    <g class={fare === 'silent' ? 'client silent' : 'client'}>
-      {isAlone && (
+    <g class={status === 'unreachable' ? 'client unreachable' : 'client'}>
+      {hasFrame && (
         <rect
           class="frame"
           x={box.x + 0.5}
@@ -46,38 +55,38 @@ export function ClientRow({ now, box, isAlone }: { now: LabNow; box: Box; isAlon
           rx={10}
         />
       )}
-      {isAlone && (
+      {hasFrame && (
         <text class="name" x={left} y={box.y + 26}>
-          {text.client}
+          {messages.client}
         </text>
       )}
-      <text class="aside" x={left} y={box.y + 49.5}>
-        {text.asks(client.from, address.ip)}
+      <text class="muted" x={left} y={box.y + 49.5}>
+        {messages.clientPings(client.from, address.ip)}
       </text>
-      <Sign name={signs[fare]} x={left} y={box.y + 58} size={15} />
-      <text class="answer" x={left + 22} y={box.y + 71}>
-        {fareInWords(client.marks)}
-        {fare === 'answered' && silence > 0 && (
-          <tspan class="aside" dx={8}>
-            {text.wasSilent(silence)}
+      <StatusIcon name={STATUS_ICONS[status]} x={left} y={box.y + 58} size={15} />
+      <text class="client-status" x={left + 22} y={box.y + 71}>
+        {describeClientStatus(client.results)}
+        {status === 'reachable' && lastOutageSeconds > 0 && (
+          <tspan class="muted" dx={8}>
+            {messages.lastOutage(lastOutageSeconds)}
           </tspan>
         )}
       </text>
       <g transform={`translate(${left} ${box.y + box.height - 14 - height})`}>
-        {stretches.map((stretch) => (
-          <Marks key={stretch.at} stretch={stretch} height={height} />
+        {intervals.map((interval) => (
+          <IntervalBars key={interval.offset} interval={interval} height={height} />
         ))}
       </g>
     </g>
   );
 }
 
-function Marks({ stretch, height }: { stretch: Stretch; height: number }) {
-  const { mark, at, seconds } = stretch;
-  const x = at * pitch;
-  const width = seconds * pitch;
-  if (mark === 'unseen') return null;
-  if (mark === 'answered')
+function IntervalBars({ interval, height }: { interval: ResultInterval; height: number }) {
+  const { result, offset, seconds } = interval;
+  const x = offset * UNITS_PER_SECOND;
+  const width = seconds * UNITS_PER_SECOND;
+  if (result === 'skipped') return null;
+  if (result === 'answered')
     return (
       <path
         class="answered"
@@ -87,12 +96,12 @@ function Marks({ stretch, height }: { stretch: Stretch; height: number }) {
       />
     );
   return (
-    <g class="lost">
+    <g class="outage">
       <rect x={x + 0.5} width={width - 1} height={height} rx={2} />
-      {/* One at the left end may have been longer. */}
-      {seconds > 7 && at > 0 && (
+      {/* An outage at the left edge may have started earlier, so its duration is not shown. */}
+      {seconds > 7 && offset > 0 && (
         <text x={x + width / 2} y={height / 2 + 4.5} text-anchor="middle">
-          {text.gap(seconds)}
+          {messages.wholeSeconds(seconds)}
         </text>
       )}
     </g>

@@ -1,31 +1,37 @@
-/** Milliseconds before the page tries again: soon at first, as a desk that was started anew is back at once. */
-const pauses = [250, 500, 1000, 2000, 4000];
+/** Delays between reconnection attempts. The first are short, because most drops are brief. */
+const RECONNECT_DELAYS_MS = [250, 500, 1000, 2000, 4000];
 
-interface Hearer {
+interface SocketHandlers {
   onOpen(socket: WebSocket): void;
   onMessage(data: string | ArrayBuffer): void;
-  /** The connection is gone, and is tried again. */
+  /** Called when the connection closes. A reconnection attempt follows. */
   onLost(): void;
 }
 
-/** Keeps a WebSocket open to a path of the desk's, through everything. @returns what ends it. */
-export function keepConnected(pathNow: () => string, hearer: Hearer): () => void {
+/**
+ * Opens a WebSocket to a path relative to the page, and reconnects whenever it closes.
+ * @returns A function that closes the socket for good.
+ */
+export function keepConnected(getPath: () => string, handlers: SocketHandlers): () => void {
   let failures = 0;
   let timer = 0;
   let socket: WebSocket;
   const connect = (): void => {
-    const address = new URL(pathNow(), location.href);
+    const address = new URL(getPath(), location.href);
     address.protocol = location.protocol.replace('http', 'ws');
     socket = new WebSocket(address);
     socket.binaryType = 'arraybuffer';
     socket.onopen = () => {
       failures = 0;
-      hearer.onOpen(socket);
+      handlers.onOpen(socket);
     };
-    socket.onmessage = ({ data }) => hearer.onMessage(data);
+    socket.onmessage = ({ data }) => handlers.onMessage(data);
     socket.onclose = () => {
-      hearer.onLost();
-      timer = window.setTimeout(connect, pauses[Math.min(failures, pauses.length - 1)]);
+      handlers.onLost();
+      timer = window.setTimeout(
+        connect,
+        RECONNECT_DELAYS_MS[Math.min(failures, RECONNECT_DELAYS_MS.length - 1)],
+      );
       failures += 1;
     };
   };

@@ -1,90 +1,103 @@
 import { useEffect, useMemo, useRef } from 'preact/hooks';
-import { text } from '../../app/live/text.ts';
-import type { Deeds, DrillView, LessonView, TimelineView } from '../protocol.ts';
-import { useDeed } from './deeds.ts';
+import { messages } from '../../app/live/messages.ts';
+import type { Actions, DrillView, LessonView, TimelineView } from '../protocol.ts';
+import { useAction } from './actions.ts';
+import { download, renderPng, toSvgDataUrl } from './download.ts';
+import { ErrorPanel } from './error-panel.tsx';
 import { Prose } from './prose.tsx';
-import { addressOf, pngOf, save } from './save.ts';
-import { Sign } from './sign.tsx';
-import { Trouble } from './trouble.tsx';
+import { StatusIcon } from './status-icon.tsx';
 import { Verdicts } from './verdicts.tsx';
 
 interface DrillsProps {
   readonly lesson: LessonView;
   readonly isBusy: boolean;
-  /** All tasks are done. */
-  readonly isOpen: boolean;
+  /** Whether all tasks are done, which unlocks the drills. */
+  readonly isUnlocked: boolean;
 }
 
-/** A lesson's drills, each with its button and what it measured. */
-export function Drills({ lesson, isBusy, isOpen }: DrillsProps) {
+/**
+ * Lists a lesson's drills (automated failure tests). Each entry has a run button and shows the
+ * drill's last result.
+ */
+export function Drills({ lesson, isBusy, isUnlocked }: DrillsProps) {
   return (
     <section class="drills">
-      <h2>{text.drills}</h2>
-      <p class="aside">
-        {text.drillWhat} {!isOpen && text.drillLater}
+      <h2>{messages.drills}</h2>
+      <p class="muted">
+        {messages.drillsIntro} {!isUnlocked && messages.drillsLocked}
       </p>
       {lesson.drills.map((drill) => (
-        <DrillItem key={drill.id} lesson={lesson} drill={drill} isBusy={isBusy} isOpen={isOpen} />
+        <DrillItem
+          key={drill.id}
+          lesson={lesson}
+          drill={drill}
+          isBusy={isBusy}
+          isUnlocked={isUnlocked}
+        />
       ))}
     </section>
   );
 }
 
-function DrillItem({ lesson, drill, isBusy, isOpen }: DrillsProps & { drill: DrillView }) {
-  const { answer, error, run, forget, isBusy: isRunning } = useDeed('drill');
-  // Several lessons have a drill of one name.
+function DrillItem({ lesson, drill, isBusy, isUnlocked }: DrillsProps & { drill: DrillView }) {
+  const { response, error, run, clear, isBusy: isRunning } = useAction('drill');
+  // Drill ids are only unique within a lesson.
   const name = `${lesson.id}-${drill.id}`;
-  const kept = drill.timeline;
+  const storedTimeline = drill.timeline;
   const hasPassed = drill.passedAt !== null;
   useEffect(() => {
-    // The record has changed by another run, in a terminal perhaps, or by a reset: what this page was answered is old.
-    if (answer !== null && answer.timeline?.svg !== kept?.svg) forget();
-  }, [kept?.svg]);
+    // Another run or a reset has changed the stored result, so this page's response is outdated.
+    if (response !== null && response.timeline?.svg !== storedTimeline?.svg) clear();
+  }, [storedTimeline?.svg]);
   return (
     <section class="drill">
       <h3>
-        <Sign name={hasPassed ? 'good' : 'open'} />
+        <StatusIcon name={hasPassed ? 'good' : 'open'} />
         <span>{drill.title}</span>
-        {hasPassed && <small>{text.drillPassed(drill.outageSeconds)}</small>}
+        {hasPassed && <small>{messages.drillPassed(drill.outageSeconds)}</small>}
       </h3>
       {drill.text !== '' && <Prose markdown={drill.text} />}
-      {isOpen && (
+      {isUnlocked && (
         <button
           type="button"
-          class={hasPassed ? '' : 'main'}
+          class={hasPassed ? '' : 'primary'}
           disabled={isBusy}
           onClick={() => run({ lesson: lesson.id, drill: drill.id })}
         >
-          {hasPassed ? text.runAgain : text.runDrill}
+          {hasPassed ? messages.runAgain : messages.runDrill}
         </button>
       )}
-      {error !== null && <Trouble error={error} isBusy={isBusy} />}
-      {answer !== null && <Result {...answer} name={name} />}
-      {answer === null && !isRunning && kept !== null && <Timeline {...kept} name={name} />}
+      {error !== null && <ErrorPanel error={error} isBusy={isBusy} />}
+      {response !== null && <DrillOutcome {...response} name={name} />}
+      {response === null && !isRunning && storedTimeline !== null && (
+        <Timeline {...storedTimeline} name={name} />
+      )}
     </section>
   );
 }
 
-function Result({ result, timeline, name }: Deeds['drill']['answers'] & { name: string }) {
+function DrillOutcome({ result, timeline, name }: Actions['drill']['response'] & { name: string }) {
   const { passed, fault, outage, verdicts, overload } = result;
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => {
-    // The button is often the last thing in sight, and the result below it. Who reads elsewhere meanwhile is left there.
+    // The result often appears just below the visible area. Do not scroll if the user is elsewhere.
     const top = box.current?.getBoundingClientRect().top ?? 0;
     if (top > 0 && top < innerHeight + 48) box.current?.scrollIntoView({ block: 'nearest' });
   }, [result]);
   return (
     <div class="result" ref={box}>
       <h4>
-        <Sign name={passed ? 'good' : 'bad'} />
-        {text.drillResult(passed)}
+        <StatusIcon name={passed ? 'good' : 'bad'} />
+        {messages.drillResult(passed)}
       </h4>
-      <p>{text.wasBroken(fault)}</p>
+      <p>{messages.injectedFault(fault)}</p>
       {outage !== null && (
         <>
           <p>
-            <strong>{text.outage(outage.seconds, outage.recovered)}</strong>{' '}
-            <span class="aside">{text.limit(outage.limitSeconds)}</span>
+            <strong>
+              {messages.outage(outage.seconds, outage.recovered, outage.longestSeconds)}
+            </strong>{' '}
+            <span class="muted">{messages.outageLimit(outage.limitSeconds)}</span>
           </p>
           {timeline !== null && <Timeline {...timeline} name={name} />}
         </>
@@ -95,28 +108,32 @@ function Result({ result, timeline, name }: Deeds['drill']['answers'] & { name: 
   );
 }
 
-/** What the outage went to: drawn, and in words. `name`: of the files that it is saved in. */
+/** Shows an outage timeline with its caption and download buttons. `name` is the base file name. */
 function Timeline({ svg, caption, name }: TimelineView & { name: string }) {
-  // Not addressOf: Chromium keeps each picture that it was given as a data: address.
-  const shown = useMemo(
+  // Use a blob URL, because Chromium never frees images that were loaded from data URLs.
+  const imageUrl = useMemo(
     () => URL.createObjectURL(new Blob([svg], { type: 'image/svg+xml' })),
     [svg],
   );
-  useEffect(() => () => URL.revokeObjectURL(shown), [shown]);
+  useEffect(() => () => URL.revokeObjectURL(imageUrl), [imageUrl]);
   return (
     <figure class="timeline">
-      <img src={shown} alt="" />
+      <img src={imageUrl} alt="" />
       <figcaption>
         {caption}{' '}
-        <button type="button" class="quiet" onClick={() => save(addressOf(svg), `${name}.svg`)}>
-          {text.timeline.saveAs('SVG')}
+        <button
+          type="button"
+          class="link-button"
+          onClick={() => download(toSvgDataUrl(svg), `${name}.svg`)}
+        >
+          {messages.timeline.saveAs('SVG')}
         </button>
         <button
           type="button"
-          class="quiet"
-          onClick={async () => save(await pngOf(svg), `${name}.png`)}
+          class="link-button"
+          onClick={async () => download(await renderPng(svg), `${name}.png`)}
         >
-          {text.timeline.saveAs('PNG')}
+          {messages.timeline.saveAs('PNG')}
         </button>
       </figcaption>
     </figure>

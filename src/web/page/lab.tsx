@@ -1,36 +1,42 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { LabNow } from '../../app/live/now.ts';
-import { text } from '../../app/live/text.ts';
-import { clock } from '../../util/clock.ts';
-import { labInWords } from './in-words.ts';
-import { type Notice, noticesIn } from './notices.ts';
-import { Picture } from './picture.tsx';
-import { Sign } from './sign.tsx';
+import type { LabView } from '../../app/live/lab-view.ts';
+import { messages } from '../../app/live/messages.ts';
+import { formatDuration } from '../../util/time-format.ts';
+import { describeLab } from './a11y-text.ts';
+import { ClusterDiagram } from './cluster-diagram.tsx';
+import { listNotices, type Notice } from './notices.ts';
+import { StatusIcon } from './status-icon.tsx';
 
-interface LabProps {
-  readonly now: LabNow;
-  /** The lab's time, in milliseconds. */
-  readonly at: number;
-  /** The page would hear of a change. */
-  readonly isTold: boolean;
+interface LabPaneProps {
+  readonly lab: LabView;
+  /** The server's current time in milliseconds. */
+  readonly nowMs: number;
+  /** Whether the page is connected, and so would learn of any change. */
+  readonly isConnected: boolean;
 }
 
-/** The lab as it is: what is going on in a line, how old that is, and the picture. */
-export function Lab({ now, at, isTold }: LabProps) {
+/**
+ * Renders the lab pane, which shows status notices, the time since the last update, and the cluster
+ * diagram.
+ */
+export function LabPane({ lab, nowMs, isConnected }: LabPaneProps) {
   const { ref, width } = useWidth();
-  const notices = noticesIn(now, at);
+  const notices = listNotices(lab, nowMs);
   return (
-    <section id="lab" class="lab" aria-label={text.picture} tabIndex={-1}>
+    <section id="lab" class="lab" aria-label={messages.labStatus} tabIndex={-1}>
       <header>
-        <strong>{text.lab(now.lab)}</strong>
-        <Notices notices={notices} at={at} />
-        <Age now={now} at={at} isTold={isTold} />
+        <strong>{messages.lab(lab.lab)}</strong>
+        <Notices notices={notices} nowMs={nowMs} />
+        <DataAge lab={lab} nowMs={nowMs} isConnected={isConnected} />
       </header>
-      <div ref={ref} class={isTold && now.blind === null ? 'room' : 'room old'}>
-        {width > 0 && <Picture now={now} width={width} />}
+      <div
+        ref={ref}
+        class={isConnected && lab.pausedReason === null ? 'diagram-area' : 'diagram-area stale'}
+      >
+        {width > 0 && <ClusterDiagram lab={lab} width={width} />}
       </div>
-      <ul class="unseen">
-        {labInWords(now).map((line) => (
+      <ul class="visually-hidden">
+        {describeLab(lab).map((line) => (
           <li key={line}>{line}</li>
         ))}
       </ul>
@@ -38,15 +44,19 @@ export function Lab({ now, at, isTold }: LabProps) {
   );
 }
 
-/** The width of an element in units of which 16 are as high as the page's letters; 0 until it is known. */
+/**
+ * Tracks the width of an element. Attach the returned `ref` to the element. The returned `width` is
+ * measured in sixteenths of a rem, the unit that the cluster diagram uses. The width is 0 until the
+ * element is first measured.
+ */
 function useWidth() {
   const ref = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {
     const element = ref.current as HTMLDivElement;
     const measure = (): void => {
-      const letter = Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
-      setWidth(Math.round((element.clientWidth * 16) / letter));
+      const rootFontSize = Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
+      setWidth(Math.round((element.clientWidth * 16) / rootFontSize));
     };
     measure();
     const observer = new ResizeObserver(measure);
@@ -56,25 +66,25 @@ function useWidth() {
   return { ref, width };
 }
 
-function Notices({ notices, at }: { notices: readonly Notice[]; at: number }) {
+function Notices({ notices, nowMs }: { notices: readonly Notice[]; nowMs: number }) {
   const [first, ...others] = notices;
   if (first === undefined) return <div class="notices" />;
   if (others.length === 0)
     return (
       <div class="notices">
-        <Line notice={first} at={at} />
+        <NoticeLine notice={first} nowMs={nowMs} />
       </div>
     );
   return (
     <details class="notices">
       <summary>
-        <Line notice={first} at={at} />
-        <span class="count">{text.otherNotices(others.length)}</span>
+        <NoticeLine notice={first} nowMs={nowMs} />
+        <span class="count">{messages.moreNotices(others.length)}</span>
       </summary>
       <ul>
         {notices.map((notice) => (
           <li key={notice.text}>
-            <Line notice={notice} at={at} />
+            <NoticeLine notice={notice} nowMs={nowMs} />
           </li>
         ))}
       </ul>
@@ -82,24 +92,29 @@ function Notices({ notices, at }: { notices: readonly Notice[]; at: number }) {
   );
 }
 
-function Line({ notice: { sign, text: words, since }, at }: { notice: Notice; at: number }) {
+function NoticeLine({ notice: { sign, text, since }, nowMs }: { notice: Notice; nowMs: number }) {
   return (
     <span class={`notice ${sign}`}>
-      <Sign name={sign} />
-      <span class="words">{words}</span>
-      {since !== null && <time>{clock((at - Date.parse(since)) / 1000)}</time>}
+      <StatusIcon name={sign} />
+      <span class="message">{text}</span>
+      {since !== null && <time>{formatDuration((nowMs - Date.parse(since)) / 1000)}</time>}
     </span>
   );
 }
 
-function Age({ now: { seenAt, againAt, blind }, at, isTold }: LabProps) {
-  if (seenAt === null) return <span class="age">{text.notSeen}</span>;
-  const ago = Math.max(0, at - Date.parse(seenAt)) / 1000;
-  const isStill = isTold && againAt === null && blind === null && ago >= 1.5;
+function DataAge({
+  lab: { polledAt, nextPollAt, pausedReason },
+  nowMs,
+  isConnected,
+}: LabPaneProps) {
+  if (polledAt === null) return <span class="age">{messages.notPolledYet}</span>;
+  const ageSeconds = Math.max(0, nowMs - Date.parse(polledAt)) / 1000;
+  const isUnchanged =
+    isConnected && nextPollAt === null && pausedReason === null && ageSeconds >= 1.5;
   return (
     <span class="age">
-      {text.seen(ago)}
-      {isStill && `, ${text.unchanged}`}
+      {messages.updated(ageSeconds)}
+      {isUnchanged && `, ${messages.unchanged}`}
     </span>
   );
 }

@@ -1,7 +1,7 @@
 import { lessonCells } from '../../app/live/cells.ts';
-import { text } from '../../app/live/text.ts';
+import { messages } from '../../app/live/messages.ts';
 import type { CourseView } from '../protocol.ts';
-import { Sign } from './sign.tsx';
+import { StatusIcon } from './status-icon.tsx';
 
 interface LessonListProps {
   readonly course: CourseView;
@@ -9,7 +9,9 @@ interface LessonListProps {
   readonly onShow: (lesson: string) => void;
 }
 
-/** All lessons; any can be read. */
+/**
+ * Lists all lessons with their status. Every lesson can be opened for reading, even a locked one.
+ */
 export function LessonList({ course, shown, onShow }: LessonListProps) {
   return (
     <article>
@@ -22,10 +24,10 @@ export function LessonList({ course, shown, onShow }: LessonListProps) {
               aria-current={id === shown ? 'true' : undefined}
               onClick={() => onShow(id)}
             >
-              <Sign name={lessonCells[status].sign} />
+              <StatusIcon name={lessonCells[status].sign} />
               <span>{title}</span>
               <small>
-                {lessonCells[status].text}, {text.minutes(minutes)}
+                {lessonCells[status].text}, {messages.minutes(minutes)}
               </small>
             </button>
           </li>

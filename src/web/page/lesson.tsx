@@ -1,146 +1,155 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { lessonCells } from '../../app/live/cells.ts';
-import type { LabNow } from '../../app/live/now.ts';
-import { text } from '../../app/live/text.ts';
+import type { LabView } from '../../app/live/lab-view.ts';
+import { messages } from '../../app/live/messages.ts';
 import { canBeEntered } from '../../course/progress.ts';
-import type { CourseView, LessonView, WorkView } from '../protocol.ts';
-import { Begin } from './begin.tsx';
-import { isDown } from './drawing.ts';
+import type { ActionView, CourseView, LessonView } from '../protocol.ts';
+import { ActionProgress } from './action-progress.tsx';
+import { BeginLesson } from './begin-lesson.tsx';
+import { isDown } from './diagram-layout.ts';
 import { Drills } from './drills.tsx';
+import { StartLabButton } from './error-panel.tsx';
 import { LessonList } from './lesson-list.tsx';
 import { Prose } from './prose.tsx';
-import { Reset } from './reset.tsx';
-import { ShutDown } from './shut-down.tsx';
+import { ResetButton } from './reset.tsx';
+import { ShutDownButton } from './shut-down.tsx';
 import { TaskItem } from './task.tsx';
-import { BringUp } from './trouble.tsx';
-import { Work } from './work.tsx';
 
 interface LessonProps {
   readonly course: CourseView;
   readonly lesson: LessonView;
-  readonly now: LabNow;
-  readonly work: WorkView | null;
-  /** The lab's time, in milliseconds. */
-  readonly at: number;
+  readonly lab: LabView;
+  readonly action: ActionView | null;
+  /** The server's current time in milliseconds. */
+  readonly nowMs: number;
   readonly onShow: (lesson: string) => void;
 }
 
-/** A lesson from its title to its end, and the way to the others. */
-export function Lesson({ course, lesson, now, work, at, onShow }: LessonProps) {
-  const [isListed, setListed] = useState(false);
-  const top = useRef<HTMLElement>(null);
+/**
+ * Renders the lesson pane. The pane shows a toolbar, the progress of any running action, and either
+ * one lesson or the list of lessons.
+ */
+export function LessonPane({ course, lesson, lab, action, nowMs, onShow }: LessonProps) {
+  const [isListOpen, setListOpen] = useState(false);
+  const pane = useRef<HTMLElement>(null);
   const { id, title, minutes, status, tasks } = lesson;
-  const isUnderWay = tasks.some(({ done }) => done);
+  const isInProgress = tasks.some(({ done }) => done);
   useEffect(() => {
-    // Back at a lesson's start, one reads from its top.
-    if (!isUnderWay) top.current?.scrollTo(0, 0);
-  }, [isUnderWay]);
+    // After a reset to the lesson's start, scroll to the top.
+    if (!isInProgress) pane.current?.scrollTo(0, 0);
+  }, [isInProgress]);
   useEffect(() => {
-    // Who comes back goes on where they were.
-    const place = top.current?.querySelector<HTMLElement>('.tasks > .current');
-    const head = top.current?.querySelector('header')?.clientHeight ?? 0;
-    top.current?.scrollTo(0, isUnderWay && place != null ? place.offsetTop - head : 0);
-  }, [id, isListed]);
-  const number = course.lessons.findIndex((one) => one.id === id) + 1;
+    // When the learner returns to a lesson in progress, scroll to the current task.
+    const currentItem = pane.current?.querySelector<HTMLElement>('.tasks > .current');
+    const headerHeight = pane.current?.querySelector('header')?.clientHeight ?? 0;
+    pane.current?.scrollTo(
+      0,
+      isInProgress && currentItem != null ? currentItem.offsetTop - headerHeight : 0,
+    );
+  }, [id, isListOpen]);
+  const number = course.lessons.findIndex((entry) => entry.id === id) + 1;
   const isOpen = canBeEntered(status);
-  const areOff = now.machines.every(isDown);
+  const areAllOff = lab.machines.every(isDown);
   const current = tasks.find(({ done }) => !done);
   const show = (other: string): void => {
-    setListed(false);
+    setListOpen(false);
     onShow(other);
   };
   return (
-    <main id="lesson" class="lesson" tabIndex={-1} ref={top}>
+    <main id="lesson" class="lesson" tabIndex={-1} ref={pane}>
       <header>
-        <button type="button" aria-expanded={isListed} onClick={() => setListed(!isListed)}>
-          {text.lessons}
+        <button type="button" aria-expanded={isListOpen} onClick={() => setListOpen(!isListOpen)}>
+          {messages.lessons}
         </button>
-        <span>{text.lessonOf(number, course.lessons.length)}</span>
-        {isOpen && <Reset lesson={lesson} isBusy={work !== null} />}
-        {!areOff && <ShutDown isBusy={work !== null} />}
+        <span>{messages.lessonNumber(number, course.lessons.length)}</span>
+        {isOpen && <ResetButton lesson={lesson} isBusy={action !== null} />}
+        {!areAllOff && <ShutDownButton isBusy={action !== null} />}
       </header>
-      {work !== null && <Work work={work} at={at} />}
-      {areOff && (
+      {action !== null && <ActionProgress action={action} nowMs={nowMs} />}
+      {areAllOff && (
         <div class="note">
-          <p>{text.allOff}</p>
-          <BringUp isBusy={work !== null} />
+          <p>{messages.allOff}</p>
+          <StartLabButton isBusy={action !== null} />
         </div>
       )}
-      {isListed ? (
+      {isListOpen ? (
         <LessonList course={course} shown={id} onShow={show} />
       ) : (
         <article key={id}>
           <h1>{title}</h1>
-          <p class="aside">
-            {text.minutes(minutes)}, {lessonCells[status].text}
+          <p class="muted">
+            {messages.minutes(minutes)}, {lessonCells[status].text}
           </p>
-          <Elsewhere course={course} shown={id} onShow={show} />
+          <CurrentLessonLink course={course} shown={id} onShow={show} />
           <Prose markdown={lesson.intro} />
-          {status === 'locked' && <p class="note">{text.locked}</p>}
-          {status === 'open' && <Begin lesson={lesson} isBusy={work !== null} />}
+          {status === 'locked' && <p class="note">{messages.lessonLocked}</p>}
+          {status === 'open' && <BeginLesson lesson={lesson} isBusy={action !== null} />}
           <ol class="tasks">
             {tasks.map((task, index) => (
               <TaskItem
                 key={task.id}
                 lesson={lesson}
                 task={task}
-                now={now}
+                lab={lab}
                 number={index + 1}
                 isCurrent={task === current && status === 'started'}
-                isBusy={work !== null}
+                isBusy={action !== null}
               />
             ))}
           </ol>
           {lesson.drills.length > 0 && (
             <Drills
               lesson={lesson}
-              isBusy={work !== null}
-              isOpen={isOpen && current === undefined}
+              isBusy={action !== null}
+              isUnlocked={isOpen && current === undefined}
             />
           )}
-          {status === 'done' && <End course={course} lesson={lesson} onShow={show} />}
+          {status === 'done' && <LessonSummary course={course} lesson={lesson} onShow={show} />}
         </article>
       )}
     </main>
   );
 }
 
-interface WayProps {
+interface NavigationProps {
   readonly course: CourseView;
   readonly onShow: (lesson: string) => void;
 }
 
-/** Where the learner is, when another lesson is read. The end of a lesson has a way onward of its own. */
-function Elsewhere({ course, shown, onShow }: WayProps & { shown: string }) {
+/**
+ * Renders a link back to the lesson that the learner is working on. The link appears only while a
+ * different lesson is displayed.
+ */
+function CurrentLessonLink({ course, shown, onShow }: NavigationProps & { shown: string }) {
   const current = course.lessons.find(({ id }) => id === course.current);
   if (current === undefined || current.id === shown) return null;
   return (
     <p class="note">
-      {text.youAreAt(current.title)}{' '}
-      <button type="button" class="quiet" onClick={() => onShow(current.id)}>
-        {text.goThere}
+      {messages.currentLesson(current.title)}{' '}
+      <button type="button" class="link-button" onClick={() => onShow(current.id)}>
+        {messages.goToCurrentLesson}
       </button>
     </p>
   );
 }
 
-function End({ course, lesson, onShow }: WayProps & { lesson: LessonView }) {
+function LessonSummary({ course, lesson, onShow }: NavigationProps & { lesson: LessonView }) {
   const next = course.lessons.find(({ id }) => id === course.current);
   return (
-    <section class="end">
-      <h2>{text.lessonDone}</h2>
-      {lesson.knows.length > 0 && (
+    <section class="lesson-summary">
+      <h2>{messages.lessonDone}</h2>
+      {lesson.takeaways.length > 0 && (
         <>
-          <h3>{text.knows}</h3>
-          <Prose markdown={lesson.knows.map((known) => `- ${known}`).join('\n')} />
+          <h3>{messages.takeaways}</h3>
+          <Prose markdown={lesson.takeaways.map((takeaway) => `- ${takeaway}`).join('\n')} />
         </>
       )}
-      {lesson.pages.length > 0 && <p class="aside">{text.readOn(lesson.pages)}</p>}
+      {lesson.manPages.length > 0 && <p class="muted">{messages.manPages(lesson.manPages)}</p>}
       {next === undefined ? (
-        <p>{text.finished}</p>
+        <p>{messages.noLessonsLeft}</p>
       ) : (
-        <button type="button" class="main" onClick={() => onShow(next.id)}>
-          {text.goOn(next.title)}
+        <button type="button" class="primary" onClick={() => onShow(next.id)}>
+          {messages.nextLesson(next.title)}
         </button>
       )}
     </section>

@@ -1,10 +1,10 @@
 import { render } from 'preact';
-import { text } from '../../app/live/text.ts';
+import { messages } from '../../app/live/messages.ts';
 import { App } from './app.tsx';
 import './base.css';
 import './lab.css';
 import './lesson.css';
 import './terminals.css';
 
-document.documentElement.lang = text.language;
+document.documentElement.lang = messages.language;
 render(<App />, document.body);

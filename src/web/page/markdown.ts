@@ -1,18 +1,19 @@
 import DOMPurify from 'dompurify';
 import { marked } from 'marked';
 
-const tags =
+const ALLOWED_TAGS =
   'p br hr h1 h2 h3 h4 ul ol li blockquote pre code strong em del a table thead tbody tr th td';
 
-// A course may be a stranger's. What may stay of a text is what lessons are made of; no forms, no styles, no pictures from elsewhere.
-const allowed = {
-  ALLOWED_TAGS: tags.split(' '),
+// A course may be untrusted. Allow only the markup that lessons need: no forms, styles or images.
+const sanitizerConfig = {
+  ALLOWED_TAGS: ALLOWED_TAGS.split(' '),
   ALLOWED_ATTR: ['href', 'start', 'align'],
-  // Else these stay whatever the list says, and a text could tell a screen reader other words than it shows, or claim the page's parts.
+  // DOMPurify keeps these by default, whatever ALLOWED_ATTR says. A lesson could use them to
+  // mislead a screen reader or to pose as part of the page.
   ALLOW_ARIA_ATTR: false,
   ALLOW_DATA_ATTR: false,
   ALLOWED_URI_REGEXP: /^(?:https?|mailto):/i,
-  // Else their values are taken for addresses, and refused.
+  // Otherwise their values are checked against ALLOWED_URI_REGEXP and removed.
   ADD_URI_SAFE_ATTR: ['start', 'align'],
 };
 
@@ -21,10 +22,10 @@ DOMPurify.addHook('afterSanitizeAttributes', (node) => {
     node.setAttribute('target', '_blank');
     node.setAttribute('rel', 'noopener noreferrer');
   }
-  // What is wider than the text can be scrolled, by keys too.
+  // Make wide code blocks scrollable with the keyboard.
   if (node.tagName === 'PRE') node.setAttribute('tabindex', '0');
 });
 
-/** Markdown as HTML that can do nothing. */
-export const htmlOf = (markdown: string): string =>
-  DOMPurify.sanitize(marked.parse(markdown, { async: false }), allowed);
+/** Renders Markdown as sanitised HTML that cannot run scripts or load resources. */
+export const renderMarkdown = (markdown: string): string =>
+  DOMPurify.sanitize(marked.parse(markdown, { async: false }), sanitizerConfig);

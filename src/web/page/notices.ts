@@ -1,38 +1,47 @@
-import type { Sign } from '../../app/live/cells.ts';
-import { newsAt } from '../../app/live/news.ts';
-import type { LabNow } from '../../app/live/now.ts';
-import { text } from '../../app/live/text.ts';
-import { isDown } from './drawing.ts';
+import type { SymbolName } from '../../app/live/cells.ts';
+import type { LabView } from '../../app/live/lab-view.ts';
+import { messages } from '../../app/live/messages.ts';
+import { getRecentEvents } from '../../app/live/recent-events.ts';
+import { isDown } from './diagram-layout.ts';
 
-/** What must be known to read the picture, or is going on; with a clock when it has a beginning. */
+/** A status line above the diagram. If `since` is set, the page shows the elapsed time. */
 export interface Notice {
-  readonly sign: Sign;
+  readonly sign: SymbolName;
   readonly text: string;
   readonly since: string | null;
 }
 
-const notice = (sign: Sign, words: string, since: string | null = null): Notice => {
-  return { sign, text: words, since };
+const createNotice = (sign: SymbolName, message: string, since: string | null = null): Notice => {
+  return { sign, text: message, since };
 };
 
-/** What there is to tell of a lab at a moment (in milliseconds), the weightiest first. */
-export function noticesIn(now: LabNow, at: number): Notice[] {
-  const { blind, machines, dcs, drill, steps, faults, resources } = now;
-  const { switching, lastDrill } = newsAt(at, now);
-  const told: Notice[] = [];
-  if (now.noSwitch) told.push(notice('bad', text.noSwitch));
-  if (dcs.length > 1) told.push(notice('bad', text.apart(dcs)));
-  if (drill !== null) told.push(notice('started', text.drillRuns(drill.title), drill.since));
-  if (blind !== null) told.push(notice('warning', blind));
-  else if (machines.every(isDown)) told.push(notice('bad', text.allOff));
+/**
+ * Returns the notices to show above the cluster diagram, most important first. For example, a
+ * notice may say that the cluster is partitioned, that a failure test is running, or that a node
+ * was recently fenced.
+ */
+export function listNotices(lab: LabView, nowMs: number): Notice[] {
+  const { pausedReason, machines, dcs, drill, steps, faults, resources } = lab;
+  const { lastFenceEvent, lastDrill } = getRecentEvents(nowMs, lab);
+  const notices: Notice[] = [];
+  if (lab.isLabDaemonDown) notices.push(createNotice('bad', messages.labDaemonDown(lab.lab)));
+  if (dcs.length > 1) notices.push(createNotice('bad', messages.partitioned(dcs)));
+  if (drill !== null)
+    notices.push(createNotice('started', messages.drillRunning(drill.title), drill.since));
+  if (pausedReason !== null) notices.push(createNotice('warning', pausedReason));
+  else if (machines.every(isDown)) notices.push(createNotice('bad', messages.allOff));
   for (const step of steps)
-    told.push(notice('started', text.step(step.title, step.text), step.since));
-  if (switching !== null) told.push(notice('warning', text.switched(switching)));
+    notices.push(createNotice('started', messages.step(step.title, step.text), step.since));
+  if (lastFenceEvent !== null)
+    notices.push(createNotice('warning', messages.fenceEvent(lastFenceEvent)));
   for (const { kind, machine, since } of faults)
-    told.push(notice('warning', text.broken(machine, kind), since));
+    notices.push(createNotice('warning', messages.activeFault(lab.lab, machine, kind), since));
   for (const { id, failures } of resources)
-    for (const failure of failures) told.push(notice('warning', text.failed(id, failure)));
+    for (const failure of failures)
+      notices.push(createNotice('warning', messages.failedAction(id, failure)));
   if (drill === null && lastDrill !== null)
-    told.push(notice(lastDrill.failure === null ? 'good' : 'bad', text.drillEnded(lastDrill)));
-  return told;
+    notices.push(
+      createNotice(lastDrill.failure === null ? 'good' : 'bad', messages.drillEnded(lastDrill)),
+    );
+  return notices;
 }

@@ -1,8 +1,8 @@
 import { useMemo } from 'preact/hooks';
-import { htmlOf } from './markdown.ts';
+import { renderMarkdown } from './markdown.ts';
 
-/** A lesson's text. */
+/** Renders a lesson's Markdown as sanitised HTML. */
 export function Prose({ markdown }: { markdown: string }) {
-  const html = useMemo(() => htmlOf(markdown), [markdown]);
+  const html = useMemo(() => renderMarkdown(markdown), [markdown]);
   return <div class="prose" dangerouslySetInnerHTML={{ __html: html }} />;
 }

@@ -1,41 +1,46 @@
 import { useState } from 'preact/hooks';
-import { text } from '../../app/live/text.ts';
+import { messages } from '../../app/live/messages.ts';
 import type { LessonView } from '../protocol.ts';
-import { useDeed } from './deeds.ts';
-import { Question } from './question.tsx';
-import { Trouble } from './trouble.tsx';
+import { useAction } from './actions.ts';
+import { ConfirmDialog } from './confirm-dialog.tsx';
+import { ErrorPanel } from './error-panel.tsx';
 
-/** Brings the machines back to the lesson's start, once it was told what that does. */
-export function Reset({ lesson, isBusy }: { lesson: LessonView; isBusy: boolean }) {
-  const plan = useDeed('plan');
-  const reset = useDeed('reset');
-  const [isAsked, setAsked] = useState(false);
+/**
+ * Renders the button that resets the VMs to their state at the start of the lesson. A click first
+ * shows the user what the reset will do.
+ */
+export function ResetButton({ lesson, isBusy }: { lesson: LessonView; isBusy: boolean }) {
+  const plan = useAction('plan-reset');
+  const reset = useAction('reset');
+  const [isConfirming, setConfirming] = useState(false);
   const error = plan.error ?? reset.error;
   return (
     <>
       <button
         type="button"
-        class="quiet"
+        class="link-button"
         disabled={isBusy || plan.isBusy}
-        onClick={async () => setAsked((await plan.run({ lesson: lesson.id })).error === null)}
+        onClick={async () => setConfirming((await plan.run({ lesson: lesson.id })).error === null)}
       >
-        {text.reset}
+        {messages.reset}
       </button>
-      {error !== null && <Trouble error={error} isBusy={isBusy} />}
-      {isAsked && plan.answer !== null && (
-        <Question
-          title={text.askReset(lesson.title)}
-          answers={[
+      {error !== null && <ErrorPanel error={error} isBusy={isBusy} />}
+      {isConfirming && plan.response !== null && (
+        <ConfirmDialog
+          title={messages.confirmReset(lesson.title)}
+          choices={[
             {
-              label: text.resetIt,
-              act: () => void reset.run({ lesson: lesson.id, forget: true }),
+              label: messages.confirmResetButton,
+              onSelect: () => void reset.run({ lesson: lesson.id, forget: true }),
             },
           ]}
-          onClose={() => setAsked(false)}
+          onClose={() => setConfirming(false)}
         >
-          <p>{plan.answer.sentence}</p>
-          {plan.answer.later.length > 0 && <p>{text.resetLater(plan.answer.later)}</p>}
-        </Question>
+          <p>{plan.response.summary}</p>
+          {plan.response.laterLessons.length > 0 && (
+            <p>{messages.resetReopens(plan.response.laterLessons)}</p>
+          )}
+        </ConfirmDialog>
       )}
     </>
   );

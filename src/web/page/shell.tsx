@@ -1,31 +1,40 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { text } from '../../app/live/text.ts';
-import type { Screen } from './screen.ts';
+import { messages } from '../../app/live/messages.ts';
+import type { TerminalHandle } from './xterm.ts';
 
-/** A machine's terminal, and a word while there is no shell in it. */
-export function Shell({ machine, isReadAloud }: { machine: string; isReadAloud: boolean }) {
-  const place = useRef<HTMLDivElement>(null);
-  const [screen, setScreen] = useState<Screen | null>(null);
-  const [why, setWhy] = useState<string | null>(text.opening(machine));
+/** Renders the terminal for one VM. Shows a status message while no shell is connected. */
+export function Shell({
+  machine,
+  isScreenReaderMode,
+}: {
+  machine: string;
+  isScreenReaderMode: boolean;
+}) {
+  const container = useRef<HTMLDivElement>(null);
+  const [terminal, setTerminal] = useState<TerminalHandle | null>(null);
+  const [status, setStatus] = useState<string | null>(messages.openingShell(machine));
   useEffect(() => {
-    let isGone = false;
-    let opened: Screen | null = null;
-    // The terminal is the page's largest part by far, and the lesson can be read without it.
-    void import('./screen.ts').then(({ openScreen }) => {
-      if (isGone) return;
-      opened = openScreen(place.current as HTMLDivElement, machine, setWhy);
-      setScreen(opened);
+    let isUnmounted = false;
+    let opened: TerminalHandle | null = null;
+    // Load xterm.js lazily. It is by far the largest part of the page, and lessons do not need it.
+    void import('./xterm.ts').then(({ openTerminal }) => {
+      if (isUnmounted) return;
+      opened = openTerminal(container.current as HTMLDivElement, machine, setStatus);
+      setTerminal(opened);
     });
     return () => {
-      isGone = true;
+      isUnmounted = true;
       opened?.close();
     };
   }, [machine]);
-  useEffect(() => screen?.readAloud(isReadAloud), [screen, isReadAloud]);
+  useEffect(
+    () => terminal?.setScreenReaderMode(isScreenReaderMode),
+    [terminal, isScreenReaderMode],
+  );
   return (
     <>
-      {why !== null && <p class="away">{why}</p>}
-      <div class="screen" ref={place} />
+      {status !== null && <p class="shell-status">{status}</p>}
+      <div class="terminal-container" ref={container} />
     </>
   );
 }

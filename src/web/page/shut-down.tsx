@@ -1,27 +1,32 @@
 import { useState } from 'preact/hooks';
-import { text } from '../../app/live/text.ts';
-import { useDeed } from './deeds.ts';
-import { Question } from './question.tsx';
-import { Trouble } from './trouble.tsx';
+import { messages } from '../../app/live/messages.ts';
+import { useAction } from './actions.ts';
+import { ConfirmDialog } from './confirm-dialog.tsx';
+import { ErrorPanel } from './error-panel.tsx';
 
-/** Shuts the machines down, once it was told what that does. */
-export function ShutDown({ isBusy }: { isBusy: boolean }) {
-  const { error, run } = useDeed('down');
-  const [isAsked, setAsked] = useState(false);
+/** Renders the button that shuts the VMs down. The user is asked to confirm first. */
+export function ShutDownButton({ isBusy }: { isBusy: boolean }) {
+  const { error, run } = useAction('down');
+  const [isConfirming, setConfirming] = useState(false);
   return (
     <>
-      <button type="button" class="quiet" disabled={isBusy} onClick={() => setAsked(true)}>
-        {text.down}
+      <button
+        type="button"
+        class="link-button"
+        disabled={isBusy}
+        onClick={() => setConfirming(true)}
+      >
+        {messages.shutDown}
       </button>
-      {error !== null && <Trouble error={error} isBusy={isBusy} />}
-      {isAsked && (
-        <Question
-          title={text.askDown}
-          answers={[{ label: text.downIt, act: () => void run({}) }]}
-          onClose={() => setAsked(false)}
+      {error !== null && <ErrorPanel error={error} isBusy={isBusy} />}
+      {isConfirming && (
+        <ConfirmDialog
+          title={messages.confirmShutDown}
+          choices={[{ label: messages.confirmShutDownButton, onSelect: () => void run({}) }]}
+          onClose={() => setConfirming(false)}
         >
-          <p>{text.askDownWhy}</p>
-        </Question>
+          <p>{messages.confirmShutDownDetail}</p>
+        </ConfirmDialog>
       )}
     </>
   );

@@ -1,60 +1,70 @@
 import { useState } from 'preact/hooks';
-import { text } from '../../app/live/text.ts';
+import { messages } from '../../app/live/messages.ts';
 import type { Flavour } from '../../course/flavours.ts';
-import type { Deeds, ErrorView, TaskView } from '../protocol.ts';
-import { Question } from './question.tsx';
-import { Trouble } from './trouble.tsx';
+import type { Actions, ErrorView, TaskView } from '../protocol.ts';
+import { ConfirmDialog } from './confirm-dialog.tsx';
+import { ErrorPanel } from './error-panel.tsx';
 
 interface SolutionProps {
   readonly task: TaskView;
   readonly onShow: (flavour: Flavour) => void;
 }
 
-/** The way to a task's solution; it is asked whether it is really wanted, and for which tool. */
+/**
+ * Renders the button that reveals a task's solution. The user is asked to confirm first. If the
+ * task has different solutions for pcs and crmsh, the user also chooses one of those tools.
+ */
 export function SolutionButton({ task, onShow }: SolutionProps) {
-  const [isAsked, setAsked] = useState(false);
-  const answers = task.flavours.map((flavour) => ({
-    label: task.flavours.length === 1 ? text.showIt : text.with(flavour),
-    act: () => onShow(flavour),
+  const [isConfirming, setConfirming] = useState(false);
+  const choices = task.flavours.map((flavour) => ({
+    label: task.flavours.length === 1 ? messages.showSolution : messages.withFlavour(flavour),
+    onSelect: () => onShow(flavour),
   }));
   return (
     <>
-      <button type="button" onClick={() => setAsked(true)}>
-        {text.solution}
+      <button type="button" onClick={() => setConfirming(true)}>
+        {messages.solution}
       </button>
-      {isAsked && (
-        <Question title={text.askSolution} answers={answers} onClose={() => setAsked(false)}>
-          <p>{text.askSolutionWhy}</p>
-        </Question>
+      {isConfirming && (
+        <ConfirmDialog
+          title={messages.confirmSolution}
+          choices={choices}
+          onClose={() => setConfirming(false)}
+        >
+          <p>{messages.confirmSolutionDetail}</p>
+        </ConfirmDialog>
       )}
     </>
   );
 }
 
 interface SolutionTextProps extends SolutionProps {
-  readonly answer: Deeds['solution']['answers'] | null;
+  readonly response: Actions['solution']['response'] | null;
   readonly error: ErrorView | null;
 }
 
-/** What to type, and where; once it was asked for, that for the other tool as well. */
-export function SolutionText({ task, onShow, answer, error }: SolutionTextProps) {
-  if (error !== null) return <Trouble error={error} isBusy={false} />;
-  if (answer === null) return null;
+/**
+ * Shows the commands that solve a task, and says on which VM to run them. If the task has different
+ * solutions for pcs and crmsh, buttons let the user switch between the two solutions.
+ */
+export function SolutionText({ task, onShow, response, error }: SolutionTextProps) {
+  if (error !== null) return <ErrorPanel error={error} isBusy={false} />;
+  if (response === null) return null;
   return (
     <section class="solution">
       <h3>
-        {text.solution}
+        {messages.solution}
         {task.flavours.length > 1 &&
           task.flavours.map((flavour) => (
-            <button key={flavour} type="button" class="quiet" onClick={() => onShow(flavour)}>
-              {text.with(flavour)}
+            <button key={flavour} type="button" class="link-button" onClick={() => onShow(flavour)}>
+              {messages.withFlavour(flavour)}
             </button>
           ))}
       </h3>
-      {answer.solution.map(({ on, run: script }) => (
+      {response.solution.map(({ on, run: script }) => (
         <div key={`${on} ${script}`} class="prose">
-          <p>{text.asRoot(on)}</p>
-          {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it can be scrolled. */}
+          <p>{messages.runAsRoot(on)}</p>
+          {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the block is scrollable. */}
           <pre tabIndex={0}>{script.trimEnd()}</pre>
         </div>
       ))}

@@ -1,131 +1,186 @@
-import type { LabNow } from '../../app/live/now.ts';
-import type { CourseView, ErrorView, LessonView, Told, WorkView } from '../protocol.ts';
+import type { LabView } from '../../app/live/lab-view.ts';
+import type { ActionView, CourseView, ErrorView, LessonView, ServerMessage } from '../protocol.ts';
 
-/** All that the page knows: what the server has told, and which lesson is read. */
-export interface Desk {
-  readonly link: 'opening' | 'open' | 'lost';
-  readonly now: LabNow | null;
-  /** Milliseconds by which this browser's clock is ahead of the one that `now` was told by. */
-  readonly ahead: number;
-  /** The lab's time when the page was first told of it. */
-  readonly since: string | null;
-  /** The last drill that has failed since then. */
-  readonly failed: LabNow['lastDrill'];
+/** The page's state: the data received from the server, and the lesson being displayed. */
+export interface PageState {
+  readonly connection: 'opening' | 'open' | 'lost';
+  readonly lab: LabView | null;
+  /** How far the browser's clock is ahead of the server's. */
+  readonly clockOffsetMs: number;
+  /** The server's time when the page received its first lab view. */
+  readonly connectedAt: string | null;
+  /** The most recent drill that failed after `connectedAt`. */
+  readonly failedDrill: LabView['lastDrill'];
   readonly course: CourseView | null;
   readonly lessons: Readonly<Record<string, LessonView>>;
-  readonly work: WorkView | null;
-  /** How the desk has ended: `error` is null when somebody wanted it to. null: it has not, as far as is known. */
-  readonly end: { readonly error: ErrorView | null } | null;
-  /** The id of the lesson that is read. */
-  readonly shown: string | null;
+  readonly action: ActionView | null;
+  /**
+   * The server's shutdown message, or null if none was received. `error` is null for a requested
+   * shutdown.
+   */
+  readonly shutdown: { readonly error: ErrorView | null } | null;
+  /** The id of the lesson being displayed. */
+  readonly selectedLesson: string | null;
 }
 
-export type Happening =
-  | { readonly kind: 'told'; readonly told: Told; readonly at: number }
-  | { readonly kind: 'link'; readonly link: Desk['link'] }
-  | { readonly kind: 'show'; readonly lesson: string };
+export type PageEvent =
+  | { readonly kind: 'message'; readonly message: ServerMessage; readonly receivedAt: number }
+  | { readonly kind: 'connection'; readonly connection: PageState['connection'] }
+  | { readonly kind: 'select-lesson'; readonly lesson: string };
 
-export const newDesk: Desk = {
-  link: 'opening',
-  now: null,
-  ahead: 0,
-  since: null,
-  failed: null,
+export const initialState: PageState = {
+  connection: 'opening',
+  lab: null,
+  clockOffsetMs: 0,
+  connectedAt: null,
+  failedDrill: null,
   course: null,
   lessons: {},
-  work: null,
-  end: null,
-  shown: null,
+  action: null,
+  shutdown: null,
+  selectedLesson: null,
 };
 
-/** What the page knows after one thing more. Pure. */
-export function afterHappening(desk: Desk, happening: Happening): Desk {
-  switch (happening.kind) {
-    case 'link':
-      return happening.link === 'lost' ? cutOff(desk) : { ...desk, link: happening.link };
-    case 'show':
-      return { ...desk, shown: happening.lesson };
-    case 'told':
-      return afterTold(desk, happening.told, happening.at);
+/**
+ * Applies one event to the page's state and returns the new state. This is the page's only reducer.
+ */
+export function reducePageState(state: PageState, event: PageEvent): PageState {
+  switch (event.kind) {
+    case 'connection':
+      return event.connection === 'lost'
+        ? markDisconnected(state)
+        : { ...state, connection: event.connection };
+    case 'select-lesson':
+      return { ...state, selectedLesson: event.lesson };
+    case 'message':
+      return applyServerMessage(state, event.message, event.receivedAt);
   }
 }
 
-/** What was seen stays, with its age. That a client is answered, or that the desk is at work, nobody knows any more. */
-function cutOff(desk: Desk): Desk {
-  if (desk.link === 'lost') return desk;
-  const { now } = desk;
-  const client = now?.client
-    ? { ...now.client, marks: [...now.client.marks, 'unseen' as const] }
+/**
+ * Returns the page state after the connection to the server is lost. The page keeps showing the
+ * last known cluster status. The ping status changes to unknown, and the page stops showing any
+ * running action.
+ */
+function markDisconnected(state: PageState): PageState {
+  if (state.connection === 'lost') return state;
+  const { lab } = state;
+  const client = lab?.client
+    ? { ...lab.client, results: [...lab.client.results, 'skipped' as const] }
     : null;
-  return { ...desk, link: 'lost', now: now && { ...now, client }, work: null };
+  return { ...state, connection: 'lost', lab: lab && { ...lab, client }, action: null };
 }
 
-function afterTold(desk: Desk, told: Told, at: number): Desk {
-  switch (told.kind) {
-    case 'now': {
-      const { now } = told;
-      const since = desk.since ?? now.at;
-      // By its time: a new observer reads the lab's events from their start, and tells of old drills again.
-      const isNew = now.lastDrill?.failure != null && now.lastDrill.at > (desk.failed?.at ?? since);
-      const failed = isNew ? now.lastDrill : desk.failed;
-      return { ...desk, now, ahead: at - Date.parse(now.at), since, failed };
+function applyServerMessage(
+  state: PageState,
+  message: ServerMessage,
+  receivedAt: number,
+): PageState {
+  switch (message.kind) {
+    case 'launch':
+      // `receiveServerMessage` has already applied this message.
+      return state;
+    case 'lab': {
+      const { lab } = message;
+      const connectedAt = state.connectedAt ?? lab.at;
+      // Compare timestamps, because a new poller replays the event log and reports old drills
+      // again.
+      const isNew =
+        lab.lastDrill?.failure != null && lab.lastDrill.at > (state.failedDrill?.at ?? connectedAt);
+      const failedDrill = isNew ? lab.lastDrill : state.failedDrill;
+      return {
+        ...state,
+        lab,
+        clockOffsetMs: receivedAt - Date.parse(lab.at),
+        connectedAt,
+        failedDrill,
+      };
     }
     case 'course': {
-      const { course } = told;
-      // Who has done a lesson reads its end in peace: the page goes on when it is told to.
-      const shown = desk.shown ?? course.current ?? course.lessons.at(-1)?.id ?? null;
-      return { ...desk, course, shown };
+      const { course } = message;
+      // Do not switch lessons automatically, so that the learner can finish reading a completed
+      // one.
+      const selectedLesson =
+        state.selectedLesson ?? course.current ?? course.lessons.at(-1)?.id ?? null;
+      return { ...state, course, selectedLesson };
     }
     case 'lesson':
-      return { ...desk, lessons: { ...desk.lessons, [told.lesson.id]: told.lesson } };
-    case 'work':
-      return { ...desk, work: told.work, end: null };
-    case 'end':
-      return { ...desk, end: { error: told.error } };
+      return { ...state, lessons: { ...state.lessons, [message.lesson.id]: message.lesson } };
+    case 'action':
+      return { ...state, action: message.action, shutdown: null };
+    case 'shutdown':
+      return { ...state, shutdown: { error: message.error } };
   }
 }
 
-/** What there is to be drawn, once all of it was told: before that the page would show what is not so. */
-export interface Known {
-  readonly now: LabNow;
+/** The data that the page needs before it can render anything correctly. */
+export interface PageData {
+  readonly lab: LabView;
   readonly course: CourseView;
   readonly lesson: LessonView;
 }
 
-export function knownIn({ now, course, lessons, shown }: Desk): Known | null {
-  const lesson = lessons[shown ?? ''];
-  return now === null || course === null || lesson === undefined ? null : { now, course, lesson };
+/**
+ * Returns the data that the page displays: the lab's status, the course and the selected lesson.
+ * Returns null until the server has sent all three.
+ */
+export function selectPageData({
+  lab,
+  course,
+  lessons,
+  selectedLesson,
+}: PageState): PageData | null {
+  const lesson = lessons[selectedLesson ?? ''];
+  return lab === null || course === null || lesson === undefined ? null : { lab, course, lesson };
 }
 
-/** What is worth an interruption to somebody who does not see the page. */
-export type News =
-  | { readonly of: 'task' | 'lesson'; readonly title: string }
-  | { readonly of: 'drill'; readonly title: string; readonly passed: boolean }
-  | { readonly of: 'apart' | 'lost' | 'back' };
+/** An event that a screen reader should announce immediately. */
+export type Announcement =
+  | { readonly kind: 'task' | 'lesson'; readonly title: string }
+  | { readonly kind: 'drill'; readonly title: string; readonly passed: boolean }
+  | { readonly kind: 'partitioned' | 'disconnected' | 'reconnected' };
 
-/** All of it: a lesson is done in the moment in which its last drill passes. */
-export function newsIn(before: Desk, after: Desk): News[] {
-  const news: News[] = [];
-  if (before.link !== 'lost' && after.link === 'lost') news.push({ of: 'lost' });
-  if (before.link === 'lost' && after.link !== 'lost') news.push({ of: 'back' });
-  if (before.now !== null && before.now.dcs.length < 2 && (after.now?.dcs.length ?? 0) > 1)
-    news.push({ of: 'apart' });
-  if (after.failed !== null && after.failed !== before.failed)
-    news.push({ of: 'drill', title: after.failed.title, passed: false });
+/**
+ * Compares two page states and returns the events that a screen reader should announce, such as a
+ * completed task or a lost connection. One change can cause several events: passing the last drill
+ * also completes the lesson.
+ */
+export function findAnnouncements(before: PageState, after: PageState): Announcement[] {
+  const announcements: Announcement[] = [];
+  if (before.connection !== 'lost' && after.connection === 'lost')
+    announcements.push({ kind: 'disconnected' });
+  if (before.connection === 'lost' && after.connection !== 'lost')
+    announcements.push({ kind: 'reconnected' });
+  if (before.lab !== null && before.lab.dcs.length < 2 && (after.lab?.dcs.length ?? 0) > 1)
+    announcements.push({ kind: 'partitioned' });
+  if (after.failedDrill !== null && after.failedDrill !== before.failedDrill)
+    announcements.push({ kind: 'drill', title: after.failedDrill.title, passed: false });
   for (const [id, lesson] of Object.entries(after.lessons)) {
-    const was = before.lessons[id];
-    if (was !== undefined && was !== lesson) news.push(...doneIn(was, lesson));
+    const previous = before.lessons[id];
+    if (previous !== undefined && previous !== lesson)
+      announcements.push(...findCompletions(previous, lesson));
   }
-  return news;
+  return announcements;
 }
 
-/** That a drill has passed is taken from the lesson's record: `lastDrill` has no failure yet while its verdicts are still coming. */
-function doneIn(was: LessonView, lesson: LessonView): News[] {
+/**
+ * Compares the learner's previous and current progress in a lesson. Returns a screen reader
+ * announcement for each drill (failure test), task or lesson that the learner has just completed.
+ *
+ * The function uses the saved progress to detect that a drill has passed. It cannot use the lab's
+ * live status, because that status does not distinguish a passed drill from a drill that is still
+ * being evaluated.
+ */
+function findCompletions(previous: LessonView, lesson: LessonView): Announcement[] {
   const drills = lesson.drills
-    .filter(({ passedAt }, index) => passedAt !== null && passedAt !== was.drills[index]?.passedAt)
-    .map(({ title }): News => ({ of: 'drill', title, passed: true }));
-  if (lesson.status === 'done' && was.status !== 'done')
-    return [...drills, { of: 'lesson', title: lesson.title }];
-  const task = lesson.tasks.find(({ done }, index) => done && was.tasks[index]?.done === false);
-  return task === undefined ? drills : [...drills, { of: 'task', title: task.title }];
+    .filter(
+      ({ passedAt }, index) => passedAt !== null && passedAt !== previous.drills[index]?.passedAt,
+    )
+    .map(({ title }): Announcement => ({ kind: 'drill', title, passed: true }));
+  if (lesson.status === 'done' && previous.status !== 'done')
+    return [...drills, { kind: 'lesson', title: lesson.title }];
+  const task = lesson.tasks.find(
+    ({ done }, index) => done && previous.tasks[index]?.done === false,
+  );
+  return task === undefined ? drills : [...drills, { kind: 'task', title: task.title }];
 }

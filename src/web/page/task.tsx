@@ -1,50 +1,54 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { LabNow } from '../../app/live/now.ts';
-import { text } from '../../app/live/text.ts';
-import type { Verdict } from '../../course/checks/verdict.ts';
+import type { LabView } from '../../app/live/lab-view.ts';
+import { messages } from '../../app/live/messages.ts';
+import type { FormattedVerdict } from '../../course/checks/verdict.ts';
 import type { Flavour } from '../../course/flavours.ts';
 import type { LessonView, TaskView } from '../protocol.ts';
-import { ask, useDeed } from './deeds.ts';
+import { requestAction, useAction } from './actions.ts';
+import { ErrorPanel } from './error-panel.tsx';
 import { Prose } from './prose.tsx';
-import { Sign } from './sign.tsx';
 import { SolutionButton, SolutionText } from './solution.tsx';
-import { Trouble } from './trouble.tsx';
-import { Verdicts } from './verdicts.tsx';
+import { StatusIcon } from './status-icon.tsx';
+import { VERDICT_ICONS, Verdicts } from './verdicts.tsx';
 
 interface TaskProps {
   readonly lesson: LessonView;
   readonly task: TaskView;
-  readonly now: LabNow;
+  readonly lab: LabView;
   readonly number: number;
   readonly isCurrent: boolean;
   readonly isBusy: boolean;
 }
 
-/** A task: open while it is at hand, and left as it is when it is done, since its text may go on after that. */
-export function TaskItem({ lesson, task, now, number, isCurrent, isBusy }: TaskProps) {
+/**
+ * Renders a lesson task as a collapsible list item. The item expands when the learner reaches the
+ * task. The item stays expanded after the task is done, because the learner may still be reading.
+ */
+export function TaskItem({ lesson, task, lab, number, isCurrent, isBusy }: TaskProps) {
   const [isOpen, setOpen] = useState(isCurrent);
   useEffect(() => {
     if (isCurrent) setOpen(true);
   }, [isCurrent]);
   const sign = task.done ? 'good' : isCurrent ? 'started' : 'open';
-  const word = task.done ? text.done : isCurrent ? text.now : '';
+  const statusLabel = task.done ? messages.taskDone : isCurrent ? messages.taskCurrent : '';
   return (
     <li class={isCurrent ? 'current' : ''}>
       <details open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
         <summary>
-          <Sign name={sign} />
+          <StatusIcon name={sign} />
           <span class="title">{task.title}</span>
           <small>
-            <span class="unseen">{text.task(number, lesson.tasks.length)}</span> {word}
+            <span class="visually-hidden">{messages.taskNumber(number, lesson.tasks.length)}</span>{' '}
+            {statusLabel}
           </small>
         </summary>
         <Prose markdown={task.text} />
         {isCurrent && (
-          <AtHand
+          <CurrentTask
             lesson={lesson}
             task={task}
             isBusy={isBusy}
-            checks={checksOf(now, lesson, task)}
+            checks={getLiveChecks(lab, lesson, task)}
           />
         )}
       </details>
@@ -52,95 +56,112 @@ export function TaskItem({ lesson, task, now, number, isCurrent, isBusy }: TaskP
   );
 }
 
-/** The checks as they stand, when they are this task's. */
-const checksOf = ({ place }: LabNow, lesson: LessonView, task: TaskView) =>
-  place.lesson === lesson.title && place.task?.title === task.title ? place.checks : null;
+/**
+ * Returns the latest results of a task's checks, which the server evaluates in the background.
+ * Returns null if the server is evaluating a different task or has no results yet.
+ */
+const getLiveChecks = ({ position }: LabView, lesson: LessonView, task: TaskView) =>
+  position.lesson === lesson.title && position.task?.title === task.title ? position.checks : null;
 
-interface AtHandProps extends Pick<TaskProps, 'lesson' | 'task' | 'isBusy'> {
-  readonly checks: readonly Verdict[] | null;
+interface CurrentTaskProps extends Pick<TaskProps, 'lesson' | 'task' | 'isBusy'> {
+  readonly checks: readonly FormattedVerdict[] | null;
 }
 
-function AtHand({ lesson, task, checks, isBusy }: AtHandProps) {
-  const of = { lesson: lesson.id, task: task.id };
-  const check = useDeed('check');
-  const hint = useDeed('hint');
-  const solution = useDeed('solution');
-  const show = (flavour: Flavour): void => void solution.run({ ...of, flavour });
-  const isMet = checks?.every(({ passed }) => passed) === true;
-  // Nobody has asked for it: that it could not be done is seen by the task's staying open.
-  useRecording(isMet, isBusy, () => void ask('check', of));
+function CurrentTask({ lesson, task, checks, isBusy }: CurrentTaskProps) {
+  const request = { lesson: lesson.id, task: task.id };
+  const check = useAction('check');
+  const hint = useAction('hint');
+  const solution = useAction('solution');
+  const show = (flavour: Flavour): void => void solution.run({ ...request, flavour });
+  const isPassing = checks?.every(({ status }) => status === 'passed') === true;
+  // Errors are not shown, because the user did not request this check. The task simply stays open.
+  useAutoCheck(isPassing, isBusy, () => void requestAction('check', request));
   const error = check.error ?? hint.error;
-  const { answer } = check;
+  const { response } = check;
   return (
     <>
-      <div class="at-hand">
-        <h3>{text.checks}</h3>
-        {checks === null ? <p class="aside">{text.notLooked}</p> : <Verdicts verdicts={checks} />}
-        {/* There before what comes into it: only then a screen reader reads that. */}
+      <div class="current-task">
+        <h3>{messages.liveChecks}</h3>
+        {checks === null ? (
+          <p class="muted">{messages.checksPending}</p>
+        ) : (
+          <Verdicts verdicts={checks} />
+        )}
+        {/* Screen readers only announce changes in a live region that already exists. */}
         <div aria-live="polite">
-          {answer?.passed === false && (
-            <div class="answer">
-              <p>{text.notYet}</p>
-              <Verdicts verdicts={answer.verdicts} />
-              {answer.noticed.map((what) => (
-                <p key={what}>{text.noticed(what)}</p>
+          {response?.passed === false && (
+            <div class="check-result">
+              <p>{messages.taskNotDone}</p>
+              <Verdicts verdicts={response.verdicts} />
+              {response.commonMistakes.map((mistake) => (
+                <p key={mistake}>{messages.noticed(mistake)}</p>
               ))}
             </div>
           )}
           {task.hints.map((markdown, index) => (
             <section key={markdown} class="hint">
-              <h3>{text.hintTitle(index + 1)}</h3>
+              <h3>{messages.hintTitle(index + 1)}</h3>
               <Prose markdown={markdown} />
             </section>
           ))}
         </div>
-        {error !== null && <Trouble error={error} isBusy={isBusy} />}
-        <SolutionText task={task} onShow={show} answer={solution.answer} error={solution.error} />
+        {error !== null && <ErrorPanel error={error} isBusy={isBusy} />}
+        <SolutionText
+          task={task}
+          onShow={show}
+          response={solution.response}
+          error={solution.error}
+        />
       </div>
-      {/* In sight as long as the task's text is. */}
-      <div class="buttons at-hand-bar">
-        <button type="button" class="main" disabled={isBusy} onClick={() => check.run(of)}>
-          {check.isBusy ? text.checking : text.check}
+      {/* This bar stays visible as long as the task's text does. */}
+      <div class="buttons task-toolbar">
+        <button type="button" class="primary" disabled={isBusy} onClick={() => check.run(request)}>
+          {check.isBusy ? messages.checking : messages.check}
         </button>
         <button
           type="button"
           disabled={isBusy || task.hintsLeft === 0}
-          onClick={() => hint.run(of)}
+          onClick={() => hint.run(request)}
         >
-          {text.hint(task.hintsLeft)}
+          {messages.hint(task.hintsLeft)}
         </button>
         <SolutionButton task={task} onShow={show} />
-        {checks !== null && <Met checks={checks} />}
+        {checks !== null && <CheckSummary checks={checks} />}
       </div>
     </>
   );
 }
 
-/** How many of the checks are met, and a sign for each. */
-function Met({ checks }: { checks: readonly Verdict[] }) {
-  const met = checks.filter(({ passed }) => passed).length;
+/** Summarises a task's check results. Shows one status icon per check, and how many checks pass. */
+function CheckSummary({ checks }: { checks: readonly FormattedVerdict[] }) {
+  const passedCount = checks.filter(({ status }) => status === 'passed').length;
   return (
-    <span class="met">
-      {checks.map(({ expectation, passed }) => (
-        <Sign key={expectation} name={passed ? 'good' : 'bad'} />
+    <span class="check-summary">
+      {checks.map(({ expectation, status }) => (
+        <StatusIcon key={expectation} name={VERDICT_ICONS[status]} />
       ))}
-      {text.met(met, checks.length)}
+      {messages.passedCount(passedCount, checks.length)}
     </span>
   );
 }
 
-/** Has a task recorded that is met, once each time that it comes to be so: what is seen in passing may not last. */
-function useRecording(isMet: boolean, isBusy: boolean, record: () => void): void {
-  const latest = useRef(record);
-  latest.current = record;
-  const isAsked = useRef(false);
+/**
+ * Completes a lesson task automatically, so that the learner does not have to click a button. The
+ * server evaluates the task's checks in the background, and `isPassing` is true when all of them
+ * pass. Each time `isPassing` becomes true, this hook calls `runCheck` once to confirm the result,
+ * because the checks may have passed only briefly. The call is postponed while `isBusy` is true.
+ */
+function useAutoCheck(isPassing: boolean, isBusy: boolean, runCheck: () => void): void {
+  const latest = useRef(runCheck);
+  latest.current = runCheck;
+  const hasRequested = useRef(false);
   useEffect(() => {
-    if (!isMet) isAsked.current = false;
-    if (!isMet || isBusy || isAsked.current) return;
+    if (!isPassing) hasRequested.current = false;
+    if (!isPassing || isBusy || hasRequested.current) return;
     const timer = setTimeout(() => {
-      isAsked.current = true;
+      hasRequested.current = true;
       latest.current();
     }, 1500);
     return () => clearTimeout(timer);
-  }, [isMet, isBusy]);
+  }, [isPassing, isBusy]);
 }

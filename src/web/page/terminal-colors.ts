@@ -1,6 +1,6 @@
 import type { ITheme } from '@xterm/xterm';
 
-// The backgrounds are those of base.css.
+// The background colours must match `--surface` in base.css.
 
 export const lightColors: ITheme = {
   background: '#fdfdfc',

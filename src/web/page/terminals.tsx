@@ -1,53 +1,56 @@
 import { useId, useState } from 'preact/hooks';
-import { text } from '../../app/live/text.ts';
+import { messages } from '../../app/live/messages.ts';
 import { Shell } from './shell.tsx';
 
-/** The machines' terminals: one at a time behind tabs, or all at once. One that is not seen goes on. */
-export function Terminals({ machines }: { machines: readonly string[] }) {
-  const [shown, setShown] = useState(machines[0]);
+/**
+ * Renders the pane that contains one terminal for each VM. The terminals are either all visible or
+ * arranged in tabs. A terminal stays connected while its tab is hidden.
+ */
+export function TerminalPane({ machines }: { machines: readonly string[] }) {
+  const [selected, setSelected] = useState(machines[0]);
   const [isSplit, setSplit] = useState(false);
-  const [isReadAloud, setReadAloud] = useState(false);
+  const [isScreenReaderMode, setScreenReaderMode] = useState(false);
   const id = useId();
   const onKey = (event: KeyboardEvent): void => {
     const step = { ArrowRight: 1, ArrowLeft: machines.length - 1 }[event.key];
     if (step === undefined) return;
-    const next = machines[(machines.indexOf(shown ?? '') + step) % machines.length];
-    setShown(next);
+    const next = machines[(machines.indexOf(selected ?? '') + step) % machines.length];
+    setSelected(next);
     document.getElementById(`${id}-${next}`)?.focus();
   };
   return (
-    <section id="terminals" class="terminals" aria-label={text.terminals} tabIndex={-1}>
+    <section id="terminals" class="terminals" aria-label={messages.terminals} tabIndex={-1}>
       <header>
         {isSplit ? (
-          <strong>{text.terminals}</strong>
+          <strong>{messages.terminals}</strong>
         ) : (
-          <div role="tablist" aria-label={text.terminals} onKeyDown={onKey}>
+          <div role="tablist" aria-label={messages.terminals} onKeyDown={onKey}>
             {machines.map((name) => (
               <button
                 key={name}
                 id={`${id}-${name}`}
                 type="button"
                 role="tab"
-                aria-selected={name === shown}
+                aria-selected={name === selected}
                 aria-controls={`${id}-panel-${name}`}
-                tabIndex={name === shown ? 0 : -1}
-                onClick={() => setShown(name)}
+                tabIndex={name === selected ? 0 : -1}
+                onClick={() => setSelected(name)}
               >
                 {name}
               </button>
             ))}
           </div>
         )}
-        <button type="button" class="quiet" onClick={() => setSplit(!isSplit)}>
-          {isSplit ? text.oneAtATime : text.sideBySide}
+        <button type="button" class="link-button" onClick={() => setSplit(!isSplit)}>
+          {isSplit ? messages.showOneTerminal : messages.showAllTerminals}
         </button>
-        <label class="aloud">
+        <label class="screen-reader-toggle">
           <input
             type="checkbox"
-            checked={isReadAloud}
-            onChange={({ currentTarget }) => setReadAloud(currentTarget.checked)}
+            checked={isScreenReaderMode}
+            onChange={({ currentTarget }) => setScreenReaderMode(currentTarget.checked)}
           />
-          {text.readAloud}
+          {messages.screenReaderMode}
         </label>
       </header>
       <div class={isSplit ? 'shells split' : 'shells'}>
@@ -56,17 +59,17 @@ export function Terminals({ machines }: { machines: readonly string[] }) {
             key={name}
             id={`${id}-panel-${name}`}
             class="shell"
-            hidden={!isSplit && name !== shown}
+            hidden={!isSplit && name !== selected}
             {...(isSplit
               ? { role: 'group', 'aria-label': name }
               : { role: 'tabpanel', 'aria-labelledby': `${id}-${name}` })}
           >
             {isSplit && <h2>{name}</h2>}
-            <Shell machine={name} isReadAloud={isReadAloud} />
+            <Shell machine={name} isScreenReaderMode={isScreenReaderMode} />
           </div>
         ))}
       </div>
-      <footer>{text.keys}</footer>
+      <footer>{messages.terminalKeys}</footer>
     </section>
   );
 }

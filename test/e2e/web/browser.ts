@@ -2,15 +2,15 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { type Browser, chromium } from 'playwright-core';
 
-/** Starts the Chromium that this computer has. */
+/** Launches the Chromium that is installed on the host. */
 export async function openBrowser(args: string[] = []): Promise<Browser> {
-  const found = (process.env.PATH ?? '')
+  const executable = (process.env.PATH ?? '')
     .split(delimiter)
-    .flatMap((folder) =>
-      ['chromium', 'chromium-browser', 'google-chrome'].map((name) => join(folder, name)),
+    .flatMap((dir) =>
+      ['chromium', 'chromium-browser', 'google-chrome'].map((name) => join(dir, name)),
     )
     .find(existsSync);
-  if (found === undefined)
+  if (executable === undefined)
     throw new Error('No Chromium was found. On Debian: apt-get install chromium');
-  return chromium.launch({ executablePath: found, args });
+  return chromium.launch({ executablePath: executable, args });
 }

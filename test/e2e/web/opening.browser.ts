@@ -5,20 +5,20 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { spawn } from '@lydell/node-pty';
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
-import { putProgram } from '../../support/fake-executable.ts';
-import { type LabInMemory, makeLabInMemory } from '../../support/in-memory-lab.ts';
+import { writeFakeExecutable } from '../../support/fake-executable.ts';
+import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 import { until } from '../../support/wait.ts';
 import { openBrowser } from './browser.ts';
 
-// The built `halab desk` in a terminal, on a lab that has a record and no machines, with a program in the place of xdg-open.
+// Runs the built `halab desk` in a terminal, with a fake xdg-open and a lab that has no VMs.
 
 const main = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
 
 let browser: Browser;
-let memory: LabInMemory;
-let programs: string;
-/** Has the words that xdg-open was called with. */
-let called: string;
+let memory: InMemoryLab;
+let binDir: string;
+/** The file in which the fake xdg-open records its arguments. */
+let argsFile: string;
 
 beforeAll(async () => {
   browser = await openBrowser();
@@ -26,65 +26,70 @@ beforeAll(async () => {
 afterAll(() => browser.close());
 
 beforeEach(() => {
-  memory = makeLabInMemory();
-  programs = mkdtempSync(join(tmpdir(), 'halab-opening-'));
-  called = join(programs, 'called');
-  for (const name of ['vagrant', 'virsh', 'unshare', 'ssh']) putProgram(programs, name, 'exit 1');
-  // It fails, too, which is no matter to the desk.
-  putProgram(
-    programs,
+  memory = createInMemoryLab();
+  binDir = mkdtempSync(join(tmpdir(), 'halab-opening-'));
+  argsFile = join(binDir, 'called');
+  for (const name of ['vagrant', 'virsh', 'unshare', 'ssh'])
+    writeFakeExecutable(binDir, name, 'exit 1');
+  // It also exits with an error, which halab must ignore.
+  writeFakeExecutable(
+    binDir,
     'xdg-open',
-    `printf %s "$*" > ${called}.new; mv ${called}.new ${called}; exit 3`,
+    `printf %s "$*" > ${argsFile}.new; mv ${argsFile}.new ${argsFile}; exit 3`,
   );
 });
 afterEach(() => {
   memory.remove();
-  rmSync(programs, { recursive: true });
+  rmSync(binDir, { recursive: true });
 });
 
-async function start(...words: string[]) {
-  const PATH = `${programs}${delimiter}${process.env.PATH}`;
+async function start(...args: string[]) {
+  const PATH = `${binDir}${delimiter}${process.env.PATH}`;
   const env = { ...process.env, PATH, DISPLAY: ':99', SSH_CONNECTION: '', SSH_TTY: '' };
-  const desk = spawn(process.execPath, [main, 'desk', '--lab', 'test', ...words], { env });
-  let isOver = false;
+  const desk = spawn(process.execPath, [main, 'desk', '--lab', 'test', ...args], { env });
+  let hasExited = false;
   const ended = new Promise((resolve) => desk.onExit(resolve)).finally(() => {
-    isOver = true;
+    hasExited = true;
   });
-  onTestFinished(() => void (isOver || desk.kill('SIGKILL')));
+  onTestFinished(() => void (hasExited || desk.kill('SIGKILL')));
   let printed = '';
   desk.onData((data) => {
     printed += data;
   });
-  await until(() => expect(printed).toContain('Ctrl-C ends it'));
+  await until(() => expect(printed).toContain('Press Ctrl-C to stop'));
   return { desk, ended, address: /https?:\S+/.exec(printed)?.[0] ?? '' };
 }
 
-const leftInHome = (): string[] => readdirSync(homedir()).filter((name) => /halab/.test(name));
+const listLeftoverFiles = (): string[] =>
+  readdirSync(homedir()).filter((name) => /halab/.test(name));
 
-it('opens the browser by a private file, without the token in any words, and leaves nothing after Ctrl-C', async () => {
+it('opens the browser through a private file, keeps the token out of argv, and cleans up on Ctrl-C', async () => {
   const { desk, ended, address } = await start();
-  const file = await until(() => readFileSync(called, 'utf8'));
+  const file = await until(() => readFileSync(argsFile, 'utf8'));
   expect(file).not.toContain(new URL(address).searchParams.get('token'));
   expect([dirname(file), statSync(file).mode & 0o777]).toEqual([homedir(), 0o600]);
   const page = await browser.newPage();
   await page.goto(pathToFileURL(file).href, { waitUntil: 'commit' });
-  await page.locator('.picture').waitFor({ timeout: 120_000 });
+  await page.locator('.diagram').waitFor({ timeout: 120_000 });
   desk.write('\u0003');
   expect(await ended).toMatchObject({ exitCode: 130 });
-  expect(leftInHome()).toEqual([]);
+  expect(listLeftoverFiles()).toEqual([]);
 });
 
-it('ends, and leaves no file, when its terminal is closed', async () => {
+it('exits and removes the file when its terminal is closed', async () => {
   const { desk, ended } = await start();
-  await until(() => readFileSync(called));
+  await until(() => readFileSync(argsFile));
   desk.kill('SIGHUP');
   await ended;
-  expect(leftInHome()).toEqual([]);
+  expect(listLeftoverFiles()).toEqual([]);
 });
 
-it.each([['--no-open'], ['--listen=127.0.0.2']])('opens none with %s', async (option) => {
-  const { desk, ended } = await start(option);
-  desk.write('\u0003');
-  expect(await ended).toMatchObject({ exitCode: 130 });
-  expect(existsSync(called)).toBe(false);
-});
+it.each([['--no-open'], ['--listen=127.0.0.2']])(
+  'does not open a browser with %s',
+  async (option) => {
+    const { desk, ended } = await start(option);
+    desk.write('\u0003');
+    expect(await ended).toMatchObject({ exitCode: 130 });
+    expect(existsSync(argsFile)).toBe(false);
+  },
+);

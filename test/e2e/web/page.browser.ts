@@ -7,25 +7,29 @@ import { AxeBuilder } from '@axe-core/playwright';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { DrillResult } from '../../../src/app/drills/run.ts';
-import type { LabNow } from '../../../src/app/live/now.ts';
-import { openStudy } from '../../../src/app/session/study.ts';
-import { drillPassed, lessonEntered, taskDone } from '../../../src/course/progress.ts';
-import { timelineOf } from '../../../src/web/views.ts';
-import { progressAt } from '../../app/live/scene.ts';
+import type { LabView } from '../../../src/app/live/lab-view.ts';
+import { openCourseState } from '../../../src/app/session/course-state.ts';
+import type { FormattedVerdict, VerdictStatus } from '../../../src/course/checks/verdict.ts';
+import { markDrillPassed, markLessonEntered, markTaskDone } from '../../../src/course/progress.ts';
+import { buildTimelineView } from '../../../src/web/views.ts';
+import { progressAt } from '../../app/live/view-builder.ts';
 import { recordedOutage } from '../../fixtures/outage.ts';
 import { until } from '../../support/wait.ts';
+import { type InMemoryServer, serveInMemory } from '../../web/in-memory-server.ts';
 import { scenes } from '../../web/scenes.ts';
-import { type ServedDesk, serveInMemory } from '../../web/served.ts';
 import { openBrowser } from './browser.ts';
 import { addHostileCourse, attacks } from './hostile-course.ts';
 
-// The built page, served as `halab desk` serves it, of a lab in memory. With DESK_PICTURES=FOLDER it leaves pictures there.
+// Tests the built page against an in-memory lab. Set WEB_SCREENSHOT_DIR to save screenshots.
 
 const built = fileURLToPath(new URL('../../../dist/web/page', import.meta.url));
-const pictures = process.env.DESK_PICTURES;
-if (pictures !== undefined) mkdirSync(pictures, { recursive: true });
+const screenshotDir = process.env.WEB_SCREENSHOT_DIR;
+if (screenshotDir !== undefined) mkdirSync(screenshotDir, { recursive: true });
 
-const verdict = { expectation: 'the client has an answer again', passed: true, evidence: '4.6 s' };
+/** The page shows only a verdict's status and text, so its code and data do not matter here. */
+const createVerdict = (status: VerdictStatus, expectation: string, evidence: string) =>
+  ({ status, expectation, evidence }) as FormattedVerdict;
+const verdict = createVerdict('passed', 'The client gets a response again', '4.6 s');
 const result: DrillResult = {
   ...{ drill: 'power-cut', title: 'Pull the plug on the active node', passed: true },
   fault: 'The power of node1 was cut.',
@@ -35,9 +39,9 @@ const result: DrillResult = {
 };
 
 let browser: Browser;
-let served: ServedDesk;
+let served: InMemoryServer;
 let page: Page;
-let faults: string[];
+let pageErrors: string[];
 
 beforeAll(async () => {
   browser = await openBrowser();
@@ -45,38 +49,39 @@ beforeAll(async () => {
 afterAll(() => browser.close());
 
 beforeEach(async () => {
-  faults = [];
-  served = await serveInMemory({ page: built, second: 200, state: 'two-online' });
-  (await openStudy('test')).update(() => progressAt('virtual-ip', 'vip'));
+  pageErrors = [];
+  served = await serveInMemory({ pageDir: built, secondMs: 200, fixture: 'two-online' });
+  (await openCourseState('test')).update(() => progressAt('virtual-ip', 'vip'));
 });
 afterEach(async () => {
   await page.context().close();
   await served.close();
-  expect(faults).toEqual([]);
+  expect(pageErrors).toEqual([]);
 });
 
 async function open(options: BrowserContextOptions = {}): Promise<void> {
   const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, ...options });
   page = await context.newPage();
   page.setDefaultTimeout(60_000);
-  page.on('pageerror', ({ message }) => faults.push(message));
+  page.on('pageerror', ({ message }) => pageErrors.push(message));
   page.on('console', (message) => {
-    // A desk that has ended refuses the page's next tries.
+    // After the server stops, the page's reconnection attempts are refused.
     if (message.type() === 'error' && !/WebSocket connection/.test(message.text()))
-      faults.push(message.text());
+      pageErrors.push(message.text());
   });
-  await page.goto(served.desk.address);
-  await page.locator('.picture').waitFor();
+  await page.goto(served.server.url);
+  await page.locator('.diagram').waitFor();
 }
 
-/** Has the lab be like this, whatever the machines in memory are like. */
-function play(now: LabNow): void {
-  served.watcher.now = () => now;
+/** Makes the server publish this lab view, regardless of the in-memory VMs. */
+function showView(now: LabView): void {
+  served.watcher.getView = () => now;
   served.watcher.onChange();
 }
 
-const take = async (name: string): Promise<void> => {
-  if (pictures !== undefined) await page.screenshot({ path: join(pictures, `${name}.png`) });
+const screenshot = async (name: string): Promise<void> => {
+  if (screenshotDir !== undefined)
+    await page.screenshot({ path: join(screenshotDir, `${name}.png`) });
 };
 
 const button = (name: string | RegExp) => page.getByRole('button', { name });
@@ -85,46 +90,46 @@ describe.each([
   ['light', { width: 1280, height: 800 }],
   ['dark', { width: 1920, height: 1080 }],
   ['dark', { width: 844, height: 390 }],
-] as const)('in %s at %o', (colorScheme, viewport) => {
-  it('shows each scene whole, and axe finds nothing serious', async () => {
-    play(scenes.bare?.[0] as LabNow);
+] as const)('in the %s theme at %o', (colorScheme, viewport) => {
+  it('shows each scene without horizontal overflow or serious axe violations', async () => {
+    showView(scenes.bare?.[0] as LabView);
     await open({ colorScheme, viewport, reducedMotion: 'reduce' });
     for (const [name, all] of Object.entries(scenes)) {
       for (const [at, now] of all.entries()) {
-        play(now);
+        showView(now);
         await page.waitForTimeout(400);
-        await take(`${name.replace(' ', '-')}-${at + 1}-${colorScheme}-${viewport.width}`);
+        await screenshot(`${name.replace(' ', '-')}-${at + 1}-${colorScheme}-${viewport.width}`);
         const isWider = await page.evaluate(
           'document.documentElement.scrollWidth > document.documentElement.clientWidth',
         );
         expect(isWider, name).toBe(false);
         const { violations } = await new AxeBuilder({ page }).analyze();
-        const grave = violations
+        const serious = violations
           .filter(({ impact }) => impact === 'serious' || impact === 'critical')
           .map(({ id, nodes }) => [id, nodes.map(({ html }) => html)]);
-        expect.soft(grave, `${name} ${at + 1}`).toEqual([]);
+        expect.soft(serious, `${name} ${at + 1}`).toEqual([]);
       }
     }
   });
 });
 
-it('ticks a task by itself once the machines are as they should be, and opens the next', async () => {
+it('completes a task automatically when its checks pass, and opens the next one', async () => {
   await open();
   const first = page.locator('.tasks > li').first();
-  await first.getByText('0 of 2 met').waitFor();
-  served.memory.recorded = () => 'vip-started';
+  await first.getByText('0 of 2 passed').waitFor();
+  served.memory.fixture = () => 'vip-started';
   await first.locator('small', { hasText: 'done' }).waitFor();
   await page.locator('.tasks > li.current').getByText('Send the active node to standby').waitFor();
   expect(await page.getByRole('status').textContent()).toBe(
     'Task done: Give the virtual address to the cluster',
   );
-  await take('ticked');
+  await screenshot('ticked');
 });
 
-it('shows a check, hints and, when it is really wanted, the solution', async () => {
+it('shows check results, hints and, after confirmation, the solution', async () => {
   await open();
   await button('Check').click();
-  await page.getByText('Not yet. This was seen on the machines:').waitFor();
+  await page.getByText('The task is not done yet. The checks found:').waitFor();
   await button('Hint (3 left)').click();
   await page.getByRole('heading', { name: 'Hint 1' }).waitFor();
   await button('Hint (2 left)').waitFor();
@@ -136,30 +141,60 @@ it('shows a check, hints and, when it is really wanted, the solution', async () 
   await page.getByText('crm configure primitive vip').last().waitFor();
   await button('With pcs').click();
   await page.getByText('pcs resource create vip').last().waitFor();
-  await take('solution');
+  await screenshot('solution');
 });
 
-it("has a check's refusal and a new hint come into a live region that was there before", async () => {
+it('shows an unknown verdict differently from a failed one, with its evidence', async () => {
   await open();
-  const region = await page.locator('.at-hand [aria-live=polite]').elementHandle();
+  const verdicts = [
+    createVerdict('failed', 'First', 'It is stopped.'),
+    createVerdict('unknown', 'Second', 'node2 is unreachable.'),
+  ];
+  await page.route('**/api/actions/check', (route) =>
+    route.fulfill({ json: { passed: false, verdicts, commonMistakes: [] } }),
+  );
+  await button('Check').click();
+  const unknown = page.locator('.check-result li.unknown');
+  await unknown.getByText('node2 is unreachable.').scrollIntoViewIfNeeded();
+  expect(await unknown.locator('.icon.unknown').count()).toBe(1);
+  expect(await page.locator('.check-result .icon.bad').count()).toBe(1);
+  await screenshot('unknown');
+});
+
+it('does not show the info string of a code fence', async () => {
+  await served.close();
+  served = await serveInMemory({
+    ...{ pageDir: built, secondMs: 200, labState: { course: 'hostile' } },
+    prepare: () => addHostileCourse('Plain', '```console on=node1\nnode1$ true\n```'),
+  });
+  await open();
+  const html = await page.locator('.prose pre').first().innerHTML();
+  expect(html).toBe('<code>node1$ true\n</code>');
+});
+
+it('adds failed checks and new hints to an existing live region', async () => {
+  await open();
+  const region = await page.locator('.current-task [aria-live=polite]').elementHandle();
   expect(await region?.textContent()).toBe('');
   await button('Check').click();
-  await until(async () => expect(await region?.textContent()).toContain('Not yet.'));
+  await until(async () =>
+    expect(await region?.textContent()).toContain('The task is not done yet.'),
+  );
   await button('Hint (3 left)').click();
   await until(async () => expect(await region?.textContent()).toContain('Hint 1'));
 });
 
-it('is used by keys alone, and a terminal can be left', async () => {
+it('can be used with the keyboard alone, including leaving a terminal', async () => {
   await open();
   await page.keyboard.press('Tab');
   await page.keyboard.press('Tab');
   await page.keyboard.press('Tab');
-  expect(await page.evaluate('document.activeElement.textContent')).toBe('To the terminals');
+  expect(await page.evaluate('document.activeElement.textContent')).toBe('Skip to the terminals');
   await page.keyboard.press('Enter');
   await page.keyboard.press('Tab');
   await page.keyboard.press('ArrowRight');
   expect(await page.getByRole('tab', { selected: true }).textContent()).toBe('node2');
-  const terminal = page.getByRole('textbox', { name: 'Terminal of node2' });
+  const terminal = page.getByRole('textbox', { name: 'Terminal on node2' });
   await terminal.waitFor();
   while (!(await terminal.evaluate((element) => element.matches(':focus'))))
     await page.keyboard.press('Tab');
@@ -169,144 +204,151 @@ it('is used by keys alone, and a terminal can be left', async () => {
   await screen.filter({ hasText: '42 answers' }).waitFor();
   await page.keyboard.press('F6');
   expect(await page.evaluate('document.activeElement.id')).toBe('lab');
-  await take('typed');
+  await screenshot('typed');
 });
 
-it('asks before it brings the machines back', async () => {
+it('asks for confirmation before a reset', async () => {
   await open();
-  await button("Back to the lesson's start").click();
+  await button('Reset this lesson').click();
   await page.getByRole('dialog').waitFor();
-  await take('reset');
+  await screenshot('reset');
   await page.keyboard.press('Escape');
   expect(await page.getByRole('dialog').count()).toBe(0);
-  expect(served.memory.asked.filter((one) => /restore/.test(one))).toEqual([]);
+  expect(served.memory.calls.filter((item) => /restore/.test(item))).toEqual([]);
 });
 
-it('asks before it shuts the machines down, and then offers to bring them up', async () => {
+it('asks for confirmation before a shutdown, and then offers to start the VMs', async () => {
   await open();
-  let asked = 0;
-  await page.route('**/do/down', (route) => {
-    asked += 1;
-    play(scenes.dead?.[0] as LabNow);
+  let requestCount = 0;
+  await page.route('**/api/actions/down', (route) => {
+    requestCount += 1;
+    showView(scenes.dead?.[0] as LabView);
     return route.fulfill({ json: { down: true } });
   });
   await button('Shut down').click();
-  await page.getByRole('dialog', { name: 'Shut the machines down?' }).waitFor();
-  await take('shut-down');
+  await page.getByRole('dialog', { name: 'Shut down the machines?' }).waitFor();
+  await screenshot('shut-down');
   await button('Cancel').click();
   await page.locator('dialog').waitFor({ state: 'detached' });
-  expect(asked).toBe(0);
+  expect(requestCount).toBe(0);
   await button('Shut down').click();
-  await button('Shut them down').click();
-  await button('Bring the machines up').waitFor();
-  expect([asked, await button('Shut down').count()]).toEqual([1, 0]);
+  await button('Shut down the machines').click();
+  await button('Start the machines').waitFor();
+  expect([requestCount, await button('Shut down').count()]).toEqual([1, 0]);
 });
 
 const allTasksDone = () =>
-  taskDone(progressAt('virtual-ip', 'return'), 'virtual-ip', 'return', '', new Date());
+  markTaskDone(progressAt('virtual-ip', 'return'), 'virtual-ip', 'return', '', new Date());
 
 it.each([
   ['light', [246, 248, 250]],
   ['dark', [13, 17, 23]],
-] as const)('ends a drill in a timeline that can be saved, in %s', async (colorScheme, ground) => {
-  (await openStudy('test')).update(allTasksDone);
-  await open({ colorScheme });
-  // Machines in memory fail over in no time.
-  const timeline = timelineOf(result);
-  await page.route('**/do/drill', (route) => route.fulfill({ json: { result, timeline } }));
-  await button('Run the drill').last().click();
-  const figure = page.getByRole('figure');
-  await figure.getByText('detection 3.3 s, start 1.3 s. storage lost 42 samples.').waitFor();
-  const picture = figure.locator('img');
-  await figure.scrollIntoViewIfNeeded();
-  expect(await picture.evaluate((image) => image.naturalWidth)).toBe(560);
-  await take(`timeline-${colorScheme}`);
-  expect((await new AxeBuilder({ page }).include('.drills').analyze()).violations).toEqual([]);
+] as const)(
+  'shows a downloadable timeline after a drill, in the %s theme',
+  async (colorScheme, background) => {
+    (await openCourseState('test')).update(allTasksDone);
+    await open({ colorScheme });
+    // Fake the result, because in-memory VMs fail over instantly.
+    const timeline = buildTimelineView(result);
+    await page.route('**/api/actions/drill', (route) =>
+      route.fulfill({ json: { result, timeline } }),
+    );
+    await button('Run the drill').last().click();
+    const figure = page.getByRole('figure');
+    await figure.getByText('detection 3.3 s, start 1.3 s. storage lost 42 samples.').waitFor();
+    const timelineImage = figure.locator('img');
+    await figure.scrollIntoViewIfNeeded();
+    expect(await timelineImage.evaluate((image) => image.naturalWidth)).toBe(560);
+    await screenshot(`timeline-${colorScheme}`);
+    expect((await new AxeBuilder({ page }).include('.drills').analyze()).violations).toEqual([]);
 
-  const saved = async (format: string): Promise<Buffer> => {
-    const coming = page.waitForEvent('download');
-    await button(`Save as ${format.toUpperCase()}`).click();
-    const file = await coming;
-    expect(file.suggestedFilename()).toBe(`virtual-ip-power-cut.${format}`);
-    if (pictures !== undefined) await file.saveAs(join(pictures, `saved-${colorScheme}.${format}`));
-    return readFileSync(await file.path());
-  };
-  expect(String(await saved('svg'))).toBe(timeline?.svg);
-  const png = await saved('png');
-  expect([png.toString('latin1', 1, 4), png.readUInt32BE(16)]).toEqual(['PNG', 3 * 560]);
-  const corner = await page.evaluate(`(async () => {
+    const saved = async (format: string): Promise<Buffer> => {
+      const download = page.waitForEvent('download');
+      await button(`Save as ${format.toUpperCase()}`).click();
+      const file = await download;
+      expect(file.suggestedFilename()).toBe(`virtual-ip-power-cut.${format}`);
+      if (screenshotDir !== undefined)
+        await file.saveAs(join(screenshotDir, `saved-${colorScheme}.${format}`));
+      return readFileSync(await file.path());
+    };
+    expect(String(await saved('svg'))).toBe(timeline?.svg);
+    const png = await saved('png');
+    expect([png.toString('latin1', 1, 4), png.readUInt32BE(16)]).toEqual(['PNG', 3 * 560]);
+    const corner = await page.evaluate(`(async () => {
     const image = Object.assign(new Image(), { src: 'data:image/png;base64,${png.toString('base64')}' });
     await image.decode();
     const canvas = new OffscreenCanvas(20, 20).getContext('2d');
     canvas.drawImage(image, 0, 0);
     return [...canvas.getImageData(15, 15, 1, 1).data];
   })()`);
-  expect(corner).toEqual([...ground, 255]);
-});
+    expect(corner).toEqual([...background, 255]);
+  },
+);
 
-it("shows the timeline of the lesson's record: of a drill in a terminal, after a reload, until a reset", async () => {
-  const study = await openStudy('test');
-  study.update(allTasksDone);
+it('shows the stored timeline of a CLI drill, also after a reload, until a reset', async () => {
+  const courseState = await openCourseState('test');
+  courseState.update(allTasksDone);
   await open();
-  await page.route('**/do/drill', (route) =>
-    route.fulfill({ json: { result, timeline: timelineOf(result) } }),
+  await page.route('**/api/actions/drill', (route) =>
+    route.fulfill({ json: { result, timeline: buildTimelineView(result) } }),
   );
   await button('Run the drill').last().click();
   const figure = page.getByRole('figure');
   await figure.getByText('lost 42 samples').waitFor();
   const later = recordedOutage('link-down');
-  study.update((now) => drillPassed(now, 'virtual-ip', 'power-cut', later, new Date()));
+  courseState.update((now) => markDrillPassed(now, 'virtual-ip', 'power-cut', later, new Date()));
   await figure.getByText('lost 38 samples').waitFor();
   expect(await page.locator('.result').count()).toBe(0);
   await page.reload();
   await button('Lessons').click();
   await button('A virtual address that moves by itself').click();
   await figure.getByText('lost 38 samples').scrollIntoViewIfNeeded();
-  await take('timeline-kept');
-  study.update(allTasksDone);
+  await screenshot('timeline-kept');
+  courseState.update(allTasksDone);
   await figure.waitFor({ state: 'detached' });
 });
 
-it('tells a screen reader of a drill that passes, and of the same one again', async () => {
-  const study = await openStudy('test');
-  study.update(allTasksDone);
+it('announces a passed drill to screen readers each time it passes', async () => {
+  const courseState = await openCourseState('test');
+  courseState.update(allTasksDone);
   await open();
   const pass = () =>
-    study.update((now) => drillPassed(now, 'virtual-ip', 'power-cut', null, new Date()));
+    courseState.update((now) => markDrillPassed(now, 'virtual-ip', 'power-cut', null, new Date()));
   pass();
-  const said = page.getByRole('status').getByText(`Drill passed: ${result.title}`);
-  const first = await said.elementHandle();
+  const announcement = page.getByRole('status').getByText(`Drill passed: ${result.title}`);
+  const first = await announcement.elementHandle();
   pass();
-  await until(async () => expect(await first?.evaluate((one) => one.isConnected)).toBe(false));
-  await said.waitFor({ state: 'attached' });
+  await until(async () => expect(await first?.evaluate((item) => item.isConnected)).toBe(false));
+  await announcement.waitFor({ state: 'attached' });
 });
 
-it('keeps the number that a list begins with, and the side that a column is set to', async () => {
+it("preserves a list's start number and a table column's alignment", async () => {
   const markdown = '3. third\n4. fourth\n\n| what | seconds |\n|---|---:|\n| start | 12 |';
   await served.close();
   served = await serveInMemory({
-    ...{ page: built, second: 200, record: { course: 'hostile' } },
+    ...{ pageDir: built, secondMs: 200, labState: { course: 'hostile' } },
     prepare: () => addHostileCourse('Plain', markdown),
   });
   await open();
   const prose = page.locator('.prose').first();
   expect.soft(await prose.locator('ol').getAttribute('start')).toBe('3');
   const sides = await page.evaluate(
-    `[...document.querySelector('.prose').querySelectorAll('th, td')].map((one) => getComputedStyle(one).textAlign.replace('-webkit-', ''))`,
+    `[...document.querySelector('.prose').querySelectorAll('th, td')].map((element) => getComputedStyle(element).textAlign.replace('-webkit-', ''))`,
   );
   expect(sides).toEqual(['left', 'right', 'start', 'right']);
 });
 
-/** Each kind of element and of attribute in these parts of the page, as "a" and "a href". */
-const markupIn = (parts: string): Promise<string[]> =>
-  page.evaluate(`[...new Set([...document.querySelectorAll('${parts}')].flatMap((one) =>
-    [one.localName, ...one.getAttributeNames().map((name) => one.localName + ' ' + name)]))].sort()`);
+/** Lists the distinct elements and attributes that match a selector, as "a" and "a href". */
+const listMarkup = (parts: string): Promise<string[]> =>
+  page.evaluate(`[...new Set([...document.querySelectorAll('${parts}')].flatMap((element) =>
+    [element.localName, ...element.getAttributeNames().map((name) => element.localName + ' ' + name)]))].sort()`);
 
-// The policy would hide a gap in the cleaning, and does not stop a form that only looks like halab's, or a style.
+// The content security policy could hide a gap in sanitising, and does not block fake forms or
+// styles.
 it.for([
-  ['as it is served', false],
-  ['without the content security policy too', true],
-] as const)('lets a lesson with script do nothing, %s', async ([, bypassCSP], context) => {
+  ['with the content security policy', false],
+  ['without the content security policy', true],
+] as const)('neutralises a hostile lesson %s', async ([, bypassCSP], context) => {
   let calls = 0;
   const listener = createServer((socket) => {
     calls += 1;
@@ -319,125 +361,131 @@ it.for([
   const markdown = [...all, '**The end**'].join('\n\n');
   await served.close();
   served = await serveInMemory({
-    ...{ page: built, second: 200, record: { course: 'hostile' } },
+    ...{ pageDir: built, secondMs: 200, labState: { course: 'hostile' } },
     prepare: () => addHostileCourse(plain, markdown),
   });
-  const study = await openStudy('test');
-  study.update((progress) => lessonEntered(progress, 'trap', new Date()));
+  const courseState = await openCourseState('test');
+  courseState.update((progress) => markLessonEntered(progress, 'trap', new Date()));
   await open({ bypassCSP });
-  const own = page.url();
+  const pageUrl = page.url();
 
   const expectNothingDone = async (): Promise<void> => {
-    expect.soft(await page.evaluate('window.hasRun'), 'something has run').toBeUndefined();
-    expect.soft(calls, 'calls elsewhere').toBe(0);
+    expect.soft(await page.evaluate('window.hasRun'), 'a script ran').toBeUndefined();
+    expect.soft(calls, 'requests to another server').toBe(0);
   };
-  /** `texts`: how many of the lesson's texts are on the page by now. */
+  /**
+   * Asserts that nothing harmful is rendered. `texts` is the number of lesson texts on the page.
+   */
   const expectHarmless = async (texts: number): Promise<void> => {
     await page
       .locator('.prose strong')
       .nth(texts - 1)
       .waitFor({ state: 'attached' });
     expect
-      .soft(await markupIn('.prose:not(.solution *) *'))
+      .soft(await listMarkup('.prose:not(.solution *) *'))
       .toEqual([
         ...['a', 'a href', 'a rel', 'a target', 'li', 'p', 'strong'],
         ...['table', 'tbody', 'td', 'tr', 'ul'],
       ]);
-    // Where halab has none of its own: the terminals have styles, and the page has drawings.
+    // Check styles and images only where halab has none: the terminals and diagrams use them.
     const strange =
       'body :is(script, iframe, object, embed, form, link, meta, base, video, math, image, animate), ' +
       'main :is(style, input, img:not(.timeline > *)), [onerror], [onload], [onclick], [ontoggle]';
-    expect.soft(await markupIn(strange)).toEqual([]);
+    expect.soft(await listMarkup(strange)).toEqual([]);
     const links = await page.evaluate(
       `[...new Set([...document.querySelectorAll('.prose a[href]')].map((a) => [a.href, a.target, a.rel].join(' ')))]`,
     );
     expect.soft(links).toEqual(['https://docs.invalid/ _blank noopener noreferrer']);
     await expectNothingDone();
-    // Not by the mouse: what lies over the page would keep that from them.
+    // Click from a script, because an overlay could intercept a real mouse click.
     const baits = page.locator('.prose').getByText(/^(bait|touch me)$/);
-    await baits.evaluateAll((found) => {
-      for (const bait of found) bait.click();
+    await baits.evaluateAll((elements) => {
+      for (const bait of elements) bait.click();
     });
     await expectNothingDone();
     expect(
       page
         .context()
         .pages()
-        .map((one) => one.url()),
-    ).toEqual([own]);
+        .map((item) => item.url()),
+    ).toEqual([pageUrl]);
   };
   const expectAsWritten = (part: string): Promise<void> =>
     until(async () => expect(await page.locator(part).first().textContent()).toContain(plain));
 
   await expectHarmless(3);
-  for (const part of ['h1', '.tasks .title', '.drill h3', '.at-hand > .verdicts'])
+  for (const part of ['h1', '.tasks .title', '.drill h3', '.current-task > .verdicts'])
     await expectAsWritten(part);
 
-  // Evidence is what a lesson's script has printed on a machine.
-  const verdicts = [{ expectation: 'all is well', passed: false, evidence: plain }];
-  await page.route('**/do/check', (route) =>
-    route.fulfill({ json: { passed: false, verdicts, noticed: [plain] } }),
+  // Evidence can contain anything that a lesson's script printed on a VM.
+  const verdicts = [createVerdict('failed', 'all is well', plain)];
+  await page.route('**/api/actions/check', (route) =>
+    route.fulfill({ json: { passed: false, verdicts, commonMistakes: [plain] } }),
   );
   await button('Check').click();
-  await expectAsWritten('.answer .aside');
+  await expectAsWritten('.check-result .muted');
   await button('Hint (2 left)').click();
   await button('Solution').click();
-  await button('Show it').click();
+  await button('Show solution').click();
   await expectAsWritten('.solution pre');
   await expectHarmless(4);
 
-  study.update((progress) => taskDone(progress, 'trap', 'task', '', new Date()));
+  courseState.update((progress) => markTaskDone(progress, 'trap', 'task', '', new Date()));
   const drilled = { ...result, title: plain, fault: plain, verdicts };
-  const timeline = timelineOf(drilled);
-  await page.route('**/do/drill', (route) =>
+  const timeline = buildTimelineView(drilled);
+  await page.route('**/api/actions/drill', (route) =>
     route.fulfill({ json: { result: drilled, timeline } }),
   );
   await button('Run the drill').click();
   await expectAsWritten('.result .verdicts');
-  // Who saves the picture and opens it has no policy.
+  // A downloaded SVG is opened without any content security policy.
   expect(timeline?.svg).not.toMatch(/<(script|img|image)/);
-  study.update((progress) => drillPassed(progress, 'trap', 'drill', null, new Date()));
-  await page.locator('.end').waitFor();
+  courseState.update((progress) => markDrillPassed(progress, 'trap', 'drill', null, new Date()));
+  await page.locator('.lesson-summary').waitFor();
   await expectHarmless(4);
-  await take('hostile');
+  await screenshot('hostile');
 
   await button('Lessons').click();
   await expectAsWritten('main ol');
   expect(await page.locator('main :is(img, script, iframe, form)').count()).toBe(0);
-  // Chromium says so of the copy that DOMPurify reads, too, which is never on the page.
-  faults = faults.filter(
+  // Chromium also logs these for DOMPurify's detached copy, which never reaches the page.
+  pageErrors = pageErrors.filter(
     (fault) => !/^(Executing inline event|Setting the document's base)/.test(fault),
   );
 });
 
-it('works in the browser of another computer, over TLS, once that was told to go on', async () => {
+it('works over TLS after the certificate warning is accepted', async () => {
   await served.close();
-  served = await serveInMemory({ page: built, second: 200, listen: '127.0.0.2' });
+  served = await serveInMemory({ pageDir: built, secondMs: 200, listen: '127.0.0.2' });
   await open({ ignoreHTTPSErrors: true });
   const [cookie] = await page.context().cookies();
   expect(cookie).toMatchObject({ domain: '127.0.0.2', secure: true, httpOnly: true });
-  await page.getByRole('textbox', { name: 'Terminal of node1' }).click();
+  await page.getByRole('textbox', { name: 'Terminal on node1' }).click();
   const screen = page.getByRole('tabpanel').locator('.xterm-rows');
   await screen.filter({ hasText: /[$#]/ }).waitFor();
   await page.keyboard.type('echo "$((6 * 7)) answers"\n');
   await screen.filter({ hasText: '42 answers' }).waitFor();
-  await take('outside');
+  await screenshot('outside');
 });
 
-it('says that the desk has gone, and keeps what it showed', async () => {
+it('reports that the server has stopped and keeps the last view', async () => {
   await open();
-  await served.desk.close(null);
-  await page.getByText('halab desk has ended. Start it again').waitFor();
-  await take('lost');
-  expect(await page.locator('.picture').count()).toBe(1);
+  await served.server.close(null);
+  await page
+    .getByText(
+      'The web UI has stopped. To restart it, run this in a terminal and open the address that it prints: halab --lab test desk',
+    )
+    .waitFor();
+  await screenshot('lost');
+  expect(await page.locator('.diagram').count()).toBe(1);
 });
 
-it('shows a lesson from its top again when it is back at its start', async () => {
-  const study = await openStudy('test');
-  study.update(() => progressAt('virtual-ip', 'return'));
+it('scrolls a lesson to the top after a reset', async () => {
+  const courseState = await openCourseState('test');
+  courseState.update(() => progressAt('virtual-ip', 'return'));
   await open();
   const scrolled = () => page.evaluate<number>("document.querySelector('#lesson').scrollTop");
   await expect.poll(scrolled, { timeout: 20_000 }).toBeGreaterThan(0);
-  study.update(() => progressAt('virtual-ip', 'vip'));
+  courseState.update(() => progressAt('virtual-ip', 'vip'));
   await expect.poll(scrolled, { timeout: 20_000 }).toBe(0);
 });

@@ -1,14 +1,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-export interface Running {
+export interface ProcessInfo {
   readonly pid: number;
   readonly parent: number;
-  readonly words: string;
+  readonly commandLine: string;
   readonly environment: string;
 }
 
-/** All processes that can be looked into, as Linux tells of them. */
-export function running(): Running[] {
+/** Lists all processes whose /proc entries this user can read. */
+export function listProcesses(): ProcessInfo[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
     .flatMap((name) => {
@@ -17,28 +17,30 @@ export function running(): Running[] {
         return {
           pid: Number(name),
           parent: Number(/^PPid:\s*(\d+)/m.exec(read('status'))?.[1]),
-          words: read('cmdline').replaceAll('\0', ' '),
+          commandLine: read('cmdline').replaceAll('\0', ' '),
           environment: read('environ'),
         };
       } catch {
-        // It has ended, or is another user's.
+        // The process has exited or belongs to another user.
         return [];
       }
     });
 }
 
-/** The processes of one lab: each has its run folder in its words or in its environment. */
-export const ofLab = (runFolder: string): Running[] =>
-  running().filter(({ words, environment }) => `${words} ${environment}`.includes(`${runFolder}/`));
+/** Lists a lab's processes: those with its run directory in their command line or environment. */
+export const listLabProcesses = (runDir: string): ProcessInfo[] =>
+  listProcesses().filter(({ commandLine, environment }) =>
+    `${commandLine} ${environment}`.includes(`${runDir}/`),
+  );
 
-/** What a process has started, and what those have. */
-export function startedBy(pid: number, all = running()): Running[] {
+/** Lists a process's descendants. */
+export function listDescendants(pid: number, all = listProcesses()): ProcessInfo[] {
   return all
     .filter(({ parent }) => parent === pid)
-    .flatMap((child) => [child, ...startedBy(child.pid, all)]);
+    .flatMap((child) => [child, ...listDescendants(child.pid, all)]);
 }
 
-export function signal(processes: readonly Running[], name: NodeJS.Signals): void {
+export function sendSignal(processes: readonly ProcessInfo[], name: NodeJS.Signals): void {
   for (const { pid } of processes)
     try {
       process.kill(pid, name);

@@ -10,72 +10,76 @@ import { inject } from 'vitest';
 
 declare module 'vitest' {
   export interface ProvidedContext {
-    /** The user's own home of halab, which has the box: in the one that test/support/setup.ts gives it would be built anew. */
+    /**
+     * The user's real HALAB_HOME, which has the box. The isolated test home would have to build it.
+     */
     readonly halabHome: string;
   }
 }
 
 const main = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
 process.env.HALAB_HOME = inject('halabHome');
-const { DESK_LAB: kept, DESK_PICTURES: pictures } = process.env;
+const { WEB_LAB: reusedLab, WEB_SCREENSHOT_DIR: screenshotDir } = process.env;
 
-/** With DESK_LAB=NAME the tests take that lab and leave it running, which spares the next run minutes. */
-export const lab = kept ?? 'e2e-desk';
+/** Set WEB_LAB=NAME to use that lab and leave it running, which saves minutes on the next run. */
+export const lab = reusedLab ?? 'e2e-desk';
 
-export const halab = (...words: string[]) =>
-  promisify(execFile)(process.execPath, [main, ...words, '--lab', lab, '--yes']);
+export const halab = (...args: string[]) =>
+  promisify(execFile)(process.execPath, [main, ...args, '--lab', lab, '--yes']);
 
-/** Brings three machines to the start of a lesson. */
-export async function labAt(lesson: string): Promise<void> {
+/** Starts three VMs and resets them to the start of a lesson. */
+export async function prepareLab(lesson: string): Promise<void> {
   await halab('up', '--machines', '3');
   await halab('reset', lesson, '--forget-later');
 }
 
-export async function leaveLab(): Promise<void> {
-  if (kept === undefined) await halab('destroy');
+export async function cleanUpLab(): Promise<void> {
+  if (reusedLab === undefined) await halab('destroy');
 }
 
-export interface Served {
-  readonly address: string;
+export interface RunningServer {
+  readonly url: string;
   readonly pid: number;
-  /** Stands in the environment of all that it starts, also of what has lost its parent. */
+  /** A marker in the environment of all of the server's descendants, including orphaned ones. */
   readonly mark: string;
-  /** Ends it, as Ctrl-C does unless another signal is named. @returns its exit code; null: the signal has killed it. */
+  /**
+   * Sends the server a signal (SIGINT by default). Returns its exit code, or null if it was killed.
+   */
   end(signal?: NodeJS.Signals): Promise<number | null>;
 }
 
 /** Starts `halab desk`. */
-export async function serve(...words: string[]): Promise<Served> {
+export async function serve(...args: string[]): Promise<RunningServer> {
   const mark = randomUUID();
-  const desk = spawn(process.execPath, [main, 'desk', '--lab', lab, ...words], {
+  const child = spawn(process.execPath, [main, 'desk', '--lab', lab, ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
-    env: { ...process.env, DESK_MARK: mark },
+    env: { ...process.env, WEB_MARK: mark },
   });
-  const ended = new Promise<number | null>((resolve) => desk.once('exit', resolve));
-  for await (const line of createInterface({ input: desk.stdout })) {
-    const address = /http:\S+/.exec(line)?.[0];
-    if (address !== undefined)
+  const ended = new Promise<number | null>((resolve) => child.once('exit', resolve));
+  for await (const line of createInterface({ input: child.stdout })) {
+    const url = /http:\S+/.exec(line)?.[0];
+    if (url !== undefined)
       return {
-        address,
-        pid: desk.pid as number,
+        url,
+        pid: child.pid as number,
         mark,
         end: (signal = 'SIGINT') => {
-          desk.kill(signal);
+          child.kill(signal);
           return ended;
         },
       };
   }
-  throw new Error('halab desk ended without an address.');
+  throw new Error('halab desk exited without printing a URL.');
 }
 
-/** Where a file of that name is kept; null: DESK_PICTURES names no folder. */
-export function keptAs(file: string): string | null {
-  if (pictures === undefined) return null;
-  mkdirSync(pictures, { recursive: true });
-  return join(pictures, file);
+/** Returns the path for a test artifact, or null if WEB_SCREENSHOT_DIR is not set. */
+export function getArtifactPath(file: string): string | null {
+  if (screenshotDir === undefined) return null;
+  mkdirSync(screenshotDir, { recursive: true });
+  return join(screenshotDir, file);
 }
 
-export async function takePicture(page: Page, name: string): Promise<void> {
-  const path = keptAs(`${name}.png`);
+export async function takeScreenshot(page: Page, name: string): Promise<void> {
+  const path = getArtifactPath(`${name}.png`);
   if (path !== null) await page.screenshot({ path });
 }

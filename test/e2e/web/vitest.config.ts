@@ -1,7 +1,7 @@
 import { defineConfig } from 'vitest/config';
 import { getHalabHome } from '../../../src/util/paths.ts';
 
-// `npm run e2e:desk`: the built page in a real browser. Apart from `npm test`, which needs none.
+// Tests the built page in a real browser. These tests are separate because `npm test` needs none.
 export default defineConfig({
   test: {
     include: ['test/e2e/web/**/*.browser.ts'],

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import type { LabNow } from '../../../src/app/live/now.ts';
+import type { LabView } from '../../../src/app/live/lab-view.ts';
 import {
-  afterHappening,
-  type Desk,
-  knownIn,
-  newDesk,
-  newsIn,
+  findAnnouncements,
+  initialState,
+  type PageState,
+  reducePageState,
+  selectPageData,
 } from '../../../src/web/page/state.ts';
-import type { CourseView, LessonView, Told } from '../../../src/web/protocol.ts';
+import type { CourseView, LessonView, ServerMessage } from '../../../src/web/protocol.ts';
 import { scenes } from '../scenes.ts';
 
 const course = (current: string | null): CourseView => ({
@@ -20,117 +20,132 @@ const task = (id: string, done: boolean) => ({
 });
 const lesson = (id: string, done: readonly boolean[], part: Partial<LessonView> = {}) => ({
   ...{ id, title: id, minutes: 5, status: 'started' as const, intro: '', start: null },
-  ...{ tasks: done.map((isDone, at) => task(`${at}`, isDone)), drills: [], knows: [], pages: [] },
+  ...{
+    tasks: done.map((isDone, at) => task(`${at}`, isDone)),
+    drills: [],
+    takeaways: [],
+    manPages: [],
+  },
   ...part,
 });
-const scene = (name: string, at = 0): LabNow => scenes[name]?.[at] as LabNow;
-const now = (name: string, at = 0): Told => ({ kind: 'now', now: scene(name, at) });
-const tell = (desk: Desk, ...all: readonly Told[]): Desk =>
-  all.reduce((known, told) => afterHappening(known, { kind: 'told', told, at: 0 }), desk);
+const scene = (name: string, at = 0): LabView => scenes[name]?.[at] as LabView;
+const labMessage = (name: string, at = 0): ServerMessage => ({ kind: 'lab', lab: scene(name, at) });
+const applyMessages = (state: PageState, ...all: readonly ServerMessage[]): PageState =>
+  all.reduce(
+    (current, loaded) =>
+      reducePageState(current, { kind: 'message', message: loaded, receivedAt: 0 }),
+    state,
+  );
 
-const told = tell(
-  newDesk,
+const loaded = applyMessages(
+  initialState,
   { kind: 'course', course: course('one') },
   { kind: 'lesson', lesson: lesson('one', [false, false]) },
-  now('failover'),
+  labMessage('failover'),
 );
 
-it('draws nothing before it knows all that it draws', () => {
-  expect(knownIn(newDesk)).toBeNull();
-  expect(knownIn(tell(newDesk, now('healthy')))).toBeNull();
-  expect(knownIn(told)).toMatchObject({ lesson: { id: 'one' } });
+it('renders nothing until all data has arrived', () => {
+  expect(selectPageData(initialState)).toBeNull();
+  expect(selectPageData(applyMessages(initialState, labMessage('healthy')))).toBeNull();
+  expect(selectPageData(loaded)).toMatchObject({ lesson: { id: 'one' } });
 });
 
-it('stays with a lesson that has ended until it is told to go on', () => {
-  const ended = tell(told, { kind: 'course', course: course('two') });
-  expect(ended.shown).toBe('one');
-  expect(afterHappening(ended, { kind: 'show', lesson: 'two' }).shown).toBe('two');
+it('stays on a completed lesson until the user selects another', () => {
+  const ended = applyMessages(loaded, { kind: 'course', course: course('two') });
+  expect(ended.selectedLesson).toBe('one');
+  expect(reducePageState(ended, { kind: 'select-lesson', lesson: 'two' }).selectedLesson).toBe(
+    'two',
+  );
 });
 
-it("goes by the lab's clock, whatever the browser's says", () => {
+it("tracks the offset between the browser's clock and the server's", () => {
   const { at } = scene('healthy');
-  const desk = afterHappening(told, {
-    ...{ kind: 'told', told: now('healthy'), at: Date.parse(at) + 5000 },
+  const state = reducePageState(loaded, {
+    ...{ kind: 'message', message: labMessage('healthy'), receivedAt: Date.parse(at) + 5000 },
   });
-  expect(desk.ahead).toBe(5000);
+  expect(state.clockOffsetMs).toBe(5000);
 });
 
-it('keeps what was seen when halab is gone, but not that a client is answered or that work goes on', () => {
-  const work = { deed: 'up' as const, what: 'Up', since: '', steps: [], notes: [] };
-  const before = tell(told, now('healthy'), { kind: 'work', work });
-  const lost = afterHappening(before, { kind: 'link', link: 'lost' });
-  expect(lost.now?.machines).toEqual(before.now?.machines);
-  expect(lost.now?.client?.marks.slice(-2)).toEqual(['answered', 'unseen']);
-  expect(lost.work).toBeNull();
-  // Each try that fails says so again.
-  expect(afterHappening(lost, { kind: 'link', link: 'lost' })).toBe(lost);
+it('keeps the last lab view after a disconnect, but clears the client status and the action', () => {
+  const action = { name: 'up' as const, title: 'Up', startedAt: '', steps: [], notes: [] };
+  const before = applyMessages(loaded, labMessage('healthy'), { kind: 'action', action });
+  const lost = reducePageState(before, { kind: 'connection', connection: 'lost' });
+  expect(lost.lab?.machines).toEqual(before.lab?.machines);
+  expect(lost.lab?.client?.results.slice(-2)).toEqual(['answered', 'skipped']);
+  expect(lost.action).toBeNull();
+  // Every failed reconnection attempt sends this event again.
+  expect(reducePageState(lost, { kind: 'connection', connection: 'lost' })).toBe(lost);
 });
 
-it('interrupts for what matters, and for nothing else', () => {
-  const done = tell(told, { kind: 'lesson', lesson: lesson('one', [true, false]) });
-  expect(newsIn(told, done)).toEqual([{ of: 'task', title: 'Task 0' }]);
-  const all = tell(done, {
+it('announces completions, partitions and disconnects, and nothing else', () => {
+  const done = applyMessages(loaded, { kind: 'lesson', lesson: lesson('one', [true, false]) });
+  expect(findAnnouncements(loaded, done)).toEqual([{ kind: 'task', title: 'Task 0' }]);
+  const all = applyMessages(done, {
     kind: 'lesson',
     lesson: lesson('one', [true, true], { status: 'done' }),
   });
-  expect(newsIn(done, all)).toEqual([{ of: 'lesson', title: 'one' }]);
-  expect(newsIn(newDesk, told)).toEqual([]);
-  expect(newsIn(told, tell(told, now('apart')))).toEqual([{ of: 'apart' }]);
-  expect(newsIn(told, tell(told, now('healthy')))).toEqual([]);
-  const lost = afterHappening(told, { kind: 'link', link: 'lost' });
-  expect(newsIn(told, lost)).toEqual([{ of: 'lost' }]);
+  expect(findAnnouncements(done, all)).toEqual([{ kind: 'lesson', title: 'one' }]);
+  expect(findAnnouncements(initialState, loaded)).toEqual([]);
+  expect(findAnnouncements(loaded, applyMessages(loaded, labMessage('apart')))).toEqual([
+    { kind: 'partitioned' },
+  ]);
+  expect(findAnnouncements(loaded, applyMessages(loaded, labMessage('healthy')))).toEqual([]);
+  const lost = reducePageState(loaded, { kind: 'connection', connection: 'lost' });
+  expect(findAnnouncements(loaded, lost)).toEqual([{ kind: 'disconnected' }]);
 });
 
 describe("a drill's result", () => {
   const title = 'Power cut';
   const timeAt = (seconds: number): string =>
     new Date(Date.parse(scene('failover').at) + seconds * 1000).toISOString();
-  const ended = (seconds: number, failure: string | null): Told => {
+  const ended = (seconds: number, failure: string | null): ServerMessage => {
     const lastDrill = {
       drill: 'cut',
       title,
       at: timeAt(seconds),
-      seconds: 5,
-      parts: null,
+      outageSeconds: 5,
+      breakdown: null,
       failure,
     };
-    return { kind: 'now', now: { ...scene('failover'), lastDrill } };
+    return { kind: 'lab', lab: { ...scene('failover'), lastDrill } };
   };
-  const recorded = (passedAt: string | null, part: Partial<LessonView> = {}): Told => {
+  const recorded = (passedAt: string | null, part: Partial<LessonView> = {}): ServerMessage => {
     const drill = { id: 'cut', title, text: '', passedAt, outageSeconds: null, timeline: null };
     return { kind: 'lesson', lesson: lesson('one', [true, true], { drills: [drill], ...part }) };
   };
-  /** As it really goes: the fault is undone seconds before anything is said of the result. */
-  const drill = [now('failover', 2), now('failover')];
-  const heard = (...all: readonly Told[]) => {
-    let desk = tell(told, recorded(null));
-    return all.flatMap((one) => {
-      const before = desk;
-      desk = tell(desk, one);
-      return newsIn(before, desk);
+  /** As in a real drill, the fault is reverted some seconds before the result is reported. */
+  const drill = [labMessage('failover', 2), labMessage('failover')];
+  const collectAnnouncements = (...all: readonly ServerMessage[]) => {
+    let state = applyMessages(loaded, recorded(null));
+    return all.flatMap((message) => {
+      const before = state;
+      state = applyMessages(state, message);
+      return findAnnouncements(before, state);
     });
   };
-  const passed = { of: 'drill', title, passed: true };
-  const failed = { of: 'drill', title, passed: false };
+  const passed = { kind: 'drill', title, passed: true };
+  const failed = { kind: 'drill', title, passed: false };
 
-  it('is told once for each run that passes, beside the end of the lesson', () => {
+  it('is announced once per passing run, along with the completed lesson', () => {
     const run = (at: number) => [
       ...drill,
       ended(at, null),
       recorded(timeAt(at), { status: 'done' }),
     ];
-    expect(heard(...run(60), ended(60, null), ...run(120))).toEqual([
-      ...[passed, { of: 'lesson', title: 'one' }, passed],
+    expect(collectAnnouncements(...run(60), ended(60, null), ...run(120))).toEqual([
+      ...[passed, { kind: 'lesson', title: 'one' }, passed],
     ]);
   });
 
-  it('is never "passed" for one that fails, whose outage is told before its verdicts', () => {
+  it('is never announced as passed for a failing run whose outage arrives before its verdicts', () => {
     const run = (at: number) => [...drill, ended(at, null), ended(at, 'late'), ended(at, 'late')];
-    expect(heard(...run(60), ...run(120))).toEqual([failed, failed]);
+    expect(collectAnnouncements(...run(60), ...run(120))).toEqual([failed, failed]);
   });
 
-  it('is not told of one from before the page, or again by a new observer', () => {
-    expect(heard(ended(-60, 'late'))).toEqual([]);
-    expect(heard(ended(60, 'late'), now('failover'), ended(60, 'late'))).toEqual([failed]);
+  it('is not announced for an old drill, or again when a new poller replays it', () => {
+    expect(collectAnnouncements(ended(-60, 'late'))).toEqual([]);
+    expect(
+      collectAnnouncements(ended(60, 'late'), labMessage('failover'), ended(60, 'late')),
+    ).toEqual([failed]);
   });
 });

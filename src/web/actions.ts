@@ -1,0 +1,275 @@
+import * as z from 'zod/mini';
+import type { LabActions } from '../app/lab-actions.ts';
+import { messages } from '../app/live/messages.ts';
+import { flavours } from '../course/flavours.ts';
+import type { Lesson, Task } from '../course/lesson.ts';
+import {
+  assertLessonFitsLab,
+  assertLessonStarted,
+  getLessonOrCurrent,
+  pickDrill,
+  pickLesson,
+  pickTask,
+} from '../course/pick.ts';
+import { ExitCode, HalabError, usageError } from '../util/errors.ts';
+import type { Emit } from '../util/events.ts';
+import { halabCommand } from '../util/halab-command.ts';
+import { throwIfAborted } from '../util/interruption.ts';
+import { runStep } from '../util/step.ts';
+import type { ActionName, Actions, ActionView } from './protocol.ts';
+import { applyActionEvent, buildTimelineView } from './views.ts';
+
+/** Thrown when an action is requested while another one is running. */
+export class ServerBusyError extends HalabError {}
+
+const lessonRequest = z.object({ lesson: z.string() });
+const taskRequest = z.object({ lesson: z.string(), task: z.string() });
+
+/** The schema of each action's request body. */
+const requestSchemas = {
+  check: taskRequest,
+  hint: taskRequest,
+  solution: z.object({ lesson: z.string(), task: z.string(), flavour: z.enum(flavours) }),
+  drill: z.object({ lesson: z.string(), drill: z.string() }),
+  begin: z.object({ lesson: z.string(), force: z.optional(z.boolean()) }),
+  'plan-reset': lessonRequest,
+  reset: z.object({ lesson: z.string(), forget: z.boolean() }),
+  up: z.object({}),
+  down: z.object({}),
+  stop: z.object({}),
+} satisfies Record<ActionName, z.ZodMiniType>;
+
+export const isActionName = (name: string): name is ActionName =>
+  Object.hasOwn(requestSchemas, name);
+
+interface ActionRunnerOptions {
+  /** Returns the lab's actions. Called for each request, because the lab may have changed. */
+  getActions(): Promise<LabActions>;
+  /** Called when an action starts or makes progress, and with null when it ends. */
+  onProgress(action: ActionView | null): void;
+}
+
+interface RunningAction {
+  readonly title: string;
+  readonly stop: AbortController;
+  readonly ended: Promise<unknown>;
+}
+
+/** The body of an action. It reports progress through `emit` and stops when `signal` aborts. */
+type ActionBody<T> = (emit: Emit, signal: AbortSignal) => Promise<T>;
+
+/** Validates the page's requests and runs them through `LabActions`, one at a time. */
+export class ActionRunner {
+  private readonly options: ActionRunnerOptions;
+  private running: RunningAction | null = null;
+
+  constructor(options: ActionRunnerOptions) {
+    this.options = options;
+  }
+
+  /**
+   * Validates and runs an action that the page has requested, such as "check" or "reset". Returns
+   * the body of the HTTP response.
+   * @throws HalabError if the action fails, if the request is invalid (exit code 2), or if the user
+   * stops the action (exit code 130).
+   * @throws ServerBusyError if another action is running.
+   */
+  async run(name: ActionName, body: unknown): Promise<Actions[ActionName]['response']> {
+    // `stop` must work while another action runs, and needs no lab.
+    if (name === 'stop') return { stopped: await this.stop() };
+    const parsed = requestSchemas[name].safeParse(body);
+    if (!parsed.success)
+      throw usageError(`The request for the action "${name}" is invalid.`, 'Reload the page.');
+    // The cast is safe because the request was parsed with this action's schema.
+    const handler = this.handlers[name] as (
+      request: unknown,
+      actions: LabActions,
+    ) => Promise<Actions[ActionName]['response']>;
+    return handler(parsed.data, await this.options.getActions());
+  }
+
+  /** The title of the running action, or null if there is none. */
+  get runningTitle(): string | null {
+    return this.running?.title ?? null;
+  }
+
+  /**
+   * Aborts the running action, as Ctrl-C would in a terminal, and waits for the action to end.
+   * @returns False if no action was running.
+   */
+  async stop(): Promise<boolean> {
+    if (this.running === null) return false;
+    this.running.stop.abort();
+    // The action's own request reports its result or error.
+    await this.running.ended.catch(() => {});
+    return true;
+  }
+
+  private readonly handlers: {
+    readonly [Name in Exclude<ActionName, 'stop'>]: (
+      request: Actions[Name]['request'],
+      actions: LabActions,
+    ) => Promise<Actions[Name]['response']>;
+  } = {
+    check: async (request, actions) => {
+      const { lesson, task } = findTask(actions, request);
+      assertLessonStarted(actions.labName, actions.course(), actions.readProgress(), lesson);
+      return this.runExclusive('check', messages.actions.check(task.title), (emit, signal) =>
+        runPollStep(emit, (reportProgress) =>
+          actions.checkTask(lesson, task, reportProgress, signal, emit),
+        ),
+      );
+    },
+    hint: async (request, actions) => {
+      const { lesson, task } = findTask(actions, request);
+      const firstFailure = await this.pollFirstFailure(task, actions);
+      const index = actions.revealNextHint(lesson, task);
+      const hint = task.hints[index] ?? '';
+      return { hint, number: index + 1, total: task.hints.length, ...firstFailure };
+    },
+    solution: async (request, actions) => ({
+      solution: findTask(actions, request).task.solution[request.flavour],
+    }),
+    drill: async (request, actions) => {
+      const lesson = findUnlockedLesson(actions, request.lesson);
+      assertLessonStarted(actions.labName, actions.course(), actions.readProgress(), lesson);
+      const drill = pickDrill(actions.labName, lesson, actions.readProgress(), request.drill);
+      const result = await this.runExclusive(
+        'drill',
+        messages.actions.drill(drill.title),
+        (emit, signal) => actions.runDrill(lesson, drill, emit, signal),
+      );
+      return { result, timeline: buildTimelineView(result) };
+    },
+    begin: async (request, actions) => {
+      const lesson = findUnlockedLesson(actions, request.lesson);
+      if (request.force === true && lesson.start !== null)
+        throw usageError(
+          `The prerequisite checks of "${lesson.title}" cannot be skipped. This lesson begins by changing the VMs, and those changes require the configuration from the earlier lessons.`,
+          halabCommand(actions.labName, `reset ${lesson.id}`),
+        );
+      return this.runExclusive(
+        'begin',
+        messages.actions.begin(lesson.title),
+        async (emit, signal) => {
+          const unmetChecks = await runPollStep(emit, () =>
+            actions.checkPrerequisites(lesson, signal, emit),
+          );
+          throwIfAborted(signal, createStoppedError);
+          const started = unmetChecks.length === 0 || request.force === true;
+          if (started) await actions.beginLesson(lesson, unmetChecks.length === 0, emit);
+          return { started, unmetChecks };
+        },
+      );
+    },
+    'plan-reset': async (request, actions) => {
+      const { summary, laterLessons } = await actions.planReset(
+        findLesson(actions, request.lesson),
+      );
+      return { summary, laterLessons: laterLessons.map(({ title }) => title) };
+    },
+    reset: async (request, actions) => {
+      const lesson = findLesson(actions, request.lesson);
+      await this.runExclusive('reset', messages.actions.reset(lesson.title), (emit, signal) =>
+        actions.resetLesson(lesson, request.forget, emit, signal),
+      );
+      return { reset: true };
+    },
+    up: async (_, actions) => {
+      await this.runExclusive('up', messages.actions.up, (emit, signal) =>
+        actions.bringUp(emit, signal),
+      );
+      return { up: true };
+    },
+    down: async (_, actions) => {
+      await this.runExclusive('down', messages.actions.down, (emit, signal) =>
+        actions.shutDown(emit, signal),
+      );
+      return { down: true };
+    },
+  };
+
+  /**
+   * Finds the first failing check of a lesson task. When the learner asks for a hint, the page
+   * shows this check next to the hint. Returns an empty object if another action is running or the
+   * VMs cannot be queried. The page then shows only the hint.
+   * @throws HalabError (exit code 130) if the user stops the action.
+   */
+  private async pollFirstFailure(
+    task: Task,
+    actions: LabActions,
+  ): Promise<Pick<Actions['hint']['response'], 'firstFailure'>> {
+    if (this.running !== null) return {};
+    return this.runExclusive('hint', messages.actions.hint(task.title), async (emit, signal) => {
+      try {
+        const firstFailure = await runPollStep(emit, () =>
+          actions.findFirstFailure(task, signal, emit),
+        );
+        return { firstFailure };
+      } catch (error) {
+        // If the user stopped the action, runExclusive throws after this returns.
+        if (error instanceof HalabError) return {};
+        throw error;
+      }
+    });
+  }
+
+  private async runExclusive<T>(name: ActionName, title: string, work: ActionBody<T>): Promise<T> {
+    if (this.running !== null)
+      throw new ServerBusyError('Another action is still running.', {
+        next: 'Wait for that action to finish, or click Stop.',
+      });
+    const { onProgress } = this.options;
+    let view: ActionView = {
+      name,
+      title,
+      startedAt: new Date().toISOString(),
+      steps: [],
+      notes: [],
+    };
+    onProgress(view);
+    const stop = new AbortController();
+    const ended = work((event) => {
+      view = applyActionEvent(view, event);
+      onProgress(view);
+    }, stop.signal);
+    this.running = { title, stop, ended };
+    try {
+      const result = await ended;
+      throwIfAborted(stop.signal, createStoppedError);
+      return result;
+    } finally {
+      this.running = null;
+      onProgress(null);
+    }
+  }
+}
+
+const createStoppedError = (): HalabError =>
+  new HalabError('The action was stopped at your request.', { exitCode: ExitCode.interrupted });
+
+const findLesson = (actions: LabActions, id: string): Lesson => {
+  const lesson = getLessonOrCurrent(actions.labName, actions.course(), actions.readProgress(), id);
+  assertLessonFitsLab(actions.course(), lesson);
+  return lesson;
+};
+
+const findUnlockedLesson = (actions: LabActions, id: string): Lesson =>
+  pickLesson(actions.labName, actions.course(), actions.readProgress(), id);
+
+function findTask(
+  actions: LabActions,
+  request: { readonly lesson: string; readonly task: string },
+): { readonly lesson: Lesson; readonly task: Task } {
+  const lesson = findUnlockedLesson(actions, request.lesson);
+  return { lesson, task: pickTask(actions.labName, lesson, actions.readProgress(), request.task) };
+}
+
+/**
+ * Calls the function `poll`. While the function runs, the page shows the progress step "Checking
+ * the machines".
+ */
+const runPollStep = <T>(
+  emit: Emit,
+  poll: (reportProgress: (text: string) => void) => Promise<T>,
+): Promise<T> => runStep(emit, { step: 'poll', title: messages.actions.poll }, poll);

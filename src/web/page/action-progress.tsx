@@ -1,0 +1,38 @@
+import { messages } from '../../app/live/messages.ts';
+import { formatDuration } from '../../util/time-format.ts';
+import type { ActionView } from '../protocol.ts';
+import { requestAction } from './actions.ts';
+import { StatusIcon } from './status-icon.tsx';
+
+const STEP_ICONS = { running: 'started', done: 'good', failed: 'bad' } as const;
+
+/** Shows the running action with its elapsed time, its latest steps and a Stop button. */
+export function ActionProgress({ action, nowMs }: { action: ActionView; nowMs: number }) {
+  return (
+    <section class="action-progress" aria-label={action.title}>
+      <header>
+        <strong>{action.title}</strong>
+        <time>{formatDuration((nowMs - Date.parse(action.startedAt)) / 1000)}</time>
+        {/* A shutdown cannot be stopped. */}
+        {action.name !== 'down' && (
+          <button type="button" onClick={() => requestAction('stop', {})}>
+            {messages.stop}
+          </button>
+        )}
+      </header>
+      <ul>
+        {action.steps.slice(-5).map(({ step, title, text, state }) => (
+          <li key={step}>
+            <StatusIcon name={STEP_ICONS[state]} />
+            <span>{messages.step(title, text)}</span>
+          </li>
+        ))}
+      </ul>
+      {action.notes.slice(-2).map((note) => (
+        <p key={note} class="muted">
+          {note}
+        </p>
+      ))}
+    </section>
+  );
+}

@@ -1,0 +1,45 @@
+import type { ComponentChildren } from 'preact';
+import { useEffect, useId, useRef } from 'preact/hooks';
+import { messages } from '../../app/live/messages.ts';
+
+interface ConfirmDialogProps {
+  readonly title: string;
+  readonly children: ComponentChildren;
+  /** The buttons to show after Cancel. */
+  readonly choices: readonly { readonly label: string; readonly onSelect: () => void }[];
+  readonly onClose: () => void;
+}
+
+/**
+ * Renders a modal confirmation dialog. The user cancels by pressing Escape or clicking the first
+ * button.
+ */
+export function ConfirmDialog({ title, children, choices, onClose }: ConfirmDialogProps) {
+  const ref = useRef<HTMLDialogElement>(null);
+  const id = useId();
+  useEffect(() => ref.current?.showModal(), []);
+  return (
+    <dialog ref={ref} aria-labelledby={id} onClose={onClose}>
+      <h2 id={id}>{title}</h2>
+      {children}
+      <div class="buttons">
+        <button type="button" onClick={() => ref.current?.close()}>
+          {messages.cancel}
+        </button>
+        {choices.map(({ label, onSelect }) => (
+          <button
+            key={label}
+            type="button"
+            class="primary"
+            onClick={() => {
+              ref.current?.close();
+              onSelect();
+            }}
+          >
+            {label}
+          </button>
+        ))}
+      </div>
+    </dialog>
+  );
+}

@@ -1,0 +1,25 @@
+const context = document.createElement('canvas').getContext('2d') as CanvasRenderingContext2D;
+
+/**
+ * Truncates text with an ellipsis so that it fits `maxWidth` in the page's font. Returns "" if not
+ * even one character fits.
+ */
+export function truncateToWidth(
+  text: string,
+  maxWidth: number,
+  fontSize: number,
+  weight = 400,
+): string {
+  context.font = `${weight} ${fontSize}px ${getComputedStyle(document.body).fontFamily}`;
+  const fits = (part: string): boolean => context.measureText(part).width <= maxWidth;
+  if (fits(text)) return text;
+  let length = text.length - 1;
+  while (length > 0 && !fits(`${text.slice(0, length)}…`)) length -= 1;
+  return length === 0 ? '' : `${text.slice(0, length).trimEnd()}…`;
+}
+
+/** Returns the width of text in the page's font, in the same unit as `fontSize`. */
+export function measureTextWidth(text: string, fontSize: number, weight = 400): number {
+  context.font = `${weight} ${fontSize}px ${getComputedStyle(document.body).fontFamily}`;
+  return context.measureText(text).width;
+}

@@ -1,0 +1,129 @@
+import { FitAddon } from '@xterm/addon-fit';
+import { Terminal } from '@xterm/xterm';
+import '@xterm/xterm/css/xterm.css';
+import { messages } from '../../app/live/messages.ts';
+import type { TerminalClientMessage, TerminalServerMessage } from '../protocol.ts';
+import { keepConnected } from './connection.ts';
+import { darkColors, lightColors } from './terminal-colors.ts';
+
+/** The page acknowledges output each time this many bytes have been rendered. */
+const ACK_INTERVAL_BYTES = 16 * 1024;
+
+/**
+ * Resets the modes that a program may have left on when its VM went away: the alternate screen
+ * (entered first, or leaving it would move the cursor), mouse reporting, and through a soft reset
+ * the cursor, keys and colours. The scrollback is preserved.
+ */
+const RESET_SEQUENCE = '\u001b[?1049h\u001b[?1049l\u001b[?1000;1006l\u001b[!p';
+
+export interface TerminalHandle {
+  /** Turns xterm's screen reader mode on or off. It slows rendering, so it is off by default. */
+  setScreenReaderMode(isEnabled: boolean): void;
+  close(): void;
+}
+
+/**
+ * Creates an xterm.js terminal in the given element and connects the terminal to a shell on a VM.
+ * @param onStatus Called with an explanation when no shell is available, and with null when a shell
+ * is connected.
+ */
+export function openTerminal(
+  element: HTMLElement,
+  machine: string,
+  onStatus: (reason: string | null) => void,
+): TerminalHandle {
+  const dark = matchMedia('(prefers-color-scheme: dark)');
+  const colors = () => (dark.matches ? darkColors : lightColors);
+  const style = getComputedStyle(element);
+  const terminal = new Terminal({
+    fontFamily: style.fontFamily,
+    lineHeight: 1.15,
+    minimumContrastRatio: 4.5,
+    scrollback: 5000,
+    theme: colors(),
+  });
+  const fit = new FitAddon();
+  terminal.loadAddon(fit);
+  terminal.open(element);
+  terminal.textarea?.setAttribute(
+    'aria-label',
+    `${messages.terminalLabel(machine)}. ${messages.terminalKeys}`,
+  );
+  // A hidden element has no size to fit to.
+  const fitIfVisible = (): void => {
+    if (element.clientWidth === 0) return;
+    // The page's font size scales with the window.
+    terminal.options.fontSize = Number.parseFloat(style.fontSize);
+    fit.fit();
+  };
+  fitIfVisible();
+
+  let socket: WebSocket | null = null;
+  const send = (message: TerminalClientMessage): void => socket?.send(JSON.stringify(message));
+  let ackBytes = 0;
+  const disconnect = keepConnected(
+    () => `api/terminals/${machine}?columns=${terminal.cols}&rows=${terminal.rows}`,
+    {
+      onOpen(opened) {
+        socket = opened;
+        ackBytes = 0;
+      },
+      onLost() {
+        socket = null;
+        onStatus(messages.terminalDisconnected);
+      },
+      onMessage(data) {
+        if (typeof data === 'string') {
+          const message = JSON.parse(data) as TerminalServerMessage;
+          onStatus(message.state === 'disconnected' ? messages.noShell(message.reason) : null);
+          // Start the new prompt on a fresh line.
+          if (message.state === 'connected')
+            terminal.write(
+              terminal.buffer.normal.cursorX > 0 ? `${RESET_SEQUENCE}\r\n` : RESET_SEQUENCE,
+            );
+          return;
+        }
+        const sourceSocket = socket;
+        terminal.write(new Uint8Array(data), () => {
+          // This data came from an earlier connection, so the current one expects no
+          // acknowledgement.
+          if (sourceSocket !== socket) return;
+          ackBytes += data.byteLength;
+          if (ackBytes < ACK_INTERVAL_BYTES) return;
+          send({ ackBytes });
+          ackBytes = 0;
+        });
+      },
+    },
+  );
+  const encoder = new TextEncoder();
+  terminal.onData((input) => socket?.send(encoder.encode(input)));
+  terminal.onBinary((input) => socket?.send(Uint8Array.from(input, (char) => char.charCodeAt(0))));
+  terminal.onResize(({ cols, rows }) => send({ resize: { columns: cols, rows } }));
+  terminal.attachCustomKeyEventHandler((event) => {
+    if (event.key === 'F6') return false;
+    const isCopying = event.ctrlKey && event.shiftKey && event.code === 'KeyC';
+    if (!isCopying) return true;
+    event.preventDefault();
+    if (event.type === 'keydown') void navigator.clipboard.writeText(terminal.getSelection());
+    return false;
+  });
+
+  const observer = new ResizeObserver(fitIfVisible);
+  observer.observe(element);
+  const recolor = (): void => {
+    terminal.options.theme = colors();
+  };
+  dark.addEventListener('change', recolor);
+  return {
+    setScreenReaderMode(isEnabled) {
+      terminal.options.screenReaderMode = isEnabled;
+    },
+    close() {
+      observer.disconnect();
+      dark.removeEventListener('change', recolor);
+      disconnect();
+      terminal.dispose();
+    },
+  };
+}

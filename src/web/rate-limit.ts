@@ -1,0 +1,64 @@
+import type { WebSocket } from 'ws';
+
+export interface RateLimit {
+  /** The number of events allowed at once after an idle period. */
+  readonly burst: number;
+  /** The sustained number of events allowed per second. */
+  readonly perSecond: number;
+}
+
+/**
+ * A token bucket rate limiter. Rejected events cost nothing, so a client that keeps retrying
+ * eventually gets through.
+ */
+export class TokenBucket {
+  private readonly rate: RateLimit;
+  private readonly clock: () => number;
+  private tokens: number;
+  private refilledAt: number;
+
+  /**
+   * Creates a token bucket that starts full, so that `rate.burst` events are allowed immediately.
+   * @param clock A monotonic clock in milliseconds.
+   */
+  constructor(rate: RateLimit, clock: () => number = () => performance.now()) {
+    this.rate = rate;
+    this.clock = clock;
+    this.tokens = rate.burst;
+    this.refilledAt = clock();
+  }
+
+  /**
+   * Counts an event against the rate limit by taking one token from the token bucket. Returns false
+   * if the bucket is empty, which means that the limit is exceeded.
+   */
+  take(): boolean {
+    const { burst, perSecond } = this.rate;
+    const now = this.clock();
+    this.tokens = Math.min(burst, this.tokens + ((now - this.refilledAt) * perSecond) / 1000);
+    this.refilledAt = now;
+    if (this.tokens < 1) return false;
+    this.tokens -= 1;
+    return true;
+  }
+
+  /**
+   * Puts one token back into the bucket, so that the last event does not count against the rate
+   * limit.
+   */
+  refund(): void {
+    this.tokens += 1;
+  }
+}
+
+/**
+ * Rate-limits a WebSocket. Every incoming message, ping and pong takes one token from the token
+ * bucket. When the bucket is empty, the socket is closed with `terminate()`. Calling `close()`
+ * instead would keep reading data until the peer finished the close handshake.
+ */
+export function enforceRateLimit(bucket: TokenBucket, socket: WebSocket): void {
+  for (const event of ['message', 'ping', 'pong'])
+    socket.on(event, () => {
+      if (!bucket.take()) socket.terminate();
+    });
+}

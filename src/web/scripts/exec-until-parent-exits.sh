@@ -1,0 +1,13 @@
+#!/bin/sh
+# Executes a command and sends it SIGHUP if halab dies. ssh does not notice that its pipes have no
+# reader, and would keep the shell on the VM open forever.
+#
+# Inputs:
+#   "$@"          the command to execute
+#   descriptor 3  a pipe from halab, which writes a line when the command has exited
+(
+  exec <&3 3<&- > /dev/null 2>&1
+  read -r _ || kill -HUP $$
+) &
+exec 3<&-
+exec "$@"

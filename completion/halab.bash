@@ -1,7 +1,7 @@
-# Completion of halab for bash. What is typed and what is answered is never evaluated.
+# halab completion for bash. Neither the typed words nor the candidates are ever evaluated.
 _halab() {
   local line value quoted
-  # Words as they were typed, with their quotes; "--lab=NAME" are three (bash(1), COMP_WORDBREAKS).
+  # The words keep their quotes. Bash splits "--lab=NAME" into three (bash(1), COMP_WORDBREAKS).
   local -a typed=("${COMP_WORDS[@]:1:COMP_CWORD-1}")
   COMPREPLY=()
   while IFS= read -r line; do

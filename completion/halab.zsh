@@ -1,8 +1,8 @@
 #compdef halab
-# Completion of halab for zsh. What is typed and what is answered is never evaluated.
+# halab completion for zsh. Neither the typed words nor the candidates are ever evaluated.
 _halab() {
   local line value
-  local -a typed answers
+  local -a typed candidates
   typed=("${(@Q)words[2,CURRENT-1]}")
   if [[ $PREFIX == --*=* ]]; then
     typed+=("${PREFIX%%=*}")
@@ -14,9 +14,9 @@ _halab() {
       _files
       return
     fi
-    answers+=("${value//:/\\:}:${line#*$'\t'}")
+    candidates+=("${value//:/\\:}:${line#*$'\t'}")
   done < <(halab --complete "${typed[@]}" "$PREFIX" 2>/dev/null)
-  _describe -V halab answers
+  _describe -V halab candidates
 }
 if [[ $funcstack[1] == _halab ]]; then
   _halab "$@"

@@ -1,105 +1,118 @@
 import { statSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { basename, resolve } from 'node:path';
+import { type BoxManifest, readBoxFile } from '../../lab/box/archive.ts';
 import {
   type Box,
-  boxesOfUser,
-  boxOf,
-  commandFor,
-  inputsOf,
-  isBuilt,
-  wantedBox,
-} from '../../lab/box.ts';
-import { billOfMaterials } from '../../lab/box-bom.ts';
-import { buildBox, removeBoxes } from '../../lab/box-build.ts';
-import { type BoxManifest, readBoxFile } from '../../lab/box-file.ts';
-import { boxServer } from '../../lab/box-serve.ts';
-import { exportBox, sourceOf, sumOfFile, takeBox } from '../../lab/box-store.ts';
-import { labNames } from '../../lab/lab.ts';
+  formatBuildCommand,
+  getBoxByHash,
+  getCurrentBox,
+  isBoxBuilt,
+  listBoxInputs,
+  listUserVagrantBoxes,
+} from '../../lab/box/box.ts';
+import { buildBox, removeBoxes } from '../../lab/box/build.ts';
+import { createSbom } from '../../lab/box/sbom.ts';
+import { createBoxServer } from '../../lab/box/serve.ts';
+import { exportBox, hashFile, importBox, resolveBoxSource } from '../../lab/box/transfer.ts';
+import { listLabNames } from '../../lab/lab.ts';
 import { withLock } from '../../lab/lock.ts';
-import { usualProvider } from '../../lab/providers/index.ts';
+import { getDefaultProvider } from '../../lab/providers/index.ts';
 import {
   type Arch,
-  archesOf,
+  getSupportedArches,
   type ProviderName,
   providerNames,
 } from '../../lab/providers/names.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
-import { onAbort } from '../../util/interruption.ts';
-import { listenOn } from '../../util/listening.ts';
-import { hostOf, ownAddresses } from '../../util/own-addresses.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { Interrupted, onAbort } from '../../util/interruption.ts';
+import { listenOn } from '../../util/listen.ts';
+import { formatUrlHost, listExternalAddresses } from '../../util/local-addresses.ts';
 import { formatShellCommand } from '../../util/quote.ts';
-import { Interrupted } from '../terminal/prompt.ts';
-import { renderBox } from '../terminal/render.ts';
-import { type GlobalOptions, say, sayJson } from './context.ts';
-import { interruption } from './ctrl-c.ts';
-import { withProgress } from './with-progress.ts';
+import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { createInterruptSignal } from '../interrupt.ts';
+import { renderVagrantBoxInfo } from '../terminal/render.ts';
+import { withProgress } from '../with-progress.ts';
 
-interface Which {
-  readonly for?: ProviderName;
+interface BoxSelection {
+  readonly provider?: ProviderName;
   readonly arch?: Arch;
 }
 
 /**
- * The box that options mean: that of the machines which are usual here, unless they say otherwise.
- * @throws HalabError (exit 2) when there is none for that processor.
+ * Returns the box (VM image) that `--provider` and `--arch` select. An omitted option defaults to
+ * the provider or architecture of this host.
+ * @throws HalabError (exit 2) if the provider does not support that architecture.
  */
-function boxMeant({ arch, for: kind = usualProvider(process.platform, arch) }: Which): Box {
-  if (arch !== undefined && !archesOf(kind).includes(arch))
+function selectBox({
+  arch,
+  provider = getDefaultProvider(process.platform, arch),
+}: BoxSelection): Box {
+  if (arch !== undefined && !getSupportedArches(provider).includes(arch))
     throw usageError(
-      `There is no box for ${arch} of the kind "${kind}": QEMU alone runs those.`,
-      `Say: --for qemu --arch ${arch}`,
+      `There is no ${arch} box for the provider "${provider}". Only the provider "qemu" supports that architecture.`,
+      `To use the provider "qemu", add these options: --provider qemu --arch ${arch}`,
     );
-  return wantedBox(kind, arch);
+  return getCurrentBox(provider, arch);
 }
 
-export async function boxBuild(
-  _global: GlobalOptions,
-  options: Which & { force: boolean; json: boolean },
+/**
+ * Builds the base box (the VM image) and prints its path. An existing box is reused unless
+ * `--force` is given.
+ */
+export async function runBoxBuildCommand(
+  global: GlobalOptions,
+  options: BoxSelection & { force: boolean; json: boolean },
 ): Promise<ExitCode> {
-  const signal = interruption();
-  const box = boxMeant(options);
+  const labName = getLabName(global);
+  const signal = createInterruptSignal();
+  const box = selectBox(options);
   await withLock('box.build', 'building the base box', () =>
-    withProgress(
-      options.json,
-      (emit) => buildBox(box, emit, { force: options.force, signal }),
-      null,
+    withProgress({ labName: null, json: options.json }, (emit) =>
+      buildBox(box, emit, { force: options.force, signal }),
     ),
   );
-  const use =
+  const usageHint =
     box.for === 'qemu'
-      ? `Machines of it, here or where you bring it: ${formatShellCommand(['halab', 'up', '--box', box.file])}`
-      : `With plain Vagrant: ${formatShellCommand(['vagrant', 'box', 'add', '--name', 'halab/debian13', box.file])}`;
-  if (options.json) sayJson(box);
-  else say(`The box is ${box.file}\n${use}`);
+      ? `To start a lab from this box, on this host or another one, run: ${halabCommand(labName, formatShellCommand(['up', '--box', box.file]))}`
+      : `To use this box with Vagrant alone, without halab, run: ${formatShellCommand(['vagrant', 'box', 'add', '--name', 'halab/debian13', box.file])}`;
+  if (options.json) printJson(box);
+  else print(`Box file: ${box.file}\n${usageHint}`);
   return ExitCode.success;
 }
 
-/** Says what is in a box, after it was compared with its manifest. */
-export async function boxShow(
+/**
+ * Verifies the checksums in a box file (a VM image), then prints the box's packages and build
+ * details. The output is text, JSON, or a software bill of materials (`--sbom`).
+ */
+export async function runBoxShowCommand(
   _global: GlobalOptions,
-  named: string | undefined,
-  options: Which & { json: boolean; sbom: boolean },
+  boxFile: string | undefined,
+  options: BoxSelection & { json: boolean; sbom: boolean },
 ): Promise<ExitCode> {
-  const wanted = boxMeant(options);
-  if (named === undefined && !isBuilt(wanted))
-    throw usageError('That box is not built yet.', commandFor(wanted));
-  const file = resolve(named ?? wanted.file);
-  const manifest = await whatIsIn(file, interruption());
+  const selected = selectBox(options);
+  if (boxFile === undefined && !isBoxBuilt(selected))
+    throw usageError(
+      'The selected box (VM image) has not been built yet.',
+      formatBuildCommand(selected),
+    );
+  const file = resolve(boxFile ?? selected.file);
+  const manifest = await readManifest(file, createInterruptSignal());
   if (options.sbom) {
-    sayJson(billOfMaterials(manifest));
+    printJson(createSbom(manifest));
     return ExitCode.success;
   }
-  const { hash, for: kind, arch, packages } = manifest;
-  const isOfThisHalab = hash === wantedBox(kind, arch).hash;
+  const { hash, for: provider, arch, packages } = manifest;
+  const isCurrentVersion = hash === getCurrentBox(provider, arch).hash;
   const { size } = statSync(file);
-  const sha256 = await sumOfFile(file);
+  const sha256 = await hashFile(file);
   if (options.json) {
-    const inputs = isOfThisHalab ? inputsOf(kind) : null;
-    sayJson({
-      ...boxOf(hash, kind, arch),
+    const inputs = isCurrentVersion ? listBoxInputs(provider) : null;
+    printJson({
+      ...getBoxByHash(hash, provider, arch),
       file,
-      bytes: size,
+      sizeBytes: size,
       sha256,
       inputs,
       files: manifest.sha256,
@@ -107,15 +120,15 @@ export async function boxShow(
     });
     return ExitCode.success;
   }
-  say(
-    renderBox(packages, [
-      ['Box', boxOf(hash, kind).name],
+  print(
+    renderVagrantBoxInfo(packages, [
+      ['Box', getBoxByHash(hash, provider).name],
       ['File', `${file} (${Math.round(size / 1e6)} MB)`],
       ['SHA-256', sha256],
-      ['For', `${kind}, ${arch}`],
+      ['Provider', `${provider}, ${arch}`],
       [
-        'Made from',
-        `${isOfThisHalab ? 'the inputs of this halab' : 'the inputs of another version of halab'}, whose hash is ${hash}`,
+        'Built from',
+        `${isCurrentVersion ? 'the sources of this halab version' : 'the sources of another halab version'} (hash ${hash})`,
       ],
       ['Packages', String(Object.keys(packages).length)],
     ]),
@@ -123,84 +136,114 @@ export async function boxShow(
   return ExitCode.success;
 }
 
-async function whatIsIn(file: string, signal: AbortSignal): Promise<BoxManifest> {
+async function readManifest(file: string, signal: AbortSignal): Promise<BoxManifest> {
   try {
     return await readBoxFile(file, { signal });
   } catch (error) {
     if (signal.aborted) throw new Interrupted();
-    throw new HalabError('What is in the box cannot be said.', {
+    throw new HalabError('Cannot read the box file.', {
       reason: `${file}: ${(error as Error).message}`,
-      next: 'Build one: halab box build',
+      next: `To build a new box: ${halabCommand(null, 'box build')}`,
       cause: error,
     });
   }
 }
 
-export async function boxExport(
+/**
+ * Copies the box (the VM image) to a file. Prints the file's checksum and the command that imports
+ * the file on another host.
+ */
+export async function runBoxExportCommand(
   _global: GlobalOptions,
   file: string,
-  options: Which & { json: boolean },
+  options: BoxSelection & { json: boolean },
 ): Promise<ExitCode> {
-  const signal = interruption();
-  const copy = await withProgress(
-    options.json,
-    (emit) => exportBox(boxMeant(options), file, emit, signal),
-    null,
+  const signal = createInterruptSignal();
+  const copy = await withProgress({ labName: null, json: options.json }, (emit) =>
+    exportBox(selectBox(options), file, emit, signal),
   );
-  if (options.json) sayJson(copy);
+  if (options.json) printJson(copy);
   else
-    say(
-      `${copy.sha256}  ${copy.file}\nOn the other computer: ${formatShellCommand(['halab', 'box', 'import', basename(copy.file)])}`,
+    print(
+      `${copy.sha256}  ${copy.file}\nTo import this file on another host, run there: ${halabCommand(null, formatShellCommand(['box', 'import', basename(copy.file)]))}`,
     );
   return ExitCode.success;
 }
 
-export async function boxImport(
-  _global: GlobalOptions,
-  named: string,
+/**
+ * Imports a prebuilt box (a VM image) from a file, a URL, or another host that runs `halab box
+ * serve`. Prints the command that starts a lab from the box.
+ */
+export async function runBoxImportCommand(
+  global: GlobalOptions,
+  location: string,
   options: { sha256?: string; json: boolean },
 ): Promise<ExitCode> {
-  const { json, ...rest } = options;
-  const source = sourceOf(named, usualProvider());
-  const signal = interruption();
-  const box = await withProgress(json, (emit) => takeBox(source, emit, { signal, ...rest }), null);
-  if (json) sayJson(box);
-  else say(`The box is ${box.file}\nMachines of it: ${startOf(box)}`);
+  const labName = getLabName(global);
+  const { json, ...checksum } = options;
+  const source = resolveBoxSource(location, getDefaultProvider());
+  const signal = createInterruptSignal();
+  const box = await withProgress({ labName: null, json }, (emit) =>
+    importBox(source, emit, { signal, ...checksum }),
+  );
+  if (json) printJson(box);
+  else
+    print(
+      `Box file: ${box.file}\nTo start a lab from this box, run: ${formatUpCommand(labName, box)}`,
+    );
   return ExitCode.success;
 }
 
-/** What makes a lab of a box; the usual one needs no naming where this halab would have built the same. */
-const startOf = (box: Box): string =>
-  box.hash !== wantedBox(box.for).hash
-    ? `halab up --box ${formatShellCommand([box.file])}`
-    : box.for === usualProvider()
-      ? 'halab up'
-      : `halab up --provider ${box.for}`;
+/**
+ * Returns the `halab up` command line that creates a lab from the given Vagrant box (VM image). The
+ * command line omits the `--box` option if this version of halab uses that image by default.
+ */
+const formatUpCommand = (labName: string, box: Box): string =>
+  box.hash !== getCurrentBox(box.for).hash
+    ? halabCommand(labName, formatShellCommand(['up', '--box', box.file]))
+    : box.for === getDefaultProvider()
+      ? halabCommand(labName, 'up')
+      : halabCommand(labName, `up --provider ${box.for}`);
 
-/** Hands the boxes out until it is asked to end. */
-export async function boxServe(
+/**
+ * Serves the built boxes (VM images) over HTTP for `halab box import`, until the user presses
+ * Ctrl-C.
+ */
+export async function runBoxServeCommand(
   _global: GlobalOptions,
   { address, port }: { address: string; port: number },
 ): Promise<ExitCode> {
-  const signal = interruption();
+  const signal = createInterruptSignal();
   const boxes = providerNames
-    .flatMap((kind) => archesOf(kind).map((arch) => wantedBox(kind, arch)))
-    .filter(isBuilt);
-  if (boxes.length === 0) throw usageError('There is no box here yet.', 'halab box build');
+    .flatMap((provider) =>
+      getSupportedArches(provider).map((arch) => getCurrentBox(provider, arch)),
+    )
+    .filter(isBoxBuilt);
+  if (boxes.length === 0)
+    throw usageError(
+      'There is no box to serve, because none has been built or imported.',
+      halabCommand(null, 'box build'),
+    );
   const served = await Promise.all(
-    boxes.map(async (box) => ({ ...box, sha256: await sumOfFile(box.file) })),
+    boxes.map(async (box) => ({ ...box, sha256: await hashFile(box.file) })),
   );
-  const server = boxServer(served);
-  await listenOn(server, { address, port }, 'halab box serve --address ADDRESS --port PORT');
-  say(
+  const server = createBoxServer(served);
+  await listenOn(
+    server,
+    { address, port },
+    halabCommand(null, 'box serve --address ADDRESS --port PORT'),
+  );
+  print(
     isLoopback(address)
-      ? 'On this computer alone, until others are let in by --address 0.0.0.0:'
-      : 'On the other computers:',
+      ? 'Only this host can download the boxes. To allow other hosts, add "--address 0.0.0.0". To import a box, run:'
+      : 'To import a box on another host, run there:',
   );
   for (const { file, sha256 } of served)
-    for (const host of hostsOf(address))
-      say(`  halab box import http://${host}:${port}/${basename(file)} --sha256 ${sha256}`);
-  say('Ctrl-C ends it.');
+    for (const host of listServerAddresses(address))
+      print(
+        `  ${halabCommand(null, `box import http://${host}:${port}/${basename(file)} --sha256 ${sha256}`)}`,
+      );
+  print('Press Ctrl-C to stop.');
   await new Promise<void>((resolve) => onAbort(signal, resolve));
   server.close();
   server.closeAllConnections();
@@ -209,20 +252,33 @@ export async function boxServe(
 
 const isLoopback = (address: string): boolean => /^(127\.|::1$|localhost$)/.test(address);
 
-/** Under which addresses others reach a server: each of this computer's, where it listens at all of them. */
-const hostsOf = (address: string): string[] =>
-  address === '0.0.0.0' || address === '::' ? ownAddresses().filter(isIPv4) : [hostOf(address)];
+/**
+ * Lists the addresses at which clients can reach a server, given the server's listen address. If
+ * the server listens on a wildcard address (`0.0.0.0` or `::`), the result is the host's external
+ * IPv4 addresses.
+ */
+const listServerAddresses = (address: string): string[] =>
+  address === '0.0.0.0' || address === '::'
+    ? listExternalAddresses().filter(isIPv4)
+    : [formatUrlHost(address)];
 
-export async function boxRemove(): Promise<ExitCode> {
-  const labs = labNames();
+/**
+ * Deletes the boxes (VM images) that halab has stored, and prints how much space that freed.
+ * @throws HalabError (exit 2) if any lab still exists.
+ */
+export async function runBoxRemoveCommand(): Promise<ExitCode> {
+  const labs = listLabNames();
   if (labs.length > 0) {
     throw usageError(
-      `The box is in use by ${labs.join(', ')}.`,
-      'Remove the labs first: halab destroy --all',
+      `Cannot remove the boxes (VM images) while these labs exist: ${labs.join(', ')}.`,
+      `Delete the labs first: ${halabCommand(null, 'destroy --all')}`,
     );
   }
-  say(`Removed: ${Math.round((await removeBoxes()) / 1e6)} MB.`);
-  const others = boxesOfUser().map((name) => `  vagrant box remove ${name}`);
-  if (others.length > 0) say(`Your own Vagrant still has some:\n${others.join('\n')}`);
+  print(`Removed the boxes and freed ${Math.round((await removeBoxes()) / 1e6)} MB.`);
+  const removeCommands = listUserVagrantBoxes().map((name) => `  vagrant box remove ${name}`);
+  if (removeCommands.length > 0)
+    print(
+      `Vagrant keeps its own copies of halab's boxes (VM images). To remove those copies too, run:\n${removeCommands.join('\n')}`,
+    );
   return ExitCode.success;
 }

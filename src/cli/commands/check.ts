@@ -1,48 +1,44 @@
-import { checkTask } from '../../app/session/check.ts';
-import { openSession } from '../../app/session/open.ts';
-import { assertBegun, pickLesson, pickTask } from '../../course/pick.ts';
+import { checkSelectedTask } from '../../app/lessons/tasks.ts';
 import { ExitCode } from '../../util/errors.ts';
-import { Interrupted } from '../terminal/prompt.ts';
-import { renderNoticed, renderVerdicts } from '../terminal/render.ts';
-import { type GlobalOptions, labName, say, sayJson } from './context.ts';
-import { interruption } from './ctrl-c.ts';
-import { withProgress } from './with-progress.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { createInterruptSignal } from '../interrupt.ts';
+import { renderCommonMistakes, renderVerdicts } from '../terminal/render.ts';
+import { withProgress } from '../with-progress.ts';
 
-/** Judges a task against the machines and records it when it passes. Exit code 1 when it does not. */
-export async function check(
+/**
+ * Evaluates a task's checks on the VMs, to find out whether the learner has completed the task.
+ * Prints the result of each check. If all checks pass, the task is marked as done. Otherwise, the
+ * exit code is 1.
+ */
+export async function runCheckCommand(
   global: GlobalOptions,
   taskId: string | undefined,
-  options: { lesson?: string; now: boolean; json: boolean },
+  { lesson: lessonId, now, json }: { lesson?: string; now: boolean; json: boolean },
 ): Promise<ExitCode> {
-  const signal = interruption();
-  const { lesson, task, result } = await withProgress(options.json, async (emit) => {
-    const session = await openSession(labName(global), emit);
-    const progress = session.progress();
-    const lesson = pickLesson(session.course, progress, options.lesson);
-    assertBegun(session.course, progress, lesson);
-    const task = pickTask(lesson, progress, taskId);
-    const result = await checkTask(session, lesson, task, {
-      now: options.now,
-      signal,
-      onWait: (text) => emit({ type: 'note', code: 'waiting', text }),
-    });
-    if (signal.aborted && !result.passed) throw new Interrupted();
-    return { lesson, task, result };
-  });
-  if (options.json) {
-    sayJson({
+  const signal = createInterruptSignal();
+  const labName = getLabName(global);
+  const { lesson, task, result } = await withProgress({ labName, json }, (emit) =>
+    checkSelectedTask(labName, { lessonId, taskId }, { noWait: now, emit, signal }),
+  );
+  if (json) {
+    printJson({
       lesson: lesson.id,
       task: task.id,
       passed: result.passed,
       waitedSeconds: result.waitedSeconds,
       verdicts: result.verdicts,
-      noticed: result.noticed,
+      commonMistakes: result.commonMistakes,
     });
   } else {
-    say(`${lesson.title}: ${task.title}\n`);
-    say(renderVerdicts(result.verdicts));
-    if (result.noticed.length > 0) say(`\n${renderNoticed(result.noticed)}`);
-    say(result.passed ? '\nDone. What is next: halab learn' : '\nNot yet. A nudge: halab hint');
+    print(`${lesson.title}: ${task.title}\n`);
+    print(renderVerdicts(result.verdicts));
+    if (result.commonMistakes.length > 0) print(`\n${renderCommonMistakes(result.commonMistakes)}`);
+    print(
+      result.passed
+        ? `\nThe task is done. To see the next step: ${halabCommand(labName, 'learn')}`
+        : `\nThe task is not done yet. For a hint: ${halabCommand(labName, 'hint')}`,
+    );
   }
   return result.passed ? ExitCode.success : ExitCode.failed;
 }

@@ -1,105 +1,107 @@
-import { assertCheckpointName } from '../../app/session/checkpoint-file.ts';
 import {
-  deleteCheckpoints,
-  restoreCheckpoint,
-  saveCheckpoint,
-} from '../../app/session/checkpoints.ts';
-import { openAsItIs, openSession, watchLab } from '../../app/session/open.ts';
+  deleteNamedCheckpoint,
+  restoreNamedCheckpoint,
+  saveNamedCheckpoint,
+} from '../../app/lifecycle/checkpoints.ts';
+import { openReadOnlySession } from '../../app/session/open.ts';
 import { readLab } from '../../lab/lab.ts';
-import { withLock } from '../../lab/lock.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
-import { agree } from '../terminal/prompt.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { isInteractive } from '../../util/tty.ts';
+import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { confirm } from '../terminal/prompt.ts';
 import { renderCheckpoints, renderText } from '../terminal/render.ts';
-import { canAsk, type GlobalOptions, labName, say, sayJson } from './context.ts';
-import { withProgress } from './with-progress.ts';
+import { withProgress } from '../with-progress.ts';
 
-/** Saves all machines under a name of the learner's own. */
-export async function checkpointSave(global: GlobalOptions, wanted: string): Promise<ExitCode> {
-  const name = labName(global);
-  assertCheckpointName(wanted);
-  await withProgress(false, async (emit) => {
-    const session = await openSession(name, emit);
-    await withLock(name, `saving the checkpoint "${wanted}"`, () =>
-      saveCheckpoint(session, { name: wanted, lesson: null, builtFrom: null }, emit),
-    );
-  });
-  say(`Saved. Come back to it: halab checkpoint restore ${wanted}`);
+/**
+ * Saves a checkpoint (a snapshot of all VMs) under the given name, and prints the command that
+ * restores it.
+ */
+export async function runCheckpointSaveCommand(
+  global: GlobalOptions,
+  name: string,
+): Promise<ExitCode> {
+  const labName = getLabName(global);
+  await withProgress({ labName }, (emit) => saveNamedCheckpoint(labName, name, emit));
+  print(
+    `Saved the checkpoint. To restore it later: ${halabCommand(labName, `checkpoint restore ${name}`)}`,
+  );
   return ExitCode.success;
 }
 
-/** Lists the checkpoints of a lab. */
-export async function checkpointList(
+/**
+ * Prints the lab's checkpoints (snapshots of all VMs), with the time at which each was saved and
+ * the lesson that it belongs to.
+ */
+export async function runCheckpointListCommand(
   global: GlobalOptions,
   options: { json: boolean },
 ): Promise<ExitCode> {
-  const name = labName(global);
-  const { course, provider, checkpoints: read } = await watchLab(name);
-  const checkpoints = await read();
+  const labName = getLabName(global);
+  const session = await openReadOnlySession(labName);
+  const checkpoints = await session.checkpoints();
   if (options.json) {
-    sayJson(checkpoints.map(({ name, lesson, madeAt }) => ({ name, lesson, madeAt })));
+    printJson(checkpoints.map(({ name, lesson, createdAt }) => ({ name, lesson, createdAt })));
     return ExitCode.success;
   }
   if (checkpoints.length === 0) {
-    say(
+    print(
       renderText(
-        'There is none yet. One is taken when you enter a lesson, or by: halab checkpoint save NAME',
+        `There are no checkpoints yet. halab saves one when you begin a lesson. To save one now: ${halabCommand(labName, 'checkpoint save NAME')}`,
       ),
     );
     return ExitCode.success;
   }
-  const titleOf = (id: string): string =>
-    course.lessons.find((lesson) => lesson.id === id)?.title ?? id;
-  say(
+  const getLessonTitle = (id: string): string =>
+    session.course.lessons.find((lesson) => lesson.id === id)?.title ?? id;
+  print(
     renderCheckpoints(
-      checkpoints.map(({ name, lesson, madeAt }) => ({
+      checkpoints.map(({ name, lesson, createdAt }) => ({
         name,
-        madeAt,
-        lesson: lesson === null ? null : titleOf(lesson),
+        createdAt,
+        lesson: lesson === null ? null : getLessonTitle(lesson),
       })),
     ),
   );
-  say('');
-  say(renderText(`Each holds ${provider.checkpointHolds}.`));
+  print('');
+  print(renderText(session.provider.checkpointContents));
   return ExitCode.success;
 }
 
-/** Brings all machines back to a checkpoint. Asks before, unless --yes. */
-export async function checkpointRestore(global: GlobalOptions, wanted: string): Promise<ExitCode> {
-  const name = labName(global);
-  readLab(name);
+/** Restores all VMs from a checkpoint. Prompts for confirmation unless `--yes` is given. */
+export async function runCheckpointRestoreCommand(
+  global: GlobalOptions,
+  name: string,
+): Promise<ExitCode> {
+  const labName = getLabName(global);
+  // Report a missing lab before prompting.
+  readLab(labName);
   if (!global.yes) {
-    if (!canAsk())
+    if (!isInteractive())
       throw usageError(
-        'A checkpoint replaces what is on the machines, which needs your consent.',
-        `halab --yes checkpoint restore ${wanted}`,
+        'Restoring a checkpoint discards the current state of the VMs and needs confirmation, but there is no terminal to prompt in.',
+        halabCommand(labName, `--yes checkpoint restore ${name}`),
       );
-    const sure = await agree(
-      `Bring all machines back to "${wanted}"? What was done on them since is lost.`,
-    );
-    if (!sure) throw usageError('Nothing was changed.');
+    const question = `Restore all VMs to "${name}"? Changes made on them since then will be lost.`;
+    if (!(await confirm(question))) throw usageError('Nothing was changed.');
   }
-  await withProgress(false, async (emit) => {
-    const session = await openAsItIs(name, emit);
-    await withLock(name, `bringing the machines back to "${wanted}"`, () =>
-      restoreCheckpoint(session, wanted, emit),
-    );
-  });
-  say('Ready. Your progress is as it was; halab reset puts it back together with the machines.');
+  await withProgress({ labName }, (emit) => restoreNamedCheckpoint(labName, name, emit));
+  print(
+    `Restored the checkpoint. Your course progress was not changed. To reset both your progress and the VMs to the start of the lesson: ${halabCommand(labName, 'reset')}`,
+  );
   return ExitCode.success;
 }
 
-/** Deletes a checkpoint. */
-export async function checkpointDelete(global: GlobalOptions, wanted: string): Promise<ExitCode> {
-  const name = labName(global);
-  await withProgress(false, async (emit) => {
-    const session = await openSession(name, emit);
-    const all = await session.checkpoints();
-    if (!all.some((checkpoint) => checkpoint.name === wanted))
-      throw usageError(`There is no checkpoint "${wanted}".`, 'halab checkpoint list');
-    await withLock(name, `deleting the checkpoint "${wanted}"`, () =>
-      deleteCheckpoints(session, [wanted]),
-    );
-  });
-  say(`Deleted: ${wanted}`);
+/**
+ * Deletes the named checkpoint, which removes its snapshot from every VM. It does not ask for
+ * confirmation.
+ */
+export async function runCheckpointDeleteCommand(
+  global: GlobalOptions,
+  name: string,
+): Promise<ExitCode> {
+  const labName = getLabName(global);
+  await withProgress({ labName }, (emit) => deleteNamedCheckpoint(labName, name, emit));
+  print(`Deleted the checkpoint "${name}".`);
   return ExitCode.success;
 }

@@ -1,78 +1,107 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { courseOf } from '../../app/session/kept-course.ts';
+import { loadLabCourse } from '../../app/session/course-cache.ts';
 import { addCourse, removeCourse } from '../../course/add-course.ts';
-import { packed, unpacked } from '../../course/archive.ts';
-import { courseFolder, courseNames, isCourseName } from '../../course/courses.ts';
+import { packCourse, unpackCourse } from '../../course/archive.ts';
+import { getCourseDir, isCourseName, listCourses } from '../../course/courses.ts';
+import { LessonError } from '../../course/lint/diagnostic.ts';
 import { lintCourse } from '../../course/load.ts';
-import { newCourse } from '../../course/new-lesson.ts';
-import { LessonError } from '../../course/problem.ts';
+import { createCourse } from '../../course/scaffold.ts';
 import { createStubLab } from '../../lab/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';
+import { type GlobalOptions, print, printNotice } from '../context.ts';
 import { renderScripts } from '../terminal/render.ts';
-import { type GlobalOptions, say, sayAside } from './context.ts';
 
 /**
- * The name of the course that an option means: a name as it is, of which it is only seen later whether there is such a course,
- * or a folder or a file, which is added. A word is always a name: else a folder here would be taken at times, and at times
- * the copy that was made of it.
- * @throws HalabError (exit 2) when it cannot be added.
+ * Converts the value of `--course` to a course name.
+ *
+ * If the value is a path to a directory or an archive, this function first adds that course to
+ * halab. If the value is a plain name such as "pacemaker", the name is returned without validation.
+ * A plain name is never treated as a path, even if the current directory has a subdirectory with
+ * that name.
+ * @throws HalabError (exit 2) if the course cannot be added.
  */
-export async function nameOfCourse(text: string): Promise<string> {
+export async function resolveCourseOption(text: string): Promise<string> {
   if (isCourseName(text)) return text;
-  const { name, said } = await added(text);
-  sayAside(said);
+  const { name, message } = await addCourseWithMessage(text);
+  printNotice(message);
   return name;
 }
 
-async function added(source: string): Promise<{ name: string; said: string }> {
-  const before = courseNames();
+async function addCourseWithMessage(source: string): Promise<{ name: string; message: string }> {
+  const existingNames = listCourses();
   const name = await addCourse(source);
-  const how = before.includes(name) ? 'is added, in the place of the one before' : 'is added';
-  return { name, said: `The course "${name}" ${how}.` };
+  const verb = existingNames.includes(name) ? 'Replaced' : 'Added';
+  return { name, message: `${verb} the course "${name}".` };
 }
 
-/** Adds a course from a folder or a file. Nothing of it runs on this computer. */
-export async function courseAdd(_global: GlobalOptions, source: string): Promise<ExitCode> {
-  const { name, said } = await added(source);
-  say(said);
-  say(`What it can run on the lab's machines: halab course show ${name}`);
-  say(`Learn it in a lab of its own: halab --lab ${name} up --course ${name}`);
+/** Adds a course from a directory or an archive. No code from the course runs on the host. */
+export async function runCourseAddCommand(
+  _global: GlobalOptions,
+  source: string,
+): Promise<ExitCode> {
+  const { name, message } = await addCourseWithMessage(source);
+  print(message);
+  print(
+    `To review the scripts that the course runs on the VMs: ${halabCommand(null, `course show ${name}`)}`,
+  );
+  print(`To start the course in a separate lab: ${halabCommand(name, `up --course ${name}`)}`);
   return ExitCode.success;
 }
 
-/** Shows what a course can run on the machines. Of the lessons that it shares with halab's courses nothing is told. */
-export async function courseShow(_global: GlobalOptions, name: string): Promise<ExitCode> {
-  const folder = courseFolder(name);
-  const { lessons } = await courseOf(createStubLab('any', { course: name }));
-  say(renderScripts(lessons.filter(({ id }) => existsSync(join(folder, id)))));
+/**
+ * Prints the scripts that a course can run on the VMs, so that the user can review the scripts. A
+ * course can include lessons from halab's built-in courses. The scripts of those lessons are not
+ * printed.
+ */
+export async function runCourseShowCommand(
+  _global: GlobalOptions,
+  name: string,
+): Promise<ExitCode> {
+  const dir = getCourseDir(name);
+  const { lessons } = await loadLabCourse(createStubLab('any', { course: name }));
+  print(renderScripts(lessons.filter(({ id }) => existsSync(join(dir, id)))));
   return ExitCode.success;
 }
 
-export async function courseRemove(_global: GlobalOptions, name: string): Promise<ExitCode> {
+export async function runCourseRemoveCommand(
+  _global: GlobalOptions,
+  name: string,
+): Promise<ExitCode> {
   removeCourse(name);
-  say(`Removed: ${name}.`);
+  print(`Removed the course "${name}".`);
   return ExitCode.success;
 }
 
-/** Begins a course, for its author to fill in. */
-export async function courseNew(_global: GlobalOptions, folder: string): Promise<ExitCode> {
-  newCourse(folder);
-  say(`${join(folder, 'course.yaml')} is begun: give the course a title.`);
-  say(`Then its first lesson: ${formatShellCommand(['halab', 'lesson', 'new', 'LESSON', folder])}`);
+/**
+ * Creates the skeleton of a new course, including its course.yaml, in `dir`. Prints the command
+ * that creates the first lesson.
+ */
+export async function runCourseNewCommand(_global: GlobalOptions, dir: string): Promise<ExitCode> {
+  createCourse(dir);
+  print(`Created ${join(dir, 'course.yaml')}. Edit it to give the course a title.`);
+  print(
+    `Then create the first lesson: ${halabCommand(null, formatShellCommand(['lesson', 'new', 'LESSON', dir]))}`,
+  );
   return ExitCode.success;
 }
 
-/** Makes one file of a course that has no mistakes. @throws LessonError when it has any. */
-export async function coursePack(_global: GlobalOptions, folder = '.'): Promise<ExitCode> {
-  const problems = lintCourse(folder);
-  if (problems.length > 0) throw new LessonError(folder, problems);
-  const archive = await packed(folder);
-  // As who gets it will: what they would refuse is not handed out.
-  const { name } = await unpacked(archive);
+/**
+ * Packs a course into NAME.tar.gz in the current directory.
+ * @throws LessonError if the course has lint errors.
+ */
+export async function runCoursePackCommand(_global: GlobalOptions, dir = '.'): Promise<ExitCode> {
+  const problems = lintCourse(dir);
+  if (problems.length > 0) throw new LessonError(dir, problems);
+  const archive = await packCourse(dir);
+  // Unpack the archive as a recipient would, so that an archive they would reject is never written.
+  const { name } = await unpackCourse(archive);
   const file = `${name}.tar.gz`;
   writeFileSync(file, archive);
-  say(`${file} is the course. Who has it types: halab course add ${file}`);
+  print(
+    `Created ${file}. Other users can add the course with this command: ${halabCommand(null, `course add ${file}`)}`,
+  );
   return ExitCode.success;
 }

@@ -1,50 +1,28 @@
-import { courseOf } from '../../app/session/kept-course.ts';
-import { courseNames } from '../../course/courses.ts';
-import { createStubLab, labExists, readLab } from '../../lab/lab.ts';
-import { ExitCode, HalabError } from '../../util/errors.ts';
+import { summarizeCourses } from '../../app/lessons/summarize-courses.ts';
+import { labExists, readLab } from '../../lab/lab.ts';
+import { ExitCode } from '../../util/errors.ts';
+import { type GlobalOptions, getLabName, print, printJson, printNotice } from '../context.ts';
 import { renderCourses } from '../terminal/render.ts';
-import { type GlobalOptions, labName, say, sayAside, sayJson } from './context.ts';
 
-interface CourseTold {
-  readonly name: string;
-  readonly title: string;
-  readonly lessons: number;
-  readonly minutes: number;
-}
-
-/** All courses, for a lab of that name. One that was added and that this halab cannot read is told of, and left out. */
-export async function coursesFor(lab: string): Promise<CourseTold[]> {
-  const all = await Promise.all(
-    courseNames().map(async (course) => {
-      try {
-        const { title, lessons } = await courseOf(createStubLab(lab, { course }));
-        const minutes = lessons.reduce((sum, lesson) => sum + lesson.minutes, 0);
-        return [{ name: course, title, lessons: lessons.length, minutes }];
-      } catch (error) {
-        if (!(error instanceof HalabError)) throw error;
-        sayAside(`${error.message} ${error.next ?? ''}`);
-        return [];
-      }
-    }),
-  );
-  return all.flat();
-}
-
-/** Lists the courses, and which one the lab is for. */
-export async function courses(
+/** Lists the available courses and marks the one that the lab uses. */
+export async function runCoursesCommand(
   global: GlobalOptions,
   options: { json: boolean },
 ): Promise<ExitCode> {
-  const name = labName(global);
-  const own = labExists(name) ? readLab(name).record.course : null;
-  const all = await coursesFor(name);
+  const labName = getLabName(global);
+  const labCourse = labExists(labName) ? readLab(labName).state.course : null;
+  const summaries = await summarizeCourses(labName, (event) => {
+    if (event.type === 'note') printNotice(event.text);
+  });
   if (options.json)
-    sayJson(all.map((course) => ({ ...course, lab: course.name === own ? name : null })));
+    printJson(
+      summaries.map((course) => ({ ...course, lab: course.name === labCourse ? labName : null })),
+    );
   else
-    say(
+    print(
       renderCourses(
-        all.map((course) => ({ ...course, isOwn: course.name === own })),
-        name,
+        summaries.map((course) => ({ ...course, isCurrent: course.name === labCourse })),
+        labName,
       ),
     );
   return ExitCode.success;

@@ -1,111 +1,131 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { watcherOf } from '../../app/live/watcher.ts';
-import { openStudy } from '../../app/session/study.ts';
+import { createLabActions } from '../../app/create-lab-actions.ts';
+import { createWatcher } from '../../app/live/leader-election.ts';
+import { openCourseState } from '../../app/session/course-state.ts';
 import { type Lab, readLab } from '../../lab/lab.ts';
-import { kindOf } from '../../lab/providers/index.ts';
-import { sshShell } from '../../lab/ssh.ts';
+import { getProviderDefinition } from '../../lab/providers/index.ts';
+import { createSshShell } from '../../lab/ssh.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
 import { runLocally } from '../../util/local-runner.ts';
 import { packageRoot } from '../../util/paths.ts';
-import { openerIn, openInBrowser } from '../../web/browser.ts';
-import { certificateFor, fingerprintOf } from '../../web/certificate.ts';
-import { addressIn, type Place } from '../../web/place.ts';
-import { openDesk } from '../../web/server.ts';
-import { type GlobalOptions, labName, say } from './context.ts';
-import { interruption } from './ctrl-c.ts';
-import { actionsOn } from './lab-actions.ts';
+import { findBrowserOpener, openInBrowser } from '../../web/browser.ts';
+import { ensureCertificate, getFingerprint } from '../../web/certificate.ts';
+import { type ListenAddress, parseListenAddress } from '../../web/listen-address.ts';
+import { startWebServer } from '../../web/server.ts';
+import { type GlobalOptions, getLabName, print } from '../context.ts';
+import { createInterruptSignal } from '../interrupt.ts';
 
 interface DeskOptions {
   readonly port?: number;
   readonly listen?: string;
-  /** false: --no-open. */
+  /** False if `--no-open` was given. */
   readonly open?: boolean;
 }
 
-/** Serves the lab in a browser until Ctrl-C: one of this computer, or, where an address is named, of another. */
-export async function desk(global: GlobalOptions, options: DeskOptions): Promise<ExitCode> {
-  const name = labName(global);
-  const lab = readLab(name);
-  const page = join(packageRoot, 'dist', 'web', 'page');
-  if (!existsSync(join(page, 'index.html')))
-    throw new HalabError('The page has not been built yet.', { next: 'npm run build' });
-  const at = await placeOf(options);
-  const interrupted = interruption();
-  const study = await openStudy(name);
-  const watcher = await watcherOf(name);
-  const served = await openDesk({
+/** Serves the web UI until Ctrl-C. Only this host can connect unless `--listen` is given. */
+export async function runDeskCommand(
+  global: GlobalOptions,
+  options: DeskOptions,
+): Promise<ExitCode> {
+  const labName = getLabName(global);
+  const lab = readLab(labName);
+  const pageDir = join(packageRoot, 'dist', 'web', 'page');
+  if (!existsSync(join(pageDir, 'index.html')))
+    throw new HalabError('The web UI cannot start, because it has not been built yet.', {
+      next: 'npm run build',
+    });
+  const listenAddress = await resolveListenAddress(labName, options);
+  const interrupted = createInterruptSignal();
+  const courseState = await openCourseState(labName);
+  const watcher = await createWatcher(labName);
+  const server = await startWebServer({
     lab,
-    study,
+    courseState,
     watcher,
-    page,
-    at,
-    shell: sshShell(lab, runLocally, { onLooker: true }),
-    actions: async () => actionsOn(name, await openStudy(name)),
+    pageDir,
+    listenAddress,
+    shell: createSshShell(lab, runLocally, { keepConnectionOnTimeout: true }),
+    getActions: async () => createLabActions(labName, await openCourseState(labName)),
   });
-  say(
-    at.pem === null
-      ? `Your browser finds the lab at this address, which is yours alone:\n\n    ${served.address}\n`
-      : toOthers(served.address, fingerprintOf(at.pem), lab),
+  print(
+    listenAddress.pem === null
+      ? `Open this address in your browser. It grants access to the lab, so keep it private:\n\n    ${server.url}\n`
+      : formatRemoteAccessNotice(server.url, getFingerprint(listenAddress.pem), lab),
   );
-  say('It is there as long as this runs. Ctrl-C ends it.');
+  print('The web UI is available while this command runs. Press Ctrl-C to stop.');
   const { stdout, platform, env } = process;
-  const opener = openerIn({ isTerminal: stdout.isTTY === true, platform, env });
+  const opener = findBrowserOpener({ isTerminal: stdout.isTTY === true, platform, env });
   if (opener !== null && options.open !== false && options.listen === undefined)
-    openInBrowser(served.address, opener);
+    openInBrowser(server.url, opener);
   try {
     await watcher.watch(interrupted);
-    const work = served.atWork();
-    if (work !== null) say(`Stopping in order: ${work}. A second Ctrl-C stops at once.`);
-    await served.close(null);
+    const runningAction = server.getRunningAction();
+    if (runningAction !== null)
+      print(
+        `Waiting for the current action to stop: ${runningAction}. Press Ctrl-C again to exit immediately.`,
+      );
+    await server.close(null);
   } catch (error) {
-    await served.close(error);
+    await server.close(error);
     throw error;
   }
   return ExitCode.interrupted;
 }
 
-/** The loopback address, unless another one is named. */
-async function placeOf({ port = 0, listen }: DeskOptions): Promise<Place> {
+/**
+ * Returns the address and port on which the web UI listens. The default is 127.0.0.1 without TLS.
+ * With `--listen`, this also loads or creates a TLS certificate for the given address.
+ */
+async function resolveListenAddress(
+  labName: string,
+  { port = 0, listen }: DeskOptions,
+): Promise<ListenAddress> {
   if (listen === undefined) return { address: '127.0.0.1', port, pem: null };
-  const named = addressIn(listen);
-  if (named.port !== null && port !== 0)
+  const parsed = parseListenAddress(labName, listen);
+  if (parsed.port !== null && port !== 0)
     throw usageError(
-      'The port is named twice.',
-      `halab desk --listen ${named.address} --port ${port}`,
+      'Both --listen and --port specify a port. Specify the port only once.',
+      halabCommand(labName, `desk --listen ${parsed.address} --port ${port}`),
     );
-  const pem = await certificateFor(named.address, runLocally);
-  return { address: named.address, port: named.port ?? port, pem };
+  const pem = await ensureCertificate(parsed.address, runLocally);
+  return { address: parsed.address, port: parsed.port ?? port, pem };
 }
 
-/** Two lines of 16 bytes each, to be compared by eye. */
-const inTwo = (fingerprint: string): string =>
+/** Formats a SHA-256 fingerprint as two lines of 16 bytes, which are easier to compare by eye. */
+const formatFingerprint = (fingerprint: string): string =>
   `    ${fingerprint.slice(0, 47)}\n    ${fingerprint.slice(48)}`;
 
-/** What a guest has besides the machines; see SECURITY.md. */
-const besides = (lab: Pick<Lab, 'record'>): string =>
-  kindOf(lab).ownNetwork
-    ? 'Nothing else on this computer is given away.'
-    : `From the machines they reach every network that the provider ${lab.record.provider} allows:
-that may be this computer, your own network and the internet.`;
+/**
+ * Returns a sentence that says which networks a remote user of the web UI can reach from the VMs.
+ * The sentence is part of the security warning that `halab desk --listen` prints. See SECURITY.md.
+ */
+const describeExposure = (lab: Pick<Lab, 'state'>): string =>
+  getProviderDefinition(lab).hasPrivateNetwork
+    ? 'Remote users can access only the lab, and nothing else on this host.'
+    : `From the VMs, remote users can reach every network that the provider\n"${lab.state.provider}" allows. This may include this host, your local network and the internet.`;
 
-/** What is said when other computers are let in. */
-export const toOthers = (
+/**
+ * Formats the notice that `halab desk --listen` prints: the URL of the web UI, a security warning,
+ * and the fingerprint of the TLS certificate.
+ */
+export const formatRemoteAccessNotice = (
   address: string,
   fingerprint: string,
-  lab: Pick<Lab, 'record'>,
+  lab: Pick<Lab, 'state'>,
 ): string => `\
-Other computers can open the lab now, at this address:
+Other hosts can now open the lab at this address:
 
     ${address}
 
-Whoever has it gets root shells on the lab's machines, and can run drills, reset
-the lab, shut it down and bring it up.
-${besides(lab)}
-So tell the address to nobody whom you would not let sit here.
+Anyone who has this address gets root shells on the lab's VMs and can run drills,
+reset the lab, shut it down and start it.
+${describeExposure(lab)}
+Share the address only with people whom you would trust at your keyboard.
 
-The browser will warn, since halab has made the certificate itself. Look at the
-certificate, and go on only if it has this SHA-256 fingerprint:
+The browser will show a warning, because the certificate is self-signed. View the
+certificate and continue only if it has this SHA-256 fingerprint:
 
-${inTwo(fingerprint)}
+${formatFingerprint(fingerprint)}
 `;

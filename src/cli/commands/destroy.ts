@@ -1,54 +1,45 @@
-import { labExists, labNames } from '../../lab/lab.ts';
-import { withLock } from '../../lab/lock.ts';
-import { destroy } from '../../lab/tear-down.ts';
-import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
-import { runLocally } from '../../util/local-runner.ts';
-import { agree } from '../terminal/prompt.ts';
-import { canAsk, type GlobalOptions, labName, say } from './context.ts';
-import { withProgress } from './with-progress.ts';
+import { destroyLabs } from '../../app/lifecycle/down.ts';
+import { labExists, listLabNames } from '../../lab/lab.ts';
+import { ExitCode, usageError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { isInteractive } from '../../util/tty.ts';
+import { type GlobalOptions, getLabName, print } from '../context.ts';
+import { confirm } from '../terminal/prompt.ts';
+import { withProgress } from '../with-progress.ts';
 
-export async function destroyCommand(
+/** Deletes the lab, or every lab with `--all`. Prompts for confirmation unless `--yes` is given. */
+export async function runDestroyCommand(
   global: GlobalOptions,
   options: { all: boolean },
 ): Promise<ExitCode> {
-  if (options.all && global.labNamed)
+  if (options.all && global.isLabExplicit)
     throw usageError(
-      `--lab ${global.lab} means one lab, and --all means every one.`,
-      `Type one of the two: halab --lab ${global.lab} destroy, or halab destroy --all`,
+      `The options conflict: "--lab ${global.lab}" selects one lab, but "--all" selects every lab.`,
+      `Run either ${halabCommand(global.lab, 'destroy')} or ${halabCommand(null, 'destroy --all')}`,
     );
-  const names = options.all ? labNames() : [labName(global)];
+  const labNames = options.all ? listLabNames() : [getLabName(global)];
   if (!options.all && !labExists(global.lab)) {
-    say(`There is no lab named "${global.lab}": nothing to remove.`);
+    print(`There is no lab named "${global.lab}", so there is nothing to delete.`);
     return ExitCode.success;
   }
-  if (names.length === 0) {
-    say('There are no labs: nothing to remove.');
+  if (labNames.length === 0) {
+    print('There are no labs to delete.');
     return ExitCode.success;
   }
-  if (!global.yes) await consent(names);
-  const failed: HalabError[] = [];
-  await withProgress(false, async (emit) => {
-    for (const name of names) {
-      try {
-        await withLock(name, 'removing the lab', () => destroy(name, { run: runLocally, emit }));
-      } catch (error) {
-        // The other labs can still go.
-        if (!(error instanceof HalabError) || !options.all) throw error;
-        failed.push(error);
-      }
-    }
-  });
-  const [first] = failed;
-  if (first !== undefined) throw first;
-  say(`Removed: ${names.join(', ')}. The base box is kept for the next lab (halab box remove).`);
-  return ExitCode.success;
-}
-
-async function consent(names: readonly string[]): Promise<void> {
-  if (!canAsk()) throw usageError('Removing a lab needs your consent.', 'halab destroy --yes');
-  const sure = await agree(
-    `Remove ${names.join(', ')} with all machines, disks and progress?`,
-    false,
+  if (!global.yes) {
+    if (!isInteractive())
+      throw usageError(
+        'Deleting a lab needs confirmation, but there is no terminal to prompt in.',
+        options.all
+          ? halabCommand(null, 'destroy --all --yes')
+          : halabCommand(global.lab, 'destroy --yes'),
+      );
+    const question = `Delete ${labNames.join(', ')}, including all VMs, disks and progress?`;
+    if (!(await confirm(question, false))) throw usageError('Nothing was deleted.');
+  }
+  await withProgress({ labName: null }, (emit) => destroyLabs(labNames, emit));
+  print(
+    `Deleted ${labNames.join(', ')}. halab kept the base box (the VM image) for future labs. To delete the box too: ${halabCommand(null, 'box remove')}`,
   );
-  if (!sure) throw usageError('Nothing was removed.');
+  return ExitCode.success;
 }

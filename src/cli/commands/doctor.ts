@@ -1,119 +1,95 @@
-import { diagnose } from '../../app/diagnosis/diagnose.ts';
-import { readVitals } from '../../app/diagnosis/vitals.ts';
-import { overdue } from '../../app/session/standing.ts';
-import { observe } from '../../cluster/observe.ts';
-import { type Finding, isBlocking, isToMend } from '../../lab/host/findings.ts';
-import { createStubLab, type Lab, labExists, readLab } from '../../lab/lab.ts';
-import { providerOf, usualProvider } from '../../lab/providers/index.ts';
+import { diagnoseLab, selectLabToDiagnose } from '../../app/lifecycle/doctor.ts';
+import { assessHost, fixHost } from '../../app/lifecycle/preflight.ts';
+import { findPendingStartup, formatPendingStartup } from '../../app/session/startup.ts';
+import { type Finding, isBlocking, needsFix } from '../../lab/host/findings.ts';
+import type { Lab } from '../../lab/lab.ts';
+import { getDefaultProvider } from '../../lab/providers/index.ts';
 import type { ProviderName } from '../../lab/providers/names.ts';
-import type { Provider } from '../../lab/providers/provider.ts';
-import { sshShell } from '../../lab/ssh.ts';
-import { timeOfDay } from '../../util/clock.ts';
-import { ExitCode } from '../../util/errors.ts';
-import { runLocally } from '../../util/local-runner.ts';
+import { ExitCode, usageError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { isInteractive } from '../../util/tty.ts';
+import { type GlobalOptions, getLabName, print, printActiveFaults, printJson } from '../context.ts';
+import { createInterruptSignal } from '../interrupt.ts';
+import { confirm } from '../terminal/prompt.ts';
 import { renderFindings } from '../terminal/render.ts';
-import { type GlobalOptions, labName, say, sayJson, sayWhatStands } from './context.ts';
-import { interruption } from './ctrl-c.ts';
-import { agreeTo, mend, readiness } from './make-ready.ts';
-import { withProgress } from './with-progress.ts';
+import { withProgress } from '../with-progress.ts';
+
+interface DoctorOptions {
+  readonly fix: boolean;
+  readonly provider?: ProviderName;
+  readonly json: boolean;
+}
 
 /**
- * Shows what this computer has and lacks, and mends it on consent; where there is a lab, also what is
- * wrong with its machines and its cluster. Exit code 3 when this computer lacks something at the end.
+ * Checks the host's requirements and, with `--fix`, installs what is missing. If the lab exists,
+ * this also diagnoses its VMs and cluster. Returns exit code 3 if the host still cannot run a lab.
  */
-export async function doctor(
+export async function runDoctorCommand(
   global: GlobalOptions,
-  options: { fix: boolean; provider?: ProviderName; json: boolean },
+  options: DoctorOptions,
 ): Promise<ExitCode> {
-  const signal = interruption();
-  const name = labName(global);
-  const lab = labToLookAt(name, options.provider);
-  const found = await readiness(lab, signal);
-  let findings: readonly Finding[] = found.findings;
-  if (!options.json) say(renderFindings(findings));
-  if (options.fix && findings.some(isToMend)) {
-    if (!options.json) for (const text of found.plan.manual) say(`\n${text}`);
-    if (found.sentence !== null && (global.yes || (await agreeTo(found.sentence)))) {
-      findings = await withProgress(options.json, (emit) => mend(lab, found.plan, emit, signal));
-      if (!options.json) say(`\n${renderFindings(findings)}`);
-    }
-  }
+  const labName = getLabName(global);
+  const { lab, isStub } = selectLabToDiagnose(labName, options.provider);
+  const findings = await checkAndFixHost(lab, global, options);
   const ready = !findings.some(isBlocking);
-  // Before the machines are asked, which may fail.
-  if (!options.json) sayWhatStands(lab);
-  const ofLab = [
-    ...overdueFaults(lab),
-    ...(ready && lab.record.complete ? await diagnosisOf(lab) : []),
-  ];
-  if (!options.json && ofLab.length > 0) say(`\nThe lab "${name}":\n${renderFindings(ofLab)}`);
-  const { standing, checkpointing } = lab.record;
-  if (options.json) sayJson({ ready, findings, lab: ofLab, standing, checkpointing });
-  else if (ready) say(`\nThis computer can run a lab. Start: ${startOf(lab)}`);
-  else if (!options.fix)
-    say(`\nMend it: ${['halab doctor --fix', ...providerOption(options.provider)].join(' ')}`);
-  return ready ? ExitCode.success : ExitCode.error;
+  // Print this before contacting the VMs, which may fail.
+  if (!options.json) printActiveFaults(lab);
+  const labFindings = await diagnoseLab(lab, ready);
+  const pendingStartup = isStub ? null : findPendingStartup(lab);
+  const exitCode = ready ? ExitCode.success : ExitCode.error;
+  if (options.json) {
+    const { activeFaults, pendingCheckpoint } = lab.state;
+    const startup = pendingStartup?.phase ?? null;
+    printJson({ ready, findings, labFindings, startup, activeFaults, pendingCheckpoint });
+    return exitCode;
+  }
+  if (labFindings.length > 0) print(`\nLab "${labName}":\n${renderFindings(labFindings)}`);
+  if (!ready) {
+    if (!options.fix)
+      print(`\nTo fix the problems above, run: ${formatFixCommand(labName, options)}`);
+  } else if (findings.some(({ status }) => status === 'unknown')) {
+    print('\nNo problems were found on this host, but some requirements could not be checked.');
+  } else if (pendingStartup?.phase === 'starting') {
+    print(`\nThis host can run a lab. ${formatPendingStartup(pendingStartup)}`);
+  } else {
+    // The guided course creates a new lab with the default provider; any other needs `up`.
+    const { provider } = lab.state;
+    const args = isStub && provider !== getDefaultProvider() ? `up --provider ${provider}` : '';
+    print(`\nThis host can run a lab. To start, run: ${halabCommand(labName, args)}`);
+  }
+  return exitCode;
 }
 
-/** The lab, or one that there is not yet; one of another provider when that is asked for. */
-function labToLookAt(name: string, provider: ProviderName | undefined): Lab {
-  const lab = labExists(name) ? readLab(name) : null;
-  if (lab !== null && (provider === undefined || provider === lab.record.provider)) return lab;
-  return createStubLab(name, { provider: provider ?? usualProvider() });
+/**
+ * Checks the host's requirements and prints the results. With `--fix`, it asks for confirmation,
+ * installs what is missing, and checks again. Returns the results of the last check.
+ */
+async function checkAndFixHost(
+  lab: Lab,
+  { lab: labName, yes }: GlobalOptions,
+  options: DoctorOptions,
+): Promise<readonly Finding[]> {
+  const { json } = options;
+  const signal = createInterruptSignal();
+  const { findings, plan, fixSummary } = await assessHost(lab, signal);
+  if (!json) print(renderFindings(findings));
+  if (!options.fix || !findings.some(needsFix)) return findings;
+  if (!json) for (const step of plan.manual) print(`\n${step}`);
+  if (fixSummary === null) return findings;
+  if (!yes && !isInteractive())
+    throw usageError(
+      'Installing packages needs confirmation, but there is no terminal to prompt in.',
+      `${formatFixCommand(labName, options)} --yes`,
+    );
+  if (!yes && !(await confirm(fixSummary))) return findings;
+  const newFindings = await withProgress({ labName, json }, (emit) =>
+    fixHost(lab, plan, emit, signal),
+  );
+  if (!json) print(`\n${renderFindings(newFindings)}`);
+  return newFindings;
 }
 
-const providerOption = (provider: ProviderName | undefined): string[] =>
-  provider === undefined || provider === usualProvider() ? [] : [`--provider ${provider}`];
-
-/** What starts such a lab: the guided course, once the lab's provider is known or the usual one. */
-const startOf = ({ record }: Lab): string =>
-  (labExists(record.name) && readLab(record.name).record.provider === record.provider) ||
-  record.provider === usualProvider()
-    ? 'halab'
-    : `halab up --provider ${record.provider}`;
-
-/** The faults that were to end by themselves, and whose end nobody has noted. */
-const overdueFaults = ({ record }: Lab): Finding[] =>
-  overdue(record, new Date()).map(({ kind, machine, until }) => ({
-    id: `fault-${kind}-${machine}`,
-    title: machine,
-    status: 'warning',
-    found: `has the fault ${kind}, which was to end by itself at ${until === null ? '' : timeOfDay(until)}`,
-    needed: 'a fault that has ended',
-    fix: {
-      explain: 'halab has not noted its end: undo it, which does no harm when it has ended.',
-      packages: [],
-      commands: [`halab fault --undo ${kind} ${machine}`],
-    },
-  }));
-
-/** The finding for a lab whose provider is not prepared. */
-export function noSwitch({ noPowerSwitch }: Pick<Provider, 'noPowerSwitch'>): Finding {
-  const hasTwo = noPowerSwitch === null;
-  return {
-    id: 'switches',
-    title: hasTwo ? 'Switches' : 'Switch',
-    status: 'warning',
-    found: hasTwo
-      ? "the switch of the cluster network or that of the nodes' power does not run, or has lost a line"
-      : 'the switch of the cluster network does not run',
-    needed: hasTwo ? 'both' : 'a switch between the machines',
-    fix: {
-      explain: `Any command that works on the cluster mends ${hasTwo ? 'them' : 'it'}.`,
-      packages: [],
-      commands: ['halab up'],
-    },
-  };
-}
-
-/** What is wrong with a lab. Mends nothing. */
-async function diagnosisOf(lab: Lab): Promise<Finding[]> {
-  const shell = sshShell(lab, runLocally);
-  const provider = providerOf(lab, runLocally);
-  const around = provider.isPrepared() ? [] : [noSwitch(provider)];
-  const [power, state, vitals] = await Promise.all([
-    provider.states(),
-    observe(shell, lab.machines),
-    readVitals(shell, lab.machines),
-  ]);
-  return [...around, ...diagnose({ machines: lab.machines, power, state, vitals })];
+function formatFixCommand(labName: string, { provider }: DoctorOptions): string {
+  const isDefault = provider === undefined || provider === getDefaultProvider();
+  return halabCommand(labName, isDefault ? 'doctor --fix' : `doctor --fix --provider ${provider}`);
 }

@@ -1,17 +1,13 @@
-import { readLab } from '../../lab/lab.ts';
-import { withLock } from '../../lab/lock.ts';
-import { powerDown } from '../../lab/tear-down.ts';
+import { stopLab } from '../../app/lifecycle/down.ts';
 import { ExitCode } from '../../util/errors.ts';
-import { runLocally } from '../../util/local-runner.ts';
-import { type GlobalOptions, labName, say } from './context.ts';
-import { withProgress } from './with-progress.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { type GlobalOptions, getLabName, print } from '../context.ts';
+import { withProgress } from '../with-progress.ts';
 
-export async function down(global: GlobalOptions): Promise<ExitCode> {
-  const name = labName(global);
-  const lab = readLab(name);
-  await withProgress(false, (emit) =>
-    withLock(name, 'shutting the machines down', () => powerDown(lab, { run: runLocally, emit })),
-  );
-  say('The machines are off. Carry on with: halab up');
+/** Shuts down the lab's VMs, keeping their disks and the learner's progress. */
+export async function runDownCommand(global: GlobalOptions): Promise<ExitCode> {
+  const labName = getLabName(global);
+  await withProgress({ labName }, (emit) => stopLab(labName, emit));
+  print(`The VMs are shut down. To start them again: ${halabCommand(labName, 'up')}`);
   return ExitCode.success;
 }

@@ -1,48 +1,55 @@
 import { closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { DrillResult } from '../../app/drills/run.ts';
-import { takeDrill } from '../../app/drills/take.ts';
+import { runAndRecordDrill } from '../../app/drills/run-and-record.ts';
 import { drawOutage } from '../../app/live/drill-timeline.ts';
 import { openSession } from '../../app/session/open.ts';
 import type { Drill } from '../../course/lesson.ts';
-import { assertBegun, pickDrill, pickLesson } from '../../course/pick.ts';
+import { assertLessonStarted, pickDrill, pickLesson } from '../../course/pick.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
+import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { createInterruptSignal } from '../interrupt.ts';
 import { renderDrill } from '../terminal/render.ts';
-import { type GlobalOptions, labName, say, sayJson } from './context.ts';
-import { interruption } from './ctrl-c.ts';
-import { withProgress } from './with-progress.ts';
+import { withProgress } from '../with-progress.ts';
 
-/** Runs a drill and records it when it passes. Exit code 1 when it does not. */
-export async function drill(
+/**
+ * Runs a drill, which injects a fault and checks how the cluster recovers. If the drill passes, it
+ * is marked as done. Otherwise, the exit code is 1.
+ */
+export async function runDrillCommand(
   global: GlobalOptions,
   drillId: string | undefined,
   options: { lesson?: string; timeline?: string; json: boolean },
 ): Promise<ExitCode> {
-  const signal = interruption();
-  const result = await withProgress(options.json, async (emit) => {
-    const session = await openSession(labName(global), emit);
+  const signal = createInterruptSignal();
+  const labName = getLabName(global);
+  const result = await withProgress({ labName, json: options.json }, async (emit) => {
+    const session = await openSession(labName, emit);
     const progress = session.progress();
-    const lesson = pickLesson(session.course, progress, options.lesson);
-    assertBegun(session.course, progress, lesson);
-    const drill = pickDrill(lesson, progress, drillId);
-    if (options.timeline !== undefined) assertDrawable(drill, options.timeline);
-    return takeDrill(session, lesson, drill, { emit, signal });
+    const lesson = pickLesson(labName, session.course, progress, options.lesson);
+    assertLessonStarted(labName, session.course, progress, lesson);
+    const drill = pickDrill(labName, lesson, progress, drillId);
+    if (options.timeline !== undefined) prepareTimelineFile(drill, options.timeline);
+    return runAndRecordDrill(session, lesson, drill, { emit, signal });
   });
   if (options.timeline !== undefined) writeTimeline(options.timeline, result);
-  if (options.json) sayJson(result);
-  else say(renderDrill(result));
+  if (options.json) printJson(result);
+  else print(renderDrill(result));
   return result.passed ? ExitCode.success : ExitCode.failed;
 }
 
 /**
- * Finds out before anything is broken whether there will be something to draw, and a file for it.
- * @throws HalabError, or the error of the file system.
+ * Prepares the output file for `halab drill --timeline FILE`, which draws a chart of the outage.
+ * This function runs before the drill injects its fault, so that errors are reported early. If the
+ * file does not exist, an empty file is created.
+ * @throws HalabError (exit 2) if the drill does not measure an outage.
+ * @throws The file system's error if the file is not writable.
  */
-function assertDrawable({ title, outage }: Drill, file: string): void {
+function prepareTimelineFile({ title, outage }: Drill, file: string): void {
   if (outage === undefined)
     throw usageError(
-      `The drill "${title}" measures no outage, so there is no timeline to draw.`,
-      'halab drill, without --timeline',
+      `The drill "${title}" does not measure an outage, so it has no timeline to write.`,
+      'Run the same command without --timeline.',
     );
   mkdirSync(dirname(file), { recursive: true });
   closeSync(openSync(file, 'a'));

@@ -1,201 +1,202 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { openAsItIs, openSession } from '../../app/session/open.ts';
-import type { Session } from '../../app/session/session.ts';
-import { beginFault, defaultTarget } from '../../course/faults/begin.ts';
-import type { ForeseenOutcome } from '../../course/faults/foreseen.ts';
-import type { Parameters } from '../../course/faults/kind.ts';
+import { injectManualFault, revertMatchingFaults } from '../../app/manual-faults.ts';
+import type { FaultParameters } from '../../course/faults/kind.ts';
 import {
   type FaultName,
-  faultKind,
   faultNames,
+  getFaultKind,
   parameterNames,
 } from '../../course/faults/kinds/index.ts';
-import { undoFault } from '../../course/faults/undo.ts';
-import { watchForeseen } from '../../course/faults/watch.ts';
-import { assertMachine, labExists, readLab, type StandingFault } from '../../lab/lab.ts';
-import { withLock } from '../../lab/lock.ts';
-import { timeOfDay } from '../../util/clock.ts';
+import { watchForOutcome } from '../../course/faults/watch.ts';
+import { type ActiveFault, labExists, readLab } from '../../lab/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { formatTimeOfDay } from '../../util/time-format.ts';
+import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { createInterruptSignal, wasInterrupted } from '../interrupt.ts';
 import { renderFaults, renderText } from '../terminal/render.ts';
-import { type GlobalOptions, labName, say, sayJson } from './context.ts';
-import { interruption, wasInterrupted } from './ctrl-c.ts';
-import { withProgress } from './with-progress.ts';
+import { withProgress } from '../with-progress.ts';
 
 interface FaultOptions {
   readonly undo: boolean;
+  /** Seconds after which the fault is reverted automatically. */
   readonly for?: number;
+  /** Seconds to wait before `--undo`. This hidden option is used by the timer of a fault. */
   readonly after?: number;
-  /** Whether to look on until what it announces has come true. */
+  /** Whether to wait until the fault's expected effect is observed. */
   readonly watch: boolean;
   readonly json: boolean;
-  /** What a kind is told, by the parameter's name. */
+  /** Parameters of a fault kind, such as `unit`. */
   readonly [parameter: string]: unknown;
 }
 
-/** Lists what can be broken, breaks something, or undoes it. */
-export async function fault(
+/**
+ * Injects a fault into the lab. With `--undo`, reverts active faults instead. If the user does not
+ * name a fault and does not pass `--undo`, this function lists the available kinds of fault.
+ */
+export async function runFaultCommand(
   global: GlobalOptions,
   kind: string | undefined,
   machine: string | undefined,
   options: FaultOptions,
 ): Promise<ExitCode> {
   if (kind !== undefined && !isFaultName(kind)) {
-    throw usageError(`There is no fault "${kind}".`, `The kinds: ${faultNames.join(', ')}.`);
-  }
-  const parameters = parametersIn(options);
-  assertOptions(kind, options, parameters);
-  if (options.undo) return undo(global, kind, machine, options);
-  if (kind === undefined) return list(global, options.json);
-  const name = labName(global);
-  const lab = readLab(name);
-  if (machine !== undefined) assertMachine(lab, machine);
-  const signal = interruption();
-  const [session, begun] = await withProgress(options.json, async (emit) => {
-    const session = await openSession(name, emit);
-    const target = machine ?? (await usualTarget(session));
-    const begun = await withLock(name, `the fault ${kind} on ${target}`, () =>
-      beginFault(session, kind, target, {
-        emit,
-        signal,
-        parameters,
-        ...(options.for === undefined ? {} : { lasts: options.for }),
-      }),
+    throw usageError(
+      `There is no kind of fault named "${kind}".`,
+      `Choose one of: ${faultNames.join(', ')}.`,
     );
-    return [session, begun] as const;
-  });
-  // Before the watching, so that the learner knows what to look for meanwhile.
-  if (!options.json) say(renderText(whatToExpect(begun.fault)));
-  // Whoever only looks on keeps nobody from undoing it, so the lock is free by now.
-  const outcome = options.watch
-    ? await withProgress(options.json, (emit) => watchForeseen(session, begun, { emit, signal }))
-    : null;
-  if (options.json) {
-    sayJson({ ...begun.fault, expect: faultKind(kind).expect, foreseen: outcome });
-    return signal.aborted ? ExitCode.interrupted : exitCodeOf(outcome);
   }
-  if (outcome !== null) say(renderText(`${seenWords(outcome)}: ${outcome.sentence}`));
-  if (!wasInterrupted()) return exitCodeOf(outcome);
-  say(renderText('You ended the watching. The fault stands as it was.'));
+  const labName = getLabName(global);
+  assertOptionsApply(labName, kind, options);
+  if (options.undo) return revertAndPrint(labName, kind, machine, options);
+  if (kind === undefined) return printFaultKinds(labName, options.json);
+  return injectAndWatch(labName, kind, machine, options);
+}
+
+/**
+ * Injects a fault and waits until the cluster reacts as expected, unless `--no-watch` is given.
+ * Returns exit code 1 if the expected reaction does not occur.
+ */
+async function injectAndWatch(
+  labName: string,
+  kind: FaultName,
+  machine: string | undefined,
+  options: FaultOptions,
+): Promise<ExitCode> {
+  const { json } = options;
+  const signal = createInterruptSignal();
+  const parameters = pickParameters(options);
+  const request = { kind, machine, parameters, durationSeconds: options.for };
+  const { session, injection } = await withProgress({ labName, json }, (emit) =>
+    injectManualFault(labName, request, { emit, signal }),
+  );
+  // Print this before waiting, so that the learner knows what to look for in the meantime.
+  if (!json) print(renderText(formatActiveFaultMessage(labName, injection.fault)));
+  const outcome = options.watch
+    ? await withProgress({ labName, json }, (emit) =>
+        watchForOutcome(session, injection, { emit, signal }),
+      )
+    : null;
+  const isUnexpected = outcome?.occurred === false;
+  const exitCode = isUnexpected ? ExitCode.failed : ExitCode.success;
+  if (json) {
+    printJson({ ...injection.fault, expectation: getFaultKind(kind).expectation, outcome });
+    return signal.aborted ? ExitCode.interrupted : exitCode;
+  }
+  if (outcome !== null)
+    print(renderText(`${isUnexpected ? 'Not as expected' : 'Observed'}: ${outcome.message}`));
+  if (!wasInterrupted()) return exitCode;
+  print(
+    renderText(
+      'You interrupted halab while it waited for the cluster to react. halab has not undone the injected fault.',
+    ),
+  );
   return ExitCode.interrupted;
 }
 
-/** The machine that a fault hits when the learner names none. */
-async function usualTarget({ lab, observe }: Session): Promise<string> {
-  const nodes = lab.machines.filter(({ role }) => role === 'node').map(({ name }) => name);
-  return defaultTarget(await observe(), nodes);
-}
-
-/** What to expect of a fault that stands, and how it ends. */
-function whatToExpect({ kind, until }: StandingFault): string {
-  const end =
+/**
+ * Formats a message about an active fault. The message says what effect to expect, when the fault
+ * ends, and how to undo the fault.
+ */
+function formatActiveFaultMessage(labName: string, { kind, until }: ActiveFault): string {
+  const undoCommand = halabCommand(labName, 'fault --undo');
+  const ending =
     until === null
-      ? 'Undo it: halab fault --undo'
-      : `It ends by itself at ${timeOfDay(until)}. Undo it before: halab fault --undo`;
-  return `Expect: ${faultKind(kind).expect}\n\n${end}`;
+      ? `To undo the fault: ${undoCommand}`
+      : `The fault ends automatically at ${formatTimeOfDay(until)}. To undo it earlier: ${undoCommand}`;
+  return `Expected effect: ${getFaultKind(kind).expectation}\n\n${ending}`;
 }
 
-const seenWords = ({ cameTrue }: ForeseenOutcome): string =>
-  cameTrue === false ? 'Not as expected' : 'Seen';
-
-/** A fault whose announcement does not come true tells of a cluster that does not do what it is there for. */
-const exitCodeOf = (outcome: ForeseenOutcome | null): ExitCode =>
-  outcome?.cameTrue === false ? ExitCode.failed : ExitCode.success;
-
-const parametersIn = (options: FaultOptions): Parameters =>
+/**
+ * Extracts the command-line options that configure a specific kind of fault. For example, `--unit`
+ * names the systemd unit for the fault "stop-service".
+ */
+const pickParameters = (options: FaultOptions): FaultParameters =>
   Object.fromEntries(
     parameterNames
       .filter((name) => options[name] !== undefined)
       .map((name) => [name, String(options[name])]),
   );
 
-/** Refuses an option that nothing would come of: who types it expects something else than what would happen. */
-function assertOptions(
+/**
+ * Throws a usage error for an option of `halab fault` that would have no effect, such as `--for`
+ * together with `--undo`.
+ */
+function assertOptionsApply(
+  labName: string,
   kind: FaultName | undefined,
-  { undo, for: lasts }: FaultOptions,
-  parameters: Parameters,
+  options: FaultOptions,
 ): void {
-  const breaks = kind !== undefined && !undo;
-  if (lasts !== undefined && !breaks)
-    throw usageError('--for says how long a fault lasts that is begun now.', 'halab fault --help');
-  for (const name of Object.keys(parameters)) {
-    const takers = faultNames.filter((one) => name in (faultKind(one).parameters ?? {}));
-    if (!breaks || !takers.includes(kind))
+  const isInjecting = kind !== undefined && !options.undo;
+  const helpCommand = halabCommand(null, 'fault --help');
+  if (options.for !== undefined && !isInjecting)
+    throw usageError('The option --for can only be used when injecting a fault.', helpCommand);
+  for (const optionName of Object.keys(pickParameters(options))) {
+    const supportedKinds = faultNames.filter(
+      (candidate) => optionName in (getFaultKind(candidate).parameters ?? {}),
+    );
+    if (!isInjecting || !supportedKinds.includes(kind))
       throw usageError(
-        `--${name} is for beginning the fault ${takers.join(' or ')}, and for nothing else.`,
-        'halab fault --help',
+        `--${optionName} can only be used when injecting the fault "${supportedKinds.join('" or "')}".`,
+        helpCommand,
       );
   }
-  if (lasts === undefined || kind === undefined || faultKind(kind).lasts !== null) return;
-  const timed = faultNames.filter((name) => faultKind(name).lasts !== null);
+  if (
+    options.for === undefined ||
+    kind === undefined ||
+    getFaultKind(kind).durationSeconds !== null
+  )
+    return;
+  const timedKinds = faultNames.filter(
+    (optionName) => getFaultKind(optionName).durationSeconds !== null,
+  );
   throw usageError(
-    `The fault ${kind} does not end by itself, so --for has no use.`,
-    `Undo it when you like: halab fault --undo. Those that end by themselves: ${timed.join(', ')}.`,
+    `The fault "${kind}" does not end automatically, so it does not accept the option --for.`,
+    `Omit the option --for, and undo the fault later with "${halabCommand(labName, 'fault --undo')}". Only these faults accept --for: ${timedKinds.join(', ')}.`,
   );
 }
 
 const isFaultName = (kind: string): kind is FaultName =>
   (faultNames as readonly string[]).includes(kind);
 
-function list(global: GlobalOptions, json: boolean): ExitCode {
+/** Prints the available kinds of fault and the faults that are active in the lab. */
+function printFaultKinds(labName: string, json: boolean): ExitCode {
   const kinds = faultNames.map((kind) => {
-    const { does, expect, lasts } = faultKind(kind);
-    return { kind, does, expect, lasts };
+    const { description, expectation, durationSeconds } = getFaultKind(kind);
+    return { kind, description, expectation, durationSeconds };
   });
-  const name = labName(global);
-  const standing = labExists(name) ? readLab(name).record.standing : [];
+  const activeFaults = labExists(labName) ? readLab(labName).state.activeFaults : [];
   if (json) {
-    sayJson({ kinds, standing });
+    printJson({ kinds, activeFaults });
     return ExitCode.success;
   }
-  say(renderFaults(kinds));
-  say('');
-  const broken = standing.map(({ kind, machine }) => `${kind} on ${machine}`);
-  say(
+  print(renderFaults(kinds));
+  print('');
+  const labels = activeFaults.map(({ kind, machine }) => `${kind} on ${machine}`);
+  print(
     renderText(
-      broken.length === 0
-        ? 'Nothing is broken now. Break something: halab fault KIND [MACHINE]'
-        : `Broken now: ${broken.join(', ')}. Undo it: halab fault --undo`,
+      labels.length === 0
+        ? `No faults are active. To inject one: ${halabCommand(labName, 'fault KIND [MACHINE]')}`
+        : `Active faults: ${labels.join(', ')}. To undo them: ${halabCommand(labName, 'fault --undo')}`,
     ),
   );
   return ExitCode.success;
 }
 
-/** Milliseconds for which a timer waits for a halab that is at work: longer than a drill or a reset takes. */
-const timerMayWait = 3_600_000;
-
-async function undo(
-  global: GlobalOptions,
+async function revertAndPrint(
+  labName: string,
   kind: FaultName | undefined,
   machine: string | undefined,
-  options: FaultOptions,
+  { after, json }: FaultOptions,
 ): Promise<ExitCode> {
-  const name = labName(global);
-  const isTimer = options.after !== undefined;
-  if (options.after !== undefined) await sleep(options.after * 1000);
-  const wanted = (fault: StandingFault): boolean =>
-    (kind === undefined || fault.kind === kind) &&
-    (machine === undefined || fault.machine === machine);
-  const undone = await withProgress(options.json, (emit) =>
-    withLock(
-      name,
-      'undoing a fault',
-      async () => {
-        // A timer may outlive its lab.
-        if (isTimer && !labExists(name)) return [];
-        // One fault does not wait for a drill to be put back; but a checkpoint may have left its machine paused.
-        const isAlone = kind !== undefined && readLab(name).record.checkpointing === null;
-        const open = isTimer || isAlone ? openAsItIs : openSession;
-        const session = await open(name, emit, { isLocked: true });
-        const faults = readLab(name).record.standing.filter(wanted);
-        for (const fault of faults) await undoFault(session, fault, emit);
-        return faults;
-      },
-      // A timer is not turned away by a halab that happens to be at work when its time has come.
-      { isTimer, patience: isTimer ? timerMayWait : 0 },
-    ),
+  const reverted = await withProgress({ labName, json }, (emit) =>
+    revertMatchingFaults(labName, { kind, machine, delaySeconds: after }, emit),
   );
-  if (options.json) sayJson(undone);
-  else if (undone.length === 0) say('There is no such fault: nothing to undo.');
-  else say('Undone. How the cluster is now: halab watch --once');
+  if (json) printJson(reverted);
+  else if (reverted.length === 0)
+    print('No active fault matches your command, so there is nothing to undo.');
+  else
+    print(
+      `halab has undone the injected faults. To see the state of the cluster: ${halabCommand(labName, 'watch --once')}`,
+    );
   return ExitCode.success;
 }

@@ -1,14 +1,16 @@
-import { openStudy } from '../../app/session/study.ts';
+import { createLabActions } from '../../app/create-lab-actions.ts';
+import { openCourseState } from '../../app/session/course-state.ts';
 import type { ExitCode } from '../../util/errors.ts';
-import { runGuide } from '../terminal/guide.ts';
-import { type GlobalOptions, labName } from './context.ts';
-import { actionsOn } from './lab-actions.ts';
+import { type GlobalOptions, getLabName } from '../context.ts';
+import { runGuide } from '../terminal/guide/index.ts';
 
-/** The guided course in the terminal. */
-export async function guide(global: GlobalOptions): Promise<ExitCode> {
-  const name = labName(global);
-  return runGuide(actionsOn(name, await openStudy(name)), {
+/**
+ * Starts or resumes the guided course in the terminal. This function is called when the user runs
+ * `halab` without a subcommand.
+ */
+export async function runGuideCommand(global: GlobalOptions): Promise<ExitCode> {
+  const labName = getLabName(global);
+  return runGuide(createLabActions(labName, await openCourseState(labName)), {
     yes: global.yes,
-    command: global.lab === 'default' ? 'halab' : `halab --lab ${global.lab}`,
   });
 }

@@ -1,23 +1,30 @@
 import type { Command } from 'commander';
 import { ExitCode, usageError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { type GlobalOptions, print } from '../context.ts';
+import { helpTopics, readHelpTopic } from '../help-topics.ts';
 import { renderMarkdown } from '../terminal/markdown.ts';
-import { styleOf } from '../terminal/style.ts';
-import { type GlobalOptions, say } from './context.ts';
-import { commandCalled } from './define/kit.ts';
-import { topics, topicText } from './topics.ts';
+import { detectStyle } from '../terminal/style.ts';
+import { findSubcommand } from './define/shared.ts';
 
-/** Shows the text on a topic, or the help of a command of that program. */
-export const helpOn =
+/**
+ * Creates the handler for `halab help`. The handler prints a help topic or the usage of a command.
+ */
+export const createHelpAction =
   (program: Command) =>
-  async (_global: GlobalOptions, words: readonly string[]): Promise<ExitCode> => {
-    const topic = words.length === 1 ? topics.find((one) => one === words[0]) : undefined;
+  async (_global: GlobalOptions, args: readonly string[]): Promise<ExitCode> => {
+    const topic =
+      args.length === 1 ? helpTopics.find((candidate) => candidate === args[0]) : undefined;
     if (topic !== undefined) {
-      say(renderMarkdown(topicText(topic).trim(), styleOf(process.stdout)));
+      print(renderMarkdown(readHelpTopic(topic).trim(), detectStyle(process.stdout)));
       return ExitCode.success;
     }
-    const command = commandCalled(program, words);
+    const command = findSubcommand(program, args);
     if (command === undefined)
-      throw usageError(`There is no help on "${words.join(' ')}".`, 'halab help');
+      throw usageError(
+        `There is no command or help topic named "${args.join(' ')}".`,
+        halabCommand(null, 'help'),
+      );
     command.outputHelp();
     return ExitCode.success;
   };

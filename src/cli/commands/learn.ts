@@ -1,22 +1,92 @@
-import { openStudy } from '../../app/session/study.ts';
+import { describeActiveFaults } from '../../app/session/active-faults.ts';
+import { type CourseState, openCourseState } from '../../app/session/course-state.ts';
+import type { Lesson } from '../../course/lesson.ts';
 import { pickLesson } from '../../course/pick.ts';
-import { labExists } from '../../lab/lab.ts';
+import { getCurrentTask, getPendingDrills, type Progress } from '../../course/progress.ts';
+import { labExists, readLab } from '../../lab/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
-import { renderLesson, renderText } from '../terminal/render.ts';
-import { type GlobalOptions, labName, say } from './context.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { type GlobalOptions, getLabName, print } from '../context.ts';
+import {
+  renderDrillIntroduction,
+  renderLesson,
+  renderLessonEnd,
+  renderTask,
+  renderText,
+  renderVerdicts,
+} from '../terminal/render.ts';
 
-/** Shows a lesson and the task that is next in it, and makes it the current one. */
-export async function learn(global: GlobalOptions, named: string | undefined): Promise<ExitCode> {
-  const name = labName(global);
-  const study = await openStudy(name);
-  const lesson = pickLesson(study.course, study.progress(), named);
-  say(renderLesson(study.course, lesson));
-  say('');
-  if (!labExists(name)) {
-    say(renderText('There are no machines yet to try it on. Bring them up: halab up'));
-    return ExitCode.success;
-  }
-  const { beginLesson } = await import('./begin-lesson.ts');
-  await beginLesson(name, study, lesson);
+/**
+ * Prints a lesson's introduction. If the lab exists, the command also prepares the VMs for the
+ * lesson and prints the lesson's next task.
+ */
+export async function runLearnCommand(
+  global: GlobalOptions,
+  lessonArg: string | undefined,
+): Promise<ExitCode> {
+  const labName = getLabName(global);
+  const courseState = await openCourseState(labName);
+  const lesson = pickLesson(labName, courseState.course, courseState.progress(), lessonArg);
+  print(renderLesson(courseState.course, lesson, labName));
+  print('');
+  if (labExists(labName)) await beginAndPrintNextStep(labName, courseState, lesson);
+  else
+    print(
+      renderText(
+        `There are no VMs to practise on yet. To create them: ${halabCommand(labName, 'up')}`,
+      ),
+    );
   return ExitCode.success;
+}
+
+/**
+ * Prepares the VMs for a lesson and prints the lesson's next task. If the lesson cannot begin,
+ * prints the reason instead.
+ */
+async function beginAndPrintNextStep(
+  labName: string,
+  courseState: CourseState,
+  lesson: Lesson,
+): Promise<void> {
+  // Import these lazily, so that the command starts quickly when there is no lab.
+  const { beginLesson } = await import('../../app/lessons/begin-lesson.ts');
+  const { withProgress } = await import('../with-progress.ts');
+  for (const faultNotice of describeActiveFaults(readLab(labName).state, new Date()))
+    print(renderText(faultNotice));
+  const result = await withProgress({ labName }, (emit) =>
+    beginLesson(labName, courseState, lesson, emit),
+  );
+  if (result.status === 'postponed') {
+    const command = halabCommand(labName, 'learn');
+    print(
+      renderText(
+        `The lesson cannot begin yet, because a drill, or the saving or restoring of a checkpoint, has not finished. Wait for it to finish, then run: ${command}`,
+      ),
+    );
+    return;
+  }
+  if (result.status === 'prerequisites-unmet') {
+    const command = halabCommand(labName, `reset ${lesson.id}`);
+    print(renderText('The cluster does not meet the prerequisites of this lesson:'));
+    print(renderVerdicts(result.verdicts));
+    print(renderText(`To reset the VMs to the start of the lesson: ${command}\n`));
+  }
+  printNextStep(labName, lesson, courseState.progress());
+}
+
+/**
+ * Prints the lesson's next unfinished task. If all tasks are done, prints the next drill. If all
+ * drills are done too, prints the lesson's summary.
+ */
+function printNextStep(labName: string, lesson: Lesson, progress: Progress): void {
+  const task = getCurrentTask(lesson, progress);
+  const [drill] = getPendingDrills(lesson, progress);
+  if (task !== null) {
+    print(`${renderTask(lesson, task)}\n`);
+    print(`Log in to a VM: ${halabCommand(labName, 'shell node1')}`);
+    print(`Check your work: ${halabCommand(labName, 'check')}`);
+  } else if (drill !== undefined) {
+    print(`${renderDrillIntroduction(lesson, drill)}\n`);
+    print(`Run the drill: ${halabCommand(labName, 'drill')}`);
+  } else print(renderLessonEnd(lesson));
 }

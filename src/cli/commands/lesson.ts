@@ -1,47 +1,54 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { builtInCourses, courseFolder } from '../../course/courses.ts';
-import { lessonJsonSchema, lintCourse } from '../../course/load.ts';
-import { newLesson } from '../../course/new-lesson.ts';
-import { problemLine } from '../../course/problem.ts';
+import { getCourseDir, listBuiltInCourses } from '../../course/courses.ts';
+import { formatDiagnostic } from '../../course/lint/diagnostic.ts';
+import { buildLessonJsonSchema, lintCourse } from '../../course/load.ts';
+import { createLesson } from '../../course/scaffold.ts';
 import { ExitCode } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
 import { packageRoot } from '../../util/paths.ts';
 import { formatShellCommand } from '../../util/quote.ts';
-import { type GlobalOptions, say, sayJson } from './context.ts';
+import { type GlobalOptions, print, printJson } from '../context.ts';
 
-/** Lists what is wrong in a course: the one that is named, or the one in this folder, or else all that halab comes with. Exit code 1 when something is. */
-export async function lessonLint(
+/**
+ * Validates the lesson files of the course in `dir` and prints any errors. If `dir` is omitted, the
+ * course in the current directory is validated. If that directory contains no course, all built-in
+ * courses are validated instead. Returns exit code 1 if there are errors.
+ */
+export async function runLessonLintCommand(
   _global: GlobalOptions,
-  folder: string | undefined,
+  dir: string | undefined,
 ): Promise<ExitCode> {
-  const own = folder ?? (existsSync('course.yaml') ? '.' : undefined);
-  const courses = own === undefined ? builtInCourses().map(courseFolder) : [own];
-  let isSound = true;
+  const courseDir = dir ?? (existsSync('course.yaml') ? '.' : undefined);
+  const courses = courseDir === undefined ? listBuiltInCourses().map(getCourseDir) : [courseDir];
+  let isValid = true;
   for (const course of courses) {
     const problems = lintCourse(course);
-    if (problems.length === 0) say(`${course}: no problems.`);
-    else isSound = false;
-    for (const problem of problems) say(problemLine(problem));
+    if (problems.length === 0) print(`${course}: no problems.`);
+    else isValid = false;
+    for (const problem of problems) print(formatDiagnostic(problem));
   }
-  return isSound ? ExitCode.success : ExitCode.failed;
+  return isValid ? ExitCode.success : ExitCode.failed;
 }
 
-/** Begins a lesson, for its author to fill in. */
-export async function lessonNew(
+/** Creates the skeleton of a new lesson and appends it to course.yaml. */
+export async function runLessonNewCommand(
   _global: GlobalOptions,
   id: string,
-  folder = '.',
+  dir = '.',
 ): Promise<ExitCode> {
-  const made = newLesson(folder, id);
-  say(`${made} is begun, and last in course.yaml. Fill in what says TODO.`);
-  say(`How to write one: ${join(packageRoot, 'docs', 'authoring.md')}`);
-  say(
-    `Then: ${formatShellCommand(['halab', 'lesson', 'lint', ...(folder === '.' ? [] : [folder])])}`,
+  const lessonDir = createLesson(dir, id);
+  print(
+    `Created ${lessonDir} and added it to the end of course.yaml. Fill in the parts marked TODO.`,
+  );
+  print(`Authoring guide: ${join(packageRoot, 'docs', 'authors', 'writing-a-course.md')}`);
+  print(
+    `Then check the lesson for errors: ${halabCommand(null, formatShellCommand(['lesson', 'lint', ...(dir === '.' ? [] : [dir])]))}`,
   );
   return ExitCode.success;
 }
 
-export async function lessonSchema(): Promise<ExitCode> {
-  sayJson(lessonJsonSchema());
+export async function runLessonSchemaCommand(): Promise<ExitCode> {
+  printJson(buildLessonJsonSchema());
   return ExitCode.success;
 }

@@ -1,31 +1,35 @@
-import { openStudy } from '../../app/session/study.ts';
-import { lessonStatus } from '../../course/progress.ts';
+import { openCourseState } from '../../app/session/course-state.ts';
+import { getLessonStatus } from '../../course/progress.ts';
 import { ExitCode } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { type GlobalOptions, getLabName, print, printActiveFaults, printJson } from '../context.ts';
 import { renderLessons } from '../terminal/render.ts';
-import { type GlobalOptions, labName, say, sayJson, sayWhatStands } from './context.ts';
 
-/** Lists the lessons and where each stands. */
-export async function lessons(
+/** Lists the lessons of the lab's course with the status of each. */
+export async function runLessonsCommand(
   global: GlobalOptions,
   options: { json: boolean },
 ): Promise<ExitCode> {
-  const session = await openStudy(labName(global));
-  const progress = session.progress();
-  const { course } = session;
+  const labName = getLabName(global);
+  const courseState = await openCourseState(labName);
+  const progress = courseState.progress();
+  const { course } = courseState;
   if (options.json) {
-    sayJson(
+    printJson(
       course.lessons.map(({ id, title, minutes, tasks, drills }) => ({
         id,
         title,
         minutes,
-        status: lessonStatus(course, progress, id),
+        status: getLessonStatus(course, progress, id),
         tasks: tasks.map((task) => task.id),
         drills: drills.map((drill) => drill.id),
       })),
     );
   } else {
-    say(`${renderLessons(course, progress)}\n\nRead one that is open: halab learn NUMBER`);
-    sayWhatStands(session.lab);
+    print(
+      `${renderLessons(course, progress)}\n\nTo read an unlocked lesson: ${halabCommand(labName, 'learn NUMBER')}`,
+    );
+    printActiveFaults(courseState.lab);
   }
   return ExitCode.success;
 }

@@ -1,28 +1,32 @@
-import { openStudy } from '../../app/session/study.ts';
+import { openCourseState } from '../../app/session/course-state.ts';
 import type { Flavour } from '../../course/flavours.ts';
-import { assertBegun, pickLesson, pickTask } from '../../course/pick.ts';
+import { assertLessonStarted, pickLesson, pickTask } from '../../course/pick.ts';
 import { ExitCode } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { type GlobalOptions, getLabName, print } from '../context.ts';
 import { renderSolution } from '../terminal/render.ts';
-import { type GlobalOptions, labName, say } from './context.ts';
 
-/** Shows a task's solution, or runs it on the machines. */
-export async function solution(
+/** Prints the solution of a task. With `--run`, runs the solution on the VMs instead. */
+export async function runSolutionCommand(
   global: GlobalOptions,
   taskId: string | undefined,
   options: { flavour?: Flavour; run: boolean },
 ): Promise<ExitCode> {
+  const labName = getLabName(global);
   const flavour = options.flavour ?? 'pcs';
-  const study = await openStudy(labName(global));
-  const progress = study.progress();
-  const lesson = pickLesson(study.course, progress, undefined);
-  const task = pickTask(lesson, progress, taskId);
+  const courseState = await openCourseState(labName);
+  const progress = courseState.progress();
+  const lesson = pickLesson(labName, courseState.course, progress, undefined);
+  const task = pickTask(labName, lesson, progress, taskId);
   if (!options.run) {
-    say(renderSolution(task, flavour));
+    print(renderSolution(task, flavour));
     return ExitCode.success;
   }
-  assertBegun(study.course, progress, lesson);
-  const { solveTask } = await import('./solve-task.ts');
-  await solveTask(labName(global), task, flavour);
-  say('Run. See what it did: halab check');
+  assertLessonStarted(labName, courseState.course, progress, lesson);
+  // Import these lazily, so that printing a solution is quick.
+  const { solveTask } = await import('../../app/lessons/tasks.ts');
+  const { withProgress } = await import('../with-progress.ts');
+  await withProgress({ labName }, (emit) => solveTask(labName, task, flavour, emit));
+  print(`The solution has run. To check the result: ${halabCommand(labName, 'check')}`);
   return ExitCode.success;
 }

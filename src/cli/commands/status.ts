@@ -1,105 +1,113 @@
-import { watchLab } from '../../app/session/open.ts';
-import { whatStands } from '../../app/session/standing.ts';
-import { currentLesson, currentTask } from '../../course/progress.ts';
+import { collectStatus, type StatusReport } from '../../app/lifecycle/status.ts';
+import { describeActiveFaults } from '../../app/session/active-faults.ts';
+import { formatPendingStartup } from '../../app/session/startup.ts';
 import { accelerators } from '../../lab/accelerator.ts';
-import { type Lab, labExists } from '../../lab/lab.ts';
-import { kindOf } from '../../lab/providers/index.ts';
-import { type Provider, switchedInWords } from '../../lab/providers/provider.ts';
-import { timeOfDay } from '../../util/clock.ts';
-import { sumOfFiles } from '../../util/disk-use.ts';
-import { ExitCode, warnOnFailure } from '../../util/errors.ts';
+import { labExists } from '../../lab/lab.ts';
+import { getProviderDefinition } from '../../lab/providers/index.ts';
+import { formatFenceEvent } from '../../lab/providers/provider.ts';
+import { ExitCode } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { formatTimeOfDay } from '../../util/time-format.ts';
+import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
 import { renderStatus } from '../terminal/render.ts';
-import { type GlobalOptions, labName, say, sayJson } from './context.ts';
 
-/** Shows the machines, the lesson and the disk space of a lab. Mends nothing. */
-export async function status(global: GlobalOptions, options: { json: boolean }): Promise<ExitCode> {
-  const name = labName(global);
-  if (!labExists(name)) {
-    if (options.json) sayJson({ lab: name, exists: false });
-    else say(`There is no lab named "${name}" yet. Make it: halab up`);
+/**
+ * Prints the state of the lab's VMs, the current lesson and the disk usage. It does not modify the
+ * lab.
+ */
+export async function runStatusCommand(
+  global: GlobalOptions,
+  options: { json: boolean },
+): Promise<ExitCode> {
+  const labName = getLabName(global);
+  if (!labExists(labName)) {
+    if (options.json) printJson({ lab: labName, exists: false });
+    else
+      print(`There is no lab named "${labName}" yet. To create it: ${halabCommand(labName, 'up')}`);
     return ExitCode.success;
   }
-  const session = await watchLab(name);
-  const { lab, provider } = session;
-  const runsBy = kindOf(lab).byQemu ? accelerators[lab.record.accelerator].title : null;
-  const problems: string[] = [];
-  const ask = <T>(asked: Promise<T>) => warnOnFailure(asked, (text) => problems.push(text));
-  const [states, seen] = await Promise.all([ask(provider.states()), session.observe()]);
-  const machines = lab.machines.map((machine) => {
-    const answer = seen.machines[machine.name];
-    const power = states === null ? 'unknown' : (states[machine.name] ?? 'absent');
-    const silent =
-      (power === 'running' || power === 'unknown') && answer?.reachable === false
-        ? `, does not answer: ${answer.reason}`
-        : '';
-    return { ...machine, power, answers: answer?.reachable === true, state: `${power}${silent}` };
-  });
-  const progress = session.progress();
-  const lesson = currentLesson(session.course, progress);
-  const task = lesson === null ? null : currentTask(lesson, progress);
-  const bytes = sizeOf(lab);
-  const checkpoints = (await ask(session.checkpoints())) ?? session.checkpointsOnRecord();
-  const checkpointBytes = await ask(provider.checkpointBytes());
-  if (options.json) {
-    sayJson({
-      lab: name,
-      exists: true,
-      provider: lab.record.provider,
-      accelerator: lab.record.accelerator,
-      machines: machines.map(({ state: _, ...machine }) => machine),
-      lesson: lesson?.id ?? null,
-      task: task?.id ?? null,
-      standing: lab.record.standing,
-      checkpointing: lab.record.checkpointing,
-      checkpoints: checkpoints.map(({ name }) => name),
-      checkpointBytes,
-      noPowerSwitch: provider.noPowerSwitch,
-      switchings: provider.switchings(),
-      bytes,
-      folder: lab.folder,
-      problems,
-    });
-    return ExitCode.success;
-  }
-  const place =
-    lesson === null
-      ? 'none is left to do in this lab'
-      : `${lesson.title}${task === null ? '' : `, next: ${task.title}`}`;
-  const elsewhere = kindOf(lab).removesAlone ? '' : "; the machines' disks are the hypervisor's";
-  say(
-    renderStatus({
-      lab: name,
-      provider: `${lab.record.provider}${runsBy === null ? '' : ` (${runsBy})`}`,
-      machines,
-      facts: [
-        ['Lesson', place],
-        ['Disk', `${megabytes(bytes)} in ${lab.folder}${elsewhere}`],
-        [
-          'Checkpoints',
-          `${checkpoints.length}${checkpointBytes === null ? '' : `, with ${megabytes(checkpointBytes)} of memory (part of the disk space)`}`,
-        ],
-        ['Power switch', powerSwitchInWords(provider)],
-        ...whatStands(lab.record, new Date()).map((sentence) => ['Broken', sentence] as const),
-        ...problems.map((sentence) => ['Problem', sentence] as const),
-      ],
-    }),
-  );
+  const report = await collectStatus(labName);
+  if (options.json) printJson(toJson(report));
+  else print(formatStatus(report));
   return ExitCode.success;
 }
 
-/** What the nodes' power switch did last, or why there is none. */
-export function powerSwitchInWords({
-  noPowerSwitch,
-  switchings,
-}: Pick<Provider, 'noPowerSwitch' | 'switchings'>): string {
-  if (noPowerSwitch !== null) return noPowerSwitch;
-  const last = switchings().at(-1);
-  return last === undefined
-    ? 'no node has used it'
-    : `${switchedInWords(last)} at ${timeOfDay(last.at)}`;
+function toJson(report: StatusReport): object {
+  const { state, dir } = report.lab;
+  return {
+    lab: state.name,
+    exists: true,
+    startup: report.pendingStartup?.phase ?? null,
+    provider: state.provider,
+    accelerator: state.accelerator,
+    machines: report.machines,
+    lesson: report.lesson?.id ?? null,
+    task: report.task?.id ?? null,
+    activeFaults: state.activeFaults,
+    pendingCheckpoint: state.pendingCheckpoint,
+    checkpoints: report.checkpointNames,
+    checkpointSizeBytes: report.checkpointSizeBytes,
+    noFenceDeviceReason: report.noFenceDeviceReason,
+    fenceEvents: report.fenceEvents,
+    diskBytes: report.diskBytes,
+    dir,
+    problems: report.problems,
+  };
 }
 
-const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(0)} MB`;
+function formatStatus(report: StatusReport): string {
+  const { lab, pendingStartup, lesson, task, checkpointSizeBytes } = report;
+  const { usesQemu, canRemoveWithoutVagrant } = getProviderDefinition(lab);
+  const accelerator = usesQemu ? ` (${accelerators[lab.state.accelerator].title})` : '';
+  const nextTask = task === null ? '' : `, next task: ${task.title}`;
+  const diskNote = canRemoveWithoutVagrant ? '' : '; the hypervisor stores the VM disks elsewhere';
+  const checkpointSize =
+    checkpointSizeBytes === null
+      ? ''
+      : ` (VM memory snapshots account for ${formatMegabytes(checkpointSizeBytes)} of the lab's disk usage)`;
+  return renderStatus({
+    lab: lab.state.name,
+    provider: `${lab.state.provider}${accelerator}`,
+    machines: report.machines.map(({ unreachableReason, ...machine }) => ({
+      ...machine,
+      state:
+        unreachableReason === null
+          ? machine.power
+          : `${machine.power}, not responding: ${unreachableReason}`,
+    })),
+    details: [
+      ...(pendingStartup === null
+        ? []
+        : [['State', formatPendingStartup(pendingStartup)] as const]),
+      [
+        'Lesson',
+        lesson === null
+          ? 'none (no lessons remain to be done in this lab)'
+          : `${lesson.title}${nextTask}`,
+      ],
+      ['Disk', `${formatMegabytes(report.diskBytes)} in ${lab.dir}${diskNote}`],
+      ['Checkpoints', `${report.checkpointNames.length}${checkpointSize}`],
+      ['Fence device', formatFenceDeviceStatus(report)],
+      ...describeActiveFaults(lab.state, new Date()).map((text) => ['Broken', text] as const),
+      ...report.problems.map((text) => ['Problem', text] as const),
+    ],
+  });
+}
 
-/** Bytes that the lab's files take on disk: blocks, not lengths, since disk images are sparse. */
-const sizeOf = (lab: Lab): number => sumOfFiles(lab.folder, ({ blocks }) => blocks * 512);
+/**
+ * Formats the "Fence device" line of `halab status`. The line shows the most recent fencing action
+ * and its time. If there has been no fencing, the line says "not used yet". If the lab has no fence
+ * device, the line says why.
+ */
+export function formatFenceDeviceStatus({
+  noFenceDeviceReason,
+  fenceEvents,
+}: Pick<StatusReport, 'noFenceDeviceReason' | 'fenceEvents'>): string {
+  if (noFenceDeviceReason !== null) return noFenceDeviceReason;
+  const lastEvent = fenceEvents.at(-1);
+  return lastEvent === undefined
+    ? 'not used yet'
+    : `${formatFenceEvent(lastEvent)} at ${formatTimeOfDay(lastEvent.at)}`;
+}
+
+const formatMegabytes = (sizeBytes: number): string => `${(sizeBytes / 1e6).toFixed(0)} MB`;

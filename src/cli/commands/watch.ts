@@ -1,82 +1,91 @@
-import { Observer, sessionOfOnlooker } from '../../app/live/observer.ts';
-import { type Watcher, watcherOf } from '../../app/live/watcher.ts';
+import { createWatcher, type Watcher } from '../../app/live/leader-election.ts';
+import { openPollerSession, Poller } from '../../app/live/poller.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
 import { waitFor } from '../../util/wait.ts';
-import { canFill } from '../terminal/full-screen.ts';
-import { renderLabNow } from '../terminal/lab-picture.ts';
-import { styleOf } from '../terminal/style.ts';
-import { LabWindow } from '../terminal/watch.ts';
-import { type GlobalOptions, labName, say, sayJson } from './context.ts';
-import { interruption } from './ctrl-c.ts';
-import { runBeside, runHere } from './itself.ts';
+import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { createInterruptSignal } from '../interrupt.ts';
+import { runInBackground, runInForeground } from '../spawn-self.ts';
+import { canUseFullScreen } from '../terminal/full-screen.ts';
+import { renderLabView } from '../terminal/lab-view.ts';
+import { detectStyle } from '../terminal/style.ts';
+import { WatchScreen } from '../terminal/watch.ts';
 
-/** Shows a lab as it is, again and again, until the user leaves; with `once` or `json` as it is now, and no more. */
-export async function watch(
+/**
+ * Shows a live view of the lab until the user quits. With `--once` or `--json`, prints the current
+ * state and exits.
+ */
+export async function runWatchCommand(
   global: GlobalOptions,
   options: { once: boolean; json: boolean },
   watcher?: Watcher,
 ): Promise<ExitCode> {
-  const name = labName(global);
+  const labName = getLabName(global);
   const isOnce = options.once || options.json;
-  if (!isOnce && !canFill())
+  if (!isOnce && !canUseFullScreen())
     throw usageError(
-      'To watch a lab takes a terminal, of eight rows or more.',
-      'See it once: halab watch --once',
+      'The live view needs a terminal with at least eight rows.',
+      `To print the current state once: ${halabCommand(labName, 'watch --once')}`,
     );
-  const interrupted = interruption();
-  const watching =
+  const interrupted = createInterruptSignal();
+  const source =
     watcher ??
-    // What another window was told last may be older than the question.
-    (isOnce ? new Observer(await sessionOfOnlooker(name)) : await watcherOf(name));
+    // Poll directly for a one-off view, because another client's last result may be out of date.
+    (isOnce ? new Poller(await openPollerSession(labName)) : await createWatcher(labName));
   const done = new AbortController();
   const signal = AbortSignal.any([interrupted, done.signal]);
-  const ended = watching.watch(signal).finally(() => done.abort());
-  // It is awaited below; until then nobody else looks whether it has failed.
-  ended.catch(() => {});
+  const watchEnded = source.watch(signal).finally(() => done.abort());
+  // Prevent an unhandled rejection until the promise is awaited below.
+  watchEnded.catch(() => {});
   try {
-    if (isOnce) await glance(watching, options, signal);
-    else await fill(watching, name, signal);
+    if (isOnce) await printOnce(source, labName, options, signal);
+    else await showFullScreen(source, labName, signal);
   } finally {
     done.abort();
-    await ended;
+    await watchEnded;
   }
   return interrupted.aborted ? ExitCode.interrupted : ExitCode.success;
 }
 
-/** Milliseconds in which a lab is seen once: a machine that hangs is waited for that long. */
-const glanceWithin = 40_000;
+/** How long `--once` waits for the first poll. An unresponsive VM can use up all of this time. */
+const FIRST_POLL_TIMEOUT_MS = 40_000;
 
-async function glance(
-  watcher: Pick<Watcher, 'now'>,
+async function printOnce(
+  watcher: Pick<Watcher, 'getView'>,
+  labName: string,
   { json }: { json: boolean },
   signal: AbortSignal,
 ): Promise<void> {
-  const look = () => {
-    const now = watcher.now();
-    return (now.seenAt ?? now.blind) === null ? null : now;
+  const getFirstView = () => {
+    const view = watcher.getView();
+    return (view.polledAt ?? view.pausedReason) === null ? null : view;
   };
-  const now = await waitFor(look, { timeoutMs: glanceWithin, intervalMs: 100, signal });
-  // Who has ended the watching knows why, or throws it.
-  if (now === null && signal.aborted) return;
-  if (now === null)
-    throw new HalabError('The lab was not seen.', {
-      reason: `Not all machines were heard or known to be off within ${glanceWithin / 1000} s.`,
-      next: 'halab status',
+  const view = await waitFor(getFirstView, {
+    timeoutMs: FIRST_POLL_TIMEOUT_MS,
+    intervalMs: 100,
+    signal,
+  });
+  // The signal aborts on Ctrl-C or when the watcher fails, and the caller handles both.
+  if (view === null && signal.aborted) return;
+  if (view === null)
+    throw new HalabError('Timed out while reading the state of the lab.', {
+      reason: `After ${FIRST_POLL_TIMEOUT_MS / 1000} s, some VMs had still not responded. As far as halab knows, these VMs are powered on, so they may be slow or hung.`,
+      next: halabCommand(labName, 'status'),
     });
-  if (json) sayJson(now);
-  else say(renderLabNow(now, styleOf(process.stdout), Number.POSITIVE_INFINITY).join('\n'));
+  if (json) printJson(view);
+  else print(renderLabView(view, detectStyle(process.stdout), Number.POSITIVE_INFINITY).join('\n'));
 }
 
-async function fill(
-  watcher: Pick<Watcher, 'now' | 'onChange'>,
-  name: string,
+async function showFullScreen(
+  watcher: Pick<Watcher, 'getView' | 'onChange'>,
+  labName: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const window = new LabWindow({
-    now: () => watcher.now(),
-    run: (words) => runHere(name, words),
-    runBeside: (words) => runBeside(name, words),
+  const screen = new WatchScreen({
+    getView: () => watcher.getView(),
+    run: (args) => runInForeground(labName, args),
+    runInBackground: (args) => runInBackground(labName, args),
   });
-  watcher.onChange = () => window.paintSoon();
-  await window.show(signal);
+  watcher.onChange = () => screen.scheduleRepaint();
+  await screen.show(signal);
 }

@@ -1,57 +1,64 @@
 import { emitKeypressEvents } from 'node:readline';
 
-// The terminal's other screen, as a pager uses it. When it is closed, the screen that was there before is back as it was.
-// Written by hand: log-update and the like repaint below what was written, and go wrong when the terminal is resized.
+// Manages the terminal's alternate screen, as a pager does. Closing it restores the previous
+// screen. log-update and similar libraries are not used because they repaint below the existing
+// output, which breaks when the terminal is resized.
 
-/** The sequences that are written (xterm's "Control Sequences"; tmux and the Linux console know them or leave them out). */
+/**
+ * Escape sequences from xterm's "Control Sequences". tmux and the Linux console either support or
+ * ignore them.
+ */
 const sequences = {
   enter: '\u001b[?1049h\u001b[?25l\u001b[H\u001b[J',
   leave: '\u001b[?25h\u001b[?1049l',
   row: (row: number): string => `\u001b[${row};1H`,
-  /** Clears what is left of the line before. */
-  restOfRow: '\u001b[K',
-  /** Clears the line in which the cursor is, and goes to its start. */
+  /** Erases from the cursor to the end of the line. */
+  eraseToEnd: '\u001b[K',
+  /** Moves the cursor to the start of its line and erases the line. */
   clearLine: '\r\u001b[K',
 } as const;
 
-/** Signals that end halab at once, and that nobody else listens to. */
-const deadly = ['SIGHUP', 'SIGQUIT'] as const;
+/** Signals that terminate halab immediately and that have no other handler. */
+const FATAL_SIGNALS = ['SIGHUP', 'SIGQUIT'] as const;
 
-/** With fewer rows than this there is nothing to be shown in. */
-const fewestRows = 8;
+/** A terminal with fewer rows is too small for a full-screen view. */
+const MIN_ROWS = 8;
 
-/** Whether there is a terminal that a full screen can be shown on, and keys come from. */
-export const canFill = (): boolean =>
+/** Returns true if stdin and stdout are a terminal that is tall enough for a full-screen view. */
+export const canUseFullScreen = (): boolean =>
   process.stdin.isTTY === true &&
   process.stdout.isTTY === true &&
-  (process.stdout.rows ?? 0) >= fewestRows;
+  (process.stdout.rows ?? 0) >= MIN_ROWS;
 
 interface Key {
   readonly name?: string;
   readonly ctrl?: boolean;
 }
 
-/** Who shows something on a full screen. */
-export interface Showing {
-  /** A key was pressed: its name as Node's readline has it, or its character. Not those that end or stop a program. */
+/** The callbacks of a full-screen view. */
+export interface FullScreenHandlers {
+  /** Receives a key's readline name, or its character if it has no name. Ctrl keys are excluded. */
   onKey(key: string): void;
-  /** The screen is empty, or has another size: what it is to show must be shown anew. */
-  onSize(): void;
-  /** Nobody can press a key any more, or halab ends. */
+  /** Called when the screen was cleared or resized and must be repainted. */
+  onResize(): void;
+  /** Called when stdin has ended or the process is about to exit. */
   onEnd(): void;
 }
 
-/** The terminal while something fills it. Whatever ends halab but SIGKILL, it is given back. */
+/**
+ * Takes over the terminal for a full-screen view. The terminal is restored however the process
+ * ends, except by SIGKILL.
+ */
 export class FullScreen {
-  private readonly showing: Showing;
+  private readonly handlers: FullScreenHandlers;
   private isOpen = false;
-  /** Whether somebody else has the terminal, or what that has said still stands there. */
-  private isLent = false;
-  /** The lines as they were written last. */
-  private shown: readonly string[] = [];
+  /** True while a command uses the terminal or its output is still on the screen. */
+  private isSuspended = false;
+  /** The lines that are currently on the screen. */
+  private currentLines: readonly string[] = [];
 
-  constructor(showing: Showing) {
-    this.showing = showing;
+  constructor(handlers: FullScreenHandlers) {
+    this.handlers = handlers;
   }
 
   get rows(): number {
@@ -62,10 +69,13 @@ export class FullScreen {
     return Math.max(process.stdout.columns ?? 80, 20);
   }
 
-  /** Whether it is shown: nobody else has the terminal. */
-  get isInSight(): boolean {
-    // After Ctrl-Z and fg a timer may come before the signal, while the screen is still the shell's.
-    return this.isOpen && !this.isLent && process.stdin.isRaw;
+  /**
+   * Returns true if the full-screen view is on the screen. It is false while the view is closed or
+   * suspended, for example after Ctrl-Z.
+   */
+  get isVisible(): boolean {
+    // After Ctrl-Z and `fg`, a timer can fire before SIGCONT while the shell's screen is visible.
+    return this.isOpen && !this.isSuspended && process.stdin.isRaw;
   }
 
   open(): void {
@@ -74,9 +84,10 @@ export class FullScreen {
     process.stdin.once('end', this.onEnd);
     process.stdout.on('resize', this.onResize);
     process.once('exit', this.onEnd);
-    // Node writes the error before it tells of the exit: it would go with this screen.
+    // Node prints an uncaught error before the "exit" event. Leave the alternate screen first, or
+    // the error would disappear with it.
     process.once('uncaughtExceptionMonitor', this.onEnd);
-    for (const signal of deadly) process.once(signal, this.onDeadly);
+    for (const signal of FATAL_SIGNALS) process.once(signal, this.onFatalSignal);
     process.on('SIGCONT', this.onContinued);
     this.takeTerminal();
   }
@@ -89,55 +100,61 @@ export class FullScreen {
     process.stdout.off('resize', this.onResize);
     process.off('exit', this.onEnd);
     process.off('uncaughtExceptionMonitor', this.onEnd);
-    for (const signal of deadly) process.off(signal, this.onDeadly);
+    for (const signal of FATAL_SIGNALS) process.off(signal, this.onFatalSignal);
     process.off('SIGCONT', this.onContinued);
-    if (this.isLent) process.stdin.setRawMode(false);
-    else this.giveTerminalBack();
+    if (this.isSuspended) process.stdin.setRawMode(false);
+    else this.restoreTerminal();
     process.stdin.pause();
   }
 
-  /** Lets somebody else use the terminal. What that has said stands there until a key is pressed, with `last` below it. */
-  async lend(use: () => Promise<void>, last: string): Promise<void> {
-    this.isLent = true;
-    this.giveTerminalBack();
+  /**
+   * Leaves the full-screen view temporarily and runs `action` on the normal screen. Then it prints
+   * `prompt` below the action's output. The full-screen view returns when the user presses a key.
+   */
+  async suspend(action: () => Promise<void>, prompt: string): Promise<void> {
+    this.isSuspended = true;
+    this.restoreTerminal();
     process.stdin.pause();
-    await use();
+    await action();
     if (!this.isOpen) return;
-    // First, or the key would be shown too.
+    // Switch to raw mode before prompting, so that the key is not echoed.
     process.stdin.setRawMode(true);
     process.stdin.resume();
-    process.stdout.write(`\n${last}`);
+    process.stdout.write(`\n${prompt}`);
   }
 
-  /** Shows these lines from the top, and writes only those that are others than before. None may be wider than the terminal. */
-  show(lines: readonly string[]): void {
-    if (!this.isInSight) return;
-    const before = this.shown;
-    this.shown = Array.from({ length: this.rows }, (_, row) => lines[row] ?? '');
-    const changes = this.shown.map((line, row) =>
-      line === before[row] ? '' : `${sequences.row(row + 1)}${line}${sequences.restOfRow}`,
+  /**
+   * Draws `lines` on the terminal, starting at the top row. Only the lines that have changed since
+   * the previous call are rewritten. No line may be wider than the terminal.
+   */
+  draw(lines: readonly string[]): void {
+    if (!this.isVisible) return;
+    const previous = this.currentLines;
+    this.currentLines = Array.from({ length: this.rows }, (_, row) => lines[row] ?? '');
+    const changes = this.currentLines.map((line, row) =>
+      line === previous[row] ? '' : `${sequences.row(row + 1)}${line}${sequences.eraseToEnd}`,
     );
     if (changes.some((change) => change !== '')) process.stdout.write(changes.join(''));
   }
 
   private readonly onEnd = (): void => {
     this.close();
-    this.showing.onEnd();
+    this.handlers.onEnd();
   };
 
-  private readonly onDeadly = (signal: NodeJS.Signals): void => {
+  private readonly onFatalSignal = (signal: NodeJS.Signals): void => {
     this.onEnd();
-    // As it would have ended without this.
+    // Re-raise the signal so that the process ends with the default action.
     process.kill(process.pid, signal);
   };
 
   private readonly onContinued = (): void => {
-    if (!this.isLent) this.takeTerminal();
+    if (!this.isSuspended) this.takeTerminal();
   };
 
   private readonly onResize = (): void => {
-    this.shown = [];
-    this.showing.onSize();
+    this.currentLines = [];
+    this.handlers.onResize();
   };
 
   private takeTerminal(): void {
@@ -145,27 +162,28 @@ export class FullScreen {
     process.stdin.setRawMode(true);
     process.stdin.resume();
     process.stdout.write(sequences.enter);
-    this.isLent = false;
+    this.isSuspended = false;
     this.onResize();
   }
 
-  private giveTerminalBack(): void {
+  private restoreTerminal(): void {
     process.stdin.setRawMode(false);
     process.stdout.write(sequences.leave);
   }
 
   private readonly onKey = (text: string | undefined, key: Key | undefined): void => {
-    // The keys of the terminal's own reach everybody in the foreground, as they do while nothing is shown.
+    // Raw mode disables Ctrl-C and Ctrl-Z. Send their signals to the whole process group, as the
+    // terminal driver would.
     if (key?.ctrl === true) {
-      if (key.name === 'z') this.giveTerminalBack();
-      const reached = key.name === 'c' ? 'SIGINT' : key.name === 'z' ? 'SIGTSTP' : null;
-      if (reached !== null) process.kill(0, reached);
+      if (key.name === 'z') this.restoreTerminal();
+      const signal = key.name === 'c' ? 'SIGINT' : key.name === 'z' ? 'SIGTSTP' : null;
+      if (signal !== null) process.kill(0, signal);
       return;
     }
-    if (this.isLent) {
-      // Whoever gets the terminal next begins where the last line stood.
+    if (this.isSuspended) {
+      // Erase the prompt, so that the next output on the normal screen starts in its place.
       process.stdout.write(sequences.clearLine);
       this.takeTerminal();
-    } else this.showing.onKey(key?.name ?? text ?? '');
+    } else this.handlers.onKey(key?.name ?? text ?? '');
   };
 }

@@ -1,17 +1,20 @@
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
-import { type SharedScreen, showProgress } from './progress.ts';
-import { Interrupted } from './prompt.ts';
+import { Interrupted } from '../../util/interruption.ts';
+import { createProgressRenderer, type SharedScreen } from './progress.ts';
 
 /**
- * Runs long work and shows its progress on standard output. Ctrl-C (or SIGTERM) asks it to end in
- * order; a second one ends halab at once. `screen`: where something else can be shown meanwhile; null: nowhere.
- * @throws Interrupted when it was asked to end, with the work's own last words if it had any.
+ * Runs a long operation that the user can interrupt, and shows its progress on stdout. The first
+ * Ctrl-C or SIGTERM triggers the operation's AbortSignal, so that the operation can stop cleanly. A
+ * second Ctrl-C or SIGTERM ends the process immediately.
+ * @param operation The work to run. The operation can use its `screen` argument to show a pager in
+ * place of the progress display. `screen` is null if stdout cannot be redrawn, as with a pipe.
+ * @throws Interrupted if the user stopped the operation.
  */
-export async function interruptible<T>(
-  work: (emit: Emit, signal: AbortSignal, screen: SharedScreen | null) => Promise<T>,
+export async function runInterruptibly<T>(
+  operation: (emit: Emit, signal: AbortSignal, screen: SharedScreen | null) => Promise<T>,
 ): Promise<T> {
-  const progress = showProgress({ stream: process.stdout });
+  const progress = createProgressRenderer({ stream: process.stdout });
   const controller = new AbortController();
   const stop = (): void => {
     if (controller.signal.aborted) {
@@ -22,17 +25,17 @@ export async function interruptible<T>(
     progress.emit({
       type: 'note',
       code: 'stopping',
-      text: 'Stopping in order. A second Ctrl-C stops at once.',
+      text: 'Stopping cleanly. Press Ctrl-C again to exit immediately.',
     });
   };
   process.on('SIGINT', stop);
   process.on('SIGTERM', stop);
   try {
-    const result = await work(progress.emit, controller.signal, progress.screen);
+    const result = await operation(progress.emit, controller.signal, progress.screen);
     if (controller.signal.aborted) throw new Interrupted();
     return result;
   } catch (error) {
-    // What failed while it was ended in order must be told; that it was ended is no failure.
+    // An error during the clean stop must still be reported. The interruption itself is no error.
     if (controller.signal.aborted && isInterruption(error)) {
       throw new Interrupted(error instanceof HalabError ? error.message : '');
     }

@@ -1,122 +1,154 @@
 import {
   type Cell,
   cell,
-  diskCell,
-  drbdRoleCell,
-  hasPacemaker,
-  heartbeatCell,
-  holderCell,
-  holdsCell,
-  idleCell,
-  linkCell,
-  machineCell,
-  nodeCell,
-  placeCell,
-  quorumCell,
-  ringCell,
-  type Sign,
+  getAddressHolderCell,
+  getDrbdConnectionCell,
+  getDrbdDiskCell,
+  getDrbdRoleCell,
+  getHeartbeatCell,
+  getHeldResourcesCell,
+  getInactiveResourceCell,
+  getMachineCell,
+  getMembershipCell,
+  getPacemakerCell,
+  getQuorumCell,
+  getResourceLocationCell,
+  hasKnownPacemakerStatus,
+  type SymbolName,
 } from '../../app/live/cells.ts';
-import type { DrbdNow, ResourceNow } from '../../app/live/cluster.ts';
-import type { LabNow, MachineNow } from '../../app/live/now.ts';
-import { cut, pad, plain, type Style } from './style.ts';
+import type { DrbdView, ResourceView } from '../../app/live/cluster-view.ts';
+import type { LabView, MachineView } from '../../app/live/lab-view.ts';
+import { messages } from '../../app/live/messages.ts';
+import { stripControlChars } from '../../util/sanitize.ts';
+import { pad, type Style, truncate } from './style.ts';
 
-// A lab as a grid: a column a machine, a row a thing that is on them. What moves, moves from column to column.
+// Lays out a lab as a grid with one column per machine and one row per service, so that a failover
+// is visible as a move from one column to another.
 
-/** What stands on the left, and a cell for each machine that has one. */
+/** The width of the label column, which fits a 15-character IPv4 address and a space. */
+export const LABEL_COLUMNS = 16;
+
+/** A row's label and its cells by machine name. A machine without a cell is left blank. */
 type Row = readonly [label: string, cells: Readonly<Record<string, Cell | null>>];
 
-/** The rows that tell of the machines and of the cluster itself. */
-export function machineRows({ machines }: LabNow): Row[] {
-  const row = (label: string, of: (machine: MachineNow) => Cell | null): Row => [
+const labels = messages.watch.rows;
+
+/**
+ * Builds the upper rows of the status table in `halab watch`. The table has one column per machine.
+ * The first row shows the machines' states. Rows for Corosync, Pacemaker and Heartbeat follow.
+ * Empty rows are omitted.
+ */
+export function buildMachineRows({ machines }: LabView): Row[] {
+  const row = (label: string, getCell: (machine: MachineView) => Cell | null): Row => [
     label,
-    Object.fromEntries(machines.map((machine) => [machine.name, of(machine)])),
+    Object.fromEntries(machines.map((machine) => [machine.name, getCell(machine)])),
   ];
-  const machine = row('Machine', machineCell);
-  const pacemaker = row('Pacemaker', ({ node }) => node && nodeCell(node));
+  const machine = row(labels.machine, getMachineCell);
+  const pacemaker = row(labels.pacemaker, ({ node }) => node && getPacemakerCell(node));
   const nodes = machines.flatMap(({ node }) => node ?? []);
   const heartbeat = nodes.some((node) => node.heartbeat !== null)
     ? [
-        row('Heartbeat', ({ node }) => (node?.heartbeat ? heartbeatCell(node.heartbeat) : null)),
-        row('Resources', ({ node }) => (node?.heartbeat ? holdsCell(node.heartbeat) : null)),
+        row(labels.heartbeat, ({ node }) =>
+          node?.heartbeat ? getHeartbeatCell(node.heartbeat) : null,
+        ),
+        row(labels.heldResources, ({ node }) =>
+          node?.heartbeat ? getHeldResourcesCell(node.heartbeat) : null,
+        ),
       ]
     : [];
-  if (nodes.every(({ standing, ring }) => standing === 'unknown' && ring === null))
+  if (nodes.every(({ status, membership }) => status === 'unknown' && membership === null))
     return [machine, ...heartbeat];
-  if (nodes.every((node) => !hasPacemaker(node) && node.ring === null))
+  if (nodes.every((node) => !hasKnownPacemakerStatus(node) && node.membership === null))
     return [machine, ...(heartbeat.length > 0 ? heartbeat : [pacemaker])];
   return [
     machine,
     ...heartbeat,
-    row('Ring', ({ node }) => node && ringCell(node)),
-    row('Quorum', ({ node }) => node && quorumCell(node)),
+    row(labels.membership, ({ node }) => node && getMembershipCell(node)),
+    row(labels.quorum, ({ node }) => node && getQuorumCell(node)),
     pacemaker,
   ];
 }
 
-/** The rows of what runs on the nodes: the address, the resources, DRBD. */
-export function serviceRows(now: LabNow): Row[] {
-  const nodes = now.machines.filter(({ node }) => node !== null).map(({ name }) => name);
+/**
+ * Builds the service rows of the status table in `halab watch`: first the virtual IP address, then
+ * the Pacemaker resources, then DRBD.
+ */
+export function buildServiceRows(view: LabView): Row[] {
+  const nodes = view.machines.filter(({ node }) => node !== null).map(({ name }) => name);
   return [
-    ...addressRow(now, nodes),
-    ...now.resources.map((resource) => resourceRow(resource, nodes)),
-    ...now.drbd.flatMap(drbdRows),
+    ...buildAddressRows(view, nodes),
+    ...view.resources.map((resource) => buildResourceRow(resource, nodes)),
+    ...view.drbd.flatMap(buildDrbdRows),
   ];
 }
 
-/** The same on each of them. */
-const onAll = (names: readonly string[], given: Cell): Row[1] =>
-  Object.fromEntries(names.map((name) => [name, given]));
+const repeatCell = (machines: readonly string[], repeated: Cell): Row[1] =>
+  Object.fromEntries(machines.map((name) => [name, repeated]));
 
-function addressRow(now: LabNow, nodes: readonly string[]): Row[] {
-  const { address, client } = now;
-  const { ip, on } = address;
-  if (on.length === 0) return client === null ? [] : [[ip, onAll(nodes, cell('bad', 'not here'))]];
-  return [[ip, Object.fromEntries(on.map((holder) => [holder.machine, holderCell(holder, on)]))]];
+function buildAddressRows({ address, client }: LabView, nodes: readonly string[]): Row[] {
+  const { ip, holders } = address;
+  if (holders.length === 0) {
+    const notAssigned = cell('bad', messages.cells.address.notAssigned);
+    return client === null ? [] : [[ip, repeatCell(nodes, notAssigned)]];
+  }
+  const cells = holders.map((holder) => [holder.machine, getAddressHolderCell(holder, holders)]);
+  return [[ip, Object.fromEntries(cells)]];
 }
 
-function resourceRow(resource: ResourceNow, nodes: readonly string[]): Row {
-  const { id, on } = resource;
-  if (on.length === 0) return [id, onAll(nodes, idleCell(resource))];
-  return [id, Object.fromEntries(on.map((place) => [place.node, placeCell(resource, place)]))];
+function buildResourceRow(resource: ResourceView, nodes: readonly string[]): Row {
+  const { id, locations } = resource;
+  if (locations.length === 0) return [id, repeatCell(nodes, getInactiveResourceCell(resource))];
+  const cells = locations.map((location) => [
+    location.node,
+    getResourceLocationCell(resource, location),
+  ]);
+  return [id, Object.fromEntries(cells)];
 }
 
-/** The roles, and below them the disks and the connection when these are not as they should be. */
-function drbdRows({ name, on }: DrbdNow): Row[] {
-  const row = (label: string, of: (side: DrbdNow['on'][number]) => Cell): Row => [
+/**
+ * Builds the `halab watch` rows for one DRBD resource. The first row shows each node's role. A row
+ * for the disk state is added if a node's disk is not "UpToDate". A row for the connection state is
+ * added if a node is not "Connected".
+ */
+function buildDrbdRows({ name, nodes }: DrbdView): Row[] {
+  const row = (label: string, getCell: (entry: DrbdView['nodes'][number]) => Cell): Row => [
     label,
-    Object.fromEntries(on.map((side) => [side.node, of(side)])),
+    Object.fromEntries(nodes.map((entry) => [entry.node, getCell(entry)])),
   ];
-  const rows = [row(`DRBD ${name}`, drbdRoleCell)];
-  if (on.some(({ disk }) => disk !== 'UpToDate')) rows.push(row('  its disks', diskCell));
-  if (on.some(({ connection }) => connection !== 'Connected'))
-    rows.push(row('  its link', linkCell));
+  const rows = [row(messages.drbdResource(name), getDrbdRoleCell)];
+  if (nodes.some(({ disk }) => disk !== 'UpToDate'))
+    rows.push(row(labels.drbdDisk, getDrbdDiskCell));
+  if (nodes.some(({ connection }) => connection !== 'Connected'))
+    rows.push(row(labels.drbdConnection, getDrbdConnectionCell));
   return rows;
 }
 
-/** Columns of the labels: an IPv4 address may have fifteen letters. */
-const labelColumns = 16;
-
-/** The grid, a line a row, below the machines' names. */
-export function gridLines({ machines }: LabNow, rows: readonly Row[], style: Style): string[] {
-  const columns = Math.floor((style.width - labelColumns) / machines.length);
-  const { signs } = style;
-  const paint = (given: Cell | null | undefined): string => {
-    if (given == null) return ' '.repeat(columns);
-    const text = cut(plain(given.text), columns - 3, signs.ellipsis);
-    return pad(`${colourOf(given.sign, style)(signs[given.sign])} ${text}`, columns);
+/**
+ * Renders the status table of `halab watch`, with one column per machine and the machine names as
+ * its header. Text that does not fit is truncated.
+ */
+export function renderGrid({ machines }: LabView, rows: readonly Row[], style: Style): string[] {
+  const columns = Math.floor((style.width - LABEL_COLUMNS) / machines.length);
+  const { symbols } = style;
+  const fitText = (text: string, width: number): string =>
+    truncate(stripControlChars(text), width, symbols.ellipsis);
+  const renderCell = (content: Cell | null | undefined): string => {
+    if (content == null) return ' '.repeat(columns);
+    const symbol = getSymbolColor(content.sign, style)(symbols[content.sign]);
+    return pad(`${symbol} ${fitText(content.text, columns - 3)}`, columns);
   };
   const names = machines.map(({ name }) => style.bold(pad(name, columns)));
   return [
-    `${' '.repeat(labelColumns)}${names.join('')}`,
+    `${' '.repeat(LABEL_COLUMNS)}${names.join('')}`,
     ...rows.map(([label, cells]) => {
-      const name = pad(cut(plain(label), labelColumns - 1, signs.ellipsis), labelColumns);
-      return `${name}${machines.map((machine) => paint(cells[machine.name])).join('')}`;
+      const rendered = machines.map(({ name }) => renderCell(cells[name]));
+      return `${pad(fitText(label, LABEL_COLUMNS - 1), LABEL_COLUMNS)}${rendered.join('')}`;
     }),
   ].map((line) => line.trimEnd());
 }
 
-function colourOf(sign: Sign, style: Style): (text: string) => string {
-  if (sign === 'good' || sign === 'bullet') return style.good;
-  if (sign === 'bad') return style.bad;
-  return sign === 'warning' || sign === 'started' ? style.warning : (text) => text;
+function getSymbolColor(symbol: SymbolName, style: Style): (text: string) => string {
+  if (symbol === 'good' || symbol === 'bullet') return style.good;
+  if (symbol === 'bad') return style.bad;
+  return symbol === 'warning' || symbol === 'started' ? style.warning : (text) => text;
 }

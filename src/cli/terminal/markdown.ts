@@ -1,146 +1,140 @@
-import { Lexer, Marked, Parser, type Token, type Tokens } from 'marked';
+import { Lexer, Marked, type RendererObject, type Token, type Tokens } from 'marked';
 import { markedTerminal } from 'marked-terminal';
-import { makeStyle, plain, type Style, table, wrap } from './style.ts';
+import { stripControlChars } from '../../util/sanitize.ts';
+import { createStyle, renderTable, type Style, wrap } from './style.ts';
 
 /**
- * Markdown (GitHub's flavour) as text for a terminal: wrapped at the style's width, code blocks
- * indented and as they are, links followed by their address, comments dropped.
- *
- * The tokens are marked's, and marked-terminal renders the marks within a line. Blocks are laid out
- * here: marked-terminal neither wraps lists and tables nor renders the inline marks in a list.
+ * Renders GitHub-flavoured Markdown as terminal text, using the `marked-terminal` library. Text is
+ * wrapped to the style's width, code blocks are indented but never wrapped, and HTML comments are
+ * dropped.
  */
-export function renderMarkdown(text: string, style: Style = makeStyle()): string {
-  return blocks(new Lexer({ gfm: true }).lex(plain(text)), style, '').join('\n\n');
+export function renderMarkdown(markdown: string, style: Style = createStyle()): string {
+  return renderTokens(Lexer.lex(stripControlChars(markdown)), style);
 }
 
-/** Each block as text of its own, every line of it behind `indent`. */
-function blocks(tokens: readonly Token[], style: Style, indent: string): string[] {
-  return tokens.map((token) => block(token, style, indent)).filter((text) => text !== null);
-}
-
-function block(token: Token, style: Style, indent: string): string | null {
-  const flow = (inner: readonly Token[] | undefined): string =>
-    wrap(inline(inner ?? [], style), style.width, indent);
-  switch (token.type) {
-    case 'space':
-    case 'def':
-      return null;
-    case 'html': {
-      const visible = withoutTags(token.text);
-      return visible === '' ? null : wrap(visible, style.width, indent);
-    }
-    case 'heading':
-      return wrap(inline(token.tokens ?? [], style), style.width, indent)
-        .split('\n')
-        .map((line) => style.heading(line))
-        .join('\n');
-    case 'code':
-      return (token.text as string)
-        .split('\n')
-        .map((line) => (line === '' ? '' : `${indent}    ${style.code(line)}`))
-        .join('\n');
-    case 'list':
-      return list(token as Tokens.List, style, indent);
-    case 'blockquote':
-      return blocks(token.tokens ?? [], style, `${indent}${style.signs.bar} `).join(
-        `\n${indent}${style.signs.bar}\n`,
-      );
-    case 'table': {
-      const { header, rows } = token as Tokens.Table;
-      const text = (cell: Tokens.TableCell): string => inline(cell.tokens, style);
-      const drawn = table(
-        header.map(text),
-        rows.map((row) => row.map(text)),
-        { ...style, width: style.width - indent.length },
-      );
-      return drawn.replace(/^/gm, indent);
-    }
-    case 'hr':
-      return indent + style.signs.line.repeat(style.width - indent.length);
-    case 'paragraph':
-    case 'text':
-      return flow(token.tokens ?? [token]);
-    default:
-      return wrap(entities(token.raw.trim()), style.width, indent);
-  }
-}
-
-function list(token: Tokens.List, style: Style, indent: string): string {
-  const start = typeof token.start === 'number' ? token.start : 1;
-  const last = String(start + token.items.length - 1);
-  const items = token.items.map((item, index) => {
-    const mark = token.ordered
-      ? `${String(start + index).padStart(last.length)}.`
-      : style.signs.bullet;
-    const box = item.task ? `[${item.checked === true ? 'x' : ' '}] ` : '';
-    const head = `${indent}${mark} ${box}`;
-    const inner = indent + ' '.repeat(mark.length + 1 + box.length);
-    // A box is a token of its own in marked, drawn here with the mark.
-    const tokens = item.tokens.filter(({ type }) => type !== 'checkbox');
-    const text = blocks(tokens, style, inner).join(item.loose ? '\n\n' : '\n');
-    return head + (text.startsWith(inner) ? text.slice(inner.length) : text);
+function renderTokens(tokens: Token[], style: Style): string {
+  const marked = new Marked(markedTerminal(getMarkedTerminalOptions(style)), {
+    renderer: getRendererOverrides(style),
   });
-  return items.join(token.loose ? '\n\n' : '\n');
+  return marked.parser(tokens).trimEnd();
 }
 
-/** Text with its marks rendered, not wrapped. A line break in it is one that the author asked for. */
-function inline(tokens: readonly Token[], style: Style): string {
-  let parser = parsers.get(style);
-  if (parser === undefined) {
-    parser = inlineParser(style);
-    parsers.set(style, parser);
-  }
-  return parser.parseInline([...tokens]);
+/**
+ * Returns the options for the `marked-terminal` library. They replace the library's default colours
+ * with halab's colours.
+ */
+function getMarkedTerminalOptions(style: Style): object {
+  const heading = (text: string): string => wrap(text, style.width).replace(/.+/g, style.heading);
+  return {
+    // The `reflowText` option is not used because it treats colour codes as word boundaries. That
+    // separates inline code from adjacent punctuation. It also splits long paths and URLs.
+    paragraph: (text: string) => wrap(text, style.width),
+    text: (text: string) => decodeEntities(text.replaceAll('\n', ' ')),
+    // The library would also decode entities in inline code, which must stay as written.
+    unescape: false,
+    emoji: false,
+    showSectionPrefix: false,
+    heading,
+    firstHeading: heading,
+    hr: () => style.symbols.line.repeat(style.width),
+    strong: (text: string) => paintWords(text, style.bold),
+    em: (text: string) => paintWords(text, style.italic),
+    // Without colour, only the backticks show where a command ends.
+    codespan: (text: string) => (style.color ? paintWords(text, style.code) : `\`${text}\``),
+    del: unchanged,
+    link: unchanged,
+    href: unchanged,
+  };
 }
 
-const parsers = new WeakMap<Style, Parser>();
-
-/** marked's parser with marked-terminal's renderer, in halab's own style, and cured where it goes wrong. */
-function inlineParser(style: Style): Parser {
-  const marked = new Marked(
-    markedTerminal({
-      strong: (text: string) => words(text, style.bold),
-      em: (text: string) => words(text, style.italic),
-      del: (text: string) => text,
-      emoji: false,
-    }),
-  );
-  marked.use({
-    renderer: {
-      text: (token) =>
-        'tokens' in token && token.tokens !== undefined
-          ? inline(token.tokens, style)
-          : entities(token.text.replaceAll('\n', ' ')),
-      // Without colour the marks stay: where a command ends must be seen.
-      codespan: ({ text }) => (style.color ? words(text, style.code) : `\`${text}\``),
-      html: () => '',
-      image: ({ text, href }) => (text === '' ? `(${href})` : `${entities(text)} (${href})`),
-      link({ href, tokens }) {
-        const text = inline(tokens, style);
-        const address = href.replace(/^mailto:/, '');
-        return text === address || text === href ? text : `${text} (${address})`;
-      },
+/**
+ * Returns custom Markdown renderers for lists, tables, quotes, code blocks and HTML. They replace
+ * the renderers of marked-terminal 7.3, whose options cannot produce the layout that halab needs.
+ */
+function getRendererOverrides(style: Style): RendererObject {
+  return {
+    // The library does not wrap list items, and prints their `**` and backticks literally.
+    list: (list) => `${renderList(list, style)}\n\n`,
+    // The library does not fit tables to the width, and colours them even with NO_COLOR.
+    table: ({ header, rows }) => {
+      const renderCell = (cell: Tokens.TableCell): string =>
+        renderTokens([toParagraph(cell)], { ...style, width: Number.POSITIVE_INFINITY });
+      const body = rows.map((row) => row.map(renderCell));
+      return `${renderTable(header.map(renderCell), body, style)}\n\n`;
     },
-  });
-  return new Parser(marked.defaults);
+    // The library indents a quote after wrapping it, so it overflows and looks like a code block.
+    blockquote: ({ tokens }) => `${renderWithPrefix(tokens, style, `${style.symbols.bar} `)}\n\n`,
+    // The library colours code only through cli-highlight, which is left out of the bundle because
+    // it loads slowly.
+    code: ({ text }) => `${text.replace(/.+/g, (line) => `    ${style.code(line)}`)}\n\n`,
+    // The library prints HTML literally, including the comments that lessons use as markers.
+    html: ({ text, block }) => {
+      const visible = decodeEntities(text.replace(/<!--[\s\S]*?-->|<[^>]*>/g, '')).trim();
+      return block && visible !== '' ? `${wrap(visible, style.width)}\n\n` : '';
+    },
+  };
 }
 
-/** Word by word: a line or a table's cell may end between any two. */
-const words = (text: string, paint: (word: string) => string): string =>
+function renderList({ items, ordered, start, loose }: Tokens.List, style: Style): string {
+  const firstNumber = start === '' ? 1 : start;
+  const digits = String(firstNumber + items.length - 1).length;
+  const separator = loose ? '\n\n' : '\n';
+  const rendered = items.map((item, index) => {
+    const bullet = ordered
+      ? `${String(firstNumber + index).padStart(digits)}.`
+      : style.symbols.bullet;
+    const marker = `${bullet} ${item.task && !item.loose ? `[${item.checked ? 'x' : ' '}] ` : ''}`;
+    const indent = ' '.repeat(marker.length);
+    // In a tight list, marked emits the checkbox and the text without an enclosing paragraph.
+    const blocks = item.tokens
+      .filter(({ type }) => type !== 'checkbox')
+      .map((token) => (token.type === 'text' ? toParagraph(token as Tokens.Text) : token))
+      .map((token) => renderWithPrefix([token], style, indent))
+      .filter((block) => block !== '');
+    return marker + blocks.join(separator).slice(indent.length);
+  });
+  return rendered.join(separator);
+}
+
+/**
+ * Renders nested Markdown, such as a quote or a list item, and starts each line with `prefix`. The
+ * text is wrapped so that the lines fit the style's width including the prefix.
+ */
+const renderWithPrefix = (tokens: Token[], style: Style, prefix: string): string =>
+  renderTokens(tokens, { ...style, width: style.width - prefix.length })
+    .split('\n')
+    .map((line) => (line === '' ? prefix.trimEnd() : prefix + line))
+    .join('\n');
+
+const toParagraph = ({ text, tokens = [] }: Tokens.Text | Tokens.TableCell): Tokens.Paragraph => ({
+  type: 'paragraph',
+  raw: text,
+  text,
+  tokens,
+});
+
+const unchanged = (text: string): string => text;
+
+/**
+ * Colours each word of a text separately. If the text is wrapped later, the colour then cannot
+ * spill into the next line or table cell.
+ */
+const paintWords = (text: string, paint: (word: string) => string): string =>
   text.replace(/\S+/g, paint);
 
-const withoutTags = (html: string): string =>
-  entities(html.replace(/<!--[\s\S]*?-->/g, '').replace(/<[^>]*>/g, '')).trim();
+// This is a Map because a plain object would resolve `&constructor;` to an inherited property.
+const entities = new Map([
+  ['amp', '&'],
+  ['lt', '<'],
+  ['gt', '>'],
+  ['quot', '"'],
+  ['apos', "'"],
+  ['nbsp', ' '],
+]);
 
-const named: Readonly<Record<string, string>> = {
-  amp: '&',
-  lt: '<',
-  gt: '>',
-  quot: '"',
-  apos: "'",
-  nbsp: ' ',
-};
-
-/** The few named character references that a lesson may use; others stay as they are. */
-const entities = (text: string): string =>
-  text.replace(/&(\w+);/g, (whole, name: string) => named[name] ?? whole);
+/**
+ * Decodes the named HTML entities that lessons may use, such as `&amp;`. Other entities are left
+ * unchanged.
+ */
+const decodeEntities = (text: string): string =>
+  text.replace(/&(\w+);/g, (entity, name: string) => entities.get(name) ?? entity);

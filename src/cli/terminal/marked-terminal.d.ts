@@ -1,4 +1,4 @@
-// The package has no types of its own.
+// marked-terminal does not ship type declarations.
 declare module 'marked-terminal' {
   import type { MarkedExtension } from 'marked';
   export function markedTerminal(options: object): MarkedExtension;

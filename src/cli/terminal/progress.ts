@@ -1,116 +1,128 @@
-import { clock } from '../../util/clock.ts';
 import type { Emit } from '../../util/events.ts';
-import { Board } from './board.ts';
-import { plain, type Screen, type Style, styleOf } from './style.ts';
+import { stripControlChars } from '../../util/sanitize.ts';
+import { formatDuration } from '../../util/time-format.ts';
+import { StepList } from './step-list.ts';
+import { detectStyle, type StreamInfo, type Style } from './style.ts';
 
-/** Where progress is written: standard error or output, or what a test collects. */
-interface ProgressStream extends Screen {
+/** The destination of progress output: stdout, stderr or a test's buffer. */
+interface ProgressStream extends StreamInfo {
   write(text: string): unknown;
 }
 
-/** Shows what long work says of itself. */
+/** Displays the progress events of a long operation. */
 export interface ProgressRenderer {
   readonly emit: Emit;
   /**
-   * Ends the showing: the screen is left with whole lines, and the steps under way are written as
-   * stopped. What is emitted later shows no more, so that it cannot run into a question.
+   * Ends the display on a complete line and reports any running steps as stopped. Later events are
+   * ignored, so that they cannot overwrite a prompt.
    */
   finish(): void;
-  /** How to show something else meanwhile; null where nothing is repainted in place. */
+  /** Lets another view use the screen meanwhile. Null unless the mode is `live`. */
   readonly screen: SharedScreen | null;
 }
 
-/** A live view's screen, which can be lent to something else while the work goes on. */
+/** The screen of a live progress display, which another view can borrow while work continues. */
 export interface SharedScreen {
   readonly style: Style;
-  /** Takes the live lines away, and keeps what becomes final. */
-  hold(): void;
-  /** Writes what became final meanwhile, and the live lines below it. */
-  release(): void;
-  /** What is under way, on one line; "" when nothing is. */
-  inOneLine(width: number): string;
+  /** Erases the progress lines and starts buffering finished lines. */
+  pause(): void;
+  /** Prints the buffered lines and resumes the progress display below them. */
+  resume(): void;
+  /** Summarizes the running steps on one line. Returns an empty string if there are none. */
+  formatSummary(width: number): string;
 }
 
 export interface ProgressOptions {
   readonly stream: ProgressStream;
-  /** live: repainted in place; lines: one line for each change; json: one event a line. From the stream unless given. */
+  /**
+   * `live` repaints in place, `lines` prints a line per change, and `json` prints NDJSON events.
+   * The default is `live` on a terminal and `lines` otherwise.
+   */
   readonly mode?: 'live' | 'lines' | 'json';
   readonly style?: Style;
-  /** Milliseconds; for tests. */
+  /** Returns the time in milliseconds. Tests replace it with a fake clock. */
   readonly now?: () => number;
 }
 
 /**
- * A renderer for the events of long work. The live one neither hides nor moves the cursor out of its
- * own lines, so there is nothing to restore when halab is stopped in the middle.
+ * Creates a renderer that displays the progress events of a long operation. By default, the
+ * renderer updates its lines in place if the output is a terminal. For a pipe or file, it appends
+ * new lines. The renderer never hides the cursor, so the terminal needs no cleanup if the process
+ * is killed.
  */
-export function showProgress(options: ProgressOptions): ProgressRenderer {
+export function createProgressRenderer(options: ProgressOptions): ProgressRenderer {
   const { stream } = options;
   const mode =
     options.mode ?? (stream.isTTY === true && process.env.TERM !== 'dumb' ? 'live' : 'lines');
-  const board = new Board(
-    options.style ?? styleOf(stream),
+  const stepList = new StepList(
+    options.style ?? detectStyle(stream),
     options.now ?? (() => performance.now()),
   );
-  if (mode === 'json') return jsonProgress(stream);
-  return mode === 'live' ? liveProgress(stream, board) : lineProgress(stream, board);
+  if (mode === 'json') return createJsonRenderer(stream);
+  return mode === 'live'
+    ? createLiveRenderer(stream, stepList)
+    : createLineRenderer(stream, stepList);
 }
 
-/** How often a live view is painted anew at most, in milliseconds: clocks tick, and no more. */
-const repaintEvery = 500;
-/** More steps than this are counted, not shown. */
-const mostSteps = 8;
+/** The interval between repaints of the live display, short enough to keep its clocks ticking. */
+const REPAINT_INTERVAL_MS = 500;
+/** Running steps beyond this number are only counted. */
+const MAX_VISIBLE_STEPS = 8;
 
-function liveProgress(stream: ProgressStream, board: Board): ProgressRenderer {
-  let painted = 0;
+function createLiveRenderer(stream: ProgressStream, stepList: StepList): ProgressRenderer {
+  let paintedLineCount = 0;
   let finished = false;
-  const clear = (): string => (painted === 0 ? '' : `\r\u001b[${painted}A\u001b[J`);
-  /** Lines that became final while the screen was lent; null: it is not. */
-  let held: string[] | null = null;
-  const paint = (final: string | null): void => {
-    if (held !== null) {
-      if (final !== null) held.push(final);
+  const clear = (): string =>
+    paintedLineCount === 0 ? '' : `\r\u001b[${paintedLineCount}A\u001b[J`;
+  /** The lines that finished while another view has the screen, or null if none has it. */
+  let buffered: string[] | null = null;
+  const paint = (finishedLine: string | null): void => {
+    if (buffered !== null) {
+      if (finishedLine !== null) buffered.push(finishedLine);
       return;
     }
-    const steps = [...board.steps.values()];
-    const lines = steps.slice(0, mostSteps).map((step) => board.describe(step));
-    if (steps.length > mostSteps) lines.push(`  and ${steps.length - mostSteps} more`);
-    const text = [...(final === null ? [] : [final]), ...lines].map((line) => `${line}\n`).join('');
+    const steps = [...stepList.steps.values()];
+    const lines = steps.slice(0, MAX_VISIBLE_STEPS).map((step) => stepList.formatStep(step));
+    if (steps.length > MAX_VISIBLE_STEPS)
+      lines.push(`  and ${steps.length - MAX_VISIBLE_STEPS} more`);
+    const text = [...(finishedLine === null ? [] : [finishedLine]), ...lines]
+      .map((line) => `${line}\n`)
+      .join('');
     stream.write(clear() + text);
-    painted = lines.length;
+    paintedLineCount = lines.length;
   };
-  const timer = setInterval(() => board.steps.size > 0 && paint(null), repaintEvery);
+  const timer = setInterval(() => stepList.steps.size > 0 && paint(null), REPAINT_INTERVAL_MS);
   timer.unref();
   const screen: SharedScreen = {
-    style: board.style,
-    hold() {
+    style: stepList.style,
+    pause() {
       stream.write(clear());
-      painted = 0;
-      held ??= [];
+      paintedLineCount = 0;
+      buffered ??= [];
     },
-    release() {
-      const lines = held ?? [];
-      held = null;
+    resume() {
+      const lines = buffered ?? [];
+      buffered = null;
       paint(lines.length === 0 ? null : lines.join('\n'));
     },
-    inOneLine: (width) => board.inOneLine(width),
+    formatSummary: (width) => stepList.formatSummary(width),
   };
   return {
     screen,
     emit(event) {
       if (finished) return;
-      const final = board.take(event);
-      if (final !== null || event.type === 'step-started') paint(final);
+      const finishedLine = stepList.applyEvent(event);
+      if (finishedLine !== null || event.type === 'step-started') paint(finishedLine);
     },
     finish() {
       if (finished) return;
-      if (held !== null) screen.release();
+      if (buffered !== null) screen.resume();
       finished = true;
       clearInterval(timer);
       stream.write(
         clear() +
-          board
-            .stopped()
+          stepList
+            .stopAll()
             .map((line) => `${line}\n`)
             .join(''),
       );
@@ -118,51 +130,58 @@ function liveProgress(stream: ProgressStream, board: Board): ProgressRenderer {
   };
 }
 
-/** Texts of one step are written this far apart at least, in milliseconds. */
-const textEvery = 5000;
+/** The minimum interval between two progress lines of the same step. */
+const MIN_LINE_INTERVAL_MS = 5000;
 
-function lineProgress(stream: ProgressStream, board: Board): ProgressRenderer {
-  const said = new Map<string, { text: string; at: number }>();
+function createLineRenderer(stream: ProgressStream, stepList: StepList): ProgressRenderer {
+  const lastPrinted = new Map<string, { text: string; printedAtMs: number }>();
   let finished = false;
-  const say = (line: string): void => {
+  const printLine = (line: string): void => {
     stream.write(`${line}\n`);
   };
-  const { signs } = board.style;
+  const { symbols } = stepList.style;
   return {
     screen: null,
     emit(event) {
       if (finished) return;
-      const final = board.take(event);
-      if (final !== null) say(final);
+      const finishedLine = stepList.applyEvent(event);
+      if (finishedLine !== null) printLine(finishedLine);
       if (event.type === 'step-started') {
         const estimate =
-          event.estimateSeconds === undefined ? '' : ` (about ${clock(event.estimateSeconds)})`;
-        say(board.line(signs.bullet, `${plain(event.title)} ${signs.ellipsis}${estimate}`));
-        said.set(event.step, { text: '', at: Number.NEGATIVE_INFINITY });
+          event.estimateSeconds === undefined
+            ? ''
+            : ` (about ${formatDuration(event.estimateSeconds)})`;
+        printLine(
+          stepList.formatLine(
+            symbols.bullet,
+            `${stripControlChars(event.title)} ${symbols.ellipsis}${estimate}`,
+          ),
+        );
+        lastPrinted.set(event.step, { text: '', printedAtMs: Number.NEGATIVE_INFINITY });
       }
       if (event.type === 'step-progress') {
-        const step = board.steps.get(event.step);
-        const last = said.get(event.step);
+        const step = stepList.steps.get(event.step);
+        const last = lastPrinted.get(event.step);
         if (
           step === undefined ||
           last === undefined ||
           step.text === last.text ||
-          board.now() - last.at < textEvery
+          stepList.now() - last.printedAtMs < MIN_LINE_INTERVAL_MS
         )
           return;
-        said.set(event.step, { text: step.text, at: board.now() });
-        say(board.line(signs.bullet, `${step.title}: ${step.text}`));
+        lastPrinted.set(event.step, { text: step.text, printedAtMs: stepList.now() });
+        printLine(stepList.formatLine(symbols.bullet, `${step.title}: ${step.text}`));
       }
     },
     finish() {
       if (finished) return;
       finished = true;
-      for (const line of board.stopped()) say(line);
+      for (const line of stepList.stopAll()) printLine(line);
     },
   };
 }
 
-function jsonProgress(stream: ProgressStream): ProgressRenderer {
+function createJsonRenderer(stream: ProgressStream): ProgressRenderer {
   let finished = false;
   return {
     screen: null,

@@ -1,11 +1,9 @@
-import { type Style, styleOf } from './style.ts';
+import { Interrupted } from '../../util/interruption.ts';
+import { detectStyle, type Style } from './style.ts';
 
-/** Somebody left by Ctrl-C, Ctrl-D or a closed terminal, or work was ended so. */
-export class Interrupted extends Error {}
-
-/** One line of a menu. */
+/** One entry of a menu. */
 export interface Choice<T> {
-  /** What is typed to choose it: a letter or a number. */
+  /** The letter or number that selects the entry. */
   readonly key: string;
   readonly name: string;
   readonly value: T;
@@ -14,18 +12,19 @@ export interface Choice<T> {
 export interface Menu<T> {
   readonly message: string;
   readonly choices: readonly Choice<T>[];
-  /** What Enter alone chooses. */
+  /** The value that Enter selects without other input. */
   readonly default?: T;
 }
 
 /**
- * Asks for one of the choices: its key and Enter, or the arrow keys. The cursor stays at the question
- * and the list goes once it is answered, so that slow terminals and screen readers can follow.
- * @throws Interrupted on Ctrl-C and Ctrl-D.
+ * Shows a menu and returns the selected value. The user types an entry's shortcut key or uses the
+ * arrow keys, then presses Enter. To suit slow terminals and screen readers, the terminal cursor
+ * stays on the question line, and the menu entries are erased after the answer.
+ * @throws Interrupted on Ctrl-C or Ctrl-D.
  */
 export async function choose<T>(menu: Menu<T>): Promise<T> {
   const choices = menu.choices.map(({ key, name, value }) => ({ key, name, short: name, value }));
-  return (await ask({
+  return (await runPrompt({
     type: 'rawlist',
     message: menu.message,
     choices,
@@ -33,30 +32,33 @@ export async function choose<T>(menu: Menu<T>): Promise<T> {
   })) as T;
 }
 
-/** Asks for yes or no. @throws Interrupted on Ctrl-C and Ctrl-D. */
-export async function agree(message: string, fallback = true): Promise<boolean> {
-  return (await ask({ type: 'confirm', message, default: fallback })) === true;
+/**
+ * Asks a yes/no question and returns true for yes.
+ * @throws Interrupted on Ctrl-C or Ctrl-D.
+ */
+export async function confirm(message: string, defaultAnswer = true): Promise<boolean> {
+  return (await runPrompt({ type: 'confirm', message, default: defaultAnswer })) === true;
 }
 
-async function ask(question: Record<string, unknown>): Promise<unknown> {
-  // Loaded with the first question: most commands have none.
+async function runPrompt(question: Record<string, unknown>): Promise<unknown> {
+  // Load inquirer lazily, because most commands never prompt.
   const { default: inquirer } = await import('inquirer');
-  const leave = new AbortController();
-  // readline closes on Ctrl-D and inquirer waits for ever: end the question here.
+  const controller = new AbortController();
+  // On Ctrl-D, readline closes but inquirer would wait forever, so abort the prompt.
   const onKey = (
     _text: string | undefined,
     key: { ctrl?: boolean; name?: string } | undefined,
   ): void => {
-    if (key?.ctrl === true && key.name === 'd') leave.abort();
+    if (key?.ctrl === true && key.name === 'd') controller.abort();
   };
-  const onEnd = (): void => leave.abort();
+  const onEnd = (): void => controller.abort();
   process.stdin.on('keypress', onKey);
   process.stdin.once('end', onEnd);
   process.stdout.write('\n');
   try {
-    const prompt = inquirer.createPromptModule({ signal: leave.signal });
+    const prompt = inquirer.createPromptModule({ signal: controller.signal });
     const { answer } = (await prompt([
-      { ...question, name: 'answer', theme: themeOf(styleOf(process.stdout)) } as never,
+      { ...question, name: 'answer', theme: buildTheme(detectStyle(process.stdout)) } as never,
     ])) as { answer: unknown };
     return answer;
   } catch (error) {
@@ -72,10 +74,13 @@ async function ask(question: Record<string, unknown>): Promise<unknown> {
   }
 }
 
-/** inquirer colours by itself whatever NO_COLOR says (util.styleText of Node 20), so it is given halab's own style. */
-function themeOf(style: Style): object {
+/**
+ * Builds a theme with halab's colours for the `inquirer` prompt library. The library's default
+ * theme is unsuitable because it uses `util.styleText`, which ignores NO_COLOR on Node 20.
+ */
+function buildTheme(style: Style): object {
   return {
-    prefix: { idle: style.accent('?'), done: style.good(style.signs.good) },
+    prefix: { idle: style.accent('?'), done: style.good(style.symbols.good) },
     style: {
       answer: style.bold,
       message: style.bold,

@@ -1,108 +1,154 @@
 import { inspect } from 'node:util';
-import { breakdownInWords } from '../../app/drills/breakdown.ts';
+import { formatBreakdown } from '../../app/drills/breakdown.ts';
+import { formatOutageDuration } from '../../app/drills/format-outage.ts';
 import type { DrillResult } from '../../app/drills/run.ts';
 import { lessonCells } from '../../app/live/cells.ts';
-import type { Verdict } from '../../course/checks/verdict.ts';
+import type { FormattedVerdict, VerdictStatus } from '../../course/checks/verdict.ts';
 import type { Flavour } from '../../course/flavours.ts';
+import { hasCommonSolution } from '../../course/flavours.ts';
 import type { Course, Drill, Lesson, Task } from '../../course/lesson.ts';
-import { hasOneWay } from '../../course/one-way.ts';
-import { largerLab } from '../../course/pick.ts';
-import { lessonStatus, machinesNeeded, opensOthers, type Progress } from '../../course/progress.ts';
-import { scriptsOf } from '../../course/scripts.ts';
+import { listScripts } from '../../course/list-scripts.ts';
+import { suggestLargerLab } from '../../course/pick.ts';
+import {
+  describeLabShortfall,
+  getLessonStatus,
+  type Progress,
+  unlocksDependents,
+} from '../../course/progress.ts';
 import { type Finding, isBlocking } from '../../lab/host/findings.ts';
 import { HalabError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { stripControlChars } from '../../util/sanitize.ts';
 import { renderMarkdown } from './markdown.ts';
-import { plain, type Style, styleOf, table, wrap } from './style.ts';
+import { detectStyle, renderTable, type Style, wrap } from './style.ts';
 
-// Each function returns text without a line break at its end. Without a style it is written for
-// standard output as it is now.
-const outStyle = (): Style => styleOf(process.stdout);
+// The render functions return text without a trailing newline. By default they use the current
+// style of stdout.
+const getStdoutStyle = (): Style => detectStyle(process.stdout);
 
-/** A heading line. */
-export const renderHeading = (text: string, style: Style = outStyle()): string =>
-  wrap(plain(text), style.width).replace(/^.+$/gm, (line) => style.heading(line));
+/** Renders text as a heading, wrapped to the style's width and without control characters. */
+export const renderHeading = (text: string, style: Style = getStdoutStyle()): string =>
+  wrap(stripControlChars(text), style.width).replace(/^.+$/gm, (line) => style.heading(line));
 
-/** A sentence or more, wrapped. */
-export const renderText = (text: string, style: Style = outStyle()): string =>
-  wrap(plain(text), style.width);
+/** Renders plain text, wrapped to the style's width and without control characters. */
+export const renderText = (text: string, style: Style = getStdoutStyle()): string =>
+  wrap(stripControlChars(text), style.width);
 
-/** Every verdict with what was seen below it. */
-export function renderVerdicts(verdicts: readonly Verdict[], style: Style = outStyle()): string {
+/**
+ * Renders the results of a lesson's checks. Each result starts with a symbol for passed, failed or
+ * unknown. It then states what the check expected and what halab found.
+ */
+export function renderVerdicts(
+  verdicts: readonly FormattedVerdict[],
+  style: Style = getStdoutStyle(),
+): string {
   return verdicts.map((verdict) => renderVerdict(verdict, style)).join('\n');
 }
 
-function renderVerdict({ passed, expectation, evidence }: Verdict, style: Style): string {
-  const sign = passed ? style.good(style.signs.good) : style.bad(style.signs.bad);
-  const seen = evidence.trim() === '' ? [] : [wrap(plain(evidence), style.width, '    ')];
-  return [wrap(plain(expectation), style.width, `${sign} `, '  '), ...seen].join('\n');
+function renderVerdict({ status, expectation, evidence }: FormattedVerdict, style: Style): string {
+  const symbol = renderStatusSymbol(status, style);
+  // Some passing checks find exactly what they expect, which needs no second line.
+  const addsNothing = ['', `${expectation}.`].includes(evidence.trim());
+  const evidenceLines = addsNothing ? [] : [wrap(stripControlChars(evidence), style.width, '    ')];
+  return [
+    wrap(stripControlChars(expectation), style.width, `${symbol} `, '  '),
+    ...evidenceLines,
+  ].join('\n');
 }
 
-/** What was seen besides what was checked; "" when there is nothing. */
-export function renderNoticed(noticed: readonly string[], style: Style = outStyle()): string {
-  const sign = style.warning(style.signs.warning);
-  return noticed
-    .map((text) => wrap(plain(`Noticed: ${text}`), style.width, `${sign} `, '  '))
+/**
+ * Renders notes about typical beginner mistakes that halab found while checking the learner's work.
+ * Returns an empty string if the list is empty.
+ */
+export function renderCommonMistakes(
+  mistakes: readonly string[],
+  style: Style = getStdoutStyle(),
+): string {
+  const symbol = style.warning(style.symbols.warning);
+  return mistakes
+    .map((text) => wrap(stripControlChars(`Note: ${text}`), style.width, `${symbol} `, '  '))
     .join('\n');
 }
 
-/** What this computer has and lacks: one line each, and below a problem what is needed and how to mend it. */
-export function renderFindings(findings: readonly Finding[], style: Style = outStyle()): string {
+/**
+ * Renders the host's requirements, one per line, and shows whether each is met. An unmet
+ * requirement is followed by an explanation and, if a fix is known, by the fix.
+ */
+export function renderFindings(
+  findings: readonly Finding[],
+  style: Style = getStdoutStyle(),
+): string {
   return findings.map((finding) => renderFinding(finding, style)).join('\n');
 }
 
-const standing = {
+const findingLabels = {
   ok: 'ok',
   missing: 'missing',
   'too-old': 'too old',
   warning: 'warning',
+  unknown: 'could not be checked',
 } as const;
 
 function renderFinding(finding: Finding, style: Style): string {
-  const { signs } = style;
-  const sign = isBlocking(finding)
-    ? style.bad(signs.bad)
-    : finding.status === 'warning'
-      ? style.warning(signs.warning)
-      : style.good(signs.good);
-  const word = finding.status === 'ok' ? '' : `${standing[finding.status]}: `;
+  const { symbols } = style;
+  const symbol = isBlocking(finding)
+    ? style.bad(symbols.bad)
+    : finding.status === 'ok'
+      ? style.good(symbols.good)
+      : style.warning(finding.status === 'unknown' ? '?' : symbols.warning);
+  const label = finding.status === 'ok' ? '' : `${findingLabels[finding.status]}: `;
   const line = wrap(
-    plain(`${finding.title}: ${word}${finding.found}`),
+    stripControlChars(`${finding.title}: ${label}${finding.found}`),
     style.width,
-    `${sign} `,
+    `${symbol} `,
     '  ',
   );
   if (finding.status === 'ok') return line;
-  const lines = [line, wrap(plain(`Needed: ${finding.needed}.`), style.width, '    ')];
+  const lines = [
+    line,
+    wrap(stripControlChars(`Expected: ${finding.needed}.`), style.width, '    '),
+  ];
   if (finding.fix !== null) {
-    lines.push(wrap(plain(`Fix: ${finding.fix.explain}`), style.width, '    '));
-    for (const command of finding.fix.commands) lines.push(`        ${style.code(plain(command))}`);
+    lines.push(wrap(stripControlChars(`Fix: ${finding.fix.explanation}`), style.width, '    '));
+    for (const command of finding.fix.commands)
+      lines.push(`        ${style.code(stripControlChars(command))}`);
   }
   return lines.join('\n');
 }
 
-/** What was broken, what a client saw of it, and what was checked. */
-export function renderDrill(result: DrillResult, style: Style = outStyle()): string {
-  const { signs } = style;
-  const sign = result.passed ? style.good(signs.good) : style.bad(signs.bad);
+/**
+ * Renders a drill's result: the injected fault, the measured outage and the result of each check.
+ */
+export function renderDrill(result: DrillResult, style: Style = getStdoutStyle()): string {
+  const { symbols } = style;
+  const symbol = result.passed ? style.good(symbols.good) : style.bad(symbols.bad);
   const head = style.bold(
-    `${result.passed ? 'Drill passed' : 'Drill failed'}: ${plain(result.title)}`,
+    `${result.passed ? 'Drill passed' : 'Drill failed'}: ${stripControlChars(result.title)}`,
   );
   const parts = [
-    wrap(head, style.width, `${sign} `, '  '),
-    wrap(plain(`What was broken: ${result.fault}`), style.width, '  '),
+    wrap(head, style.width, `${symbol} `, '  '),
+    wrap(stripControlChars(`Fault: ${result.fault}`), style.width, '  '),
   ];
   const { outage } = result;
   if (outage !== null) {
-    const seconds = outage.seconds.toFixed(1);
-    const limit =
-      outage.limitSeconds === null ? 'it was to stand' : `${outage.limitSeconds} s are allowed`;
-    const saw = outage.recovered
-      ? `Outage: ${seconds} s; ${limit}.`
-      : `Outage: not over after ${seconds} s; ${limit}.`;
-    // How it was measured is in the verdict's evidence.
-    parts.push(wrap(style.bold(saw), style.width, '  '));
+    const duration = formatOutageDuration(outage);
+    const limitDescription =
+      outage.limitSeconds === null
+        ? 'in this drill, the service is not expected to recover'
+        : `the longest allowed outage is ${outage.limitSeconds} s`;
+    const outageLine = outage.recovered
+      ? `Outage: ${duration}; ${limitDescription}.`
+      : `Outage: still ongoing after ${duration}; ${limitDescription}.`;
+    // The verdict's evidence explains how the outage was measured.
+    parts.push(wrap(style.bold(outageLine), style.width, '  '));
     if (outage.recovered && outage.parts !== null)
-      parts.push(wrap(`It went to: ${breakdownInWords(outage.parts)}.`, style.width, '  '));
+      parts.push(
+        wrap(
+          `Phases of the ${outage.longestSeconds === outage.seconds ? 'outage' : 'longest interruption'}: ${formatBreakdown(outage.parts)}.`,
+          style.width,
+          '  ',
+        ),
+      );
     parts.push('', renderVerdict(outage.verdict, style));
   } else {
     parts.push('');
@@ -112,71 +158,84 @@ export function renderDrill(result: DrillResult, style: Style = outStyle()): str
   return parts.join('\n').trimEnd();
 }
 
-/** A course in the list of all. */
-interface CourseInList {
+/** One entry in the output of `halab courses`. */
+interface CourseSummary {
   readonly name: string;
   readonly title: string;
   readonly lessons: number;
   readonly minutes: number;
-  /** Whether the lab is for it. */
-  readonly isOwn: boolean;
+  /** True if the current lab uses this course. */
+  readonly isCurrent: boolean;
 }
 
-/** The courses, and how to begin one that the lab is not for. */
+/** Renders the list of courses, followed by the command that creates a lab for another course. */
 export function renderCourses(
-  courses: readonly CourseInList[],
-  lab: string,
-  style: Style = outStyle(),
+  courses: readonly CourseSummary[],
+  labName: string,
+  style: Style = getStdoutStyle(),
 ): string {
-  const lines = courses.map(({ name, title, lessons, minutes, isOwn }) => {
-    const hours = `${lessons} lessons, about ${Math.max(1, Math.round(minutes / 60))} h`;
-    const own = isOwn ? `; the lab "${lab}" is for it` : '';
-    return wrap(plain(`${name}: ${title} (${hours}${own})`), style.width, '', '  ');
+  const lines = courses.map(({ name, title, lessons, minutes, isCurrent }) => {
+    const size = `${lessons} lessons, about ${Math.max(1, Math.round(minutes / 60))} h`;
+    const usage = isCurrent ? `; used by the lab "${labName}"` : '';
+    return wrap(stripControlChars(`${name}: ${title} (${size}${usage})`), style.width, '', '  ');
   });
-  const other = courses.find(({ isOwn }) => !isOwn)?.name;
-  const begin = courses.some(({ isOwn }) => isOwn)
-    ? `Learn another one in a lab beside this one: halab --lab ${other} up --course ${other}`
-    : `Make a lab for one: halab up --course ${other}`;
-  return [...lines, ...(other === undefined ? [] : ['', begin])].join('\n');
+  const other = courses.find(({ isCurrent }) => !isCurrent)?.name;
+  const advice = courses.some(({ isCurrent }) => isCurrent)
+    ? `To take another course, create a second lab: ${halabCommand(other ?? null, `up --course ${other}`)}`
+    : `To create a lab for a course, run: ${halabCommand(labName, `up --course ${other}`)}`;
+  return [...lines, ...(other === undefined ? [] : ['', advice])].join('\n');
 }
 
-/** The course as a list: where each lesson stands, how long it takes, and why a locked one is locked. */
+/**
+ * Renders a course's lessons with their status and duration. The entry for a locked lesson also
+ * names the lessons that the learner must finish first.
+ */
 export function renderLessons(
   course: Course,
   progress: Progress,
-  style: Style = outStyle(),
+  style: Style = getStdoutStyle(),
 ): string {
   const lines = course.lessons.map((lesson, index) => {
-    const status = lessonStatus(course, progress, lesson.id);
-    const { sign, text } = lessonCells[status];
+    const status = getLessonStatus(course, progress, lesson.id);
+    const { sign: symbol, text } = lessonCells[status];
     const number = String(index + 1).padStart(String(course.lessons.length).length);
-    const mark = status === 'done' ? style.good(style.signs[sign]) : style.signs[sign];
+    const mark = status === 'done' ? style.good(style.symbols[symbol]) : style.symbols[symbol];
     const head = `${mark} ${number}. `;
-    const rest = ' '.repeat(number.length + 4);
-    const about = `${text}, about ${lesson.minutes} minutes`;
-    const first = wrap(`${style.bold(plain(lesson.title))} (${about})`, style.width, head, rest);
-    if (status === 'unfit')
-      return `${first}\n${wrap(plain(tooSmall(course, lesson)), style.width, rest)}`;
-    if (status !== 'locked') return first;
-    const wanting = lesson.requires.filter(
-      (id) => !opensOthers(lessonStatus(course, progress, id)),
+    const indent = ' '.repeat(number.length + 4);
+    const details = `${text}, about ${lesson.minutes} minutes`;
+    const first = wrap(
+      `${style.bold(stripControlChars(lesson.title))} (${details})`,
+      style.width,
+      head,
+      indent,
     );
-    const titles = wanting.map(
+    if (status === 'unfit')
+      return `${first}\n${wrap(stripControlChars(describeLabTooSmall(course, lesson)), style.width, indent)}`;
+    if (status !== 'locked') return first;
+    const unfinished = lesson.requires.filter(
+      (id) => !unlocksDependents(getLessonStatus(course, progress, id)),
+    );
+    const titles = unfinished.map(
       (id) => `"${course.lessons.find((other) => other.id === id)?.title ?? id}"`,
     );
     return titles.length === 0
       ? first
-      : `${first}\n${wrap(plain(`Opens after ${titles.join(' and ')}.`), style.width, rest)}`;
+      : `${first}\n${wrap(stripControlChars(`This lesson unlocks after you finish ${titles.join(' and ')}.`), style.width, indent)}`;
   });
   return [renderHeading(course.title, style), '', ...lines].join('\n');
 }
 
-/** Why a lesson cannot be played in this lab, and how it can. */
-export const tooSmall = (course: Course, lesson: Lesson): string =>
-  `Needs ${machinesNeeded(course, lesson)} ${largerLab(course, lesson)}`;
+/** Explains why the lab is too small for a lesson and how to create a larger one. */
+export const describeLabTooSmall = (course: Course, lesson: Lesson): string =>
+  `${describeLabShortfall(course, lesson)} ${suggestLargerLab(course, lesson)}`;
 
-/** The lesson's title with its place in the course, and the text that opens it. */
-export function renderLesson(course: Course, lesson: Lesson, style: Style = outStyle()): string {
+/** Renders a lesson's heading and introduction. The heading includes the lesson's number. */
+export function renderLesson(
+  course: Course,
+  lesson: Lesson,
+  labName: string,
+  style: Style = getStdoutStyle(),
+): string {
   const number = course.lessons.findIndex(({ id }) => id === lesson.id) + 1;
   const head = renderHeading(
     `Lesson ${number} of ${course.lessons.length}: ${lesson.title}`,
@@ -184,7 +243,8 @@ export function renderLesson(course: Course, lesson: Lesson, style: Style = outS
   );
   return [
     head,
-    `About ${lesson.minutes} minutes. What a word means: halab words`,
+    wrap(`This lesson takes about ${lesson.minutes} minutes.`, style.width),
+    wrap(`To look up a term, run: ${halabCommand(labName, 'glossary')}`, style.width),
     '',
     renderMarkdown(lesson.text.intro, style),
   ]
@@ -192,229 +252,327 @@ export function renderLesson(course: Course, lesson: Lesson, style: Style = outS
     .trimEnd();
 }
 
-/** A task's title with its place in the lesson, and its text. */
-export function renderTask(lesson: Lesson, task: Task, style: Style = outStyle()): string {
+/**
+ * Returns the Markdown text of the task or drill with the given ID. Returns an empty string if the
+ * ID is unknown or is only an inherited JavaScript property, such as "constructor".
+ */
+const getLessonSectionText = (sections: Readonly<Record<string, string>>, id: string): string =>
+  (Object.hasOwn(sections, id) ? sections[id] : undefined) ?? '';
+
+/**
+ * Renders the heading and the instructions of one task in a lesson. The heading includes the task's
+ * number.
+ */
+export function renderTask(lesson: Lesson, task: Task, style: Style = getStdoutStyle()): string {
   const number = lesson.tasks.findIndex(({ id }) => id === task.id) + 1;
   const head = renderHeading(`Task ${number} of ${lesson.tasks.length}: ${task.title}`, style);
-  return [head, '', renderMarkdown(lesson.text.tasks[task.id] ?? '', style)].join('\n').trimEnd();
+  return [head, '', renderMarkdown(getLessonSectionText(lesson.text.tasks, task.id), style)]
+    .join('\n')
+    .trimEnd();
 }
 
 /**
- * The hint with that index (from 0). `missing`: what the task lacks first, as the machines are now; null
- * when it lacks nothing, undefined when they could not be looked at.
+ * Renders one of the hints that help the learner solve a task. The task's first failing check is
+ * shown above the hint.
+ * @param index The zero-based index of the hint.
+ * @param firstFailure The result of the first check that does not pass. It is null if all checks
+ * pass, and undefined if the checks could not be run.
  */
 export function renderHint(
   task: Task,
   index: number,
-  missing: Verdict | null | undefined,
-  style: Style = outStyle(),
+  firstFailure: FormattedVerdict | null | undefined,
+  labName: string,
+  style: Style = getStdoutStyle(),
 ): string {
-  const seen: string[] = [];
-  if (missing === null)
-    seen.push(wrap('By now nothing is missing any more: check again.', style.width), '');
-  else if (missing !== undefined)
-    seen.push('What is missing first, as the machines are now:', renderVerdict(missing, style), '');
+  const statusLines: string[] = [];
+  if (firstFailure === null)
+    statusLines.push(
+      wrap(
+        `All checks of this task pass now. To mark the task as done, choose "check my work" in the guided course, or run: ${halabCommand(labName, `check ${task.id}`)}`,
+        style.width,
+      ),
+      '',
+    );
+  else if (firstFailure !== undefined)
+    statusLines.push(
+      'The first check that does not pass yet:',
+      renderVerdict(firstFailure, style),
+      '',
+    );
   return [
-    ...seen,
+    ...statusLines,
     style.bold(`Hint ${index + 1} of ${task.hints.length}`),
     '',
     renderMarkdown(task.hints[index] ?? '', style),
   ].join('\n');
 }
 
-/** The solution of a task: for each step on which machine, and what to type there as root. */
-export function renderSolution(task: Task, flavour: Flavour, style: Style = outStyle()): string {
+/**
+ * Renders the solution to a task as a list of steps. Each step names the machines and shows the
+ * commands that the learner must run on those machines as root.
+ */
+export function renderSolution(
+  task: Task,
+  flavour: Flavour,
+  style: Style = getStdoutStyle(),
+): string {
   const steps = task.solution[flavour].map(({ on, run }) =>
-    [`As root on ${on.join(', then on ')}:`, ...indented(run, style)].join('\n'),
+    [`As root on ${on.join(', then on ')}:`, ...indentScript(run, style)].join('\n'),
   );
-  const title = hasOneWay(task) ? 'Solution' : `Solution with ${flavour}`;
-  return [style.bold(plain(`${title}: ${task.title}`)), ...steps].join('\n\n');
+  const title = hasCommonSolution(task) ? 'Solution' : `Solution with ${flavour}`;
+  return [style.bold(stripControlChars(`${title}: ${task.title}`)), ...steps].join('\n\n');
 }
 
-/** Each lesson with the scripts that it can run on the machines. One that is there for several reasons is shown once. */
-export function renderScripts(lessons: readonly Lesson[], style: Style = outStyle()): string {
+/**
+ * Renders every script that the lessons can run on the machines, grouped by lesson. If a lesson
+ * runs the same script on the same machines several times, the script is listed only once.
+ */
+export function renderScripts(lessons: readonly Lesson[], style: Style = getStdoutStyle()): string {
   const parts = lessons.flatMap((lesson) => {
-    const all = scriptsOf(lesson);
-    const once = all.filter(
-      ({ on, run }, at) => all.findIndex((one) => one.on === on && one.run === run) === at,
+    const all = listScripts(lesson);
+    const unique = all.filter(
+      ({ on, run }, index) =>
+        all.findIndex((script) => script.on === on && script.run === run) === index,
     );
     return [
-      style.bold(plain(`${lesson.title} (${lesson.id})`)),
-      ...once.map(({ what, on, run }) =>
-        [wrap(plain(`${what}, on ${on}:`), style.width), ...indented(run, style)].join('\n'),
+      style.bold(stripControlChars(`${lesson.title} (${lesson.id})`)),
+      ...unique.map(({ label, on, run }) =>
+        [
+          wrap(stripControlChars(`${label}, on ${on}:`), style.width),
+          ...indentScript(run, style),
+        ].join('\n'),
       ),
     ];
   });
   return parts.join('\n\n');
 }
 
-/** A script's lines, indented and as they are. */
-const indented = (script: string, style: Style): string[] =>
-  plain(script)
+/**
+ * Indents a script's lines without wrapping them, so that the user can copy the script into a
+ * shell.
+ */
+const indentScript = (script: string, style: Style): string[] =>
+  stripControlChars(script)
     .trimEnd()
     .split('\n')
     .map((line) => (line === '' ? '' : `    ${style.code(line)}`));
 
-/** What ends a lesson: what the learner now knows, and where to read on. */
-export function renderLessonEnd(lesson: Lesson, style: Style = outStyle()): string {
+/** Renders the end of a lesson: its takeaways and the man pages for further reading. */
+export function renderLessonEnd(lesson: Lesson, style: Style = getStdoutStyle()): string {
   const parts = [
     wrap(
-      style.bold(`Lesson done: ${plain(lesson.title)}`),
+      style.bold(`Lesson done: ${stripControlChars(lesson.title)}`),
       style.width,
-      `${style.good(style.signs.good)} `,
+      `${style.good(style.symbols.good)} `,
       '  ',
     ),
   ];
-  if (lesson.knows.length > 0) {
+  if (lesson.takeaways.length > 0) {
     parts.push(
-      style.bold('What you now know'),
-      renderMarkdown(lesson.knows.map((known) => `- ${known}`).join('\n'), style),
+      style.bold('What you have learned'),
+      renderMarkdown(lesson.takeaways.map((takeaway) => `- ${takeaway}`).join('\n'), style),
     );
   }
-  if (lesson.pages.length > 0)
-    parts.push(wrap(plain(`Read on, on the machines: ${lesson.pages.join(', ')}`), style.width));
+  if (lesson.manPages.length > 0)
+    parts.push(
+      wrap(
+        stripControlChars(
+          `For more details, read these man pages on the VMs: ${lesson.manPages.join(', ')}`,
+        ),
+        style.width,
+      ),
+    );
   return parts.join('\n\n');
 }
 
-/** What a drill is going to do, in a line. */
-export function renderDrillOffer(lesson: Lesson, drill: Drill, style: Style = outStyle()): string {
-  const offer = `Drill: ${drill.title}. The lab breaks something on purpose, measures what a client sees of it, and puts the machines back.`;
-  const text = lesson.text.drills[drill.id] ?? '';
+/**
+ * Renders the introduction to a drill (a test that injects a fault into the cluster). The lesson's
+ * description of the drill comes first. It is followed by the drill's title and a standard sentence
+ * about how drills work.
+ */
+export function renderDrillIntroduction(
+  lesson: Lesson,
+  drill: Drill,
+  style: Style = getStdoutStyle(),
+): string {
+  const offer = `Drill: ${drill.title}. halab injects a fault, measures the outage that a client sees, and then reverts the fault.`;
+  const text = getLessonSectionText(lesson.text.drills, drill.id);
   const parts = text === '' ? [] : [renderMarkdown(text, style)];
-  return [...parts, wrap(style.bold(plain(offer)), style.width)].join('\n\n');
+  return [...parts, wrap(style.bold(stripControlChars(offer)), style.width)].join('\n\n');
 }
 
-/** A lab at a glance, as `halab status` shows it. */
+/** The summary of a lab that `halab status` shows. */
 export interface StatusView {
   readonly lab: string;
-  /** "rootless (KVM)" */
+  /** The provider and its accelerator, such as "rootless (KVM)". */
   readonly provider: string;
-  /** `state`: a word or a few: "running", "off", "running, does not answer: connection refused". */
+  /** `state` is a short description, such as "running" or "off", with the reason if unreachable. */
   readonly machines: readonly {
     readonly name: string;
     readonly role: string;
     readonly ip: string;
     readonly state: string;
   }[];
-  /** Further lines: name and value, e.g. ["Lesson", "A virtual IP, task 2 of 4"], ["Disk", "1.2 GB"]. */
-  readonly facts: readonly (readonly [string, string])[];
+  /** Additional rows as name and value, such as ["Disk", "1.2 GB"]. */
+  readonly details: readonly (readonly [string, string])[];
 }
 
-/** The machines of a lab as a table, and the other facts below it. */
-export function renderStatus(view: StatusView, style: Style = outStyle()): string {
-  const rows = view.machines.map(({ name, role, ip, state }) => [name, role, ip, state].map(plain));
-  const facts: readonly (readonly [string, string])[] = [
+/** Renders a lab's machines as a table, followed by its other details as "Name: value" lines. */
+export function renderStatus(view: StatusView, style: Style = getStdoutStyle()): string {
+  const rows = view.machines.map(({ name, role, ip, state }) =>
+    [name, role, ip, state].map(stripControlChars),
+  );
+  const details: readonly (readonly [string, string])[] = [
     ['Lab', view.lab],
     ['Provider', view.provider],
-    ...view.facts,
+    ...view.details,
   ];
   return [
-    table(['Machine', 'Role', 'Address', 'State'], rows, style),
+    renderTable(['Machine', 'Role', 'Address', 'State'], rows, style),
     '',
-    ...factLines(facts, style),
+    ...formatDetails(details, style),
   ].join('\n');
 }
 
-/** Names and values, a line each or several. */
-function factLines(facts: readonly (readonly [string, string])[], style: Style): string[] {
-  const widest = Math.max(...facts.map(([name]) => name.length));
-  return facts.map(([name, value]) =>
-    wrap(plain(value), style.width, `${`${name}:`.padEnd(widest + 2)}`, ' '.repeat(widest + 2)),
+/** Formats "Name: value" lines, with the values aligned and wrapped. */
+function formatDetails(details: readonly (readonly [string, string])[], style: Style): string[] {
+  const widest = Math.max(...details.map(([name]) => name.length));
+  return details.map(([name, value]) =>
+    wrap(
+      stripControlChars(value),
+      style.width,
+      `${`${name}:`.padEnd(widest + 2)}`,
+      ' '.repeat(widest + 2),
+    ),
   );
 }
 
-/** What is in a box: its packages with their versions, then what else there is to say. */
-export const renderBox = (
+/**
+ * Renders information about a Vagrant box (the base image of the VMs): a table of its packages and
+ * their versions, followed by "Name: value" lines.
+ */
+export const renderVagrantBoxInfo = (
   packages: Readonly<Record<string, string>>,
-  facts: readonly (readonly [string, string])[],
-  style: Style = outStyle(),
+  details: readonly (readonly [string, string])[],
+  style: Style = getStdoutStyle(),
 ): string =>
   [
-    table(
+    renderTable(
       ['Package', 'Version'],
-      Object.entries(packages).map((row) => row.map(plain)),
+      Object.entries(packages).map((row) => row.map(stripControlChars)),
       style,
     ),
     '',
-    ...factLines(facts, style),
+    ...formatDetails(details, style),
   ].join('\n');
 
-/** What can be broken, for a list: `lasts`: seconds until it is undone by itself. */
+/**
+ * One kind of fault in a list. `durationSeconds` is null unless the fault reverts automatically.
+ */
 export interface FaultView {
   readonly kind: string;
-  readonly does: string;
-  readonly expect: string;
-  readonly lasts: number | null;
+  readonly description: string;
+  readonly expectation: string;
+  readonly durationSeconds: number | null;
 }
 
-/** All kinds of faults with what each does and what to expect. */
-export const renderFaults = (faults: readonly FaultView[], style: Style = outStyle()): string =>
+/**
+ * Renders the list of faults that halab can inject, each with its description and expected effect.
+ */
+export const renderFaults = (
+  faults: readonly FaultView[],
+  style: Style = getStdoutStyle(),
+): string =>
   faults
-    .map(({ kind, does, expect, lasts }) =>
+    .map(({ kind, description, expectation, durationSeconds }) =>
       [
-        style.bold(plain(kind)),
+        style.bold(stripControlChars(kind)),
         wrap(
-          plain(lasts === null ? does : `${does} Undone by itself after ${lasts} s.`),
+          stripControlChars(
+            durationSeconds === null
+              ? description
+              : `${description} halab undoes this fault automatically after ${durationSeconds} s.`,
+          ),
           style.width,
           '  ',
         ),
-        wrap(plain(`Expect: ${expect}`), style.width, '  '),
+        wrap(stripControlChars(`Expected effect: ${expectation}`), style.width, '  '),
       ].join('\n'),
     )
     .join('\n');
 
-/** What a checkpoint is, for a list: `lesson` is the title of the lesson at whose start it was taken. */
+/**
+ * One checkpoint in a list. `lesson` is the title of the lesson at whose start it was taken, or
+ * null if the user created it.
+ */
 export interface CheckpointView {
   readonly name: string;
   readonly lesson: string | null;
-  readonly madeAt: string;
-}
-
-/** The checkpoints of a lab, the oldest first. */
-export function renderCheckpoints(
-  checkpoints: readonly CheckpointView[],
-  style: Style = outStyle(),
-): string {
-  const rows = checkpoints.map(({ name, lesson, madeAt }) =>
-    [
-      name,
-      new Date(madeAt).toLocaleString('sv-SE'),
-      lesson === null ? 'your own' : `start of "${lesson}"`,
-    ].map(plain),
-  );
-  return table(['Name', 'Taken', 'What it is'], rows, style);
+  readonly createdAt: string;
 }
 
 /**
- * An error for a person: what happened, why, and what to do next. Any error that is not a HalabError
- * is a bug of halab's, and shown with its stack; `verbose` shows the stack of the others too.
+ * Renders a table of checkpoints (saved snapshots of the lab), in the given order. Times are shown
+ * in the local time zone.
+ */
+export function renderCheckpoints(
+  checkpoints: readonly CheckpointView[],
+  style: Style = getStdoutStyle(),
+): string {
+  const rows = checkpoints.map(({ name, lesson, createdAt }) =>
+    [
+      name,
+      new Date(createdAt).toLocaleString('sv-SE'),
+      lesson === null ? 'created manually' : `start of "${lesson}"`,
+    ].map(stripControlChars),
+  );
+  return renderTable(['Name', 'Taken', 'Description'], rows, style);
+}
+
+/**
+ * Renders an error with its message, its reason and the suggested next step. An error that is not a
+ * HalabError is presented as a bug in halab, with its stack trace. With `verbose`, a HalabError
+ * also shows its stack trace.
  */
 export function renderError(
   error: unknown,
   options: { verbose?: boolean; style?: Style } = {},
 ): string {
-  const style = options.style ?? styleOf(process.stderr);
-  const sign = style.bad(style.signs.bad);
+  const style = options.style ?? detectStyle(process.stderr);
+  const symbol = style.bad(style.symbols.bad);
   if (!(error instanceof HalabError)) {
-    const what = error instanceof Error ? error.message : String(error);
+    const message = error instanceof Error ? error.message : String(error);
     return [
       wrap(
-        style.bold(plain(`halab failed, and this is a mistake in halab itself: ${what}`)),
+        style.bold(stripControlChars(`Internal error (this is a bug in halab): ${message}`)),
         style.width,
-        `${sign} `,
+        `${symbol} `,
         '  ',
       ),
-      plain(error instanceof Error ? (error.stack ?? '') : inspect(error)),
+      stripControlChars(error instanceof Error ? (error.stack ?? '') : inspect(error)),
       wrap(
-        'Please report it with the lines above. What the machines hold is not touched; try again: halab',
+        'Please report this bug and include the lines above. The data on the machines is not affected, and you can run the command again.',
         style.width,
       ),
     ].join('\n');
   }
-  const lines = [wrap(style.bold(plain(error.message)), style.width, `${sign} `, '  ')];
+  const lines = [
+    wrap(style.bold(stripControlChars(error.message)), style.width, `${symbol} `, '  '),
+  ];
   if (error.reason !== undefined && error.reason.trim() !== '')
-    lines.push(wrap(plain(error.reason.trimEnd()), style.width, '  '));
-  if (error.next !== undefined) lines.push(wrap(plain(`Next: ${error.next}`), style.width, '  '));
-  if (options.verbose === true) lines.push(plain(inspect(error)));
+    lines.push(wrap(stripControlChars(error.reason.trimEnd()), style.width, '  '));
+  if (error.next !== undefined)
+    lines.push(wrap(stripControlChars(`Next: ${error.next}`), style.width, '  '));
+  if (options.verbose === true) lines.push(stripControlChars(inspect(error)));
   return lines.join('\n');
+}
+
+/**
+ * Returns the coloured symbol for the status of a check: ✓ for passed, ✗ for failed, and ? if the
+ * check could not be evaluated.
+ */
+export function renderStatusSymbol(status: VerdictStatus, style: Style): string {
+  if (status === 'unknown') return style.warning('?');
+  return status === 'passed' ? style.good(style.symbols.good) : style.bad(style.symbols.bad);
 }

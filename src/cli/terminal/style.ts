@@ -1,34 +1,32 @@
 import stringWidth from 'fast-string-width';
 import { wrapAnsi } from 'fast-wrap-ansi';
 import { bold, green, italic, magenta, red, underline } from 'yoctocolors';
-import { stripControlChars } from '../../util/sanitize.ts';
-import { typeable } from './which-lab.ts';
 
 type Paint = (text: string) => string;
 
 /**
- * How text is to look on one stream. Only colours that can be read on light and on dark backgrounds
- * are used (no white, no yellow, no dim), and no meaning is in a colour alone: a sign or a word always
- * says the same.
+ * The width, colours and symbols for one output stream. All colours are readable on both light and
+ * dark backgrounds (no white, yellow or dim). Colour never carries meaning alone: a symbol or a
+ * word always says the same.
  */
 export interface Style {
-  /** Columns to write in: those of the terminal, 80 at most. */
+  /** The number of columns to use: the terminal's width, up to 80. */
   readonly width: number;
   readonly color: boolean;
-  readonly signs: Signs;
+  readonly symbols: Symbols;
   readonly bold: Paint;
   readonly italic: Paint;
   readonly good: Paint;
   readonly bad: Paint;
   readonly warning: Paint;
-  /** What can be typed: commands, names, code. */
+  /** Marks text that the user can type, such as commands and names. */
   readonly code: Paint;
   readonly heading: Paint;
-  /** Marks what belongs to halab's own questions. */
+  /** Marks halab's prompts and progress symbols. */
   readonly accent: Paint;
 }
 
-interface Signs {
+interface Symbols {
   readonly good: string;
   readonly bad: string;
   readonly warning: string;
@@ -38,11 +36,11 @@ interface Signs {
   readonly started: string;
   readonly line: string;
   readonly bar: string;
-  readonly between: string;
+  readonly separator: string;
   readonly ellipsis: string;
 }
 
-const unicodeSigns: Signs = {
+const unicodeSymbols: Symbols = {
   good: '✓',
   bad: '✗',
   warning: '!',
@@ -52,11 +50,11 @@ const unicodeSigns: Signs = {
   started: '◐',
   line: '─',
   bar: '│',
-  between: '·',
+  separator: '·',
   ellipsis: '…',
 };
 
-const asciiSigns: Signs = {
+const asciiSymbols: Symbols = {
   good: '+',
   bad: 'x',
   warning: '!',
@@ -66,32 +64,39 @@ const asciiSigns: Signs = {
   started: '>',
   line: '-',
   bar: '|',
-  between: '-',
+  separator: '-',
   ellipsis: '...',
 };
 
-/** The parts of a stream that its style depends on. */
-export interface Screen {
+/** The properties of an output stream that determine its style. */
+export interface StreamInfo {
   readonly isTTY?: boolean | undefined;
   readonly columns?: number | undefined;
 }
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** What a style is made of. */
-export interface StyleChoice {
+/** The settings from which a style is created. */
+export interface StyleOptions {
   readonly width?: number;
   readonly color?: boolean;
   readonly unicode?: boolean;
 }
 
-/** A style by choice; 80 columns, no colour, all signs unless said otherwise. */
-export function makeStyle({ width = 80, color = false, unicode = true }: StyleChoice = {}): Style {
+/**
+ * Creates a `Style`, which holds the line width, colours and symbols for terminal output. The
+ * defaults are 80 columns, no colour and Unicode symbols.
+ */
+export function createStyle({
+  width = 80,
+  color = false,
+  unicode = true,
+}: StyleOptions = {}): Style {
   const paint = (apply: Paint): Paint => (color ? apply : (text) => text);
   return {
     width,
     color,
-    signs: unicode ? unicodeSigns : asciiSigns,
+    symbols: unicode ? unicodeSymbols : asciiSymbols,
     bold: paint(bold),
     italic: paint(italic),
     good: paint(green),
@@ -103,70 +108,88 @@ export function makeStyle({ width = 80, color = false, unicode = true }: StyleCh
   };
 }
 
-/** The style for a stream: its width, and whether colours and all signs can be used on it. */
-export function styleOf(stream: Screen, env: Environment = process.env): Style {
-  return makeStyle({
+/**
+ * Detects an output stream's width and whether the stream supports colour and Unicode. The width is
+ * clamped to between 20 and 80 columns.
+ */
+export function detectStyle(stream: StreamInfo, env: Environment = process.env): Style {
+  return createStyle({
     width: Math.max(20, Math.min(stream.columns ?? 80, 80)),
-    color: wantsColor(stream, env),
-    unicode: wantsUnicode(env),
+    color: supportsColor(stream, env),
+    unicode: supportsUnicode(env),
   });
 }
 
-/** FORCE_COLOR (force-color.org) before NO_COLOR (no-color.org) before what the stream is; as Node does it. */
-function wantsColor(stream: Screen, env: Environment): boolean {
+/**
+ * Decides whether to use colour, with the same precedence as Node: FORCE_COLOR (force-color.org),
+ * then NO_COLOR (no-color.org), then whether the stream is a terminal.
+ */
+function supportsColor(stream: StreamInfo, env: Environment): boolean {
   const forced = env.FORCE_COLOR;
   if (forced !== undefined) return forced !== '0' && forced !== 'false';
   if ((env.NO_COLOR ?? '') !== '') return false;
   return stream.isTTY === true && env.TERM !== 'dumb';
 }
 
-/** Whether the locale's characters are UTF-8: the first of these variables that is set decides (locale(7)). */
-function wantsUnicode(env: Environment): boolean {
+/**
+ * Returns true if the locale uses UTF-8. The locale comes from LC_ALL, LC_CTYPE or LANG, in that
+ * order, as in locale(7). If none of these variables is set, the result is false on Linux and true
+ * on other systems.
+ */
+function supportsUnicode(env: Environment): boolean {
   const locale = env.LC_ALL || env.LC_CTYPE || env.LANG;
   if (locale === undefined || locale === '') return process.platform !== 'linux';
   return /utf-?8/i.test(locale);
 }
 
-/** Text that cannot steer the learner's terminal. Commands of halab's in it name the lab. */
-export const plain = (text: string): string => stripControlChars(typeable(text));
-
 /**
- * Breaks text at its spaces so that no line is wider than `width`; line breaks in the text stay. The
- * first line begins with `first`, the others with `rest`, which is as wide. A word that is too long for
- * a line stays whole, so that it can be copied.
+ * Wraps text at spaces, so that each line fits in `width` columns. Existing line breaks are kept.
+ * The first line starts with `firstPrefix`, and all other lines start with `restPrefix`. The two
+ * prefixes must be equally wide. A word that is too long for a line is not split, so that it can be
+ * copied.
  */
-export function wrap(text: string, width: number, first = '', rest = first): string {
-  const room = width - stringWidth(rest);
+export function wrap(
+  text: string,
+  width: number,
+  firstPrefix = '',
+  restPrefix = firstPrefix,
+): string {
+  const available = width - stringWidth(restPrefix);
   return text
     .split('\n')
-    .flatMap((paragraph) => wrapAnsi(paragraph.replaceAll(/ +/g, ' ').trim(), room).split('\n'))
-    .map((line, at) => `${at === 0 ? first : rest}${line}`.trimEnd())
+    .flatMap((paragraph) =>
+      wrapAnsi(paragraph.replaceAll(/ +/g, ' ').trim(), available).split('\n'),
+    )
+    .map((line, index) => `${index === 0 ? firstPrefix : restPrefix}${line}`.trimEnd())
     .join('\n');
 }
 
-/** Cuts text to so many columns; an ellipsis says that something is missing. Text without escapes only. */
-export function cut(text: string, width: number, ellipsis: string): string {
+/**
+ * Truncates text to `width` columns, including the ellipsis that marks the cut. The text must not
+ * contain escape sequences.
+ */
+export function truncate(text: string, width: number, ellipsis: string): string {
   if (stringWidth(text) <= width) return text;
-  const room = width - stringWidth(ellipsis);
-  let kept = '';
+  const available = width - stringWidth(ellipsis);
+  let result = '';
   let columns = 0;
   for (const character of text) {
     columns += stringWidth(character);
-    if (columns > room) break;
-    kept += character;
+    if (columns > available) break;
+    result += character;
   }
-  return `${kept.trimEnd()}${ellipsis}`;
+  return `${result.trimEnd()}${ellipsis}`;
 }
 
-/** Text followed by spaces up to so many columns. */
+/** Appends spaces until the text is `columns` wide. Escape sequences do not count as columns. */
 export const pad = (text: string, columns: number): string =>
   text + ' '.repeat(Math.max(0, columns - stringWidth(text)));
 
 /**
- * A table without frames: columns two spaces apart, the widest ones narrowed and their cells wrapped
- * until it fits into the style's width.
+ * Renders a borderless table with two spaces between columns. If the table is wider than
+ * `style.width`, the widest columns are narrowed and their cells are wrapped.
  */
-export function table(
+export function renderTable(
   head: readonly string[],
   rows: readonly (readonly string[])[],
   style: Style,
@@ -179,8 +202,8 @@ export function table(
       ),
     ),
   );
-  // A word is not broken: in a narrower column it would push the next one aside.
-  const least = head.map((_, index) =>
+  // Words are never split, so a column must stay as wide as its longest word.
+  const minWidths = head.map((_, index) =>
     Math.max(
       8,
       ...rows.flatMap((row) => (row[index] ?? '').split(/\s/).map((word) => stringWidth(word))),
@@ -188,12 +211,12 @@ export function table(
   );
   const gaps = 2 * (columns.length - 1);
   for (let sum = columns.reduce((a, b) => a + b, gaps); sum > style.width; sum -= 1) {
-    const yielding = columns.map((width, index) => (width > (least[index] ?? 0) ? width : 0));
-    const widest = yielding.indexOf(Math.max(...yielding));
-    if (yielding[widest] === 0) break;
+    const shrinkable = columns.map((width, index) => (width > (minWidths[index] ?? 0) ? width : 0));
+    const widest = shrinkable.indexOf(Math.max(...shrinkable));
+    if (shrinkable[widest] === 0) break;
     columns[widest] = (columns[widest] ?? 0) - 1;
   }
-  const print = (cells: readonly string[]): string => {
+  const renderRow = (cells: readonly string[]): string => {
     const wrapped = columns.map((width, index) => wrap(cells[index] ?? '', width).split('\n'));
     const height = Math.max(...wrapped.map((lines) => lines.length));
     return Array.from({ length: height }, (_, line) =>
@@ -204,8 +227,8 @@ export function table(
     ).join('\n');
   };
   return [
-    print(head.map((title) => style.bold(title))),
-    columns.map((width) => style.signs.line.repeat(width)).join('  '),
-    ...rows.map(print),
+    renderRow(head.map((title) => style.bold(title))),
+    columns.map((width) => style.symbols.line.repeat(width)).join('  '),
+    ...rows.map(renderRow),
   ].join('\n');
 }

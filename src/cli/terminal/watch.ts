@@ -1,157 +1,164 @@
-import type { LabNow } from '../../app/live/now.ts';
+import type { LabView } from '../../app/live/lab-view.ts';
 import { onAbort } from '../../util/interruption.ts';
 import { FullScreen } from './full-screen.ts';
-import { renderLabNow } from './lab-picture.ts';
-import { cut, styleOf } from './style.ts';
+import { renderLabView } from './lab-view.ts';
+import { detectStyle, truncate } from './style.ts';
 
-/** Milliseconds between two paintings when nothing happens: clocks tick. */
-const tick = 1000;
-/** Milliseconds between a change and its showing: much may change at once. */
-const soon = 50;
+/** The interval between repaints without changes, which keeps the clocks ticking. */
+const REPAINT_INTERVAL_MS = 1000;
+/** The delay between a change and the repaint, which merges bursts of changes. */
+const DEBOUNCE_MS = 50;
 
-const anyKey = 'Any key: back to the lab ';
+const ANY_KEY_PROMPT = 'Press any key to return to the lab view ';
 
-/** What a key does. */
-type Answers = Readonly<Record<string, () => void>>;
+/** The action for each key. */
+type KeyBindings = Readonly<Record<string, () => void>>;
 
-/** Something that is asked before it is done. Every key that answers nothing means no. */
-interface Question {
+/** A prompt in the bottom line. Any key without a binding cancels it. */
+interface Prompt {
   readonly text: string;
-  readonly answers: Answers;
+  readonly bindings: KeyBindings;
 }
 
-/** A command that runs without the terminal. */
-export interface Beside {
-  readonly ended: Promise<{ readonly isFine: boolean; readonly said: string }>;
-  /** Asks it to end in order, as Ctrl-C does. */
+/** A halab command that runs in the background, with its output captured. */
+export interface BackgroundCommand {
+  readonly ended: Promise<{ readonly succeeded: boolean; readonly output: string }>;
+  /** Asks the command to stop cleanly, as Ctrl-C does. */
   stop(): void;
 }
 
-/** What the window shows, and how it runs a command of halab's: in the terminal, or while the lab stays in sight. */
-interface WindowOptions {
-  now(): LabNow;
-  run(words: readonly string[]): Promise<void>;
-  runBeside(words: readonly string[]): Beside;
+/** Supplies the lab view and runs halab commands, either in the terminal or in the background. */
+interface WatchScreenDeps {
+  getView(): LabView;
+  run(args: readonly string[]): Promise<void>;
+  runInBackground(args: readonly string[]): BackgroundCommand;
 }
 
-/** Fills the terminal with a lab until the user leaves by q, or the signal aborts. */
-export class LabWindow {
-  private readonly options: WindowOptions;
+/** The full-screen view of `halab watch`. It runs until the user presses q or the signal aborts. */
+export class WatchScreen {
+  private readonly deps: WatchScreenDeps;
   private readonly terminal: FullScreen;
-  /** What stands still while the window is paused. */
-  private held: LabNow | null = null;
-  private asked: Question | null = null;
-  /** The drill that was begun here, while it runs. */
-  private drill: Beside | null = null;
-  /** What one that did not pass has said, until it is shown. */
-  private untold = '';
-  private soon: NodeJS.Timeout | undefined;
-  private leave: () => void = () => {};
+  /** The frozen view while the display is paused, or null. */
+  private pausedView: LabView | null = null;
+  private prompt: Prompt | null = null;
+  /** The drill that was started from this screen, while it runs. */
+  private drill: BackgroundCommand | null = null;
+  /** The output of a failed drill that has not been shown yet. */
+  private pendingOutput = '';
+  private debounceTimer: NodeJS.Timeout | undefined;
+  private close: () => void = () => {};
 
-  constructor(options: WindowOptions) {
-    this.options = options;
+  constructor(deps: WatchScreenDeps) {
+    this.deps = deps;
     this.terminal = new FullScreen({
       onKey: (key) => this.onKey(key),
-      onSize: () => this.paint(),
-      onEnd: () => this.leave(),
+      onResize: () => this.paint(),
+      onEnd: () => this.close(),
     });
   }
 
   async show(signal: AbortSignal): Promise<void> {
-    const left = new Promise<void>((resolve) => {
-      this.leave = resolve;
+    const closed = new Promise<void>((resolve) => {
+      this.close = resolve;
     });
-    const forget = onAbort(signal, () => this.leave());
+    const removeAbortListener = onAbort(signal, () => this.close());
     this.terminal.open();
-    const timer = setInterval(() => this.paint(), tick);
-    await left;
+    const timer = setInterval(() => this.paint(), REPAINT_INTERVAL_MS);
+    await closed;
     clearInterval(timer);
-    clearTimeout(this.soon);
-    forget();
+    clearTimeout(this.debounceTimer);
+    removeAbortListener();
     this.terminal.close();
     if (this.drill !== null) {
-      process.stdout.write('Stopping the drill in order: what it has broken is put back.\n');
+      process.stdout.write('Stopping the drill and reverting its fault.\n');
       this.drill.stop();
       await this.drill.ended;
     }
-    this.tell();
+    this.flushOutput();
   }
 
-  /** Shows soon what has changed. */
-  paintSoon(): void {
-    this.soon ??= setTimeout(() => this.paint(), soon);
+  /**
+   * Schedules a repaint of the screen after a short delay. Several calls during that delay cause
+   * only one repaint.
+   */
+  scheduleRepaint(): void {
+    this.debounceTimer ??= setTimeout(() => this.paint(), DEBOUNCE_MS);
   }
 
   private paint(): void {
-    clearTimeout(this.soon);
-    this.soon = undefined;
-    const { terminal, held, asked } = this;
-    if (this.untold !== '' && terminal.isInSight)
-      void terminal.lend(async () => this.tell(), anyKey);
-    // The last column stays free: some terminals break the line when it is written to.
-    const style = { ...styleOf(process.stdout), width: terminal.columns - 1 };
+    clearTimeout(this.debounceTimer);
+    this.debounceTimer = undefined;
+    const { terminal, pausedView, prompt } = this;
+    if (this.pendingOutput !== '' && terminal.isVisible)
+      void terminal.suspend(async () => this.flushOutput(), ANY_KEY_PROMPT);
+    // Leave the last column empty, because some terminals wrap as soon as it is written.
+    const style = { ...detectStyle(process.stdout), width: terminal.columns - 1 };
     const rows = terminal.rows - 2;
-    const picture = renderLabNow(held ?? this.options.now(), style, rows);
-    const pause = held === null ? 'p: pause' : 'p: go on';
+    const lines = renderLabView(pausedView ?? this.deps.getView(), style, rows);
+    const pause = pausedView === null ? 'p: pause' : 'p: resume';
     const keys =
       this.drill === null
         ? ['c: check', 'h: hint', 'd: drill', 'l: log', pause, 'q: quit']
-        : ['A drill runs', 'l: log', pause, 'q: stop it and quit'];
-    const last = asked?.text ?? keys.join(` ${style.signs.between} `);
-    terminal.show([
-      ...Array.from({ length: rows }, (_, row) => picture[row] ?? ''),
-      held === null ? '' : style.bold('Paused: this is how it was.'),
-      cut(last, style.width, style.signs.ellipsis),
+        : ['Drill running', 'l: log', pause, 'q: stop the drill and quit'];
+    const footer = prompt?.text ?? keys.join(` ${style.symbols.separator} `);
+    terminal.draw([
+      ...Array.from({ length: rows }, (_, row) => lines[row] ?? ''),
+      pausedView === null ? '' : style.bold('Paused. The display is not being updated.'),
+      truncate(footer, style.width, style.symbols.ellipsis),
     ]);
   }
 
   private onKey(key: string): void {
-    const answers = this.asked?.answers ?? this.keys;
-    this.asked = null;
-    answers[key]?.();
+    const bindings = this.prompt?.bindings ?? this.keys;
+    this.prompt = null;
+    if (Object.hasOwn(bindings, key)) bindings[key]?.();
     this.paint();
   }
 
-  private readonly keys: Answers = {
-    c: () => this.lendTo(['check', '--now']),
-    h: () => this.lendTo(['hint']),
+  private readonly keys: KeyBindings = {
+    c: () => this.runInForeground(['check', '--now']),
+    h: () => this.runInForeground(['hint']),
     d: () => {
       if (this.drill !== null) return;
-      const text = 'Break something now, as the next drill has it? y: yes';
-      this.asked = { text, answers: { y: () => void this.runDrill() } };
+      const text = 'Run the next drill now? It injects a fault. Press y to confirm.';
+      this.prompt = { text, bindings: { y: () => void this.runDrill() } };
     },
     l: () => {
-      const names = this.options.now().machines.map(({ name }) => name);
-      // From its end, in the machine's pager.
-      const log = (name: string) => () =>
-        this.lendTo(['shell', name, '--', 'sudo', 'journalctl', '--boot', '--pager-end']);
-      this.asked = {
-        text: `Whose log? ${names.map((name, at) => `${at + 1}: ${name}`).join(', ')}`,
-        answers: Object.fromEntries(names.map((name, at) => [at + 1, log(name)])),
+      const names = this.deps.getView().machines.map(({ name }) => name);
+      // Open the journal at its end, in the machine's own pager.
+      const showLog = (name: string) => () =>
+        this.runInForeground(['shell', name, '--', 'sudo', 'journalctl', '--boot', '--pager-end']);
+      this.prompt = {
+        text: `Show the log of which machine? ${names.map((name, index) => `${index + 1}: ${name}`).join(', ')}`,
+        bindings: Object.fromEntries(names.map((name, index) => [index + 1, showLog(name)])),
       };
     },
     p: () => {
-      this.held = this.held === null ? this.options.now() : null;
+      this.pausedView = this.pausedView === null ? this.deps.getView() : null;
     },
-    q: () => this.leave(),
+    q: () => this.close(),
   };
 
-  private lendTo(words: readonly string[]): void {
-    void this.terminal.lend(() => this.options.run(words), anyKey);
+  private runInForeground(args: readonly string[]): void {
+    void this.terminal.suspend(() => this.deps.run(args), ANY_KEY_PROMPT);
   }
 
-  /** A drill is there to be watched: the picture has its steps, and how it has ended. Why it did not pass takes more room. */
+  /**
+   * Runs the lesson's next drill in the background, while the full-screen view of `halab watch`
+   * shows the progress and the result. The output of a failed drill is too long for that view.
+   * halab therefore suspends the view to print that output.
+   */
   private async runDrill(): Promise<void> {
-    this.held = null;
-    this.drill = this.options.runBeside(['drill']);
-    const { isFine, said } = await this.drill.ended;
+    this.pausedView = null;
+    this.drill = this.deps.runInBackground(['drill']);
+    const { succeeded, output } = await this.drill.ended;
     this.drill = null;
-    if (!isFine) this.untold = said;
+    if (!succeeded) this.pendingOutput = output;
     this.paint();
   }
 
-  private tell(): void {
-    process.stdout.write(this.untold);
-    this.untold = '';
+  private flushOutput(): void {
+    process.stdout.write(this.pendingOutput);
+    this.pendingOutput = '';
   }
 }

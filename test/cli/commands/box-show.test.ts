@@ -1,43 +1,43 @@
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { wantedBox } from '../../../src/lab/box.ts';
-import { sha256, writeSmallBox } from '../../lab/small-box.ts';
-import { type OwnHalab, ownHalab } from './halab.ts';
+import { getCurrentBox } from '../../../src/lab/box/box.ts';
+import { sha256, writeSmallBox } from '../../lab/box/small-box.ts';
+import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 
 const packages = { bc: '1.07.1-4', 'g++': '4:14.2.0-1+b1' };
-let halab: OwnHalab;
+let halab: IsolatedHalab;
 beforeEach(() => {
-  halab = ownHalab();
+  halab = createIsolatedHalab();
 });
 afterEach(() => halab.remove());
 
-async function shown<T>(...words: string[]): Promise<T> {
-  const { code, said } = await halab.run('box', 'show', '--for', 'rootless', ...words);
-  expect(code, said).toBe(0);
-  return JSON.parse(said) as T;
+async function showAsJson<T>(...args: string[]): Promise<T> {
+  const { code, output } = await halab.run('box', 'show', '--provider', 'rootless', ...args);
+  expect(code, output).toBe(0);
+  return JSON.parse(output) as T;
 }
 
-it('says what is in the box that was built, and what it was made from', async () => {
-  const { file, hash } = wantedBox();
-  writeSmallBox(file, { madeFrom: hash, packages });
-  const { code, said } = await halab.run('box', 'show', '--for', 'rootless');
+it('prints the packages and build inputs of the built box', async () => {
+  const { file, hash } = getCurrentBox();
+  writeSmallBox(file, { inputHash: hash, packages });
+  const { code, output } = await halab.run('box', 'show', '--provider', 'rootless');
   expect(code).toBe(0);
-  expect(said).toMatch(/bc +1\.07\.1-4.*the inputs of this halab, whose hash is/);
-  const told = await shown<{ inputs: { path: string }[] }>('--json');
-  expect(told).toMatchObject({ hash, file, for: 'rootless', packages });
-  expect(told.inputs.map(({ path }) => path)).toContain('vagrant/box/packages.list');
+  expect(output).toMatch(/bc +1\.07\.1-4.*the sources of this halab version \(hash /);
+  const details = await showAsJson<{ inputs: { path: string }[] }>('--json');
+  expect(details).toMatchObject({ hash, file, for: 'rootless', packages });
+  expect(details.inputs.map(({ path }) => path)).toContain('vagrant/box/packages.list');
 });
 
-it('says of a box from elsewhere that its inputs are not known here', async () => {
+it('reports no build inputs for a box from another halab version', async () => {
   const file = join(halab.home, 'stick', 'my.box');
-  writeSmallBox(file, { kind: 'vmware', packages });
-  expect(await shown('--json', file)).toMatchObject({ for: 'vmware', inputs: null });
+  writeSmallBox(file, { provider: 'vmware', packages });
+  expect(await showAsJson('--json', file)).toMatchObject({ for: 'vmware', inputs: null });
 });
 
-it('prints a bill of materials that names packages as others do', async () => {
-  const { file, hash } = wantedBox();
-  writeSmallBox(file, { madeFrom: hash, packages });
-  const { components } = await shown<{ components: object[] }>('--sbom');
+it('prints an SBOM with standard package URLs', async () => {
+  const { file, hash } = getCurrentBox();
+  writeSmallBox(file, { inputHash: hash, packages });
+  const { components } = await showAsJson<{ components: object[] }>('--sbom');
   expect(components).toMatchObject([
     { type: 'file', name: 'box.img', hashes: [{ alg: 'SHA-256', content: sha256('the image') }] },
     { name: 'bc', version: '1.07.1-4', purl: 'pkg:deb/debian/bc@1.07.1-4?distro=debian-13' },
@@ -45,15 +45,15 @@ it('prints a bill of materials that names packages as others do', async () => {
   ]);
 });
 
-it('tells what to type where there is none, and refuses a damaged one', async () => {
-  const { file, hash } = wantedBox();
-  expect(await halab.run('box', 'show', '--for', 'rootless')).toMatchObject({
+it('suggests building a missing box, and rejects a damaged one', async () => {
+  const { file, hash } = getCurrentBox();
+  expect(await halab.run('box', 'show', '--provider', 'rootless')).toMatchObject({
     code: 2,
-    said: expect.stringContaining('halab box build'),
+    output: expect.stringContaining('halab box build'),
   });
-  writeSmallBox(file, { madeFrom: hash, told: 'another image' });
-  expect(await halab.run('box', 'show', '--for', 'rootless')).toMatchObject({
+  writeSmallBox(file, { inputHash: hash, manifestImage: 'another image' });
+  expect(await halab.run('box', 'show', '--provider', 'rootless')).toMatchObject({
     code: 3,
-    said: expect.stringContaining('it is damaged'),
+    output: expect.stringContaining('the box is damaged'),
   });
 });

@@ -5,13 +5,13 @@ import { delimiter, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { type IPty, spawn } from '@lydell/node-pty';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { getLabDir, newRecord, writeLab } from '../../../src/lab/lab.ts';
+import { createLabState, getLabDir, writeLab } from '../../../src/lab/lab.ts';
 import { formatShellCommand } from '../../../src/util/quote.ts';
 import { buildPrograms } from '../../support/build-programs.ts';
-import { shareCourses } from '../../support/global-setup.ts';
+import { shareCourseCache } from '../../support/global-setup.ts';
 import { until } from '../../support/wait.ts';
 
-/** How each shell starts without anybody's settings, and takes the script. */
+/** How to start each shell without user settings, and how to load the completion script. */
 const shells = {
   bash: { args: ['--norc', '--noprofile', '-i'], load: 'source <(halab completion bash)' },
   zsh: { args: ['-f', '-i'], load: 'source <(halab completion zsh)' },
@@ -19,22 +19,22 @@ const shells = {
 } as const;
 type Shell = keyof typeof shells;
 
-const isThere = (shell: Shell): boolean => spawnSync(shell, ['-c', 'exit 0']).status === 0;
+const isInstalled = (shell: Shell): boolean => spawnSync(shell, ['-c', 'exit 0']).status === 0;
 
-let built = '';
+let buildDir = '';
 beforeAll(async () => {
-  built = await buildPrograms({ main: 'src/main' });
+  buildDir = await buildPrograms({ main: 'src/main' });
 });
-afterAll(() => rmSync(built, { recursive: true }));
+afterAll(() => rmSync(buildDir, { recursive: true }));
 
-let folder = '';
+let dir = '';
 let terminal: IPty | null = null;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'halab-completion-'));
-  vi.stubEnv('HALAB_HOME', join(folder, 'home'));
-  shareCourses(join(folder, 'home'));
-  writeLab(newRecord('default', { machineCount: 2 }));
-  writeLab(newRecord('three'));
+  dir = mkdtempSync(join(tmpdir(), 'halab-completion-'));
+  vi.stubEnv('HALAB_HOME', join(dir, 'home'));
+  shareCourseCache(join(dir, 'home'));
+  writeLab(createLabState('default', { machineCount: 2 }));
+  writeLab(createLabState('three'));
 });
 afterEach(async () => {
   const ended = new Promise<void>((resolve) => {
@@ -45,19 +45,24 @@ afterEach(async () => {
   await ended;
   terminal = null;
   vi.unstubAllEnvs();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(dir, { recursive: true, force: true });
 });
 
-/** A shell in a real terminal, in which `halab` tells what it was given in place of doing it. */
-function open(shell: Shell): { type(line: string): void; until(seen: RegExp): Promise<string> } {
-  const programs = join(folder, 'programs');
-  mkdirSync(programs);
-  const halab = join(programs, 'halab');
+/**
+ * Starts a shell in a pseudo-terminal, with a `halab` that prints its arguments instead of running.
+ */
+function startShell(shell: Shell): {
+  type(line: string): void;
+  until(pattern: RegExp): Promise<string>;
+} {
+  const binDir = join(dir, 'programs');
+  mkdirSync(binDir);
+  const halab = join(binDir, 'halab');
   writeFileSync(
     halab,
     `#!/bin/bash
 case $1 in
-  --complete | completion) exec ${formatShellCommand([process.execPath, join(built, 'main.js')])} "$@" ;;
+  --complete | completion) exec ${formatShellCommand([process.execPath, join(buildDir, 'main.js')])} "$@" ;;
 esac
 printf 'given'; printf '[%s]' "$@"; echo .
 `,
@@ -66,56 +71,59 @@ printf 'given'; printf '[%s]' "$@"; echo .
   const pty = spawn(shell, [...shells[shell].args], {
     cols: 200,
     rows: 40,
-    cwd: folder,
+    cwd: dir,
     env: {
-      PATH: `${programs}${delimiter}${process.env.PATH}`,
-      HOME: folder,
-      HALAB_HOME: join(folder, 'home'),
+      PATH: `${binDir}${delimiter}${process.env.PATH}`,
+      HOME: dir,
+      HALAB_HOME: join(dir, 'home'),
       TERM: 'xterm',
       LANG: 'C.UTF-8',
     },
   });
   terminal = pty;
-  let said = '';
+  let output = '';
   pty.onData((data) => {
-    said += data;
-    // fish waits until the terminal has told what it is (Primary Device Attributes).
+    output += data;
+    // fish waits for the terminal to answer its Primary Device Attributes query.
     if (data.includes('\u001b[c') || data.includes('\u001b[0c')) pty.write('\u001b[?62c');
   });
   return {
     type: (line) => pty.write(line),
-    until: (seen) =>
+    until: (pattern) =>
       until(() => {
-        const text = stripVTControlCharacters(said);
-        expect(text).toMatch(seen);
-        said = '';
+        const text = stripVTControlCharacters(output);
+        expect(text).toMatch(pattern);
+        output = '';
         return text;
       }),
   };
 }
 
-describe.each(Object.keys(shells) as Shell[])('Tab in %s', (shell) => {
-  it('completes commands, what they take, and names with odd characters', async (context) => {
-    if (!isThere(shell)) context.skip(`${shell} is not installed`);
-    const odd = "it's $(touch broken) odd";
-    const checkpoints = [{ name: odd, madeAt: '' }];
+describe.each(Object.keys(shells) as Shell[])('tab completion in %s', (shell) => {
+  it('completes commands, arguments, and names with special characters', async (context) => {
+    if (!isInstalled(shell)) context.skip(`${shell} is not installed`);
+    const specialName = "it's $(touch broken) odd";
+    const checkpoints = [{ name: specialName, createdAt: '' }];
     writeFileSync(join(getLabDir('three'), 'checkpoints.json'), JSON.stringify({ checkpoints }));
-    writeFileSync(join(folder, 'my-file'), '');
-    const { type, until } = open(shell);
+    writeFileSync(join(dir, 'my-file'), '');
+    const { type, until } = startShell(shell);
     type(`${shells[shell].load}; echo re''ady\r`);
     await until(/ready/);
-    const typed: readonly [string, string][] = [
+    const cases: readonly [string, string][] = [
       ['halab --lab th\tsh\tst\t', '[--lab][three][shell][storage]'],
       ['halab --lab=th\tshell st\t', '[--lab=three][shell][storage]'],
       ['halab learn first-c\t--verb\t', '[learn][first-cluster][--verbose]'],
-      ['halab --lab three checkpoint restore it\t', `[--lab][three][checkpoint][restore][${odd}]`],
+      [
+        'halab --lab three checkpoint restore it\t',
+        `[--lab][three][checkpoint][restore][${specialName}]`,
+      ],
       ['halab report my-f\t', '[report][my-file]'],
     ];
-    for (const [line, given] of typed) {
+    for (const [line, expectedArgs] of cases) {
       type(`${line}\r`);
-      expect(await until(/given.*\]\./)).toContain(`given${given}.`);
+      expect(await until(/given.*\]\./)).toContain(`given${expectedArgs}.`);
     }
-    expect(existsSync(join(folder, 'broken'))).toBe(false);
+    expect(existsSync(join(dir, 'broken'))).toBe(false);
     writeFileSync(join(getLabDir('default'), 'lab.json'), 'nonsense');
     type('halab shell n\t\r');
     const text = await until(/given.*\]\./);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { toOthers } from '../../../src/cli/commands/desk.ts';
+import { formatRemoteAccessNotice } from '../../../src/cli/commands/desk.ts';
 import { createStubLab } from '../../../src/lab/lab.ts';
 
 it.each([
@@ -8,8 +8,16 @@ it.each([
   ['libvirt', false],
   ['virtualbox', false],
   ['vmware', false],
-] as const)('tells what guests reach with the provider %s', (provider, isClosed) => {
-  const warning = toOthers('https://192.0.2.7/', '', createStubLab('test', { provider }));
-  expect(warning.includes('Nothing else on this computer is given away')).toBe(isClosed);
-  expect(warning.includes(`every network that the provider ${provider} allows`)).toBe(!isClosed);
+] as const)('warns what remote users can reach with the provider %s', (provider, isIsolated) => {
+  const warning = formatRemoteAccessNotice(
+    'https://192.0.2.7/',
+    '',
+    createStubLab('test', { provider }),
+  );
+  expect(warning.includes('can access only the lab, and nothing else on this host')).toBe(
+    isIsolated,
+  );
+  expect(warning.includes(`every network that the provider\n"${provider}" allows`)).toBe(
+    !isIsolated,
+  );
 });

@@ -1,19 +1,19 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { type OwnHalab, ownHalab } from './halab.ts';
+import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 
-let halab: OwnHalab;
+let halab: IsolatedHalab;
 beforeEach(() => {
-  halab = ownHalab();
+  halab = createIsolatedHalab();
 });
 afterEach(() => halab.remove());
 
 it.each([
-  [['help'], 'How it works: halab help lab | providers | boxes | courses'],
+  [['help'], 'Help topics: halab help lab | providers | boxes | courses'],
   [['help', 'providers'], 'Providers: where the machines run'],
   [['help', 'box', 'show'], 'Usage: halab box show'],
-  [['--help'], 'How it works: halab help'],
-])('halab %j', async (words, text) => {
-  const { code, said } = await halab.run(...words);
-  expect(said).toContain(text);
+  [['--help'], 'Help topics: halab help'],
+])('prints the matching help for halab %j', async (args, text) => {
+  const { code, output } = await halab.run(...args);
+  expect(output).toContain(text);
   expect(code).toBe(0);
 });

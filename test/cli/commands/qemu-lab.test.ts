@@ -1,27 +1,34 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { noSwitch } from '../../../src/cli/commands/doctor.ts';
-import { newRecord, writeLab } from '../../../src/lab/lab.ts';
-import { type OwnHalab, ownHalab } from './halab.ts';
+import { createSwitchFinding } from '../../../src/app/lifecycle/doctor.ts';
+import { createLabState, writeLab } from '../../../src/lab/lab.ts';
+import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 
-// What is said of a lab that is like the rootless one in some things, and like Vagrant's others in the rest.
+// A qemu lab stores its disks like a rootless lab, but has no fence device, like other providers.
 
-let halab: OwnHalab;
+let halab: IsolatedHalab;
 beforeEach(() => {
-  halab = ownHalab();
+  halab = createIsolatedHalab();
 });
 afterEach(() => halab.remove());
 
 it.each([
   ['qemu', false],
   ['virtualbox', true],
-] as const)("status of %s says that the disks are the hypervisor's: %s", async (provider, says) => {
-  writeLab(newRecord('default', { provider, machineCount: 2, complete: true }));
-  const { code, said } = await halab.run('status');
-  expect(code).toBe(0);
-  expect(said.includes("disks are the hypervisor's")).toBe(says);
-});
+] as const)(
+  'status of a %s lab notes that the disks are stored elsewhere: %s',
+  async (provider, hasNote) => {
+    writeLab(createLabState('default', { provider, machineCount: 2, complete: true }));
+    const { code, output } = await halab.run('status');
+    expect(code).toBe(0);
+    expect(output.includes('the hypervisor stores the VM disks elsewhere')).toBe(hasNote);
+  },
+);
 
-it('the doctor misses no power switch where there never is one', () => {
-  expect(JSON.stringify(noSwitch({ noPowerSwitch: 'There is none.' }))).not.toContain('power');
-  expect(noSwitch({ noPowerSwitch: null }).found).toContain("the nodes' power");
+it('doctor mentions the fence device only for providers that have one', () => {
+  expect(
+    JSON.stringify(createSwitchFinding('default', { noFenceDeviceReason: 'There is none.' })),
+  ).not.toContain('fence');
+  expect(createSwitchFinding('default', { noFenceDeviceReason: null }).found).toContain(
+    'the fence device',
+  );
 });

@@ -1,147 +1,154 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { realTools } from '../../../src/app/session/session.ts';
-import { openStudy } from '../../../src/app/session/study.ts';
-import { actionsOn } from '../../../src/cli/commands/lab-actions.ts';
-import type { GuideActions } from '../../../src/cli/terminal/guide-actions.ts';
+import { createLabActions } from '../../../src/app/create-lab-actions.ts';
+import type { LabActions } from '../../../src/app/lab-actions.ts';
+import { openCourseState } from '../../../src/app/session/course-state.ts';
+import { defaultSessionDeps } from '../../../src/app/session/session.ts';
 import type { Lesson } from '../../../src/course/lesson.ts';
-import { changeLab, readLab, type StandingFault } from '../../../src/lab/lab.ts';
+import { type ActiveFault, readLab, updateLab } from '../../../src/lab/lab.ts';
 import { withLock } from '../../../src/lab/lock.ts';
 import { HalabError } from '../../../src/util/errors.ts';
 import type { Emit } from '../../../src/util/events.ts';
-import { type LabInMemory, makeLabInMemory } from '../../support/in-memory-lab.ts';
-import { type OwnHalab, ownHalab } from './halab.ts';
+import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
+import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 
-// What commands do with a lab in which something stands.
+// Tests how commands behave in a lab with active faults or an interrupted drill.
 
-vi.mock('../../../src/lab/bring-up.ts', () => ({ bringUp: async () => {} }));
-vi.mock('../../../src/lab/host/examine.ts', async (original) => ({
+vi.mock('../../../src/lab/bring-up/bring-up.ts', () => ({ bringUp: async () => {} }));
+vi.mock('../../../src/lab/host/check-host.ts', async (original) => ({
   ...(await original<object>()),
-  examine: async () => [],
+  checkHost: async () => [],
 }));
-vi.mock('../../../src/cli/commands/ctrl-c.ts', () => ({
-  interruption: () => ctrlC.signal,
+vi.mock('../../../src/cli/interrupt.ts', () => ({
+  createInterruptSignal: () => ctrlC.signal,
   wasInterrupted: () => ctrlC.signal.aborted,
 }));
 
 let ctrlC: AbortController;
-let halab: OwnHalab;
-let memory: LabInMemory;
+let halab: IsolatedHalab;
+let inMemoryLab: InMemoryLab;
 beforeEach(() => {
   ctrlC = new AbortController();
-  halab = ownHalab();
-  memory = makeLabInMemory({ provider: 'virtualbox' });
-  memory.recorded = () => 'vip-started';
-  Object.assign(realTools, memory.tools);
+  halab = createIsolatedHalab();
+  inMemoryLab = createInMemoryLab({ provider: 'virtualbox' });
+  inMemoryLab.fixture = () => 'vip-started';
+  Object.assign(defaultSessionDeps, inMemoryLab.deps);
 });
 afterEach(() => {
-  memory.remove();
+  inMemoryLab.remove();
   halab.remove();
 });
 
-const run = (...words: string[]) => halab.run('--lab', 'test', ...words);
-const standing = () => readLab('test').record.standing;
+const run = (...args: string[]) => halab.run('--lab', 'test', ...args);
+const readActiveFaults = () => readLab('test').state.activeFaults;
 
 function cutPower(machine: string, drill: string | null): void {
-  const fault: StandingFault = {
+  const fault: ActiveFault = {
     ...{ kind: 'power-off', machine, since: '2026-11-30T08:00:00.000Z', until: null },
     ...{ units: [], parameters: {}, timer: null, timerStarted: null, drill },
   };
-  changeLab(memory.lab, { standing: [...standing(), fault] });
-  memory.power[machine] = 'off';
+  updateLab(inMemoryLab.lab, { activeFaults: [...readActiveFaults(), fault] });
+  inMemoryLab.power[machine] = 'off';
 }
 
-/** A drill was killed, and its machine does not come back. */
-function wedge(): void {
+/** Simulates a killed drill whose machine fails to start again. */
+function simulateStuckDrill(): void {
   cutPower('node1', 'power-cut');
-  memory.before = (question) => {
-    if (question === 'start node1') throw new HalabError('It does not start.');
+  inMemoryLab.beforeCall = (call) => {
+    if (call === 'start node1') throw new HalabError('It does not start.');
   };
 }
 
-describe('the guide and the desk', () => {
+describe('the actions of the guided CLI and the web UI', () => {
   const { signal } = new AbortController();
-  let actions: GuideActions;
+  let actions: LabActions;
   beforeEach(async () => {
-    actions = actionsOn('test', await openStudy('test'));
+    actions = createLabActions('test', await openCourseState('test'));
   });
-  const look = (emit: Emit = () => {}) =>
-    actions.enterLesson(actions.course().lessons[0] as Lesson, signal, emit);
+  const checkPrerequisites = (emit: Emit = () => {}) =>
+    actions.checkPrerequisites(actions.course().lessons[0] as Lesson, signal, emit);
 
   it.each([
     ['running', 'running', 'up'],
     ['off', 'running', 'up'],
     ['off', 'off', 'down'],
   ] as const)(
-    "call a lab with a drill's machine %s and the other %s: %s",
+    'report a lab whose drill target is %s and whose other node is %s as %s',
     async (node1, node2, state) => {
-      wedge();
-      Object.assign(memory.power, { node1, node2 });
-      expect(await actions.lab()).toMatchObject({ state });
+      simulateStuckDrill();
+      Object.assign(inMemoryLab.power, { node1, node2 });
+      expect(await actions.getLabStatus()).toMatchObject({ state });
     },
   );
 
-  it('bring machines up though a drill cannot be put back', async () => {
-    wedge();
+  it('start the VMs even if a drill cannot be reverted', async () => {
+    simulateStuckDrill();
     await expect(actions.bringUp(() => {}, signal)).resolves.toBeUndefined();
   });
 
-  it('mend what was killed since they last looked, try again, and say so', async () => {
-    await look();
-    wedge();
-    memory.isPrepared = false;
-    await expect(look()).rejects.toThrow('It does not start.');
-    expect(memory.isPrepared).toBe(true);
-    memory.before = () => {};
+  it('recover what was killed since the last action, retry after a failure, and report it', async () => {
+    await checkPrerequisites();
+    simulateStuckDrill();
+    inMemoryLab.isPrepared = false;
+    await expect(checkPrerequisites()).rejects.toThrow('It does not start.');
+    expect(inMemoryLab.isPrepared).toBe(true);
+    inMemoryLab.beforeCall = () => {};
     const emit = vi.fn();
-    await look(emit);
-    expect(standing()).toEqual([]);
-    expect(emit).toHaveBeenCalledWith(expect.objectContaining({ code: 'drill-cut-short' }));
+    await checkPrerequisites(emit);
+    expect(readActiveFaults()).toEqual([]);
+    expect(emit).toHaveBeenCalledWith(expect.objectContaining({ code: 'drill-interrupted' }));
   });
 
-  it('look on while another halab drills', async () => {
+  it('leave the fault in place while another process runs the drill', async () => {
     cutPower('node1', 'power-cut');
-    await withLock('test', 'a drill', () => look());
-    expect(memory.power.node1).toBe('off');
+    await withLock('test', 'a drill', () => checkPrerequisites());
+    expect(inMemoryLab.power.node1).toBe('off');
   });
 });
 
-it('one fault is undone though a drill cannot be put back', async () => {
-  wedge();
+it('reverts a single fault even if a drill cannot be reverted', async () => {
+  simulateStuckDrill();
   cutPower('node2', null);
   expect(await run('fault', '--undo', 'power-off', 'node2')).toMatchObject({ code: 0 });
-  expect(standing()).toMatchObject([{ machine: 'node1' }]);
+  expect(readActiveFaults()).toMatchObject([{ machine: 'node1' }]);
 });
 
-describe('what stands', () => {
+describe('an active fault', () => {
   beforeEach(() => cutPower('node2', null));
 
-  it.each(['lessons', 'learn', 'doctor', 'report'])('is said by halab %s', async (command) => {
-    const file = command === 'report' ? [`${halab.programs}/a.tar.gz`] : [];
-    expect((await run(command, ...file)).said).toContain('node2 was broken at');
+  it.each(['lessons', 'learn', 'doctor', 'report'])('is reported by halab %s', async (command) => {
+    const file = command === 'report' ? [`${halab.binDir}/a.tar.gz`] : [];
+    expect((await run(command, ...file)).output).toContain(
+      'Fault power-off was injected on node2 at',
+    );
   });
 
-  it('leaves JSON as JSON', async () => {
-    changeLab(readLab('test'), { complete: false });
-    expect(JSON.parse((await run('lessons', '--json')).said)).toBeInstanceOf(Array);
-    expect(JSON.parse((await run('doctor', '--json')).said).standing).toEqual(standing());
+  it('does not corrupt JSON output', async () => {
+    updateLab(readLab('test'), { complete: false });
+    expect(JSON.parse((await run('lessons', '--json')).output)).toBeInstanceOf(Array);
+    expect(JSON.parse((await run('doctor', '--json')).output).activeFaults).toEqual(
+      readActiveFaults(),
+    );
   });
 });
 
-describe('a provider that cannot list its machines', () => {
-  it('is told by status, beside all else', async () => {
+describe('a provider error while listing the VMs', () => {
+  it('is reported by status along with everything else', async () => {
     const states = () => Promise.reject(new HalabError('No list.'));
-    realTools.providerOf = (lab) => ({ ...memory.tools.providerOf(lab), states });
+    defaultSessionDeps.createProvider = (lab) => ({
+      ...inMemoryLab.deps.createProvider(lab),
+      getStates: states,
+    });
     expect(await run('status')).toEqual({
       code: 0,
-      said: expect.stringMatching(/unknown.*Lesson:.*Problem: No list/),
+      output: expect.stringMatching(/unknown.*Lesson:.*Problem: No list/),
     });
-    expect(JSON.parse((await run('status', '--json')).said).problems).toEqual(['No list.']);
+    expect(JSON.parse((await run('status', '--json')).output).problems).toEqual(['No list.']);
   });
 
-  it('is told by report, which is written', async () => {
-    expect(await run('report', `${halab.programs}/a.tar.gz`)).toEqual({
+  it('is reported by report, which still writes the archive', async () => {
+    expect(await run('report', `${halab.binDir}/a.tar.gz`)).toEqual({
       code: 0,
-      said: expect.stringMatching(/cannot be listed.*Written:/),
+      output: expect.stringMatching(/Cannot list the machines.*Wrote /),
     });
   });
 });
@@ -149,10 +156,10 @@ describe('a provider that cannot list its machines', () => {
 it.each([
   ['on node1', 'running'],
   ['power off node1', 'off'],
-])('halab fault with a Ctrl-C at "%s" leaves the machine %s', async (moment, power) => {
-  memory.before = (question) => {
-    if (question.startsWith(moment)) ctrlC.abort();
+])('halab fault interrupted at "%s" leaves the machine %s', async (moment, power) => {
+  inMemoryLab.beforeCall = (call) => {
+    if (call.startsWith(moment)) ctrlC.abort();
   };
   expect(await run('fault', 'power-off', 'node1', '--json')).toMatchObject({ code: 130 });
-  expect(memory.power.node1).toBe(power);
+  expect(inMemoryLab.power.node1).toBe(power);
 });

@@ -1,23 +1,30 @@
 import { expect, test } from 'vitest';
-import { powerSwitchInWords } from '../../../src/cli/commands/status.ts';
-import type { Switching } from '../../../src/lab/providers/provider.ts';
+import { formatFenceDeviceStatus } from '../../../src/cli/commands/status.ts';
+import type { FenceEvent } from '../../../src/lab/providers/provider.ts';
 
-const done = (machine: string, did: Switching['did']): Switching => ({
+const createFenceEvent = (machine: string, action: FenceEvent['action']): FenceEvent => ({
   at: '2026-12-17T17:00:00.000Z',
   by: 'node1',
   machine,
-  did,
+  action,
 });
 
 test.each([
-  [[], /^no node has used it$/],
-  [[done('node2', 'off')], /^node1 turned node2 off at \d\d:00:00$/],
-  [[done('node2', 'off'), done('node2', 'reboot')], /^node1 turned node2 off and on at /],
-])('what the power switch did last: %j', (all, sentence) => {
-  expect(powerSwitchInWords({ noPowerSwitch: null, switchings: () => all })).toMatch(sentence);
+  [[], /^not used yet$/],
+  [[createFenceEvent('node2', 'off')], /^node1 turned node2 off at \d\d:00:00$/],
+  [
+    [createFenceEvent('node2', 'off'), createFenceEvent('node2', 'reboot')],
+    /^node1 turned node2 off and on at /,
+  ],
+])('describes the last action of the fence device: %j', (fenceEvents, expected) => {
+  expect(formatFenceDeviceStatus({ noFenceDeviceReason: null, fenceEvents: fenceEvents })).toMatch(
+    expected,
+  );
 });
 
-test('where there is none, why', () => {
-  const noPowerSwitch = 'There is none here.';
-  expect(powerSwitchInWords({ noPowerSwitch, switchings: () => [] })).toBe(noPowerSwitch);
+test('explains why a lab has no fence device', () => {
+  const noFenceDeviceReason = 'There is none here.';
+  expect(formatFenceDeviceStatus({ noFenceDeviceReason, fenceEvents: [] })).toBe(
+    noFenceDeviceReason,
+  );
 });

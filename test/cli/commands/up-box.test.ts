@@ -1,27 +1,27 @@
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { labExists } from '../../../src/lab/lab.ts';
-import { writeSmallBox } from '../../lab/small-box.ts';
-import { type OwnHalab, ownHalab } from './halab.ts';
+import { writeSmallBox } from '../../lab/box/small-box.ts';
+import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 
-let halab: OwnHalab;
+let halab: IsolatedHalab;
 beforeEach(() => {
-  halab = ownHalab();
+  halab = createIsolatedHalab();
 });
 afterEach(() => halab.remove());
 
-it('takes no other box than the one whose hash is given', async () => {
+it('rejects a box that does not match --sha256', async () => {
   const file = join(halab.home, 'stick', 'my.box');
-  writeSmallBox(file, { kind: 'virtualbox' });
-  const other = 'ab'.repeat(32);
-  const { code, said } = await halab.run('up', '--box', file, '--sha256', other);
+  writeSmallBox(file, { provider: 'virtualbox' });
+  const wrongChecksum = 'ab'.repeat(32);
+  const { code, output } = await halab.run('up', '--box', file, '--sha256', wrongChecksum);
   expect(code).toBe(3);
-  expect(said).toMatch(/it is another one: its SHA-256 is [0-9a-f]{64}, not abab/);
+  expect(output).toMatch(/the file's SHA-256 is [0-9a-f]{64}, but (ab){32} was expected/);
   expect(labExists('default')).toBe(false);
 });
 
-it('wants to be told the box that a hash is for', async () => {
-  const { code, said } = await halab.run('up', '--sha256', 'ab'.repeat(32));
+it('rejects --sha256 without --box', async () => {
+  const { code, output } = await halab.run('up', '--sha256', 'ab'.repeat(32));
   expect(code).toBe(2);
-  expect(said).toContain('--sha256 is for a box that --box names.');
+  expect(output).toContain('--sha256 can only be used together with --box.');
 });

@@ -1,27 +1,27 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type * as open from '../../../src/app/session/open.ts';
-import { up } from '../../../src/cli/commands/up.ts';
-import type * as bringUp from '../../../src/lab/bring-up.ts';
-import { sshConnections } from '../../../src/lab/connections.ts';
-import { changeLab, readLab, type StandingFault } from '../../../src/lab/lab.ts';
-import { type ComputerInMemory, makeComputerInMemory } from '../../lab/libvirt-in-memory.ts';
+import { runUpCommand } from '../../../src/cli/commands/up.ts';
+import type * as bringUp from '../../../src/lab/bring-up/bring-up.ts';
+import { createSshConnections } from '../../../src/lab/connections.ts';
+import { type ActiveFault, readLab, updateLab } from '../../../src/lab/lab.ts';
+import { createFakeHost, type FakeHost } from '../../lab/providers/rootless/fake-libvirt.ts';
 
-// "halab up" from its first word to its last, on a computer in memory.
-const at = vi.hoisted(() => ({ computer: null as unknown }));
-const here = (): ComputerInMemory => at.computer as ComputerInMemory;
-vi.mock('../../../src/app/session/kept-course.ts', () => ({
-  courseOf: async () => ({ lessons: [] }),
+// Runs `halab up` from start to finish against an in-memory host.
+const mocks = vi.hoisted(() => ({ host: null as unknown }));
+const getHost = (): FakeHost => mocks.host as FakeHost;
+vi.mock('../../../src/app/session/course-cache.ts', () => ({
+  loadLabCourse: async () => ({ lessons: [] }),
 }));
-vi.mock('../../../src/cli/commands/make-ready.ts', () => ({
-  makeReady: async () => {},
+vi.mock('../../../src/app/lifecycle/preflight.ts', () => ({
+  ensureHostReady: async () => {},
   findAccelerator: async () => 'qemu',
 }));
-vi.mock('../../../src/lab/bring-up.ts', async (original) => {
+vi.mock('../../../src/lab/bring-up/bring-up.ts', async (original) => {
   const real = await original<typeof bringUp>();
   return {
     bringUp: ((lab, options) => {
-      const { run, reach } = here();
-      return real.bringUp(lab, { ...options, run, reach, patience: 5 });
+      const { run, deps: reach } = getHost();
+      return real.bringUp(lab, { ...options, run, deps: reach, sshTimeoutMs: 5 });
     }) satisfies typeof real.bringUp,
   };
 });
@@ -29,48 +29,48 @@ vi.mock('../../../src/app/session/open.ts', async (original) => {
   const real = await original<typeof open>();
   return {
     openSession: ((name, emit) => {
-      const { run, reach } = here();
-      const tools = {
-        shellOf: (lab) => reach.shellOf(lab, run),
-        providerOf: (lab) => reach.providerOf(lab, run),
-        connectionsOf: (lab) => sshConnections(lab, run),
-      } satisfies open.OpenOptions['tools'];
-      return real.openSession(name, emit, { tools });
+      const { run, deps: reach } = getHost();
+      const deps = {
+        createShell: (lab) => reach.createShell(lab, run),
+        createProvider: (lab) => reach.createProvider(lab, run),
+        createConnections: (lab) => createSshConnections(lab, run),
+      } satisfies open.OpenOptions['deps'];
+      return real.openSession(name, emit, { deps });
     }) satisfies typeof real.openSession,
   };
 });
 
-const global = { lab: 'test', labNamed: true, yes: true, verbose: false };
-const fault: StandingFault = {
+const global = { lab: 'test', isLabExplicit: true, yes: true, verbose: false };
+const fault: ActiveFault = {
   ...{ kind: 'power-off', machine: 'node2', since: '2026-11-30T08:00:00.000Z', until: null },
   ...{ units: ['corosync.service'], parameters: {}, timer: null, timerStarted: null, drill: null },
 };
 
-let said: string;
+let output: string;
 beforeEach(async () => {
-  at.computer = await makeComputerInMemory();
-  said = '';
-  const hear = (text: string | Uint8Array): boolean => {
-    said += text;
+  mocks.host = await createFakeHost();
+  output = '';
+  const capture = (text: string | Uint8Array): boolean => {
+    output += text;
     return true;
   };
-  vi.spyOn(process.stderr, 'write').mockImplementation(hear);
-  vi.spyOn(process.stdout, 'write').mockImplementation(hear);
-  expect(await up(global, { json: false })).toBe(0);
+  vi.spyOn(process.stderr, 'write').mockImplementation(capture);
+  vi.spyOn(process.stdout, 'write').mockImplementation(capture);
+  expect(await runUpCommand(global, { json: false })).toBe(0);
 });
 afterEach(() => {
   vi.restoreAllMocks();
-  here().remove();
+  getHost().remove();
 });
 
 it.each([
-  ['a drill that was cut short, which is put back then', { ...fault, drill: 'cut' }, []],
-  ['a fault of the learner, which stands on', fault, [fault]],
-])('turns a machine off and on that hangs, in spite of %s', async (_, before, after) => {
-  changeLab(readLab('test'), { standing: [before] });
-  here().hung.add('node2');
-  expect(await up(global, { json: false })).toBe(0);
-  expect(said).toContain('node2 runs and does not answer. Turning it off and on.');
-  expect(here().hung.size).toBe(0);
-  expect(readLab('test').record.standing).toEqual(after);
+  ['an interrupted drill, which is then reverted', { ...fault, drill: 'cut' }, []],
+  ['a manual fault, which stays active', fault, [fault]],
+])('power-cycles a hung VM despite %s', async (_, before, after) => {
+  updateLab(readLab('test'), { activeFaults: [before] });
+  getHost().hung.add('node2');
+  expect(await runUpCommand(global, { json: false })).toBe(0);
+  expect(output).toContain('node2 is running but does not respond. Power-cycling it.');
+  expect(getHost().hung.size).toBe(0);
+  expect(readLab('test').state.activeFaults).toEqual(after);
 });

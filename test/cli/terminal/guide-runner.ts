@@ -2,78 +2,84 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { judgeOutage } from '../../../src/app/drills/client.ts';
-import { readPingLog } from '../../../src/app/drills/outage.ts';
+import { evaluateOutage } from '../../../src/app/drills/client.ts';
+import { parsePingLog } from '../../../src/app/drills/outage.ts';
+import type { LabActions } from '../../../src/app/lab-actions.ts';
+import { revealNextHint } from '../../../src/app/session/course-state.ts';
 import { readProgress, writeProgress } from '../../../src/app/session/progress-file.ts';
-import { nextHint } from '../../../src/app/session/study.ts';
-import { runGuide } from '../../../src/cli/terminal/guide.ts';
-import type { GuideActions } from '../../../src/cli/terminal/guide-actions.ts';
+import { runGuide } from '../../../src/cli/terminal/guide/index.ts';
 import { renderError } from '../../../src/cli/terminal/render.ts';
-import { type CheckSpec, judge } from '../../../src/course/checks/index.ts';
-import type { Verdict } from '../../../src/course/checks/verdict.ts';
+import { type CheckSpec, evaluateCheck } from '../../../src/course/checks/index.ts';
+import {
+  type FormattedVerdict,
+  formatVerdict,
+  isPassed,
+} from '../../../src/course/checks/verdict.ts';
 import { loadCourse } from '../../../src/course/load.ts';
 import {
-  begunAfter,
-  drillPassed,
-  hintsShown,
-  lessonEntered,
-  lessonReset,
+  countHintsShown,
+  getStartedDependents,
+  markDrillPassed,
+  markLessonEntered,
+  markTaskDone,
   type Progress,
-  taskDone,
+  resetLessonProgress,
 } from '../../../src/course/progress.ts';
-import { defaultLayout, variablesOf } from '../../../src/lab/layout.ts';
+import { defaultLayout, getLabVariables } from '../../../src/lab/layout.ts';
 import { ExitCode, HalabError } from '../../../src/util/errors.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 
-/** What a test asks of the runner, in the variable GUIDE. */
-export interface Scene {
-  /** Where progress and the lab are kept. */
-  readonly folder: string;
-  /** Recorded states that the machines are in, one look after the other; the last one stays. */
+/** The scenario that a test passes as JSON in $GUIDE. */
+export interface Scenario {
+  /** The directory for the progress file and the fake lab's state. */
+  readonly dir: string;
+  /** The recorded states that successive polls return. The last one repeats. */
   readonly states: readonly string[];
   readonly yes?: boolean;
-  /** The bring-up goes on until it is interrupted or the file `enough` is in the folder; or it heeds nothing. */
-  readonly endless?: 'orderly' | 'deaf';
-  /** The titles of the courses that there are; one unless said otherwise. */
+  /** Makes the bring-up run until the file `enough` exists. `interruptible` also stops on abort. */
+  readonly endless?: 'interruptible' | 'uninterruptible';
+  /** The titles of the available courses. The default is a single course. */
   readonly courses?: readonly string[];
-  /** The folder of the course; a short one unless said otherwise. */
+  /** The directory of the course. The default is the short test course. */
   readonly course?: string;
-  /** MiB of each machine. */
+  /** The memory of each machine in MiB. */
   readonly memory?: number;
-  /** No lesson can begin. */
+  /** Makes starting a lesson fail. */
   readonly busy?: boolean;
-  /** The bring-up fails at its end. */
+  /** Makes the bring-up fail at its end. */
   readonly failing?: boolean;
-  /** No shell finds the command halab. */
-  readonly noCommand?: boolean;
-  /** The computer lacks something that can be mended. */
-  readonly lacking?: boolean;
+  /** Pretends that `halab` is not on the PATH. */
+  readonly missingCli?: boolean;
+  /** Pretends that Vagrant is missing and can be installed. */
+  readonly missingVagrant?: boolean;
 }
 
-const file = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
+const resolvePath = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** The guide over a lab without machines: each look at them sees a state that was recorded from real ones. */
-function recordedActions(scene: Scene): GuideActions {
-  const labFile = join(scene.folder, 'lab');
-  const progressFile = join(scene.folder, 'progress.json');
-  const commandFile = join(scene.folder, 'command');
-  const read = loadCourse(scene.course ?? file('course'), {
+/** Creates lab actions without VMs. Each poll returns a state that was recorded from real VMs. */
+function createRecordedActions(scenario: Scenario): LabActions {
+  const labFile = join(scenario.dir, 'lab');
+  const progressFile = join(scenario.dir, 'progress.json');
+  const commandFile = join(scenario.dir, 'command');
+  const loaded = loadCourse(scenario.course ?? resolvePath('course'), {
     machines,
-    variables: variablesOf(defaultLayout),
+    variables: getLabVariables(defaultLayout),
   });
-  const course = { ...read, memory: scene.memory };
-  let looks = 0;
-  let lacking = scene.lacking === true;
+  const course = { ...loaded, memory: scenario.memory };
+  let pollCount = 0;
+  let isVagrantMissing = scenario.missingVagrant === true;
   const progress = (): Progress => readProgress(progressFile).progress;
   const update = (change: (progress: Progress) => Progress): Progress => {
     const changed = change(progress());
     writeProgress(progressFile, changed);
     return changed;
   };
-  const look = (checks: readonly CheckSpec[]): Verdict[] => {
-    const name = scene.states[Math.min(looks, scene.states.length - 1)] ?? '';
-    looks += 1;
-    return checks.map((spec) => judge(spec, recordedState(name), machines));
+  const poll = (checks: readonly CheckSpec[]): FormattedVerdict[] => {
+    const name = scenario.states[Math.min(pollCount, scenario.states.length - 1)] ?? '';
+    pollCount += 1;
+    return checks.map((spec) =>
+      formatVerdict(evaluateCheck(spec, recordedState(name), machines), 'default'),
+    );
   };
   const findings = () => [
     {
@@ -87,12 +93,12 @@ function recordedActions(scene: Scene): GuideActions {
     {
       id: 'vagrant',
       title: 'Vagrant',
-      status: lacking ? ('missing' as const) : ('ok' as const),
-      found: lacking ? 'no Vagrant' : 'Vagrant 2.3.4',
+      status: isVagrantMissing ? ('missing' as const) : ('ok' as const),
+      found: isVagrantMissing ? 'no Vagrant' : 'Vagrant 2.3.4',
       needed: 'Vagrant 2.3 or newer',
-      fix: lacking
+      fix: isVagrantMissing
         ? {
-            explain: 'Install the package.',
+            explanation: 'Install the package.',
             packages: ['vagrant'],
             commands: ['sudo apt-get install vagrant'],
           }
@@ -100,31 +106,32 @@ function recordedActions(scene: Scene): GuideActions {
     },
   ];
   return {
-    labPlan: () => ({ folder: '~/.local/share/halab', memoryMiB: 928, diskMiB: 4096 }),
-    commandOffer: () =>
-      scene.noCommand === true && !existsSync(commandFile)
+    labName: 'default',
+    getLabPlan: () => ({ dataDir: '~/.local/share/halab', memoryMiB: 928, diskMiB: 4096 }),
+    getCliInstallOffer: () =>
+      scenario.missingCli === true && !existsSync(commandFile)
         ? {
             files: ['~/.local/bin/halab', '~/.bashrc'],
-            without: "alias halab='node dist/main.js'",
+            aliasCommand: "alias halab='node dist/main.js'",
             accept() {
               writeFileSync(commandFile, 'accepted');
-              return 'The command is ~/.local/bin/halab. Every shell finds it now.';
+              return 'Installed ~/.local/bin/halab.';
             },
             decline: () => writeFileSync(commandFile, 'declined'),
           }
         : null,
-    doctor: async () => ({
+    diagnoseHost: async () => ({
       findings: findings(),
-      sentence: lacking ? 'Install this package with apt, as root: vagrant.' : null,
-      manual: [],
+      fixSummary: isVagrantMissing ? 'Install this package with apt, as root: vagrant.' : null,
+      manualSteps: [],
     }),
     async applyFix(emit) {
       emit({ type: 'step-started', step: 'install', title: 'Installing vagrant' });
-      lacking = false;
+      isVagrantMissing = false;
       emit({ type: 'step-done', step: 'install', seconds: 1 });
       return findings();
     },
-    async lab() {
+    async getLabStatus() {
       if (!existsSync(labFile)) return { state: 'none' };
       return {
         state: readFileSync(labFile, 'utf8') === 'up' ? 'up' : 'down',
@@ -133,15 +140,18 @@ function recordedActions(scene: Scene): GuideActions {
         provider: 'rootless',
       };
     },
-    courses: async () =>
-      (scene.courses ?? [course.title]).map((title, at) => ({ name: `course${at + 1}`, title })),
+    listCourses: async () =>
+      (scenario.courses ?? [course.title]).map((title, index) => ({
+        name: `course${index + 1}`,
+        title,
+      })),
     async createLab(choice) {
-      writeFileSync(join(scene.folder, 'course'), choice.course);
+      writeFileSync(join(scenario.dir, 'course'), choice.course);
       writeFileSync(labFile, `down, ${choice.machines}`);
     },
     async bringUp(emit, signal) {
       for (const { name } of machines)
-        emit({ type: 'step-started', step: name, title: `Making ${name}`, estimateSeconds: 80 });
+        emit({ type: 'step-started', step: name, title: `Creating ${name}`, estimateSeconds: 80 });
       emit({
         type: 'step-progress',
         step: 'node2',
@@ -149,59 +159,65 @@ function recordedActions(scene: Scene): GuideActions {
       });
       for (;;) {
         await sleep(700);
-        if (signal.aborted && scene.endless !== 'deaf')
-          throw new HalabError('Interrupted. Nothing is lost: the machines stay as they are.', {
+        if (signal.aborted && scenario.endless !== 'uninterruptible')
+          throw new HalabError('Interrupted. The machines were left as they are.', {
             exitCode: ExitCode.interrupted,
           });
-        if (scene.endless === undefined || existsSync(join(scene.folder, 'enough'))) break;
+        if (scenario.endless === undefined || existsSync(join(scenario.dir, 'enough'))) break;
       }
-      if (scene.failing === true)
-        throw new HalabError('Vagrant could not make the machines.', { next: 'halab up' });
+      if (scenario.failing === true)
+        throw new HalabError('Vagrant could not create the machines.', { next: 'halab up' });
       for (const { name } of machines) emit({ type: 'step-done', step: name, seconds: 0.7 });
       writeFileSync(labFile, 'up');
     },
     course: () => course,
-    progress,
-    async enterLesson(lesson) {
-      return lesson.entry.length === 0 ? [] : look(lesson.entry);
+    readProgress: progress,
+    async checkPrerequisites(lesson) {
+      return lesson.entry.length === 0 ? [] : poll(lesson.entry);
     },
     async beginLesson(lesson) {
-      if (scene.busy === true) throw new HalabError('Another halab is at work on this lab.');
-      update((progress) => lessonEntered(progress, lesson.id, new Date()));
+      if (scenario.busy === true) throw new HalabError('Another halab process is using this lab.');
+      update((progress) => markLessonEntered(progress, lesson.id, new Date()));
     },
-    async resetPlan(lesson) {
+    async planReset(lesson) {
       const { progress } = readProgress(progressFile);
       return {
-        sentence: `All machines go back to the start of "${lesson.title}".`,
-        later: begunAfter(course, progress, lesson),
+        summary: `All machines will be reset to the start of "${lesson.title}".`,
+        laterLessons: getStartedDependents(course, progress, lesson),
       };
     },
-    async reset(lesson, forget) {
-      update((progress) => lessonReset(course, progress, lesson, { forget, at: new Date() }));
+    async resetLesson(lesson, forget) {
+      update((progress) =>
+        resetLessonProgress(course, progress, lesson, { forget, at: new Date() }),
+      );
     },
-    async check(lesson, task, onWait) {
+    async checkTask(lesson, task, onWait) {
       onWait('no state yet');
-      const verdicts = look(task.checks);
-      const passed = verdicts.every((verdict) => verdict.passed);
-      if (passed) update((progress) => taskDone(progress, lesson.id, task.id, 'seen', new Date()));
-      return { passed, verdicts, noticed: [] };
+      const verdicts = poll(task.checks);
+      const passed = verdicts.every(isPassed);
+      if (passed)
+        update((progress) => markTaskDone(progress, lesson.id, task.id, 'seen', new Date()));
+      return { passed, verdicts, commonMistakes: [] };
     },
-    missing: async (task) => look(task.checks).find(({ passed }) => !passed) ?? null,
-    hintsShown: (lesson, task) => hintsShown(progress(), lesson.id, task.id),
-    nextHint: (lesson, task) => nextHint({ progress, update }, lesson, task),
+    findFirstFailure: async (task) =>
+      poll(task.checks).find((verdict) => !isPassed(verdict)) ?? null,
+    countHintsShown: (lesson, task) => countHintsShown(progress(), lesson.id, task.id),
+    revealNextHint: (lesson, task) => revealNextHint({ update }, lesson, task),
     async openShell(machine) {
       process.stdout.write(`this is ${machine}\n`);
     },
-    async drill(lesson, drill, emit) {
-      emit({ type: 'note', code: 'a-test', text: 'The client asks ten times a second.' });
-      const outage = readPingLog(readFileSync(file('../fixtures/outage/link-back.txt'), 'utf8'));
+    async runDrill(lesson, drill, emit) {
+      emit({ type: 'note', code: 'a-test', text: 'The client pings ten times a second.' });
+      const outage = parsePingLog(
+        readFileSync(resolvePath('../../fixtures/outage/link-back.txt'), 'utf8'),
+      );
       if (drill.outage === undefined) throw new Error(`${drill.id} measures no outage`);
-      const verdict = judgeOutage(outage, drill.outage, 'storage');
-      const verdicts = look([...drill.then, ...drill.after]);
-      const passed = verdict.passed && verdicts.every((one) => one.passed);
+      const verdict = formatVerdict(evaluateOutage(outage, drill.outage, 'storage'), 'default');
+      const verdicts = poll([...drill.then, ...drill.after]);
+      const passed = isPassed(verdict) && verdicts.every(isPassed);
       if (passed)
         update((progress) =>
-          drillPassed(
+          markDrillPassed(
             progress,
             lesson.id,
             drill.id,
@@ -218,7 +234,7 @@ function recordedActions(scene: Scene): GuideActions {
         outage: {
           ...outage,
           client: 'storage',
-          limitSeconds: drill.outage.below,
+          limitSeconds: drill.outage.maxSeconds,
           verdict,
           parts: null,
         },
@@ -232,11 +248,13 @@ function recordedActions(scene: Scene): GuideActions {
   };
 }
 
-/** Runs the guide as `halab` does. @returns its exit code. */
+/** Runs the guided course as `halab` does, and returns the exit code. */
 async function main(): Promise<number> {
-  const scene = JSON.parse(process.env.GUIDE ?? '') as Scene;
+  const scenario = JSON.parse(process.env.GUIDE ?? '') as Scenario;
   try {
-    return await runGuide(recordedActions(scene), { yes: scene.yes ?? false, command: 'halab' });
+    return await runGuide(createRecordedActions(scenario), {
+      yes: scenario.yes ?? false,
+    });
   } catch (error) {
     process.stderr.write(`${renderError(error)}\n`);
     return error instanceof HalabError ? error.exitCode : ExitCode.error;

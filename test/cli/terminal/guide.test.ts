@@ -14,361 +14,370 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { buildPrograms } from '../../support/build-programs.ts';
-import type { Scene } from './guide-runner.ts';
-import { TerminalProgram } from './terminal.ts';
+import type { Scenario } from './guide-runner.ts';
+import { TerminalProgram } from './terminal-program.ts';
 
 let built = '';
-const runner = (): string => join(built, 'guide.js');
+const getRunnerPath = (): string => join(built, 'guide.js');
 beforeAll(async () => {
   built = await buildPrograms({ guide: 'test/cli/terminal/guide-runner' });
 });
 afterAll(() => rmSync(built, { recursive: true }));
 
-/** Colours and other looks: SGR sequences (ECMA-48, 8.3.117). */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: that is what they begin with.
-const looks = /\u001b\[[\d;:]*m/;
+/** Matches SGR sequences, which set colours and other attributes (ECMA-48, 8.3.117). */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: SGR sequences start with ESC.
+const sgrSequence = /\u001b\[[\d;:]*m/;
 
-let folder: string;
+let dir: string;
 let program: TerminalProgram | null;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'halab-guide-'));
+  dir = mkdtempSync(join(tmpdir(), 'halab-guide-'));
   program = null;
 });
 
 afterEach(async () => {
   program?.end();
-  // Until it has ended it may still write.
+  // Wait for the exit, because the program may still write to the directory.
   await program?.exit;
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(dir, { recursive: true, force: true });
 });
 
-function guide(
-  scene: Omit<Scene, 'folder'>,
+function startGuide(
+  scenario: Omit<Scenario, 'dir'>,
   options: { env?: Record<string, string>; columns?: number } = {},
 ): TerminalProgram {
-  program = new TerminalProgram(runner(), {
+  program = new TerminalProgram(getRunnerPath(), {
     ...options,
-    env: { ...options.env, GUIDE: JSON.stringify({ folder, ...scene }) },
+    env: { ...options.env, GUIDE: JSON.stringify({ dir, ...scenario }) },
   });
   return program;
 }
 
-const labIsUp = (): void => writeFileSync(join(folder, 'lab'), 'up');
-const done = (lesson: string): string[] => {
-  const { lessons } = JSON.parse(readFileSync(join(folder, 'progress.json'), 'utf8')) as {
+const markLabUp = (): void => writeFileSync(join(dir, 'lab'), 'up');
+const readDoneIds = (lesson: string): string[] => {
+  const { lessons } = JSON.parse(readFileSync(join(dir, 'progress.json'), 'utf8')) as {
     lessons: Record<string, { tasks: object; drills: object }>;
   };
   return Object.keys({ ...lessons[lesson]?.tasks, ...lessons[lesson]?.drills });
 };
 
-/** The recorded states of a learner who fails once, asks for two hints, and then goes through the course. */
+/** The states for a learner who fails once, asks for two hints and then passes every check. */
 const wrong = 'hosts-wrong-address';
-const wayThrough = [wrong, wrong, wrong, 'hosts-right'] as const;
+const learnerStates = [wrong, wrong, wrong, 'hosts-right'] as const;
 
 describe('the guide in a terminal', () => {
-  it('does not call a course finished for which the machines have too little memory', async () => {
-    labIsUp();
-    const course = join(folder, 'roomy');
+  it('does not report the course as finished if the machines have too little memory', async () => {
+    markLabUp();
+    const course = join(dir, 'roomy');
     cpSync(fileURLToPath(new URL('course', import.meta.url)), course, { recursive: true });
     for (const lesson of ['names', 'address'])
       appendFileSync(join(course, lesson, 'lesson.yaml'), 'memory: 1024\n');
-    const person = guide({ states: wayThrough, course, memory: 768 });
-    await person.see('This lab is too small for');
-    await person.see('Needs 1024 MiB of memory in each machine');
-    await person.answer('What next?', 'l');
-    await person.see('needs a larger lab');
-    expect(person.screen()).toContain('--memory 1024');
-    expect(person.screen()).not.toContain('finished');
+    const user = startGuide({ states: learnerStates, course, memory: 768 });
+    await user.waitForText('This lab has too little memory for the lesson');
+    await user.waitForText('This lesson needs 1024 MiB of memory per VM');
+    await user.answer('What next?', 'l');
+    await user.waitForText('needs a larger lab');
+    expect(user.screen()).toContain('--memory 1024');
+    expect(user.screen()).not.toContain('finished');
   });
 
-  it('offers the command that the lessons speak of, once', async () => {
-    labIsUp();
-    const first = guide({ states: wayThrough, noCommand: true });
-    await first.see('"halab command --remove" takes it');
-    await first.answer('Put the command there?', 'n');
-    await first.see("alias halab='node dist/main.js'");
-    await first.see('Lesson 1 of 2');
+  it('offers to install the halab command only once', async () => {
+    markLabUp();
+    const first = startGuide({ states: learnerStates, missingCli: true });
+    await first.waitForText('install-cli --remove');
+    await first.answer('Install the halab command?', 'n');
+    await first.waitForText("alias halab='node dist/main.js'");
+    await first.waitForText('Lesson 1 of 2');
     await first.answer('What next?', 'q');
-    await first.answer('Power them off?', 'n');
-    await first.see('Carry on with');
-    expect(readFileSync(join(folder, 'command'), 'utf8')).toBe('declined');
-    const second = guide({ states: wayThrough, noCommand: true });
-    await second.see('Task 1 of 1');
-    expect(second.screen()).not.toContain('Put the command there?');
+    await first.answer('Shut down the machines?', 'n');
+    await first.waitForText('To continue, run');
+    expect(readFileSync(join(dir, 'command'), 'utf8')).toBe('declined');
+    const second = startGuide({ states: learnerStates, missingCli: true });
+    await second.waitForText('Task 1 of 1');
+    expect(second.screen()).not.toContain('Install the halab command?');
     await second.answer('What next?', 'q');
   });
 
-  it('puts the command there on consent', async () => {
-    labIsUp();
-    const person = guide({ states: wayThrough, noCommand: true });
-    await person.answer('Put the command there?', '');
-    await person.see('The command is ~/.local/bin/halab. Every shell finds it now.');
-    await person.see('Lesson 1 of 2');
-    expect(readFileSync(join(folder, 'command'), 'utf8')).toBe('accepted');
-    await person.answer('What next?', 'q');
+  it('installs the halab command after confirmation', async () => {
+    markLabUp();
+    const user = startGuide({ states: learnerStates, missingCli: true });
+    await user.answer('Install the halab command?', '');
+    await user.waitForText('Installed ~/.local/bin/halab.');
+    await user.waitForText('Lesson 1 of 2');
+    expect(readFileSync(join(dir, 'command'), 'utf8')).toBe('accepted');
+    await user.answer('What next?', 'q');
   });
 
-  it('leads from nothing to the end of the course', async () => {
-    const person = guide({ states: wayThrough, lacking: true });
-    await person.see('Welcome to halab');
-    await person.see('Vagrant: missing: no Vagrant');
-    await person.answer('Do that now?', 'y');
-    await person.see('Installing vagrant (0:01)');
-    await person.answer('How many machines?', '3');
-    await person.answer('Make three machines and start them?', '');
-    await person.until('the machines', () => person.page().includes('The machines are up.'));
-    person.type('g');
-    await person.see('Making storage (0:01)');
-    await person.see('Lesson 1 of 2: Names for the machines');
-    await person.see('Task 1 of 1: Write the names into /etc/hosts');
+  it('guides a new user from setup to the end of the course', async () => {
+    const user = startGuide({ states: learnerStates, missingVagrant: true });
+    await user.waitForText('Welcome to halab');
+    await user.waitForText('Vagrant: missing: no Vagrant');
+    await user.answer('Apply these changes now?', 'y');
+    await user.waitForText('Installing vagrant (0:01)');
+    await user.answer('How many machines?', '3');
+    await user.answer('Create and start three machines?', '');
+    await user.until('the machines', () => user.alternateScreen().includes('The machines are up.'));
+    user.type('g');
+    await user.waitForText('Creating storage (0:01)');
+    await user.waitForText('Lesson 1 of 2: Names for the machines');
+    await user.waitForText('Task 1 of 1: Write the names into /etc/hosts');
 
-    // The check fails on what was recorded, and says why; nothing is recorded as done.
-    await person.answer('What next?', 'c');
-    await person.see('Not yet.');
-    expect(person.screen()).toMatch(/✗ .*node[12]/);
-    expect(done('names')).toEqual([]);
+    // The check fails on the recorded state and says why. The task is not marked as done.
+    await user.answer('What next?', 'c');
+    await user.waitForText('The task is not done yet.');
+    expect(user.screen()).toMatch(/✗ .*node[12]/);
+    expect(readDoneIds('names')).toEqual([]);
 
-    await person.asked('What next?');
-    expect(person.screen()).toContain('hint (2 left)');
-    await person.answer('What next?', 'h');
-    await person.see('What is missing first');
-    await person.see('Hint 1 of 2');
-    await person.answer('What next?', 'h');
-    await person.see('Hint 2 of 2');
-    await person.asked('What next?');
-    expect(person.screen()).toContain('the last hint again');
-    await person.answer('What next?', 's');
-    await person.answer('On which machine?', '2');
-    await person.see('this is node2');
-    await person.answer('What next?', 'a');
-    await person.answer('Show the solution all the same?', 'y');
-    await person.see('As root on node1, then on node2:');
+    await user.waitForPrompt('What next?');
+    expect(user.screen()).toContain('hint (2 left)');
+    await user.answer('What next?', 'h');
+    await user.waitForText('The first check that does not pass yet');
+    await user.waitForText('Hint 1 of 2');
+    await user.answer('What next?', 'h');
+    await user.waitForText('Hint 2 of 2');
+    await user.waitForPrompt('What next?');
+    expect(user.screen()).toContain('show the last hint again');
+    await user.answer('What next?', 's');
+    await user.answer('On which machine?', '2');
+    await user.waitForText('this is node2');
+    await user.answer('What next?', 'a');
+    await user.answer('Show the solution anyway?', 'y');
+    await user.waitForText('As root on node1, then on node2:');
 
-    // The menu's own choice is to check.
-    await person.answer('What next?', '');
-    await person.see('Done: Write the names into /etc/hosts');
-    expect(done('names')).toEqual(['hosts']);
-    await person.see('What you now know');
-    await person.see('Read on, on the machines: hosts(5)');
+    // The default choice is to check.
+    await user.answer('What next?', '');
+    await user.waitForText('Done: Write the names into /etc/hosts');
+    expect(readDoneIds('names')).toEqual(['hosts']);
+    await user.waitForText('What you have learned');
+    await user.waitForText('For more details, read these man pages on the VMs: hosts(5)');
 
-    await person.answer('What next?', 'g');
-    await person.see('Lesson 2 of 2: Nobody has the address');
-    await person.answer('What next?', 'c');
-    await person.see('Done: See that the virtual address is free');
-    await person.answer('What next?', 'd');
-    await person.see('Drill passed: Pull the plug');
-    await person.see('Outage: 4.6 s; 60 s are allowed.');
-    expect(done('address')).toEqual(['free', 'cut']);
-    await person.answer('What next?', 'g');
-    await person.see('You have finished the course');
-    await person.answer('What next?', 'q');
-    await person.answer('Power them off?', 'y');
-    await person.see('All machines are off.');
-    expect(await person.exit).toBe(0);
-    expect(person.brokenLines()).toEqual([]);
-    expect(person.raw).toMatch(looks);
-    // Nothing is cleared but questions: the beginning can still be scrolled back to.
-    expect(person.screen()).toContain('Welcome to halab');
+    await user.answer('What next?', 'g');
+    await user.waitForText('Lesson 2 of 2: Nobody has the address');
+    await user.answer('What next?', 'c');
+    await user.waitForText('Done: See that the virtual address is free');
+    await user.answer('What next?', 'd');
+    await user.waitForText('Drill passed: Pull the plug');
+    await user.waitForText('Outage: 4.6 s; the longest allowed outage is 60 s.');
+    expect(readDoneIds('address')).toEqual(['free', 'cut']);
+    await user.answer('What next?', 'g');
+    await user.waitForText('You have finished the course');
+    await user.answer('What next?', 'q');
+    await user.answer('Shut down the machines?', 'y');
+    await user.waitForText('All machines are off.');
+    expect(await user.exit).toBe(0);
+    expect(user.wrappedLines()).toEqual([]);
+    expect(user.raw).toMatch(sgrSequence);
+    // Only prompts are erased, so the beginning is still in the scrollback.
+    expect(user.screen()).toContain('Welcome to halab');
   });
 
-  it('comes back to where the learner was', async () => {
-    labIsUp();
-    const first = guide({ states: ['hosts-right'] });
+  it('does not call a task failed if its checks could not be evaluated', async () => {
+    markLabUp();
+    const user = startGuide({ states: ['one-node-down'] });
+    await user.answer('What next?', 'c');
+    await user.waitForText('Some checks (marked "?") could not be evaluated.');
+    expect(user.screen()).not.toContain('The task is not done yet.');
+    expect(readDoneIds('names')).toEqual([]);
+  });
+
+  it('resumes where the learner left off', async () => {
+    markLabUp();
+    const first = startGuide({ states: ['hosts-right'] });
     await first.answer('What next?', 'c');
     await first.answer('What next?', 'g');
-    await first.see('Task 1 of 1: See that');
+    await first.waitForText('Task 1 of 1: See that');
     await first.answer('What next?', 'q');
-    await first.answer('Power them off?', '');
-    await first.see('Carry on with: halab');
+    await first.answer('Shut down the machines?', '');
+    await first.waitForText('To continue, run: halab');
     expect(await first.exit).toBe(0);
 
-    const second = guide({ states: ['hosts-right'] });
-    await second.see(
+    const second = startGuide({ states: ['hosts-right'] });
+    await second.waitForText(
       'Welcome back. You are in lesson 2 of 2, "Nobody has the address": task 1 of 1.',
     );
-    await second.see('Task 1 of 1: See that');
-    await second.asked('What next?');
+    await second.waitForText('Task 1 of 1: See that');
+    await second.waitForPrompt('What next?');
     expect(second.screen()).not.toContain('Names for the machines');
   });
 
-  it('says what is gone when a lesson stands on something that is not there any more', async () => {
-    labIsUp();
-    const first = guide({ states: ['hosts-right'] });
+  it("lists a lesson's prerequisites that are no longer met", async () => {
+    markLabUp();
+    const first = startGuide({ states: ['hosts-right'] });
     await first.answer('What next?', 'c');
     await first.answer('What next?', 'g');
-    await first.asked('What next?');
+    await first.waitForPrompt('What next?');
     first.end();
     await first.exit;
 
-    const second = guide({ states: ['bare', 'hosts-right'] });
-    await second.see('What this lesson builds on is not all there any more:');
-    await second.see('✗ /etc/hosts on node1 and node2 says that node2 is 192.168.56.12');
-    await second.asked('What next?');
-    // The lesson begins with a change of the machines, which is not to be left out.
-    expect(second.screen()).not.toContain('go on all the same');
+    const second = startGuide({ states: ['bare', 'hosts-right'] });
+    await second.waitForText('Some of the setup that this lesson needs is missing:');
+    await second.waitForText('✗ /etc/hosts on node1 and node2 maps node2 to 192.168.56.12');
+    await second.waitForPrompt('What next?');
+    // The lesson has start commands, which cannot be skipped.
+    expect(second.screen()).not.toContain('continue anyway');
     await second.answer('What next?', 'c');
-    await second.see('Task 1 of 1: See that');
+    await second.waitForText('Task 1 of 1: See that');
   });
 
-  it('starts a lesson over, when the learner agrees', async () => {
-    labIsUp();
-    const person = guide({ states: ['hosts-right'] });
-    await person.answer('What next?', 'c');
-    await person.see('Done: Write the names into /etc/hosts');
-    await person.answer('What next?', 'x');
-    await person.see('All machines go back to the start of "Names for the machines".');
-    await person.answer('What was done on the machines since is lost. Go back?', 'n');
-    expect(done('names')).toEqual(['hosts']);
-    await person.answer('What next?', 'x');
-    await person.answer('What was done on the machines since is lost. Go back?', 'y');
-    await person.see('Task 1 of 1: Write the names into /etc/hosts');
-    expect(done('names')).toEqual([]);
+  it('resets a lesson only after confirmation', async () => {
+    markLabUp();
+    const user = startGuide({ states: ['hosts-right'] });
+    await user.answer('What next?', 'c');
+    await user.waitForText('Done: Write the names into /etc/hosts');
+    await user.answer('What next?', 'x');
+    await user.waitForText('All machines will be reset to the start of "Names for the machines".');
+    await user.answer('Reset the machines? All changes since the lesson began will be lost.', 'n');
+    expect(readDoneIds('names')).toEqual(['hosts']);
+    await user.answer('What next?', 'x');
+    await user.answer('Reset the machines? All changes since the lesson began will be lost.', 'y');
+    await user.waitForText('Task 1 of 1: Write the names into /etc/hosts');
+    expect(readDoneIds('names')).toEqual([]);
   });
 
-  it('asks what is to become of lessons that build on the one that starts over', async () => {
-    labIsUp();
-    const person = guide({ states: ['hosts-right'] });
-    await person.answer('What next?', 'c');
-    await person.answer('What next?', 'g');
-    await person.answer('What next?', 'c');
-    await person.see('Done: See that the virtual address is free');
-    await person.answer('What next?', 'l');
-    await person.answer('Go to a lesson?', '1');
-    await person.answer('What next?', 'x');
-    await person.answer('What was done on the machines since is lost. Go back?', '');
-    await person.answer('Also mark "Nobody has the address" as not done?', '');
-    await person.see('Task 1 of 1: Write the names into /etc/hosts');
-    expect(done('address')).toEqual(['free']);
+  it('asks whether a reset should also clear the dependent lessons', async () => {
+    markLabUp();
+    const user = startGuide({ states: ['hosts-right'] });
+    await user.answer('What next?', 'c');
+    await user.answer('What next?', 'g');
+    await user.answer('What next?', 'c');
+    await user.waitForText('Done: See that the virtual address is free');
+    await user.answer('What next?', 'l');
+    await user.answer('Go to a lesson?', '1');
+    await user.answer('What next?', 'x');
+    await user.answer('Reset the machines? All changes since the lesson began will be lost.', '');
+    await user.answer('Also mark "Nobody has the address" as not done?', '');
+    await user.waitForText('Task 1 of 1: Write the names into /etc/hosts');
+    expect(readDoneIds('address')).toEqual(['free']);
   });
 
-  it('leaves calmly at Ctrl-C in a question', async () => {
-    labIsUp();
-    const person = guide({ states: wayThrough });
-    await person.asked('What next?');
-    person.type('\u0003');
-    expect(await person.exit).toBe(130);
-    await person.see('Nothing is lost. Carry on with: halab');
-    expect(person.written()).not.toMatch(/at .*\.ts|Error/);
+  it('exits without an error message on Ctrl-C at a prompt', async () => {
+    markLabUp();
+    const user = startGuide({ states: learnerStates });
+    await user.waitForPrompt('What next?');
+    user.type('\u0003');
+    expect(await user.exit).toBe(130);
+    await user.waitForText('Your progress is saved. To continue, run: halab');
+    expect(user.written()).not.toMatch(/at .*\.ts|Error/);
   });
 
-  it('leaves at Ctrl-D too', async () => {
-    labIsUp();
-    const person = guide({ states: wayThrough });
-    await person.asked('What next?');
-    person.type('\u0004');
-    expect(await person.exit).toBe(130);
-    await person.see('Nothing is lost. Carry on with: halab');
+  it('exits on Ctrl-D at a prompt', async () => {
+    markLabUp();
+    const user = startGuide({ states: learnerStates });
+    await user.waitForPrompt('What next?');
+    user.type('\u0004');
+    expect(await user.exit).toBe(130);
+    await user.waitForText('Your progress is saved. To continue, run: halab');
   });
 
-  it('ends work in order at Ctrl-C', async () => {
-    const person = guide({ states: wayThrough, yes: true, endless: 'orderly' });
-    await person.see('Making node2: waiting for ssh');
-    person.type('\u0003');
-    expect(await person.exit).toBe(130);
-    await person.see(
-      'Interrupted. Nothing is lost: the machines stay as they are.\nCarry on with: halab',
+  it('stops an operation cleanly on Ctrl-C', async () => {
+    const user = startGuide({ states: learnerStates, yes: true, endless: 'interruptible' });
+    await user.waitForText('Creating node2: waiting for ssh');
+    user.type('\u0003');
+    expect(await user.exit).toBe(130);
+    await user.waitForText(
+      'Interrupted. The machines were left as they are.\nTo continue, run: halab',
     );
-    expect(person.screen()).toMatch(/Making node1: stopped after \d:\d\d/);
-    expect(person.brokenLines()).toEqual([]);
-    // A hidden cursor must have been shown again.
-    expect(person.raw.lastIndexOf('\u001b[?25l')).toBeLessThanOrEqual(
-      person.raw.lastIndexOf('\u001b[?25h'),
+    expect(user.screen()).toMatch(/Creating node1: stopped after \d:\d\d/);
+    expect(user.wrappedLines()).toEqual([]);
+    // If the cursor was hidden, it must be visible again.
+    expect(user.raw.lastIndexOf('\u001b[?25l')).toBeLessThanOrEqual(
+      user.raw.lastIndexOf('\u001b[?25h'),
     );
   });
 
-  it('ends at once at a second Ctrl-C, when the work does not end', async () => {
-    const person = guide({ states: wayThrough, yes: true, endless: 'deaf' });
-    await person.see('Making node2: waiting for ssh');
-    person.type('\u0003');
-    await person.see('Stopping in order.');
-    person.type('\u0003');
-    expect(await person.exit).toBe(130);
+  it('exits on the second Ctrl-C if the operation does not stop', async () => {
+    const user = startGuide({ states: learnerStates, yes: true, endless: 'uninterruptible' });
+    await user.waitForText('Creating node2: waiting for ssh');
+    user.type('\u0003');
+    await user.waitForText('Stopping cleanly.');
+    user.type('\u0003');
+    expect(await user.exit).toBe(130);
   });
 
-  it('asks nothing of the set-up with --yes', async () => {
-    const person = guide({ states: wayThrough, yes: true, lacking: true });
-    await person.asked('What next?');
-    expect(readFileSync(join(folder, 'lab'), 'utf8')).toBe('up');
-    expect(person.screen()).not.toMatch(/Do that now|How many|Make three/);
+  it('asks no setup questions with --yes', async () => {
+    const user = startGuide({ states: learnerStates, yes: true, missingVagrant: true });
+    await user.waitForPrompt('What next?');
+    expect(readFileSync(join(dir, 'lab'), 'utf8')).toBe('up');
+    expect(user.screen()).not.toMatch(/Apply these changes|How many|Create and start/);
   });
 
-  it('asks at the start of a new lab which course, where there are several', async () => {
+  it('asks for the course of a new lab if there are several', async () => {
     const courses = ["Today's stack", 'The classic'];
-    const chosen = (): string => readFileSync(join(folder, 'course'), 'utf8');
-    const person = guide({ states: wayThrough, courses });
-    await person.see('Welcome to halab');
-    await person.see('2) The classic');
-    await person.answer('Which course?', '2');
-    await person.answer('How many machines?', '3');
-    await person.answer('Make three machines and start them?', '');
-    await person.until('the machines', () => person.page().includes('The machines are up.'));
-    expect(chosen()).toBe('course2');
-    person.type('g');
-    await person.answer('What next?', 'q');
-    await person.answer('Power them off?', '');
-    expect(await person.exit).toBe(0);
+    const readChosenCourse = (): string => readFileSync(join(dir, 'course'), 'utf8');
+    const user = startGuide({ states: learnerStates, courses });
+    await user.waitForText('Welcome to halab');
+    await user.waitForText('2) The classic');
+    await user.answer('Which course?', '2');
+    await user.answer('How many machines?', '3');
+    await user.answer('Create and start three machines?', '');
+    await user.until('the machines', () => user.alternateScreen().includes('The machines are up.'));
+    expect(readChosenCourse()).toBe('course2');
+    user.type('g');
+    await user.answer('What next?', 'q');
+    await user.answer('Shut down the machines?', '');
+    expect(await user.exit).toBe(0);
 
-    rmSync(join(folder, 'lab'));
-    const hasty = guide({ states: wayThrough, courses, yes: true });
-    await hasty.asked('What next?');
-    expect(hasty.screen()).not.toContain('Which course?');
-    expect(chosen()).toBe('course1');
+    rmSync(join(dir, 'lab'));
+    const unattended = startGuide({ states: learnerStates, courses, yes: true });
+    await unattended.waitForPrompt('What next?');
+    expect(unattended.screen()).not.toContain('Which course?');
+    expect(readChosenCourse()).toBe('course1');
   });
 
-  it('makes nothing when the learner does not want it', async () => {
-    const person = guide({ states: wayThrough });
-    await person.answer('How many machines?', '2');
-    await person.answer('Make two machines and start them?', 'n');
-    await person.see('Nothing was made.');
-    expect(await person.exit).toBe(0);
-    expect(existsSync(join(folder, 'lab'))).toBe(false);
+  it('creates nothing if the learner declines', async () => {
+    const user = startGuide({ states: learnerStates });
+    await user.answer('How many machines?', '2');
+    await user.answer('Create and start two machines?', 'n');
+    await user.waitForText('No machines were created.');
+    expect(await user.exit).toBe(0);
+    expect(existsSync(join(dir, 'lab'))).toBe(false);
   });
 
   it('writes no colour with NO_COLOR', async () => {
-    labIsUp();
-    const person = guide({ states: wayThrough }, { env: { NO_COLOR: '1' } });
-    await person.asked('What next?');
-    person.type('zz\r');
-    await person.see('That is not one of the choices.');
-    person.type('\u0015c\r');
-    await person.see('Not yet.');
-    await person.answer('What next?', 'h');
-    await person.answer('What next?', 'l');
-    await person.answer('Go to a lesson?', 'b');
-    await person.asked('What next?');
-    expect(person.raw).not.toMatch(looks);
+    markLabUp();
+    const user = startGuide({ states: learnerStates }, { env: { NO_COLOR: '1' } });
+    await user.waitForPrompt('What next?');
+    user.type('zz\r');
+    await user.waitForText('That is not one of the choices.');
+    user.type('\u0015c\r');
+    await user.waitForText('The task is not done yet.');
+    await user.answer('What next?', 'h');
+    await user.answer('What next?', 'l');
+    await user.answer('Go to a lesson?', 'b');
+    await user.waitForPrompt('What next?');
+    expect(user.raw).not.toMatch(sgrSequence);
   });
 
-  it('keeps within a narrow terminal', async () => {
-    labIsUp();
-    const person = guide({ states: wayThrough }, { columns: 50 });
-    await person.answer('What next?', 'c');
-    await person.see('Not yet.');
-    await person.answer('What next?', 'l');
-    await person.answer('Go to a lesson?', 'b');
-    await person.asked('What next?');
-    expect(person.brokenLines()).toEqual([]);
+  it('fits its output into a narrow terminal', async () => {
+    markLabUp();
+    const user = startGuide({ states: learnerStates }, { columns: 50 });
+    await user.answer('What next?', 'c');
+    await user.waitForText('The task is not done yet.');
+    await user.answer('What next?', 'l');
+    await user.answer('Go to a lesson?', 'b');
+    await user.waitForPrompt('What next?');
+    expect(user.wrappedLines()).toEqual([]);
   });
 
-  it('uses ASCII alone where the locale has no more', async () => {
-    labIsUp();
-    const person = guide({ states: wayThrough }, { env: { LANG: 'C' } });
-    await person.answer('What next?', 'c');
-    await person.see('Not yet.');
-    await person.asked('What next?');
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: ASCII begins with them.
-    expect(person.written()).toMatch(/^[\u0000-\u007f]*$/);
+  it('writes only ASCII in a non-UTF-8 locale', async () => {
+    markLabUp();
+    const user = startGuide({ states: learnerStates }, { env: { LANG: 'C' } });
+    await user.answer('What next?', 'c');
+    await user.waitForText('The task is not done yet.');
+    await user.waitForPrompt('What next?');
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: ASCII includes them.
+    expect(user.written()).toMatch(/^[\u0000-\u007f]*$/);
   });
 });
 
 describe('without a terminal', () => {
-  it('never asks: says what to run instead, exit code 2', async () => {
-    const run = promisify(execFile)(process.execPath, [runner()], {
+  it('exits with code 2 and names the commands to use instead', async () => {
+    const run = promisify(execFile)(process.execPath, [getRunnerPath()], {
       env: {
         PATH: process.env.PATH,
         LANG: 'C.UTF-8',
-        GUIDE: JSON.stringify({ folder, states: wayThrough }),
+        GUIDE: JSON.stringify({ dir, states: learnerStates }),
       },
     });
     run.child.stdin?.end('y\ny\n');
@@ -377,13 +386,13 @@ describe('without a terminal', () => {
       stdout: '',
       stderr: expect.stringContaining('halab up --yes'),
     });
-    expect(existsSync(join(folder, 'lab'))).toBe(false);
+    expect(existsSync(join(dir, 'lab'))).toBe(false);
   });
 });
 
-it('a lesson that cannot begin leaves the learner in a menu with a shell', async () => {
-  labIsUp();
-  const terminal = guide({ states: [wrong], busy: true });
-  await terminal.see('Another halab is at work on this lab.');
-  await terminal.see('open a shell on a machine');
+it('shows a menu that offers a shell if a lesson cannot start', async () => {
+  markLabUp();
+  const terminal = startGuide({ states: [wrong], busy: true });
+  await terminal.waitForText('Another halab process is using this lab.');
+  await terminal.waitForText('open a shell on a machine');
 });

@@ -2,76 +2,101 @@ import { readFileSync } from 'node:fs';
 import stringWidth from 'fast-string-width';
 import { describe, expect, it, vi } from 'vitest';
 import { renderMarkdown } from '../../../src/cli/terminal/markdown.ts';
-import { makeStyle } from '../../../src/cli/terminal/style.ts';
+import { createStyle } from '../../../src/cli/terminal/style.ts';
 
-// yoctocolors asks the environment once, when it is loaded.
+// yoctocolors reads the environment only once, when it is loaded.
 vi.hoisted(() => {
   process.env.FORCE_COLOR = '1';
 });
 
 const example = readFileSync(new URL('golden/example.md', import.meta.url), 'utf8');
-const ascii = makeStyle({ unicode: false });
+const ascii = createStyle({ unicode: false });
 
-describe('an example with everything in it', () => {
-  it('without colour', async () => {
-    await expect(renderMarkdown(example, makeStyle())).toMatchFileSnapshot('golden/example.txt');
+describe('a document with every kind of element', () => {
+  it('renders without colour', async () => {
+    await expect(renderMarkdown(example, createStyle())).toMatchFileSnapshot('golden/example.txt');
   });
 
-  it('with colour', async () => {
-    await expect(renderMarkdown(example, makeStyle({ color: true }))).toMatchFileSnapshot(
+  it('renders with colour', async () => {
+    await expect(renderMarkdown(example, createStyle({ color: true }))).toMatchFileSnapshot(
       'golden/example.color.txt',
     );
   });
 
-  it('narrow, in ASCII', async () => {
-    const text = renderMarkdown(example, makeStyle({ unicode: false, width: 50 }));
+  it('renders in ASCII at 50 columns', async () => {
+    const text = renderMarkdown(example, createStyle({ unicode: false, width: 50 }));
     await expect(text).toMatchFileSnapshot('golden/example.narrow.txt');
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: nothing else may be in it.
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: ASCII includes them.
     expect(text).toMatch(/^[\u0000-\u007f]*$/);
   });
 
-  it.each([80, 60, 50])('fits into %d columns, but for code', (width) => {
-    const lines = renderMarkdown(example, makeStyle({ color: true, width })).split('\n');
+  it.each([80, 60, 50])('fits into %d columns, except for code blocks', (width) => {
+    const lines = renderMarkdown(example, createStyle({ color: true, width })).split('\n');
     const prose = lines.filter((line) => !line.includes('cidr_netmask'));
     expect(Math.max(...prose.map((line) => stringWidth(line)))).toBeLessThanOrEqual(width);
   });
 
-  it('has no escape without colour', () => {
-    expect(renderMarkdown(example, makeStyle())).not.toContain('\u001b');
+  it('contains no escape sequences without colour', () => {
+    expect(renderMarkdown(example, createStyle())).not.toContain('\u001b');
   });
 });
 
-describe('what other renderers get wrong', () => {
-  it('renders marks in a list', () => {
-    expect(renderMarkdown('- **bold** and `code`\n- two', makeStyle({ color: true }))).toBe(
+describe('renderMarkdown', () => {
+  it('renders inline formatting in a list', () => {
+    expect(renderMarkdown('- **bold** and `code`\n- two', createStyle({ color: true }))).toBe(
       '• \u001b[1mbold\u001b[22m and \u001b[35mcode\u001b[39m\n• two',
     );
   });
 
-  it('drops comments, in a line and between lines', () => {
+  it('drops inline and block comments', () => {
     expect(renderMarkdown('a <!-- x --> b\n\n<!-- y\nz -->\n\nc', ascii)).toBe('a b\n\nc');
   });
 
-  it('leaves colons, underscores and emoji names in code alone', () => {
+  it('keeps colons, underscores and emoji names in code', () => {
     expect(renderMarkdown('`ocf:heartbeat:IPaddr2` and `:smile:` and a_b_c', ascii)).toBe(
       '`ocf:heartbeat:IPaddr2` and `:smile:` and a_b_c',
     );
   });
 
-  it('writes a link as text and address, once when both are the same', () => {
+  it('shows a link as text and URL, or only once if they are the same', () => {
     expect(
       renderMarkdown('[the guide](https://example.org/a?b=1&c=2) <https://example.org>', ascii),
     ).toBe('the guide (https://example.org/a?b=1&c=2) https://example.org');
   });
 
-  it('lets nothing steer the terminal', () => {
+  it.each(['constructor', 'toString', '__proto__'])('leaves &%s; undecoded', (name) => {
+    expect(renderMarkdown(`a &${name.replaceAll('_', '\\_')}; b`, ascii)).toBe(`a &${name}; b`);
+    expect(renderMarkdown(`<p>&${name};</p>`, ascii)).toBe(`&${name};`);
+  });
+
+  it('decodes entities in text but not in code', () => {
+    expect(renderMarkdown('a &lt; b and `&lt;`', ascii)).toBe('a < b and `&lt;`');
+  });
+
+  it('does not show the info string of a code fence', () => {
+    const text = renderMarkdown(
+      '```console on=node1,node2\n$ ls\n```',
+      createStyle({ color: true }),
+    );
+    expect(text).toBe('    \u001b[35m$ ls\u001b[39m');
+  });
+
+  it('keeps punctuation on the same line as adjacent inline code', () => {
+    const text = renderMarkdown(
+      'see the disk (`findmnt`).',
+      createStyle({ color: true, width: 20 }),
+    );
+    expect(text).toBe('see the disk\n(\u001b[35mfindmnt\u001b[39m).');
+  });
+
+  it('strips escape sequences from the source', () => {
     expect(renderMarkdown('a\u001b]0;title\u0007b `\u001b[2J`', ascii)).toBe('ab ``');
   });
 
-  it('ends a colour at a line and at a table cell', () => {
+  it('closes each colour before the end of a line or table cell', () => {
     const text = renderMarkdown(
       `| a | b |\n|---|---|\n| **${'word '.repeat(20)}end** | x |`,
-      makeStyle({ color: true, width: 40 }),
+      createStyle({ color: true, width: 40 }),
     );
     for (const line of text.split('\n')) {
       expect(line.split('\u001b[1m').length).toBe(line.split('\u001b[22m').length);

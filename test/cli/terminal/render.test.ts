@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { DrillResult } from '../../../src/app/drills/run.ts';
 import {
   renderDrill,
+  renderDrillIntroduction,
   renderError,
   renderFindings,
   renderHint,
@@ -14,41 +15,48 @@ import {
   renderTask,
   renderVerdicts,
 } from '../../../src/cli/terminal/render.ts';
-import { makeStyle } from '../../../src/cli/terminal/style.ts';
+import { createStyle } from '../../../src/cli/terminal/style.ts';
+import type { FormattedVerdict } from '../../../src/course/checks/verdict.ts';
 import { loadCourse } from '../../../src/course/load.ts';
-import { emptyProgress, taskDone } from '../../../src/course/progress.ts';
-import { defaultLayout, machinesOf, variablesOf } from '../../../src/lab/layout.ts';
+import { createEmptyProgress, markTaskDone } from '../../../src/course/progress.ts';
+import { defaultLayout, getLabVariables, getMachines } from '../../../src/lab/layout.ts';
 import { ExitCode, HalabError } from '../../../src/util/errors.ts';
 
-const style = makeStyle();
-const machines = machinesOf(defaultLayout);
+const style = createStyle();
+const machines = getMachines(defaultLayout);
 const course = loadCourse(fileURLToPath(new URL('course', import.meta.url)), {
   machines,
-  variables: variablesOf(defaultLayout),
+  variables: getLabVariables(defaultLayout),
 });
 const [names, address] = course.lessons;
 if (names === undefined || address === undefined)
-  throw new Error('the test course has two lessons');
+  throw new Error('The test course must have two lessons.');
 const [hosts] = names.tasks;
 const [free] = address.tasks;
-if (hosts === undefined || free === undefined) throw new Error('each has a task');
+if (hosts === undefined || free === undefined)
+  throw new Error('Each test lesson must have a task.');
 
-const golden = (text: string, name: string): Promise<void> =>
+const expectGolden = (text: string, name: string): Promise<void> =>
   expect(`${text}\n`).toMatchFileSnapshot(`golden/${name}.txt`);
 
+/** Builds a verdict with the given text. The renderers ignore its code and data. */
+const verdictWith = (
+  text: Pick<FormattedVerdict, 'status' | 'expectation' | 'evidence'>,
+): FormattedVerdict => ({ permanent: false, ...text }) as FormattedVerdict;
+
 const verdicts = [
-  {
-    passed: true,
+  verdictWith({
+    status: 'passed',
     expectation: '/etc/hosts on node1 and node2 says that node1 is 192.168.56.11',
     evidence: 'node1 and node2 know node1 as 192.168.56.11.',
-  },
-  {
-    passed: false,
+  }),
+  verdictWith({
+    status: 'failed',
     expectation:
       '192.168.56.100 is on exactly one node, and a resource of the cluster put it there, started and managed',
     evidence:
       'node2 has 192.168.56.100, but no resource of the cluster manages it: it was added by hand.\n\u001b[31mip address show\u001b[0m lists it on eth1.',
-  },
+  }),
 ];
 
 const drill: DrillResult = {
@@ -59,28 +67,41 @@ const drill: DrillResult = {
   overload: null,
   outage: {
     seconds: 29.31,
-    endedAgo: 4,
+    longestSeconds: 29.31,
+    endedSecondsAgo: 4,
     recovered: true,
     samples: 900,
     lost: 293,
-    row: [],
+    intervals: [],
     client: 'storage',
     limitSeconds: 90,
     parts: { detection: 11.2, fencing: null, promotion: 2, start: 16.1 },
-    verdict: {
-      passed: true,
+    verdict: verdictWith({
+      status: 'passed',
       expectation: 'storage reaches 192.168.56.100 again in less than 90 s',
-      evidence: '29.3 s without an answer.',
-    },
+      evidence: 'The outage lasted 29.3 s.',
+    }),
   },
   verdicts: verdicts.slice(0, 1),
 };
 
-describe('reports in 80 columns', () => {
-  it('verdicts', () => golden(renderVerdicts(verdicts, style), 'verdicts'));
+describe('output at 80 columns', () => {
+  it('renders verdicts', () => expectGolden(renderVerdicts(verdicts, style), 'verdicts'));
 
-  it('findings', () =>
-    golden(
+  it('marks an unknown verdict with "?"', () => {
+    const verdict = verdictWith({ status: 'unknown', expectation: 'a', evidence: 'Timed out.' });
+    expect(renderVerdicts([verdict], style)).toBe('? a\n    Timed out.');
+  });
+
+  it('marks a host check that timed out with "?"', () => {
+    const finding = { id: 'ssh', title: 'ssh', found: 'timed out', needed: 'ssh', fix: null };
+    expect(renderFindings([{ ...finding, status: 'unknown' }], style)).toMatch(
+      /^\? ssh: could not be checked: timed out\n/,
+    );
+  });
+
+  it('renders host findings', () =>
+    expectGolden(
       renderFindings(
         [
           {
@@ -98,7 +119,8 @@ describe('reports in 80 columns', () => {
             found: 'Vagrant 2.2.19',
             needed: 'Vagrant 2.3 or newer',
             fix: {
-              explain: 'Install the package of your distribution, or a newer one from its maker.',
+              explanation:
+                'Install the package of your distribution, or a newer one from its maker.',
               packages: ['vagrant'],
               commands: ['sudo apt-get install --no-install-recommends vagrant'],
             },
@@ -117,7 +139,7 @@ describe('reports in 80 columns', () => {
             status: 'missing',
             found: '100 MiB are free',
             needed: '4096 MiB',
-            fix: { explain: 'Make room.', packages: [], commands: [] },
+            fix: { explanation: 'Free some disk space.', packages: [], commands: [] },
           },
         ],
         style,
@@ -125,17 +147,17 @@ describe('reports in 80 columns', () => {
       'findings',
     ));
 
-  it('a drill that passed', () => golden(renderDrill(drill, style), 'drill'));
+  it('renders a passed drill', () => expectGolden(renderDrill(drill, style), 'drill'));
 
-  it('a drill that failed', async () => {
+  it('renders a failed drill', async () => {
     const { outage } = drill;
-    if (outage === null) throw new Error('this drill measures one');
-    const verdict = {
-      passed: false,
+    if (outage === null) throw new Error('The test drill must have an outage.');
+    const verdict = verdictWith({
+      status: 'failed',
       expectation: outage.verdict.expectation,
-      evidence: 'It has no answer now.',
-    };
-    await golden(
+      evidence: 'The client still gets no response.',
+    });
+    await expectGolden(
       renderDrill(
         { ...drill, passed: false, outage: { ...outage, recovered: false, verdict } },
         style,
@@ -144,12 +166,12 @@ describe('reports in 80 columns', () => {
     );
   });
 
-  it('a drill without a measurement', () => {
+  it('omits the outage of a drill that measures none', () => {
     expect(renderDrill({ ...drill, outage: null }, style)).not.toContain('Outage');
   });
 
-  it('a status', () =>
-    golden(
+  it('renders a lab status', () =>
+    expectGolden(
       renderStatus(
         {
           lab: 'default',
@@ -161,7 +183,7 @@ describe('reports in 80 columns', () => {
                 ? 'running, but does not answer: connection refused after 5 seconds of trying'
                 : 'running',
           })),
-          facts: [
+          details: [
             ['Lesson', 'A virtual IP that moves, task 2 of 4'],
             ['Disk', '1.2 GiB'],
           ],
@@ -171,18 +193,18 @@ describe('reports in 80 columns', () => {
       'status',
     ));
 
-  it('the lessons', async () => {
-    await golden(renderLessons(course, emptyProgress(), style), 'lessons');
-    const done = taskDone(emptyProgress(), 'names', 'hosts', 'seen', new Date());
-    await golden(renderLessons(course, done, style), 'lessons-done');
+  it('renders the lesson list', async () => {
+    await expectGolden(renderLessons(course, createEmptyProgress(), style), 'lessons');
+    const done = markTaskDone(createEmptyProgress(), 'names', 'hosts', 'seen', new Date());
+    await expectGolden(renderLessons(course, done, style), 'lessons-done');
   });
 
-  it('a lesson, a task, a hint, a solution, an end', () =>
-    golden(
+  it('renders a lesson, a task, a hint, a solution and the end of a lesson', () =>
+    expectGolden(
       [
-        renderLesson(course, names, style),
+        renderLesson(course, names, 'default', style),
         renderTask(names, hosts, style),
-        renderHint(hosts, 1, undefined, style),
+        renderHint(hosts, 1, undefined, 'default', style),
         renderSolution(hosts, 'pcs', style),
         renderSolution(free, 'crmsh', style),
         renderLessonEnd(names, style),
@@ -191,27 +213,33 @@ describe('reports in 80 columns', () => {
     ));
 });
 
-describe('a hint', () => {
-  it('says first what the task lacks', () => {
-    const missing = { passed: false, expectation: 'node1 knows node2', evidence: 'It does not.' };
-    expect(renderHint(hosts, 0, missing, style)).toMatch(
-      /^What is missing first.*\n✗ node1 knows node2\n {4}It does not\.\n\nHint 1 of 2\n/,
+describe('renderHint', () => {
+  it('starts with the first failing check', () => {
+    const failure = verdictWith({
+      status: 'failed',
+      expectation: 'node1 knows node2',
+      evidence: 'It does not.',
+    });
+    expect(renderHint(hosts, 0, failure, 'default', style)).toMatch(
+      /^The first check that does not pass yet:\n✗ node1 knows node2\n {4}It does not\.\n\nHint 1 of 2\n/,
     );
   });
 
-  it('says that nothing is missing any more', () => {
-    expect(renderHint(hosts, 0, null, style)).toMatch(/^By now nothing is missing any more/);
+  it('says so if all checks pass', () => {
+    expect(renderHint(hosts, 0, null, 'default', style)).toMatch(
+      /^All checks of this task pass now\..*"check my\swork".*halab\scheck\s/s,
+    );
   });
 });
 
-describe('errors', () => {
+describe('renderError', () => {
   const error = new HalabError('The machines could not all be brought up.', {
     reason: 'vagrant up ended with exit code 1:\nnot enough memory',
     next: 'halab doctor',
     exitCode: ExitCode.error,
   });
 
-  it('says what, why and what next, without a stack', () => {
+  it('shows the message, reason and next step, without a stack trace', () => {
     expect(renderError(error, { style })).toBe(
       [
         '✗ The machines could not all be brought up.',
@@ -222,23 +250,35 @@ describe('errors', () => {
     );
   });
 
-  it('shows the stack when asked to', () => {
+  it('shows the stack trace in verbose mode', () => {
     expect(renderError(error, { style, verbose: true })).toContain('render.test.ts');
   });
 
-  it('calls anything else a mistake of its own, with the stack', () => {
+  it('reports any other error as a bug, with its stack trace', () => {
     const text = renderError(new TypeError('x is undefined'), { style });
-    expect(text).toContain('mistake in halab itself: x is undefined');
+    expect(text).toContain('Internal error (this is a bug in halab): x is undefined');
     expect(text).toContain('render.test.ts');
   });
 
-  it('shows what was thrown when that is no error', () => {
+  it('shows a thrown value that is not an Error', () => {
     expect(renderError({ odd: true }, { style })).toContain('odd: true');
   });
 });
 
-it('a failed drill ends with what the computer was short of', () => {
+it('ends a failed drill with the warning about host overload', () => {
   expect(renderDrill({ ...drill, passed: false, overload: 'Overloaded.' })).toMatch(
     /Overloaded\.$/,
   );
+});
+
+it('renders a drill with the ID "constructor" that has no text', () => {
+  const [cut] = address.drills;
+  if (cut === undefined) throw new Error('The test lesson must have a drill.');
+  expect(renderDrillIntroduction(address, { ...cut, id: 'constructor' }, style)).toMatch(
+    /^Drill: /,
+  );
+});
+
+it('includes the lab name in the glossary command', () => {
+  expect(renderLesson(course, names, 'b', style)).toContain('halab --lab b glossary');
 });

@@ -5,8 +5,8 @@ import { stripVTControlCharacters } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { buildPrograms } from '../../support/build-programs.ts';
 import { until } from '../../support/wait.ts';
-import { TerminalProgram } from './terminal.ts';
-import type { Scene } from './watch-runner.ts';
+import { TerminalProgram } from './terminal-program.ts';
+import type { Scenario } from './watch-runner.ts';
 
 let built = '';
 beforeAll(async () => {
@@ -14,210 +14,219 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(built, { recursive: true }));
 
-let folder: string;
-let person: TerminalProgram;
-const tell = (scene: Partial<Scene>): void => {
-  // In one go: it is read all the time.
-  const whole: Scene = { state: 'vip-started', off: [], crash: null, drillEnds: null, ...scene };
-  writeFileSync(join(folder, 'next'), JSON.stringify(whole));
-  renameSync(join(folder, 'next'), join(folder, 'scene'));
+let dir: string;
+let user: TerminalProgram;
+const setScenario = (overrides: Partial<Scenario>): void => {
+  // Replace the file atomically, because the program reads it continuously.
+  const scenario: Scenario = {
+    state: 'vip-started',
+    off: [],
+    crash: null,
+    drillExitCode: null,
+    ...overrides,
+  };
+  writeFileSync(join(dir, 'next'), JSON.stringify(scenario));
+  renameSync(join(dir, 'next'), join(dir, 'scene'));
 };
 const open = (env: Record<string, string> = {}): void => {
-  person = new TerminalProgram(join(built, 'watch.js'), {
-    env: { WATCH: join(folder, 'scene'), TMPDIR: folder, ...env },
+  user = new TerminalProgram(join(built, 'watch.js'), {
+    env: { WATCH: join(dir, 'scene'), TMPDIR: dir, ...env },
   });
 };
-const shows = (text: string | RegExp): Promise<void> =>
-  person.until(`"${text}" on the screen`, () =>
-    typeof text === 'string' ? person.page().includes(text) : text.test(person.page()),
+const waitForScreen = (text: string | RegExp): Promise<void> =>
+  user.until(`"${text}" on the screen`, () =>
+    typeof text === 'string'
+      ? user.alternateScreen().includes(text)
+      : text.test(user.alternateScreen()),
   );
 
-const isDrilled = (): boolean => existsSync(join(folder, 'scene.drilled'));
+const hasDrillStarted = (): boolean => existsSync(join(dir, 'scene.drilled'));
 
-async function beginDrill(): Promise<void> {
+async function startDrill(): Promise<void> {
   open();
-  await shows(/vip +• Started/);
-  // A pause ends with it.
-  person.type('p');
-  await shows('Paused');
-  person.type('d');
-  await shows('y: yes');
-  person.type('y');
-  await shows('A drill runs');
-  await until(() => expect(isDrilled()).toBe(true));
+  await waitForScreen(/vip +• Started/);
+  // Starting a drill also ends the pause.
+  user.type('p');
+  await waitForScreen('Paused');
+  user.type('d');
+  await waitForScreen('Press y to confirm');
+  user.type('y');
+  await waitForScreen('Drill running');
+  await until(() => expect(hasDrillStarted()).toBe(true));
 }
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'halab-watch-'));
-  tell({});
+  dir = mkdtempSync(join(tmpdir(), 'halab-watch-'));
+  setScenario({});
 });
 afterEach(async () => {
-  person.end();
-  await person.exit;
-  rmSync(folder, { recursive: true, force: true });
+  user.end();
+  await user.exit;
+  rmSync(dir, { recursive: true, force: true });
 });
 
-/** What the terminal is like after halab has ended: as it was, with the cursor in sight. */
-const expectGivenBack = (): void => {
-  expect(person.page()).toBe('');
-  expect(person.raw.lastIndexOf('\u001b[?25h')).toBeGreaterThan(
-    person.raw.lastIndexOf('\u001b[?25l'),
-  );
+/** Asserts that the normal screen is active and the cursor is visible. */
+const expectTerminalRestored = (): void => {
+  expect(user.alternateScreen()).toBe('');
+  expect(user.raw.lastIndexOf('\u001b[?25h')).toBeGreaterThan(user.raw.lastIndexOf('\u001b[?25l'));
 };
 
 describe('halab watch', () => {
-  it('shows the lab, and a machine that dies', async () => {
+  it('shows the lab and a machine that dies', async () => {
     open();
-    await shows(/vip +• Started/);
-    await shows(/storage asks +\|\|/);
-    expect(person.page()).toMatch(/Machine +✓ on +✓ on +✓ on/);
-    expect(person.page().split('\n').at(-1)).toBe(
+    await waitForScreen(/vip +• Started/);
+    await waitForScreen(/storage pings +\|\|/);
+    expect(user.alternateScreen()).toMatch(/Machine +✓ on +✓ on +✓ on/);
+    expect(user.alternateScreen().split('\n').at(-1)).toBe(
       'c: check · h: hint · d: drill · l: log · p: pause · q: quit',
     );
-    tell({ state: 'one-node-down', off: ['node2'] });
-    await shows(/Machine +✓ on +✗ off +✓ on/);
-    await shows(/no answer from 192\.168\.56\.100 for \d+ s/);
-    person.type('q');
-    expect(await person.exit).toBe(0);
-    expectGivenBack();
-    expect(person.screen()).toBe('');
+    setScenario({ state: 'one-node-down', off: ['node2'] });
+    await waitForScreen(/Machine +✓ on +✗ off +✓ on/);
+    await waitForScreen(/no reply from 192\.168\.56\.100 for \d+ s/);
+    user.type('q');
+    expect(await user.exit).toBe(0);
+    expectTerminalRestored();
+    expect(user.screen()).toBe('');
   });
 
-  it('writes only what has changed, and no colour with NO_COLOR', async () => {
+  it('repaints only changed lines, and uses no colour with NO_COLOR', async () => {
     open({ NO_COLOR: '1' });
-    await shows(/vip +• Started/);
-    await shows('192.168.56.100 answers');
-    await person.whole(/q: quit$/);
-    const before = person.raw.length;
-    const since = (): string => stripVTControlCharacters(person.raw.slice(before));
-    // The time stands there.
-    await person.until('two seconds', () => since().split('Lab test').length > 2);
-    expect(since()).not.toMatch(/Machine|Ring|vip|Task|quit/);
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: that is what they begin with.
-    expect(person.raw).not.toMatch(/\u001b\[\d[\d;:]*m/);
+    await waitForScreen(/vip +• Started/);
+    await waitForScreen('192.168.56.100 is reachable');
+    await user.waitForFrame(/q: quit$/);
+    const before = user.raw.length;
+    const getNewOutput = (): string => stripVTControlCharacters(user.raw.slice(before));
+    // The header contains the clock, so it is repainted every second.
+    await user.until('two seconds', () => getNewOutput().split('Lab test').length > 2);
+    expect(getNewOutput()).not.toMatch(/Machine|Membership|vip|Task|quit/);
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: SGR sequences start with ESC.
+    expect(user.raw).not.toMatch(/\u001b\[\d[\d;:]*m/);
   });
 
-  it('fits itself to a terminal that is resized', async () => {
+  it('adapts to a resized terminal', async () => {
     open();
-    await shows(/vip +• Started/);
-    person.resize(120, 40);
-    await shows(/^Lab test {60,}/);
-    await person.until('the keys in the last row', () => {
-      const lines = person.page().split('\n');
+    await waitForScreen(/vip +• Started/);
+    user.resize(120, 40);
+    await waitForScreen(/^Lab test {60,}/);
+    await user.until('the keys in the last row', () => {
+      const lines = user.alternateScreen().split('\n');
       return lines.length === 40 && lines.at(-1)?.startsWith('c: check') === true;
     });
-    person.resize(60, 16);
-    await person.until('a smaller picture', () => {
-      const lines = person.page().split('\n');
+    user.resize(60, 16);
+    await user.until('a smaller view', () => {
+      const lines = user.alternateScreen().split('\n');
       return lines.length === 16 && lines.some((line) => line.startsWith('Machine'));
     });
   });
 
-  it('lends the terminal to a command, and stands still, each at a key', async () => {
+  it('runs a check on "c" and pauses on "p"', async () => {
     open();
-    await shows(/vip +• Started/);
-    person.type('c');
-    await person.see('it was run: --lab test check --now\n\nAny key: back to the lab');
-    expect(person.page()).toBe('');
-    person.type('x');
-    await shows(/vip +• Started/);
-    person.type('p');
-    await shows(/Paused: this is how it was\.\n.* p: go on · /);
-    await person.whole(/q: quit$/);
-    tell({ state: 'bare' });
-    const held = person.page();
+    await waitForScreen(/vip +• Started/);
+    user.type('c');
+    await user.waitForText(
+      'ran: --lab test check --now\n\nPress any key to return to the lab view',
+    );
+    expect(user.alternateScreen()).toBe('');
+    user.type('x');
+    await waitForScreen(/vip +• Started/);
+    user.type('p');
+    await waitForScreen(/Paused\. The display is not being updated\.\n.* p: resume · /);
+    await user.waitForFrame(/q: quit$/);
+    setScenario({ state: 'bare' });
+    const pausedScreen = user.alternateScreen();
     await new Promise((resolve) => setTimeout(resolve, 1500));
-    expect(person.page()).toBe(held);
-    person.type('p');
-    await shows(/Pacemaker +· not set up/);
+    expect(user.alternateScreen()).toBe(pausedScreen);
+    user.type('p');
+    await waitForScreen(/Pacemaker +· not configured/);
   });
 
-  it('asks before it breaks anything, and whose log is to be shown', async () => {
+  it("asks before it runs a drill, and asks which machine's log to show", async () => {
     open();
-    await shows(/vip +• Started/);
-    person.type('d');
-    await shows('Break something now, as the next drill has it? y: yes');
-    person.type('n');
-    await shows('d: drill');
-    expect(isDrilled()).toBe(false);
-    person.type('c');
-    await person.see('Any key');
-    person.type('x');
-    await shows('l: log');
-    person.type('l');
-    await shows('Whose log? 1: node1, 2: node2, 3: storage');
-    person.type('3');
-    // On a line of its own, and not behind the question for any key.
-    await person.see('\nit was run: --lab test shell storage -- sudo journalctl');
+    await waitForScreen(/vip +• Started/);
+    user.type('d');
+    await waitForScreen('Run the next drill now? It injects a fault. Press y to confirm.');
+    user.type('n');
+    await waitForScreen('d: drill');
+    expect(hasDrillStarted()).toBe(false);
+    user.type('c');
+    await user.waitForText('Press any key');
+    user.type('x');
+    await waitForScreen('l: log');
+    user.type('l');
+    await waitForScreen('Show the log of which machine? 1: node1, 2: node2, 3: storage');
+    user.type('3');
+    // The output starts on its own line, not after the "Press any key" prompt.
+    await user.waitForText('\nran: --lab test shell storage -- sudo journalctl');
   });
 
-  it('keeps the lab in sight through a drill that is begun by a key', async () => {
-    await beginDrill();
-    tell({ state: 'one-node-down', off: ['node2'] });
-    await shows(/Machine .*off/);
-    tell({ drillEnds: 0 });
-    await shows('d: drill');
-    expect(person.raw).not.toContain('it was run');
+  it('keeps showing the lab during a drill that was started with a key', async () => {
+    await startDrill();
+    setScenario({ state: 'one-node-down', off: ['node2'] });
+    await waitForScreen(/Machine .*off/);
+    setScenario({ drillExitCode: 0 });
+    await waitForScreen('d: drill');
+    expect(user.raw).not.toContain('ran: --lab');
   });
 
-  it('shows what a drill has said that did not pass', async () => {
-    await beginDrill();
-    tell({ drillEnds: 1 });
-    await person.see('it was run: --lab test drill\n\nAny key');
-    person.type('x');
-    await shows('d: drill');
+  it('shows the output of a failed drill', async () => {
+    await startDrill();
+    setScenario({ drillExitCode: 1 });
+    await user.waitForText('ran: --lab test drill\n\nPress any key');
+    user.type('x');
+    await waitForScreen('d: drill');
   });
 
   it.each([
     ['q', 'q'],
     ['Ctrl-C', '\u0003'],
-  ])('stops its drill in order when it is left by %s', async (_, key) => {
-    await beginDrill();
-    person.type(key);
-    await person.exit;
-    await person.see('Stopping the drill in order');
-    await person.see('all is put back');
+  ])('stops its drill cleanly when the user quits with %s', async (_, key) => {
+    await startDrill();
+    user.type(key);
+    await user.exit;
+    await user.waitForText('Stopping the drill and reverting its fault.');
+    await user.waitForText('fault reverted');
   });
 
-  it("paints nothing on the shell's screen after Ctrl-Z, and goes on when it is told to", async () => {
+  it('paints nothing on the normal screen after Ctrl-Z, and resumes on SIGCONT', async () => {
     open();
-    await shows(/storage asks +\|\|/);
-    // Without a shell above it the system does not stop it: so it is as between fg and its signal.
-    person.type('\u001a');
-    await shows(/^$/);
+    await waitForScreen(/storage pings +\|\|/);
+    // Without a parent shell, the kernel does not stop the process. That reproduces the moment
+    // between `fg` and SIGCONT.
+    user.type('\u001a');
+    await waitForScreen(/^$/);
     await new Promise((resolve) => setTimeout(resolve, 1500));
-    expect(person.screen()).toBe('');
-    person.kill('SIGCONT');
-    await shows(/vip +• Started/);
+    expect(user.screen()).toBe('');
+    user.kill('SIGCONT');
+    await waitForScreen(/vip +• Started/);
   });
 
   it.each([
-    ['Ctrl-C', () => person.type('\u0003'), 130],
-    ['SIGTERM', () => person.kill('SIGTERM'), 130],
-    ['a terminal that is closed', () => person.kill('SIGHUP'), 0],
-    ['a crash', () => tell({ crash: 'a mistake in halab' }), 1],
-  ])('gives the terminal back after %s', async (_, end, code) => {
+    ['Ctrl-C', () => user.type('\u0003'), 130],
+    ['SIGTERM', () => user.kill('SIGTERM'), 130],
+    ['a hangup', () => user.kill('SIGHUP'), 0],
+    ['a crash', () => setScenario({ crash: 'a bug in halab' }), 1],
+  ])('restores the terminal after %s', async (_, end, code) => {
     open();
-    await shows(/vip +• Started/);
+    await waitForScreen(/vip +• Started/);
     end();
-    expect(await person.exit).toBe(code);
-    expectGivenBack();
-    if (code === 1) expect(person.screen()).toContain('a mistake in halab');
+    expect(await user.exit).toBe(code);
+    expectTerminalRestored();
+    if (code === 1) expect(user.screen()).toContain('a bug in halab');
   });
 });
 
-it('prints the lab as JSON for a script, and ends', async () => {
+it('prints the lab as JSON and exits with --json', async () => {
   open({ JSON: '1' });
-  expect(await person.exit).toBe(0);
-  expect(JSON.parse(person.raw)).toMatchObject({
-    ...{ lab: 'test', seenAt: expect.any(String) },
-    resources: [{ id: 'vip', on: [{ role: 'Started' }] }],
+  expect(await user.exit).toBe(0);
+  expect(JSON.parse(user.raw)).toMatchObject({
+    ...{ lab: 'test', polledAt: expect.any(String) },
+    resources: [{ id: 'vip', locations: [{ role: 'Started' }] }],
   });
 });
 
-it('prints the lab once where it is asked to', async () => {
+it('prints the lab once with --once', async () => {
   open({ ONCE: '1' });
-  expect(await person.exit).toBe(0);
-  expect(person.raw).not.toContain('\u001b[?1049h');
-  expect(person.screen()).toMatch(/^Lab test .*\n\n +node1 +node2 +storage\n/);
+  expect(await user.exit).toBe(0);
+  expect(user.raw).not.toContain('\u001b[?1049h');
+  expect(user.screen()).toMatch(/^Lab test .*\n\n +node1 +node2 +storage\n/);
 });

@@ -1,68 +1,78 @@
 import { type Command, Option } from 'commander';
-import { boxPort } from '../../../lab/layout.ts';
+import { defaultBoxPort } from '../../../lab/layout.ts';
 import { archNames, providerNames } from '../../../lab/providers/names.ts';
-import { type Bind, json, port } from './kit.ts';
+import { type Bind, jsonOption, parsePort } from './shared.ts';
 
-/** What "halab box" takes, and its help. */
-export function define(program: Command, bind: Bind): void {
-  const box = program.command('box').description('the base box that the machines are made from');
+/**
+ * Adds `halab box` to the command-line parser, with its subcommands, options and help.
+ * @param bind A function that creates the command's handler. The handler imports the command's
+ * implementation only when the command runs.
+ */
+export function defineCommand(program: Command, bind: Bind): void {
+  const box = program.command('box').description('manage the base box (the VM image)');
   box
     .command('build')
-    .description('build it from Debian packages, unless it is built')
-    .addOption(forProvider())
-    .addOption(arch())
-    .option('--force', 'build it even so', false)
-    .addOption(json())
-    .action(bind(async () => (await import('../box.ts')).boxBuild));
+    .description('build the box from Debian packages, unless it is already built')
+    .addOption(boxProviderOption())
+    .addOption(archOption())
+    .option('--force', 'rebuild the box even if it is already built', false)
+    .addOption(jsonOption())
+    .action(bind(async () => (await import('../box.ts')).runBoxBuildCommand));
   box
     .command('show')
-    .description('what is in it: packages with their versions, hashes, what it was made from')
-    .argument('[file]', 'a box that came from elsewhere, in place of the one that was built')
-    .addOption(forProvider())
-    .addOption(arch())
-    .addOption(json())
+    .description("show the box's packages, checksums and build inputs")
+    .argument('[file]', 'box file to inspect (default: the box built on this host)')
+    .addOption(boxProviderOption())
+    .addOption(archOption())
+    .addOption(jsonOption())
     .addOption(
-      new Option('--sbom', 'print a bill of materials, in the format CycloneDX 1.6')
+      new Option('--sbom', 'print a software bill of materials in CycloneDX 1.6 format')
         .default(false)
         .conflicts('json'),
     )
-    .action(bind(async () => (await import('../box.ts')).boxShow));
+    .action(bind(async () => (await import('../box.ts')).runBoxShowCommand));
   box
     .command('export')
-    .description('copy it to a file, or into a folder, for another computer')
+    .description('copy the box to a file or directory, for use on another host')
     .argument('<file>')
-    .addOption(forProvider())
-    .addOption(arch())
-    .addOption(json())
-    .action(bind(async () => (await import('../box.ts')).boxExport));
+    .addOption(boxProviderOption())
+    .addOption(archOption())
+    .addOption(jsonOption())
+    .action(bind(async () => (await import('../box.ts')).runBoxExportCommand));
   box
     .command('import')
-    .description('take one that was built on another computer')
+    .description('import a box that was built on another host')
     .argument(
       '<source>',
-      'its file, a URL, or where "halab box serve" runs (ADDRESS or NAME:PORT); a download that broke off is carried on',
+      'a file, a URL, or the address of a "halab box serve" server (an IP address or HOST:PORT); an interrupted download is resumed',
     )
-    .option('--sha256 <hash>', 'what the SHA-256 of the file must be')
-    .addOption(json())
-    .action(bind(async () => (await import('../box.ts')).boxImport));
+    .option('--sha256 <hash>', 'expected SHA-256 checksum of the box file')
+    .addOption(jsonOption())
+    .action(bind(async () => (await import('../box.ts')).runBoxImportCommand));
   box
     .command('serve')
-    .description('hand the boxes out over HTTP, to this computer alone unless an address is given')
-    .option('--address <address>', 'where to listen; 0.0.0.0: everywhere', '127.0.0.1')
-    .option('--port <port>', 'on which port', port, boxPort)
-    .action(bind(async () => (await import('../box.ts')).boxServe));
+    .description('serve the boxes over HTTP (to this host only, unless --address is given)')
+    .option(
+      '--address <address>',
+      'address to listen on; 0.0.0.0 listens on all interfaces',
+      '127.0.0.1',
+    )
+    .option('--port <port>', 'port to listen on', parsePort, defaultBoxPort)
+    .action(bind(async () => (await import('../box.ts')).runBoxServeCommand));
   box
     .command('remove')
-    .description('remove the boxes that were built')
-    .action(bind(async () => (await import('../box.ts')).boxRemove));
+    .description('delete the boxes that halab has stored')
+    .action(bind(async () => (await import('../box.ts')).runBoxRemoveCommand));
 }
 
-const forProvider = (): Option =>
-  new Option('--for <provider>', 'where its machines are to run, if not as is usual here').choices(
-    providerNames,
-  );
+const boxProviderOption = (): Option =>
+  new Option(
+    '--provider <name>',
+    'virtualization provider that will run the box (default: chosen for this host)',
+  ).choices(providerNames);
 
-const arch = (): Option =>
-  new Option('--arch <processor>', 'for which processor; arm64 is for qemu alone').choices(
-    archNames,
-  );
+const archOption = (): Option =>
+  new Option(
+    '--arch <architecture>',
+    'CPU architecture of the box; only the provider "qemu" supports arm64',
+  ).choices(archNames);

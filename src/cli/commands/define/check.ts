@@ -1,14 +1,18 @@
 import type { Command } from 'commander';
-import { type Bind, json } from './kit.ts';
+import { type Bind, jsonOption } from './shared.ts';
 
-/** What "halab check" takes, and its help. */
-export function define(program: Command, bind: Bind): void {
+/**
+ * Adds `halab check` to the command-line parser, with its arguments, options and help.
+ * @param bind A function that creates the command's handler. The handler imports the command's
+ * implementation only when the command runs.
+ */
+export function defineCommand(program: Command, bind: Bind): void {
   program
     .command('check')
-    .argument('[task]', 'which task of the lesson; the next one if none is named')
-    .description("judge the cluster's real state against the task")
-    .option('--lesson <lesson>', 'which lesson; the current one if none is named')
-    .option('--now', 'do not wait for the cluster to settle', false)
-    .addOption(json())
-    .action(bind(async () => (await import('../check.ts')).check));
+    .argument('[task]', 'task to check (default: the next task of the lesson)')
+    .description('check the cluster to see whether you have completed a task')
+    .option('--lesson <lesson>', 'lesson that contains the task (default: the current lesson)')
+    .option('--now', 'check immediately instead of waiting for the cluster to settle', false)
+    .addOption(jsonOption())
+    .action(bind(async () => (await import('../check.ts')).runCheckCommand));
 }

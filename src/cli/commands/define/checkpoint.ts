@@ -1,29 +1,33 @@
 import type { Command } from 'commander';
-import { type Bind, json } from './kit.ts';
+import { type Bind, jsonOption } from './shared.ts';
 
-/** What "halab checkpoint" takes, and its help. */
-export function define(program: Command, bind: Bind): void {
+/**
+ * Adds `halab checkpoint` to the command-line parser, with its subcommands, options and help.
+ * @param bind A function that creates the command's handler. The handler imports the command's
+ * implementation only when the command runs.
+ */
+export function defineCommand(program: Command, bind: Bind): void {
   const checkpoint = program
     .command('checkpoint')
-    .description('snapshots of all machines, to come back to');
+    .description('save and restore snapshots of all VMs');
   checkpoint
     .command('save')
-    .argument('<name>', 'what to call it')
-    .description('save all machines as they are now')
-    .action(bind(async () => (await import('../checkpoint.ts')).checkpointSave));
+    .argument('<name>', 'name of the new checkpoint')
+    .description('save a snapshot of all VMs as a checkpoint')
+    .action(bind(async () => (await import('../checkpoint.ts')).runCheckpointSaveCommand));
   checkpoint
     .command('list')
-    .description('the checkpoints that there are')
-    .addOption(json())
-    .action(bind(async () => (await import('../checkpoint.ts')).checkpointList));
+    .description("list the lab's checkpoints")
+    .addOption(jsonOption())
+    .action(bind(async () => (await import('../checkpoint.ts')).runCheckpointListCommand));
   checkpoint
     .command('restore')
-    .argument('<checkpoint>', 'which checkpoint')
-    .description('bring all machines back to a checkpoint; progress stays as it is')
-    .action(bind(async () => (await import('../checkpoint.ts')).checkpointRestore));
+    .argument('<checkpoint>', 'checkpoint to restore')
+    .description('restore all VMs from a checkpoint; course progress is not changed')
+    .action(bind(async () => (await import('../checkpoint.ts')).runCheckpointRestoreCommand));
   checkpoint
     .command('delete')
-    .argument('<checkpoint>', 'which checkpoint')
+    .argument('<checkpoint>', 'checkpoint to delete')
     .description('delete a checkpoint')
-    .action(bind(async () => (await import('../checkpoint.ts')).checkpointDelete));
+    .action(bind(async () => (await import('../checkpoint.ts')).runCheckpointDeleteCommand));
 }

@@ -1,37 +1,41 @@
 import type { Command } from 'commander';
-import { type Bind, json } from './kit.ts';
+import { type Bind, jsonOption } from './shared.ts';
 
-/** What "halab course" takes, and its help. */
-export function define(program: Command, bind: Bind): void {
-  const course = program.command('course').description('add a course from elsewhere, or begin one');
+/**
+ * Adds `halab course` to the command-line parser, with its subcommands, options and help.
+ * @param bind A function that creates the command's handler. The handler imports the command's
+ * implementation only when the command runs.
+ */
+export function defineCommand(program: Command, bind: Bind): void {
+  const course = program.command('course').description('add, create and package courses');
   course
     .command('list')
-    .description('the same as halab courses')
-    .addOption(json())
-    .action(bind(async () => (await import('../courses.ts')).courses));
+    .description('list the available courses (same as "halab courses")')
+    .addOption(jsonOption())
+    .action(bind(async () => (await import('../courses.ts')).runCoursesCommand));
   course
     .command('add')
-    .argument('<source>', 'its folder, or its file NAME.tar.gz')
-    .description('add a course from elsewhere; one of that name that was added before is replaced')
-    .action(bind(async () => (await import('../course.ts')).courseAdd));
+    .argument('<source>', 'course directory, or NAME.tar.gz archive')
+    .description('add a course; replaces a previously added course that has the same name')
+    .action(bind(async () => (await import('../course.ts')).runCourseAddCommand));
   course
     .command('show')
-    .argument('<course>', 'which course')
-    .description('all scripts that it can run on the machines, as root, by lesson')
-    .action(bind(async () => (await import('../course.ts')).courseShow));
+    .argument('<course>', 'name of the course')
+    .description('show every script that a course can run as root on the VMs, by lesson')
+    .action(bind(async () => (await import('../course.ts')).runCourseShowCommand));
   course
     .command('remove')
-    .argument('<course>', 'which course')
-    .description('remove a course that was added')
-    .action(bind(async () => (await import('../course.ts')).courseRemove));
+    .argument('<course>', 'name of the course')
+    .description('remove an added course')
+    .action(bind(async () => (await import('../course.ts')).runCourseRemoveCommand));
   course
     .command('new')
-    .argument('<folder>', 'where; the last part of it is the name of the course')
-    .description('begin a course, for you to fill in')
-    .action(bind(async () => (await import('../course.ts')).courseNew));
+    .argument('<directory>', 'directory to create; its base name becomes the course name')
+    .description('create the skeleton of a new course')
+    .action(bind(async () => (await import('../course.ts')).runCourseNewCommand));
   course
     .command('pack')
-    .argument('[folder]', 'a course; the one in this folder if none is named')
-    .description('make one file of a course, NAME.tar.gz here, to hand it out')
-    .action(bind(async () => (await import('../course.ts')).coursePack));
+    .argument('[directory]', 'course directory (default: the current directory)')
+    .description('pack a course into NAME.tar.gz in the current directory, for distribution')
+    .action(bind(async () => (await import('../course.ts')).runCoursePackCommand));
 }

@@ -1,11 +1,15 @@
 import type { Command } from 'commander';
-import { type Bind, json } from './kit.ts';
+import { type Bind, jsonOption } from './shared.ts';
 
-/** What "halab courses" takes, and its help. */
-export function define(program: Command, bind: Bind): void {
+/**
+ * Adds `halab courses` to the command-line parser, with its options and help.
+ * @param bind A function that creates the command's handler. The handler imports the command's
+ * implementation only when the command runs.
+ */
+export function defineCommand(program: Command, bind: Bind): void {
   program
     .command('courses')
-    .description('the courses that there are; a lab belongs to one')
-    .addOption(json())
-    .action(bind(async () => (await import('../courses.ts')).courses));
+    .description('list the available courses; each lab uses one course')
+    .addOption(jsonOption())
+    .action(bind(async () => (await import('../courses.ts')).runCoursesCommand));
 }

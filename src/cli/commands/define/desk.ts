@@ -1,16 +1,20 @@
 import type { Command } from 'commander';
-import { type Bind, port } from './kit.ts';
+import { type Bind, parsePort } from './shared.ts';
 
-/** What "halab desk" takes, and its help. */
-export function define(program: Command, bind: Bind): void {
+/**
+ * Adds `halab desk` to the command-line parser, with its options and help.
+ * @param bind A function that creates the command's handler. The handler imports the command's
+ * implementation only when the command runs.
+ */
+export function defineCommand(program: Command, bind: Bind): void {
   program
     .command('desk')
-    .description('the lab in a browser: lessons, terminals and what the cluster does')
-    .option('--port <number>', 'serve it there (default: a port that is free)', port)
+    .description('open the web UI: lessons, terminals and a live cluster view')
+    .option('--port <number>', 'port to listen on (default: any free port)', parsePort)
     .option(
       '--listen <address>',
-      'let other computers in by this address of yours, or ADDRESS:PORT, over HTTPS (default: none)',
+      'listen on ADDRESS or ADDRESS:PORT, so that other hosts can connect over HTTPS (default: only this host can connect)',
     )
-    .option('--no-open', 'only print the address, and open no browser')
-    .action(bind(async () => (await import('../desk.ts')).desk));
+    .option('--no-open', 'print the URL without opening a browser')
+    .action(bind(async () => (await import('../desk.ts')).runDeskCommand));
 }

@@ -1,19 +1,23 @@
 import { type Command, Option } from 'commander';
 import { providerNames } from '../../../lab/providers/names.ts';
-import { type Bind, json } from './kit.ts';
+import { type Bind, jsonOption } from './shared.ts';
 
-/** What "halab doctor" takes, and its help. */
-export function define(program: Command, bind: Bind): void {
+/**
+ * Adds `halab doctor` to the command-line parser, with its options and help.
+ * @param bind A function that creates the command's handler. The handler imports the command's
+ * implementation only when the command runs.
+ */
+export function defineCommand(program: Command, bind: Bind): void {
   program
     .command('doctor')
-    .description('what this computer has and lacks for a lab')
-    .option('--fix', 'install what is missing', false)
+    .description("check the host's requirements and diagnose the lab")
+    .option('--fix', 'install missing requirements', false)
     .addOption(
       new Option(
         '--provider <name>',
-        "where the machines are to run; as the lab's, or as is usual, unless given",
+        "provider whose requirements are checked (default: the lab's provider, or this host's default provider)",
       ).choices(providerNames),
     )
-    .addOption(json())
-    .action(bind(async () => (await import('../doctor.ts')).doctor));
+    .addOption(jsonOption())
+    .action(bind(async () => (await import('../doctor.ts')).runDoctorCommand));
 }

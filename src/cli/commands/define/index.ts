@@ -1,14 +1,19 @@
 import type { Command } from 'commander';
-import type { Bind } from './kit.ts';
+import type { Bind } from './shared.ts';
 
-/** A command's own file: what it takes, and its help. What it does is imported when it is called. */
+/**
+ * A module that declares a command's arguments, options and help. The command's implementation is
+ * imported only when the command runs.
+ */
 export interface Definition {
-  define(program: Command, bind: Bind): void;
+  defineCommand(program: Command, bind: Bind): void;
 }
 
-/** All commands in the groups, and in the order, of the help. A new one has a file of its own and a line here. */
+/**
+ * All commands, grouped and ordered as in the help. A new command needs a module and a line here.
+ */
 const groups = {
-  'The lab:': {
+  'Manage the lab:': {
     up: () => import('./up.ts'),
     down: () => import('./down.ts'),
     destroy: () => import('./destroy.ts'),
@@ -17,30 +22,30 @@ const groups = {
     watch: () => import('./watch.ts'),
     desk: () => import('./desk.ts'),
   },
-  'The course:': {
+  'Take the course:': {
     lessons: () => import('./lessons.ts'),
     learn: () => import('./learn.ts'),
     check: () => import('./check.ts'),
     hint: () => import('./hint.ts'),
     solution: () => import('./solution.ts'),
-    words: () => import('./words.ts'),
+    glossary: () => import('./glossary.ts'),
     courses: () => import('./courses.ts'),
   },
-  'To break things, and to go back:': {
+  'Inject faults and recover:': {
     drill: () => import('./drill.ts'),
     fault: () => import('./fault.ts'),
     reset: () => import('./reset.ts'),
     checkpoint: () => import('./checkpoint.ts'),
   },
-  'This computer:': {
+  'Set up and troubleshoot the host:': {
     doctor: () => import('./doctor.ts'),
     report: () => import('./report.ts'),
     box: () => import('./box.ts'),
-    command: () => import('./command.ts'),
+    'install-cli': () => import('./install-cli.ts'),
     completion: () => import('./completion.ts'),
     help: () => import('./help.ts'),
   },
-  'Other courses, and your own:': {
+  'Add, write and test courses:': {
     course: () => import('./course.ts'),
     lesson: () => import('./lesson.ts'),
     smoke: () => import('./smoke.ts'),
@@ -54,24 +59,28 @@ const definitions: Readonly<Record<string, () => Promise<Definition>>> = Object.
 
 export const commandNames: readonly string[] = Object.keys(definitions);
 
-/** The heading below which the help has a command. */
-export const groupOf = (command: string): string =>
-  Object.entries(groups).find(([, those]) => Object.hasOwn(those, command))?.[0] ?? 'Others:';
+/** Returns the heading under which `halab --help` lists a command, such as "Manage the lab:". */
+export const getHelpGroup = (command: string): string =>
+  Object.entries(groups).find(([, commands]) => Object.hasOwn(commands, command))?.[0] ??
+  'Other commands:';
 
 /**
- * The definitions that a command line needs: the one of the command that it names, or all of them when it names none that there is,
- * or asks for help on others.
- * @param words without the program's own.
+ * Imports the definition of the subcommand that `args` names. Importing only one definition keeps
+ * startup fast. If the subcommand is `help`, is unknown or is missing, all definitions are
+ * imported.
+ * @param args The command-line arguments, without the program name.
  */
-export async function definitionsFor(words: readonly string[]): Promise<Definition[]> {
-  const at = words.findIndex(
-    (word, index) => !word.startsWith('-') && words[index - 1] !== '--lab',
+export async function loadDefinitions(args: readonly string[]): Promise<Definition[]> {
+  const commandIndex = args.findIndex(
+    (arg, index) => !arg.startsWith('-') && args[index - 1] !== '--lab',
   );
-  const name = words[at];
-  const named =
+  const name = args[commandIndex];
+  const loadDefinition =
     name !== undefined && Object.hasOwn(definitions, name) ? definitions[name] : undefined;
-  return named === undefined || name === 'help' ? allDefinitions() : [await named()];
+  return loadDefinition === undefined || name === 'help'
+    ? loadAllDefinitions()
+    : [await loadDefinition()];
 }
 
-export const allDefinitions = (): Promise<Definition[]> =>
+export const loadAllDefinitions = (): Promise<Definition[]> =>
   Promise.all(Object.values(definitions).map((load) => load()));

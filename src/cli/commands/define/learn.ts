@@ -1,14 +1,18 @@
 import type { Command } from 'commander';
-import type { Bind } from './kit.ts';
+import type { Bind } from './shared.ts';
 
-/** What "halab learn" takes, and its help. */
-export function define(program: Command, bind: Bind): void {
+/**
+ * Adds `halab learn` to the command-line parser, with its arguments and help.
+ * @param bind A function that creates the command's handler. The handler imports the command's
+ * implementation only when the command runs.
+ */
+export function defineCommand(program: Command, bind: Bind): void {
   program
     .command('learn')
     .argument(
       '[lesson]',
-      'its name, or its number in halab lessons; the current one if none is named',
+      'lesson name, or its number in "halab lessons" (default: the current lesson)',
     )
-    .description('show a lesson: its text, and the task that is next')
-    .action(bind(async () => (await import('../learn.ts')).learn));
+    .description('show a lesson and its next task')
+    .action(bind(async () => (await import('../learn.ts')).runLearnCommand));
 }

@@ -1,27 +1,29 @@
 import type { Command } from 'commander';
-import type { Bind } from './kit.ts';
+import type { Bind } from './shared.ts';
 
-/** What "halab lesson" takes, and its help. */
-export function define(program: Command, bind: Bind): void {
-  const lesson = program
-    .command('lesson')
-    .description('begin a lesson of your own, and find its mistakes');
+/**
+ * Adds `halab lesson` to the command-line parser, with its subcommands and help.
+ * @param bind A function that creates the command's handler. The handler imports the command's
+ * implementation only when the command runs.
+ */
+export function defineCommand(program: Command, bind: Bind): void {
+  const lesson = program.command('lesson').description('create and lint lessons');
   lesson
     .command('new')
-    .argument('<id>', 'its name: small letters, digits and hyphens')
-    .argument('[folder]', 'its course; the one in this folder if none is named')
-    .description('begin a lesson, for you to fill in')
-    .action(bind(async () => (await import('../lesson.ts')).lessonNew));
+    .argument('<id>', 'name of the lesson: lowercase letters, digits and hyphens')
+    .argument('[directory]', 'course directory (default: the current directory)')
+    .description('create the skeleton of a new lesson')
+    .action(bind(async () => (await import('../lesson.ts')).runLessonNewCommand));
   lesson
     .command('lint')
     .argument(
-      '[folder]',
-      'a course; if none is named the one in this folder, or else all that halab comes with',
+      '[directory]',
+      'course directory (default: the course in the current directory, or else all built-in courses)',
     )
-    .description('find what is wrong in lessons, with line and column')
-    .action(bind(async () => (await import('../lesson.ts')).lessonLint));
+    .description('report errors in lessons, with line and column numbers')
+    .action(bind(async () => (await import('../lesson.ts')).runLessonLintCommand));
   lesson
     .command('schema')
-    .description('the JSON Schema of lesson.yaml')
-    .action(bind(async () => (await import('../lesson.ts')).lessonSchema));
+    .description('print the JSON Schema of lesson.yaml')
+    .action(bind(async () => (await import('../lesson.ts')).runLessonSchemaCommand));
 }

@@ -1,11 +1,15 @@
 import type { Command } from 'commander';
-import { type Bind, json } from './kit.ts';
+import { type Bind, jsonOption } from './shared.ts';
 
-/** What "halab lessons" takes, and its help. */
-export function define(program: Command, bind: Bind): void {
+/**
+ * Adds `halab lessons` to the command-line parser, with its options and help.
+ * @param bind A function that creates the command's handler. The handler imports the command's
+ * implementation only when the command runs.
+ */
+export function defineCommand(program: Command, bind: Bind): void {
   program
     .command('lessons')
-    .description('the course, and what is done of it')
-    .addOption(json())
-    .action(bind(async () => (await import('../lessons.ts')).lessons));
+    .description('list the lessons and your progress')
+    .addOption(jsonOption())
+    .action(bind(async () => (await import('../lessons.ts')).runLessonsCommand));
 }

@@ -1,18 +1,28 @@
 import type { Command } from 'commander';
-import { type Bind, flavour } from './kit.ts';
+import { type Bind, flavourOption } from './shared.ts';
 
-/** What "halab reset" takes, and its help. */
-export function define(program: Command, bind: Bind): void {
+/**
+ * Adds `halab reset` to the command-line parser, with its arguments, options and help.
+ * @param bind A function that creates the command's handler. The handler imports the command's
+ * implementation only when the command runs.
+ */
+export function defineCommand(program: Command, bind: Bind): void {
   program
     .command('reset')
     .argument(
       '[lesson]',
-      'its name, or its number in halab lessons; the current one if none is named',
+      'lesson name, or its number in "halab lessons" (default: the current lesson)',
     )
-    .description("bring all machines back to a lesson's start")
-    .option('--forget-later', 'forget also what was done in lessons that build on it', false)
+    .description('reset all VMs to the start of a lesson')
+    .option(
+      '--forget-later',
+      'also clear your progress in later lessons that depend on this lesson',
+      false,
+    )
     .addOption(
-      flavour("whose solutions build a lesson's start that has no checkpoint").default('crmsh'),
+      flavourOption(
+        'cluster tool to use if halab has to solve earlier lessons to set up this one',
+      ).default('crmsh'),
     )
-    .action(bind(async () => (await import('../reset.ts')).reset));
+    .action(bind(async () => (await import('../reset.ts')).runResetCommand));
 }

@@ -1,15 +1,19 @@
 import type { Command } from 'commander';
-import type { Bind } from './kit.ts';
+import type { Bind } from './shared.ts';
 
-/** What "halab shell" takes, and its help. */
-export function define(program: Command, bind: Bind): void {
+/**
+ * Adds `halab shell` to the command-line parser, with its arguments and help.
+ * @param bind A function that creates the command's handler. The handler imports the command's
+ * implementation only when the command runs.
+ */
+export function defineCommand(program: Command, bind: Bind): void {
   program
     .command('shell')
-    .argument('<machine>', 'node1, node2 or storage')
+    .argument('<machine>', 'the VM: node1, node2 or storage')
     .argument(
       '[command...]',
-      'a command to run there in place of a shell (after --); one in quotes is a line for its shell',
+      'command to run instead of a shell (after --); to use pipes or redirections, quote the whole command',
     )
-    .description('a shell on a machine')
-    .action(bind(async () => (await import('../shell.ts')).shell));
+    .description('open a shell on a VM, or run a command on it')
+    .action(bind(async () => (await import('../shell.ts')).runShellCommand));
 }

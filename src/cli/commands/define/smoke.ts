@@ -1,85 +1,100 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { ReportWanted } from '../../../app/smoke/reports.ts';
 import { defaultCourse } from '../../../lab/layout.ts';
+import type { ReportTarget } from '../../smoke-reports.ts';
 import {
   type Bind,
-  boxSource,
-  flavour,
-  machineCount,
-  memory,
-  provider,
-  shard,
-  wholeNumber,
-} from './kit.ts';
+  boxOption,
+  flavourOption,
+  machinesOption,
+  memoryOption,
+  parsePositiveInteger,
+  parseShard,
+  providerOption,
+} from './shared.ts';
 
 const formats = ['tap', 'junit', 'json'] as const;
-const usualReports: readonly ReportWanted[] = [{ format: 'tap', file: null }];
+const defaultReporters: readonly ReportTarget[] = [{ format: 'tap', file: null }];
 
-/** The reports that were asked for so far, and one more. */
-export function reportsWith(
+/** Parses one `--reporter FORMAT[:FILE]` value and appends it to the reporters given so far. */
+export function parseReporter(
   text: string,
-  before: readonly ReportWanted[],
-): readonly ReportWanted[] {
+  previous: readonly ReportTarget[],
+): readonly ReportTarget[] {
   const [name, file = null] = text.split(/:(.*)/s);
-  const format = formats.find((one) => one === name);
-  if (format === undefined) throw new InvalidArgumentError(`Allowed: ${formats.join(', ')}.`);
-  if (file === '') throw new InvalidArgumentError(`Name the file: ${format}:FILE`);
-  const others = before === usualReports ? [] : before;
-  if (others.some((one) => one.file === file))
+  const format = formats.find((entry) => entry === name);
+  if (format === undefined)
+    throw new InvalidArgumentError(`Allowed formats are ${formats.join(', ')}.`);
+  if (file === '')
+    throw new InvalidArgumentError(
+      `The report file name is missing. Use --reporter ${format}:FILE`,
+    );
+  const others = previous === defaultReporters ? [] : previous;
+  if (others.some((entry) => entry.file === file))
     throw new InvalidArgumentError(
       file === null
-        ? `One alone can go to standard output; give the other a file: ${format}:FILE`
-        : `Another one goes to ${file} already.`,
+        ? `Only one reporter can write to standard output. Write this report to a file instead: --reporter ${format}:FILE`
+        : `Another reporter already writes to ${file}. Choose a different file.`,
     );
   return [...others, { format, file }];
 }
 
-/** What "halab smoke" takes, and its help. */
-export function define(program: Command, bind: Bind): void {
+/**
+ * Adds `halab smoke` to the command-line parser, with its arguments, options and help.
+ * @param bind A function that creates the command's handler. The handler imports the command's
+ * implementation only when the command runs.
+ */
+export function defineCommand(program: Command, bind: Bind): void {
   program
     .command('smoke')
-    .argument(
-      '[lessons...]',
-      'which lessons; all if none is named. What they build on is played first',
-    )
-    .description('play the lessons on real machines with their solutions')
+    .argument('[lessons...]', 'lessons to test (default: all); their prerequisites run first')
+    .description('test lessons by running their solutions on VMs')
     .option(
       '--course <course>',
-      'whose lessons: a name of halab courses, or ./FOLDER or FILE.tar.gz',
+      'course to test: a name from "halab courses", ./DIRECTORY or FILE.tar.gz',
       defaultCourse,
     )
     .addOption(
-      flavour(
-        'whose solutions are played; crmsh builds a start in the middle of the course',
+      flavourOption(
+        'cluster tool whose solutions are tested; lessons that run only as prerequisites use crmsh',
       ).default('pcs'),
     )
     .addOption(
-      new Option('--by <what>', 'what is typed: the solutions, or the last hint of each task')
+      new Option(
+        '--by <source>',
+        'how to solve each task: run its solution, or run the commands in its last hint',
+      )
         .choices(['solutions', 'hints'])
         .default('solutions'),
     )
     .addOption(
       new Option(
         '--reporter <format>',
-        'format of the results; FORMAT:FILE writes them to a file. May be given several times',
+        'format of the results. Use FORMAT:FILE to write them to a file. Repeat the option for several reports',
       )
         .choices(formats)
-        .default(usualReports, 'tap')
-        .argParser(reportsWith),
+        .default(defaultReporters, 'tap')
+        .argParser(parseReporter),
     )
-    .addOption(machineCount().default(3))
-    .addOption(provider())
-    .addOption(boxSource())
-    .addOption(memory())
-    .option('--keep', 'leave the machines when done', false)
+    .addOption(machinesOption().default(3))
+    .addOption(providerOption())
+    .addOption(boxOption())
+    .addOption(memoryOption())
+    .option(
+      '--keep',
+      'do not delete the VMs after the test, so that the next "halab smoke --keep" can reuse them',
+      false,
+    )
     .addOption(
-      new Option('--labs <count>', 'so many labs share the lessons, side by side')
-        .argParser(wholeNumber)
+      new Option('--labs <count>', 'number of labs that run lessons in parallel')
+        .argParser(parsePositiveInteger)
         .default(1),
     )
     .addOption(
-      new Option('--shard <i/n>', 'play only a part of the lessons, such as 1/2').argParser(shard),
+      new Option(
+        '--shard <i/n>',
+        'run only one part of the lessons; for example, 1/2 runs the first of two parts',
+      ).argParser(parseShard),
     )
-    .option('--times <file>', 'write a document with the measured outages')
-    .action(bind(async () => (await import('../smoke.ts')).smoke));
+    .option('--times <file>', 'write the measured outage times to a Markdown file')
+    .action(bind(async () => (await import('../smoke.ts')).runSmokeCommand));
 }

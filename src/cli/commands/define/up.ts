@@ -1,21 +1,33 @@
 import type { Command } from 'commander';
-import { type Bind, boxSource, json, machineCount, memory, provider, wholeNumber } from './kit.ts';
+import {
+  type Bind,
+  boxOption,
+  jsonOption,
+  machinesOption,
+  memoryOption,
+  parsePositiveInteger,
+  providerOption,
+} from './shared.ts';
 
-/** What "halab up" takes, and its help. */
-export function define(program: Command, bind: Bind): void {
+/**
+ * Adds `halab up` to the command-line parser, with its options and help.
+ * @param bind A function that creates the command's handler. The handler imports the command's
+ * implementation only when the command runs.
+ */
+export function defineCommand(program: Command, bind: Bind): void {
   program
     .command('up')
-    .description('bring the machines up, from whatever state they are in')
+    .description('create or start the VMs; also resumes an interrupted "halab up"')
     .option(
       '--course <course>',
-      'what is learned in a new lab: a name of halab courses, or ./FOLDER or FILE.tar.gz',
+      'course for a new lab: a name from "halab courses", ./DIRECTORY or FILE.tar.gz',
     )
-    .addOption(machineCount())
-    .addOption(provider())
-    .addOption(boxSource())
-    .option('--sha256 <hash>', 'what the SHA-256 of that box must be')
-    .addOption(memory())
-    .option('--cpus <count>', 'CPUs of each machine', wholeNumber)
-    .addOption(json())
-    .action(bind(async () => (await import('../up.ts')).up));
+    .addOption(machinesOption())
+    .addOption(providerOption())
+    .addOption(boxOption())
+    .option('--sha256 <hash>', 'expected SHA-256 checksum of the box given with --box')
+    .addOption(memoryOption())
+    .option('--cpus <count>', 'number of CPUs of each VM', parsePositiveInteger)
+    .addOption(jsonOption())
+    .action(bind(async () => (await import('../up.ts')).runUpCommand));
 }

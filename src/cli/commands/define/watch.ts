@@ -1,12 +1,16 @@
 import type { Command } from 'commander';
-import { type Bind, json } from './kit.ts';
+import { type Bind, jsonOption } from './shared.ts';
 
-/** What "halab watch" takes, and its help. */
-export function define(program: Command, bind: Bind): void {
+/**
+ * Adds `halab watch` to the command-line parser, with its options and help.
+ * @param bind A function that creates the command's handler. The handler imports the command's
+ * implementation only when the command runs.
+ */
+export function defineCommand(program: Command, bind: Bind): void {
   program
     .command('watch')
-    .description('the lab as it is now, on a full screen, for a second terminal')
-    .option('--once', 'print it once and end', false)
-    .addOption(json())
-    .action(bind(async () => (await import('../watch.ts')).watch));
+    .description('show a live, full-screen view of the lab')
+    .option('--once', 'print the current state once and exit', false)
+    .addOption(jsonOption())
+    .action(bind(async () => (await import('../watch.ts')).runWatchCommand));
 }

@@ -1,4 +1,4 @@
 format: 1
 track: pacemaker
-title: A course to try the guide with
+title: A course for testing the guide
 lessons: [names, address]

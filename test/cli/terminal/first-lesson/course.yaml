@@ -1,4 +1,4 @@
 format: 1
 track: pacemaker
-title: The first lesson alone, which has many pages
+title: Only the first lesson, which is several pages long
 lessons: [pacemaker/meet-your-machines]

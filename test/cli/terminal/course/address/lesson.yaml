@@ -7,7 +7,7 @@ requires: [names]
 entry:
   - hosts: { name: node2, ip: "{{node2_ip}}", on: nodes }
 start:
-  what: Taking the virtual address away
+  description: Taking the virtual address away
   steps:
     - { on: nodes, run: "ip address flush to {{vip}}" }
 tasks:
@@ -23,10 +23,10 @@ drills:
   - id: cut
     title: Pull the plug
     fault: { power-off: node1 }
-    outage: { ping: "{{vip}}", from: storage, below: 60, above: 0 }
+    outage: { ping: "{{vip}}", from: storage, maxSeconds: 60, minSeconds: 0 }
     then:
       - address: { ip: "{{vip}}", on: nowhere, managed: false }
     after:
       - hosts: { name: node2, ip: "{{node2_ip}}", on: nodes }
-knows: [A virtual address belongs to the cluster.]
-pages: ["ip-address(8)"]
+takeaways: [A virtual address belongs to the cluster.]
+manPages: ["ip-address(8)"]

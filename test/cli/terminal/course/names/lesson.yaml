@@ -20,11 +20,11 @@ tasks:
         $ echo '{{node2_ip}} node2' | sudo tee -a /etc/hosts
         ```
     solution:
-      both:
+      common:
         - on: nodes
           run: |
             sed -i '/ node[12]$/d' /etc/hosts
             printf '%s\n' '{{node1_ip}} node1' '{{node2_ip}} node2' >> /etc/hosts
-knows:
+takeaways:
   - A cluster that finds its nodes by **name** needs the names on every node, since a name server may be what fails.
-pages: ["hosts(5)"]
+manPages: ["hosts(5)"]

@@ -1,0 +1,89 @@
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { flavours } from '../../../course/flavours.ts';
+import { machineMemoryMiB } from '../../../lab/layout.ts';
+import { providerNames } from '../../../lab/providers/names.ts';
+import type { ExitCode } from '../../../util/errors.ts';
+
+/** A command's implementation. It receives the global options, then its arguments and options. */
+export type Action = (...args: never[]) => Promise<ExitCode>;
+
+/** Wraps a loader in a commander action, so that a command is imported only when it runs. */
+export type Bind = (load: () => Promise<Action>) => (...args: unknown[]) => Promise<void>;
+
+export const jsonOption = (): Option =>
+  new Option('--json', 'print the result as JSON').default(false);
+
+export const flavourOption = (description: string): Option =>
+  new Option('--flavour <tool>', description).choices(flavours);
+
+export const machinesOption = (): Option =>
+  new Option('--machines <count>', 'number of VMs').choices(['2', '3']).argParser((text): 2 | 3 => {
+    if (text === '2') return 2;
+    if (text === '3') return 3;
+    throw new InvalidArgumentError('The number of VMs must be 2 or 3.');
+  });
+
+export function parsePositiveInteger(text: string): number {
+  const value = Number(text);
+  if (!Number.isInteger(value) || value < 1)
+    throw new InvalidArgumentError('The value must be a positive integer.');
+  return value;
+}
+
+/**
+ * Parses the value of `--memory`, which sets the memory of each VM. The value is a number of MiB or
+ * the preset "small". A number below the size of that preset is rejected, because no lesson has
+ * been tested with less memory.
+ */
+function parseMemoryMiB(text: string): number {
+  const smallMemoryMiB = machineMemoryMiB.small;
+  const value = text === 'small' ? smallMemoryMiB : Number(text);
+  if (!Number.isInteger(value) || value < smallMemoryMiB)
+    throw new InvalidArgumentError(
+      `The memory size must be "small" or a number of MiB that is at least ${smallMemoryMiB}.`,
+    );
+  return value;
+}
+
+export const memoryOption = (): Option =>
+  new Option(
+    '--memory <MiB>',
+    `memory of each VM in MiB, or "small" (${machineMemoryMiB.small} MiB) for a host with little memory`,
+  ).argParser(parseMemoryMiB);
+
+export function parsePort(text: string): number {
+  const value = parsePositiveInteger(text);
+  if (value > 65_535) throw new InvalidArgumentError('A port number must be at most 65535.');
+  return value;
+}
+
+/**
+ * Parses the value of `--shard`. For example, "2/3" splits the lessons into three parts and selects
+ * the second.
+ */
+export function parseShard(text: string): { readonly index: number; readonly count: number } {
+  const [, index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
+  if (index < 1 || index > count)
+    throw new InvalidArgumentError(
+      '--shard must have the form INDEX/COUNT. For example, 1/2 tests the first of two groups of lessons.',
+    );
+  return { index, count };
+}
+
+/** Finds a nested command by its path, such as `['box', 'build']`. Returns undefined if unknown. */
+export const findSubcommand = (program: Command, path: readonly string[]): Command | undefined =>
+  path.reduce<Command | undefined>(
+    (parent, name) => parent?.commands.find((child) => child.name() === name),
+    program,
+  );
+
+export const providerOption = (): Option =>
+  new Option('--provider <name>', 'virtualization provider that runs the VMs').choices(
+    providerNames,
+  );
+
+export const boxOption = (): Option =>
+  new Option(
+    '--box <source>',
+    'create the VMs from a prebuilt box: a file, a URL, or the address of a "halab box serve" server (an IP address or HOST:PORT)',
+  );

@@ -1,0 +1,56 @@
+import { openCourseState } from '../../app/session/course-state.ts';
+import { getCourseDir } from '../../course/courses.ts';
+import {
+  findGlossaryEntry,
+  formatGlossary,
+  formatGlossaryEntry,
+  loadGlossary,
+} from '../../course/glossary.ts';
+import { formatSuggestion } from '../../course/suggest.ts';
+import { ExitCode, usageError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { renderMarkdown } from '../terminal/markdown.ts';
+import { detectStyle } from '../terminal/style.ts';
+
+/**
+ * Prints the glossary of the lab's course, or the entry for one term. `termArgs` holds the words of
+ * that term, such as `['split', 'brain']`, and is empty for the whole glossary.
+ */
+export async function runGlossaryCommand(
+  global: GlobalOptions,
+  termArgs: readonly string[],
+  options: { json: boolean },
+): Promise<ExitCode> {
+  const { course, lab } = await openCourseState(getLabName(global));
+  const lessonIds = course.lessons.map(({ id }) => id);
+  const entries = loadGlossary(getCourseDir(lab.state.course), lessonIds, lab.variables);
+  const style = detectStyle(process.stdout);
+  const term = termArgs.join(' ');
+  if (term === '') {
+    if (options.json) printJson(entries);
+    else print(renderMarkdown(formatGlossary(entries), style));
+    return ExitCode.success;
+  }
+  const entry = findGlossaryEntry(entries, term);
+  if (entry === undefined) {
+    const forms = entries.flatMap((candidate) => [candidate.term, ...candidate.aliases]);
+    const suggestion = formatSuggestion(
+      term,
+      forms.map((form) => form.toLowerCase()),
+    ).replace(/^\. /, ' ');
+    throw usageError(
+      `The glossary has no entry for "${term}".${suggestion}`,
+      `To list all terms: ${halabCommand(global.lab, 'glossary')}`,
+    );
+  }
+  if (options.json) {
+    printJson(entry);
+  } else {
+    const title = course.lessons.find(({ id }) => id === entry.lesson)?.title ?? entry.lesson;
+    print(
+      renderMarkdown(`${formatGlossaryEntry(entry)}\n\nExplained in the lesson: ${title}`, style),
+    );
+  }
+  return ExitCode.success;
+}

@@ -1,0 +1,180 @@
+import type { LabActions } from '../../../app/lab-actions.ts';
+import type { Flavour } from '../../../course/flavours.ts';
+import { hasCommonSolution } from '../../../course/flavours.ts';
+import type { Course, Drill, Lesson, Task } from '../../../course/lesson.ts';
+import { HalabError } from '../../../util/errors.ts';
+import type { Emit } from '../../../util/events.ts';
+import { runStep } from '../../../util/step.ts';
+import { confirmReset } from '../confirm-reset.ts';
+import { runInterruptibly } from '../interruptible.ts';
+import { printBlock, printParagraphs } from '../print.ts';
+import { confirm } from '../prompt.ts';
+import {
+  renderCommonMistakes,
+  renderDrill,
+  renderError,
+  renderHint,
+  renderSolution,
+  renderVerdicts,
+} from '../render.ts';
+import { detectStyle } from '../style.ts';
+import { promptFlavour, promptMachine } from './menus.ts';
+import type { GuideOptions } from './options.ts';
+import { offerToStartMachines } from './setup.ts';
+
+// The actions that the learner can choose from a lesson's menus.
+
+/** The state of the guided course while the learner is in one lesson. */
+export interface LessonContext {
+  readonly actions: LabActions;
+  readonly options: GuideOptions;
+  readonly course: Course;
+  readonly lesson: Lesson;
+  flavour: Flavour;
+  /** The ID of the task whose solution the learner has already agreed to see, or null. */
+  solutionConfirmedFor: string | null;
+}
+
+/**
+ * Runs an operation that queries the VMs, and shows the progress line "Checking the machines" while
+ * the operation runs. The operation can call `onWait(reason)` to show the reason for a delay on
+ * that line. The `signal` passed to the operation aborts when the user presses Ctrl-C.
+ */
+export const runWithCheckingProgress = <T>(
+  operation: (onWait: (reason: string) => void, signal: AbortSignal, emit: Emit) => Promise<T>,
+): Promise<T> =>
+  runInterruptibly((emit, signal) => {
+    printParagraphs('');
+    return runStep(emit, { step: 'poll', title: 'Checking the machines' }, (onWait) =>
+      operation(onWait, signal, emit),
+    );
+  });
+
+/**
+ * Runs an action that the learner chose from the course menu. If the action throws a HalabError,
+ * this function prints the error, and the course continues. If the VMs are not running after the
+ * error, this function also offers to start the VMs.
+ * @returns The action's result, or null if the action failed.
+ */
+export async function tryMenuAction<T>(
+  { actions, options }: LessonContext,
+  action: () => Promise<T>,
+): Promise<T | null> {
+  try {
+    return await action();
+  } catch (error) {
+    if (!(error instanceof HalabError)) throw error;
+    printBlock(renderError(error, { style: detectStyle(process.stdout) }));
+    if ((await actions.getLabStatus()).state === 'down')
+      await offerToStartMachines(
+        actions,
+        options,
+        'Some machines are not running. Start them now?',
+      );
+    return null;
+  }
+}
+
+/**
+ * Runs a task's checks against the VMs and prints the result of each check.
+ * @returns True if the task passed, and false if it failed or could not be checked.
+ */
+export async function checkTask(context: LessonContext, task: Task): Promise<boolean> {
+  const { actions, lesson } = context;
+  const result = await tryMenuAction(context, () =>
+    runWithCheckingProgress((onWait, signal, emit) =>
+      actions.checkTask(lesson, task, onWait, signal, emit),
+    ),
+  );
+  if (result === null) return false;
+  printBlock(renderVerdicts(result.verdicts));
+  if (result.commonMistakes.length > 0) printBlock(renderCommonMistakes(result.commonMistakes));
+  if (result.passed) printParagraphs('', `Done: ${task.title}`);
+  else if (result.verdicts.some(({ status }) => status === 'failed'))
+    printParagraphs('', 'The task is not done yet. See the results above.');
+  else
+    printParagraphs('', 'Some checks (marked "?") could not be evaluated. See the reasons above.');
+  return result.passed;
+}
+
+/**
+ * Prints the first of the task's checks that fails, and then the next hint for the task. If the
+ * learner has already seen every hint, the last hint is repeated.
+ */
+export async function showHint(context: LessonContext, task: Task): Promise<void> {
+  const { actions, lesson } = context;
+  const result = await tryMenuAction(context, async () => ({
+    firstFailure: await runWithCheckingProgress((_onWait, signal, emit) =>
+      actions.findFirstFailure(task, signal, emit),
+    ),
+  }));
+  printBlock(
+    renderHint(task, actions.revealNextHint(lesson, task), result?.firstFailure, actions.labName),
+  );
+}
+
+/**
+ * Prints the task's solution. The first time that the learner requests this solution, halab asks
+ * for confirmation. If the task has separate solutions for pcs and crmsh, halab also asks which
+ * solution to show.
+ */
+export async function showSolution(context: LessonContext, task: Task): Promise<void> {
+  if (context.solutionConfirmedFor !== task.id) {
+    printParagraphs(
+      '',
+      'You learn more if you solve the task yourself. The last hint gives you most of the solution.',
+    );
+    if (!(await confirm('Show the solution anyway?', false))) return;
+    context.solutionConfirmedFor = task.id;
+  }
+  if (!hasCommonSolution(task)) {
+    context.flavour = await promptFlavour(context.flavour);
+  }
+  printBlock(renderSolution(task, context.flavour));
+}
+
+/**
+ * Asks the learner to choose a VM, and opens an interactive shell on that VM. Returns when the
+ * shell exits.
+ */
+export async function openShell(context: LessonContext): Promise<void> {
+  const lab = await context.actions.getLabStatus();
+  if (lab.state === 'none') return;
+  const machine = await promptMachine(lab.machines);
+  printParagraphs('', `Opening a shell on ${machine}. To return to the course, type: exit`, '');
+  await tryMenuAction(context, () => context.actions.openShell(machine));
+}
+
+/**
+ * Resets the machines to the start of the lesson, after confirmation.
+ * @returns True if the reset was confirmed and succeeded.
+ */
+export async function resetLesson(context: LessonContext): Promise<boolean> {
+  const { actions, lesson } = context;
+  const answer = await tryMenuAction(context, async () =>
+    confirmReset(await actions.planReset(lesson)),
+  );
+  if (answer === null) return false;
+  printParagraphs('');
+  const done = await tryMenuAction(context, async () => {
+    await runInterruptibly((emit, signal) =>
+      actions.resetLesson(lesson, answer.forget, emit, signal),
+    );
+    return true;
+  });
+  return done === true;
+}
+
+/**
+ * Runs a drill (a fault injection test of the cluster) with a progress display, and prints the
+ * result or the error.
+ */
+export async function runDrill(context: LessonContext, drill: Drill): Promise<void> {
+  printParagraphs('');
+  const result = await tryMenuAction(context, () =>
+    runInterruptibly((emit, signal) =>
+      context.actions.runDrill(context.lesson, drill, emit, signal),
+    ),
+  );
+  if (result !== null) printBlock(renderDrill(result));
+}

@@ -1,0 +1,110 @@
+import type { LabActions } from '../../../app/lab-actions.ts';
+import type { Course, Lesson } from '../../../course/lesson.ts';
+import {
+  getCurrentLesson,
+  getCurrentTask,
+  getLessonStatus,
+  getLessonsNeedingMoreMemory,
+} from '../../../course/progress.ts';
+import { ExitCode, usageError } from '../../../util/errors.ts';
+import { halabCommand } from '../../../util/halab-command.ts';
+import { Interrupted } from '../../../util/interruption.ts';
+import { runInterruptibly } from '../interruptible.ts';
+import { printBlock, printParagraphs } from '../print.ts';
+import { confirm } from '../prompt.ts';
+import { describeLabTooSmall, renderHeading } from '../render.ts';
+import { type Destination, pickLesson, runLesson } from './lesson.ts';
+import { promptCourseEndMenu } from './menus.ts';
+import type { GuideOptions } from './options.ts';
+import { ensureLabRunning, offerCliInstall } from './setup.ts';
+
+/**
+ * Runs the guided course in the terminal: prepares the host and the VMs, then resumes the lessons
+ * where the learner left off. The output stays in the terminal's scrollback. Only menus are erased,
+ * after the learner has answered them.
+ * @returns The exit code: 0 if the learner quit from a menu, 130 after Ctrl-C.
+ * @throws HalabError with exit code 2 if there is no terminal, or 3 if the lab cannot run.
+ */
+export async function runGuide(actions: LabActions, options: GuideOptions): Promise<ExitCode> {
+  if (process.stdin.isTTY !== true || process.stdout.isTTY !== true) {
+    throw usageError(
+      'The guided course needs an interactive terminal.',
+      `If no terminal is available, use the individual commands instead. Start the lab with "${halabCommand(actions.labName, 'up --yes')}". Then work through the course with "${halabCommand(actions.labName, 'learn')}", "${halabCommand(actions.labName, 'check')}" and "${halabCommand(actions.labName, 'drill')}".`,
+    );
+  }
+  try {
+    const ready = await ensureLabRunning(actions, options);
+    if (ready) {
+      if (!options.yes) await offerCliInstall(actions);
+      await runLessons(actions, options);
+    }
+    return ExitCode.success;
+  } catch (error) {
+    if (!(error instanceof Interrupted)) throw error;
+    const resumeHint = `To continue, run: ${halabCommand(actions.labName)}`;
+    if (error.message === '') printParagraphs('', `Your progress is saved. ${resumeHint}`);
+    else printParagraphs('', error.message, resumeHint);
+    return ExitCode.interrupted;
+  }
+}
+
+async function runLessons(actions: LabActions, options: GuideOptions): Promise<void> {
+  const course = actions.course();
+  const first = getCurrentLesson(course, actions.readProgress());
+  if (first !== null && getLessonStatus(course, actions.readProgress(), first.id) === 'started')
+    printWelcomeBack(actions, course, first);
+  let destination: Destination = first ?? 'finished';
+  for (;;) {
+    if (destination === 'finished') destination = await showCourseEnd(actions, course);
+    if (destination === 'quit') return quit(actions);
+    if (destination === 'finished') continue;
+    destination = await runLesson({
+      actions,
+      options,
+      course,
+      lesson: destination,
+      flavour: 'pcs',
+      solutionConfirmedFor: null,
+    });
+  }
+}
+
+function printWelcomeBack(actions: LabActions, course: Course, lesson: Lesson): void {
+  const task = getCurrentTask(lesson, actions.readProgress());
+  const number = course.lessons.indexOf(lesson) + 1;
+  const position =
+    task === null
+      ? 'all tasks done'
+      : `task ${lesson.tasks.indexOf(task) + 1} of ${lesson.tasks.length}`;
+  printParagraphs(
+    '',
+    `Welcome back. You are in lesson ${number} of ${course.lessons.length}, "${lesson.title}": ${position}.`,
+  );
+}
+
+async function showCourseEnd(actions: LabActions, course: Course): Promise<Destination> {
+  const [oversizedLesson] = getLessonsNeedingMoreMemory(course);
+  if (oversizedLesson === undefined) {
+    printBlock(renderHeading(`You have finished the course "${course.title}".`));
+    printParagraphs('', 'You can still reopen any lesson and run its drills again.');
+  } else {
+    printBlock(
+      renderHeading(`This lab has too little memory for the lesson "${oversizedLesson.title}".`),
+    );
+    printParagraphs('', describeLabTooSmall(course, oversizedLesson));
+  }
+  if ((await promptCourseEndMenu()) === 'quit') return 'quit';
+  return (await pickLesson({ actions, course })) ?? 'finished';
+}
+
+async function quit(actions: LabActions): Promise<void> {
+  printParagraphs(
+    '',
+    'The machines keep running unless you shut them down. Shutting them down does not delete their data.',
+  );
+  if (await confirm('Shut down the machines?', false)) {
+    printParagraphs('');
+    await runInterruptibly((emit, signal) => actions.shutDown(emit, signal));
+  }
+  printParagraphs('', `To continue, run: ${halabCommand(actions.labName)}`);
+}

@@ -1,0 +1,242 @@
+import type { LabActions } from '../../../app/lab-actions.ts';
+import { type FormattedVerdict, isPassed } from '../../../course/checks/verdict.ts';
+import type { Lesson, Task } from '../../../course/lesson.ts';
+import {
+  getCurrentLesson,
+  getCurrentTask,
+  getLessonStatus,
+  getPendingDrills,
+} from '../../../course/progress.ts';
+import { runInterruptibly } from '../interruptible.ts';
+import { printBlock, printParagraphs } from '../print.ts';
+import {
+  renderDrillIntroduction,
+  renderLesson,
+  renderLessonEnd,
+  renderLessons,
+  renderTask,
+  renderVerdicts,
+} from '../render.ts';
+import {
+  checkTask,
+  type LessonContext,
+  openShell,
+  resetLesson,
+  runDrill,
+  runWithCheckingProgress,
+  showHint,
+  showSolution,
+  tryMenuAction,
+} from './actions.ts';
+import {
+  type CommonChoice,
+  promptDrillMenu,
+  promptLesson,
+  promptPrerequisitesMenu,
+  promptTaskMenu,
+  promptTaskPassedMenu,
+} from './menus.ts';
+
+/** Where the guide goes next: to a lesson, to the end of the course, or out of halab. */
+export type Destination = Lesson | 'finished' | 'quit';
+
+/**
+ * Guides the learner through a lesson's introduction, tasks and drills.
+ * @returns What the guided course should do next, such as open another lesson or quit.
+ */
+export async function runLesson(context: LessonContext): Promise<Destination> {
+  const { actions, course, lesson } = context;
+  const initialStatus = getLessonStatus(course, actions.readProgress(), lesson.id);
+  if (initialStatus !== 'started') printBlock(renderLesson(course, lesson, actions.labName));
+  const entered = await enterLesson(context);
+  if (entered !== 'entered') return entered;
+  let isEndShown = initialStatus === 'done';
+  for (;;) {
+    const task = getCurrentTask(lesson, actions.readProgress());
+    if (task !== null) {
+      const destination = await runTask(context, task);
+      if (destination !== 'done') return destination;
+      continue;
+    }
+    if (!isEndShown && getLessonStatus(course, actions.readProgress(), lesson.id) === 'done') {
+      isEndShown = true;
+      printBlock(renderLessonEnd(lesson));
+    }
+    const destination = await runDrillMenu(context);
+    if (destination !== 'stay') return destination;
+  }
+}
+
+/**
+ * Starts a lesson after verifying that the VMs meet its prerequisites. If a prerequisite is not
+ * met, the function asks the learner what to do.
+ * @returns "entered" if the lesson has started, or else the learner's choice, such as "quit".
+ */
+async function enterLesson(context: LessonContext): Promise<'entered' | Destination> {
+  const { actions, lesson } = context;
+  for (;;) {
+    const verdicts = await tryMenuAction(context, () => checkPrerequisites(actions, lesson));
+    const failures = verdicts?.filter((verdict) => !isPassed(verdict)) ?? null;
+    if (failures?.length === 0) {
+      if ((await tryMenuAction(context, () => beginLesson(context, true))) !== null)
+        return 'entered';
+    } else if (failures !== null) {
+      printBlock(
+        failures.some(({ status }) => status === 'failed')
+          ? 'Some of the setup that this lesson needs is missing:'
+          : 'Some of the setup that this lesson needs could not be checked:',
+      );
+      printBlock(renderVerdicts(failures));
+      printParagraphs(
+        '',
+        'Open a shell on the machines and complete the missing setup, as the previous lesson describes. Then choose "check again". Alternatively, choose "reset this lesson" to reset the lab to the start of this lesson.',
+      );
+    }
+    // A lesson's start commands cannot be skipped, because its checks assume that they have run.
+    const selected = await promptPrerequisitesMenu(lesson.start === null);
+    if (selected === 'continue') return beginLesson(context, false);
+    const destination = await handleCommonChoice(context, selected === 'retry' ? 'stay' : selected);
+    if (destination !== 'stay') return destination;
+  }
+}
+
+async function beginLesson({ actions, lesson }: LessonContext, start: boolean): Promise<'entered'> {
+  await runInterruptibly((emit) => actions.beginLesson(lesson, start, emit));
+  return 'entered';
+}
+
+/**
+ * Tests whether the VMs meet a lesson's prerequisites, and returns one result per prerequisite. The
+ * progress line "Checking the machines" appears only if the lesson has prerequisites.
+ */
+const checkPrerequisites = (
+  actions: LabActions,
+  lesson: Lesson,
+): Promise<readonly FormattedVerdict[]> =>
+  lesson.entry.length === 0
+    ? runInterruptibly((emit, signal) => actions.checkPrerequisites(lesson, signal, emit))
+    : runWithCheckingProgress((_onWait, signal, emit) =>
+        actions.checkPrerequisites(lesson, signal, emit),
+      );
+
+/**
+ * Performs one of the choices that every lesson menu offers: open a shell, reset the lesson, list
+ * the lessons, or quit.
+ * @returns "stay" if the caller should show the same menu again. Any other value tells the guided
+ * course to leave the lesson, for example to quit.
+ */
+async function handleCommonChoice(
+  context: LessonContext,
+  choice: CommonChoice | 'stay',
+): Promise<Destination | 'stay'> {
+  if (choice === 'quit') return 'quit';
+  if (choice === 'shell') await openShell(context);
+  if (choice === 'reset' && (await resetLesson(context))) return context.lesson;
+  if (choice === 'list') return (await pickLesson(context)) ?? 'stay';
+  return 'stay';
+}
+
+/**
+ * Prints the instructions for one task of a lesson. If they do not fit on the screen, the function
+ * also tells the learner to scroll up.
+ */
+function showTask(lesson: Lesson, task: Task): void {
+  const text = renderTask(lesson, task);
+  printBlock(text);
+  if (text.split('\n').length > process.stdout.rows)
+    printParagraphs(
+      '',
+      `The task description is longer than the screen. To read it from the start, scroll up to the heading "${task.title}".`,
+    );
+}
+
+/**
+ * Shows one task of a lesson, then repeats the task's menu until the learner has solved the task or
+ * leaves the lesson.
+ */
+async function runTask(context: LessonContext, task: Task): Promise<'done' | Destination> {
+  const { actions, lesson } = context;
+  showTask(lesson, task);
+  for (;;) {
+    const hintsLeft = task.hints.length - actions.countHintsShown(lesson, task);
+    const selected = await promptTaskMenu(hintsLeft);
+    if (selected === 'check') {
+      if (await checkTask(context, task)) return runTaskPassedMenu(context, task);
+    } else if (selected === 'hint') {
+      await showHint(context, task);
+    } else if (selected === 'solution') {
+      await showSolution(context, task);
+    } else if (selected === 'read') {
+      printBlock(renderLesson(context.course, lesson, actions.labName));
+      showTask(lesson, task);
+    } else {
+      const destination = await handleCommonChoice(context, selected);
+      if (destination !== 'stay') return destination;
+    }
+  }
+}
+
+/**
+ * Asks the learner what to do after solving a task.
+ * @returns "done" if the learner chooses to continue, or if this was the last task. If the learner
+ * leaves the lesson instead, returns the chosen destination.
+ */
+async function runTaskPassedMenu(
+  context: LessonContext,
+  task: Task,
+): Promise<'done' | Destination> {
+  const { actions, lesson } = context;
+  const upcoming = getCurrentTask(lesson, actions.readProgress());
+  // After the last task, `runDrillMenu` takes over.
+  if (upcoming === null) return 'done';
+  for (;;) {
+    const selected = await promptTaskPassedMenu(upcoming);
+    if (selected === 'continue') return 'done';
+    if (selected === 'read') showTask(lesson, task);
+    const destination = await handleCommonChoice(context, selected === 'read' ? 'stay' : selected);
+    if (destination !== 'stay') return destination;
+  }
+}
+
+/**
+ * Shows the menu that follows a lesson's last task, and performs the learner's choice. The menu
+ * offers the lesson's drills. Once all drills have passed, the menu also offers the next lesson.
+ * @returns "stay" if the caller should show the menu again. Any other value tells the guided course
+ * to leave the lesson, for example to quit.
+ */
+async function runDrillMenu(context: LessonContext): Promise<'stay' | Destination> {
+  const { actions, course, lesson } = context;
+  const progress = actions.readProgress();
+  const pendingDrills = getPendingDrills(lesson, progress);
+  const isDone = getLessonStatus(course, progress, lesson.id) === 'done';
+  const upcoming = getCurrentLesson(course, progress);
+  const continueLabel =
+    upcoming === null
+      ? 'continue to the end of the course'
+      : `continue: ${upcoming.title} (${upcoming.minutes} minutes)`;
+  for (const drill of pendingDrills) printBlock(renderDrillIntroduction(lesson, drill));
+  const selected = await promptDrillMenu(lesson, pendingDrills, isDone ? continueLabel : null);
+  if (selected === 'continue') return upcoming ?? 'finished';
+  if (selected === 'read') {
+    printBlock(renderLesson(course, lesson, actions.labName));
+    return 'stay';
+  }
+  if (typeof selected === 'object') {
+    await runDrill(context, selected);
+    return 'stay';
+  }
+  return handleCommonChoice(context, selected);
+}
+
+/**
+ * Prints the list of lessons and asks the learner to choose a lesson. Returns null if the learner
+ * returns to the previous menu instead.
+ */
+export async function pickLesson({
+  actions,
+  course,
+}: Pick<LessonContext, 'actions' | 'course'>): Promise<Lesson | null> {
+  const progress = actions.readProgress();
+  printBlock(renderLessons(course, progress));
+  return promptLesson(course, progress);
+}

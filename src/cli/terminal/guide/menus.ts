@@ -1,0 +1,176 @@
+import { type Flavour, flavours } from '../../../course/flavours.ts';
+import type { Course, Drill, Lesson, Task } from '../../../course/lesson.ts';
+import { canBeEntered, getLessonStatus, type Progress } from '../../../course/progress.ts';
+import type { Machine } from '../../../lab/machine.ts';
+import { type Choice, choose } from '../prompt.ts';
+
+// The menus of the guided course. They only return the choice; the callers act on it.
+
+/** The choices that every lesson menu offers. */
+export type CommonChoice = 'shell' | 'reset' | 'list' | 'quit';
+
+const commonChoices: readonly Choice<CommonChoice | 'read'>[] = [
+  { key: 's', name: 'open a shell on a machine', value: 'shell' },
+  { key: 'r', name: 'read the text again', value: 'read' },
+  { key: 'x', name: 'reset this lesson', value: 'reset' },
+  { key: 'l', name: 'list the lessons', value: 'list' },
+  { key: 'q', name: 'quit', value: 'quit' },
+];
+
+/**
+ * Shows the menu for an unsolved task and returns the learner's choice.
+ * @param hintsLeft The number of the task's hints that the learner has not seen yet.
+ */
+export const promptTaskMenu = (
+  hintsLeft: number,
+): Promise<'check' | 'hint' | 'solution' | 'read' | CommonChoice> =>
+  choose<'check' | 'hint' | 'solution' | 'read' | CommonChoice>({
+    message: 'What next?',
+    choices: [
+      { key: 'c', name: 'check my work', value: 'check' },
+      {
+        key: 'h',
+        name: hintsLeft > 0 ? `hint (${hintsLeft} left)` : 'show the last hint again',
+        value: 'hint',
+      },
+      { key: 'a', name: 'answer: show the solution', value: 'solution' },
+      ...commonChoices,
+    ],
+    default: 'check',
+  });
+
+/** Asks the learner what to do after solving a task. The default is to start the next task. */
+export const promptTaskPassedMenu = (nextTask: Task): Promise<'continue' | 'read' | CommonChoice> =>
+  choose<'continue' | 'read' | CommonChoice>({
+    message: 'What next?',
+    choices: [
+      { key: 'g', name: `continue: ${nextTask.title}`, value: 'continue' },
+      ...commonChoices,
+    ],
+    default: 'continue',
+  });
+
+/**
+ * Shows the menu that follows a lesson's last task, and returns the learner's choice. The menu
+ * offers the lesson's drills, which test the cluster by injecting a fault.
+ * @param pendingDrills The drills that have not passed yet.
+ * @param continueLabel The label of the "continue" entry, or null while the lesson is incomplete.
+ */
+export function promptDrillMenu(
+  lesson: Lesson,
+  pendingDrills: readonly Drill[],
+  continueLabel: string | null,
+): Promise<Drill | 'continue' | 'read' | CommonChoice> {
+  const drills = lesson.drills.map((drill, index) => ({
+    key: lesson.drills.length === 1 ? 'd' : `d${index + 1}`,
+    name: `${pendingDrills.includes(drill) ? 'run the drill' : 'run the drill again'}: ${drill.title}`,
+    value: drill,
+  }));
+  const defaultChoice =
+    continueLabel === null ? (pendingDrills[0] ?? lesson.drills[0]) : 'continue';
+  return choose<Drill | 'continue' | 'read' | CommonChoice>({
+    message: 'What next?',
+    choices: [
+      ...(continueLabel === null
+        ? []
+        : [{ key: 'g', name: continueLabel, value: 'continue' as const }]),
+      ...drills,
+      ...commonChoices,
+    ],
+    ...(defaultChoice === undefined ? {} : { default: defaultChoice }),
+  });
+}
+
+/**
+ * Asks the learner what to do when the VMs do not meet a lesson's prerequisites. If `canContinue`
+ * is true, the menu also offers "continue anyway".
+ */
+export const promptPrerequisitesMenu = (
+  canContinue: boolean,
+): Promise<'retry' | 'continue' | CommonChoice> =>
+  choose<'retry' | 'continue' | CommonChoice>({
+    message: 'What next?',
+    choices: [
+      { key: 'c', name: 'check again', value: 'retry' },
+      { key: 'x', name: 'reset this lesson', value: 'reset' },
+      { key: 's', name: 'open a shell on a machine', value: 'shell' },
+      ...(canContinue ? [{ key: 'g', name: 'continue anyway', value: 'continue' } as const] : []),
+      { key: 'l', name: 'list the lessons', value: 'list' },
+      { key: 'q', name: 'quit', value: 'quit' },
+    ],
+    default: 'retry',
+  });
+
+/** Shows the menu at the end of the course. The learner can list the lessons or quit. */
+export const promptCourseEndMenu = (): Promise<'list' | 'quit'> =>
+  choose<'list' | 'quit'>({
+    message: 'What next?',
+    choices: [
+      { key: 'l', name: 'list the lessons', value: 'list' },
+      { key: 'q', name: 'quit', value: 'quit' },
+    ],
+    default: 'quit',
+  });
+
+/**
+ * Asks the learner to choose one of the unlocked lessons. Returns null if the learner returns to
+ * the previous menu instead.
+ */
+export function promptLesson(course: Course, progress: Progress): Promise<Lesson | null> {
+  const choices = course.lessons.flatMap((lesson, index): Choice<Lesson | null>[] =>
+    canBeEntered(getLessonStatus(course, progress, lesson.id))
+      ? [{ key: String(index + 1), name: lesson.title, value: lesson }]
+      : [],
+  );
+  return choose<Lesson | null>({
+    message: 'Go to a lesson?',
+    choices: [...choices, { key: 'b', name: 'go back', value: null }],
+  });
+}
+
+export const promptFlavour = (defaultFlavour: Flavour): Promise<Flavour> =>
+  choose<Flavour>({
+    message: 'With which tool?',
+    choices: flavours.map((name, index) => ({ key: String(index + 1), name, value: name })),
+    default: defaultFlavour,
+  });
+
+/** Asks the learner to choose a VM, and returns the VM's name. The default is the first machine. */
+export const promptMachine = (machines: readonly Machine[]): Promise<string> =>
+  choose<string>({
+    message: 'On which machine?',
+    choices: machines.map(({ name, role, ip }, index) => ({
+      key: String(index + 1),
+      name: `${name} (${role === 'node' ? 'cluster node' : 'storage and client'}, ${ip})`,
+      value: name,
+    })),
+    ...(machines[0] === undefined ? {} : { default: machines[0].name }),
+  });
+
+/**
+ * Asks the learner to choose the course for a new lab, and returns the course's name. The default
+ * is the first course.
+ */
+export const promptCourse = (
+  courses: readonly { readonly name: string; readonly title: string }[],
+): Promise<string> =>
+  choose<string>({
+    message: 'Which course?',
+    choices: courses.map(({ name, title }, index) => ({
+      key: String(index + 1),
+      name: title,
+      value: name,
+    })),
+    ...(courses[0] === undefined ? {} : { default: courses[0].name }),
+  });
+
+/** Asks whether to create two or three machines. `memoryMiB` is the memory of one machine. */
+export const promptMachineCount = (memoryMiB: number): Promise<2 | 3> =>
+  choose<2 | 3>({
+    message: 'How many machines?',
+    choices: [
+      { key: '3', name: 'three (recommended)', value: 3 },
+      { key: '2', name: `two, to save ${memoryMiB} MiB of memory`, value: 2 },
+    ],
+    default: 3,
+  });

@@ -1,0 +1,223 @@
+import type { LabActions } from '../../../app/lab-actions.ts';
+import { getCurrentLesson, getLessonStatus } from '../../../course/progress.ts';
+import { isBlocking } from '../../../lab/host/findings.ts';
+import { HalabError } from '../../../util/errors.ts';
+import { halabCommand } from '../../../util/halab-command.ts';
+import { runStep } from '../../../util/step.ts';
+import { canUseFullScreen } from '../full-screen.ts';
+import { runInterruptibly } from '../interruptible.ts';
+import { type PagerContent, showPagerDuring } from '../pager.ts';
+import { printBlock, printParagraphs } from '../print.ts';
+import { confirm } from '../prompt.ts';
+import { renderFindings, renderHeading, renderLesson, renderText } from '../render.ts';
+import { promptCourse, promptMachineCount } from './menus.ts';
+import type { GuideOptions } from './options.ts';
+
+/**
+ * Makes sure that the lab exists and is running. If there is no lab yet, the function verifies that
+ * the host can run VMs. It then asks the learner for the course and the number of machines, and
+ * creates the lab.
+ * @returns False if the learner answered no to a confirmation, such as "Start them now?".
+ */
+export async function ensureLabRunning(
+  actions: LabActions,
+  options: GuideOptions,
+): Promise<boolean> {
+  const lab = await actions.getLabStatus();
+  if (lab.state !== 'none')
+    return (
+      lab.state === 'up' ||
+      offerToStartMachines(actions, options, "The lab's machines are not running. Start them now?")
+    );
+  printWelcome(actions);
+  const course = await pickCourse(actions, options);
+  if (!(await prepareHost(actions, options))) return false;
+  const machines = options.yes ? 3 : await pickMachineCount(actions);
+  if (!options.yes) {
+    printParagraphs(
+      '',
+      'Creating the machines takes several minutes, especially the first time. You can start reading the lesson while you wait.',
+    );
+    const question = `Create and start ${machines === 3 ? 'three' : 'two'} machines?`;
+    if (!(await confirm(question))) {
+      printParagraphs(
+        '',
+        `No machines were created. To start later, run: ${halabCommand(actions.labName)}`,
+      );
+      return false;
+    }
+  }
+  await actions.createLab({ machines, course });
+  await startMachines(actions, options);
+  return true;
+}
+
+function printWelcome(actions: LabActions): void {
+  const { dataDir, memoryMiB, diskMiB } = actions.getLabPlan();
+  printBlock(renderHeading('Welcome to halab'));
+  printParagraphs(
+    '',
+    'halab is a hands-on course in Linux high availability. You build a cluster on virtual machines, halab checks your work, and then it injects faults to test the cluster.',
+    '',
+    `halab will create two or three VMs on this host. They need about ${memoryMiB} MiB of memory each and ${formatGiB(diskMiB)} of disk space in total, and are stored in ${dataDir}. Nothing is installed without your confirmation. To remove the VMs and their data, run "${halabCommand(actions.labName, 'destroy')}". To remove the base box (the VM image), run "${halabCommand(null, 'box remove')}".`,
+    '',
+    'You can leave at any time with Ctrl-C or "quit" in a menu. Your progress is saved, and you will resume where you left off. In a menu, type the letter or use the arrow keys, then press Enter.',
+  );
+}
+
+const formatGiB = (mebibytes: number): string =>
+  `${(mebibytes / 1024).toFixed(mebibytes < 10_240 ? 1 : 0)} GiB`;
+
+/**
+ * Returns the name of the course for a new lab. If there are several courses, the learner is asked
+ * to choose. With the `--yes` option, the first course is used without asking.
+ */
+async function pickCourse(actions: LabActions, { yes }: GuideOptions): Promise<string> {
+  const courses = await actions.listCourses();
+  const [first] = courses;
+  if (first === undefined) throw new Error('No courses are installed.');
+  if (yes || courses.length === 1) return first.name;
+  printParagraphs(
+    '',
+    'Each lab runs one course. To take another course later, create a second lab. The first course in the list is recommended, because it teaches the cluster software that is in use today.',
+  );
+  return promptCourse(courses);
+}
+
+/**
+ * Verifies that the host can run the lab. If a problem prevents that, the function offers to fix
+ * the problem.
+ * @returns False if the learner declined the fix.
+ * @throws HalabError if the host still cannot run the lab.
+ */
+async function prepareHost(actions: LabActions, options: GuideOptions): Promise<boolean> {
+  printParagraphs('');
+  const diagnosis = await runInterruptibly((emit) =>
+    runStep(emit, { step: 'doctor', title: 'Checking this host' }, () => actions.diagnoseHost()),
+  );
+  const problems = diagnosis.findings.filter(({ status }) => status !== 'ok');
+  const okCount = diagnosis.findings.length - problems.length;
+  printParagraphs(
+    `This host meets ${okCount} of ${diagnosis.findings.length} requirements for running a lab.`,
+  );
+  if (problems.length > 0) printBlock(renderFindings(problems));
+  if (!problems.some(isBlocking)) return true;
+  for (const paragraph of diagnosis.manualSteps)
+    printBlock(
+      paragraph
+        .split('\n')
+        .map((line) => (line.startsWith(' ') ? line : renderText(line)))
+        .join('\n'),
+    );
+  if (diagnosis.fixSummary === null)
+    throw createHostError(
+      actions.labName,
+      problems.filter(isBlocking).map(({ title }) => title),
+    );
+  printParagraphs('', diagnosis.fixSummary);
+  if (!options.yes && !(await confirm('Apply these changes now?'))) {
+    printParagraphs(
+      '',
+      `Nothing was changed on this host. To start the course later, run: ${halabCommand(actions.labName)}`,
+    );
+    return false;
+  }
+  printParagraphs('');
+  const findings = await runInterruptibly((emit, signal) => actions.applyFix(emit, signal));
+  const remaining = findings.filter(isBlocking);
+  if (remaining.length === 0) return true;
+  printBlock(renderFindings(remaining));
+  throw createHostError(
+    actions.labName,
+    remaining.map(({ title }) => title),
+  );
+}
+
+const createHostError = (labName: string, unmet: readonly string[]): HalabError =>
+  new HalabError('This host cannot run the lab yet.', {
+    reason: `Unmet requirements: ${unmet.join(', ')}.`,
+    next: `Fix the unmet requirements, then check the host again: ${halabCommand(labName, 'doctor')}`,
+  });
+
+async function pickMachineCount(actions: LabActions): Promise<2 | 3> {
+  const { memoryMiB } = actions.getLabPlan();
+  printParagraphs(
+    '',
+    'Three machines are recommended: two cluster nodes, and a third that acts as the client and later as the storage server. With two machines, one of the nodes acts as the client, and the lessons that need the third machine are unavailable.',
+  );
+  return promptMachineCount(memoryMiB);
+}
+
+/**
+ * Asks the learner the given yes/no question, and starts the machines if the answer is yes. With
+ * the `--yes` option, the machines start without asking.
+ * @returns False if the learner declined.
+ */
+export async function offerToStartMachines(
+  actions: LabActions,
+  options: GuideOptions,
+  question: string,
+): Promise<boolean> {
+  if (!options.yes && !(await confirm(question))) {
+    printParagraphs(
+      '',
+      `The machines were not started. To continue later, run: ${halabCommand(actions.labName)}`,
+    );
+    return false;
+  }
+  await startMachines(actions, options);
+  return true;
+}
+
+/**
+ * Starts the VMs. Meanwhile, a pager shows the introduction of the next lesson. No pager is shown
+ * if `--yes` was given, if the terminal is too small, or if there is no new lesson.
+ */
+async function startMachines(actions: LabActions, { yes }: GuideOptions): Promise<void> {
+  printParagraphs('');
+  const content = yes || !canUseFullScreen() ? null : getNextLessonContent(actions);
+  await runInterruptibly((emit, signal, screen) => {
+    const start = () => actions.bringUp(emit, signal);
+    return content === null || screen === null
+      ? start()
+      : showPagerDuring(screen, content, signal, start);
+  });
+}
+
+/**
+ * Returns the introduction of the next lesson, for display in a pager while the VMs start. Returns
+ * null if the learner has already started that lesson or no lesson is left.
+ */
+function getNextLessonContent(actions: LabActions): PagerContent | null {
+  const course = actions.course();
+  const progress = actions.readProgress();
+  const lesson = getCurrentLesson(course, progress);
+  if (lesson === null || getLessonStatus(course, progress, lesson.id) === 'started') return null;
+  return {
+    render: (style) => renderLesson(course, lesson, actions.labName, style),
+    doneMessage: 'The machines are up.',
+    continueHint: 'to the first task',
+  };
+}
+
+/**
+ * Offers to install the `halab` command on the PATH. The lessons ask the learner to run that
+ * command in a second terminal. If the learner declines, the function prints a shell alias to use
+ * instead.
+ */
+export async function offerCliInstall(actions: LabActions): Promise<void> {
+  const offer = actions.getCliInstallOffer();
+  if (offer === null) return;
+  printParagraphs(
+    '',
+    `The "halab" command is not on your PATH yet. With it, you can type "halab shell node1" in any terminal. Installing the command creates or modifies these files: ${offer.files.join(', ')}. If you install it, you can remove it again with "halab install-cli --remove".`,
+  );
+  if (await confirm('Install the halab command?')) return printParagraphs('', offer.accept());
+  offer.decline();
+  printParagraphs(
+    '',
+    'To use halab without installing it, run this first in each new terminal:',
+    '',
+    `    ${offer.aliasCommand}\n`,
+  );
+}

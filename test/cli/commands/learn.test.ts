@@ -1,0 +1,115 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { type CourseState, openCourseState } from '../../../src/app/session/course-state.ts';
+import type * as open from '../../../src/app/session/open.ts';
+import { runLearnCommand } from '../../../src/cli/commands/learn.ts';
+import { runSolutionCommand } from '../../../src/cli/commands/solution.ts';
+import { checkSchema } from '../../../src/course/checks/index.ts';
+import type { Course, Lesson } from '../../../src/course/lesson.ts';
+import { assertLessonStarted } from '../../../src/course/pick.ts';
+import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
+
+const mocks = vi.hoisted(() => ({ memory: null as unknown, course: null as unknown }));
+vi.mock('../../../src/app/session/course-cache.ts', () => ({
+  loadLabCourse: async () => mocks.course,
+}));
+vi.mock('../../../src/app/session/open.ts', async (original) => {
+  const { openSession } = await original<typeof open>();
+  return {
+    openSession: ((name, emit) =>
+      openSession(name, emit, {
+        deps: (mocks.memory as InMemoryLab).deps,
+      })) satisfies typeof openSession,
+  };
+});
+
+const createHostsCheck = (name: string, ip: string) =>
+  checkSchema.parse({ hosts: { name, ip, on: 'nodes' } });
+const lesson: Lesson = {
+  ...{ id: 'late', title: 'Late', minutes: 1, machines: 2, requires: [], tasks: [], takeaways: [] },
+  ...{ manPages: [], text: { intro: '', tasks: {}, drills: {} } },
+  entry: [createHostsCheck('node2', '192.168.56.12')],
+  start: { description: 'Clearing away', steps: [{ on: ['node1', 'node2'], run: 'clear away' }] },
+  tasks: [
+    {
+      ...{ id: 'task', title: 'A task', timeoutSeconds: 1, exercise: false, hints: [], undo: [] },
+      checks: [createHostsCheck('node1', '192.168.56.11')],
+      solution: { pcs: [], crmsh: [] },
+    },
+  ],
+  drills: [],
+};
+const course: Course = {
+  name: 'test',
+  track: 'test',
+  title: '',
+  machineCount: 2,
+  lessons: [lesson],
+};
+
+let lab: InMemoryLab;
+let courseState: CourseState;
+let output: string;
+beforeEach(async () => {
+  lab = createInMemoryLab();
+  lab.fixture = () => 'hosts-right';
+  Object.assign(mocks, { memory: lab, course });
+  courseState = await openCourseState('test');
+  output = '';
+  vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  vi.spyOn(process.stdout, 'write').mockImplementation((text) => {
+    output += text;
+    return true;
+  });
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  lab.remove();
+});
+
+const global = { lab: 'test', isLabExplicit: true, yes: false, verbose: false };
+const runLearn = () => runLearnCommand(global, lesson.id);
+const assertStarted = (): void =>
+  assertLessonStarted('default', course, courseState.progress(), lesson);
+const startScripts = { node1: ['clear away'], node2: ['clear away'] };
+
+describe('a lesson with start commands', () => {
+  it('begins exactly once, on the next "halab learn", if a node was off the first time', async () => {
+    lab.power.node2 = 'off';
+    await runLearn();
+    expect(output).toContain('The cluster does not meet the prerequisites of this lesson');
+    expect(lab.executedScripts).toEqual({ node1: [], node2: [] });
+    expect(courseState.progress().chosen).toBe('late');
+    expect(assertStarted).toThrow('You have not started the lesson');
+
+    lab.power.node2 = 'running';
+    await runLearn();
+    expect(lab.executedScripts).toEqual(startScripts);
+    expect(assertStarted).not.toThrow();
+    await runLearn();
+    expect(lab.executedScripts).toEqual(startScripts);
+  });
+
+  it('refuses to run a solution before the lesson has begun', async () => {
+    await expect(runSolutionCommand(global, undefined, { run: true })).rejects.toThrow(
+      'You have not started the lesson',
+    );
+    await runLearn();
+    expect(await runSolutionCommand(global, undefined, { run: true })).toBe(0);
+  });
+
+  it('retries the start commands on the next "halab learn" if they failed', async () => {
+    const { respond: defaultRespond } = lab;
+    lab.respond = (machine, script) => ({
+      ...defaultRespond(machine, script),
+      ...(script.includes('clear away') ? { exitCode: 1, stderr: 'no room' } : {}),
+    });
+    await expect(runLearn()).rejects.toMatchObject({ reason: expect.stringContaining('no room') });
+    expect(courseState.progress().chosen).toBe('late');
+    expect(assertStarted).toThrow('You have not started the lesson');
+
+    lab.respond = defaultRespond;
+    await runLearn();
+    expect(lab.executedScripts).toEqual(startScripts);
+    expect(assertStarted).not.toThrow();
+  });
+});

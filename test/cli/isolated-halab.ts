@@ -1,0 +1,73 @@
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { vi } from 'vitest';
+import { writeFakeExecutable } from '../support/fake-executable.ts';
+import { shareCourseCache } from '../support/global-setup.ts';
+
+/** Runs halab in-process with a temporary home, captured output, and fake VM tools. */
+export interface IsolatedHalab {
+  readonly home: string;
+  /** Directory for fake executables. It comes first on the PATH. */
+  readonly binDir: string;
+  /**
+   * Runs a command line and returns its exit code and its stdout and stderr, joined into one line.
+   */
+  run(...args: string[]): Promise<{ code: number; output: string }>;
+  remove(): void;
+}
+
+/**
+ * Returns a function that removes the signal listeners added since this call. halab never removes
+ * them itself, because its process normally exits.
+ */
+function trackSignalListeners(): () => void {
+  const signals = ['SIGINT', 'SIGTERM'] as const;
+  const before = signals.map((signal) => process.listeners(signal));
+  return () => {
+    for (const [index, signal] of signals.entries())
+      for (const listener of process.listeners(signal))
+        if (before[index]?.includes(listener) === false) process.off(signal, listener);
+  };
+}
+
+export function createIsolatedHalab(): IsolatedHalab {
+  const dir = mkdtempSync(join(tmpdir(), 'halab-isolated-'));
+  const home = join(dir, 'home');
+  const binDir = join(dir, 'programs');
+  mkdirSync(binDir);
+  shareCourseCache(home);
+  for (const name of ['vagrant', 'virsh', 'unshare', 'ssh'])
+    writeFakeExecutable(binDir, name, 'echo "no machines in this test" >&2; exit 1');
+  vi.stubEnv('HALAB_HOME', home);
+  vi.stubEnv('PATH', `${binDir}${delimiter}${process.env.PATH}`);
+  return {
+    home,
+    binDir,
+    async run(...args) {
+      let output = '';
+      const removeListeners = trackSignalListeners();
+      const capture = (text: unknown): boolean => {
+        output += String(text);
+        return true;
+      };
+      const spies = [
+        vi.spyOn(process.stdout, 'write').mockImplementation(capture),
+        vi.spyOn(process.stderr, 'write').mockImplementation(capture),
+      ];
+      try {
+        // Import it on each call, because a test may have reset the modules.
+        const { runCommandLine } = await import('../../src/cli/program.ts');
+        const code = await runCommandLine(['node', 'halab', ...args], '0');
+        return { code, output: output.replaceAll(/\s+/g, ' ') };
+      } finally {
+        for (const spy of spies) spy.mockRestore();
+        removeListeners();
+      }
+    },
+    remove() {
+      vi.unstubAllEnvs();
+      rmSync(dir, { recursive: true, force: true });
+    },
+  };
+}

@@ -1,0 +1,136 @@
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Command } from 'commander';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { loadAllDefinitions, loadDefinitions } from '../../src/cli/commands/define/index.ts';
+import { buildProgram, runCommandLine } from '../../src/cli/program.ts';
+import { createLabState, getLabDir, writeLab } from '../../src/lab/lab.ts';
+import { HalabError } from '../../src/util/errors.ts';
+
+/** Lists the leaf commands below a command. */
+const listLeafCommands = (command: Command): Command[] =>
+  command.commands.flatMap((subcommand) =>
+    subcommand.commands.length > 0 ? listLeafCommands(subcommand) : [subcommand],
+  );
+
+/** Returns the arguments that select a command, without the program name. */
+const getCommandPath = (command: Command): string[] =>
+  command.parent === null ? [] : [...getCommandPath(command.parent), command.name()];
+
+const definitions = await loadAllDefinitions();
+const allCommands = listLeafCommands(buildProgram('0', definitions, async () => {}));
+
+/** Parses a command line and returns whether its command would have run, and any error. */
+async function parse(args: readonly string[]): Promise<{ ran: boolean; refused: unknown }> {
+  let ran = false;
+  const program = buildProgram('0', definitions, async () => {
+    ran = true;
+  });
+  try {
+    await program.parseAsync(['node', 'halab', ...args]);
+    return { ran, refused: null };
+  } catch (refused) {
+    return { ran, refused };
+  }
+}
+
+const fixedArityCommands = allCommands.filter(
+  ({ registeredArguments }) => registeredArguments.at(-1)?.variadic !== true,
+);
+
+describe('definitions', () => {
+  it.each([
+    [['lessons', '--json'], ['lessons']],
+    [['--lab', 'up', 'status'], ['status']],
+    [['--lab=up', '--yes', 'box', 'build'], ['box']],
+  ])('loads only the named command for "halab %j"', async (args, names) => {
+    const program = buildProgram('0', await loadDefinitions(args), async () => {});
+    expect(program.commands.map((command) => command.name())).toEqual(names);
+  });
+
+  it.each([[[]], [['--help']], [['constructor']]])('loads all commands for %j', async (args) => {
+    expect(await loadDefinitions(args)).toEqual(definitions);
+  });
+});
+
+describe('an extra argument', () => {
+  it.each(
+    fixedArityCommands.map((command) => [getCommandPath(command).join(' '), command] as const),
+  )('is rejected by "halab %s" before the command runs', async (_, command) => {
+    const validArgs = [
+      ...getCommandPath(command),
+      ...command.registeredArguments.map(({ argChoices }) => argChoices?.[0] ?? 'word'),
+    ];
+    expect(await parse(validArgs)).toEqual({ ran: true, refused: null });
+    for (const excess of [['other'], ['--', 'other'], ['other', 'more'], ['']]) {
+      const { ran, refused } = await parse([...validArgs, ...excess]);
+      expect(ran).toBe(false);
+      expect(refused).toBeInstanceOf(HalabError);
+      expect(refused).toMatchObject({ exitCode: 2 });
+      expect((refused as HalabError).message).toContain(
+        `Unexpected argument "${excess.at(excess[0] === '--' ? 1 : 0)}"`,
+      );
+    }
+  });
+
+  it('is accepted by commands with variadic arguments', async () => {
+    const others = allCommands
+      .filter((command) => !fixedArityCommands.includes(command))
+      .map(getCommandPath);
+    expect(others).toEqual([['shell'], ['glossary'], ['help'], ['smoke']]);
+    for (const args of others)
+      expect(await parse([...args, 'a', 'b', 'c'])).toEqual({ ran: true, refused: null });
+  });
+
+  it('is reported as an unknown command at the top level', async () => {
+    const { ran, refused } = await parse(['destory']);
+    expect(ran).toBe(false);
+    expect(refused).toMatchObject({
+      exitCode: 2,
+      message: 'There is no command "destory". Did you mean "destroy"?',
+    });
+  });
+});
+
+describe('usage errors with existing labs', () => {
+  let home = '';
+  let output = '';
+  beforeEach(() => {
+    home = mkdtempSync(join(tmpdir(), 'halab-program-'));
+    vi.stubEnv('HALAB_HOME', home);
+    output = '';
+    vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
+      output += String(text);
+      return true;
+    });
+    for (const name of ['default', 'other']) writeLab(createLabState(name));
+  });
+  afterEach(() => {
+    vi.restoreAllMocks();
+    vi.unstubAllEnvs();
+    rmSync(home, { recursive: true, force: true });
+  });
+
+  it.each([
+    [['--yes', 'destroy', 'other'], 'To use the lab "other": halab --lab other destroy'],
+    [['down', 'node1'], 'For usage, run: halab down --help'],
+    [['--lab', 'other', 'down', 'default'], 'To use the lab "default": halab down'],
+    [['lesson', 'lint', 'lessons/pacemaker', 'more'], 'For usage, run: halab lesson lint --help'],
+    [['box', 'nonsense'], "Unknown command 'nonsense'."],
+    [['shell'], "✗ Missing required argument 'machine'.\n  Next: halab shell --help\n"],
+    [['box', 'build', '--froce'], 'Did you mean --force?\n  Next: halab box build --help\n'],
+    [['up', '--machines', '4'], 'The number of VMs must be\n  2 or 3.\n  Next: halab up --help\n'],
+    [['nonsense'], 'There is no command "nonsense".'],
+    [['help', 'box', 'nonsense'], 'There is no command or help topic named "box nonsense".'],
+    [
+      ['--yes', '--lab', 'default', 'destroy', '--all'],
+      'Run either halab destroy or halab destroy --all',
+    ],
+    [['--yes', '--lab', 'default', '--lab', 'other', 'destroy'], 'Use the option --lab only once.'],
+  ])('halab %j changes nothing, suggests a command, and exits 2', async (args, next) => {
+    expect(await runCommandLine(['node', 'halab', ...args], '0')).toBe(2);
+    expect(output).toContain(next);
+    for (const name of ['default', 'other']) expect(existsSync(getLabDir(name))).toBe(true);
+  });
+});

@@ -1,18 +1,40 @@
-// Types the commands of lessons' texts on the machines of a running lab, as they are printed there:
+// Types the commands from the text of lessons on the VMs of a running lab, exactly as printed.
 //
-//   npm run build && npm run as-printed -- [LESSON ...] [--lab LAB] [--flavour pcs|crmsh|both] [--shard 1/4]
+//   npx tsx scripts/as-printed.ts [LESSON ...] [--lab LAB] [--flavour pcs|crmsh|both] [--shard 1/4]
 //
-// With each tool it goes through the lessons as a learner does: each begins with what the one before has left, or with a reset
-// where it stands on more than that. Task by task it prints each command with what came and, where that has another shape,
-// what the text shows; then it checks the task, and solves it when the printed commands did not.
-// How a text is read: src/course/printed.ts; how it is typed: src/app/session/typing.ts.
+// It goes through the lessons in order, and resets the lab only if a lesson's prerequisites are not
+// in place. For each task it prints every command with its output, and the lesson's sample output
+// if that differs. Then it checks the task, and applies the solution if the check fails. If a text
+// assumes that node1 is active and node2 is, the two names are swapped.
 //
-// Texts say "if node1 has it" and go on with node1. Where it is node2, each node's name stands for the other one.
-// Ends with 1 when a task was not done by what its text prints, or a tool calls a command deprecated. The rest is for a
-// reader to judge: a text may show a state that lasts for seconds, or a command that fails on purpose.
-import { fileURLToPath } from 'node:url';
+// Exits with 1 if the printed commands did not solve a task, or if a tool reported a command as
+// deprecated. Review the other findings by hand: a lesson may show a transient state, or a command
+// that fails on purpose.
+
 import { parseArgs } from 'node:util';
 import { $ } from 'zx';
+import { findServiceNode } from '../src/app/session/active-node.ts';
+import { evaluateTask } from '../src/app/session/check.ts';
+import { openSession } from '../src/app/session/open.ts';
+import { runLessonStart, saveLessonStart } from '../src/app/session/reset.ts';
+import {
+  hasDeprecationWarning,
+  runLessonCommands,
+  runsUntilInterrupted,
+} from '../src/app/session/run-lesson-commands.ts';
+import type { Session } from '../src/app/session/session.ts';
+import { runSolution } from '../src/app/session/solve.ts';
+import { selectLessons } from '../src/app/smoke/sharding.ts';
+import type { LessonCommand } from '../src/course/extract-commands.ts';
+import {
+  assumesNode1IsActive,
+  extractCommands,
+  extractCommandsForFlavour,
+} from '../src/course/extract-commands.ts';
+import { flavours as allFlavours, type Flavour } from '../src/course/flavours.ts';
+import type { Lesson } from '../src/course/lesson.ts';
+import { getPrerequisites } from '../src/course/progress.ts';
+import { mainScript } from '../src/util/paths.ts';
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,
@@ -22,136 +44,134 @@ const { positionals, values } = parseArgs({
     shard: { type: 'string' },
   },
 });
-const flavours = { pcs: ['pcs'], crmsh: ['crmsh'], both: ['pcs', 'crmsh'] }[values.flavour];
+const flavours = allFlavours.filter((name) => [name, 'both'].includes(values.flavour));
 const [, index, count] = /^(\d+)\/(\d+)$/.exec(values.shard ?? '1/1') ?? [];
-if (flavours === undefined || count === undefined) {
-  console.error('Wanted: lessons or none, --flavour pcs, crmsh or both, and --shard such as 1/4.');
+if (flavours.length === 0 || count === undefined) {
+  console.error('Expected lesson ids, --flavour pcs, crmsh or both, and a --shard such as 1/4.');
   process.exit(2);
 }
 
-const { commandsFor, commandsIn } = await import('../src/course/printed.ts');
-const { lessonsBefore } = await import('../src/course/progress.ts');
-const { whereTheServiceIs } = await import('../src/app/session/active.ts');
-const { judgeTask } = await import('../src/app/session/check.ts');
-const { openSession } = await import('../src/app/session/open.ts');
-const { beginLesson, saveLessonStart } = await import('../src/app/session/reset.ts');
-const { runSolution } = await import('../src/app/session/solve.ts');
-const { isDeprecated, isEndless, typeCommands } = await import('../src/app/session/typing.ts');
-const { lessonsToPlay } = await import('../src/app/smoke/parts.ts');
+const indent = (text: string) => text.trimEnd().replace(/^/gm, '    ');
 
-const main = fileURLToPath(new URL('../dist/main.js', import.meta.url));
-const indent = (text) => text.trimEnd().replace(/^/gm, '    ');
-
-/** What wants a name of the reader's own, a pager or the whole screen. */
+/**
+ * Matches commands that contain a placeholder, or that open an editor, a pager or a full screen.
+ */
 const notTyped =
   /\b(NODE|ID|NAME|DISK|QUEUE)\b|configure edit \S+$|^sudo crm_mon$|^(man|less|watch) |\| less$/;
-/** How a text says that its node1 is the one where the service is. */
-const takesNode1 = /\bif (it is on )?node1\b|node1 is the active node|here it is node1/i;
 
-const other = { node1: 'node2', node2: 'node1' };
-const renamed = (text) => text.replace(/\bnode[12]\b/g, (name) => other[name]);
-const mirrored = (command) => ({
+const swapNodeNames = (text: string) =>
+  text.replace(/\bnode[12]\b/g, (name) => (name === 'node1' ? 'node2' : 'node1'));
+const swapNodes = (command: LessonCommand): LessonCommand => ({
   ...command,
-  on: other[command.on] ?? command.on,
-  command: renamed(command.command),
-  input: command.input && renamed(command.input),
-  shown: command.shown.map(renamed),
+  on: swapNodeNames(command.on) as LessonCommand['on'],
+  command: swapNodeNames(command.command),
+  input: command.input && swapNodeNames(command.input),
+  expectedOutput: command.expectedOutput.map(swapNodeNames),
 });
 
-const totals = { typed: 0, failures: [], otherwise: [], deprecated: [], helped: [], left: [] };
+const totals = {
+  typed: 0,
+  failures: [] as string[],
+  differences: [] as string[],
+  deprecated: [] as string[],
+  unsolved: [] as string[],
+  skipped: [] as string[],
+};
 
-const untold = () => {};
-const patiently = { patient: true, expected: 'pass' };
+const ignoreEvent = () => {};
+const waitForPass = { waitUntilDeadline: true, expected: 'pass' } as const;
 
-async function playTexts(lessons, flavour) {
-  /** The lessons that are done on the machines; null: nobody knows what is on them. */
-  let done = null;
+async function runLessonTexts(lessons: readonly Lesson[], flavour: Flavour) {
+  /** The lessons that are solved on the VMs. */
+  let done: readonly Lesson[] = [];
   for (const lesson of lessons) {
-    const before = lessonsBefore(course, lesson);
-    const goesOn = done !== null && before.every((one) => done.includes(one));
+    const before = getPrerequisites(course, lesson);
+    const canContinue: boolean = done.length > 0 && before.every((item) => done.includes(item));
     const reset = ['reset', lesson.id, '--forget-later', '--flavour', flavour];
-    if (!goesOn)
-      await $({ stdio: 'inherit' })`${process.execPath} ${main} --yes --lab ${values.lab} ${reset}`;
-    const session = await openSession(values.lab, untold);
-    if (goesOn) {
-      await beginLesson(session, lesson, untold);
-      // For whoever mends the text, and plays it again.
-      await saveLessonStart(session, lesson, untold);
+    if (!canContinue)
+      await $({
+        stdio: 'inherit',
+      })`${process.execPath} ${mainScript} --yes --lab ${values.lab} ${reset}`;
+    const session = await openSession(values.lab, ignoreEvent);
+    if (canContinue) {
+      await runLessonStart(session, lesson, ignoreEvent);
+      // Lets an author fix the text and rerun the lesson without rebuilding its start.
+      await saveLessonStart(session, lesson, ignoreEvent);
     }
-    await playText(session, lesson, flavour);
-    done = [...(goesOn ? done : before), lesson];
+    await runLessonText(session, lesson, flavour);
+    done = [...(canContinue ? done : before), lesson];
   }
 }
 
-async function playText(session, lesson, flavour) {
-  let swap = null;
+async function runLessonText(session: Session, lesson: Lesson, flavour: Flavour) {
+  let swap: boolean | null = null;
   for (const task of lesson.tasks) {
-    const text = lesson.text.tasks[task.id];
+    const text = lesson.text.tasks[task.id] ?? '';
     console.log(`\n=== ${lesson.id}, ${task.id}, with ${flavour}: ${task.title}`);
-    if (swap === null && takesNode1.test(`${lesson.text.intro}\n${text}`))
-      swap = whereTheServiceIs(await session.observe()) === 'node2';
-    for (const printed of commandsIn(text, { inSentences: true })) {
+    if (swap === null && assumesNode1IsActive(text))
+      swap = findServiceNode(await session.observe()) === 'node2';
+    for (const printed of extractCommands(text, { includeInline: true })) {
       if (printed.flavour !== null && printed.flavour !== flavour) continue;
-      await typePrinted(session, swap ? mirrored(printed) : printed, `${lesson.id}, ${task.id}`);
+      await typePrinted(session, swap ? swapNodes(printed) : printed, `${lesson.id}, ${task.id}`);
     }
-    const { passed, verdicts } = await judgeTask(session, task, patiently);
-    console.log(`\n--- ${task.id}: ${passed ? 'done' : 'NOT done by what the text prints'}`);
+    const { passed, verdicts } = await evaluateTask(session, task, waitForPass);
+    console.log(`\n--- ${task.id}: ${passed ? 'done' : 'NOT done by the printed commands'}`);
     if (passed) continue;
-    for (const { passed, expectation, evidence } of verdicts)
-      if (!passed) console.log(`  ${expectation}: ${evidence}`);
-    totals.helped.push(`${lesson.id}, ${task.id}, with ${flavour}`);
+    for (const { status, expectation, evidence } of verdicts)
+      if (status !== 'passed') console.log(`  ${expectation}: ${evidence}`);
+    totals.unsolved.push(`${lesson.id}, ${task.id}, with ${flavour}`);
     await runSolution(session, task, flavour);
-    await judgeTask(session, task, patiently);
+    await evaluateTask(session, task, waitForPass);
   }
-  // These speak of what a drill has left, and none is played here.
+  // These commands depend on the state after a drill, and no drill runs here.
   for (const text of [lesson.text.intro, ...Object.values(lesson.text.drills)])
-    for (const { command } of commandsFor(text, flavour))
-      totals.left.push(`${lesson.id}, outside of its tasks: ${command}`);
+    for (const { command } of extractCommandsForFlavour(text, flavour))
+      totals.skipped.push(`${lesson.id}, outside its tasks: ${command}`);
 }
 
-async function typePrinted(session, printed, where) {
+async function typePrinted(session: Session, printed: LessonCommand, where: string) {
   if (notTyped.test(printed.command)) {
     console.log(
-      `\n${printed.on}$ ${printed.command}\n  (not typed: it wants a name or the screen)`,
+      `\n${printed.on}$ ${printed.command}\n  (skipped: it is interactive or has a placeholder)`,
     );
-    totals.left.push(`${where}: ${printed.command}`);
+    totals.skipped.push(`${where}: ${printed.command}`);
     return;
   }
-  await typeCommands(session, [printed], (typed) => {
-    const { machine, command, result, missing } = typed;
+  await runLessonCommands(session, [printed], (typed) => {
+    const { machine, command, result, missingOutput: missing } = typed;
     totals.typed += 1;
     const line = `${machine}$ ${command.command}`;
     console.log(`\n${line}`);
     if (command.input !== null) console.log(command.input.trimEnd().replace(/^/gm, '  < '));
     console.log(indent(`${result.stdout}${result.stderr}`));
-    if (isDeprecated(typed)) totals.deprecated.push(`${where}: ${line}`);
-    // What fails as the text shows it ("inactive", "not found") has done what it should.
-    const isExpected = command.shown.length > 0 && missing === null;
-    const mayEnd = isEndless(command) ? [0, 124] : [0];
-    if (!isExpected && !mayEnd.includes(result.exitCode)) {
+    if (hasDeprecationWarning(typed)) totals.deprecated.push(`${where}: ${line}`);
+    // A command that fails as the lesson shows ("inactive", "not found") behaves as intended.
+    const isExpected = command.expectedOutput.length > 0 && missing === null;
+    const allowedExitCodes: (number | null)[] = runsUntilInterrupted(command) ? [0, 124] : [0];
+    if (!isExpected && !allowedExitCodes.includes(result.exitCode)) {
       console.log(`  exit code ${result.exitCode}`);
       totals.failures.push(`${where}: ${line}: exit code ${result.exitCode}`);
     }
     if (missing === null) return;
-    console.log(`  The text shows something else, from "${missing.slice(0, 60)}" on:`);
-    console.log(indent(command.shown.join('\n')));
-    totals.otherwise.push(`${where}: ${line}: no "${missing.slice(0, 60)}"`);
+    console.log(`  The lesson's sample output differs, starting at "${missing.slice(0, 60)}":`);
+    console.log(indent(command.expectedOutput.join('\n')));
+    totals.differences.push(`${where}: ${line}: no "${missing.slice(0, 60)}"`);
   });
 }
 
-const { course } = await openSession(values.lab, untold);
+const { course } = await openSession(values.lab, ignoreEvent);
 const shard = { index: Number(index), count: Number(count) };
-const lessons = lessonsToPlay(course, positionals, count === '1' ? null : shard);
-for (const flavour of flavours) await playTexts(lessons, flavour);
+const lessons = selectLessons(course, positionals, count === '1' ? null : shard);
+for (const flavour of flavours) await runLessonTexts(lessons, flavour);
 
-const told = (what, list) => {
-  console.log(`${what}: ${list.length || 'none'}`);
-  for (const one of list) console.log(`  ${one}`);
+const printList = (title: string, list: readonly string[]) => {
+  console.log(`${title}: ${list.length || 'none'}`);
+  for (const item of list) console.log(`  ${item}`);
 };
 console.log(`\n${totals.typed} commands typed.`);
-told('Not typed', totals.left);
-told('Ended with a failure', totals.failures);
-told('Showed something else than the text', totals.otherwise);
-told('Deprecated', totals.deprecated);
-told('Tasks that needed the solution', totals.helped);
-process.exit(totals.helped.length + totals.deprecated.length === 0 ? 0 : 1);
+printList('Skipped', totals.skipped);
+printList('Failed', totals.failures);
+printList('Output differs from the lesson', totals.differences);
+printList('Deprecated', totals.deprecated);
+printList('Tasks that needed the solution', totals.unsolved);
+process.exit(totals.unsolved.length + totals.deprecated.length === 0 ? 0 : 1);

@@ -1,14 +1,22 @@
-// `npm run bench -- check --json`: halab's speed as ratios, each pair of figures taken in one run.
+// Benchmarks: `npm run bench -- NAME [--json] [--lab NAME]`. Each reports the ratio of two timings
+// from the same run, because absolute timings on a shared host are noisy.
 import { parseArgs } from 'node:util';
 import { chalk } from 'zx';
-import { check } from './check.ts';
-import { look } from './look.ts';
-import { quick } from './quick.ts';
-import { reset } from './reset.ts';
-import { version } from './version.ts';
-import { watch } from './watch.ts';
+import { benchCheck } from './check.ts';
+import { benchPoll } from './poll.ts';
+import { benchQuickCommands } from './quick.ts';
+import { benchReset } from './reset.ts';
+import { benchVersion } from './version.ts';
+import { benchWatch } from './watch.ts';
 
-const benches = { version, quick, look, check, reset, watch };
+const benches = new Map([
+  ['version', benchVersion],
+  ['quick', benchQuickCommands],
+  ['poll', benchPoll],
+  ['check', benchCheck],
+  ['reset', benchReset],
+  ['watch', benchWatch],
+]);
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,
@@ -18,12 +26,11 @@ const { positionals, values } = parseArgs({
   },
 });
 const [name = ''] = positionals;
-if (!Object.hasOwn(benches, name)) {
-  console.error(
-    `Which? npm run bench -- ${Object.keys(benches).join(' | ')} [--json] [--lab NAME]`,
-  );
+const bench = benches.get(name);
+if (bench === undefined) {
+  console.error(`Usage: npm run bench -- ${[...benches.keys()].join(' | ')} [--json] [--lab NAME]`);
   process.exit(2);
 }
-const say = (text) => (values.json ? process.stderr : process.stdout).write(`${text}\n`);
-const ratio = Math.round((await benches[name]({ lab: values.lab, say })) * 100) / 100;
+const print = (text: string) => (values.json ? process.stderr : process.stdout).write(`${text}\n`);
+const ratio = Math.round((await bench({ lab: values.lab, print })) * 100) / 100;
 console.log(values.json ? JSON.stringify({ ratio }) : chalk.bold(`ratio ${ratio}`));

@@ -1,7 +1,15 @@
 import { $ } from 'zx';
-import { labCalled, main, median, time, times, vagrantOf } from './measure.ts';
+import { readLab } from '../../src/lab/lab.ts';
+import { mainScript } from '../../src/util/paths.ts';
+import {
+  type BenchOptions,
+  createVagrantRunner,
+  measureAlternately,
+  measureMs,
+  median,
+} from './measure.ts';
 
-/** One `vagrant ssh -c` for each fact that an observation reads on a machine. */
+/** The commands that give the same facts as one poll of a machine. */
 const facts = [
   'hostname',
   'date +%s.%N',
@@ -17,26 +25,28 @@ const facts = [
   'cat /proc/drbd || true',
 ];
 
-/** A warm `halab check` against the same facts by `vagrant ssh -c`. */
-export async function check({ lab, say }) {
-  const found = await labCalled(lab);
-  const vagrant = await vagrantOf(found);
-  // A check that fails has done all its work too: exit code 1 is an answer, anything above is not.
-  const once = async () => {
+/** Returns how many times faster `halab check` is than running `vagrant ssh -c` for each fact. */
+export async function benchCheck({ lab, print }: BenchOptions): Promise<number> {
+  const opened = readLab(lab);
+  const vagrant = createVagrantRunner(opened);
+  // Exit code 1 is a failed check, which has done all its work. Higher codes are errors.
+  const runCheck = async () => {
     const { exitCode } = await $({
       nothrow: true,
-    })`${process.execPath} ${main} --lab ${lab} check --json`;
-    if (exitCode > 1) throw new Error(`halab check ended with ${exitCode}: is the lab up?`);
+    })`${process.execPath} ${mainScript} --lab ${lab} check --json`;
+    if (exitCode !== 0 && exitCode !== 1)
+      throw new Error(`halab check exited with code ${exitCode}. Is the lab up?`);
   };
-  await once(); // Opens the connections: a warm lab has them.
-  const own = median(await times(5, once));
-  say(`halab check, median of 5: ${(own / 1000).toFixed(2)} s`);
-  const peer = await time(async () => {
-    for (const { name } of found.machines)
+  await runCheck(); // Opens the SSH connections before the measurement.
+  const [checkTimesMs] = await measureAlternately(5, [runCheck], measureMs);
+  const halabMs = median(checkTimesMs);
+  print(`halab check, median of 5: ${(halabMs / 1000).toFixed(2)} s`);
+  const vagrantMs = await measureMs(async () => {
+    for (const { name } of opened.machines)
       for (const fact of facts) await vagrant('ssh', name, '-c', fact);
   });
-  say(
-    `vagrant ssh -c, ${facts.length} facts on ${found.machines.length} machines: ${(peer / 1000).toFixed(1)} s`,
+  print(
+    `vagrant ssh -c, ${facts.length} facts on ${opened.machines.length} machines: ${(vagrantMs / 1000).toFixed(1)} s`,
   );
-  return peer / own;
+  return vagrantMs / halabMs;
 }

@@ -1,47 +1,46 @@
-// What the benches share.
-import { fileURLToPath } from 'node:url';
+// Helpers that the benchmarks share.
 import { $ } from 'zx';
+import type { Lab } from '../../src/lab/lab.ts';
+import { getRootlessInvocation } from '../../src/lab/providers/rootless/vagrant-env.ts';
+import { buildVagrantCommand, getVagrantEnvironment } from '../../src/lab/vagrant.ts';
 
-$.verbose = false;
+export interface BenchOptions {
+  /** The name of the lab, for benchmarks that need one. */
+  readonly lab: string;
+  print(line: string): void;
+}
 
-/** halab as it is built. */
-export const main = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
+/** Returns the middle value, or NaN for an empty list. */
+export const median = (numbers: readonly number[]): number =>
+  numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? Number.NaN;
 
-export const median = (numbers) =>
-  numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)];
-
-/** Milliseconds that the work takes. */
-export async function time(work) {
+/** Returns the wall-clock duration of `work` in milliseconds. */
+export async function measureMs(work: () => Promise<unknown>): Promise<number> {
   const started = performance.now();
   await work();
   return performance.now() - started;
 }
 
-export async function times(count, work) {
-  const all = [];
-  for (let turn = 0; turn < count; turn++) all.push(await time(work));
-  return all;
-}
-
-/** One figure a turn for each of the works, which take turns so that all meet the same noise. */
-export async function inTurn(count, works, measure = time) {
-  const all = works.map(() => []);
-  for (let turn = 0; turn < count; turn++) {
-    for (const [at, work] of works.entries()) all[at].push(await measure(work));
+/**
+ * Measures each job `count` times. The jobs alternate, so that timing noise affects them equally.
+ * @returns One list of measurements for each job, in the order of the jobs.
+ */
+export async function measureAlternately<const Jobs extends readonly unknown[], Result>(
+  count: number,
+  jobs: Jobs,
+  measure: (job: Jobs[number]) => Promise<Result>,
+): Promise<{ [Index in keyof Jobs]: Result[] }> {
+  const results = jobs.map((): Result[] => []);
+  for (let run = 0; run < count; run++) {
+    for (const [index, job] of jobs.entries()) results[index]?.push(await measure(job));
   }
-  return all;
+  return results as { [Index in keyof Jobs]: Result[] };
 }
 
-/** Vagrant with the settings of a rootless lab. */
-export async function vagrantOf(lab) {
-  const { vagrantCommand, vagrantEnvironment } = await import('../../src/lab/vagrant.ts');
-  const { rootlessWay } = await import('../../src/lab/providers/rootless/way.ts');
-  const way = rootlessWay(lab);
-  const env = { ...process.env, ...vagrantEnvironment(lab, way) };
-  return (...args) => $({ env, stdio: ['ignore', 'pipe', 'pipe'] })`${vagrantCommand(way, args)}`;
-}
-
-export async function labCalled(name) {
-  const { readLab } = await import('../../src/lab/lab.ts');
-  return readLab(name);
+/** Returns a function that runs Vagrant with the environment of a rootless lab. */
+export function createVagrantRunner(lab: Lab) {
+  const invocation = getRootlessInvocation(lab);
+  const env = { ...process.env, ...getVagrantEnvironment(lab, invocation) };
+  return (...args: string[]) =>
+    $({ env, stdio: ['ignore', 'pipe', 'pipe'] })`${buildVagrantCommand(invocation, args)}`;
 }

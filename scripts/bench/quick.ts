@@ -2,21 +2,27 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { $ } from 'zx';
-import { inTurn, main, median } from './measure.ts';
+import { mainScript } from '../../src/util/paths.ts';
+import { type BenchOptions, measureAlternately, median } from './measure.ts';
 
-const turns = 15;
-const allowed = 2.5;
+interface Cost {
+  readonly cpuMs: number;
+  readonly wallMs: number;
+}
+
+const RUNS = 15;
+const MAX_RATIO = 2.5;
 
 /**
- * Every command that asks no machine against `node -e 0`, by the processor's time (user and system), which a busy
- * computer changes least, and by the clock. The ratio is that of the slowest, by the processor's time.
+ * Compares each command that needs no VM with `node -e 0`, by CPU time and by wall-clock time.
+ * @returns The highest CPU time ratio. CPU time varies least on a busy host.
  */
-export async function quick({ say }) {
-  // A home without a lab: with one, `learn` and `hint` look at its machines.
+export async function benchQuickCommands({ print }: BenchOptions): Promise<number> {
+  // Use an empty home, because `learn` and `hint` poll the VMs if a lab exists.
   const home = mkdtempSync(join(tmpdir(), 'halab-bench-'));
   const env = { ...process.env, HALAB_HOME: home };
   try {
-    const halab = (...args) => [process.execPath, main, ...args];
+    const halab = (...args: string[]) => [process.execPath, mainScript, ...args];
     const [first] = JSON.parse(await $({ env })`${halab('lessons', '--json')}`.text());
     const commands = [
       [process.execPath, '-e', '0'],
@@ -24,37 +30,43 @@ export async function quick({ say }) {
       halab('learn', first.id),
       halab('hint'),
       halab('solution'),
-      // What a shell asks at the Tab key.
+      // Shell completion runs this when the user presses Tab.
       halab('--complete', 'learn', ''),
-    ];
-    const all = await inTurn(turns, commands, (command) => cost(command, env));
-    const [node, ...own] = all.map((turn) => ({
-      cpu: median(turn.map(({ cpu }) => cpu)),
-      clock: median(turn.map(({ clock }) => clock)),
-    }));
-    say(`node -e 0: ${inWords(node)} (medians of ${turns})`);
-    for (const [at, one] of own.entries()) {
-      const [, , ...words] = commands[at + 1];
-      say(
-        `halab ${words.join(' ')}: ${inWords(one)}; ${(one.cpu / node.cpu).toFixed(2)} times as much, by the clock ${(one.clock / node.clock).toFixed(2)}`,
+    ] as const;
+    const all = await measureAlternately(RUNS, commands, (command) => measureCost(command, env));
+    const [nodeCosts, ...otherCosts] = all;
+    const toMedian = (costs: Cost[]): Cost => ({
+      cpuMs: median(costs.map(({ cpuMs }) => cpuMs)),
+      wallMs: median(costs.map(({ wallMs }) => wallMs)),
+    });
+    const [node, halabCosts] = [toMedian(nodeCosts), otherCosts.map(toMedian)];
+    print(`node -e 0: ${formatCost(node)} (medians of ${RUNS})`);
+    for (const [index, halabCost] of halabCosts.entries()) {
+      const [, , ...args] = commands[index + 1] ?? [];
+      print(
+        `halab ${args.join(' ')}: ${formatCost(halabCost)}; ratio ${(halabCost.cpuMs / node.cpuMs).toFixed(2)} (CPU), ${(halabCost.wallMs / node.wallMs).toFixed(2)} (wall clock)`,
       );
     }
-    const slowest = Math.max(...own.map(({ cpu }) => cpu / node.cpu));
-    say(`${slowest <= allowed ? 'Within' : 'Above'} the ${allowed} times that are allowed`);
+    const slowest = Math.max(...halabCosts.map(({ cpuMs }) => cpuMs / node.cpuMs));
+    print(`${slowest <= MAX_RATIO ? 'Within' : 'Above'} the target ratio of ${MAX_RATIO}`);
     return slowest;
   } finally {
     rmSync(home, { recursive: true, force: true });
   }
 }
 
-const inWords = ({ cpu, clock }) => `${cpu.toFixed(0)} ms of processor, ${clock.toFixed(0)} ms`;
+const formatCost = ({ cpuMs, wallMs }: Cost) =>
+  `${cpuMs.toFixed(0)} ms CPU, ${wallMs.toFixed(0)} ms wall clock`;
 
-/** Milliseconds by the clock and of the processor that a command takes. Node tells neither of a child; bash does. */
-async function cost(command, env) {
+/**
+ * Measures a command's wall-clock and CPU time in ms. Uses bash, as Node reports no child's CPU
+ * time.
+ */
+async function measureCost(command: readonly string[], env: NodeJS.ProcessEnv): Promise<Cost> {
   const { stderr } = await $({
     env,
     quiet: true,
   })`TIMEFORMAT='%R %U %S'; time ${command} > /dev/null`;
-  const [clock, user, system] = stderr.trim().split('\n').at(-1).split(' ').map(Number);
-  return { clock: clock * 1000, cpu: (user + system) * 1000 };
+  const [clock = NaN, user = NaN, system = NaN] = stderr.trim().split(/\s/).slice(-3).map(Number);
+  return { wallMs: clock * 1000, cpuMs: (user + system) * 1000 };
 }

@@ -1,22 +1,33 @@
 import { $ } from 'zx';
-import { inTurn, labCalled, main, median, vagrantOf } from './measure.ts';
+import { readLab } from '../../src/lab/lab.ts';
+import { mainScript } from '../../src/util/paths.ts';
+import {
+  type BenchOptions,
+  createVagrantRunner,
+  measureAlternately,
+  measureMs,
+  median,
+} from './measure.ts';
 
-const seconds = (all) => all.map((ms) => `${(ms / 1000).toFixed(1)} s`).join(', ');
+const formatSeconds = (all: readonly number[]) =>
+  all.map((ms) => `${(ms / 1000).toFixed(1)} s`).join(', ');
 
-/** `halab reset` of all machines to a lesson's start against `vagrant snapshot restore` of the same machines. */
-export async function reset({ lab, say }) {
-  const vagrant = await vagrantOf(await labCalled(lab));
-  const once = () => $`${process.execPath} ${main} --lab ${lab} --yes reset`;
-  await once(); // There is a checkpoint from then on.
+/**
+ * Returns how many times faster `halab reset` is than `vagrant snapshot restore` on the same VMs.
+ */
+export async function benchReset({ lab, print }: BenchOptions): Promise<number> {
+  const vagrant = createVagrantRunner(readLab(lab));
+  const resetLab = () => $`${process.execPath} ${mainScript} --lab ${lab} --yes reset`;
+  await resetLab(); // Creates the checkpoint that the measured resets restore.
   await vagrant('snapshot', 'save', '--force', 'bench');
   try {
     const restore = () => vagrant('snapshot', 'restore', '--no-provision', 'bench');
-    const [own, peer] = await inTurn(3, [once, restore]);
-    say(`halab reset, until the cluster was seen to be whole: ${seconds(own)}`);
-    say(`vagrant snapshot restore, until it returned: ${seconds(peer)}`);
-    return median(peer) / median(own);
+    const [halabMs, vagrantMs] = await measureAlternately(3, [resetLab, restore], measureMs);
+    print(`halab reset, until the cluster has recovered: ${formatSeconds(halabMs)}`);
+    print(`vagrant snapshot restore, until it returns: ${formatSeconds(vagrantMs)}`);
+    return median(vagrantMs) / median(halabMs);
   } finally {
-    await once();
+    await resetLab();
     await vagrant('snapshot', 'delete', 'bench');
   }
 }

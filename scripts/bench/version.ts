@@ -1,14 +1,17 @@
 import { $ } from 'zx';
-import { inTurn, main, median } from './measure.ts';
+import { mainScript } from '../../src/util/paths.ts';
+import { type BenchOptions, measureAlternately, measureMs, median } from './measure.ts';
 
-/** `halab --version` against `node -e 0`: how many times as long. */
-export async function version({ say }) {
-  const [own, node] = (
-    await inTurn(15, [
-      () => $`${process.execPath} ${main} --version`,
-      () => $`${process.execPath} -e 0`,
-    ])
-  ).map(median);
-  say(`halab --version ${own.toFixed(0)} ms, node -e 0 ${node.toFixed(0)} ms (medians of 15)`);
-  return own / node;
+/** Returns the time of `halab --version` divided by that of `node -e 0`. */
+export async function benchVersion({ print }: BenchOptions): Promise<number> {
+  const [halabTimesMs, nodeTimesMs] = await measureAlternately(
+    15,
+    [() => $`${process.execPath} ${mainScript} --version`, () => $`${process.execPath} -e 0`],
+    measureMs,
+  );
+  const [halabMs, nodeMs] = [median(halabTimesMs), median(nodeTimesMs)];
+  print(
+    `halab --version ${halabMs.toFixed(0)} ms, node -e 0 ${nodeMs.toFixed(0)} ms (medians of 15)`,
+  );
+  return halabMs / nodeMs;
 }

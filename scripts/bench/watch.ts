@@ -1,80 +1,93 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { start } from '../pictures/in-terminal.ts';
-import { median } from './measure.ts';
+import { openReadOnlySession } from '../../src/app/session/open.ts';
+import { type HalabTerminal, startHalab } from '../terminal/start-halab.ts';
+import { type BenchOptions, median } from './measure.ts';
 
-/** Changes in a stretch of time, and the seconds between them: a learner who types fast. */
-const [changes, apart] = [6, 10];
-/** Percent of an emulated node's processor that watching may take. */
-const allowed = 10;
+/** One minute of changes, at the pace of a learner who types fast. */
+const [changes, intervalSeconds] = [6, 10];
+/** The share of an emulated node's CPU that `halab watch` may use. */
+const MAX_CPU_PERCENT = 10;
 
 /**
- * What `halab watch` costs the nodes, at rest and while the cluster is changed, against no watch; and how long a change takes to
- * the screen. The lab must be up, with a cluster. @returns the cost when changes go on, as a part of what is allowed.
+ * Measures the CPU load that `halab watch` adds to the nodes, while the cluster is idle and while
+ * it changes, and how long a change takes to appear. The lab needs a running cluster.
+ * @returns The load under continuous changes, as a fraction of MAX_CPU_PERCENT.
  */
-export async function watch({ lab, say }) {
-  const { watchLab } = await import('../../src/app/session/open.ts');
-  const { shell } = await watchLab(lab);
-  const run = async (machine, script) => {
+export async function benchWatch({ lab, print }: BenchOptions): Promise<number> {
+  const { shell } = await openReadOnlySession(lab);
+  const run = async (machine: string, script: string) => {
     const { exitCode, stdout, stderr } = await shell.runAsRoot(machine, script);
     if (exitCode !== 0) throw new Error(`${machine}: ${stderr}`);
     return stdout;
   };
-  /** Each node's ticks: user, nice, system, idle, and so on (proc_stat(5)). */
-  const ticks = () =>
+  /** Reads each node's CPU ticks: user, nice, system, idle and so on (proc_stat(5)). */
+  const readTicks = () =>
     Promise.all(
       ['node1', 'node2'].map(async (name) =>
-        (await run(name, 'head -1 /proc/stat')).match(/\d+/g).slice(0, 7).map(Number),
+        (await run(name, 'head -1 /proc/stat')).split(/\s+/).slice(1, 8).map(Number),
       ),
     );
-  const percentBusy = async (work) => {
-    const before = await ticks();
+  const measureCpuPercent = async (work: () => Promise<unknown>) => {
+    const before = await readTicks();
     await work();
-    return (await ticks()).map((after, node) => {
-      const spent = after.map((count, at) => count - before[node][at]);
-      return 100 * (1 - (spent[3] + spent[4]) / spent.reduce((sum, count) => sum + count));
+    return (await readTicks()).map((after, node) => {
+      const spent = after.map((count, index) => count - (before[node]?.[index] ?? NaN));
+      const [, , , idle = NaN, iowait = NaN] = spent;
+      return 100 * (1 - (idle + iowait) / spent.reduce((sum, count) => sum + count));
     });
   };
-  const delays = [];
-  /** With a window, each change waits until it is on the screen. */
-  const change = async (count, seconds, window = null) => {
-    for (let turn = 0; turn < count; turn++) {
+  const delays: number[] = [];
+  /** Toggles maintenance mode on node1. With a viewer, waits until each change is on its screen. */
+  const change = async (count: number, seconds: number, viewer?: HalabTerminal) => {
+    for (let index = 0; index < count; index++) {
       const next = sleep(seconds * 1000);
-      const [how, shown] =
-        turn % 2 === 0
+      const [option, shown] =
+        index % 2 === 0
           ? ['--update on', /^Pacemaker .*maintenance/m]
           : ['--delete', /^Pacemaker (?!.*maintenance)/m];
-      await run('node1', `crm_attribute --node node1 --name maintenance ${how}`);
+      await run('node1', `crm_attribute --node node1 --name maintenance ${option}`);
       const made = performance.now();
-      await window?.shows(shown);
-      if (window !== null) delays.push((performance.now() - made) / 1000);
+      await viewer?.shows(shown);
+      if (viewer !== undefined) delays.push((performance.now() - made) / 1000);
       await next;
     }
   };
-  const atRest = () => percentBusy(() => sleep(30_000));
-  const changing = (window) => percentBusy(() => change(changes, apart, window));
-  // Each figure stands next to the one that it is compared with: this computer's mood changes within minutes.
-  const unwatched = { changing: await changing(), atRest: await atRest() };
-  const window = start(['--lab', lab, 'watch']);
-  const watched = {};
+  const measureIdle = () => measureCpuPercent(() => sleep(30_000));
+  const measureChanging = (viewer?: HalabTerminal) =>
+    measureCpuPercent(() => change(changes, intervalSeconds, viewer));
+  // Take each measurement next to its baseline, because the host's speed drifts within minutes.
+  const unwatched = { changing: await measureChanging(), idle: await measureIdle() };
+  const viewer = startHalab(['--lab', lab, 'watch']);
+  const watched = { idle: [] as number[], atFirst: [] as number[], later: [] as number[] };
   try {
-    await window.shows(/^Pacemaker .*online/m);
-    watched.atRest = await atRest();
-    watched.atFirst = await changing(window);
-    // These spend what is left of the savings for looks (src/app/live/pace.ts); the window says so.
-    await Promise.all([change(10, 2), window.shows(/again in \d+ s/)]);
-    watched.later = await changing();
+    await viewer.shows(/^Pacemaker .*online/m);
+    watched.idle = await measureIdle();
+    watched.atFirst = await measureChanging(viewer);
+    // Use up the polling burst budget (src/app/live/poll-scheduler.ts). The screen reports that.
+    await Promise.all([change(10, 2), viewer.shows(/next in \d+ s/)]);
+    watched.later = await measureChanging();
   } finally {
-    window.program.kill();
+    viewer.program.kill();
   }
-  const inWords = (figures, unit) => figures.map((one) => `${one.toFixed(1)} ${unit}`).join(', ');
-  const cost = (when, busy, without) => {
-    say(`${when} the nodes work ${inWords(busy, '%')}; unwatched ${inWords(without, '%')}`);
-    return Math.max(...busy.map((percent, node) => percent - without[node]));
+  const formatFigures = (figures: number[], unit: string) =>
+    figures.map((figure) => `${figure.toFixed(1)} ${unit}`).join(', ');
+  const reportCost = (when: string, busy: number[], without: number[]) => {
+    print(
+      `${when}, the nodes' CPU load is ${formatFigures(busy, '%')}; without watch it is ${formatFigures(without, '%')}`,
+    );
+    return Math.max(...busy.map((percent, node) => percent - (without[node] ?? NaN)));
   };
-  cost('at rest', watched.atRest, unwatched.atRest);
-  cost(`in the first minute with a change every ${apart} s`, watched.atFirst, unwatched.changing);
-  say(
-    `a change is on the screen after ${inWords(delays, 's')}: median ${median(delays).toFixed(1)} s`,
+  reportCost('while idle', watched.idle, unwatched.idle);
+  reportCost(
+    `in the first minute with a change every ${intervalSeconds} s`,
+    watched.atFirst,
+    unwatched.changing,
   );
-  return cost('when that goes on', watched.later, await changing()) / allowed;
+  print(
+    `a change appears after ${formatFigures(delays, 's')}; median ${median(delays).toFixed(1)} s`,
+  );
+  return (
+    reportCost('after the burst budget is used up', watched.later, await measureChanging()) /
+    MAX_CPU_PERCENT
+  );
 }

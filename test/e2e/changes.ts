@@ -1,52 +1,75 @@
-// `npm run e2e:changes`: nothing out of date may be believed. Changes each thing that a check reads, on real machines, and looks at
-// once; then takes it back, and looks again. Somebody else looks all the while, as `halab watch` does, and leaves on the nodes what
-// he saw (src/cluster/stacks/pacemaker/probe.ts). `--lab NAME`: on that running lab, with "web-server" solved, in place of one of its own.
+// Proves that a poll never returns stale state. On VMs, it changes each thing that checks read and
+// polls immediately, then reverts the change and polls again. A second poller runs all the time, as
+// `halab watch` would, and keeps the nodes' status cache filled.
+//
+//   npx tsx test/e2e/changes.ts [--lab NAME]
+//
+// With --lab it uses that running lab, in which the lesson web-server must be solved.
+
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
 import { openSession } from '../../src/app/session/open.ts';
-import { solveOnTheWay } from '../../src/app/session/reset.ts';
+import { solveLessons } from '../../src/app/session/reset.ts';
+import type { Session } from '../../src/app/session/session.ts';
 import { runSteps } from '../../src/app/session/solve.ts';
 import { observe } from '../../src/cluster/observe.ts';
-import { joinScript } from '../../src/cluster/stacks/pacemaker/rest.ts';
-import { lessonsBefore } from '../../src/course/progress.ts';
+import { buildWaitForJoinScript } from '../../src/cluster/stacks/pacemaker/wait-idle.ts';
+import type { ReachableMachine } from '../../src/cluster/state.ts';
+import { getLesson } from '../../src/course/pick.ts';
+import { getPrerequisites } from '../../src/course/progress.ts';
+import { mainScript } from '../../src/util/paths.ts';
 
 const { values } = parseArgs({ options: { lab: { type: 'string' } } });
 const lab = values.lab ?? 'changes';
-const main = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
-const halab = (...words) =>
-  execa(process.execPath, [main, '--lab', lab, '--yes', ...words], { stdio: 'inherit' });
+const halab = (...args: string[]) =>
+  execa(process.execPath, [mainScript, '--lab', lab, '--yes', ...args], { stdio: 'inherit' });
 
-const question = 'cat /run/changed';
-const spare = ({ pacemaker }) => pacemaker.resources.find(({ id }) => id === 'spare');
-const nodeOf = ({ name, pacemaker }) => pacemaker.nodes.find((node) => node.name === name);
-// Not crm_resource --wait, which some failures keep waiting for ever (src/cluster/stacks/pacemaker/rest.ts).
-const idle = until('crmadmin --status "$(crmadmin --dc_lookup --quiet)" | grep -q S_IDLE');
-const atRest = `sleep 1; ${idle}`;
-const ofSpare = 'crm_resource --resource spare';
-const ofDisk = 'crm_resource --resource disk-clone --meta';
+/** A reachable node that runs Pacemaker. */
+type ClusterNode = ReachableMachine & {
+  readonly pacemaker: NonNullable<ReachableMachine['pacemaker']>;
+};
 
-/**
- * What is changed; the script for it, and the one that takes it back, on the node or on the `other`; whether the node's state shows it, in
- * one place or in several.
- */
-const changes = [
+/** A shell script for the node under test, or for the other node. */
+type Script = string | { readonly other: string };
+
+/** `isVisible` returns a list if the change shows in several parts of the node's state. */
+type Change = [
+  title: string,
+  apply: Script,
+  revert: Script,
+  isVisible: (node: ClusterNode) => boolean | boolean[],
+];
+
+const testCommand = 'cat /run/changed';
+const findSpare = ({ pacemaker }: ClusterNode) =>
+  pacemaker.resources.find(({ id }) => id === 'spare');
+const findOwnNode = ({ name, pacemaker }: ClusterNode) =>
+  pacemaker.nodes.find((node) => node.name === name);
+// After some failures, crm_resource --wait never returns, so poll the controller instead.
+const waitForIdle = loopUntil(
+  'crmadmin --status "$(crmadmin --dc_lookup --quiet)" | grep -q S_IDLE',
+);
+const waitForTransition = `sleep 1; ${waitForIdle}`;
+const spareCommand = 'crm_resource --resource spare';
+const diskMetaCommand = 'crm_resource --resource disk-clone --meta';
+
+const changes: Change[] = [
   [
-    'an address',
+    'an IP address',
     'ip address add 192.168.56.222/24 dev eth1',
     'ip address del 192.168.56.222/24 dev eth1',
     ({ addresses }) => addresses.some(({ ip }) => ip === '192.168.56.222'),
   ],
   [
-    'a cable',
+    'a network link',
     'ip link add changed type dummy; ip link set changed up',
     'ip link del changed',
-    ({ cables }) => cables.changed === true,
+    ({ carrier }) => carrier.changed === true,
   ],
   [
-    'a name',
+    'an /etc/hosts entry',
     'echo 192.168.56.222 changed >> /etc/hosts',
     'sed -i /changed/d /etc/hosts',
     ({ hosts }) => hosts.some(({ names }) => names.includes('changed')),
@@ -64,28 +87,28 @@ const changes = [
     ({ exports }) => exports.some(({ path }) => path === '/home'),
   ],
   [
-    'a unit that runs',
+    'an active unit',
     'systemctl start cups.socket',
     'systemctl stop cups.socket',
-    ({ units }) => units['cups.socket'].active === 'active',
+    ({ units }) => units['cups.socket']?.active === 'active',
   ],
   [
-    'a unit that is enabled',
+    'an enabled unit',
     'systemctl enable --no-reload cups.socket',
     'systemctl disable --no-reload cups.socket',
-    ({ units }) => units['cups.socket'].enabled === 'enabled',
+    ({ units }) => units['cups.socket']?.enabled === 'enabled',
   ],
   [
     'corosync.conf',
     "sed -i 's/cluster_name: /&changed-/' /etc/corosync/corosync.conf",
     'sed -i s/changed-// /etc/corosync/corosync.conf',
-    ({ corosyncConf }) => corosyncConf.clusterName.startsWith('changed-'),
+    ({ corosyncConf }) => corosyncConf?.clusterName?.startsWith('changed-') === true,
   ],
   [
     'the votes',
     'corosync-quorumtool -v 2',
     'corosync-quorumtool -v 1; corosync-quorumtool -e 2',
-    ({ corosync }) => corosync.totalVotes === 3,
+    ({ corosync }) => corosync?.totalVotes === 3,
   ],
   [
     'a property',
@@ -94,10 +117,10 @@ const changes = [
     ({ pacemaker }) => pacemaker.options['no-quorum-policy'] === 'freeze',
   ],
   [
-    'a default',
+    'a resource default',
     'crm_attribute --type rsc_defaults --name priority --update 1',
     'crm_attribute --type rsc_defaults --name priority --delete',
-    ({ cib }) => cib.resourceDefaults.priority === '1',
+    ({ cib }) => cib?.resourceDefaults.priority === '1',
   ],
   [
     'a resource',
@@ -107,100 +130,103 @@ const changes = [
   ],
   [
     'a parameter',
-    `${ofSpare} --set-parameter fake --parameter-value changed`,
-    `${ofSpare} --delete-parameter fake`,
-    ({ cib }) => cib.resources.some(({ parameters }) => parameters.fake === 'changed'),
+    `${spareCommand} --set-parameter fake --parameter-value changed`,
+    `${spareCommand} --delete-parameter fake`,
+    ({ cib }) => cib?.resources.some(({ parameters }) => parameters.fake === 'changed') === true,
   ],
   [
     'a ban',
-    `${ofSpare} --ban --node $HOSTNAME`,
-    `${ofSpare} --clear`,
+    `${spareCommand} --ban --node $HOSTNAME`,
+    `${spareCommand} --clear`,
     ({ pacemaker }) => pacemaker.bans.some(({ resource }) => resource === 'spare'),
   ],
   [
-    'what runs',
-    `${ofSpare} --meta --set-parameter target-role --parameter-value Stopped; ${atRest}`,
-    `${ofSpare} --meta --delete-parameter target-role; ${atRest}`,
-    (machine) => !spare(machine).active,
+    "a resource's target role",
+    `${spareCommand} --meta --set-parameter target-role --parameter-value Stopped; ${waitForTransition}`,
+    `${spareCommand} --meta --delete-parameter target-role; ${waitForTransition}`,
+    (machine) => findSpare(machine)?.active === false,
   ],
   [
     'a failure',
-    `${ofSpare} --fail --node $HOSTNAME; ${until('cibadmin -Q | grep -q spare_last_failure_0')}`,
-    `${ofSpare} --refresh; ${atRest}`,
+    `${spareCommand} --fail --node $HOSTNAME; ${loopUntil('cibadmin -Q | grep -q spare_last_failure_0')}`,
+    `${spareCommand} --refresh; ${waitForTransition}`,
     ({ pacemaker }) => pacemaker.failures.some(({ resource }) => resource === 'spare'),
   ],
   [
     'a colocation',
     `cibadmin --create --scope constraints --xml-text '<rsc_colocation id="new" rsc="spare" with-rsc="vip" score="0"/>'`,
     `cibadmin --delete --xml-text '<rsc_colocation id="new"/>'`,
-    ({ cib }) => cib.constraints.some(({ id }) => id === 'new'),
+    ({ cib }) => cib?.constraints.some(({ id }) => id === 'new') === true,
   ],
   [
     'an operation',
     `cibadmin --modify --xml-text '<op id="spare-stop-0s" timeout="77s"/>'`,
     `cibadmin --modify --xml-text '<op id="spare-stop-0s" timeout="60s"/>'`,
-    ({ cib }) => cib.resources.some(({ operations }) => operations.some((op) => op.timeout === 77)),
+    ({ cib }) =>
+      cib?.resources.some(({ operations }) => operations.some((op) => op.timeoutSeconds === 77)) ===
+      true,
   ],
   [
     "DRBD's role",
-    `${ofDisk} --set-parameter target-role --parameter-value Unpromoted; ${atRest}`,
-    `${ofDisk} --delete-parameter target-role; ${atRest}`,
-    ({ pacemaker, drbd: [{ role, peers }] }) => [
-      pacemaker.resources.every((one) => one.role !== 'Promoted'),
-      role === 'Secondary' && peers[0].role === 'Secondary',
+    `${diskMetaCommand} --set-parameter target-role --parameter-value Unpromoted; ${waitForTransition}`,
+    `${diskMetaCommand} --delete-parameter target-role; ${waitForTransition}`,
+    ({ pacemaker, drbd: [disk] }) => [
+      pacemaker.resources.every((resource) => resource.role !== 'Promoted'),
+      disk?.role === 'Secondary' && disk.peers[0]?.role === 'Secondary',
     ],
   ],
   [
     'the other node',
     { other: 'systemctl stop pacemaker corosync' },
-    { other: `systemctl start pacemaker; ${joinScript} ${atRest}` },
+    { other: `systemctl start pacemaker; ${buildWaitForJoinScript()} ${waitForTransition}` },
     ({ name, pacemaker, corosync }) => [
       pacemaker.nodes.some((node) => node.name !== name && !node.online),
-      corosync.members.length === 1,
+      corosync?.members.length === 1,
     ],
   ],
   [
-    'what is managed',
-    `${ofSpare} --meta --set-parameter is-managed --parameter-value false`,
-    `${ofSpare} --meta --delete-parameter is-managed`,
-    (machine) => !spare(machine).managed,
+    'the is-managed flag',
+    `${spareCommand} --meta --set-parameter is-managed --parameter-value false`,
+    `${spareCommand} --meta --delete-parameter is-managed`,
+    (machine) => findSpare(machine)?.managed === false,
   ],
   [
     'a node in maintenance',
     'crm_attribute --node $HOSTNAME --name maintenance --update on',
     'crm_attribute --node $HOSTNAME --name maintenance --delete',
-    (machine) => nodeOf(machine).maintenance,
+    (machine) => findOwnNode(machine)?.maintenance === true,
   ],
   [
     'a node in standby',
     'crm_attribute --node $HOSTNAME --name standby --update on',
     'crm_attribute --node $HOSTNAME --name standby --delete',
-    (machine) => nodeOf(machine).standby,
+    (machine) => findOwnNode(machine)?.standby === true,
   ],
   [
-    // In the status alone: neither cib.xml nor the CIB's epoch has it. The attribute manager writes it in its own time.
+    // A fail count is only in the status section: it changes neither cib.xml nor the CIB epoch. The
+    // attribute manager writes it asynchronously.
     'a fail count',
-    `attrd_updater --name fail-count-spare#start_0 --update 1; ${until('cibadmin -Q | grep -q fail-count-spare')}`,
-    `attrd_updater --name fail-count-spare#start_0 --delete; ${until('! cibadmin -Q | grep -q fail-count-spare')}`,
+    `attrd_updater --name fail-count-spare#start_0 --update 1; ${loopUntil('cibadmin -Q | grep -q fail-count-spare')}`,
+    `attrd_updater --name fail-count-spare#start_0 --delete; ${loopUntil('! cibadmin -Q | grep -q fail-count-spare')}`,
     ({ pacemaker }) => pacemaker.failCounts.some(({ resource }) => resource === 'spare'),
   ],
   [
-    'what was fenced',
+    'the fencing history',
     'stonith_admin --confirm nobody',
     "stonith_admin --history '*' --cleanup",
-    ({ pacemaker }) => pacemaker.fencings.some(({ target }) => target === 'nobody'),
+    ({ pacemaker }) => pacemaker.fencings?.some(({ target }) => target === 'nobody') === true,
   ],
   [
     "DRBD's connection",
     'drbdadm disconnect r0',
-    `drbdadm connect r0; ${until('grep -q "cs:Connected.*UpToDate/UpToDate" /proc/drbd')}`,
-    ({ drbd }) => drbd[0].peers[0].connection === 'StandAlone',
+    `drbdadm connect r0; ${loopUntil('grep -q "cs:Connected.*UpToDate/UpToDate" /proc/drbd')}`,
+    ({ drbd }) => drbd[0]?.peers[0]?.connection === 'StandAlone',
   ],
   [
-    "a command's answer",
+    "a command's output",
     'echo yes > /run/changed',
     'rm /run/changed',
-    ({ answers }) => answers[question].output === 'yes\n',
+    ({ commandOutputs }) => commandOutputs[testCommand]?.output === 'yes\n',
   ],
   [
     'ha.cf',
@@ -222,74 +248,83 @@ const changes = [
   ],
 ];
 
-function until(condition) {
+function loopUntil(condition: string): string {
   return `until ${condition}; do sleep 1; done`;
 }
 
-async function play(session) {
+async function testChanges(session: Session) {
   const nodes = session.lab.machines.filter(({ role }) => role === 'node');
-  const run = (name, script) => runSteps(session, [{ on: [name], run: script }], script);
-  const look = () =>
+  const run = (name: string, script: string) =>
+    runSteps(session, [{ on: [name], run: script }], script);
+  const poll = () =>
     observe(session.shell, nodes, {
       units: ['cups.socket'],
-      questions: [{ run: question, on: nodes.map(({ name }) => name) }],
+      commands: [{ run: testCommand, on: nodes.map(({ name }) => name) }],
       fencing: true,
-      timeout: 60_000,
+      timeoutMs: 60_000,
     });
-  const seen = [];
+  const results: boolean[] = [];
   let isOver = false;
   await run(
     'node1',
-    // The monitors of the web server would time out on a slow computer.
-    `crm resource stop web; crm configure primitive spare ocf:pacemaker:Dummy op stop timeout=60s; ${atRest}`,
+    // The web server's monitors would time out on a slow host.
+    `crm resource stop web; crm configure primitive spare ocf:pacemaker:Dummy op stop timeout=60s; ${waitForTransition}`,
   );
-  const onlooker = (async () => {
+  const secondPoller = (async () => {
     while (!isOver) {
       const began = performance.now();
-      await session.observe({ checks: [], patient: true, brief: true });
-      // Without a long pause it would starve the cluster.
+      await session.observe({ checks: [], extendedTimeout: true, brief: true });
+      // Polling without a long pause would starve the cluster.
       await sleep(4 * (performance.now() - began));
     }
   })();
   try {
-    for (const [{ name }, other] of [nodes, nodes.toReversed()]) {
-      for (const [what, forth, back, shows] of changes) {
-        // With a cluster at rest, the node has kept what crm_mon said.
-        await run(name, idle);
-        const isShown = async (as) =>
-          [shows((await look()).machines[name])].flat().every((shown) => shown === as);
-        assert(await isShown(false), `${what} is changed on ${name} already`);
-        for (const script of [forth, back]) {
-          await (script.other === undefined ? run(name, script) : run(other.name, script.other));
-          const isSeen = await isShown(script === forth);
-          seen.push(isSeen);
-          const words = `${what} on ${name}, ${script === forth ? 'changed' : 'as before'}`;
-          console.log(`${isSeen ? 'ok' : 'not ok'} ${seen.length} - ${words}`);
+    for (const [name, other] of [
+      ['node1', 'node2'],
+      ['node2', 'node1'],
+    ] as const) {
+      for (const [subject, apply, revert, isVisible] of changes) {
+        // Once the cluster is idle, the node has cached the output of crm_mon.
+        await run(name, waitForIdle);
+        const isShown = async (expected: boolean) => {
+          const node = (await poll()).machines[name];
+          assert(node?.reachable && node.pacemaker !== null, `${name} has no Pacemaker state`);
+          return [isVisible({ ...node, pacemaker: node.pacemaker })]
+            .flat()
+            .every((shown) => shown === expected);
+        };
+        assert(await isShown(false), `${subject} is already changed on ${name}`);
+        for (const script of [apply, revert]) {
+          await (typeof script === 'string' ? run(name, script) : run(other, script.other));
+          const isSeen = await isShown(script === apply);
+          results.push(isSeen);
+          const title = `${subject} on ${name}, ${script === apply ? 'changed' : 'reverted'}`;
+          console.log(`${isSeen ? 'ok' : 'not ok'} ${results.length} - ${title}`);
         }
       }
     }
   } finally {
     isOver = true;
-    await onlooker;
+    await secondPoller;
     await run(
       'node1',
-      `crm resource stop spare; ${atRest}; crm configure delete spare; crm resource start web`,
+      `crm resource stop spare; ${waitForTransition}; crm configure delete spare; crm resource start web`,
     );
   }
-  return seen;
+  return results;
 }
 
 try {
   if (values.lab === undefined) await halab('up');
   const session = await openSession(lab, () => {});
   if (values.lab === undefined) {
-    const last = session.course.lessons.find(({ id }) => id === 'web-server');
-    const way = [...lessonsBefore(session.course, last), last];
-    await solveOnTheWay(session, way, { emit: () => {}, flavour: 'crmsh' });
+    const last = getLesson(session.course, 'web-server');
+    const lessons = [...getPrerequisites(session.course, last), last];
+    await solveLessons(session, lessons, { emit: () => {}, flavour: 'crmsh' });
   }
-  const seen = await play(session);
-  const missed = seen.filter((isSeen) => !isSeen).length;
-  console.log(`${seen.length - missed} passed, ${missed} failed`);
+  const results = await testChanges(session);
+  const missed = results.filter((isSeen) => !isSeen).length;
+  console.log(`${results.length - missed} passed, ${missed} failed`);
   process.exitCode = missed === 0 ? 0 : 1;
 } finally {
   if (values.lab === undefined) await halab('destroy');

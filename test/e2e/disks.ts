@@ -1,111 +1,128 @@
-// `npm run e2e:disks -- virtualbox | vmware`: two machines from the disks of that hypervisor's box, in QEMU on hardware as
-// the hypervisor gives it, play the first two lessons as `halab smoke --by hints` does. Neither hypervisor is needed, and
-// nothing is said of them: what is tried is the disk, its drivers, the names of its cards, and the set-up.
+// Boots two VMs from the disks of the VirtualBox or VMware box in QEMU, with the virtual hardware
+// of that hypervisor, and runs the first two lessons by their hints.
+//
+//   npx tsx test/e2e/disks.ts virtualbox | vmware
+//
+// This tests the disk image, its drivers, the NIC names and the provisioning. It does not run or
+// test the hypervisor itself.
 
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { $, glob } from 'zx';
+import { createSession, defaultSessionDeps } from '../../src/app/session/session.ts';
+import { reporters } from '../../src/app/smoke/reporters.ts';
+import { runLessons } from '../../src/app/smoke/run-lessons.ts';
+import { ensureSshKey } from '../../src/lab/bring-up/key.ts';
+import { createLabState, labFiles, writeLab } from '../../src/lab/lab.ts';
+import type { Machine } from '../../src/lab/machine.ts';
+import { findFreePorts } from '../../src/lab/ports.ts';
+import { createProvider } from '../../src/lab/providers/index.ts';
+import { writeSshConfig } from '../../src/lab/ssh.ts';
+import { waitForSshBanner } from '../../src/lab/ssh-banner.ts';
+import { runLocally } from '../../src/util/local-runner.ts';
+import { removeRunDir } from '../../src/util/private-dir.ts';
+import { waitFor } from '../../src/util/wait.ts';
 
-/** As in vagrant/disk/box.ovf and box.vmx. */
+/** Matches vagrant/disk/box.ovf and box.vmx. */
 const hardware = {
-  virtualbox: { controller: 'ich9-ahci', disk: (at) => `ide-hd,bus=disks.${at}`, card: 'e1000' },
-  vmware: { controller: 'pvscsi', disk: (at) => `scsi-hd,scsi-id=${at}`, card: 'e1000e' },
+  virtualbox: {
+    controller: 'ich9-ahci',
+    disk: (index: number) => `ide-hd,bus=disks.${index}`,
+    nic: 'e1000',
+  },
+  vmware: {
+    controller: 'pvscsi',
+    disk: (index: number) => `scsi-hd,scsi-id=${index}`,
+    nic: 'e1000e',
+  },
 };
-const [kind = '', ...rest] = process.argv.slice(2);
-if (!Object.hasOwn(hardware, kind) || rest.length > 0) {
-  console.error(`Usage: npm run e2e:disks -- ${Object.keys(hardware).join(' | ')}`);
+const [requested, ...rest] = process.argv.slice(2);
+const kind = requested === 'vmware' ? 'vmware' : 'virtualbox';
+if (requested !== kind || rest.length > 0) {
+  console.error(`Usage: npx tsx test/e2e/disks.ts ${Object.keys(hardware).join(' | ')}`);
   process.exit(2);
 }
 
-const own = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
+const resolveInProject = (path: string) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 const built = await $({
   stdio: ['ignore', 'pipe', 'inherit'],
-})`${process.execPath} ${own('dist/main.js')} box build --for ${kind} --json`;
-const folder = mkdtempSync('/var/tmp/halab-disks-');
-const inFolder = $({ cwd: folder });
-// The lab is this run's alone; the box is that of the user's halab.
-process.env.HALAB_HOME = join(folder, 'home');
+})`${process.execPath} ${resolveInProject('dist/main.js')} box build --provider ${kind} --json`;
+const workDir = mkdtempSync('/var/tmp/halab-disks-');
+const inWorkDir = $({ cwd: workDir });
+// The box comes from the user's halab home, but the lab is temporary.
+process.env.HALAB_HOME = join(workDir, 'home');
 
-const { makeKey } = await import('../../src/lab/bring-up/key.ts');
-const { untilGreeted } = await import('../../src/lab/greeting.ts');
-const { getLabFiles, newRecord, writeLab } = await import('../../src/lab/lab.ts');
-const { freePorts } = await import('../../src/lab/ports.ts');
-const { vagrantCapabilities } = await import('../../src/lab/providers/vagrant/provider.ts');
-const { writeSshConfig } = await import('../../src/lab/ssh.ts');
-const { realTools, sessionOf } = await import('../../src/app/session/session.ts');
-const { playLessons } = await import('../../src/app/smoke/play.ts');
-const { reporters } = await import('../../src/app/smoke/reporters.ts');
-const { runLocally } = await import('../../src/util/local-runner.ts');
-const { removeRunFolder } = await import('../../src/util/own-folder.ts');
-const { waitFor } = await import('../../src/util/wait.ts');
+const lab = writeLab(createLabState('disks', { provider: kind, machineCount: 2 }));
+const running: ChildProcess[] = [];
 
-const lab = writeLab(newRecord('disks', { provider: kind, machineCount: 2 }));
-const running = [];
-
-/** Turns a machine on. What it writes is not kept; the cable's ends are two sockets in the folder. */
-function turnOn({ name }, at, port) {
-  const { controller, disk, card } = hardware[kind];
-  const other = lab.machines[1 - at].name;
-  const words = `-machine pc,accel=tcg -m ${lab.record.memory} -display none -vga std -nodefaults
+/** Starts a VM. Disk writes are discarded, and two Unix sockets form the cluster link. */
+function startVm({ name }: Machine, index: number, port: number) {
+  const { controller, disk, nic } = hardware[kind];
+  const other = lab.machines[1 - index]?.name;
+  const qemuArgs = `-machine pc,accel=tcg -m ${lab.state.memory} -display none -vga std -nodefaults
     -device ${controller},id=disks,addr=0xd
     -drive file=box.vmdk,if=none,id=d0,snapshot=on -device ${disk(0)},drive=d0
     -drive file=data.vmdk,if=none,id=d1,snapshot=on -device ${disk(1)},drive=d1
-    -netdev user,id=m0,restrict=on,hostfwd=tcp:127.0.0.1:${port}-:22 -device ${card},netdev=m0,addr=0x3
+    -netdev user,id=m0,restrict=on,hostfwd=tcp:127.0.0.1:${port}-:22 -device ${nic},netdev=m0,addr=0x3
     -netdev dgram,id=c0,local.type=unix,local.path=${name},remote.type=unix,remote.path=${other}
-    -device ${card},netdev=c0,addr=0x8,mac=52:54:00:68:01:0${at}`;
+    -device ${nic},netdev=c0,addr=0x8,mac=52:54:00:68:01:0${index}`;
   running.push(
-    spawn('setpriv', ['--pdeathsig', 'KILL', 'qemu-system-x86_64', ...words.split(/\s+/)], {
-      cwd: folder,
-      env: { ...process.env, TMPDIR: folder },
+    spawn('setpriv', ['--pdeathsig', 'KILL', 'qemu-system-x86_64', ...qemuArgs.split(/\s+/)], {
+      cwd: workDir,
+      env: { ...process.env, TMPDIR: workDir },
       stdio: ['ignore', 'inherit', 'inherit'],
     }),
   );
 }
 
-/** What Vagrant does to a new machine: it comes in by its well-known key, and runs the script that sets it up. */
-async function setUp({ name, ip }, port) {
+/** Provisions a VM as Vagrant would: logs in with Vagrant's well-known key and runs machine.sh. */
+async function provisionVm({ name, ip }: Machine, port: number) {
   const from = performance.now();
-  // Until QEMU listens, the connection is refused at once.
-  const greets = async () =>
-    (await untilGreeted({ host: '127.0.0.1', port }, 600_000)) === null || null;
-  if ((await waitFor(greets, { timeoutMs: 30_000, intervalMs: 500 })) === null)
-    throw new Error(`${name} does not come up.`);
-  console.log(`# ${name}: sshd greets after ${Math.round((performance.now() - from) / 1000)} s`);
-  const key = readFileSync(`${getLabFiles.key(lab)}.pub`, 'utf8').trim();
+  // The connection is refused immediately until QEMU listens.
+  const hasSshBanner = async () =>
+    (await waitForSshBanner({ host: '127.0.0.1', port }, 600_000)) === null || null;
+  if ((await waitFor(hasSshBanner, { timeoutMs: 30_000, intervalMs: 500 })) === null)
+    throw new Error(`${name} did not boot.`);
+  console.log(`# ${name}: sshd responded after ${Math.round((performance.now() - from) / 1000)} s`);
+  const key = readFileSync(`${labFiles.key(lab)}.pub`, 'utf8').trim();
   const options = ['BatchMode=yes', 'UserKnownHostsFile=known', 'StrictHostKeyChecking=accept-new'];
-  await inFolder({
-    input: readFileSync(own('vagrant/provision/machine.sh')),
+  await inWorkDir({
+    input: readFileSync(resolveInProject('vagrant/provision/machine.sh')),
     quiet: true,
-  })`ssh -F none -i key -p ${port} ${options.map((one) => `-o${one}`)} vagrant@127.0.0.1 ${`sudo env HALAB_NAME=${name} HALAB_ADDRESS=${ip}/24 HALAB_KEY='${key}' bash -s`}`;
+  })`ssh -F none -i key -p ${port} ${options.map((option) => `-o${option}`)} vagrant@127.0.0.1 ${`sudo env HALAB_NAME=${name} HALAB_ADDRESS=${ip}/24 HALAB_KEY='${key}' bash -s`}`;
 }
 
 async function bringUp() {
-  await inFolder`tar -xf ${JSON.parse(built.stdout).file}`;
-  const [wellKnown] = await glob([
+  await inWorkDir`tar -xf ${JSON.parse(built.stdout).file}`;
+  const [insecureKey] = await glob([
     '/usr/share/rubygems-integration/all/gems/vagrant-*/keys/vagrant',
     '/opt/vagrant/embedded/gems/gems/vagrant-*/keys/vagrant',
   ]);
-  if (wellKnown === undefined) throw new Error("Vagrant's key is not here. Type: halab doctor");
-  await inFolder`install -m 0600 ${wellKnown} key`;
-  await makeKey(lab, { run: runLocally });
-  const ports = await freePorts(lab.machines.length);
-  for (const [at, machine] of lab.machines.entries()) turnOn(machine, at, ports[at]);
-  await Promise.all(lab.machines.map((machine, at) => setUp(machine, ports[at])));
-  const addresses = lab.machines.map(({ name }, at) => [
+  if (insecureKey === undefined)
+    throw new Error("Vagrant's insecure key was not found. Run: halab doctor");
+  await inWorkDir`install -m 0600 ${insecureKey} key`;
+  await ensureSshKey(lab, { run: runLocally, emit: () => {}, findAccelerator: async () => 'qemu' });
+  const ports = await findFreePorts(lab.machines.length);
+  for (const [index, machine] of lab.machines.entries()) startVm(machine, index, ports[index] ?? 0);
+  await Promise.all(lab.machines.map((machine, index) => provisionVm(machine, ports[index] ?? 0)));
+  const addresses = lab.machines.map(({ name }, index) => [
     name,
-    { host: '127.0.0.1', port: ports[at] },
+    { host: '127.0.0.1', port: ports[index] ?? 0 },
   ]);
   writeSshConfig(lab, Object.fromEntries(addresses));
 }
 
-async function play() {
-  // Without undo steps and drills no power is switched, and nothing is saved.
-  const provider = { ...vagrantCapabilities, checkpoints: async () => [] };
-  const session = await sessionOf(lab, () => {}, { ...realTools, providerOf: () => provider });
+async function runFirstLessons() {
+  // A run by hints has no undo steps or drills, so it needs no power control and no checkpoints.
+  const provider = { ...createProvider(lab, runLocally), checkpoints: async () => [] };
+  const session = await createSession(lab, () => {}, {
+    ...defaultSessionDeps,
+    createProvider: () => provider,
+  });
   const reporter = reporters.tap();
-  const results = await playLessons(session, session.course.lessons.slice(0, 2), {
+  const results = await runLessons(session, session.course.lessons.slice(0, 2), {
     by: 'hints',
     flavour: 'crmsh',
     emit: () => {},
@@ -118,12 +135,12 @@ async function play() {
   return results.every(({ passed }) => passed);
 }
 
-// With the machines go the connections that are kept open to them.
+// Killing the VMs also closes the SSH connections to them.
 process.on('exit', () => {
   for (const qemu of running) qemu.kill('SIGKILL');
-  removeRunFolder(lab.runFolder);
-  rmSync(folder, { recursive: true });
+  removeRunDir(lab.runDir);
+  rmSync(workDir, { recursive: true });
 });
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(130));
 await bringUp();
-process.exit((await play()) ? 0 : 1);
+process.exit((await runFirstLessons()) ? 0 : 1);

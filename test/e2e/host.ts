@@ -1,17 +1,23 @@
-// `npm run e2e:host -- debian13`: another distribution's userland as host of the lab, in a root of its
-// own: from a clone through the set-up, the first lessons, DRBD, resets, drills and a crash to
-// `destroy`, and a proof that nothing is left. Needs root, mmdebstrap, and a kernel with overlayfs.
+// Tests halab on the userland of another distribution, from a fresh clone to `destroy`, and checks
+// that nothing is left behind. Needs root, mmdebstrap and overlayfs.
 //
-//   --part PART   doctor: the set-up alone; quick: machines and the first lesson; lessons: the first three
-//                 with drills and a reset; drbd: DRBD, a reset and a crash; all: both of these (default);
-//                 offline: a new user without a network, given the box as a file, through the first three lessons;
-//                 libvirt: the system's libvirt in a network of its own, with lessons, faults and a second lab
-//   --no-init     process 1 takes in no dead, as in a container without an init: doctor must tell it, and
-//                 nothing may hang for minutes
+//   npx tsx test/e2e/host.ts debian13 [--part PART] [--no-init]
 //
-// The root is kept in HALAB_CI_HOME (~/.cache/halab-ci) by the hash of its inputs, and used as the
-// lower layer of an overlay: each run begins with a system just installed. A base box that is there
-// (in HALAB_CI_HOME or HALAB_HOME) is used; else one is built inside, and kept.
+// PART is one of:
+//   doctor    only the host setup
+//   quick     the VMs and the first lesson
+//   lessons   the first three lessons, with drills and a reset
+//   drbd      the DRBD lesson, a reset and a host crash
+//   all       `lessons` and `drbd` (default)
+//   offline   the first three lessons for a new user who has no network and a box file
+//   libvirt   the system's libvirt in a private network, with lessons, faults and a second lab
+//
+// With --no-init, PID 1 does not reap zombies, as in a container without an init. doctor must
+// report that, and nothing may hang.
+//
+// The root file system is cached in HALAB_CI_HOME (~/.cache/halab-ci) and is the lower layer of an
+// overlay, so every run starts from a fresh installation. A base box in HALAB_CI_HOME or HALAB_HOME
+// is reused. Otherwise one is built and cached.
 
 import { spawnSync } from 'node:child_process';
 import {
@@ -29,16 +35,22 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { withSystemLibvirt } from './host/libvirt.ts';
-import { describeProcess, endApart, enter, Failed } from './host/namespace.ts';
-import { offline } from './host/offline.ts';
-import { copyIn, handNpmOn, keepBox, keptRoot, takeBox } from './host/root.ts';
-import { rootless, withoutInit } from './host/rootless.ts';
-import { clone, needed, Stopped, say, tally } from './host/steps.ts';
+import { runWithSystemLibvirt } from './host/libvirt.ts';
+import { describeProcess, enterRoot, killNamespaces, TestFailure } from './host/namespace.ts';
+import { runOffline } from './host/offline.ts';
+import { cacheBox, copyCachedBox, copyHostFile, copyNpmSettings, ensureRoot } from './host/root.ts';
+import { rootlessScenarios, runWithoutInit } from './host/rootless.ts';
+import { cloneDir, results, runRequiredStep, type Sandbox, ScenarioAborted } from './host/steps.ts';
+
+import { log } from './log.ts';
 
 const distributions = ['debian13'];
-const walks = { ...rootless, offline, libvirt: withSystemLibvirt };
-const parts = Object.keys(walks);
+const scenarios: Record<string, (sandbox: Sandbox) => Promise<unknown>> = {
+  ...rootlessScenarios,
+  offline: runOffline,
+  libvirt: runWithSystemLibvirt,
+};
+const parts = Object.keys(scenarios);
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
@@ -46,43 +58,43 @@ const { values: options, positionals } = parseArgs({
     'no-init': { type: 'boolean', default: false },
   },
 });
+const scenario = scenarios[options.part];
 const distribution = positionals[0] ?? '';
 if (
   !distributions.includes(distribution) ||
   positionals.length > 1 ||
-  !parts.includes(options.part) ||
+  scenario === undefined ||
   (options['no-init'] && options.part !== 'all')
 ) {
   console.error(
-    `Usage: npm run e2e:host -- ${distributions.join(' | ')} [--part ${parts.join(' | ')}] [--no-init]`,
+    `Usage: npx tsx test/e2e/host.ts ${distributions.join(' | ')} [--part ${parts.join(' | ')}] [--no-init]`,
   );
   process.exit(2);
 }
 if (process.getuid?.() !== 0) {
   console.error(
-    `Another root is made and entered by root alone. This is user ${process.getuid?.()}.`,
+    `This test needs root to create and enter a root file system, but runs as user ${process.getuid?.()}.`,
   );
   process.exit(3);
 }
 
 const project = fileURLToPath(new URL('../../', import.meta.url));
 const cache = process.env.HALAB_CI_HOME || join(homedir(), '.cache', 'halab-ci');
-const homes = [cache, process.env.HALAB_HOME].filter((home) => home);
+const homes = [cache, process.env.HALAB_HOME].flatMap((home) => home || []);
 
-/** Runs a program of this computer. @throws Failed when it fails. */
-function must(...command) {
-  const [program, ...args] = command;
-  const { status, stdout, stderr, error } = spawnSync(program, args, { encoding: 'utf8' });
+/** Runs a command on the host and returns its trimmed output. Throws TestFailure if it fails. */
+function runOnHost(executable: string, ...args: string[]): string {
+  const { status, stdout, stderr, error } = spawnSync(executable, args, { encoding: 'utf8' });
   if (status === 0) return stdout.trim();
-  throw new Failed(`\`${command.join(' ')}\` failed: ${error?.message ?? stderr.trim()}`);
+  throw new TestFailure(
+    `\`${executable} ${args.join(' ')}\` failed: ${error?.message ?? stderr.trim()}`,
+  );
 }
 
-/** Where the steps are done; set once the root is entered. */
-let inside = null;
+/** Where the scenario runs. Null until the root file system has been entered. */
+let sandbox: Sandbox | null = null;
 
-// --- from nothing to nothing ---------------------------------------------------------------------------
-
-/** Runs that were killed leave their layer; its name tells whose it was. */
+/** Removes the overlays of runs that were killed. The directory name contains the run's PID. */
 function removeOldLayers() {
   for (const entry of readdirSync('/var/tmp')) {
     const pid = /^halab-host-run-(\d+)-/.exec(entry)?.[1];
@@ -91,35 +103,45 @@ function removeOldLayers() {
   }
 }
 
-/** Makes the layer (the clone, the box, how npm gets its packages) and enters the root. */
-async function moveIn(work) {
+/**
+ * Puts the clone, the box and the npm settings into the overlay, and enters the root file system.
+ */
+async function createSandbox(workDir: string) {
   let root = '';
-  await needed(`a root of ${distribution}`, async () => {
-    root = await keptRoot(join(cache, 'hosts'), distribution);
+  await runRequiredStep(`root file system of ${distribution}`, async () => {
+    root = await ensureRoot(join(cache, 'hosts'), distribution);
     return root;
   });
-  const layer = join(work, 'upper');
+  const layer = join(workDir, 'upper');
   mkdirSync(join(layer, 'root'), { recursive: true });
   chmodSync(join(layer, 'root'), statSync(join(root, 'root')).mode & 0o777);
-  copyIn(layer, '/etc/resolv.conf');
-  const npm = handNpmOn(root, layer);
+  copyHostFile(layer, '/etc/resolv.conf');
+  const npm = copyNpmSettings(root, layer);
   let box = '';
   let hadBox = false;
-  await needed('a fresh clone of HEAD', () => {
-    must('git', 'clone', '--quiet', '--depth', '1', `file://${project}`, join(layer, clone));
-    box = must('bash', join(layer, clone, 'vagrant/box/build.sh'), '--print-hash');
-    hadBox = takeBox(layer, box, homes);
-    return `${must('git', '-C', project, 'log', '-1', '--format=%h %s')}; its box ${hadBox ? 'is there' : 'is to be built'}`;
+  await runRequiredStep('a fresh clone of HEAD', () => {
+    runOnHost(
+      'git',
+      'clone',
+      '--quiet',
+      '--depth',
+      '1',
+      `file://${project}`,
+      join(layer, cloneDir),
+    );
+    box = runOnHost('bash', join(layer, cloneDir, 'vagrant/box/build.sh'), '--print-hash');
+    hadBox = copyCachedBox(layer, box, homes);
+    return `${runOnHost('git', '-C', project, 'log', '-1', '--format=%h %s')}; the box ${hadBox ? 'is cached' : 'must be built'}`;
   });
   const init = options['no-init'] ? ['sleep', 'infinity'] : ['tini', '--', 'sleep', 'infinity'];
-  const log = join(cache, `hosts-${distribution}${options['no-init'] ? '-no-init' : ''}.log`);
-  rmSync(log, { force: true });
-  inside = {
-    ...(await enter({ root, work, init })),
-    keepBox() {
-      if (!hadBox) keepBox(layer, box, cache);
+  const logFile = join(cache, `hosts-${distribution}${options['no-init'] ? '-no-init' : ''}.log`);
+  rmSync(logFile, { force: true });
+  sandbox = {
+    ...(await enterRoot(root, workDir, init)),
+    cacheBox() {
+      if (!hadBox) cacheBox(layer, box, cache);
     },
-    log,
+    logFile,
     environment: {
       HOME: '/root',
       USER: 'root',
@@ -129,38 +151,38 @@ async function moveIn(work) {
       ...npm,
     },
   };
-  say(`entered by pivot_root; all that is said inside: ${log}`);
+  log(`entered the root file system; command output goes to ${logFile}`);
+  return sandbox;
 }
 
-async function moveOut(work) {
-  await endApart();
-  // The kernel takes a moment to end what a process 1 leaves.
-  for (let waited = 0; waited < 50 && inside?.all().length > 0; waited += 1) await sleep(100);
-  const left = inside?.all() ?? [];
-  if (left.length > 0) tally.failed.push(`left running: ${left.map(describeProcess).join('; ')}`);
-  const mounted = readFileSync('/proc/self/mountinfo', 'utf8').includes(work);
-  if (mounted) tally.failed.push(`left mounted: something below ${work}`);
-  else rmSync(work, { recursive: true, force: true });
+async function removeSandbox(workDir: string) {
+  await killNamespaces();
+  // The kernel needs a moment to kill the remaining processes after PID 1 has exited.
+  for (let waited = 0; waited < 50 && sandbox?.listAll().length; waited += 1) await sleep(100);
+  const left = sandbox?.listAll() ?? [];
+  if (left.length > 0) results.failed.push(`left running: ${left.map(describeProcess).join('; ')}`);
+  const mounted = readFileSync('/proc/self/mountinfo', 'utf8').includes(workDir);
+  if (mounted) results.failed.push(`left mounted: something below ${workDir}`);
+  else rmSync(workDir, { recursive: true, force: true });
 }
 
 mkdirSync(cache, { recursive: true });
 removeOldLayers();
-const work = mkdtempSync(`/var/tmp/halab-host-run-${process.pid}-`);
+const workDir = mkdtempSync(`/var/tmp/halab-host-run-${process.pid}-`);
 for (const [signal, code] of Object.entries({ SIGINT: 130, SIGTERM: 143, SIGHUP: 129 })) {
   process.on(signal, () => {
-    say(`${signal}: everything inside is ended`);
-    void moveOut(work).finally(() => process.exit(code));
+    log(`${signal}: killing all processes in the namespace`);
+    void removeSandbox(workDir).finally(() => process.exit(code));
   });
 }
 try {
-  await moveIn(work);
-  await (options['no-init'] ? withoutInit : walks[options.part])(inside);
+  await (options['no-init'] ? runWithoutInit : scenario)(await createSandbox(workDir));
 } catch (error) {
-  if (error instanceof Failed) tally.failed.push(error.message);
-  else if (!(error instanceof Stopped)) throw error;
+  if (error instanceof TestFailure) results.failed.push(error.message);
+  else if (!(error instanceof ScenarioAborted)) throw error;
 } finally {
-  await moveOut(work);
+  await removeSandbox(workDir);
 }
-console.log(`${tally.passed.length} passed, ${tally.failed.length} failed`);
-for (const failure of tally.failed) console.log(`  ${failure}`);
-process.exitCode = tally.failed.length === 0 ? 0 : 1;
+console.log(`${results.passed.length} passed, ${results.failed.length} failed`);
+for (const failure of results.failed) console.log(`  ${failure}`);
+process.exitCode = results.failed.length === 0 ? 0 : 1;

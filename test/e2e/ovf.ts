@@ -1,8 +1,11 @@
-// `npm run e2e:ovf -- BOX... [--schema FILE.xsd]`: a reader that is not ours, Debian's virt-v2v, says what machine the box.ovf
-// of a box for VirtualBox describes, or the box.vmx of one for VMware, and that is compared with what we mean. Starts no machine.
-// With --schema, xmllint validates box.ovf too. FILE is DMTF's DSP8023, version 1 (schemas.dmtf.org/ovf/envelope/1); what it
-// imports must lie beside it and be named so in it, since nothing is fetched. Each judge is also given broken files, and must
-// refuse them.
+// Checks the box.ovf of a VirtualBox box and the box.vmx of a VMware box with an independent
+// reader, Debian's virt-v2v. Starts no VM.
+//
+//   npx tsx test/e2e/ovf.ts BOX... [--schema FILE.xsd]
+//
+// With --schema, xmllint also validates box.ovf. FILE is DMTF's DSP8023, version 1
+// (schemas.dmtf.org/ovf/envelope/1). Nothing is downloaded, so the files that it imports must be in
+// the same directory. Each check also gets deliberately broken files and must reject them.
 
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,54 +14,68 @@ import { parseArgs } from 'node:util';
 import { XMLParser } from 'fast-xml-parser';
 import { $, which } from 'zx';
 
+/** A description of the damage, the text to replace, and its replacement. */
+type BreakingEdit = readonly [fault: string, from: string, to: string];
+
+interface Descriptor {
+  readonly input: readonly string[];
+  readonly expected: object;
+  readonly broken: readonly BreakingEdit[];
+}
+
 const machine = { memory: `${768 * 2 ** 20} (bytes)`, processors: '1', firmware: 'bios' };
 
-/** For each description: how virt-v2v is told of it, what it must say, and changes by which it must say something else. */
-const descriptions = {
+/**
+ * For each descriptor: the virt-v2v input options, the expected result, and edits that must break
+ * it.
+ */
+const descriptors: Record<string, Descriptor> = {
   'box.ovf': {
     input: ['-i', 'ova', '.'],
-    // To virt-v2v every network of an OVF is a bridge.
-    meant: { ...machine, disks: ['0 [sata]', '1 [sata]'], cards: ['Bridge "NAT" [e1000]'] },
+    // virt-v2v reports every OVF network as a bridge.
+    expected: { ...machine, disks: ['0 [sata]', '1 [sata]'], nics: ['Bridge "NAT" [e1000]'] },
     broken: [
       ['a disk whose file is missing', 'href="data.vmdk"', 'href="none.vmdk"'],
-      ['memory of another size', 'Quantity>768<', 'Quantity>76<'],
-      ['another controller', 'ResourceType>20<', 'ResourceType>5<'],
-      ['no card', 'ResourceType>10<', 'ResourceType>1<'],
+      ['a different memory size', 'Quantity>768<', 'Quantity>76<'],
+      ['a different controller', 'ResourceType>20<', 'ResourceType>5<'],
+      ['no NIC', 'ResourceType>10<', 'ResourceType>1<'],
     ],
   },
   'box.vmx': {
     input: ['-i', 'vmx', 'box.vmx'],
-    meant: { ...machine, disks: ['0 [scsi]', '1 [scsi]'], cards: ['Network "ethernet0" [e1000e]'] },
+    expected: {
+      ...machine,
+      disks: ['0 [scsi]', '1 [scsi]'],
+      nics: ['Network "ethernet0" [e1000e]'],
+    },
     broken: [
       ['no second disk', 'scsi0:1.present = "TRUE"', 'scsi0:1.present = "FALSE"'],
-      ['another firmware', '"bios"', '"efi"'],
+      ['different firmware', '"bios"', '"efi"'],
     ],
   },
 };
 
-function refuse(status, ...lines) {
+function exitWithError(status: number, ...lines: string[]): never {
   console.error(lines.join('\n'));
   process.exit(status);
 }
 
-function argumentsGiven() {
+function parseCommandLine() {
   try {
-    const given = parseArgs({ options: { schema: { type: 'string' } }, allowPositionals: true });
-    if (given.positionals.length > 0) return given;
+    const parsed = parseArgs({ options: { schema: { type: 'string' } }, allowPositionals: true });
+    if (parsed.positionals.length > 0) return parsed;
   } catch (error) {
-    console.error(error.message);
+    console.error(String(error));
   }
-  return refuse(
+  return exitWithError(
     2,
-    'Usage: npm run e2e:ovf -- BOX... [--schema FILE.xsd]',
-    'This prints where a box is: halab box build --for virtualbox (or vmware)',
+    'Usage: npx tsx test/e2e/ovf.ts BOX... [--schema FILE.xsd]',
+    'To get the path of a box, run: halab box build --provider virtualbox (or vmware)',
   );
 }
 
-// npm runs a script in the package's folder.
-const asTyped = (path) => resolve(process.env.INIT_CWD ?? '', path);
-const { positionals, values } = argumentsGiven();
-const schema = values.schema === undefined ? null : asTyped(values.schema);
+const { positionals, values } = parseCommandLine();
+const schema = values.schema === undefined ? null : resolve(values.schema);
 
 const packages = {
   'virt-v2v': 'virt-v2v',
@@ -66,49 +83,52 @@ const packages = {
   ...(schema === null ? {} : { xmllint: 'libxml2-utils' }),
 };
 const missing = Object.entries(packages)
-  .filter(([program]) => which.sync(program, { nothrow: true }) === null)
+  .filter(([executable]) => which.sync(executable, { nothrow: true }) === null)
   .map(([, name]) => name);
 if (missing.length > 0)
-  refuse(3, `Type first: sudo apt-get install --no-install-recommends ${missing.join(' ')}`);
+  exitWithError(
+    3,
+    `Install the missing tools: sudo apt-get install --no-install-recommends ${missing.join(' ')}`,
+  );
 
-const place = mkdtempSync('/var/tmp/halab-ovf-');
-process.on('exit', () => rmSync(place, { recursive: true }));
+const tempDir = mkdtempSync('/var/tmp/halab-ovf-');
+process.on('exit', () => rmSync(tempDir, { recursive: true }));
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(130));
 
-/** What a program printed. @throws AssertionError with what it said, when it fails. */
-async function run(folder, ...words) {
+/** Runs a command and returns its stdout. Throws an AssertionError with its output if it fails. */
+async function run(dir: string, ...command: string[]) {
   const env = { ...process.env, LC_ALL: 'C' };
-  const ended = await $({ cwd: folder, env, quiet: true, nothrow: true })`${words}`;
-  assert.ok(ended.exitCode === 0, `${words.join(' ')}\n${ended.stdall}`);
-  return ended.stdout;
+  const result = await $({ cwd: dir, env, quiet: true, nothrow: true })`${command}`;
+  assert.ok(result.exitCode === 0, `${command.join(' ')}\n${result.stdall}`);
+  return result.stdout;
 }
 
-async function isReadAsMeant(folder, { input, meant }) {
-  const said = await run(folder, 'virt-v2v', ...input, '--print-source');
-  const field = (name) => new RegExp(`^ *${name}: (.*)$`, 'm').exec(said)?.[1];
-  const list = (name) =>
-    new RegExp(`^${name}:\n((\t.*\n)*)`, 'm').exec(said)?.[1].match(/\S.*/g) ?? [];
-  const read = {
+async function assertReadAsExpected(dir: string, { input, expected }: Descriptor) {
+  const output = await run(dir, 'virt-v2v', ...input, '--print-source');
+  const field = (name: string) => new RegExp(`^ *${name}: (.*)$`, 'm').exec(output)?.[1];
+  const list = (name: string) =>
+    new RegExp(`^${name}:\n((\t.*\n)*)`, 'm').exec(output)?.[1]?.match(/\S.*/g) ?? [];
+  const actual = {
     memory: field('memory'),
     processors: field('nr vCPUs'),
     firmware: field('firmware'),
     disks: list('disks'),
-    cards: list('NICs'),
+    nics: list('NICs'),
   };
-  assert.deepEqual(read, meant);
+  assert.deepEqual(actual, expected);
 }
 
-/** virt-v2v says nothing of sizes and formats. */
-async function hasDisksAsSaid(folder) {
+/** Checks disk sizes and formats with qemu-img, because virt-v2v does not report them. */
+async function assertDisksAsDeclared(dir: string) {
   const parser = new XMLParser({
     ignoreAttributes: false,
     removeNSPrefix: true,
     attributeNamePrefix: '',
   });
-  const { References, DiskSection } = parser.parse(readFileSync(join(folder, 'box.ovf'))).Envelope;
+  const { References, DiskSection } = parser.parse(readFileSync(join(dir, 'box.ovf'))).Envelope;
   for (const { fileRef, capacity, format } of DiskSection.Disk) {
-    const { href } = References.File.find(({ id }) => id === fileRef);
-    const info = JSON.parse(await run(folder, 'qemu-img', 'info', '--output=json', href));
+    const { href } = References.File.find(({ id }: { id: string }) => id === fileRef);
+    const info = JSON.parse(await run(dir, 'qemu-img', 'info', '--output=json', href));
     assert.deepEqual(
       { href, bytes: info['virtual-size'], format: info['format-specific']?.data['create-type'] },
       { href, bytes: Number(capacity), format: format.split('#')[1] },
@@ -116,49 +136,61 @@ async function hasDisksAsSaid(folder) {
   }
 }
 
-const isValid = (folder) =>
-  run(folder, 'xmllint', '--noout', '--nonet', '--schema', schema, 'box.ovf');
+const validateSchema = (dir: string, schema: string) =>
+  run(dir, 'xmllint', '--noout', '--nonet', '--schema', schema, 'box.ovf');
 
-/** The file must pass, and with each of the changes it must not. */
-async function judge(file, what, passes, broken) {
-  await passes();
-  console.log(`ok: ${what}`);
-  const sound = readFileSync(file, 'utf8');
+/** Asserts that `check` accepts the file, and rejects it after each of the breaking edits. */
+async function verifyCheck(
+  file: string,
+  title: string,
+  check: () => Promise<unknown>,
+  broken: readonly BreakingEdit[],
+) {
+  await check();
+  console.log(`ok: ${title}`);
+  const original = readFileSync(file, 'utf8');
   for (const [fault, from, to] of broken) {
-    assert.ok(sound.includes(from), `There is no ${from} to break.`);
-    writeFileSync(file, sound.replace(from, to));
-    await assert.rejects(passes, assert.AssertionError, `Not noticed: ${fault}`);
-    console.log(`ok:   not with ${fault}`);
+    assert.ok(original.includes(from), `The file does not contain ${from}.`);
+    writeFileSync(file, original.replace(from, to));
+    await assert.rejects(check, assert.AssertionError, `The check did not detect ${fault}.`);
+    console.log(`ok:   rejects ${fault}`);
   }
-  writeFileSync(file, sound);
+  writeFileSync(file, original);
 }
 
-async function examine(box) {
-  const folder = mkdtempSync(join(place, 'box-'));
-  await run(folder, 'tar', '-xf', box);
-  const name = Object.keys(descriptions).find((one) => existsSync(join(folder, one)));
-  assert.ok(name !== undefined, `${box} is neither for VirtualBox nor for VMware.`);
-  const [file, description] = [join(folder, name), descriptions[name]];
-  const asMeant = `virt-v2v reads ${name} as ${JSON.stringify(description.meant)}`;
-  await judge(file, asMeant, () => isReadAsMeant(folder, description), description.broken);
+async function checkBox(box: string) {
+  const dir = mkdtempSync(join(tempDir, 'box-'));
+  await run(dir, 'tar', '-xf', box);
+  const entry = Object.entries(descriptors).find(([name]) => existsSync(join(dir, name)));
+  assert.ok(entry !== undefined, `${box} is neither a VirtualBox nor a VMware box.`);
+  const [name, descriptor] = entry;
+  const file = join(dir, name);
+  const title = `virt-v2v reads ${name} as ${JSON.stringify(descriptor.expected)}`;
+  await verifyCheck(file, title, () => assertReadAsExpected(dir, descriptor), descriptor.broken);
   if (name !== 'box.ovf') return;
-  await judge(
+  await verifyCheck(
     file,
-    'its disks have the size and format that it says',
-    () => hasDisksAsSaid(folder),
+    'the disks have the declared size and format',
+    () => assertDisksAsDeclared(dir),
     [['a wrong size', 'capacity="', 'capacity="1']],
   );
-  if (schema === null) return console.log('not run: the schema, since --schema names none');
-  await judge(file, 'it is valid by the schema', () => isValid(folder), [
-    ['an item without its id', '<rasd:InstanceID>1</rasd:InstanceID>', ''],
-    ['a word for a number', 'Quantity>768<', 'Quantity>much<'],
-  ]);
+  if (schema === null)
+    return console.log('skipped: schema validation, because --schema was not given');
+  await verifyCheck(
+    file,
+    'the descriptor is valid against the schema',
+    () => validateSchema(dir, schema),
+    [
+      ['an item without its id', '<rasd:InstanceID>1</rasd:InstanceID>', ''],
+      ['text instead of a number', 'Quantity>768<', 'Quantity>much<'],
+    ],
+  );
 }
 
-console.log(`# ${(await run(place, 'virt-v2v', '--version')).trim()}`);
+console.log(`# ${(await run(tempDir, 'virt-v2v', '--version')).trim()}`);
 try {
-  for (const box of positionals) await examine(asTyped(box));
+  for (const box of positionals) await checkBox(resolve(box));
 } catch (error) {
   if (!(error instanceof assert.AssertionError)) throw error;
-  refuse(1, `not ok: ${error.message}`);
+  exitWithError(1, `not ok: ${error.message}`);
 }

@@ -1,6 +1,8 @@
-// `npm run e2e:package`: the package as others get it. It is packed, linted, installed into an empty prefix by a user who
-// may not write to it afterwards, and used from there, also through npx. Brings up no machine and asks no registry. As root
-// it makes a user of its own and removes it again. Takes a minute.
+// Tests the npm package as users get it: packs and lints it, installs it into an empty prefix,
+// makes that read-only, and runs it from there and through npx. Needs no VM and no registry. As
+// root, it creates a temporary user. It takes about a minute.
+//
+//   npx tsx test/e2e/package.ts
 
 import assert from 'node:assert/strict';
 import {
@@ -21,31 +23,33 @@ import { $ } from 'zx';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-const asRoot = process.getuid() === 0;
+const asRoot = process.getuid?.() === 0;
 const user = `halab-e2e-p${process.pid}`;
-const place = mkdtempSync(join(asRoot ? '/srv' : tmpdir(), 'halab-package-'));
-const home = join(place, 'home');
-const prefix = join(place, 'prefix');
+const baseDir = mkdtempSync(join(asRoot ? '/srv' : tmpdir(), 'halab-package-'));
+const home = join(baseDir, 'home');
+const prefix = join(baseDir, 'prefix');
 const installed = join(prefix, 'lib', 'node_modules', 'halab');
 
-/** Runs a shell script in a login of the user's; what it printed. Anything but 0, or what is told, ends the test. */
-async function as(script, { status = 0 } = {}) {
+/**
+ * Runs a shell script in a login session of the user, asserts exit code 0, and returns its output.
+ */
+async function runAsUser(script: string) {
   const input = `exec 2>&1; cd ~; export LANG=C.UTF-8 PATH=${prefix}/bin:$PATH\n${script}`;
   const run = $({ nothrow: true, quiet: true, input });
   const { stdout, exitCode } = await (asRoot
     ? run`su - ${user} -s /bin/bash -c ${'bash -s'}`
     : run`env -i HOME=${home} PATH=${process.env.PATH} bash -s`);
-  assert.equal(exitCode, status, `${script}\n${stdout}`);
+  assert.equal(exitCode, 0, `${script}\n${stdout}`);
   return stdout;
 }
 
-function ok(what) {
-  console.log(`ok: ${what}`);
+function reportOk(title: string): void {
+  console.log(`ok: ${title}`);
 }
 
 async function pack() {
-  await $({ cwd: root, quiet: true })`npm pack --pack-destination ${place}`;
-  const tarball = join(place, `halab-${version}.tgz`);
+  await $({ cwd: root, quiet: true })`npm pack --pack-destination ${baseDir}`;
+  const tarball = join(baseDir, `halab-${version}.tgz`);
   const { messages, pkg } = await publint({
     pack: { tarball: new Uint8Array(readFileSync(tarball)).buffer },
   });
@@ -53,83 +57,112 @@ async function pack() {
     messages.map((message) => formatMessage(message, pkg, { color: false })),
     [],
   );
-  ok('publint has nothing to say');
+  reportOk('publint reports no problems');
   return tarball;
 }
 
-/** npm leaves out links and files of some names whatever package.json says. */
-async function nothingIsMissing() {
-  const parts = ['completion', 'lessons', 'vagrant'];
+/**
+ * Checks for missing files, because npm omits symlinks and certain names regardless of
+ * package.json.
+ */
+async function assertNoFileIsMissing() {
+  const parts = ['completion', 'lessons', 'vagrant', 'src/*.sh'];
   const { stdout } = await $({ cwd: root, quiet: true })`git ls-files -z ${parts}`;
   const missing = stdout.split('\0').filter((file) => !existsSync(join(installed, file)));
   assert.deepEqual(missing, []);
-  ok('each file of the lessons, the boxes and the completion is in it');
+  reportOk('the package has every lesson, box, completion and shell script file');
 }
 
-/** What a text of the package links to is in the package. */
-function linksLeadSomewhere() {
-  const texts = readdirSync(installed, { recursive: true }).filter((file) => file.endsWith('.md'));
-  const dead = texts.flatMap((text) =>
-    [...readFileSync(join(installed, text), 'utf8').matchAll(/\]\((?![a-z]+:|#)([^)#\s]+)/g)]
-      .map(([, link]) => join(installed, dirname(text), link))
+/**
+ * Checks that every relative link in the package's Markdown files points to a file in the package.
+ */
+function assertLinksResolve() {
+  const pages = readdirSync(installed, { recursive: true, encoding: 'utf8' }).filter((file) =>
+    file.endsWith('.md'),
+  );
+  const dead = pages.flatMap((page) =>
+    [...readFileSync(join(installed, page), 'utf8').matchAll(/\]\((?![a-z]+:|#)([^)#\s]+)/g)]
+      .map(([, link = '']) => join(installed, dirname(page), link))
       .filter((file) => !existsSync(file))
-      .map((file) => `${text}: ${relative(installed, file)}`),
+      .map((file) => `${page}: ${relative(installed, file)}`),
   );
   assert.deepEqual(dead, []);
-  ok(`the links of its ${texts.length} texts lead to files in it`);
+  reportOk(`all links in the ${pages.length} Markdown files resolve`);
 }
 
-/** All that is in the package, with times: what changes when anything is written there. */
-const everything = async () =>
+/** Compares each SBOM with the packages that the source maps of the same bundle refer to. */
+function assertSbomListsBundledPackages(): void {
+  for (const bundleDir of ['dist/bundle', 'dist/web/page'].map((dir) => join(installed, dir))) {
+    const readJson = (file: string) => JSON.parse(readFileSync(join(bundleDir, file), 'utf8'));
+    const bundled = readdirSync(bundleDir, { recursive: true, encoding: 'utf8' })
+      .filter((file) => file.endsWith('.js.map'))
+      .flatMap((file): string[] => readJson(file).sources)
+      .flatMap((source) => /^.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(source)?.[1] ?? []);
+    const listed = readJson('sbom.cdx.json').components.map(
+      ({ group, name }: { group?: string; name: string }) => (group ? `${group}/${name}` : name),
+    );
+    assert.notDeepEqual(bundled, []);
+    assert.deepEqual(
+      [...new Set(bundled)].filter((name) => !listed.includes(name)),
+      [],
+    );
+  }
+  reportOk('the SBOMs list every package in the source maps');
+}
+
+/** Lists every installed file with its size and modification time, to detect writes. */
+const listInstalledFiles = async () =>
   (await $({ quiet: true })`find ${prefix} -printf ${'%p %s %T@\n'}`).stdout;
 
-async function use(tarball) {
-  assert.equal(await as('halab --version'), `${version}\n`);
-  assert.match(await as('halab lessons'), /Meet your machines/);
-  assert.match(await as('halab words quorum'), /quorum/i);
-  assert.match(await as('halab lesson lint'), /fine|no problem|lessons/i);
-  assert.match(await as('halab completion bash'), /_halab/);
-  assert.match(await as('halab help boxes'), /halab box export/);
+async function runCommands(tarball: string) {
+  assert.equal(await runAsUser('halab --version'), `${version}\n`);
+  assert.match(await runAsUser('halab lessons'), /Meet your machines/);
+  assert.match(await runAsUser('halab glossary quorum'), /quorum/i);
+  assert.match(await runAsUser('halab lesson lint'), /: no problems\./);
+  assert.match(await runAsUser('halab completion bash'), /_halab/);
+  assert.match(await runAsUser('halab help boxes'), /halab box export/);
   assert.ok(existsSync(join(prefix, 'share/man/man1/halab.1')));
-  // 3 is a computer that lacks something; that is not the package's affair.
-  assert.match(await as('halab doctor || [ $? -eq 3 ]'), /Node\.js/);
-  ok('its commands work for a user who may not write to it');
-  const own = (await $({ quiet: true })`${join(root, 'vagrant/box/build.sh')} --print-hash`).stdout;
-  assert.equal(await as(`${installed}/vagrant/box/build.sh --print-hash`), own);
-  ok('its box is that of the clone');
+  // Exit code 3 means that the host lacks a requirement, which is not a problem of the package.
+  assert.match(await runAsUser('halab doctor || [ $? -eq 3 ]'), /Node\.js/);
+  reportOk('the commands work from a read-only installation');
+  const cloneHash = (await $({ quiet: true })`${join(root, 'vagrant/box/build.sh')} --print-hash`)
+    .stdout;
+  assert.equal(await runAsUser(`${installed}/vagrant/box/build.sh --print-hash`), cloneHash);
+  reportOk('the box hash matches that of the clone');
   if ((await $({ nothrow: true, quiet: true })`vagrant --version`).exitCode === 0) {
-    // As halab calls Vagrant: its state lies elsewhere.
-    const states = await as(
+    // Keep Vagrant's state outside the package, as halab does.
+    const states = await runAsUser(
       `cd ${installed}/vagrant && VAGRANT_HOME=~/vagrant VAGRANT_DOTFILE_PATH=~/state VAGRANT_CHECKPOINT_DISABLE=1 vagrant status`,
     );
     assert.match(states, /node1 +not created/);
-    ok('Vagrant reads its Vagrantfile');
+    reportOk('Vagrant reads the Vagrantfile');
   }
   assert.equal(
-    await as(`npx --offline --yes --package=${tarball} halab --version`),
+    await runAsUser(`npx --offline --yes --package=${tarball} halab --version`),
     `${version}\n`,
   );
-  ok('npx runs it');
+  reportOk('npx runs the package');
 }
 
 try {
-  chmodSync(place, 0o755);
+  chmodSync(baseDir, 0o755);
   if (asRoot) await $`useradd --create-home --home-dir ${home} --shell /bin/bash ${user}`;
   else mkdirSync(home);
   const tarball = await pack();
   mkdirSync(prefix);
   if (asRoot) await $`chown ${user}: ${prefix}`;
-  await as(`npm install --offline --global --prefix ${prefix} ${tarball}`);
-  ok('it can be installed without a registry');
-  await nothingIsMissing();
-  linksLeadSomewhere();
+  await runAsUser(`npm install --offline --global --prefix ${prefix} ${tarball}`);
+  reportOk('the package installs without a registry');
+  await assertNoFileIsMissing();
+  assertLinksResolve();
+  assertSbomListsBundledPackages();
   await $`chmod -R a-w ${prefix}`;
-  const before = await everything();
-  await use(tarball);
-  assert.equal(await everything(), before);
-  ok('nothing was written into it');
+  const before = await listInstalledFiles();
+  await runCommands(tarball);
+  assert.equal(await listInstalledFiles(), before);
+  reportOk('nothing was written to the installation');
 } finally {
   if (asRoot) await $({ nothrow: true })`userdel ${user}`;
-  await $`chmod -R u+w ${place}`;
-  rmSync(place, { recursive: true, force: true });
+  await $`chmod -R u+w ${baseDir}`;
+  rmSync(baseDir, { recursive: true, force: true });
 }

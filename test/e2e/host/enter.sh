@@ -1,10 +1,10 @@
 #!/bin/bash
-# Process 1 of the namespaces that `npm run e2e:host` makes (unshare --mount --pid --fork): lays a
-# layer over the kept root, makes it this namespace's root and becomes the root's own process 1.
+# Runs as PID 1 of the namespaces that test/e2e/host.ts creates (unshare --mount --pid --fork).
+# Mounts an overlay on the cached root file system, makes it the root, and executes INIT.
 #
 #   enter.sh ROOT WORK INIT [ARGUMENT ...]
 #
-# All mounts are this namespace's: they go when its last process goes, whatever happens.
+# All mounts belong to this namespace, so they disappear with its last process.
 set -euo pipefail
 root=$1 work=$2
 shift 2
@@ -16,7 +16,8 @@ mount --rbind /dev "$new/dev"
 mount --rbind /sys "$new/sys"
 mount --make-rprivate "$new/sys"
 mount --make-rprivate "$new/dev"
-# Not chroot: who is in a chroot may make no user namespace (user_namespaces(7)), and root's lab needs one.
+# A process in a chroot cannot create a user namespace (user_namespaces(7)), and a lab run by root
+# needs one. pivot_root has no such restriction.
 cd "$new"
 pivot_root . .
 umount --lazy .

@@ -1,117 +1,141 @@
-// The system's libvirt, used by an ordinary user of its group. Its daemon and its bridges are in a network namespace of
-// their own: this computer gets no address of theirs, and no rule for its firewall.
+// An ordinary user in the group libvirt uses the system's libvirt. The daemon and its bridges run
+// in a private network namespace, so the host gets none of their addresses or firewall rules.
 
-import { Failed } from './namespace.ts';
+import { TestFailure } from './namespace.ts';
 import {
   assertRunning,
   buildBox,
-  find,
-  firstLessons,
-  install,
-  keyboard,
-  minute,
-  needed,
-  newUser,
-  ownNetwork,
-  step,
-  takeDown,
-  unpack,
+  buildHalab,
+  createIsolatedNetwork,
+  createShell,
+  createUser,
+  destroyLab,
+  findMatch,
+  installRequirements,
+  MINUTE_SECONDS,
+  type RunOptions,
+  runFirstLessons,
+  runRequiredStep,
+  runStep,
+  type Sandbox,
+  type Shell,
 } from './steps.ts';
 
 const provider = 'libvirt';
 const virsh = 'virsh --quiet --connect qemu:///system';
 
-export async function withSystemLibvirt(inside) {
-  const at = await setUp(inside);
-  await needed(
+export async function runWithSystemLibvirt(sandbox: Sandbox) {
+  const shell = await setUp(sandbox);
+  await runRequiredStep(
     'up --box FILE',
-    at.quietly('up --box /media/halab-debian13-libvirt.box', { limit: 10 * minute }),
+    shell.halabStep('up --box /media/halab-debian13-libvirt.box', {
+      timeoutSeconds: 10 * MINUTE_SECONDS,
+    }),
   );
-  await step('three machines run', () => assertRunning(at));
-  await firstLessons(at);
-  await faults(at);
-  await secondLab(at);
-  await step('down, and up again', async () => {
-    await at.halab('down', { limit: 5 * minute });
-    await at.run(`${virsh} list --name`, { says: /^\s*$/ });
-    await at.halab('up', { limit: 10 * minute });
-    await assertRunning(at);
+  await runStep('three VMs are running', () => assertRunning(shell));
+  await runFirstLessons(shell);
+  await testFaults(shell);
+  await testSecondLab(shell);
+  await runStep('down, then up', async () => {
+    await shell.halab('down', { timeoutSeconds: 5 * MINUTE_SECONDS });
+    await shell.run(`${virsh} list --name`, { matches: /^\s*$/ });
+    await shell.halab('up', { timeoutSeconds: 10 * MINUTE_SECONDS });
+    await assertRunning(shell);
   });
-  await takeDown(inside, at, { stays: (told) => /libvirtd|virtlogd|dnsmasq/.test(told) });
-  await step('libvirt has no machine, disk or cluster network of a lab', async () => {
-    const left = await at.run(
+  await destroyLab(sandbox, shell, {
+    isUnrelated: (description) => /libvirtd|virtlogd|dnsmasq/.test(description),
+  });
+  await runStep('libvirt has no VM, disk or cluster network left from a lab', async () => {
+    const left = await shell.run(
       `${virsh} list --all --name; ${virsh} vol-list default | grep -v _vagrant_box_image_; ${virsh} net-list --all --name | grep -vx 'default\\|vagrant-libvirt'; true`,
     );
-    if (left.trim() !== '') throw new Failed(left);
+    if (left.trim() !== '') throw new TestFailure(left);
   });
 }
 
-async function setUp(inside) {
-  const root = keyboard(inside);
-  await unpack(root, provider);
-  // No package may start a daemon while it is installed: that would be in this computer's network (invoke-rc.d(8)).
+async function setUp(sandbox: Sandbox) {
+  const root = createShell(sandbox);
+  await buildHalab(root, provider);
+  // A daemon started by a package would run in the host's network, so forbid that (invoke-rc.d(8)).
   await root.run(`printf '#!/bin/sh\\nexit 101\\n' | install /dev/stdin /usr/sbin/policy-rc.d`);
-  await install(root, { provider, outcome: { code: 3, says: /systemctl start libvirtd/ } });
-  await buildBox(inside, root, provider);
-  await needed('box export', root.quietly(`box export /media --for ${provider}`));
-  const network = await ownNetwork(root);
-  await needed("libvirt's daemon", async () => {
-    await keyboard(inside, { through: network }).run('test/e2e/host/libvirtd.sh');
+  await installRequirements(root, {
+    provider,
+    outcome: { code: 3, matches: /systemctl start libvirtd/ },
   });
-  return newUser(inside, root, { network, groups: ['libvirt'] });
+  await buildBox(sandbox, root, provider);
+  await runRequiredStep('box export', root.halabStep(`box export /media --provider ${provider}`));
+  const network = await createIsolatedNetwork(root);
+  await runRequiredStep('start libvirtd', async () => {
+    await createShell(sandbox, { wrapper: network }).run('test/e2e/host/libvirtd.sh');
+  });
+  return createUser(sandbox, root, { network, groups: ['libvirt'] });
 }
 
-/** What it can do is done and undone; what it cannot is refused, and leaves nothing broken. */
-async function faults({ halab, run }) {
-  const state = (machine) => `${virsh} domstate --reason halab-default_${machine}`;
-  const limit = 5 * minute;
-  for (const [kind, seen] of [
+/**
+ * Injects and reverts the supported faults. An unsupported fault must be rejected without damage.
+ */
+async function testFaults({ halab, run }: Shell) {
+  const stateCommand = (machine: string) => `${virsh} domstate --reason halab-default_${machine}`;
+  const timeoutSeconds = 5 * MINUTE_SECONDS;
+  for (const [kind, expectedState] of [
     ['hang', /paused/],
-    // Not "shutdown": the machine had no say in it.
+    // The reason must not be "shutdown", because the guest was not asked to shut down.
     ['power-off', /shut off \(destroyed\)/],
-  ]) {
-    await step(`fault ${kind}, and undone`, async () => {
-      await halab(`fault ${kind} node2 --no-watch`, { limit });
-      await run(state('node2'), { says: seen });
-      await halab('fault --undo', { limit });
+  ] as const) {
+    await runStep(`inject and revert the fault ${kind}`, async () => {
+      await halab(`fault ${kind} node2 --no-watch`, { timeoutSeconds });
+      await run(stateCommand('node2'), { matches: expectedState });
+      await halab('fault --undo', { timeoutSeconds });
       await halab('shell node2 -- systemctl is-active corosync pacemaker');
     });
   }
-  await step('fault block, and undone', async () => {
+  await runStep('inject and revert the fault block', async () => {
     const ping = 'shell node1 -- ping -c 2 -W 2 node2';
-    await halab('fault block node2 --no-watch', { limit });
+    await halab('fault block node2 --no-watch', { timeoutSeconds });
     await halab(ping, { code: 1 });
-    await halab('fault --undo', { limit });
+    await halab('fault --undo', { timeoutSeconds });
     await halab(ping);
   });
-  await step('fault unplug is refused, with what to take in its place', async () => {
-    const said = await halab('fault unplug node2', { code: 2, says: /halab fault block/ });
-    await halab('fault', { says: /Nothing is broken now/ });
-    return find(said, /\S.*/);
+  await runStep('the fault unplug is rejected with an alternative', async () => {
+    const output = await halab('fault unplug node2', { code: 2, matches: /halab\s+fault\s+block/ });
+    await halab('fault', { matches: /No faults are active/ });
+    return findMatch(output, /\S.*/);
   });
 }
 
-/** Another lab beside the first: each has a network of its own, and does not hear the other. */
-async function secondLab(at) {
-  const second = { halab: (words, how) => at.halab(`--lab second ${words}`, how) };
-  const addressOf = async ({ halab }) => JSON.parse(await halab('status --json')).machines[1].ip;
-  await needed('a second lab beside it', async () => {
-    await second.halab(`up --provider ${provider} --machines 2`, { limit: 10 * minute });
+/** Starts a second lab and checks that the two cluster networks are isolated from each other. */
+async function testSecondLab(shell: Shell) {
+  const second = {
+    halab: (args: string, options?: RunOptions) => shell.halab(`--lab second ${args}`, options),
+  };
+  const getNode2Address = async ({ halab }: Pick<Shell, 'halab'>) =>
+    JSON.parse(await halab('status --json')).machines[1].ip;
+  await runRequiredStep('start a second lab', async () => {
+    await second.halab(`up --provider ${provider} --machines 2`, {
+      timeoutSeconds: 10 * MINUTE_SECONDS,
+    });
     await assertRunning(second, 2);
   });
-  await step('each hears its own node2, and not that of the other', async () => {
-    const [own, other] = [await addressOf(at), await addressOf(second)];
-    // As when a duplicate is looked for: whoever is on the same wire answers, whatever its routes are (RFC 5227).
-    const ask = (address) => `shell node1 -- sudo arping -D -c 3 -I eth1 ${address}`;
-    const [heard, unheard] = [{ code: 1, says: /reply from/ }, { says: /Received 0 response/ }];
-    await at.halab(ask(own), heard);
-    await at.halab(ask(other), unheard);
-    await second.halab(ask(other), heard);
-    await second.halab(ask(own), unheard);
-    return `${own} and ${other}`;
+  await runStep('each lab reaches only its own node2', async () => {
+    const [firstAddress, secondAddress] = [
+      await getNode2Address(shell),
+      await getNode2Address(second),
+    ];
+    // Duplicate address detection gets a reply from any host on the link, regardless of routes (RFC
+    // 5227).
+    const arping = (address: string) => `shell node1 -- sudo arping -D -c 3 -I eth1 ${address}`;
+    const [replies, noReplies] = [
+      { code: 1, matches: /reply from/ },
+      { matches: /Received 0 response/ },
+    ];
+    await shell.halab(arping(firstAddress), replies);
+    await shell.halab(arping(secondAddress), noReplies);
+    await second.halab(arping(secondAddress), replies);
+    await second.halab(arping(firstAddress), noReplies);
+    return `${firstAddress} and ${secondAddress}`;
   });
-  await step('the second is destroyed, and the first runs on', async () => {
-    await second.halab('destroy --yes', { limit: 5 * minute });
-    await assertRunning(at);
+  await runStep('the first lab keeps running after the second is destroyed', async () => {
+    await second.halab('destroy --yes', { timeoutSeconds: 5 * MINUTE_SECONDS });
+    await assertRunning(shell);
   });
 }

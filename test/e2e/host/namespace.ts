@@ -1,105 +1,129 @@
-// Namespaces of their own for another distribution's root: entered, looked into, and gone without a trace.
+// Runs commands in the root file system of another distribution, in private mount and PID
+// namespaces.
 
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 const enterScript = fileURLToPath(new URL('enter.sh', import.meta.url));
 
-/** A step that went wrong: its message is for the person who reads the run. */
-export class Failed extends Error {}
+/** An expected kind of test failure. Its message is printed without a stack trace. */
+export class TestFailure extends Error {}
 
-const apart = new Set();
+export interface Namespace {
+  /** The namespace's PID 1, as the host sees it. */
+  readonly pid: number;
+  /** Lists the processes in the namespace, including zombies, except init and its `sleep`. */
+  listOthers(): number[];
+  /** Lists all processes in the namespace, by their PID on the host. */
+  listAll(): number[];
+}
+
+const namespaceParents = new Set<ChildProcess>();
 
 /**
- * Starts a program as process 1 of mount and process namespaces of its own. All that runs or is
- * mounted there ends with it, and it ends with this program, even by kill -9.
+ * Starts a command as PID 1 of new mount and PID namespaces. Their processes and mounts end with
+ * that command, and the command ends with this process, even after `kill -9`.
  */
-export function startApart(...command) {
+export function spawnInNamespace(...command: string[]) {
   const unshare = ['unshare', '--mount', '--pid', '--fork', '--kill-child'];
   const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...unshare, ...command], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  apart.add(child);
-  child.once('exit', () => apart.delete(child));
+  namespaceParents.add(child);
+  child.once('exit', () => namespaceParents.delete(child));
   return child;
 }
 
-/** Ends all that was started apart; returns when it has ended. */
-export async function endApart() {
+/** Kills everything that `spawnInNamespace` started, and waits until it has exited. */
+export async function killNamespaces() {
   await Promise.all(
-    [...apart].map((child) => {
-      const gone = new Promise((resolve) => child.once('exit', resolve));
-      // unshare takes its process 1 along.
+    [...namespaceParents].map((child) => {
+      const exited = new Promise((resolve) => child.once('exit', resolve));
+      // Because of --kill-child, the namespace's PID 1 dies with unshare.
       child.kill('SIGKILL');
-      return gone;
+      return exited;
     }),
   );
 }
 
-/** All that a program says from now on, on both streams. */
-export function collect(child) {
-  let said = '';
+/**
+ * Starts collecting a child's stdout and stderr. Returns a function that gives the output so far.
+ */
+export function collectOutput(child: ChildProcess): () => string {
+  let output = '';
   for (const stream of [child.stdout, child.stderr])
-    stream.on('data', (data) => {
-      said += data;
+    stream?.on('data', (data) => {
+      output += data;
     });
-  return () => said;
+  return () => output;
 }
 
 /**
- * Lays a layer below `work` over the root and enters it.
- * @returns process 1 as this computer knows it, and who else is inside.
- * @throws Failed when the root cannot be entered.
+ * Mounts an overlay, stored in `workDir`, on the root file system and starts `init` in it.
+ * @throws TestFailure if the root file system cannot be entered.
  */
-export async function enter({ root, work, init }) {
-  const child = startApart(enterScript, root, work, ...init);
-  const said = collect(child);
-  await new Promise((resolve, reject) => {
+export async function enterRoot(
+  root: string,
+  workDir: string,
+  init: readonly string[],
+): Promise<Namespace> {
+  const child = spawnInNamespace(enterScript, root, workDir, ...init);
+  const getOutput = collectOutput(child);
+  await new Promise<void>((resolve, reject) => {
     child.stdout.on('data', () => {
-      if (/^entered$/m.test(said())) resolve();
+      if (/^entered$/m.test(getOutput())) resolve();
     });
-    child.once('exit', () => reject(new Failed(`The root could not be entered: ${said()}`)));
+    child.once('exit', () =>
+      reject(new TestFailure(`Could not enter the root file system: ${getOutput()}`)),
+    );
   });
-  const [pid] = processes().filter((one) => parentOf(one) === child.pid);
-  if (pid === undefined) throw new Failed('The root has no process 1.');
-  const namespace = namespaceOf(pid);
-  const all = () => processes().filter((one) => namespaceOf(one) === namespace);
+  const [pid] = listHostPids().filter((candidate) => readParentPid(candidate) === child.pid);
+  if (pid === undefined) throw new TestFailure('The namespace has no PID 1.');
+  const namespace = readPidNamespace(pid);
+  const listAll = () =>
+    listHostPids().filter((candidate) => readPidNamespace(candidate) === namespace);
   return {
     pid,
-    /** All that is inside, the dead too that nobody has taken in, but for process 1 and what keeps it waiting. */
-    others: () => all().filter((one) => one !== pid && !isIdle(one)),
-    /** Ids of all that is inside. */
-    all,
+    listOthers: () => listAll().filter((candidate) => candidate !== pid && !isInitSleep(candidate)),
+    listAll,
   };
 }
 
 /**
- * Runs a command in a folder inside, at most so many seconds.
- * @returns its exit code (124 or 137 when it took longer), and all that it said.
+ * Runs a command in the namespaces of the given process.
+ * @returns The combined output and the exit code, which is 124 or 137 after a timeout.
  */
-export async function runInside(pid, command, { folder, environment, limit }) {
-  const where = ['--target', String(pid), '--mount', '--pid', `--wdns=${folder}`];
+export async function runInside(
+  pid: number,
+  command: readonly string[],
+  {
+    dir,
+    environment,
+    timeoutSeconds,
+  }: { dir: string; environment: NodeJS.ProcessEnv; timeoutSeconds: number },
+) {
+  const nsenterOptions = ['--target', String(pid), '--mount', '--pid', `--wdns=${dir}`];
   const child = spawn(
     'nsenter',
-    [...where, 'timeout', '--kill-after=10', String(limit), ...command],
+    [...nsenterOptions, 'timeout', '--kill-after=10', String(timeoutSeconds), ...command],
     { stdio: ['ignore', 'pipe', 'pipe'], env: environment },
   );
-  const said = collect(child);
+  const getOutput = collectOutput(child);
   const closed = new Promise((resolve) => child.once('close', resolve));
   const code = await new Promise((resolve) => child.once('exit', resolve));
-  // What halab leaves running may hold the pipes for as long as it runs.
+  // Daemons that halab starts can keep the pipes open, so do not wait long for them to close.
   await Promise.race([closed, new Promise((resolve) => setTimeout(resolve, 500))]);
-  return { code, output: said() };
+  return { code, output: getOutput() };
 }
 
-const processes = () =>
+const listHostPids = () =>
   readdirSync('/proc')
     .filter((entry) => /^\d+$/.test(entry))
     .map(Number);
 
-/** What a look into /proc gives; null when the process has gone meanwhile. */
-function look(read) {
+/** Returns the result of reading from /proc, or null if the process has exited in the meantime. */
+function tryRead<T>(read: () => T): T | null {
   try {
     return read();
   } catch {
@@ -107,15 +131,15 @@ function look(read) {
   }
 }
 
-const namespaceOf = (pid) => look(() => readlinkSync(`/proc/${pid}/ns/pid`));
-const isIdle = (pid) =>
-  look(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8')) === 'sleep\0infinity\0';
-const statusOf = (pid, name) =>
-  look(() =>
+const readPidNamespace = (pid: number) => tryRead(() => readlinkSync(`/proc/${pid}/ns/pid`));
+const isInitSleep = (pid: number) =>
+  tryRead(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8')) === 'sleep\0infinity\0';
+const readStatusField = (pid: number, name: string) =>
+  tryRead(() =>
     new RegExp(`^${name}:\\s*(.*)$`, 'm').exec(readFileSync(`/proc/${pid}/status`, 'utf8')),
   )?.[1] ?? '';
-const parentOf = (pid) => Number(statusOf(pid, 'PPid'));
+const readParentPid = (pid: number) => Number(readStatusField(pid, 'PPid'));
 
-/** "123 qemu-system-x86, Z (zombie)": a process as a person would look for it. */
-export const describeProcess = (pid) =>
-  `${pid} ${statusOf(pid, 'Name')}, ${statusOf(pid, 'State')}, parent ${statusOf(pid, 'PPid')}`;
+/** Describes a process for a failure message, as in "123 qemu-system-x86, Z (zombie), parent 1". */
+export const describeProcess = (pid: number) =>
+  `${pid} ${readStatusField(pid, 'Name')}, ${readStatusField(pid, 'State')}, parent ${readStatusField(pid, 'PPid')}`;

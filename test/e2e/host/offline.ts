@@ -1,33 +1,39 @@
-// A pupil in a room without a network: halab is installed, and the box comes on a stick.
+// A student in an offline classroom has halab installed and gets the box on a USB drive.
 
 import {
   assertRunning,
   buildBox,
-  firstLessons,
-  install,
-  keyboard,
-  minute,
-  needed,
-  newUser,
-  ownNetwork,
-  step,
-  takeDown,
-  unpack,
+  buildHalab,
+  createIsolatedNetwork,
+  createShell,
+  createUser,
+  destroyLab,
+  installRequirements,
+  MINUTE_SECONDS,
+  runFirstLessons,
+  runRequiredStep,
+  runStep,
+  type Sandbox,
 } from './steps.ts';
 
-export async function offline(inside) {
-  const teacher = keyboard(inside);
-  await unpack(teacher);
-  await install(teacher);
-  await buildBox(inside, teacher);
-  await needed('box export, onto a stick', async () => {
-    await teacher.run('mkdir /media/stick');
-    await teacher.halab('box export /media/stick');
+export async function runOffline(sandbox: Sandbox) {
+  const instructor = createShell(sandbox);
+  await buildHalab(instructor);
+  await installRequirements(instructor);
+  await buildBox(sandbox, instructor);
+  await runRequiredStep('box export to a USB drive', async () => {
+    await instructor.run('mkdir /media/stick');
+    await instructor.halab('box export /media/stick');
   });
-  const pupil = await newUser(inside, teacher, { network: await ownNetwork(teacher) });
-  await needed('box import', pupil.quietly('box import /media/stick/halab-debian13.box'));
-  await needed('up', pupil.quietly('up', { limit: 10 * minute }));
-  await step('three machines run', () => assertRunning(pupil));
-  await firstLessons(pupil);
-  await takeDown(inside, pupil);
+  const student = await createUser(sandbox, instructor, {
+    network: await createIsolatedNetwork(instructor),
+  });
+  await runRequiredStep(
+    'box import',
+    student.halabStep('box import /media/stick/halab-debian13.box'),
+  );
+  await runRequiredStep('up', student.halabStep('up', { timeoutSeconds: 10 * MINUTE_SECONDS }));
+  await runStep('three VMs are running', () => assertRunning(student));
+  await runFirstLessons(student);
+  await destroyLab(sandbox, student);
 }

@@ -1,4 +1,5 @@
-// The root of another distribution, kept between runs, and what of this computer belongs into it.
+// Caches the root file system of another distribution, and copies host settings and the box into
+// it.
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -15,88 +16,94 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { collect, Failed, startApart } from './namespace.ts';
+import { collectOutput, spawnInNamespace, TestFailure } from './namespace.ts';
 
 const makeScript = fileURLToPath(new URL('make-root.sh', import.meta.url));
 
-/** Where halab keeps its boxes inside, as seen from the root. */
-const boxesInside = 'root/.local/share/halab/boxes';
+/** halab's box directory, relative to the root file system. */
+const boxesDir = 'root/.local/share/halab/boxes';
 const boxFile = 'halab-debian13.box';
 
 /**
- * The distribution's root below `folder`; made when there is none from the same inputs.
- * @throws Failed with what the maker said.
+ * Returns the path of the distribution's cached root file system. Creates it first if there is none
+ * that was made from the same inputs.
+ * @throws TestFailure with the output of make-root.sh.
  */
-export async function keptRoot(folder, distribution) {
+export async function ensureRoot(cacheDir: string, distribution: string): Promise<string> {
   const inputs = createHash('sha256').update(distribution).update(readFileSync(makeScript));
-  const root = join(folder, `${distribution}-${inputs.digest('hex').slice(0, 12)}`);
+  const root = join(cacheDir, `${distribution}-${inputs.digest('hex').slice(0, 12)}`);
   if (existsSync(root)) return root;
-  mkdirSync(folder, { recursive: true });
-  // Roots of older inputs, and what an interrupted run has left of one.
-  for (const old of readdirSync(folder).filter((entry) => entry.startsWith(`${distribution}-`)))
-    rmSync(join(folder, old), { recursive: true });
+  mkdirSync(cacheDir, { recursive: true });
+  // Remove root file systems made from older inputs, and leftovers of interrupted runs.
+  for (const old of readdirSync(cacheDir).filter((entry) => entry.startsWith(`${distribution}-`)))
+    rmSync(join(cacheDir, old), { recursive: true });
   const partial = `${root}.partial`;
-  const maker = startApart('--mount-proc', makeScript, distribution, partial);
-  const said = collect(maker);
+  const maker = spawnInNamespace('--mount-proc', makeScript, distribution, partial);
+  const getOutput = collectOutput(maker);
   const code = await new Promise((resolve) => maker.once('close', resolve));
-  if (code !== 0) throw new Failed(`The root could not be made:\n${said()}`);
+  if (code !== 0) throw new TestFailure(`Could not create the root file system:\n${getOutput()}`);
   renameSync(partial, root);
   return root;
 }
 
-/** Puts a file of this computer to the same place in the layer. */
-export function copyIn(layer, file) {
+/** Copies a host file to the same path in the overlay's upper layer. */
+export function copyHostFile(layer: string, file: string): void {
   mkdirSync(dirname(join(layer, file)), { recursive: true });
   copyFileSync(file, join(layer, file));
 }
 
 /**
- * Hands on how npm reaches its registry from here: the user's own settings, proxies and certificates,
- * as they are.
- * @returns the environment that belongs to it.
+ * Copies the user's npm settings, proxies and certificates, so that npm reaches its registry from
+ * inside the root file system.
+ * @returns The environment variables that npm needs there.
  */
-export function handNpmOn(root, layer) {
-  const asked = (name) => {
+export function copyNpmSettings(root: string, layer: string): NodeJS.ProcessEnv {
+  const readNpmConfig = (name: string) => {
     const value = spawnSync('npm', ['config', 'get', name], { encoding: 'utf8' }).stdout.trim();
     return ['', 'null', 'undefined'].includes(value) ? null : value;
   };
-  const environment = {};
+  const environment: NodeJS.ProcessEnv = {};
   for (const name of ['registry', 'cafile', 'proxy', 'https-proxy', 'noproxy']) {
-    const value = asked(name);
+    const value = readNpmConfig(name);
     if (value !== null) environment[`npm_config_${name.replace('-', '_')}`] = value;
   }
   for (const name of ['NODE_EXTRA_CA_CERTS', 'http_proxy', 'https_proxy', 'no_proxy'])
     if (process.env[name]) environment[name] = process.env[name];
   for (const file of [environment.npm_config_cafile, environment.NODE_EXTRA_CA_CERTS])
     if (file !== undefined && existsSync(file) && !existsSync(join(root, file)))
-      copyIn(layer, file);
-  const settings = asked('userconfig');
+      copyHostFile(layer, file);
+  const settings = readNpmConfig('userconfig');
   if (settings !== null && existsSync(settings)) {
     copyFileSync(settings, join(layer, 'root/.npmrc'));
     chmodSync(join(layer, 'root/.npmrc'), 0o600);
   }
-  // What this computer trusts besides its distribution's certificates; update-ca-certificates(8) reads it.
+  // Certificates that the host trusts in addition to the distribution's. See
+  // update-ca-certificates(8).
   const trusted = '/usr/local/share/ca-certificates';
   if (existsSync(trusted)) cpSync(trusted, join(layer, trusted), { recursive: true });
   return environment;
 }
 
-/** Puts the box with that hash into the layer, from the first home that has it; false when none has. */
-export function takeBox(layer, hash, homes) {
+/**
+ * Copies a box into the layer from the first halab home that has it. Returns false if none does.
+ */
+export function copyCachedBox(layer: string, hash: string, homes: readonly string[]): boolean {
   const from = homes
     .map((home) => join(home, 'boxes', hash, boxFile))
     .find((file) => existsSync(file));
   if (from === undefined) return false;
-  const to = join(layer, boxesInside, hash, boxFile);
+  const to = join(layer, boxesDir, hash, boxFile);
   mkdirSync(dirname(to), { recursive: true });
   copyFileSync(from, to);
   return true;
 }
 
-/** Keeps the box that was built in the layer in a home, for the next run. */
-export function keepBox(layer, hash, home) {
-  const kept = join(home, 'boxes', hash);
-  rmSync(kept, { recursive: true, force: true });
-  mkdirSync(dirname(kept), { recursive: true });
-  cpSync(join(layer, boxesInside, hash), kept, { recursive: true });
+/**
+ * Copies the box that was built in the layer to a halab home, so that the next run can reuse it.
+ */
+export function cacheBox(layer: string, hash: string, home: string): void {
+  const target = join(home, 'boxes', hash);
+  rmSync(target, { recursive: true, force: true });
+  mkdirSync(dirname(target), { recursive: true });
+  cpSync(join(layer, boxesDir, hash), target, { recursive: true });
 }

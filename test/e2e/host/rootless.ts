@@ -1,89 +1,103 @@
-// The rootless lab inside another root, as root.
+// Scenarios for the rootless provider, run as root.
 
-import { describeProcess, Failed } from './namespace.ts';
+import { describeProcess, TestFailure } from './namespace.ts';
 import {
   assertRunning,
   buildBox,
-  firstLessons,
-  install,
-  keyboard,
-  lesson,
-  minute,
-  needed,
-  step,
-  takeDown,
-  unpack,
+  buildHalab,
+  createShell,
+  destroyLab,
+  installRequirements,
+  MINUTE_SECONDS,
+  runFirstLessons,
+  runLesson,
+  runRequiredStep,
+  runStep,
+  type Sandbox,
+  type Shell,
 } from './steps.ts';
 
-async function setUp(inside) {
-  const at = keyboard(inside);
-  await unpack(at);
-  await install(at);
-  return at;
+async function setUp(sandbox: Sandbox) {
+  const shell = createShell(sandbox);
+  await buildHalab(shell);
+  await installRequirements(shell);
+  return shell;
 }
 
-/** A walk from the set-up to the end of the machines, with these things done on them. */
-const onMachines =
-  (...things) =>
-  async (inside) => {
-    const at = await setUp(inside);
-    await buildBox(inside, at);
-    await needed('up --yes', at.quietly('up --yes', { limit: 10 * minute }));
-    await step('three machines run', () => assertRunning(at));
-    for (const thing of things) await thing(at, inside);
-    await takeDown(inside, at);
+/**
+ * Returns a scenario that sets up the host, starts the lab, runs the stages and destroys the lab.
+ */
+const withLab =
+  (...stages: ((shell: Shell, sandbox: Sandbox) => Promise<unknown>)[]) =>
+  async (sandbox: Sandbox) => {
+    const shell = await setUp(sandbox);
+    await buildBox(sandbox, shell);
+    await runRequiredStep(
+      'up --yes',
+      shell.halabStep('up --yes', { timeoutSeconds: 10 * MINUTE_SECONDS }),
+    );
+    await runStep('three VMs are running', () => assertRunning(shell));
+    for (const stage of stages) await stage(shell, sandbox);
+    await destroyLab(sandbox, shell);
   };
 
-async function drbd(at) {
-  await needed(
-    'reset drbd: its start is built',
-    at.quietly('reset drbd --forget-later --yes', { limit: 20 * minute }),
+async function runDrbdLesson(shell: Shell) {
+  await runRequiredStep(
+    'reset drbd builds the start of the lesson',
+    shell.halabStep('reset drbd --forget-later --yes', { timeoutSeconds: 20 * MINUTE_SECONDS }),
   );
-  await lesson(at, 'drbd');
-  await step('reset drbd', at.quietly('reset drbd --yes', { limit: 5 * minute }));
+  await runLesson(shell, 'drbd');
+  await runStep(
+    'reset drbd',
+    shell.halabStep('reset drbd --yes', { timeoutSeconds: 5 * MINUTE_SECONDS }),
+  );
 }
 
-/** Everything is killed, as by a crash of the computer: only the disk is left. */
-const crash = (at, inside) =>
-  step('all killed (-9), then up: the machines run', async () => {
-    const killed = inside.others();
+/** Kills every process, as a host crash would. Only the files on disk remain. */
+const recoverFromCrash = (shell: Shell, sandbox: Sandbox) =>
+  runStep('up restarts the VMs after all processes were killed', async () => {
+    const killed = sandbox.listOthers();
     for (const pid of killed) process.kill(pid, 'SIGKILL');
-    await at.halab('up --yes', { limit: 10 * minute });
-    await assertRunning(at);
+    await shell.halab('up --yes', { timeoutSeconds: 10 * MINUTE_SECONDS });
+    await assertRunning(shell);
     return `${killed.length} processes were killed`;
   });
 
-/** The walks, by the name of their part. */
-export const rootless = {
+/** The scenarios, by the value of --part. */
+export const rootlessScenarios = {
   doctor: setUp,
-  quick: onMachines((at) => lesson(at, 'meet-your-machines')),
-  lessons: onMachines(firstLessons),
-  drbd: onMachines(drbd, crash),
-  all: onMachines(firstLessons, drbd, crash),
+  quick: withLab((shell) => runLesson(shell, 'meet-your-machines')),
+  lessons: withLab(runFirstLessons),
+  drbd: withLab(runDrbdLesson, recoverFromCrash),
+  all: withLab(runFirstLessons, runDrbdLesson, recoverFromCrash),
 };
 
 /**
- * Here libvirt waits 40 s for each QEMU that has ended, and answers nobody meanwhile: doctor must say
- * why, and nothing may begin that would hang.
+ * Tests a container whose PID 1 does not reap zombies. There libvirt blocks for 40 s for each QEMU
+ * process that exits. doctor must explain this, and no command may start work that would hang.
  */
-export async function withoutInit(inside) {
-  const at = keyboard(inside);
-  await unpack(at);
-  await install(at, { outcome: { code: 3, says: /nothing is lacking|still lacking/ } });
-  await step('doctor names the process 1 that takes in no dead', async () => {
-    const { findings } = JSON.parse(await at.halab('doctor --json', { code: 3 }));
-    const named = findings.find(({ id, status }) => id === 'reaping' && status === 'missing');
-    if (named === undefined) throw new Failed(JSON.stringify(findings, null, 2));
-    return named.found;
+export async function runWithoutInit(sandbox: Sandbox) {
+  const shell = createShell(sandbox);
+  await buildHalab(shell);
+  await installRequirements(shell, {
+    outcome: { code: 3, matches: /nothing is missing|still missing/ },
   });
-  await step(
-    'up --yes refuses, and says why',
-    at.quietly('up --yes', { code: 3, says: /process 1/ }),
+  await runStep('doctor reports that PID 1 does not reap zombies', async () => {
+    const { findings } = JSON.parse(await shell.halab('doctor --json', { code: 3 }));
+    const finding = findings.find(
+      ({ id, status }: { id: string; status: string }) => id === 'reaping' && status === 'missing',
+    );
+    if (finding === undefined) throw new TestFailure(JSON.stringify(findings, null, 2));
+    return finding.found;
+  });
+  await runStep(
+    'up --yes refuses to start and gives the reason',
+    shell.halabStep('up --yes', { code: 3, matches: /fails\s+to\s+reap\s+orphaned\s+processes/ }),
   );
-  await step('nothing runs', async () => {
-    const found = inside.others().map(describeProcess);
-    const living = found.filter((told) => !told.includes('zombie'));
-    if (living.length > 0) throw new Failed(living.join('\n'));
-    return `${found.length} dead were not taken in`;
+  await runStep('nothing is running', async () => {
+    const processes = sandbox.listOthers().map(describeProcess);
+    const living = processes.filter((description) => !description.includes('zombie'));
+    if (living.length > 0) throw new TestFailure(living.join('\n'));
+    return `${processes.length} zombies were not reaped`;
   });
 }

@@ -1,195 +1,262 @@
-// What a walk through halab inside another root is made of: steps that are counted, and commands with a limit.
+// Building blocks of the host scenarios: counted steps, and commands with timeouts.
 
 import { appendFileSync } from 'node:fs';
-import { describeProcess, Failed, runInside } from './namespace.ts';
+import { log } from '../log.ts';
+import { describeProcess, type Namespace, runInside, TestFailure } from './namespace.ts';
 
-export const clone = '/root/halab';
-export const minute = 60;
+export const cloneDir = '/root/halab';
+export const MINUTE_SECONDS = 60;
 
-const started = performance.now();
-export const say = (text) =>
-  console.log(`[${((performance.now() - started) / 1000).toFixed(0).padStart(5)} s] ${text}`);
+/** The root file system that a scenario runs in. */
+export interface Sandbox extends Namespace {
+  readonly environment: NodeJS.ProcessEnv;
+  /** Receives the output of every command. */
+  readonly logFile: string;
+  /** Saves the base box for the next run, unless it came from the cache. */
+  cacheBox(): void;
+}
 
-/** The titles of the steps so far. */
-export const tally = { passed: [], failed: [] };
+export interface RunOptions {
+  /** The expected exit code. The default is 0. */
+  readonly code?: number;
+  readonly timeoutSeconds?: number;
+  /** A pattern that the output must match. */
+  readonly matches?: RegExp;
+}
 
-/** A step: counted, timed, told with what it returns. @returns whether it went well. */
-export async function step(title, work) {
-  const from = performance.now();
-  const seconds = () => `${((performance.now() - from) / 1000).toFixed(1)} s`;
+export type Shell = ReturnType<typeof createShell>;
+
+/** The titles of the steps that have run so far. */
+export const results = { passed: [] as string[], failed: [] as string[] };
+
+/**
+ * Runs, times and logs a step. Text that the step returns is added to the log line.
+ * @returns Whether the step passed.
+ */
+export async function runStep(title: string, work: () => unknown) {
+  const stepStarted = performance.now();
+  const formatElapsed = () => `${((performance.now() - stepStarted) / 1000).toFixed(1)} s`;
   try {
-    const told = await work();
-    tally.passed.push(title);
-    say(`ok   ${title} (${seconds()})${told ? `: ${told}` : ''}`);
+    const detail = await work();
+    results.passed.push(title);
+    log(`ok   ${title} (${formatElapsed()})${detail ? `: ${detail}` : ''}`);
     return true;
   } catch (error) {
-    if (!(error instanceof Failed)) throw error;
-    tally.failed.push(title);
-    say(`FAIL ${title} (${seconds()})\n${error.message.replaceAll(/^/gm, '       ')}`);
+    if (!(error instanceof TestFailure)) throw error;
+    results.failed.push(title);
+    log(`FAIL ${title} (${formatElapsed()})\n${error.message.replaceAll(/^/gm, '       ')}`);
     return false;
   }
 }
 
-export class Stopped extends Error {}
+export class ScenarioAborted extends Error {}
 
-/** A step without which those after it make no sense. */
-export async function needed(title, work) {
-  if (!(await step(title, work))) throw new Stopped();
+/** Runs a step that later steps depend on. If it fails, the scenario stops. */
+export async function runRequiredStep(title: string, work: () => unknown) {
+  if (!(await runStep(title, work))) throw new ScenarioAborted();
 }
 
-export const find = (text, pattern) => pattern.exec(text)?.[0] ?? '';
+export const findMatch = (text: string, pattern: RegExp) => pattern.exec(text)?.[0] ?? '';
 
 /**
- * Somebody at a keyboard inside the root.
- * `through`: the words that lead to their shell, as another user or in another network. `command`: how they call halab.
+ * Returns functions that run commands inside the root file system.
+ * @param options `wrapper` is a command prefix that switches the user or the network namespace.
+ * `command` is how that user starts halab.
  */
-export function keyboard(inside, { through = [], command = 'npm start --silent --' } = {}) {
+export function createShell(
+  sandbox: Sandbox,
+  { wrapper = [] as string[], command = 'npm start --silent --' } = {},
+) {
   /**
-   * Runs a line of shell and expects its exit code. Each has a limit: a hang is what must be found.
-   * @returns what it said. @throws Failed with the end of it.
+   * Runs a shell command line and returns its output. Every command has a timeout, because these
+   * scenarios exist to find hangs.
+   * @throws TestFailure, with the end of the output, if the exit code or the output is unexpected.
    */
-  async function run(line, { code: wanted = 0, limit = 2 * minute, says = null } = {}) {
-    const from = performance.now();
-    const { code, output } = await runInside(inside.pid, [...through, 'bash', '-c', line], {
-      ...inside,
-      limit,
-      folder: clone,
+  async function run(
+    line: string,
+    { code: expectedCode = 0, timeoutSeconds = 2 * MINUTE_SECONDS, matches }: RunOptions = {},
+  ) {
+    const stepStarted = performance.now();
+    const { code, output } = await runInside(sandbox.pid, [...wrapper, 'bash', '-c', line], {
+      ...sandbox,
+      timeoutSeconds,
+      dir: cloneDir,
     });
-    const seconds = ((performance.now() - from) / 1000).toFixed(1);
-    appendFileSync(inside.log, `$ ${line}\n${output}\n(exit code ${code}, ${seconds} s)\n\n`);
-    const wrong =
+    const seconds = ((performance.now() - stepStarted) / 1000).toFixed(1);
+    appendFileSync(sandbox.logFile, `$ ${line}\n${output}\n(exit code ${code}, ${seconds} s)\n\n`);
+    const problem =
       code === 124 || code === 137
-        ? `did not end within ${limit} s`
-        : code !== wanted
-          ? `ended with exit code ${code}, not ${wanted}`
-          : says !== null && !says.test(output)
-            ? `did not say ${says}`
+        ? `did not finish within ${timeoutSeconds} s`
+        : code !== expectedCode
+          ? `exited with code ${code} instead of ${expectedCode}`
+          : matches !== undefined && !matches.test(output)
+            ? `did not print ${matches}`
             : null;
-    if (wrong === null) return output;
+    if (problem === null) return output;
     const end = output.trimEnd().split('\n').slice(-40).join('\n');
-    throw new Failed(`\`${line}\` ${wrong}:\n${end}`);
+    throw new TestFailure(`\`${line}\` ${problem}:\n${end}`);
   }
 
-  const halab = (words, how) => run(`${command} ${words}`, how);
+  const halab = (args: string, options?: RunOptions) => run(`${command} ${args}`, options);
   return {
     run,
     halab,
-    /** A step of one command of halab's, of which nothing is told but how long it took. */
-    quietly: (words, how) => async () => {
-      await halab(words, how);
+    /** Returns a step that runs one halab command and does not log its output. */
+    halabStep: (args: string, options?: RunOptions) => async () => {
+      await halab(args, options);
     },
   };
 }
 
-/** @throws Failed unless so many machines run and answer. */
-export async function assertRunning({ halab }, count = 3) {
-  const { machines } = JSON.parse(await halab('status --json'));
-  const running = machines.filter(({ power, answers }) => power === 'running' && answers);
-  if (running.length !== count) throw new Failed(`status says: ${JSON.stringify(machines)}`);
+/** Throws TestFailure unless `count` VMs are running and reachable. */
+export async function assertRunning({ halab }: Pick<Shell, 'halab'>, count = 3) {
+  const { machines }: { machines: { power: string; reachable: boolean | null }[] } = JSON.parse(
+    await halab('status --json'),
+  );
+  const running = machines.filter(({ power, reachable }) => power === 'running' && reachable);
+  if (running.length !== count)
+    throw new TestFailure(`Unexpected status: ${JSON.stringify(machines)}`);
 }
 
-/** Plays a lesson as a learner does: learn, check (not yet), the solution, check; then its drills. */
-export async function lesson({ halab, quietly }, id) {
-  const found = JSON.parse(await halab('lessons --json')).find((one) => one.id === id);
-  await needed(`learn ${id}`, quietly(`learn ${id}`, { limit: 5 * minute }));
-  for (const task of found.tasks) {
-    await needed(`${id}: ${task}: refused, solved, passed`, async () => {
-      await halab(`check ${task} --lesson ${id}`, { code: 1, limit: 5 * minute });
-      await halab(`solution ${task} --run --flavour crmsh`, { limit: 5 * minute });
-      await halab(`check ${task} --lesson ${id}`, { limit: 8 * minute });
+/**
+ * Works through a lesson as a learner would: a failing check, the solution and a passing check for
+ * each task, then the drills.
+ */
+export async function runLesson({ halab, halabStep }: Shell, id: string) {
+  const lesson = JSON.parse(await halab('lessons --json')).find(
+    (entry: { id: string }) => entry.id === id,
+  );
+  await runRequiredStep(
+    `learn ${id}`,
+    halabStep(`learn ${id}`, { timeoutSeconds: 5 * MINUTE_SECONDS }),
+  );
+  for (const task of lesson.tasks) {
+    await runRequiredStep(`${id}: ${task}: fails, is solved, passes`, async () => {
+      await halab(`check ${task} --lesson ${id}`, { code: 1, timeoutSeconds: 5 * MINUTE_SECONDS });
+      await halab(`solution ${task} --run --flavour crmsh`, { timeoutSeconds: 5 * MINUTE_SECONDS });
+      await halab(`check ${task} --lesson ${id}`, { timeoutSeconds: 8 * MINUTE_SECONDS });
     });
   }
-  for (const drill of found.drills) {
-    await step(`${id}: drill ${drill}`, async () =>
-      find(await halab(`drill ${drill} --lesson ${id}`, { limit: 8 * minute }), /Outage: [\d.]+ s/),
+  for (const drill of lesson.drills) {
+    await runStep(`${id}: drill ${drill}`, async () =>
+      findMatch(
+        await halab(`drill ${drill} --lesson ${id}`, { timeoutSeconds: 8 * MINUTE_SECONDS }),
+        /Outage: [\d.]+ s/,
+      ),
     );
   }
 }
 
-/** The first three lessons with their drills, and the way back to the start of the third. */
-export async function firstLessons(at) {
-  await lesson(at, 'meet-your-machines');
-  await lesson(at, 'first-cluster');
-  await lesson(at, 'virtual-ip');
-  await step('reset virtual-ip', async () => {
-    await at.halab('reset virtual-ip --yes', { limit: 8 * minute });
-    const cluster = await at.halab('shell node1 -- sudo crm_mon -1');
+/**
+ * Runs the first three lessons with their drills, then resets the lab to the start of the third.
+ */
+export async function runFirstLessons(shell: Shell) {
+  await runLesson(shell, 'meet-your-machines');
+  await runLesson(shell, 'first-cluster');
+  await runLesson(shell, 'virtual-ip');
+  await runStep('reset virtual-ip', async () => {
+    await shell.halab('reset virtual-ip --yes', { timeoutSeconds: 8 * MINUTE_SECONDS });
+    const cluster = await shell.halab('shell node1 -- sudo crm_mon -1');
     if (!/Online: \[ node1 node2 \]/.test(cluster) || !/0 resource instances/.test(cluster))
-      throw new Failed(`That is not the lesson's start:\n${cluster}`);
+      throw new TestFailure(`The cluster is not at the start of the lesson:\n${cluster}`);
   });
 }
 
-/** From a system just installed to a halab that is built, and says what is missing. */
-export async function unpack({ run, halab }, provider = 'rootless') {
-  await needed('the certificates of this computer', async () => {
+/** Builds halab on the freshly installed system, and checks that doctor reports what is missing. */
+export async function buildHalab({ run, halab }: Shell, provider = 'rootless') {
+  await runRequiredStep("trust the host's certificates", async () => {
     await run('update-ca-certificates');
   });
-  await needed('who is host', async () => {
-    const told = await run(
-      '. /etc/os-release; echo "$PRETTY_NAME $(cat /etc/debian_version), Node $(node --version), npm $(npm --version), process 1 is $(cat /proc/1/comm)"',
+  await runRequiredStep('identify the system', async () => {
+    const output = await run(
+      '. /etc/os-release; echo "$PRETTY_NAME $(cat /etc/debian_version), Node $(node --version), npm $(npm --version), PID 1 is $(cat /proc/1/comm)"',
     );
-    return told.trim();
+    return output.trim();
   });
-  await needed('npm start -- doctor, with npm ci and the build: says what is missing', async () => {
-    const how = { code: 3, limit: 5 * minute, says: /apt-get install/ };
-    const said = await halab(`doctor --provider ${provider}`, how);
-    return [...said.matchAll(/^✗ ([^:]+):/gm)].map(([, title]) => title).join(', ');
-  });
+  await runRequiredStep(
+    'npm start -- doctor installs, builds and reports what is missing',
+    async () => {
+      const options = { code: 3, timeoutSeconds: 5 * MINUTE_SECONDS, matches: /apt-get install/ };
+      const output = await halab(`doctor --provider ${provider}`, options);
+      return [...output.matchAll(/^✗ ([^:]+):/gm)].map(([, title]) => title).join(', ');
+    },
+  );
 }
 
-/** Has halab install what is missing. `outcome`: how that is to end. */
-export async function install(
-  { run, quietly },
-  { provider = 'rootless', outcome = { code: 0, says: /This computer can run a lab/ } } = {},
+/** Lets halab install the missing packages. `outcome` is the expected result of that command. */
+export async function installRequirements(
+  { run, halabStep }: Shell,
+  { provider = 'rootless', outcome = { code: 0, matches: /This host can run a lab/ } } = {},
 ) {
-  await needed(
+  await runRequiredStep(
     'doctor --fix --yes',
-    quietly(`doctor --provider ${provider} --fix --yes`, { ...outcome, limit: 10 * minute }),
+    halabStep(`doctor --provider ${provider} --fix --yes`, {
+      ...outcome,
+      timeoutSeconds: 10 * MINUTE_SECONDS,
+    }),
   );
-  await step('versions', async () => {
-    const told = await run(
+  await runStep('versions', async () => {
+    const output = await run(
       'echo "libvirt $(virsh --version), $(qemu-system-x86_64 --version | head -n 1), $(vagrant --version)"',
     );
-    return told.trim();
+    return output.trim();
   });
 }
 
-/** Builds a box, unless it is there; the base box is kept for the next run. */
-export const buildBox = (inside, { halab }, provider = 'rootless') =>
-  needed(`box build --for ${provider}`, async () => {
-    await halab(`box build --for ${provider}`, { limit: 20 * minute });
-    inside.keepBox();
+/** Builds a box unless it exists, and caches the base box for the next run. */
+export const buildBox = (sandbox: Sandbox, { halab }: Shell, provider = 'rootless') =>
+  runRequiredStep(`box build --provider ${provider}`, async () => {
+    await halab(`box build --provider ${provider}`, { timeoutSeconds: 20 * MINUTE_SECONDS });
+    sandbox.cacheBox();
   });
 
-/** Makes a network namespace that has nothing but its loopback. @returns the words that lead into it. */
-export async function ownNetwork({ run }) {
-  await needed('a network of its own, without a way out', async () => {
-    await run('ip netns add own && ip -netns own link set lo up');
-    await run('ip -netns own -brief link && ip -netns own route', { says: /^lo .*\n$/ });
+/** Creates a network namespace with only a loopback device. Returns the prefix that enters it. */
+export async function createIsolatedNetwork({ run }: Shell) {
+  await runRequiredStep('create an isolated network namespace', async () => {
+    await run('ip netns add isolated && ip -netns isolated link set lo up');
+    await run('ip -netns isolated -brief link && ip -netns isolated route', {
+      matches: /^lo .*\n$/,
+    });
   });
-  return ['ip', 'netns', 'exec', 'own'];
+  return ['ip', 'netns', 'exec', 'isolated'];
 }
 
-/** Removes the lab, and looks for what is left of it. `stays`: which processes are not the lab's. */
-export async function takeDown(inside, { run, quietly }, { stays = () => false } = {}) {
-  await step('destroy --all --yes', quietly('destroy --all --yes', { limit: 5 * minute }));
-  await step('nothing is left: no process, no folder in /tmp, no lab', async () => {
-    const folders = await run('ls -d /tmp/halab-* ~/.local/share/halab/labs/* 2>/dev/null; true');
-    const processes = inside.others().map(describeProcess);
-    const left = [...processes.filter((told) => !stays(told)), folders.trim()];
-    if (left.join('') !== '') throw new Failed(left.join('\n'));
+/**
+ * Destroys the lab and checks for leftovers. `isUnrelated` selects processes that may keep running.
+ */
+export async function destroyLab(
+  sandbox: Sandbox,
+  { run, halabStep }: Shell,
+  { isUnrelated = (_description: string): boolean => false } = {},
+) {
+  await runStep(
+    'destroy --all --yes',
+    halabStep('destroy --all --yes', { timeoutSeconds: 5 * MINUTE_SECONDS }),
+  );
+  await runStep('no process, runtime directory or lab is left', async () => {
+    const dirs = await run('ls -d /tmp/halab-* ~/.local/share/halab/labs/* 2>/dev/null; true');
+    const processes = sandbox.listOthers().map(describeProcess);
+    const left = [...processes.filter((description) => !isUnrelated(description)), dirs.trim()];
+    if (left.join('') !== '') throw new TestFailure(left.join('\n'));
   });
 }
 
-/** Installs halab as a package, and makes an ordinary user with an empty home. @returns their keyboard, in that network. */
-export async function newUser(inside, { run }, { network, groups = [] }) {
-  await needed('halab as a package, and a new user', async () => {
+/**
+ * Installs halab as a package and creates an ordinary user with an empty home directory.
+ * @returns That user's shell, in the given network namespace.
+ */
+export async function createUser(
+  sandbox: Sandbox,
+  { run }: Shell,
+  { network, groups = [] }: { network: string[]; groups?: string[] },
+) {
+  await runRequiredStep('install the package and create a user', async () => {
     await run('npm install --global --offline "./$(npm pack --ignore-scripts --silent)"');
-    await run(`useradd --create-home --groups '${groups.join(',')}' pupil`);
+    await run(`useradd --create-home --groups '${groups.join(',')}' student`);
   });
-  const user = ['setpriv', '--reuid=pupil', '--regid=pupil', '--init-groups', '--reset-env'];
-  return keyboard(inside, {
-    through: [...network, ...user, 'env', '--chdir=/home/pupil', 'LANG=C.UTF-8'],
+  const user = ['setpriv', '--reuid=student', '--regid=student', '--init-groups', '--reset-env'];
+  return createShell(sandbox, {
+    wrapper: [...network, ...user, 'env', '--chdir=/home/student', 'LANG=C.UTF-8'],
     command: 'halab',
   });
 }

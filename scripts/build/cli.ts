@@ -1,0 +1,52 @@
+import { build } from 'rolldown';
+import { getLoaderHash } from '../../src/app/session/course-cache.ts';
+import { distDir, packageRoot } from '../../src/util/paths.ts';
+import { stubAliases } from '../stubs/aliases.ts';
+import { describeDependencies } from './dependencies.ts';
+
+/**
+ * Bundles halab and its dependencies into a few files in dist/. Node needs about half a millisecond
+ * for each file that it imports, and there are hundreds. Lazy imports stay in separate files.
+ */
+export async function bundleCli(): Promise<void> {
+  await build({
+    cwd: packageRoot,
+    input: {
+      main: 'src/main.ts',
+      'switch-daemon': 'src/lab/providers/lan/switch-daemon.ts',
+      'fence-device-daemon': 'src/lab/providers/rootless/fence-device-daemon.ts',
+    },
+    platform: 'node',
+    // On a slow host, this report would show up in the output of `npm start`.
+    checks: { pluginTimings: false },
+    plugins: describeDependencies('bundle'),
+    resolve: { alias: stubAliases },
+    transform: {
+      define: {
+        // CommonJS dependencies expect these two variables.
+        __filename: 'import.meta.filename',
+        __dirname: 'import.meta.dirname',
+        bundledLoaderHash: JSON.stringify(getLoaderHash()),
+      },
+    },
+    output: {
+      dir: distDir,
+      entryFileNames: ({ name }) => (name === 'main' ? 'main.js' : `bundle/${name}.js`),
+      chunkFileNames: 'bundle/[name]-[hash].js',
+      sourcemap: true,
+      // Less text to parse shortens the startup. Names are kept, so stack traces stay readable.
+      minify: { mangle: false, compress: true },
+      // License comments are kept.
+      comments: { jsdoc: false },
+      // One file each for the argument parser, for shell completion, and for the commands that need
+      // no VM, so that each of them loads as few files as possible.
+      codeSplitting: {
+        groups: [
+          { name: 'command-line', test: /cli\/(program|commands\/define\/.*)\.ts$/, priority: 3 },
+          { name: 'course', test: /cli\/complete\.ts$/, priority: 2 },
+          { name: 'study', test: /cli\/commands\/(lessons|learn|hint|solution)\.ts$/, priority: 1 },
+        ],
+      },
+    },
+  });
+}

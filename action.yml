@@ -1,40 +1,40 @@
 name: halab smoke
-description: Plays lessons with their solutions on a lab of real virtual machines, and says what passed. See docs/ci/README.md
+description: Runs halab lessons with their solutions on VMs and reports the results. See docs/ci/index.md
 inputs:
   course:
-    description: 'Whose lessons: pacemaker, heartbeat, or ./FOLDER or FILE.tar.gz of your checkout'
+    description: 'The course to test: pacemaker, heartbeat, or a ./DIRECTORY or FILE.tar.gz in your checkout'
     default: pacemaker
   lessons:
-    description: Which lessons, with blanks between them; all if none is named. What they build on is played first
+    description: Space-separated lesson ids. The default is all lessons. Prerequisites are solved first
     default: ''
   flavour:
-    description: 'Whose solutions are played: pcs or crmsh'
+    description: 'The cluster tool that the solutions use: pcs or crmsh'
     default: pcs
   shard:
-    description: Which part of the lessons, such as 1/4
+    description: The share of the lessons to run, such as 1/4
     default: 1/1
   reporter:
-    description: 'Format of the results: tap, junit or json; FORMAT:FILE for a file. Several with blanks between them'
+    description: 'Space-separated report formats: tap, junit or json. FORMAT:FILE writes to a file'
     default: tap junit:halab.xml
 runs:
   using: composite
   steps:
-    # By the variable: in a container the expression github.action_path names a folder of the computer outside.
-    - name: Install what this computer lacks
+    # In a container job, the expression github.action_path gives a host path, so use the variable.
+    - name: Install the requirements
       shell: bash
       run: node "$GITHUB_ACTION_PATH/scripts/start.mjs" doctor --fix --yes
-    - name: Find out which box is needed
+    - name: Compute the box hash
       id: box
       shell: bash
       run: |
         hash=$("$GITHUB_ACTION_PATH/vagrant/box/build.sh" --print-hash)
         echo "hash=$hash" >> "$GITHUB_OUTPUT"
-    - name: Keep the box for the next run
+    - name: Cache the box
       uses: actions/cache@v5
       with:
         path: ~/.local/share/halab/boxes
         key: halab-box-${{ steps.box.outputs.hash }}
-    - name: Play the lessons
+    - name: Run the lessons
       shell: bash
       env:
         COURSE: ${{ inputs.course }}
@@ -43,7 +43,7 @@ runs:
         SHARD: ${{ inputs.shard }}
         REPORTER: ${{ inputs.reporter }}
       run: |
-        # Words, and no patterns for files.
+        # Split the inputs into words without expanding wildcards.
         set -f
         lessons=($LESSONS) reporters=($REPORTER)
         node "$GITHUB_ACTION_PATH/dist/main.js" --yes smoke --course "$COURSE" --flavour "$FLAVOUR" \

@@ -1,4 +1,4 @@
-# .github/workflows/halab.yml in a clone of halab: plays the whole course, in four parts side by side.
+# Save as .github/workflows/halab.yml in a clone of halab. Runs the course in four parallel jobs.
 name: halab
 on:
   workflow_dispatch:
@@ -9,8 +9,9 @@ permissions:
 jobs:
   smoke:
     runs-on: ubuntu-latest
-    # A Debian with Node.js, since GitHub's own runners have no Vagrant. "--privileged" gives it KVM: /dev/kvm and all other
-    # devices of the runner. "--init" takes note of the end of machines that are powered off.
+    # GitHub's runners have no Vagrant, so the job uses a Debian image with Node.js. --privileged
+    # gives the container /dev/kvm (and every other device). --init reaps the QEMU processes of VMs
+    # that are powered off.
     container:
       image: node:24-trixie
       options: --privileged --init

@@ -1,14 +1,15 @@
-# .gitlab-ci.yml in a clone of halab: plays the whole course, in four parts side by side.
+# Save as .gitlab-ci.yml in a clone of halab. Runs the course in four parallel jobs.
 smoke:
   image: node:24-trixie
-  # The runner's config.toml must say "privileged = true" for its containers: that gives them user namespaces, and
-  # /dev/kvm where the computer has one. Without KVM the machines are emulated: everything works, several times slower.
+  # The runner's config.toml must set "privileged = true". That gives containers user namespaces,
+  # and /dev/kvm if the host has it. Without KVM the VMs are emulated, which is several times
+  # slower.
   parallel: 4
   timeout: 2h
   variables:
-    # A process 1 that takes note of the end of machines that are powered off.
+    # Adds an init process, which reaps the QEMU processes of VMs that are powered off.
     FF_USE_INIT_WITH_DOCKER_EXECUTOR: 'true'
-    # GitLab keeps only what lies in the project's folder.
+    # GitLab can cache only files inside the project directory.
     HALAB_HOME: $CI_PROJECT_DIR/.halab
   cache:
     key: halab-boxes

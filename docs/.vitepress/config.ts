@@ -1,0 +1,61 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { defineConfig } from 'vitepress';
+
+const docsDir = new URL('../', import.meta.url);
+
+/** Returns a sidebar section. Each page is listed under the text of its first heading. */
+const createSection = (text: string, pages: string[], collapsed = false) => ({
+  text,
+  collapsed,
+  items: pages.map((page) => ({
+    text: /^# (.*)/m.exec(readFileSync(new URL(`${page}.md`, docsDir), 'utf8'))?.[1] ?? page,
+    link: `/${page}`,
+  })),
+});
+
+const designNotes = readdirSync(new URL('design', docsDir)).map(
+  (file) => `design/${file.replace(/\.md$/, '')}`,
+);
+
+export default defineConfig({
+  title: 'halab',
+  description: 'A hands-on course in Linux high availability',
+  markdown: {
+    // Pages describe lesson variables such as {{vip}}, which Vue would otherwise evaluate.
+    config(md) {
+      const renderCode = md.renderer.rules.code_inline;
+      md.renderer.rules.code_inline = (tokens, index, ...rest) => {
+        tokens[index]?.attrSet('v-pre', '');
+        return renderCode?.(tokens, index, ...rest) ?? '';
+      };
+      const renderBlock = md.renderer.rules.code_block;
+      md.renderer.rules.code_block = (...args) =>
+        `<div v-pre class="language-text">${renderBlock?.(...args)}</div>`;
+    },
+  },
+  themeConfig: {
+    search: { provider: 'local' },
+    sidebar: [
+      createSection('Learners', [
+        'learners/getting-started',
+        'help/lab',
+        'learners/troubleshooting',
+        'learners/upgrade-and-uninstall',
+        'learners/glossary',
+        'learners/failover-times',
+        'help/watchdog',
+      ]),
+      createSection('Instructors', ['instructors/workshop', 'help/boxes', 'help/providers']),
+      createSection('Course authors', [
+        'authors/writing-a-course',
+        'authors/lesson-format',
+        'authors/checks',
+        'help/courses',
+      ]),
+      createSection('CI', ['ci/index']),
+      createSection('Reference', ['reference/commands', 'tested']),
+      createSection('Contributors', ['architecture', 'contributors/testing']),
+      createSection('Design notes', designNotes, true),
+    ],
+  },
+});

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createLabState, labFiles, readLab, updateLab, writeLab } from '../../../src/lab/lab.ts';
 import { withLock } from '../../../src/lab/lock.ts';
+import { removeRunDir } from '../../../src/util/private-dir.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../../cli/isolated-halab.ts';
 import { writeFakeExecutable } from '../../support/fake-executable.ts';
 
@@ -30,7 +31,11 @@ beforeEach(() => {
     `touch ${getSshMarker()}; echo "${SSH_ERROR}" >&2; exit 255`,
   );
 });
-afterEach(() => halab.remove());
+afterEach(() => {
+  // The runtime directory is outside the temporary home.
+  removeRunDir(readLab('classic').runDir);
+  halab.remove();
+});
 
 const run = (commandLine: string) => halab.run('--lab', 'classic', ...commandLine.split(' '));
 

@@ -16,7 +16,7 @@ export interface ServerProcess {
 }
 
 export async function startServerProcess(): Promise<ServerProcess> {
-  const built = await buildPrograms({ desk: 'test/e2e/web/server-main' });
+  const built = await buildPrograms({ server: 'test/e2e/web/server-main' });
   const page = fileURLToPath(new URL('../../../dist/web/page', import.meta.url));
   const child = fork(join(built, 'server.js'), [page], { execArgv: ['--expose-gc'] });
   const ended = once(child, 'exit');

@@ -9,6 +9,7 @@ lessons:
   - nfs-and-ipfail
   - resource-scripts
   - drbddisk
+  - dopd
   - resource-groups
   - monitoring-and-stonith
   - migrate-to-pacemaker

@@ -28,7 +28,7 @@ terms:
     lesson: heartbeat-setup
   - term: dopd
     definition: Heartbeat's DRBD outdate-peer daemon. When the replication link fails, it marks the secondary's disk as Outdated, so that a takeover cannot promote stale data.
-    lesson: drbddisk
+    lesson: dopd
   - term: DRBD
     definition: Distributed Replicated Block Device. It mirrors a disk between two nodes by sending every write over the network.
     lesson: drbddisk
@@ -71,7 +71,7 @@ terms:
     lesson: drbddisk
   - term: Outdated
     definition: The state of a DRBD disk whose data is consistent but may be stale. DRBD refuses to promote it until it has been resynced.
-    lesson: drbddisk
+    lesson: dopd
   - term: partition
     ambiguous: true
     definition: A part of a cluster that has lost contact with the remaining nodes. When two nodes cannot communicate, each forms its own partition.
@@ -113,7 +113,7 @@ terms:
     lesson: resource-scripts
   - term: resource-level fencing
     definition: Preventing a node with stale DRBD data from becoming primary, without powering the node off.
-    lesson: drbddisk
+    lesson: dopd
   - term: resync
     definition: The process in which DRBD copies to a node the blocks that changed while the node was disconnected.
     lesson: drbddisk

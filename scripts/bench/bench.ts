@@ -3,6 +3,7 @@
 import { parseArgs } from 'node:util';
 import { chalk } from 'zx';
 import { benchCheck } from './check.ts';
+import { benchDrbdFencing } from './drbd-fencing.ts';
 import { benchPoll } from './poll.ts';
 import { benchQuickCommands } from './quick.ts';
 import { benchReset } from './reset.ts';
@@ -16,6 +17,7 @@ const benches = new Map([
   ['check', benchCheck],
   ['reset', benchReset],
   ['watch', benchWatch],
+  ['drbd-fencing', benchDrbdFencing],
 ]);
 
 const { positionals, values } = parseArgs({

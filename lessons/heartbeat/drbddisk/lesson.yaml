@@ -226,5 +226,4 @@ takeaways:
   - Only the primary can mount the device. drbddisk promotes the node, and Filesystem then mounts the file system.
   - Heartbeat checks the status of each resource, and starts only those that are not already running.
   - Heartbeat does not start DRBD itself. DRBD must already be running on both nodes, so you enable it at boot.
-  - If only the replication link fails, a later takeover can promote a stale secondary. STONITH does not prevent this; you need dopd.
 manPages: ["drbd.conf-8.4(5)", "drbdadm(8)", "ocf_heartbeat_Filesystem(7)"]

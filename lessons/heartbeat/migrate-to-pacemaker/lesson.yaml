@@ -162,9 +162,14 @@ tasks:
       - address: { ip: "{{vip}}", on: nowhere }
       - address: { ip: "{{vip2}}", on: nowhere }
       - drbd: { connected: true, disk: UpToDate, primary: none }
+      - command:
+          description: DRBD's handlers notify Pacemaker instead of dopd
+          on: nodes
+          run: drbdadm dump r0 | tr -d '";' | awk '$1 == "fence-peer" || $1 == "after-resync-target" { print $1, $2 }'
+          matches: '^(?=[^]*fence-peer /usr/lib/drbd/crm-fence-peer\.sh)(?=[^]*after-resync-target /usr/lib/drbd/crm-unfence-peer\.sh)'
     hints:
       - Two cluster managers must not control the same service. Heartbeat has to release its resources on both nodes and must not start at boot. DRBD must not start at boot either, because Pacemaker will start it.
-      - Run systemctl disable --now heartbeat on one node after the other. Disable drbd without --now, because the disks can stay connected.
+      - Run systemctl disable --now heartbeat on one node after the other. Disable drbd without --now, because the disks can stay connected. Then replace the handler in /etc/drbd.d/r0.res.
       - |
         ```
         node1$ sudo systemctl disable --now heartbeat
@@ -175,6 +180,11 @@ tasks:
 
         ```text on=nodes
         $ sudo systemctl disable drbd
+        $ sudo sed -i '/drbd-peer-outdater/d' /etc/drbd.d/r0.res
+        $ sudo sed -i '/handlers/r /dev/stdin' /etc/drbd.d/r0.res <<END
+                fence-peer          /usr/lib/drbd/crm-fence-peer.sh;
+                after-resync-target /usr/lib/drbd/crm-unfence-peer.sh;
+        END
         ```
     solution:
       common:
@@ -183,7 +193,13 @@ tasks:
         - on: node2
           run: systemctl disable --quiet --now heartbeat
         - on: nodes
-          run: systemctl disable --quiet drbd
+          run: |
+            systemctl disable --quiet drbd
+            sed -i -E '/^\s*(fence-peer|after-resync-target)\s/d' /etc/drbd.d/r0.res
+            sed -i '/handlers/r /dev/stdin' /etc/drbd.d/r0.res <<END
+                    fence-peer          /usr/lib/drbd/crm-fence-peer.sh;
+                    after-resync-target /usr/lib/drbd/crm-unfence-peer.sh;
+            END
     undo:
       - description: Heartbeat disabled at boot
         on: node2

@@ -4,7 +4,7 @@ id: resource-groups
 title: Apache and two resource groups
 minutes: 35
 machines: 2
-requires: [drbddisk]
+requires: [dopd]
 entry:
   - hosts: { name: "{{vname}}", ip: "{{vip}}", on: all }
   - ha-cf: { nodes: all, auto-failback: false }

@@ -160,6 +160,7 @@ tasks:
         node1$ sudo pcs resource create share ocf:heartbeat:exportfs \
             directory=/srv/share clientspec={{network}}/{{prefix}} \
             options=rw,sync,no_subtree_check fsid=1 \
+            op start timeout=60s op stop timeout=60s \
             op monitor interval=10s timeout=30s
         node1$ sudo pcs resource group add files nfsd share vip
         ```
@@ -176,6 +177,7 @@ tasks:
         node1$ sudo crm configure primitive share ocf:heartbeat:exportfs \
             params directory=/srv/share clientspec={{network}}/{{prefix}} \
                 options=rw,sync,no_subtree_check fsid=1 \
+            op start timeout=60s interval=0s op stop timeout=60s interval=0s \
             op monitor interval=10s timeout=30s
         node1$ sudo crm configure group files nfsd share vip
         ```

@@ -2,6 +2,7 @@ import { collect, FOLLOW_UP_TIMEOUT_MS, type RawObservation } from '../../cluste
 import { observe } from '../../cluster/observe.ts';
 import { parseObservation } from '../../cluster/parse-observation.ts';
 import type { ClusterState } from '../../cluster/state.ts';
+import { isFencingEnabled } from '../../course/checks/cluster-options.ts';
 import {
   evaluateCheck,
   getFollowUpCommands,
@@ -28,25 +29,43 @@ export async function diagnoseFailover(
 ): Promise<Finding[]> {
   if (!hasResources(earlierState)) return [];
   const state = parseObservation(await collectForFailoverCheck(shell, machines));
+  return [createFailoverFinding(state, machines, labName)];
+}
+
+/** Evaluates the `failover` check on a state that contains the output of all its commands. */
+export function createFailoverFinding(
+  state: ClusterState,
+  machines: readonly Machine[],
+  labName: string,
+): Finding {
   const { status, evidence } = formatVerdict(evaluateCheck(check, state, machines), labName);
   const finding = { id: 'failover', title: 'Failover' };
   if (status === 'passed') {
-    const found = `the cluster would survive the loss of either node. ${evidence}`;
-    return [{ ...finding, status: 'ok', found, needed: '', fix: null }];
+    const found = `${describeProtection(state)}. ${evidence}`;
+    return { ...finding, status: 'ok', found, needed: '', fix: null };
   }
-  return [
-    {
-      ...finding,
-      status: status === 'failed' ? 'warning' : 'unknown',
-      found: evidence,
-      needed: 'the cluster must survive the loss of either node',
-      fix: {
-        explanation: 'halab reports one problem at a time. Resolve it, and then test again.',
-        packages: [],
-        commands: [halabCommand(labName, 'doctor')],
-      },
+  return {
+    ...finding,
+    status: status === 'failed' ? 'warning' : 'unknown',
+    found: evidence,
+    needed: 'the cluster must survive the loss of either node',
+    fix: {
+      explanation: 'halab reports one problem at a time. Resolve it, and then test again.',
+      packages: [],
+      commands: [halabCommand(labName, 'doctor')],
     },
-  ];
+  };
+}
+
+/** Says what a passing check proves. Without fencing, it proves nothing about a network failure. */
+function describeProtection(state: ClusterState): string {
+  const [isFenced] = getReachableMachines(state).flatMap(({ cib, pacemaker }) =>
+    cib === null || pacemaker === null ? [] : [isFencingEnabled(cib, pacemaker)],
+  );
+  if (isFenced) return 'the cluster would survive the loss of either node';
+  const limit =
+    isFenced === undefined ? "halab cannot test Heartbeat's STONITH" : 'fencing is disabled';
+  return `the cluster would survive a power failure of either node, but ${limit}, so a network failure may cause a split brain`;
 }
 
 /** Runs both rounds of the `failover` check's commands, and returns the output of the second. */

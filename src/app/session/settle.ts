@@ -173,7 +173,8 @@ export async function pollChecksUntilStable(options: SettleOptions): Promise<Set
 }
 
 /**
- * Evaluates expensive checks, such as `failover`, on a cluster whose other checks have passed.
+ * Evaluates a list of checks that includes expensive ones, such as `failover`. Each poll reads the
+ * cluster twice, because the first state determines which commands the expensive checks run.
  *
  * One pass is enough, and so is one failure on an idle cluster. The checks are repeated until the
  * timeout only if the result is unknown, the cluster is busy or `waitUntilDeadline` is set.

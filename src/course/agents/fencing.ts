@@ -42,3 +42,15 @@ export const findHarmlessAction = (parameters: ResourceParameters) =>
   actionParameters
     .map((parameter) => ({ parameter, action: parameters[parameter] ?? '' }))
     .find(({ action }) => /^(on|list|status|monitor|metadata|null)$/.test(action));
+
+/**
+ * Parses a fence device's pcmk_host_map, such as "node1:1;node2:2,3". Returns the plugs of each
+ * node, still separated by commas, by lowercase node name.
+ */
+export const parseHostMap = ({ pcmk_host_map: map = '' }: ResourceParameters) =>
+  new Map(
+    [...map.matchAll(/([^\s;:=]+)[:=]([^\s;]*)/g)].map(([, node = '', plugs = '']) => [
+      node.toLowerCase(),
+      plugs,
+    ]),
+  );

@@ -1,7 +1,8 @@
+import { formatList } from '../../util/format-list.ts';
 import { isSameAgent } from '../agents/index.ts';
 import { defineCheck } from './check.ts';
 import { getClusterView } from './cluster-view.ts';
-import { defineMessages, formatList } from './messages.ts';
+import { defineMessages } from './messages.ts';
 import { findResources, formatSelector, type Selector, selectorSchema } from './selector.ts';
 import { failed, isFinding, passed } from './verdict.ts';
 

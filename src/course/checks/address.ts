@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { CibResource } from '../../cluster/stacks/pacemaker/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { findAgent } from '../agents/index.ts';
 import { defineCheck } from './check.ts';
 import { getActiveNodes, getClusterView, getNodeViews } from './cluster-view.ts';
@@ -15,7 +16,7 @@ import {
   requireMachine,
   resolveMachineNames,
 } from './machines.ts';
-import { defineMessages, formatList, type Strings, withRelated } from './messages.ts';
+import { defineMessages, type Strings, withRelated } from './messages.ts';
 import { type Finding, failed, isFinding, passed, unknown } from './verdict.ts';
 
 const schema = z.strictObject({

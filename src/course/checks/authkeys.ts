@@ -1,8 +1,9 @@
 import * as z from 'zod';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { nodesOrAllSchema } from './machine-selector.ts';
 import { requireMachine, resolveNodeNames } from './machines.ts';
-import { defineMessages, formatList, type Strings } from './messages.ts';
+import { defineMessages, type Strings } from './messages.ts';
 import { isFinding, misconfigured, passed } from './verdict.ts';
 
 const message = defineMessages({

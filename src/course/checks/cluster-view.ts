@@ -4,10 +4,11 @@ import type {
   PacemakerStatus,
   RunningResource,
 } from '../../cluster/stacks/pacemaker/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { normalizeProperties } from './cluster-options.ts';
 import { buildHostMap, type HostMap } from './host-names.ts';
 import { type CheckContext, getReachableNodes, reportNoNodeReachable } from './machines.ts';
-import { defineMessages, formatList, type Strings } from './messages.ts';
+import { defineMessages, type Strings } from './messages.ts';
 import { type Finding, failed, unknown } from './verdict.ts';
 
 /** The Pacemaker status and configuration as one node reports them. */

@@ -1,9 +1,11 @@
 import * as z from 'zod';
 import type { ClusterState } from '../../cluster/state.ts';
+import { summarizeOutput } from '../../util/excerpt.ts';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { placementSchema } from './machine-selector.ts';
 import { getInspectedMachines, requireMachine } from './machines.ts';
-import { defineMessages, formatList, type Message, type Strings, toMessage } from './messages.ts';
+import { defineMessages, type Message, type Strings, toMessage } from './messages.ts';
 import { isValidPattern, testPattern } from './pattern.ts';
 import { type Finding, failed, isFinding, passed, unknown } from './verdict.ts';
 
@@ -21,9 +23,6 @@ const schema = z.strictObject({
 });
 
 type Spec = z.infer<typeof schema>;
-
-/** The longest output that a verdict quotes, in characters. */
-const MAX_OUTPUT_LENGTH = 160;
 
 type Match = { machines: string[]; output: string };
 
@@ -120,10 +119,4 @@ function getResult({ run, matches, exit }: Spec, name: string, state: ClusterSta
     kind: 'mismatch',
     finding: failed(message('command.mismatch', { machine: name, output, exitCode })),
   };
-}
-
-/** Joins the output's lines with " | " and truncates the result to `MAX_OUTPUT_LENGTH`. */
-function summarizeOutput(output: string): string {
-  const line = output.trim().replaceAll(/\s*\n\s*/g, ' | ');
-  return line.length > MAX_OUTPUT_LENGTH ? `${line.slice(0, MAX_OUTPUT_LENGTH)} ...` : line;
 }

@@ -1,11 +1,11 @@
 import type { Cib } from '../../cluster/stacks/pacemaker/state.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { isFenceAgent } from '../agents/fencing.ts';
 import { getAgentUnits } from '../agents/index.ts';
 import { isFencingEnabled, isInMaintenanceMode } from './cluster-options.ts';
 import { type ClusterView, getClusterView } from './cluster-view.ts';
 import { type CheckContext, getReachableMachines, getReachableNodes } from './machines.ts';
-import { formatList } from './messages.ts';
 import { isFinding } from './verdict.ts';
 
 /**

@@ -2,10 +2,11 @@ import * as z from 'zod';
 import type { CorosyncConf } from '../../cluster/stacks/pacemaker/state.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
 import type { Machine } from '../../lab/machine.ts';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { nodesSchema } from './machine-selector.ts';
 import { requireMachine } from './machines.ts';
-import { defineMessages, formatList, type Message, type Strings } from './messages.ts';
+import { defineMessages, type Message, type Strings } from './messages.ts';
 import { type Finding, isFinding, misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({

@@ -1,8 +1,9 @@
 import * as z from 'zod';
 import type { DrbdResource, ReachableMachine } from '../../cluster/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { getReachableNodes, hasSameNames, reportNoNodeReachable } from './machines.ts';
-import { defineMessages, formatList, type Message, type Strings } from './messages.ts';
+import { defineMessages, type Message, type Strings } from './messages.ts';
 import { type Finding, failed, passed, unknown } from './verdict.ts';
 
 const schema = z

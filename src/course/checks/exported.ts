@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { buildHostMap, normalizeExportClient, normalizeMountSource } from './host-names.ts';
 import { formatSinglePlacement, singlePlacementSchema } from './machine-selector.ts';
@@ -8,7 +9,7 @@ import {
   getReachableMachines,
   requireMachine,
 } from './machines.ts';
-import { defineMessages, formatList, type Strings } from './messages.ts';
+import { defineMessages, type Strings } from './messages.ts';
 import { failed, isFinding, passed } from './verdict.ts';
 
 const schema = z.strictObject({

@@ -1,19 +1,21 @@
 import * as z from 'zod';
 import type { CibResource, Fencing } from '../../cluster/stacks/pacemaker/state.ts';
 import type { ClusterState } from '../../cluster/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import {
   type FenceAgentDefect,
   findFenceAgentDefect,
   findHarmlessAction,
   isFenceAgent,
   isSelfFencing,
+  parseHostMap,
 } from '../agents/fencing.ts';
 import { defineCheck } from './check.ts';
 import { isFencingEnabled } from './cluster-options.ts';
 import { type ClusterView, getClusterView, getSelfAndAncestorIds } from './cluster-view.ts';
 import { checkLocationIsCertain, checkManagedAndHealthy, checkStarted } from './health.ts';
 import { type CheckContext, getNodeNames } from './machines.ts';
-import { defineMessages, formatList, type Message, type Strings, withRelated } from './messages.ts';
+import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
 import { getMetaAttribute } from './meta.ts';
 import { checkMonitor } from './monitor.ts';
 import { type Finding, failed, isFinding, misconfigured, passed, unknown } from './verdict.ts';
@@ -203,8 +205,7 @@ function getStaticFenceTargets({ parameters }: CibResource): string[] | null {
   const { pcmk_host_list: list, pcmk_host_map: map, pcmk_host_check: hostCheck } = parameters;
   const defaultHostCheck = list === undefined && map === undefined ? 'dynamic-list' : 'static-list';
   if ((hostCheck ?? defaultHostCheck).toLowerCase() !== 'static-list') return null;
-  const mapped = (map ?? '').split(/[\s;]+/).map((pair) => pair.replace(/[:=].*$/, ''));
-  return [...(list ?? '').split(/[\s,;]+/), ...mapped]
+  return [...(list ?? '').split(/[\s,;]+/), ...parseHostMap(parameters).keys()]
     .filter((name) => name !== '')
     .map((name) => name.toLowerCase());
 }

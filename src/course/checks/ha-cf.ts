@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { HaCf } from '../../cluster/stacks/heartbeat/state.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { ipSchema, nodesOrAllSchema } from './machine-selector.ts';
 import {
@@ -10,7 +11,7 @@ import {
   requireMachine,
   resolveNodeNames,
 } from './machines.ts';
-import { defineMessages, formatList, type Message, type Strings } from './messages.ts';
+import { defineMessages, type Message, type Strings } from './messages.ts';
 import { isFinding, misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({

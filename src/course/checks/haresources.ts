@@ -7,11 +7,12 @@ import {
   getResourceAddress,
 } from '../../cluster/stacks/heartbeat/status.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { buildHostMap, type HostMap, normalizeMountSource } from './host-names.ts';
 import { ipSchema } from './machine-selector.ts';
 import { type CheckContext, getNodeNames, getReachableNodes, requireMachine } from './machines.ts';
-import { defineMessages, formatList, type Message, type Strings } from './messages.ts';
+import { defineMessages, type Message, type Strings } from './messages.ts';
 import { type Finding, failed, isFinding, misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({

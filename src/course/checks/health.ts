@@ -7,6 +7,7 @@ import type {
   PacemakerNode,
   PacemakerStatus,
 } from '../../cluster/stacks/pacemaker/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { isFenceAgent } from '../agents/fencing.ts';
 import { isFencingEnabled, isInMaintenanceMode } from './cluster-options.ts';
 import {
@@ -19,7 +20,7 @@ import {
 } from './cluster-view.ts';
 import { createDefaultOperation, getEffectiveOnFail } from './effective-operations.ts';
 import { type CheckContext, hasSameNames } from './machines.ts';
-import { defineMessages, formatList, type Message, type Strings, withRelated } from './messages.ts';
+import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
 import { getMetaAttribute } from './meta.ts';
 import { parseBoolean } from './settings.ts';
 import { type Finding, failed, unknown } from './verdict.ts';

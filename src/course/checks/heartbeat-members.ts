@@ -1,9 +1,10 @@
 import * as z from 'zod';
 import { getActiveNodes } from '../../cluster/stacks/heartbeat/status.ts';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { nodesOrAllSchema } from './machine-selector.ts';
 import { hasSameNames, requireMachine, resolveNodeNames } from './machines.ts';
-import { defineMessages, formatList, type Strings } from './messages.ts';
+import { defineMessages, type Strings } from './messages.ts';
 import { failed, isFinding, passed } from './verdict.ts';
 
 const message = defineMessages({

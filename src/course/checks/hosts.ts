@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { ipSchema, machineSelectorSchema } from './machine-selector.ts';
 import {
@@ -7,7 +8,7 @@ import {
   requireMachine,
   resolveMachineNames,
 } from './machines.ts';
-import { defineMessages, formatList, type Strings } from './messages.ts';
+import { defineMessages, type Strings } from './messages.ts';
 import { isFinding, misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({

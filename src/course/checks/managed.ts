@@ -1,8 +1,9 @@
 import * as z from 'zod';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { isInMaintenanceMode } from './cluster-options.ts';
 import { type ClusterView, getActiveNodes, getClusterView, getInstances } from './cluster-view.ts';
-import { defineMessages, formatList, type Message, type Strings, withRelated } from './messages.ts';
+import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
 import { formatSelector, requireResource, selectorSchema } from './selector.ts';
 import { failed, isFinding, misconfigured, passed } from './verdict.ts';
 

@@ -2,10 +2,11 @@ import * as z from 'zod';
 import type { CorosyncMember } from '../../cluster/stacks/pacemaker/state.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
 import type { Machine } from '../../lab/machine.ts';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { nodesOrAllSchema } from './machine-selector.ts';
 import { requireMachines, resolveNodeNames } from './machines.ts';
-import { defineMessages, formatList, type Strings, withRelated } from './messages.ts';
+import { defineMessages, type Strings, withRelated } from './messages.ts';
 import { type Finding, failed, isFinding, passed, unknown } from './verdict.ts';
 
 const schema = z.strictObject({

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { Mount, ReachableMachine } from '../../cluster/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { getActiveNodes, getClusterView, getInstances } from './cluster-view.ts';
 import { checkHeartbeatMount } from './haresources.ts';
@@ -15,7 +16,7 @@ import {
   requireMachines,
   resolveMachineNames,
 } from './machines.ts';
-import { defineMessages, formatList, type Strings, withRelated } from './messages.ts';
+import { defineMessages, type Strings, withRelated } from './messages.ts';
 import { loadScriptCommand } from './script-command.ts';
 import { findResources } from './selector.ts';
 import { type Finding, failed, isFinding, passed, unknown } from './verdict.ts';

@@ -1,4 +1,5 @@
 import type { CibResource } from '../../cluster/stacks/pacemaker/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import {
   type ClusterView,
@@ -6,7 +7,7 @@ import {
   getSelfAndAncestorIds,
   isInstanceOf,
 } from './cluster-view.ts';
-import { defineMessages, formatList, type Strings } from './messages.ts';
+import { defineMessages, type Strings } from './messages.ts';
 import {
   findResources,
   formatSelector,

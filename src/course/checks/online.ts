@@ -1,10 +1,11 @@
 import * as z from 'zod';
 import type { ReachableMachine } from '../../cluster/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { type ClusterView, getClusterView, getNodeViews } from './cluster-view.ts';
 import { nodesOrAllSchema } from './machine-selector.ts';
 import { requireMachines, resolveNodeNames } from './machines.ts';
-import { defineMessages, formatList, type Message, type Strings } from './messages.ts';
+import { defineMessages, type Message, type Strings } from './messages.ts';
 import { failed, isFinding, passed } from './verdict.ts';
 
 const schema = z.strictObject({

@@ -4,6 +4,7 @@ import {
   parseDurationSeconds,
 } from '../../cluster/stacks/pacemaker/parse/duration.ts';
 import type { Cib, CibOperation } from '../../cluster/stacks/pacemaker/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { getClusterView } from './cluster-view.ts';
 import {
@@ -12,7 +13,7 @@ import {
   getRecurringOperations,
   onFailValues,
 } from './effective-operations.ts';
-import { defineMessages, formatList, type Message, type Strings, withRelated } from './messages.ts';
+import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
 import { formatSelector, requireResource, selectorSchema } from './selector.ts';
 import { isFinding, misconfigured, passed } from './verdict.ts';
 

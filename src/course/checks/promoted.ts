@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { Cib, CibResource } from '../../cluster/stacks/pacemaker/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import {
   type ClusterView,
@@ -15,7 +16,7 @@ import {
 } from './effective-operations.ts';
 import { checkLocationIsCertain, checkManagedAndHealthy, checkStarted } from './health.ts';
 import { type CheckContext, getNodeNames } from './machines.ts';
-import { defineMessages, formatList, type Strings, withRelated } from './messages.ts';
+import { defineMessages, type Strings, withRelated } from './messages.ts';
 import { checkMetaAttributes } from './meta.ts';
 import { formatSelector, requireResource, selectorSchema } from './selector.ts';
 import { parseBoolean, settingSchema } from './settings.ts';

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { parseQdevice, type QdeviceStatus } from '../../cluster/stacks/pacemaker/parse/qdevice.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { getClusterView } from './cluster-view.ts';
 import { requireCorosyncConf, resolveOnMachine } from './corosync-conf.ts';
@@ -12,7 +13,7 @@ import {
   requireMachines,
 } from './machines.ts';
 import { explainMissingMembership } from './membership.ts';
-import { defineMessages, formatList, type Strings } from './messages.ts';
+import { defineMessages, type Strings } from './messages.ts';
 import { type Finding, failed, isFinding, misconfigured, passed, unknown } from './verdict.ts';
 
 const schema = z.strictObject({

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { CibResource } from '../../cluster/stacks/pacemaker/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { findAgent, getAgentUnits, isAgentForUnit, isSameAgent } from '../agents/index.ts';
 import { defineCheck } from './check.ts';
 import { type ClusterView, getActiveNodes, getAncestors, getClusterView } from './cluster-view.ts';
@@ -18,7 +19,7 @@ import {
   getReachableMachines,
   getReachableNodes,
 } from './machines.ts';
-import { defineMessages, formatList, type Message, type Strings, withRelated } from './messages.ts';
+import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
 import { checkMetaAttributes } from './meta.ts';
 import { checkMonitor } from './monitor.ts';
 import {

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { CibResource } from '../../cluster/stacks/pacemaker/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { findAgent, isSameAgent } from '../agents/index.ts';
 import type { ClusterView } from './cluster-view.ts';
 import {
@@ -9,7 +10,7 @@ import {
   parseNetmask,
   resolveHostName,
 } from './host-names.ts';
-import { defineMessages, formatList, type Message } from './messages.ts';
+import { defineMessages, type Message } from './messages.ts';
 import { parseBoolean, settingSchema } from './settings.ts';
 import { type Finding, failed } from './verdict.ts';
 

@@ -1,9 +1,10 @@
 import * as z from 'zod';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { getClusterView } from './cluster-view.ts';
 import { nodesSchema } from './machine-selector.ts';
 import { hasSameNames } from './machines.ts';
-import { defineMessages, formatList } from './messages.ts';
+import { defineMessages } from './messages.ts';
 import { isFinding, misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({

@@ -1,11 +1,12 @@
 import * as z from 'zod';
 import type { ReachableMachine } from '../../cluster/state.ts';
 import type { Machine } from '../../lab/machine.ts';
+import { formatList } from '../../util/format-list.ts';
 import { normalizeUnitName } from '../agents/service.ts';
 import { defineCheck } from './check.ts';
 import { machineSelectorSchema } from './machine-selector.ts';
 import { getInspectedMachines, requireMachine, resolveMachineNames } from './machines.ts';
-import { defineMessages, formatList, type Strings } from './messages.ts';
+import { defineMessages, type Strings } from './messages.ts';
 import { type Finding, failed, isFinding, misconfigured, passed, unknown } from './verdict.ts';
 
 const schema = z

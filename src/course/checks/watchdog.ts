@@ -6,12 +6,13 @@ import {
 } from '../../cluster/stacks/pacemaker/parse/watchdog.ts';
 import type { Cib } from '../../cluster/stacks/pacemaker/state.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { isFencingEnabled } from './cluster-options.ts';
 import { getClusterView } from './cluster-view.ts';
 import { nodesOrAllSchema } from './machine-selector.ts';
 import { requireMachines, resolveNodeNames } from './machines.ts';
-import { defineMessages, formatList, type Strings } from './messages.ts';
+import { defineMessages, type Strings } from './messages.ts';
 import { loadScriptCommand } from './script-command.ts';
 import { parseBoolean } from './settings.ts';
 import { type Finding, failed, isFinding, misconfigured, passed, unknown } from './verdict.ts';

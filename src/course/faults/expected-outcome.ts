@@ -6,6 +6,7 @@ import type {
   RunningResource,
 } from '../../cluster/stacks/pacemaker/state.ts';
 import type { ClusterState, ReachableMachine } from '../../cluster/state.ts';
+import { formatList } from '../../util/format-list.ts';
 import { isAgentForUnit } from '../agents/index.ts';
 import type { ExpectedOutcome, FaultParameters } from './kind.ts';
 
@@ -340,6 +341,3 @@ const getDiskStates = ({ machines }: ClusterState, name: string): string[] => {
     ? machine.drbd.flatMap(({ volumes }) => volumes.map(({ disk }) => disk))
     : [];
 };
-
-const formatList = (items: readonly string[]): string =>
-  items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;

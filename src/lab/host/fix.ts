@@ -2,6 +2,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
+import { formatList } from '../../util/format-list.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { describeFailure } from '../../util/local-runner.ts';
@@ -10,7 +11,7 @@ import type { CommandResult } from '../../util/run.ts';
 import { runStep, type Step } from '../../util/step.ts';
 import { type Finding, isBlocking } from './findings.ts';
 import type { Os } from './os.ts';
-import { formatInstallCommand, formatList, REBOOT_NOTE } from './remedies.ts';
+import { formatInstallCommand, REBOOT_NOTE } from './remedies.ts';
 import { PACKAGE_CONFLICT_ID } from './requirements/package-conflicts.ts';
 import type { StreamRunner } from './stream.ts';
 

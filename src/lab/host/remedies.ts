@@ -1,3 +1,4 @@
+import { formatList } from '../../util/format-list.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import type { Fix } from './findings.ts';
@@ -26,10 +27,6 @@ const componentNames: Readonly<Record<Component, string>> = {
   'fence-virtd': 'fence_virtd',
   virtualbox: 'VirtualBox',
 };
-
-/** Joins items as an English list, such as "a, b and c". */
-export const formatList = (items: readonly string[]): string =>
-  items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
 
 /**
  * The install command of each package manager. halab never removes a package, and neither do the

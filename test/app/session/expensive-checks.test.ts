@@ -109,7 +109,7 @@ describe('evaluateTask', () => {
     const observe = createObserve('vip-started', [null, 0]);
     expect(await evaluateTask(createSession(observe), task, { noWait: true })).toMatchObject({
       passed: false,
-      verdicts: [{ status: 'passed' }, { status: 'unknown', code: 'failover.no-answer' }],
+      verdicts: [{ status: 'passed' }, { status: 'unknown', code: 'failover.no-result' }],
     });
   });
 });

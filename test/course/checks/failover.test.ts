@@ -24,7 +24,7 @@ describe('the failover check', () => {
   it('is unknown if its commands have not run', () => {
     expect(evaluateCheck(check, recordedState('quorum-done'), machines)).toMatchObject({
       status: 'unknown',
-      code: 'failover.no-answer',
+      code: 'failover.no-result',
     });
   });
 

@@ -1,24 +1,26 @@
 import { parseDurationSeconds } from '../../../cluster/stacks/pacemaker/parse/duration.ts';
 import { findChildren, parseXml } from '../../../cluster/stacks/pacemaker/parse/xml.ts';
 import type { Cib, CibResource } from '../../../cluster/stacks/pacemaker/state.ts';
+import { formatList } from '../../../util/format-list.ts';
 import { shellQuote } from '../../../util/quote.ts';
 import {
   findFenceAgentDefect,
   findHarmlessAction,
   isFenceAgent,
   isSelfFencing,
+  parseHostMap,
 } from '../../agents/fencing.ts';
-import { defineMessages, formatList, type Strings } from '../messages.ts';
+import { defineMessages, type Strings } from '../messages.ts';
 import { testPattern } from '../pattern.ts';
 import { type Finding, failed, misconfigured } from '../verdict.ts';
 import {
-  type Answer,
-  formatExcerpt,
+  type Condition,
   listNodeFailures,
   type PacemakerCluster,
-  type Question,
+  type QueryResult,
   splitLines,
-} from './question.ts';
+  summarizeResult,
+} from './condition.ts';
 
 type Attempt = Strings<'node' | 'by'>;
 type DevicePlug = Strings<'id' | 'node' | 'plug'>;
@@ -36,7 +38,7 @@ const message = defineMessages({
   'failover.level-harmless': ({ node, ids: deviceIds }: { node: string; ids: string[] }) =>
     `Pacemaker could consider ${node} fenced after using only ${formatList(deviceIds)}, which cannot be relied on to power a node off. Check the agent and pcmk_reboot_action.`,
   'failover.device-not-responding': ({ id, by: survivor, error }: Strings<'id' | 'by' | 'error'>) =>
-    `The fence device ${id} did not list its plugs when ${survivor} asked: ${error}.`,
+    `The fence device ${id} did not list its plugs when ${survivor} queried it: ${error}.`,
   'failover.no-plug': ({ id, node }: Strings<'id' | 'node'>) =>
     `The fence device ${id} would not be told to fence ${node}, because pcmk_host_argument names no parameter that selects a plug.`,
   'failover.unknown-plug': ({ id, node, plug, plugs }: DevicePlug & { plugs: string[] }) =>
@@ -62,10 +64,10 @@ const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const READ_LEVELS = 'cibadmin --query --scope fencing-topology';
 
 /**
- * Asks each node which devices it would use to fence each other node, and asks those devices which
- * plugs they control. No node is fenced.
+ * Each node must have working devices to fence each other node, and those devices must control the
+ * right plugs. The commands only list devices and plugs, so no node is fenced.
  */
-export function listFenceDeviceQuestions(cluster: PacemakerCluster): Question[] {
+export function listFenceDeviceConditions(cluster: PacemakerCluster): Condition[] {
   const { cib } = cluster.view;
   const devices = cib.resources.filter(({ agent }) => isFenceAgent(agent));
   const withPlugs = devices.filter(
@@ -76,12 +78,12 @@ export function listFenceDeviceQuestions(cluster: PacemakerCluster): Question[] 
       { machine: by, run: `stonith_admin --list ${shellQuote(node)}` },
       { machine: by, run: READ_LEVELS },
     ];
-    const levelQuestion: Question = {
+    const levelCondition: Condition = {
       queries: usageQueries,
       evaluate: (usable, topology) => checkLevels({ node, by }, usable, topology, cib),
     };
-    const plugQuestions = withPlugs.map(
-      (device): Question => ({
+    const plugConditions = withPlugs.map(
+      (device): Condition => ({
         queries: [
           ...usageQueries,
           // The fencer runs the query, so it cannot collide with the monitor on a serial line.
@@ -98,7 +100,7 @@ export function listFenceDeviceQuestions(cluster: PacemakerCluster): Question[] 
         },
       }),
     );
-    return [levelQuestion, ...plugQuestions];
+    return [levelCondition, ...plugConditions];
   });
 }
 
@@ -112,10 +114,10 @@ interface Level {
  * Returns the devices that can fence a node, given the output of `stonith_admin --list`.
  * @throws If the command failed.
  */
-function getUsableDevices(node: string, answer: Answer, cib: Cib): string[] {
-  if (answer.exitCode !== 0) throw new Error(formatExcerpt(answer));
+function getUsableDevices(node: string, result: QueryResult, cib: Cib): string[] {
+  if (result.exitCode !== 0) throw new Error(summarizeResult(result));
   // The other line is the count, such as "1 fence device found".
-  const listed = splitLines(answer.output).filter((line) => !line.includes(' '));
+  const listed = splitLines(result.output).filter((line) => !line.includes(' '));
   return reliesOnWatchdog(node, cib) ? [...listed, 'watchdog'] : listed;
 }
 
@@ -133,7 +135,7 @@ function reliesOnWatchdog(node: string, { properties, resources }: Cib): boolean
  * Returns the ways in which Pacemaker may fence a node: its fencing levels or, if it has none, each
  * usable device by itself (Pacemaker Explained, "Fencing Topologies").
  */
-function getLevels(node: string, usable: Answer, topology: Answer, cib: Cib): Level[] {
+function getLevels(node: string, usable: QueryResult, topology: QueryResult, cib: Cib): Level[] {
   const levels = (
     topology.exitCode === 0 ? findChildren(parseXml(topology.output), 'fencing-level') : []
   )
@@ -153,7 +155,12 @@ function isLevelForNode(level: Readonly<Record<string, string>>, node: string, c
 }
 
 /** Checks that there is a level, and that each level can be used and would power the node off. */
-function checkLevels(attempt: Attempt, usable: Answer, topology: Answer, cib: Cib): Finding | null {
+function checkLevels(
+  attempt: Attempt,
+  usable: QueryResult,
+  topology: QueryResult,
+  cib: Cib,
+): Finding | null {
   const { node } = attempt;
   const levels = getLevels(node, usable, topology, cib);
   if (levels.length === 0) return failed(message('failover.no-fence-device', attempt));
@@ -177,15 +184,12 @@ function checkLevels(attempt: Attempt, usable: Answer, topology: Answer, cib: Ci
  * parameter takes precedence over pcmk_host_map (3.0.0: lib/fencing/st_actions.c, make_args).
  */
 function getPlugs({ parameters }: CibResource, node: string): string[] {
-  const { plug, port, pcmk_host_map: map = '', pcmk_host_argument: argument = 'plug' } = parameters;
+  const { plug, port, pcmk_host_argument: argument = 'plug' } = parameters;
   const fixed = [plug, port].find((value) => value !== undefined && value !== 'dynamic');
   if (fixed !== undefined) return fixed.split(',');
   // "domain" is fence_virt's older name for the plug.
   if (!['plug', 'port', 'domain'].includes(argument)) return [];
-  const pairs = map.split(/[\s;]+/).map((pair) => pair.split(/[:=]/));
-  return (
-    pairs.findLast(([name]) => name?.toLowerCase() === node.toLowerCase())?.[1] ?? node
-  ).split(',');
+  return (parseHostMap(parameters).get(node.toLowerCase()) ?? node).split(',');
 }
 
 /**
@@ -195,14 +199,14 @@ function getPlugs({ parameters }: CibResource, node: string): string[] {
 function checkPlugs(
   device: CibResource,
   { node, by }: Attempt,
-  targets: Answer,
+  targets: QueryResult,
   nodesByUuid: ReadonlyMap<string, string>,
 ): Finding | null {
   const { id } = device;
   const listed = splitLines(targets.output).filter((line) => !line.includes(' '));
   if (targets.exitCode !== 0 || listed.length === 0)
     return failed(
-      message('failover.device-not-responding', { id, by, error: formatExcerpt(targets) }),
+      message('failover.device-not-responding', { id, by, error: summarizeResult(targets) }),
     );
   const plugs = getPlugs(device, node);
   if (plugs.length === 0) return misconfigured(message('failover.no-plug', { id, node }));

@@ -5,16 +5,16 @@ import type { CheckContext } from '../machines.ts';
 import { defineMessages, type Strings } from '../messages.ts';
 import { loadScriptCommand } from '../script-command.ts';
 import { type Finding, isPassed, misconfigured } from '../verdict.ts';
-import { askClient } from './client.ts';
+import { createClientCondition } from './client.ts';
 import {
-  answerFromState,
   type Cluster,
-  formatExcerpt,
+  type Condition,
+  createStateCondition,
   listNodeFailures,
-  type Question,
-} from './question.ts';
-import { listBootQuestions } from './reboot.ts';
-import { listDrbdQuestions } from './standby-node.ts';
+  summarizeResult,
+} from './condition.ts';
+import { listBootConditions } from './reboot.ts';
+import { listDrbdConditions } from './standby-node.ts';
 
 const message = defineMessages({
   'failover.haresources-differs': ({ node, other }: Strings<'node' | 'other'>) =>
@@ -28,14 +28,14 @@ const message = defineMessages({
 const listResources = ({ nodes }: Cluster): ResourceScript[] =>
   (nodes[0]?.heartbeat?.haresources?.groups ?? []).flatMap(({ resources }) => resources);
 
-const keepProblem = (finding: Finding): Question =>
-  answerFromState(isPassed(finding) ? null : finding);
+const keepProblem = (finding: Finding): Condition =>
+  createStateCondition(isPassed(finding) ? null : finding);
 
 /** Heartbeat has no scheduler. The survivor starts whatever its own haresources file lists. */
-export const listHeartbeatPlacementQuestions = (
+export const listHeartbeatPlacementConditions = (
   cluster: Cluster,
   context: CheckContext,
-): Question[] => [
+): Condition[] => [
   keepProblem(heartbeatMembersCheck.evaluate({ nodes: 'all' }, context)),
   ...listNodeFailures(cluster).map(({ failed, survivor }) => {
     const [own, others] = [failed, survivor].map(({ heartbeat }) =>
@@ -44,7 +44,7 @@ export const listHeartbeatPlacementQuestions = (
         .toSorted()
         .join(),
     );
-    return answerFromState(
+    return createStateCondition(
       own === others
         ? null
         : misconfigured(
@@ -54,46 +54,53 @@ export const listHeartbeatPlacementQuestions = (
   }),
 ];
 
-export const listHeartbeatStandbyQuestions = (cluster: Cluster): Question[] => [
-  ...listDrbdQuestions(cluster),
+export const listHeartbeatStandbyConditions = (cluster: Cluster): Condition[] => [
+  ...listDrbdConditions(cluster),
   ...cluster.nodes.flatMap(({ name: node }) =>
     listResources(cluster).map(
-      ({ script }): Question => ({
+      ({ script }): Condition => ({
         queries: [{ machine: node, run: loadScriptCommand('test-resource-script.sh', { script }) }],
-        evaluate: (answer) =>
-          answer.exitCode === 0
+        evaluate: (result) =>
+          result.exitCode === 0
             ? null
             : misconfigured(
-                message('failover.script-unusable', { script, node, error: formatExcerpt(answer) }),
+                message('failover.script-unusable', {
+                  script,
+                  node,
+                  error: summarizeResult(result),
+                }),
               ),
       }),
     ),
   ),
 ];
 
-export function listHeartbeatRebootQuestions(cluster: Cluster, context: CheckContext): Question[] {
+export function listHeartbeatRebootConditions(
+  cluster: Cluster,
+  context: CheckContext,
+): Condition[] {
   const mounts = listResources(cluster)
     .filter(({ script }) => script === 'Filesystem')
     .map(({ args: [device = '', directory = ''] }) => ({ device, directory }));
   return [
     keepProblem(authkeysCheck.evaluate({ nodes: 'all' }, context)),
     ...cluster.nodes.map(({ name: node, heartbeat }) =>
-      answerFromState(
+      createStateCondition(
         heartbeat?.isOutdated === true
           ? misconfigured(message('failover.ha-cf-changed', { node }))
           : null,
       ),
     ),
-    ...listBootQuestions(cluster, mounts, []),
+    ...listBootConditions(cluster, mounts, []),
   ];
 }
 
-/** Asks a client to ping each address. halab cannot know which service a resource script starts. */
-export const listHeartbeatClientQuestions = (cluster: Cluster): Question[] =>
+/** Each address must respond to ping. halab cannot know which service a resource script starts. */
+export const listHeartbeatClientConditions = (cluster: Cluster): Condition[] =>
   listResources(cluster)
     .filter(({ script }) => /^IPaddr2?$/.test(script))
     .flatMap(({ args: [argument = ''] }) => {
       const [ip = ''] = argument.split('/');
       const server = cluster.nodes.find(({ addresses }) => addresses.some((its) => its.ip === ip));
-      return server === undefined ? [] : [askClient(cluster, server, 'ping', [ip])];
+      return server === undefined ? [] : [createClientCondition(cluster, server, 'ping', [ip])];
     });

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { ClusterState } from '../../../cluster/state.ts';
+import { formatList } from '../../../util/format-list.ts';
 import { defineCheck } from '../check.ts';
 import { isFencingEnabled } from '../cluster-options.ts';
 import { getClusterView } from '../cluster-view.ts';
@@ -9,20 +10,20 @@ import {
   getReachableMachines,
   requireMachines,
 } from '../machines.ts';
-import { defineMessages, formatList, type Strings } from '../messages.ts';
+import { defineMessages, type Strings } from '../messages.ts';
 import { type Finding, failed, isFinding, passed, unknown } from '../verdict.ts';
-import { listClientQuestions } from './client.ts';
-import { listFenceDeviceQuestions } from './fence-devices.ts';
+import { listClientConditions } from './client.ts';
+import type { Condition, QueryResult } from './condition.ts';
+import { listFenceDeviceConditions } from './fence-devices.ts';
 import {
-  listHeartbeatClientQuestions,
-  listHeartbeatPlacementQuestions,
-  listHeartbeatRebootQuestions,
-  listHeartbeatStandbyQuestions,
+  listHeartbeatClientConditions,
+  listHeartbeatPlacementConditions,
+  listHeartbeatRebootConditions,
+  listHeartbeatStandbyConditions,
 } from './heartbeat.ts';
-import { listPlacementQuestions } from './placement.ts';
-import type { Answer, Question } from './question.ts';
-import { listRebootQuestions } from './reboot.ts';
-import { listStandbyQuestions, loadApacheConfigCommand } from './standby-node.ts';
+import { listPlacementConditions } from './placement.ts';
+import { listRebootConditions } from './reboot.ts';
+import { listStandbyConditions, loadReplicatedDiskCommands } from './standby-node.ts';
 
 const aspectSchema = z.enum(['placement', 'fencing', 'standby', 'reboot', 'client']);
 type Aspect = z.infer<typeof aspectSchema>;
@@ -53,7 +54,7 @@ const message = defineMessages({
     `${node} is not online in the cluster, so it could not take over.`,
   'failover.no-votes': ({ node }: Strings<'node'>) =>
     `Corosync on ${node} did not report its votes.`,
-  'failover.no-answer': ({ machine }: Strings<'machine'>) =>
+  'failover.no-result': ({ machine }: Strings<'machine'>) =>
     `A command that tests the failover did not finish on ${machine}. The VM may be busy, or the cluster may have changed during the check.`,
   'failover.unreadable': ({ error }: Strings<'error'>) =>
     `halab could not evaluate a command that tests the failover: ${error}.`,
@@ -67,19 +68,20 @@ export const failoverCheck = defineCheck(schema, {
   describe: () => message('failover.expected'),
   needsMembership: true,
   getMachines: (_, machines) => machines.map(({ name }) => name),
-  getCommands: (_, machines) => [{ run: loadApacheConfigCommand(), on: getNodeNames(machines) }],
+  getCommands: (_, machines) =>
+    loadReplicatedDiskCommands().map((run) => ({ run, on: getNodeNames(machines) })),
   getFollowUpCommands(spec, context) {
-    const plan = planQuestions(spec, context);
+    const plan = planConditions(spec, context);
     return (isFinding(plan) ? [] : plan)
-      .flatMap(([, questions]) => questions.flatMap(({ queries }) => queries))
+      .flatMap(([, conditions]) => conditions.flatMap(({ queries }) => queries))
       .map(({ machine, run }) => ({ run, on: [machine] }));
   },
   evaluate(spec, context) {
-    const plan = planQuestions(spec, context);
+    const plan = planConditions(spec, context);
     if (isFinding(plan)) return plan;
     const problems = plan
-      .flatMap(([, questions]) => questions)
-      .flatMap((question) => answerQuestion(question, context.state) ?? []);
+      .flatMap(([, conditions]) => conditions)
+      .flatMap((condition) => evaluateCondition(condition, context.state) ?? []);
     return (
       problems.find(({ status }) => status === 'failed') ??
       problems[0] ??
@@ -88,19 +90,19 @@ export const failoverCheck = defineCheck(schema, {
   },
 });
 
-/** Returns the questions of each aspect that applies, or the reason why none can be asked. */
-function planQuestions(
+/** Returns the conditions of each aspect that applies, or the reason why none can be tested. */
+function planConditions(
   { skip = [] }: Spec,
   context: CheckContext,
-): [Aspect, Question[]][] | Finding {
-  const questions = listQuestionsByAspect(context);
-  if (isFinding(questions)) return questions;
+): [Aspect, Condition[]][] | Finding {
+  const conditions = listConditionsByAspect(context);
+  if (isFinding(conditions)) return conditions;
   return aspectSchema.options
-    .filter((aspect) => !skip.includes(aspect) && questions[aspect].length > 0)
-    .map((aspect) => [aspect, questions[aspect]]);
+    .filter((aspect) => !skip.includes(aspect) && conditions[aspect].length > 0)
+    .map((aspect) => [aspect, conditions[aspect]]);
 }
 
-function listQuestionsByAspect(context: CheckContext): Record<Aspect, Question[]> | Finding {
+function listConditionsByAspect(context: CheckContext): Record<Aspect, Condition[]> | Finding {
   const nodeNames = getNodeNames(context.machines);
   const nodes = requireMachines(context.state, nodeNames);
   if (isFinding(nodes)) return nodes;
@@ -109,11 +111,11 @@ function listQuestionsByAspect(context: CheckContext): Record<Aspect, Question[]
   const cluster = { nodes, client: client?.name, addresses };
   if (nodes.some(({ units }) => units['heartbeat.service']?.active === 'active')) {
     return {
-      placement: listHeartbeatPlacementQuestions(cluster, context),
+      placement: listHeartbeatPlacementConditions(cluster, context),
       fencing: [],
-      standby: listHeartbeatStandbyQuestions(cluster),
-      reboot: listHeartbeatRebootQuestions(cluster, context),
-      client: listHeartbeatClientQuestions(cluster),
+      standby: listHeartbeatStandbyConditions(cluster),
+      reboot: listHeartbeatRebootConditions(cluster, context),
+      client: listHeartbeatClientConditions(cluster),
     };
   }
   const view = getClusterView(context);
@@ -127,24 +129,24 @@ function listQuestionsByAspect(context: CheckContext): Record<Aspect, Question[]
   if (silent !== undefined) return unknown(message('failover.no-votes', { node: silent.name }));
   const pacemaker = { ...cluster, view };
   return {
-    placement: listPlacementQuestions(pacemaker),
-    fencing: isFencingEnabled(view.cib, view.status) ? listFenceDeviceQuestions(pacemaker) : [],
-    standby: listStandbyQuestions(pacemaker),
-    reboot: listRebootQuestions(pacemaker),
-    client: listClientQuestions(pacemaker),
+    placement: listPlacementConditions(pacemaker),
+    fencing: isFencingEnabled(view.cib, view.status) ? listFenceDeviceConditions(pacemaker) : [],
+    standby: listStandbyConditions(pacemaker),
+    reboot: listRebootConditions(pacemaker),
+    client: listClientConditions(pacemaker),
   };
 }
 
-function answerQuestion({ queries, evaluate }: Question, state: ClusterState): Finding | null {
-  const answers: Answer[] = [];
+function evaluateCondition({ queries, evaluate }: Condition, state: ClusterState): Finding | null {
+  const results: QueryResult[] = [];
   for (const { machine, run } of queries) {
     const machineState = state.machines[machine];
     const result = machineState?.reachable ? machineState.commandOutputs[run] : undefined;
-    if (result?.exitCode == null) return unknown(message('failover.no-answer', { machine }));
-    answers.push({ output: result.output, exitCode: result.exitCode });
+    if (result?.exitCode == null) return unknown(message('failover.no-result', { machine }));
+    results.push({ output: result.output, exitCode: result.exitCode });
   }
   try {
-    return evaluate(...answers);
+    return evaluate(...results);
   } catch (error) {
     return unknown(message('failover.unreadable', { error: (error as Error).message }));
   }

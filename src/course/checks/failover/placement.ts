@@ -9,25 +9,20 @@ import type {
   CorosyncState,
   RunningResource,
 } from '../../../cluster/stacks/pacemaker/state.ts';
+import { formatList } from '../../../util/format-list.ts';
 import { isFenceAgent } from '../../agents/fencing.ts';
 import { isFencingEnabled } from '../cluster-options.ts';
 import { type ClusterView, getActiveNodes, getInstances, isInstanceOf } from '../cluster-view.ts';
-import {
-  defineMessages,
-  formatList,
-  type Message,
-  type Strings,
-  withRelated,
-} from '../messages.ts';
+import { defineMessages, type Message, type Strings, withRelated } from '../messages.ts';
 import { loadScriptCommand } from '../script-command.ts';
 import { type Finding, failed, misconfigured, unknown } from '../verdict.ts';
 import {
-  answerFromState,
-  formatExcerpt,
+  type Condition,
+  createStateCondition,
   listNodeFailures,
   type PacemakerCluster,
-  type Question,
-} from './question.ts';
+  summarizeResult,
+} from './condition.ts';
 import { listActiveResources } from './resources.ts';
 
 type Failure = Strings<'node'> & { ids: string[] };
@@ -53,12 +48,12 @@ const message = defineMessages({
 });
 
 /**
- * Asks Pacemaker's scheduler, for each node in turn, what it would do if that node failed. Every
- * active resource must end up running in its present role. If fencing is enabled, no resource of
- * the failed node may count as stopped before that node has been fenced.
+ * Simulates the failure of each node with Pacemaker's scheduler. Every active resource must end up
+ * running in its present role. If fencing is enabled, no resource of the failed node may count as
+ * stopped before that node has been fenced.
  */
-export const listPlacementQuestions = (cluster: PacemakerCluster): Question[] => [
-  answerFromState(checkResourcesAreManaged(cluster.view)),
+export const listPlacementConditions = (cluster: PacemakerCluster): Condition[] => [
+  createStateCondition(checkResourcesAreManaged(cluster.view)),
   ...listSimulations(cluster),
 ];
 
@@ -72,7 +67,7 @@ function checkResourcesAreManaged({ status }: ClusterView): Finding | null {
     : failed(message('failover.unmanaged', { id: unmanaged.id }));
 }
 
-const listSimulations = (cluster: PacemakerCluster): Question[] =>
+const listSimulations = (cluster: PacemakerCluster): Condition[] =>
   listNodeFailures(cluster).map(({ failed: { name: node, corosync }, survivor }) => {
     const hasQuorum = hasQuorumWithout(corosync?.nodeId, survivor.corosync);
     const variables = { failed_node: node, has_quorum: String(hasQuorum) };
@@ -80,9 +75,9 @@ const listSimulations = (cluster: PacemakerCluster): Question[] =>
       queries: [
         { machine: survivor.name, run: loadScriptCommand('simulate-node-failure.sh', variables) },
       ],
-      evaluate(answer) {
-        if (answer.exitCode !== 0) throw new Error(formatExcerpt(answer));
-        const [graph = '', status = ''] = answer.output.split(/^---$/m);
+      evaluate(result) {
+        if (result.exitCode !== 0) throw new Error(summarizeResult(result));
+        const [graph = '', status = ''] = result.output.split(/^---$/m);
         const simulated = parseCrmMon(status).resources;
         const unscored = findUnscoredClone(cluster.view, survivor.name, simulated);
         if (unscored !== undefined)

@@ -4,15 +4,15 @@ import { defineMessages, type Strings } from '../messages.ts';
 import { loadScriptCommand } from '../script-command.ts';
 import { type Finding, misconfigured } from '../verdict.ts';
 import {
-  answerFromState,
   type Cluster,
-  formatExcerpt,
+  type Condition,
+  createStateCondition,
   listNodeFailures,
   listSharedDrbdResources,
   type PacemakerCluster,
-  type Question,
   splitLines,
-} from './question.ts';
+  summarizeResult,
+} from './condition.ts';
 import {
   type ClusterMount,
   isCloned,
@@ -45,38 +45,38 @@ const message = defineMessages({
     `The running Corosync on ${node} and its corosync.conf disagree about "${setting}", so a reboot would change how quorum is decided.`,
 });
 
-/** Asks whether the files on disk would give the same cluster after a reboot of any node. */
-export function listRebootQuestions(cluster: PacemakerCluster): Question[] {
+/** The files on disk must give the same cluster after a reboot of any node. */
+export function listRebootConditions(cluster: PacemakerCluster): Condition[] {
   const { view, nodes } = cluster;
   const managedUnits = listActiveResources(view)
     // A cloned service may start at boot, because it runs everywhere. DRBD must not.
     .filter((resource) => !isCloned(resource, view) || resource.agent === 'ocf:linbit:drbd')
     .flatMap(({ agent, parameters }) => getAgentUnits(agent, parameters));
   return [
-    ...listCorosyncQuestions(cluster),
-    ...nodes.map((node) => answerFromState(checkQuorumIsSaved(node))),
-    ...listBootQuestions(cluster, listClusterMounts(view), managedUnits),
+    ...listCorosyncConditions(cluster),
+    ...nodes.map((node) => createStateCondition(checkQuorumIsSaved(node))),
+    ...listBootConditions(cluster, listClusterMounts(view), managedUnits),
   ];
 }
 
 /**
- * Asks the questions about a reboot that apply to every cluster stack.
+ * Lists the conditions for a safe reboot that apply to both Pacemaker and Heartbeat.
  * @param managedUnits The systemd units that only the cluster may start.
  */
-export const listBootQuestions = (
+export const listBootConditions = (
   cluster: Cluster,
   mounts: readonly ClusterMount[],
   managedUnits: readonly string[],
-): Question[] =>
+): Condition[] =>
   cluster.nodes.flatMap((node) => [
-    answerFromState(checkClusterUnitsStartAtBoot(node, cluster)),
-    ...(mounts.length === 0 ? [] : [askAboutFstab(node.name, mounts)]),
-    ...(managedUnits.length === 0 ? [] : [askAboutManagedUnits(node.name, managedUnits)]),
+    createStateCondition(checkClusterUnitsStartAtBoot(node, cluster)),
+    ...(mounts.length === 0 ? [] : [createFstabCondition(node.name, mounts)]),
+    ...(managedUnits.length === 0 ? [] : [createManagedUnitsCondition(node.name, managedUnits)]),
     ...listSharedDrbdResources(cluster)
       .filter((shared) => shared.node === node.name)
       .flatMap(({ resource }) => [
-        askAboutDrbdConfig(node.name, resource.name),
-        askAboutDrbdModule(node.name),
+        createDrbdConfigCondition(node.name, resource.name),
+        createDrbdModuleCondition(node.name),
       ]),
   ]);
 
@@ -99,7 +99,7 @@ function checkClusterUnitsStartAtBoot(
   return unit === undefined ? null : misconfigured(message('failover.not-at-boot', { node, unit }));
 }
 
-const askAboutFstab = (node: string, mounts: readonly ClusterMount[]): Question => ({
+const createFstabCondition = (node: string, mounts: readonly ClusterMount[]): Condition => ({
   // --evaluate resolves UUID= and LABEL= to device names.
   queries: [{ machine: node, run: 'findmnt --fstab --evaluate -rno SOURCE,TARGET,OPTIONS' }],
   evaluate({ output }) {
@@ -121,7 +121,7 @@ const askAboutFstab = (node: string, mounts: readonly ClusterMount[]): Question 
   },
 });
 
-const askAboutManagedUnits = (node: string, units: readonly string[]): Question => ({
+const createManagedUnitsCondition = (node: string, units: readonly string[]): Condition => ({
   queries: [
     {
       machine: node,
@@ -136,40 +136,40 @@ const askAboutManagedUnits = (node: string, units: readonly string[]): Question 
   },
 });
 
-const askAboutDrbdModule = (node: string): Question => ({
+const createDrbdModuleCondition = (node: string): Condition => ({
   queries: [{ machine: node, run: 'modprobe --show-depends drbd | tail -n 1' }],
   // An "install" rule in modprobe.d replaces the loading of the module with its own command.
-  evaluate: (answer) =>
-    /^(insmod|builtin) |modprobe .*(--ignore-install|-i) /.test(answer.output)
+  evaluate: (result) =>
+    /^(insmod|builtin) |modprobe .*(--ignore-install|-i) /.test(result.output)
       ? null
       : misconfigured(
-          message('failover.drbd-module-blocked', { node, output: formatExcerpt(answer) }),
+          message('failover.drbd-module-blocked', { node, output: summarizeResult(result) }),
         ),
 });
 
-const askAboutDrbdConfig = (node: string, resource: string): Question => ({
+const createDrbdConfigCondition = (node: string, resource: string): Condition => ({
   queries: [{ machine: node, run: loadScriptCommand('compare-drbd-config.sh', { resource }) }],
-  evaluate(answer) {
-    if (answer.exitCode !== 0)
+  evaluate(result) {
+    if (result.exitCode !== 0)
       return misconfigured(
-        message('failover.drbd-config-invalid', { node, error: formatExcerpt(answer) }),
+        message('failover.drbd-config-invalid', { node, error: summarizeResult(result) }),
       );
-    return /^drbd(setup|meta)/m.test(answer.output)
+    return /^drbd(setup|meta)/m.test(result.output)
       ? misconfigured(message('failover.drbd-config-differs', { node, resource }))
       : null;
   },
 });
 
-function listCorosyncQuestions(cluster: Cluster): Question[] {
+function listCorosyncConditions(cluster: Cluster): Condition[] {
   const run = loadScriptCommand('read-corosync-settings.sh');
   return listNodeFailures(cluster).map(({ failed: { name: node }, survivor: { name: other } }) => ({
     queries: [node, other].map((machine) => ({ machine, run })),
     evaluate(own, others) {
       if (own.exitCode !== 0)
         return misconfigured(
-          message('failover.corosync-conf-invalid', { node, error: formatExcerpt(own) }),
+          message('failover.corosync-conf-invalid', { node, error: summarizeResult(own) }),
         );
-      // The question about the other node reports that node's error.
+      // The other node has its own condition, which reports that error.
       if (others.exitCode !== 0) return null;
       const present = splitLines(others.output);
       const [key] =

@@ -1,20 +1,21 @@
 import type { CibResource } from '../../../cluster/stacks/pacemaker/state.ts';
 import type { ReachableMachine } from '../../../cluster/state.ts';
+import { shellQuote } from '../../../util/quote.ts';
 import { findAgent, getAgentUnits } from '../../agents/index.ts';
 import { getActiveNodes } from '../cluster-view.ts';
 import { defineMessages, type Strings } from '../messages.ts';
 import { loadScriptCommand } from '../script-command.ts';
 import { failed, misconfigured } from '../verdict.ts';
 import {
-  type Answer,
   type Cluster,
-  formatExcerpt,
+  type Condition,
   listNodeFailures,
   listSharedDrbdResources,
   type PacemakerCluster,
-  type Question,
+  type QueryResult,
   splitLines,
-} from './question.ts';
+  summarizeResult,
+} from './condition.ts';
 import { isCloned, listActiveResources, listClusterMounts } from './resources.ts';
 
 type Start = Strings<'id' | 'node'>;
@@ -34,6 +35,10 @@ const message = defineMessages({
     directive,
   }: Strings<'node' | 'other' | 'directive'>) =>
     `Apache's configuration on ${node} lacks "${directive}", which it has on ${other}. Apache would therefore behave differently after a failover.`,
+  'failover.apache-local-only': ({ id }: Strings<'id'>) =>
+    `The configuration of ${id} has no Listen directive for an address that clients can reach, so Apache would serve no clients after its next start.`,
+  'failover.link-target-missing': ({ node, other, path }: Strings<'node' | 'other' | 'path'>) =>
+    `A symbolic link on the replicated disk points to ${path}, which exists on ${other} but not on ${node}. The link would be broken after a failover.`,
   'failover.parameter-differs': ({ id, name, node, other }: Start & Strings<'name' | 'other'>) =>
     `A rule gives the parameter "${name}" of ${id} different values on ${node} and ${other}, so the resource would not be the same after a failover.`,
   'failover.drbd-handler-missing': ({
@@ -46,23 +51,24 @@ const message = defineMessages({
     `On ${node}, the DRBD resource ${resource} is not connected with both disks UpToDate, so a failover could lose data or fail. Run "sudo drbdadm status" to see its state.`,
 });
 
-/** Asks whether each node has what it needs to start each active resource, without starting it. */
-export function listStandbyQuestions(cluster: PacemakerCluster): Question[] {
+/** Each node must have what it needs to start each active resource. Nothing is started. */
+export function listStandbyConditions(cluster: PacemakerCluster): Condition[] {
   return [
-    ...listDrbdQuestions(cluster),
+    ...listDrbdConditions(cluster),
     ...listActiveResources(cluster.view).flatMap((resource) => [
       ...cluster.nodes.flatMap((node) => [
-        ...listAgentQuestions(resource, node, cluster),
-        ...listUnitQuestions(resource, node, cluster),
+        ...listAgentConditions(resource, node, cluster),
+        ...listUnitConditions(resource, node, cluster),
       ]),
-      ...listApacheQuestions(resource, cluster),
+      ...listApacheConditions(resource, cluster),
     ]),
-    ...listParameterQuestions(cluster),
+    ...listParameterConditions(cluster),
+    ...listLinkConditions(cluster),
   ];
 }
 
-/** Asks whether each DRBD resource is replicating, and whether its fencing handlers can run. */
-export const listDrbdQuestions = (cluster: Cluster): Question[] =>
+/** Each DRBD resource must be replicating, and its fencing handlers must be executable. */
+export const listDrbdConditions = (cluster: Cluster): Condition[] =>
   listSharedDrbdResources(cluster).map(
     ({ node, resource: { name: resource, volumes, peers } }) => ({
       queries: [
@@ -92,11 +98,11 @@ const namesUnmountedPath = (text: string, node: ReachableMachine, { view }: Pace
       text.split(/[\s'"]/).some((word) => `${word}/`.startsWith(`${directory}/`)),
     );
 
-function listAgentQuestions(
+function listAgentConditions(
   resource: CibResource,
   node: ReachableMachine,
   cluster: PacemakerCluster,
-): Question[] {
+): Condition[] {
   const { id, agent, parameters } = resource;
   const [agentClass, provider, type] = agent.split(':');
   if (agentClass !== 'ocf') return [];
@@ -112,30 +118,34 @@ function listAgentQuestions(
   return [
     {
       queries: [{ machine: node.name, run }],
-      evaluate: (answer) => reportInvalidResource(id, node, answer),
+      evaluate: (result) => reportInvalidResource(id, node, result),
     },
   ];
 }
 
-const reportInvalidResource = (id: string, { name: node }: ReachableMachine, answer: Answer) =>
-  answer.exitCode === 0
+const reportInvalidResource = (
+  id: string,
+  { name: node }: ReachableMachine,
+  result: QueryResult,
+) =>
+  result.exitCode === 0
     ? null
     : misconfigured(
-        message('failover.invalid-resource', { id, node, error: formatExcerpt(answer) }),
+        message('failover.invalid-resource', { id, node, error: summarizeResult(result) }),
       );
 
-function listUnitQuestions(
+function listUnitConditions(
   { id, agent, parameters }: CibResource,
   machine: ReachableMachine,
   cluster: PacemakerCluster,
-): Question[] {
+): Condition[] {
   const unit = findAgent(agent)?.startsUnit ? getAgentUnits(agent, parameters)[0] : undefined;
   if (unit === undefined) return [];
   const start = { id, node: machine.name };
   const isActiveHere = getActiveNodes(cluster.view.status, id).includes(machine.name);
-  const evaluate = (answer: Answer) => {
-    if (answer.exitCode !== 0) throw new Error(formatExcerpt(answer));
-    for (const line of splitLines(answer.output)) {
+  const evaluate = (result: QueryResult) => {
+    if (result.exitCode !== 0) throw new Error(summarizeResult(result));
+    for (const line of splitLines(result.output)) {
       const [name = '', state = '', activeState] = line.split(' ');
       if (name === 'missing') {
         if (namesUnmountedPath(state, machine, cluster)) continue;
@@ -152,18 +162,38 @@ function listUnitQuestions(
   return [{ queries: [{ machine: machine.name, run }], evaluate }];
 }
 
-/** Returns the command whose output lets a node test an Apache configuration that it cannot read. */
-export const loadApacheConfigCommand = (): string => loadScriptCommand('print-apache-config.sh');
+const loadApacheConfigCommand = (): string => loadScriptCommand('print-apache-config.sh');
+const loadLinkTargetsCommand = (): string => loadScriptCommand('list-local-link-targets.sh');
+
+/** Returns the commands that read from the replicated disk what the standby node cannot read. */
+export const loadReplicatedDiskCommands = (): string[] => [
+  loadApacheConfigCommand(),
+  loadLinkTargetsCommand(),
+];
+
+/** A local file that a symbolic link on the replicated disk points to must exist on each node. */
+const listLinkConditions = (cluster: Cluster): Condition[] =>
+  listNodeFailures(cluster).flatMap(({ failed: active, survivor: { name: node } }) =>
+    splitLines(active.commandOutputs[loadLinkTargetsCommand()]?.output ?? '').map((path) => ({
+      queries: [{ machine: node, run: `test -e ${shellQuote(path)}` }],
+      evaluate: ({ exitCode }) =>
+        exitCode === 0
+          ? null
+          : misconfigured(
+              message('failover.link-target-missing', { node, other: active.name, path }),
+            ),
+    })),
+  );
 
 /**
- * Asks Apache to parse its configuration on each node, and compares it with the active node's. If
+ * Apache's configuration must be valid on each node, and the same as on the active node. If
  * the main file is on a disk that the standby node has not mounted, that node tests a copy, which
  * still includes the node's own modules and log directory.
  */
-function listApacheQuestions(
+function listApacheConditions(
   { id, agent, parameters }: CibResource,
   cluster: PacemakerCluster,
-): Question[] {
+): Condition[] {
   if (!getAgentUnits(agent, parameters).includes('apache2.service')) return [];
   const configFile = parameters.configfile ?? '/etc/apache2/apache2.conf';
   return listNodeFailures(cluster)
@@ -180,6 +210,8 @@ function listApacheQuestions(
       })),
       evaluate(onActive, onStandby) {
         if (onActive.exitCode !== 0) return reportInvalidResource(id, active, onActive);
+        if (!/^Listen /m.test(onActive.output))
+          return misconfigured(message('failover.apache-local-only', { id }));
         if (onStandby.exitCode !== 0) {
           const isExpected = namesUnmountedPath(onStandby.output, standby, cluster);
           return isExpected ? null : reportInvalidResource(id, standby, onStandby);
@@ -195,18 +227,18 @@ function listApacheQuestions(
 }
 
 /**
- * Asks Pacemaker to evaluate each resource's rules for each node. The parameters must be the same
- * everywhere, except those that describe the node, such as the name of its network interface.
+ * Each resource must have the same parameters on every node after Pacemaker has applied its rules.
+ * Parameters that describe the node, such as the name of its network interface, may differ.
  */
-const listParameterQuestions = (cluster: PacemakerCluster): Question[] =>
+const listParameterConditions = (cluster: PacemakerCluster): Condition[] =>
   listNodeFailures(cluster).map(({ failed: { name: node }, survivor: { name: other } }) => ({
     queries: [node, other].map((name) => ({
       machine: name,
       run: loadScriptCommand('read-node-parameters.sh', { node: name }),
     })),
     evaluate(first, second) {
-      for (const answer of [first, second])
-        if (answer.exitCode !== 0) throw new Error(formatExcerpt(answer));
+      for (const result of [first, second])
+        if (result.exitCode !== 0) throw new Error(summarizeResult(result));
       const present = splitLines(second.output);
       for (const line of splitLines(first.output).filter((its) => !present.includes(its))) {
         const [id = '', name = ''] = line.split(' ');

@@ -1,5 +1,6 @@
 #!/bin/bash
-# Lets Apache parse its configuration. On success, prints the directives that decide what it serves.
+# Lets Apache parse its configuration. On success, prints the directives that decide what it serves
+# and to whom. A Listen directive is reduced to its port, and omitted if clients cannot reach it.
 #
 # Inputs:
 #   config_file  Apache's main configuration file
@@ -19,7 +20,8 @@ output=$(apache2ctl -f "$config_file" -T -t -D DUMP_INCLUDES 2>&1) || {
 # shellcheck disable=SC2016  # this is an awk program
 sed -n 's/^ *([0-9*]*) //p' <<< "$output" | xargs -d '\n' awk '
   { gsub(/"/, ""); sub(/\/$/, "") }
+  $1 == "Listen" && $2 ~ /^(127\.|\[::1\]|localhost)/ { next }
   $1 == "Listen" { sub(/.*:/, "", $2) }
   $1 == "LoadModule" { NF = 2 }
-  $1 ~ /^(Listen|LoadModule|DocumentRoot|Alias|ScriptAlias|SetHandler)$/ { $1 = $1; print }
+  $1 ~ /^(Listen|LoadModule|DocumentRoot|Alias|ScriptAlias|SetHandler|Require)$/ { $1 = $1; print }
 ' | sort -u

@@ -1,12 +1,13 @@
 import { join } from 'node:path';
 import { getBuildDir } from '../../../util/build-location.ts';
+import { formatList } from '../../../util/format-list.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { vagrantDir } from '../../../util/paths.ts';
 import { formatShellCommand } from '../../../util/quote.ts';
 import type { Arch } from '../../providers/names.ts';
 import { REQUIRED_SUBORDINATE_IDS } from '../facts.ts';
 import type { Component } from '../packages.ts';
-import { createInstallFix, formatList } from '../remedies.ts';
+import { createInstallFix } from '../remedies.ts';
 import {
   getFirstLine,
   getGuestArch,

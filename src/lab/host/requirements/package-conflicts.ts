@@ -1,6 +1,7 @@
+import { formatList } from '../../../util/format-list.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import type { Finding } from '../findings.ts';
-import { createVagrantUpgradeFix, formatList } from '../remedies.ts';
+import { createVagrantUpgradeFix } from '../remedies.ts';
 import { getProviderRequirements, type HostContext, isInstalled } from '../requirement.ts';
 
 /**

@@ -1,6 +1,7 @@
+import { formatList } from '../../../util/format-list.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { getOutdatedQemuVersion } from '../packages.ts';
-import { createInstallFix, formatList } from '../remedies.ts';
+import { createInstallFix } from '../remedies.ts';
 import {
   evaluateExecutable,
   getProviderRequirements,

@@ -1,4 +1,4 @@
-import { formatList } from '../remedies.ts';
+import { formatList } from '../../../util/format-list.ts';
 import type { RequirementCheck } from '../requirement.ts';
 
 /**

@@ -1,4 +1,5 @@
 import type { ReachableMachine } from '../../../cluster/state.ts';
+import { summarizeOutput } from '../../../util/excerpt.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Finding } from '../verdict.ts';
 
@@ -9,22 +10,22 @@ export interface Query {
 }
 
 /** The result of a query that finished in time. `output` includes standard error. */
-export interface Answer {
+export interface QueryResult {
   readonly output: string;
   readonly exitCode: number;
 }
 
 /** One condition that a failover depends on, with the commands that are needed to verify it. */
-export interface Question {
+export interface Condition {
   readonly queries: readonly Query[];
   /**
-   * Returns the problem, or null if the condition holds. Receives one answer per query, in order.
-   * @throws If an answer cannot be parsed. The check then reports "unknown".
+   * Returns the problem, or null if the condition holds. Receives one result per query, in order.
+   * @throws If an result cannot be parsed. The check then reports "unknown".
    */
-  readonly evaluate: (...answers: Answer[]) => Finding | null;
+  readonly evaluate: (...results: QueryResult[]) => Finding | null;
 }
 
-/** The cluster that the questions are about. All of its nodes are reachable. */
+/** The cluster that the conditions are about. All of its nodes are reachable. */
 export interface Cluster {
   readonly nodes: readonly ReachableMachine[];
   /** A reachable VM outside the cluster, which can act as a client. */
@@ -37,8 +38,8 @@ export interface PacemakerCluster extends Cluster {
   readonly view: ClusterView;
 }
 
-/** Creates a question that the cluster state already answers, so it needs no command. */
-export const answerFromState = (finding: Finding | null): Question => ({
+/** Creates a condition that needs no command, because the cluster state already decides it. */
+export const createStateCondition = (finding: Finding | null): Condition => ({
   queries: [],
   evaluate: () => finding,
 });
@@ -66,10 +67,6 @@ export const splitLines = (output: string): string[] =>
     .map((line) => line.trim())
     .filter((line) => line !== '');
 
-const MAX_EXCERPT_LENGTH = 200;
-
 /** Shortens a command's output to one line that a message can quote. */
-export function formatExcerpt({ output, exitCode }: Answer): string {
-  const line = splitLines(output).join(' ').replace(/\.$/, '') || `exit code ${exitCode}`;
-  return line.length > MAX_EXCERPT_LENGTH ? `${line.slice(0, MAX_EXCERPT_LENGTH)} ...` : line;
-}
+export const summarizeResult = ({ output, exitCode }: QueryResult): string =>
+  summarizeOutput(output).replace(/\.$/, '') || `exit code ${exitCode}`;

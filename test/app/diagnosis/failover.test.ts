@@ -1,0 +1,29 @@
+import { describe, expect, it } from 'vitest';
+import { createFailoverFinding } from '../../../src/app/diagnosis/failover.ts';
+import { FAILOVER_FIXTURES } from '../../fixtures/failover-states.ts';
+import { machines, recordedState } from '../../fixtures/load.ts';
+
+const diagnose = (name: string) =>
+  createFailoverFinding(recordedState(name, FAILOVER_FIXTURES), machines, 'default');
+
+describe('the failover finding of halab doctor', () => {
+  it('says that a fenced cluster would survive the loss of either node', () => {
+    const { status, found } = diagnose('as-taught');
+    expect(status).toBe('ok');
+    expect(found).toMatch(/^the cluster would survive the loss of either node\. /);
+  });
+
+  it('mentions the risk of a split brain if fencing is disabled', () => {
+    const { status, found } = diagnose('fencing-disabled');
+    expect(status).toBe('ok');
+    expect(found).toContain('fencing is disabled, so a network failure may cause a split brain');
+    expect(found).not.toContain('survive the loss');
+  });
+
+  it('warns about a cluster that could not fail over', () => {
+    expect(diagnose('swapped-plugs')).toMatchObject({
+      status: 'warning',
+      found: expect.stringContaining('that plug belongs to'),
+    });
+  });
+});

@@ -38,7 +38,7 @@ const failover: readonly LabView[] = [
     })),
     address: { ...healthy.address, holders: [] },
     client: { from: 'storage', results: [...answered(180), ...lost(9)].map(parseSample) },
-    drill: { title: 'Cut the power of the active node', since: ago(10) },
+    drill: { title: 'Cut the power to the active node', since: ago(10) },
   },
   buildTestView(recordedState('one-node-down'), {
     progress,
@@ -49,7 +49,7 @@ const failover: readonly LabView[] = [
       lastDrill: null,
       steps: {
         '1 drill': {
-          ...{ title: 'Cutting the power of node2', text: 'until the client has an answer again' },
+          ...{ title: 'Cutting the power to node2', text: 'until the client has an answer again' },
           ...{ since: ago(35), pid: 1 },
         },
       },

@@ -19,7 +19,7 @@ tasks:
       - address: { ip: "{{vip}}", on: one-node, managed: true }
     hints:
       - You set this directive when you first wrote ha.cf. Change it on both nodes.
-      - Set auto_failback to off in ha.cf. Heartbeat read the file at startup, so it needs a reload. You do not have to stop it.
+      - Set auto_failback to off in ha.cf. Heartbeat read the file at startup, so tell it to reload its configuration. You do not have to stop Heartbeat.
       - |
         On both nodes:
 

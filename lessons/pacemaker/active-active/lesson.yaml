@@ -174,7 +174,7 @@ tasks:
       - resource: *wiki
       - resource: *tickets
     hints:
-      - Nothing ties the services to their current nodes yet. A location constraint gives a resource a score on a node. You used one in the virtual IP lesson.
+      - Nothing ties the services to their current nodes yet. A location constraint gives a resource a score on a node. You saw one in the virtual IP lesson.
       - Give the preferred node a positive score, such as 50. Do not ban the other node, or the service cannot fail over to it. Apply the constraints to the groups, so that each moves as a unit.
       - |
         With pcs:
@@ -378,7 +378,8 @@ tasks:
         node1$ sudo pcs node unstandby --all
         ```
 
-        With crmsh, run this on the node in standby. It is harmless on the other:
+        With crmsh, run this on the node in standby. It is harmless on the
+        other node:
 
         ```text on=nodes
         $ sudo crm node online
@@ -395,7 +396,7 @@ tasks:
             crm node online "$node"
 drills:
   - id: power-cut
-    title: Cut the power of the node that runs the tickets group
+    title: Cut the power to the node that runs the tickets group
     active: { agent: "systemd:tickets" }
     fault: { power-off: "{{active}}" }
     outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vip2}}/", from: storage, maxSeconds: 120, minSeconds: 0 }
@@ -421,7 +422,7 @@ takeaways:
   - In this active/active cluster, each node runs its own service and is the failover target for the other. The term can also mean one service that runs on all nodes.
   - If each node is more than half loaded, the survivor cannot carry both services, and one failure takes down both nodes.
   - A location constraint gives a service a preferred node. An anti-colocation, which has a negative score, keeps two services apart.
-  - With an anti-colocation of -INFINITY, one service stops when only one node is left. A finite score lets them share that node. This holds only for colocations; a negative location score can ban even the last node.
-  - The total score decides on failback. Stickiness holds a service in place, while its location preference and the anti-colocation work to move it.
+  - With an anti-colocation of -INFINITY, one service stops when only one node is left. A finite score lets the two services share that node. This holds only for colocations; a negative location score can ban even the last node.
+  - The total scores determine whether a service fails back. Stickiness holds a service in place, while its location preference and the anti-colocation work to move it.
   - Each service needs its own address and its own storage. An ordinary file system can be mounted on only one node at a time.
 manPages: ["crm_simulate(8)", "crm_mon(8)", "ocf_heartbeat_IPaddr2(7)", "pcs(8)", "crm(8)"]

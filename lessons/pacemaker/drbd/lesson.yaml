@@ -121,7 +121,7 @@ tasks:
       - drbd: { connected: true, disk: UpToDate }
     hints:
       - Both disks are Inconsistent because DRBD cannot know which one holds the right data. You know something about these disks that DRBD does not.
-      - Both disks are empty, so you can skip the initial sync. drbdadm(8) does that by creating a new UUID and clearing the bitmap.
+      - Both disks are empty, so you can skip the initial sync. Look in drbdadm(8) for the command that creates a new UUID (an identifier for the current version of the data) and clears the bitmap.
       - |
         ```
         node1$ sudo drbdadm new-current-uuid --clear-bitmap r0/0
@@ -459,7 +459,7 @@ drills:
       - promoted: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 }, monitor: true }
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
   - id: power-cut
-    title: Cut the power of the DRBD primary
+    title: Cut the power to the DRBD primary
     active: { agent: "ocf:heartbeat:Filesystem", with: { device: /dev/drbd0, directory: /srv/data } }
     fault: { power-off: "{{active}}" }
     timeout: 150
@@ -478,6 +478,6 @@ takeaways:
   - A node with an UpToDate disk can take over. A node with an Inconsistent disk cannot, because its sync is unfinished.
   - The bitmap in DRBD's metadata marks the blocks that the peer has missed, so a resync does not have to copy the whole disk.
   - A promotable clone runs on all nodes and is promoted on one.
-  - Colocate the file system with the Promoted role, and order it after the promote action. Waiting for the start is not enough.
+  - Colocate the file system with the Promoted role, and order it after the promote action. Ordering it after the clone's start action is not enough.
   - StandAlone means that a node has stopped trying to connect, most often because both nodes were primary. That is a split brain, and you must choose whose changes to discard.
 manPages: ["drbd.conf-8.4(5)", "drbdadm(8)", "drbdsetup(8)", "ocf_linbit_drbd(7)", "ocf_heartbeat_Filesystem(7)"]

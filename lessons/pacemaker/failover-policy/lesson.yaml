@@ -445,7 +445,7 @@ drills:
 takeaways:
   - A failure goes undetected until the next monitor operation, so the monitor interval adds to the outage.
   - migration-threshold sets how many failures force a resource off its node. failure-timeout sets when those failures expire.
-  - Stickiness decides what happens afterwards. Unless a location preference outweighs it, the service stays where it is running.
+  - Stickiness decides whether the service moves back after a failover. Unless a location preference outweighs the stickiness, the service stays where it is running.
   - A manual move creates a location constraint, which stays in effect until you clear it.
   - Unmanage a resource together with everything that it depends on. Otherwise its failure can still move the managed resources.
   - Pacemaker monitors an unmanaged resource but never acts on it. In maintenance mode, the monitors are paused too.

@@ -311,7 +311,7 @@ tasks:
         redo: mv /mnt/share/kept /mnt/share/from-storage
 drills:
   - id: power-cut
-    title: Cut the power of the active node
+    title: Cut the power to the active node
     compare: power cut, NFS server
     active: { agent: "ocf:heartbeat:exportfs", with: { directory: /srv/share } }
     fault: { power-off: "{{active}}" }

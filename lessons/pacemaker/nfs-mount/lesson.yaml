@@ -266,7 +266,7 @@ tasks:
         redo: configuration
 drills:
   - id: power-cut
-    title: Cut the power of the active node
+    title: Cut the power to the active node
     compare: power cut, virtual IP with an NFS mount
     active: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web } }
     fault: { power-off: "{{active}}" }

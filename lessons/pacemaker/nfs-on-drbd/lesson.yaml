@@ -469,7 +469,7 @@ tasks:
           systemctl start clerk@second
 drills:
   - id: power-cut
-    title: Cut the power of the NFS server
+    title: Cut the power to the NFS server
     active: *share
     fault: { power-off: "{{active}}" }
     outage: { command: next-number, from: storage, maxSeconds: 300, minSeconds: 0 }
@@ -521,7 +521,7 @@ takeaways:
   - "An NFS service consists of four resources that move together: the file system, the NFS server, the export and the address. The address starts last."
   - The client list tells a new server which clients may reclaim locks. Keep it on the replicated disk (nfs_shared_infodir), or a failover loses every lock.
   - Both nodes must use the same server scope (nfs_server_scope), or clients do not even try to reclaim their locks.
-  - Delegations can cost a lock during a failover. fs.leases-enable=0 prevents them by disabling file leases on the whole node.
-  - The grace period ends early once all clients have finished reclaiming. It runs its full length if a client stays away or uses NFSv4.0.
+  - Delegations can cause a client to lose a lock during a failover. fs.leases-enable=0 prevents them by disabling file leases on the whole node.
+  - The grace period ends early once all clients have finished reclaiming. It runs its full length if a client never comes back or uses NFSv4.0.
   - A hard mount waits for the server and loses nothing. A soft mount returns an error that the application must handle.
 manPages: ["ocf_heartbeat_nfsserver(7)", "ocf_heartbeat_exportfs(7)", "nfs(5)", "nfs.conf(5)", "nfsdcld(8)", "exports(5)"]

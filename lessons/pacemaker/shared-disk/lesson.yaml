@@ -319,7 +319,7 @@ tasks:
           sync --file-system /srv/shared
 drills:
   - id: power-cut
-    title: Cut the power of the node that has the mount
+    title: Cut the power to the node that has the mount
     active: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/shared } }
     fault: { power-off: "{{active}}" }
     timeout: 180

@@ -213,7 +213,7 @@ drills:
       - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, monitor: true }
       - address: { ip: "{{vip}}", on: one-node, managed: true }
   - id: power-cut
-    title: Cut the power of the active node
+    title: Cut the power to the active node
     compare: power cut, virtual IP
     active: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
     fault: { power-off: "{{active}}" }

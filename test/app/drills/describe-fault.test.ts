@@ -25,7 +25,7 @@ describe("a drill's fault", () => {
     [substituteActiveNode(scriptFault, 'node2'), 'The storage no longer lets node2 in'],
     [
       { kind: 'power-off', machine: 'node1', parameters: {} } as const,
-      'Cutting the power of node1',
+      'Cutting the power to node1',
     ],
     [
       { kind: 'stop-resource', machine: 'node1', parameters: { agent: 'systemd:cups' } } as const,

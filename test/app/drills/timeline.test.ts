@@ -26,7 +26,7 @@ function parseSvg(svg: string): { segments: readonly Rect[]; labels: readonly st
 
 it('draws the phases end to end, in proportion to their duration', () => {
   const { segments, labels } = parseSvg(
-    drawTimeline('The power of node1 is cut', [
+    drawTimeline('The power to node1 is cut', [
       {
         name: 'power-cut',
         seconds: 20,

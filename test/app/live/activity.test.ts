@@ -75,7 +75,7 @@ it("takes a drill's title from the lesson that was entered last before the drill
       progress: progress.reduce((current, enter) => enter(current), createEmptyProgress()),
     },
   );
-  expect(view.drill?.title).toBe('Cut the power of the NFS server');
+  expect(view.drill?.title).toBe('Cut the power to the NFS server');
 });
 
 describe('ping samples', () => {

@@ -229,7 +229,7 @@ function createRecordedActions(scenario: Scenario): LabActions {
         drill: drill.id,
         title: drill.title,
         passed,
-        fault: 'The power of node1 was cut.',
+        fault: 'The power to node1 was cut.',
         overload: null,
         outage: {
           ...outage,

@@ -61,9 +61,9 @@ const verdicts = [
 
 const drill: DrillResult = {
   drill: 'power-cut',
-  title: 'Cut the power of the active node',
+  title: 'Cut the power to the active node',
   passed: true,
-  fault: 'The power of node1 was cut.',
+  fault: 'The power to node1 was cut.',
   overload: null,
   outage: {
     seconds: 29.31,

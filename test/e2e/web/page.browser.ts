@@ -31,8 +31,8 @@ const createVerdict = (status: VerdictStatus, expectation: string, evidence: str
   ({ status, expectation, evidence }) as FormattedVerdict;
 const verdict = createVerdict('passed', 'The client gets a response again', '4.6 s');
 const result: DrillResult = {
-  ...{ drill: 'power-cut', title: 'Cut the power of the active node', passed: true },
-  fault: 'The power of node1 was cut.',
+  ...{ drill: 'power-cut', title: 'Cut the power to the active node', passed: true },
+  fault: 'The power to node1 was cut.',
   overload: null,
   outage: { ...recordedOutage('link-back'), limitSeconds: 120, verdict },
   verdicts: [],

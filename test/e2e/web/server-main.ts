@@ -46,7 +46,7 @@ const commands = {
   startDrill(): void {
     const last = progressAt('virtual-ip', 'return');
     courseState.update(() => markTaskDone(last, 'virtual-ip', 'return', '', new Date()));
-    logEvent('test', { type: 'step-started', step, title: 'Cutting the power of node2' });
+    logEvent('test', { type: 'step-started', step, title: 'Cutting the power to node2' });
     for (let second = 1; second <= 60; second += 1)
       logEvent('test', { type: 'step-progress', step, text: `${second} s at ${Date.now()}` });
     memory.fixture = () => 'one-node-down';

@@ -7,8 +7,8 @@ export const powerOff = {
     "The surviving node detects the failure after Corosync's token timeout. It takes over the resources once the failed node is fenced, or immediately if fencing is disabled.",
   durationSeconds: null,
   describe: (machine) => ({
-    inProgress: `Cutting the power of ${machine}`,
-    completed: `The power of ${machine} was cut.`,
+    inProgress: `Cutting the power to ${machine}`,
+    completed: `The power to ${machine} was cut.`,
   }),
   inject: ({ provider, machine }) => provider.powerOff(machine),
   async revert({ provider, machine, units, waitForRecovery }) {

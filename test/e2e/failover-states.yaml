@@ -333,3 +333,377 @@
     iptables -D INPUT -s 192.168.56.0/24 -p tcp --dport 80 -j ACCEPT
     iptables -D INPUT -i lo -p tcp --dport 80 -j ACCEPT
 
+
+- name: opt-in-without-standby
+  description: The cluster is opt-in (symmetric-cluster=false), and no location constraint enables the group on the standby node.
+  expected: failed
+  on: active
+  run: |
+    for pair in disk-clone:$active disk-clone:$standby fence:$active fence:$standby web:$active; do
+        rsc=${pair%:*} node=${pair#*:}
+        cibadmin --create --scope constraints --xml-text "<rsc_location id='allow-$rsc-$node' rsc='$rsc' node='$node' score='0'/>"
+    done
+    crm_attribute --name symmetric-cluster --update false
+
+- name: exclusive-discovery
+  description: A location preference for the active node has resource-discovery=exclusive, which restricts the group to that node.
+  expected: failed
+  on: active
+  run: |
+    cibadmin --create --scope constraints --xml-text "<rsc_location id='web-prefers-$active' rsc='web' node='$active' score='50' resource-discovery='exclusive'/>"
+
+- name: anti-colocation-reversed
+  description: A mandatory anti-colocation is the wrong way around, so the group yields to a reporting job that runs on the standby node.
+  expected: failed
+  on: active
+  run: |
+    cib=/run/kept-cib.xml
+    cibadmin --query > $cib
+    CIB_file=$cib cibadmin --create --scope resources --xml-text "<primitive id='reports' class='ocf' provider='pacemaker' type='Dummy'><operations><op id='reports-monitor' name='monitor' interval='30s' timeout='20s'/></operations></primitive>"
+    CIB_file=$cib cibadmin --create --scope constraints --xml-text "<rsc_location id='reports-avoid-$active' rsc='reports' node='$active' score='-INFINITY'/>"
+    CIB_file=$cib cibadmin --create --scope constraints --xml-text "<rsc_colocation id='web-apart-from-reports' rsc='web' with-rsc='reports' score='-INFINITY'/>"
+    cibadmin --replace --scope configuration --xml-file $cib
+    rm $cib
+  undo: |
+    crm_resource --resource reports --meta --set-parameter target-role --parameter-value Stopped || true
+    crm_resource --wait --timeout 60
+    cibadmin --delete-all --force --xpath "//constraints/*[@rsc='reports' or @with-rsc='reports']"
+
+- name: node-attribute-misspelled
+  description: A location rule requires the node attribute tier=production, but its value is misspelled on the standby node.
+  expected: failed
+  on: active
+  run: |
+    crm_attribute --node "$active" --name tier --update production
+    crm_attribute --node "$standby" --name tier --update prodution
+    cibadmin --create --scope constraints --xml-text "
+      <rsc_location id='web-on-production' rsc='web'>
+        <rule id='web-on-production-rule' score='-INFINITY'>
+          <expression id='web-on-production-tier' attribute='tier' operation='ne' value='production'/>
+        </rule>
+      </rsc_location>"
+  undo: |
+    # The constraint must go before the attributes do.
+    cibadmin --delete --xml-text "<rsc_location id='web-on-production'/>" || true
+    crm_attribute --node "$active" --name tier --delete
+    crm_attribute --node "$standby" --name tier --delete
+
+- name: opt-in-complete
+  description: The cluster is opt-in (symmetric-cluster=false), and location constraints enable every resource on both nodes.
+  expected: passed
+  on: active
+  run: |
+    for rsc in disk-clone fence web; do
+        for node in $active $standby; do
+            cibadmin --create --scope constraints --xml-text "<rsc_location id='allow-$rsc-$node' rsc='$rsc' node='$node' score='0'/>"
+        done
+    done
+    crm_attribute --name symmetric-cluster --update false
+
+- name: ban-rule-matches-no-node
+  description: A location rule bans the group from nodes whose permanent attribute memory-mb is below 512, and both nodes have a higher value.
+  expected: passed
+  on: active
+  run: |
+    crm_attribute --node "$active" --name memory-mb --update 2048
+    crm_attribute --node "$standby" --name memory-mb --update 1024
+    cibadmin --create --scope constraints --xml-text "
+      <rsc_location id='web-needs-memory' rsc='web'>
+        <rule id='web-needs-memory-rule' score='-INFINITY' boolean-op='or'>
+          <expression id='web-needs-memory-unset' attribute='memory-mb' operation='not_defined'/>
+          <expression id='web-needs-memory-low' attribute='memory-mb' operation='lt' type='integer' value='512'/>
+        </rule>
+      </rsc_location>"
+  undo: |
+    # The constraint must go before the attributes do.
+    cibadmin --delete --xml-text "<rsc_location id='web-needs-memory'/>" || true
+    crm_attribute --node "$active" --name memory-mb --delete
+    crm_attribute --node "$standby" --name memory-mb --delete
+
+- name: fence-device-banned
+  description: The only fence device is banned from the standby node, which therefore cannot use it to fence the active node.
+  expected: failed
+  on: active
+  run: |
+    cibadmin --create --scope constraints --xml-text "<rsc_location id='cli-ban-fence-on-$standby' rsc='fence' role='Started' node='$standby' score='-INFINITY'/>"
+
+- name: fence-agent-missing
+  description: The fence agent is not installed on the node that does not currently monitor the fence device.
+  expected: failed
+  on: nodes
+  run: |
+    where=$(crm_resource --resource fence --locate --quiet)
+    [ -n "$where" ]
+    if [ "$where" != "$(uname -n)" ]; then mv /usr/sbin/fence_virt /run/kept-fence_virt; fi
+  undo: |
+    if [ -e /run/kept-fence_virt ] || [ -L /run/kept-fence_virt ]; then mv /run/kept-fence_virt /usr/sbin/fence_virt; fi
+
+- name: host-map-with-comma
+  description: The entries in pcmk_host_map are separated by a comma instead of a semicolon.
+  expected: failed
+  on: active
+  run: |
+    crm_resource --resource fence --set-parameter pcmk_host_map --parameter-value "node1:halab_node1,node2:halab_node2"
+
+- name: unknown-plug
+  description: The active node is mapped in pcmk_host_map to a plug that the fence device does not have.
+  expected: failed
+  on: active
+  run: |
+    crm_resource --resource fence --set-parameter pcmk_host_map --parameter-value "$active:halab_${active}_old;$standby:halab_$standby"
+
+- name: one-device-per-node
+  description: Each node has its own fence device, which is banned from the node that it fences.
+  expected: passed
+  on: active
+  run: |
+    cib=/run/kept-cib.xml
+    cibadmin --query > $cib
+    CIB_file=$cib crm_resource --resource fence --set-parameter pcmk_host_map --parameter-value "node1:halab_node1"
+    CIB_file=$cib cibadmin --create --scope resources --xml-text "
+      <primitive id='fence-node2' class='stonith' type='fence_virt'>
+        <instance_attributes id='fence-node2-params'>
+          <nvpair id='fence-node2-serial' name='serial_device' value='/dev/ttyS1'/>
+          <nvpair id='fence-node2-map' name='pcmk_host_map' value='node2:halab_node2'/>
+        </instance_attributes>
+        <operations><op id='fence-node2-monitor' name='monitor' interval='60s'/></operations>
+      </primitive>"
+    CIB_file=$cib cibadmin --create --scope constraints --xml-text "<rsc_location id='fence-avoids-node1' rsc='fence' node='node1' score='-INFINITY'/>"
+    CIB_file=$cib cibadmin --create --scope constraints --xml-text "<rsc_location id='fence-node2-avoids-node2' rsc='fence-node2' node='node2' score='-INFINITY'/>"
+    cibadmin --replace --scope configuration --xml-file $cib
+    rm $cib
+  undo: cibadmin --delete-all --force --xpath //rsc_location
+
+- name: static-fencing-delay
+  description: A per-node pcmk_delay_base decides a fence race instead of priority-fencing-delay.
+  expected: passed
+  on: active
+  run: |
+    crm_resource --resource fence --set-parameter pcmk_delay_base --parameter-value "$active:5s;$standby:0s"
+    crm_attribute --name priority-fencing-delay --delete
+
+- name: resource-agent-missing
+  description: The Filesystem resource agent is missing on the standby node.
+  expected: failed
+  on: standby
+  run: |
+    mv /usr/lib/ocf/resource.d/heartbeat/Filesystem /run/kept-Filesystem
+  undo: |
+    mv /run/kept-Filesystem /usr/lib/ocf/resource.d/heartbeat/Filesystem
+
+- name: apache-binary-missing
+  description: The apache2 binary is missing on the standby node, although its configuration files remain.
+  expected: failed
+  on: standby
+  run: |
+    mv /usr/sbin/apache2 /run/kept-apache2
+  undo: |
+    mv /run/kept-apache2 /usr/sbin/apache2
+
+- name: status-page-denied
+  description: On the standby node, the status page is restricted to a monitoring network, so the resource agent's request from localhost would be denied.
+  expected: failed
+  on: standby
+  run: |
+    conf=/etc/apache2/mods-available/status.conf
+    cp -p $conf /run/kept-status.conf
+    sed -i 's,^\([[:space:]]*\)Require local,\1Require ip 198.51.100.0/24,' $conf
+    grep -q 198.51.100.0 $conf
+  undo: |
+    mv /run/kept-status.conf /etc/apache2/mods-available/status.conf
+
+- name: apache-user-unknown
+  description: On the standby node, APACHE_RUN_USER names an account that does not exist.
+  expected: failed
+  on: standby
+  run: |
+    cp -p /etc/apache2/envvars /run/kept-envvars
+    sed -i 's/^export APACHE_RUN_USER=.*/export APACHE_RUN_USER=websvc/' /etc/apache2/envvars
+    grep -q websvc /etc/apache2/envvars
+  undo: |
+    mv /run/kept-envvars /etc/apache2/envvars
+
+- name: mount-point-absent
+  description: The mount point does not exist on the standby node, but the Filesystem resource agent creates it when it starts.
+  expected: passed
+  on: standby
+  run: |
+    if mountpoint --quiet /srv/data; then exit 1; fi
+    mv -T /srv/data /run/kept-data
+  undo: |
+    if [ -d /srv/data ]; then rmdir /srv/data; fi
+    mv -T /run/kept-data /srv/data
+
+- name: stale-pid-file
+  description: The standby node has a stale Apache PID file that names a process that no longer exists.
+  expected: passed
+  on: standby
+  run: |
+    if [ ! -d /run/apache2 ]; then mkdir /run/apache2; touch /run/kept-made-directory; fi
+    if [ -e /run/apache2/apache2.pid ]; then mv /run/apache2/apache2.pid /run/kept-apache2.pid; fi
+    sh -c 'echo $$' > /run/apache2/apache2.pid
+  undo: |
+    rm -f /run/apache2/apache2.pid
+    if [ -e /run/kept-apache2.pid ]; then mv /run/kept-apache2.pid /run/apache2/apache2.pid; fi
+    if [ -e /run/kept-made-directory ]; then rm -rf /run/apache2 /run/kept-made-directory; fi
+
+- name: two-node-removed-from-file
+  description: The two_node option is missing from corosync.conf on both nodes, so after a reboot a single node would not have quorum.
+  expected: failed
+  on: nodes
+  run: |
+    cp -p /etc/corosync/corosync.conf /run/kept-corosync.conf
+    sed -i '/two_node/d' /etc/corosync/corosync.conf
+  undo: |
+    mv /run/kept-corosync.conf /etc/corosync/corosync.conf
+
+- name: apache-unit-enabled
+  description: The unit apache2.service is enabled on the standby node, so after a reboot systemd would start Apache there with the default site.
+  expected: failed
+  on: standby
+  run: |
+    systemctl enable --quiet --no-reload apache2.service
+  undo: |
+    systemctl disable --quiet --no-reload apache2.service
+
+- name: drbd-secret-on-one-node
+  description: Only the standby node's DRBD file sets cram-hmac-alg and shared-secret, so the peers could not connect after it reboots.
+  expected: failed
+  on: standby
+  run: |
+    cp -p /etc/drbd.d/r0.res /run/kept-r0.res
+    sed -i 's/protocol C;/& cram-hmac-alg sha256; shared-secret "lab-example";/' /etc/drbd.d/r0.res
+    grep -q cram-hmac-alg /etc/drbd.d/r0.res
+  undo: |
+    cp -p /run/kept-r0.res /etc/drbd.d/r0.new
+    mv /etc/drbd.d/r0.new /etc/drbd.d/r0.res
+    rm /run/kept-r0.res
+
+- name: corosync-conf-commented
+  description: The standby node's corosync.conf has extra comments and different indentation, but the same settings.
+  expected: passed
+  on: standby
+  run: |
+    cp -p /etc/corosync/corosync.conf /run/kept-corosync.conf
+    sed -i -e 's/^    /\t/' -e '1i # Reviewed during the last maintenance window.\n# Earlier values:\n# cluster_name: debian\n# two_node: 0' /etc/corosync/corosync.conf
+  undo: |
+    mv /run/kept-corosync.conf /etc/corosync/corosync.conf
+
+- name: drbd-settings-in-common
+  description: The DRBD protocol, fencing policy and handlers are inherited from the common section instead of being set in the resource.
+  expected: passed
+  on: nodes
+  run: |
+    cd /etc/drbd.d
+    cp -p global_common.conf /run/kept-global_common.conf
+    cp -p r0.res /run/kept-r0.res
+    cat > common.new <<'END'
+    global { usage-count no; }
+    common {
+        handlers {
+            fence-peer          /usr/lib/drbd/crm-fence-peer.sh;
+            after-resync-target /usr/lib/drbd/crm-unfence-peer.sh;
+        }
+        net  { protocol C; }
+        disk { fencing resource-and-stonith; }
+    }
+    END
+    mv common.new global_common.conf
+    sed -i -e '/handlers *{/,/}/d' -e '/protocol C;/d' -e 's/ fencing resource-and-stonith;//' r0.res
+    drbdadm dump r0 > /dev/null
+  undo: |
+    cd /etc/drbd.d
+    for file in r0.res global_common.conf; do
+        cp -p /run/kept-$file restored.new
+        mv restored.new $file
+        rm /run/kept-$file
+    done
+
+- name: listen-on-loopback
+  description: The Listen directive now names only the loopback address, so after its next start Apache would pass its monitor but serve no clients.
+  expected: failed
+  on: active
+  run: |
+    conf=/srv/data/apache/apache2.conf
+    cp -p $conf /run/kept-apache2.conf
+    sed -i 's/^Listen.*/Listen 127.0.0.1:80/' $conf
+    grep -q '^Listen 127' $conf
+  undo: &restore-apache |
+    conf=/srv/data/apache/apache2.conf
+    cp -p /run/kept-apache2.conf $conf.new
+    mv $conf.new $conf
+    rm /run/kept-apache2.conf
+
+- name: site-requires-local
+  description: The site is restricted with Require local, so it works from the active node but denies every remote client.
+  expected: failed
+  on: active
+  run: |
+    conf=/srv/data/apache/apache2.conf
+    cp -p $conf /run/kept-apache2.conf
+    printf '<Directory /srv/data/www>\n    Require local\n</Directory>\n' >> $conf
+    # A graceful reload keeps the parent process and its listening socket.
+    kill -USR1 "$(pgrep -o -x apache2)"
+    sleep 2
+  undo: |
+    conf=/srv/data/apache/apache2.conf
+    cp -p /run/kept-apache2.conf $conf.new
+    mv $conf.new $conf
+    rm /run/kept-apache2.conf
+    kill -USR1 "$(pgrep -o -x apache2)"
+    sleep 2
+
+- name: page-links-to-local-disk
+  description: The index page is a symbolic link to a file that exists only on the active node's local disk.
+  expected: failed
+  on: active
+  run: |
+    cp -p /srv/data/www/index.html /run/kept-index.html
+    install -D --mode 644 /srv/data/www/index.html /var/www/release-2/index.html
+    chmod 755 /var/www/release-2
+    ln -sf /var/www/release-2/index.html /srv/data/www/index.html
+  undo: |
+    cp -p /run/kept-index.html /srv/data/www/index.new
+    mv /srv/data/www/index.new /srv/data/www/index.html
+    rm -r /run/kept-index.html /var/www/release-2
+
+- name: leftover-routing-rule
+  description: A leftover policy routing rule on the standby node sends replies from the virtual IP address to a table whose default route is unreachable.
+  expected: failed
+  on: standby
+  run: |
+    vip=$(crm_resource --resource vip --get-parameter ip)
+    ip route add unreachable default table 177
+    ip rule add from "$vip" lookup 177 priority 177
+  undo: |
+    ip rule delete priority 177
+    ip route delete unreachable default table 177
+
+- name: listen-on-virtual-ip
+  description: The Listen directives name only the virtual IP address and the loopback address, both of which exist when the group starts Apache.
+  expected: passed
+  on: active
+  run: |
+    conf=/srv/data/apache/apache2.conf
+    vip=$(crm_resource --resource vip --get-parameter ip)
+    cp -p $conf /run/kept-apache2.conf
+    sed -i "s/^Listen.*/Listen $vip:80\nListen 127.0.0.1:80/" $conf
+    grep -q '^Listen 127' $conf
+  undo: *restore-apache
+
+- name: ping-dropped
+  description: The firewall on both nodes drops ICMP echo requests to the virtual IP address, but lets HTTP through.
+  expected: passed
+  on: nodes
+  run: |
+    vip=$(crm_resource --resource vip --get-parameter ip)
+    iptables -A INPUT -d "$vip" -p icmp --icmp-type echo-request -j DROP
+  undo: |
+    vip=$(crm_resource --resource vip --get-parameter ip)
+    iptables -D INPUT -d "$vip" -p icmp --icmp-type echo-request -j DROP
+
+- name: fencing-disabled
+  description: Fencing is disabled. The check passes, but does not claim that the nodes can be fenced.
+  expected: passed
+  on: active
+  run: crm_attribute --name stonith-enabled --update false

@@ -230,7 +230,7 @@ tasks:
         redo: *configure
 
   - id: refuse
-    title: Cut the link again and watch the stale node refuse promotion
+    title: Cut the link again and watch Pacemaker refuse to promote the stale node
     timeout: 120
     exercise: true
     checks:

@@ -27,6 +27,7 @@ const peerIsFenced = {
   command: {
     description: 'The remaining node has fenced its peer',
     on: 'one-node',
+    exit: 0,
     run: "crm_mon -1 | grep -q 'OFFLINE: \\[' && drbdadm dstate r0",
   },
 } as const;

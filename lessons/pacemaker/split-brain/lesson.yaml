@@ -55,7 +55,8 @@ start:
         #!/bin/bash
         # Checks that the service still has every record that it acknowledged to the local customer.
         # Read the customer log first, so that the file of the service must contain all its entries.
-        mine=$(cut -d ' ' -f 2 /var/lib/customer/acknowledged 2> /dev/null | sort)
+        # A power cut can leave null bytes in the log.
+        mine=$(cut -d ' ' -f 2 /var/lib/customer/acknowledged 2> /dev/null | tr -d '\0' | sort)
         [ -n "$mine" ] || { echo "No record was acknowledged to the customer here."; exit 1; }
         there=$(curl -fs --max-time 3 http://{{vname}}/records/all.txt) ||
             { echo "http://{{vname}}/records/all.txt cannot be read."; exit 1; }

@@ -57,7 +57,10 @@ export function createFailoverFinding(
   };
 }
 
-/** Says what a passing check proves. Without fencing, it proves nothing about a network failure. */
+/**
+ * Describes which failures a cluster that passes the check would survive. A cluster without tested
+ * fencing survives a power failure, but may not survive a network failure.
+ */
 function describeProtection(state: ClusterState): string {
   const [isFenced] = getReachableMachines(state).flatMap(({ cib, pacemaker }) =>
     cib === null || pacemaker === null ? [] : [isFencingEnabled(cib, pacemaker)],

@@ -20,7 +20,7 @@ export interface Condition {
   readonly queries: readonly Query[];
   /**
    * Returns the problem, or null if the condition holds. Receives one result per query, in order.
-   * @throws If an result cannot be parsed. The check then reports "unknown".
+   * @throws If a result cannot be parsed. The check then reports "unknown".
    */
   readonly evaluate: (...results: QueryResult[]) => Finding | null;
 }

@@ -3,6 +3,7 @@ import { Command, CommanderError, Help } from 'commander';
 import { ExitCode, explainFileSystemError, HalabError, usageError } from '../util/errors.ts';
 import { DEFAULT_LAB_NAME, halabCommand, setStartedByNpm } from '../util/halab-command.ts';
 import { Interrupted } from '../util/interruption.ts';
+import { getTimeoutScale } from '../util/timeouts.ts';
 import {
   commandNames,
   type Definition,
@@ -28,6 +29,8 @@ export async function runCommandLine(argv: readonly string[], version: string): 
   let exitCode: ExitCode = ExitCode.success;
   const definitions = await loadDefinitions(argv.slice(2));
   const program = buildProgram(version, definitions, async (load, global, commandArgs) => {
+    // Reject an invalid value before the command changes anything.
+    getTimeoutScale();
     const { listCorruptLabs } = await import('../lab/lab.ts');
     if (listCorruptLabs().length > 0) {
       const { recoverCorruptStates } = await import('../lab/recover-state.ts');

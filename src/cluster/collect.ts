@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Machine, Shell } from '../lab/machine.ts';
 import type { FenceEvent } from '../lab/providers/provider.ts';
+import { scaleTimeout } from '../util/timeouts.ts';
 import { buildCollectorScript, type CollectorLimits, STANDARD_UNITS } from './collector-script.ts';
 
 /** A machine's unparsed response to the collector script. Test fixtures store this form. */
@@ -133,7 +134,7 @@ export async function collect(
  * SSH times out, and the host still receives the partial output.
  */
 function getCollectorLimits(timeoutMs: number): CollectorLimits {
-  const seconds = timeoutMs / 1000;
+  const seconds = scaleTimeout(timeoutMs) / 1000;
   return {
     commandSeconds: Math.max(1, Math.floor(seconds * 0.3)),
     totalSeconds: Math.max(1, Math.floor(seconds * 0.7)),
@@ -150,7 +151,7 @@ async function runCollector(
   const result = await withTimeout(timeoutMs, shell.runAsRoot(machine, script, { timeoutMs }));
   const receivedAt = Date.now();
   if (result === null)
-    return { reached: false, reason: `no response within ${timeoutMs / 1000} s` };
+    return { reached: false, reason: `no response within ${scaleTimeout(timeoutMs) / 1000} s` };
   const { reached, stdout: output, stderr, exitCode } = result;
   if (!reached) return { reached, reason: stderr.trim() || 'no response' };
   return { reached, output, stderr, exitCode, sentAt, receivedAt };
@@ -164,7 +165,7 @@ async function withTimeout<T>(timeoutMs: number, promise: Promise<T>): Promise<T
   let timer: NodeJS.Timeout | undefined;
   // Wait slightly longer than the shell's timeout, because the shell's result has more detail.
   const timedOut = new Promise<null>((resolve) => {
-    timer = setTimeout(resolve, timeoutMs + 500, null);
+    timer = setTimeout(resolve, scaleTimeout(timeoutMs + 500), null);
   });
   try {
     return await Promise.race([promise, timedOut]);

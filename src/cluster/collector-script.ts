@@ -1,5 +1,6 @@
 import { shellQuote } from '../util/quote.ts';
 import { loadShellScript } from '../util/shell-script.ts';
+import { scaleTimeout } from '../util/timeouts.ts';
 import { clusterUnits, stacks } from './stacks/index.ts';
 
 /**
@@ -16,6 +17,9 @@ export const STANDARD_UNITS: readonly string[] = [
   'nfs-server.service',
   'rpcbind.service',
 ];
+
+/** How long a script on a guest waits for one answer from a cluster daemon. */
+export const QUERY_TIMEOUT_SECONDS = 2;
 
 /** Time limits for the commands that the collector runs on a guest. */
 export interface CollectorLimits {
@@ -66,6 +70,7 @@ export function buildCollectorScript(
     ...stacks.map(({ collector }) => loadShellScript(collector.scriptPath)),
     loadShellScript('cluster/scripts/collect.sh', {
       stack_collectors: stacks.map(({ collector }) => collector.functionName).join(' '),
+      query_timeout_seconds: scaleTimeout(QUERY_TIMEOUT_SECONDS),
     }),
     // The redirection keeps the commands from reading the script's standard input.
     `collect_state ${args.join(' ')} </dev/null\n`,

@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import { HalabError } from '../util/errors.ts';
 import { halabCommand } from '../util/halab-command.ts';
 import { makeDir } from '../util/paths.ts';
+import { scaleTimeout } from '../util/timeouts.ts';
 
 // Quick commands such as `halab hint` load this module, so it must not import execa or zod.
 
@@ -70,13 +71,13 @@ export function withFileLockSync<T>(path: string, work: () => T, timeoutMs = 30_
   makeDir(dirname(path));
   const fd = openSync(path, 'a+', 0o600);
   try {
-    const deadline = performance.now() + timeoutMs;
+    const deadline = performance.now() + scaleTimeout(timeoutMs);
     while (!tryLock(fd, path, defaultLockers)) {
       if (performance.now() >= deadline)
         throw new HalabError(
           'Timed out while waiting for another halab process to release a lock.',
           {
-            reason: `${path} is still locked after ${timeoutMs / 1000} s. The process that holds the lock may be suspended, for example by Ctrl-Z.`,
+            reason: `${path} is still locked after ${scaleTimeout(timeoutMs) / 1000} s. The process that holds the lock may be suspended, for example by Ctrl-Z.`,
             next: 'Resume the other halab process by typing "fg" in its terminal, or end that process. Then try again.',
           },
         );

@@ -17,6 +17,7 @@ import { getProcessIdentity, isProcessAlive, isStopped } from '../util/process.t
 import { formatShellCommand } from '../util/quote.ts';
 import { tryParseJson } from '../util/read-file.ts';
 import { formatTimeOfDay } from '../util/time-format.ts';
+import { scaleTimeout } from '../util/timeouts.ts';
 import { defaultLockers, type Locker, tryLock } from './flock.ts';
 
 /** Thrown when another halab process holds the lock. */
@@ -89,7 +90,7 @@ export async function withLock<T>(
       throwIfAborted(signal);
       const holder = readLockHolder(path);
       const limitMs = holder?.isTimer === true ? Math.max(timeoutMs, TIMER_WAIT_MS) : timeoutMs;
-      if (performance.now() - started >= limitMs) throw createBusyError(holder);
+      if (performance.now() - started >= scaleTimeout(limitMs)) throw createBusyError(holder);
     }
     const identity = getProcessIdentity(process.pid);
     const holder: LockHolder = {

@@ -1,4 +1,5 @@
 import { createConnection } from 'node:net';
+import { scaleTimeout } from '../util/timeouts.ts';
 import { waitFor } from '../util/wait.ts';
 
 export interface SshAddress {
@@ -22,7 +23,7 @@ export async function waitForSshBanner(
   address: SshAddress,
   timeoutMs: number,
 ): Promise<string | null> {
-  const deadline = performance.now() + timeoutMs;
+  const deadline = performance.now() + scaleTimeout(timeoutMs);
   const result = await waitFor(
     async () => {
       const attempt = await readBanner(address, Math.max(1, deadline - performance.now()));

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { makeRunDir } from '../util/private-dir.ts';
 import { tryReadText } from '../util/read-file.ts';
 import type { CommandResult, Runner } from '../util/run.ts';
+import { getRemainingTimeout, getTimeoutScale, scaleTimeout } from '../util/timeouts.ts';
 import { withCommandLog } from './command-log.ts';
 import { type Lab, labFiles } from './lab.ts';
 import type { Shell, ShellResult } from './machine.ts';
@@ -22,6 +23,8 @@ export type SshAddresses = Readonly<Record<string, SshAddress>>;
 
 /** The time limit for opening a connection. */
 const CONNECT_TIMEOUT_SECONDS = 10;
+/** How many keepalives may go unanswered before ssh disconnects. */
+const SERVER_ALIVE_COUNT_MAX = 3;
 
 const getControlPath = (lab: Lab, user: string, machine: string): string =>
   join(lab.runDir, `ssh-${machine}-${user}`);
@@ -59,7 +62,7 @@ export function writeSshConfig(lab: Lab, addresses: SshAddresses): void {
     // This also limits the handshake, which takes seconds on a busy emulated machine.
     `  ConnectTimeout ${CONNECT_TIMEOUT_SECONDS}`,
     '  ServerAliveInterval 3',
-    '  ServerAliveCountMax 3',
+    `  ServerAliveCountMax ${SERVER_ALIVE_COUNT_MAX}`,
     '  ControlMaster auto',
     `  ControlPath "${getControlPath(lab, '%r', '%n')}"`,
     '  ControlPersist 900',
@@ -72,15 +75,30 @@ export function writeSshConfig(lab: Lab, addresses: SshAddresses): void {
 }
 
 /**
- * ssh options for interactive shells. They tolerate 30 s of silence, because a busy emulated
- * machine can stall for longer than polling allows.
+ * Returns the ssh options for interactive shells. They tolerate 30 s of silence, because a busy
+ * emulated machine can stall for longer than polling allows.
  */
-export const interactiveSshOptions = [
+export const getInteractiveSshOptions = (): string[] => [
   '-o',
   'ServerAliveInterval=5',
   '-o',
-  'ServerAliveCountMax=6',
-] as const;
+  `ServerAliveCountMax=${scaleTimeout(6)}`,
+];
+
+/**
+ * Returns the ssh options that override the timeouts in the lab's ssh_config file according to
+ * HALAB_TIMEOUT_SCALE. The file holds unscaled values, because it outlives the command that wrote
+ * it.
+ */
+const getScaledSshOptions = (): string[] =>
+  getTimeoutScale() === 1
+    ? []
+    : [
+        '-o',
+        `ConnectTimeout=${scaleTimeout(CONNECT_TIMEOUT_SECONDS)}`,
+        '-o',
+        `ServerAliveCountMax=${scaleTimeout(SERVER_ALIVE_COUNT_MAX)}`,
+      ];
 
 /** Builds the ssh command line that runs a command on a machine. The default user is vagrant. */
 export const buildSshCommand = (
@@ -88,7 +106,16 @@ export const buildSshCommand = (
   machine: string,
   remoteCommand: readonly string[],
   options: readonly string[] = [],
-): string[] => ['ssh', '-F', labFiles.sshConfig(lab), ...options, machine, ...remoteCommand];
+): string[] => [
+  'ssh',
+  '-F',
+  labFiles.sshConfig(lab),
+  // ssh uses the first value of an option, so the options of the caller take precedence.
+  ...options,
+  ...getScaledSshOptions(),
+  machine,
+  ...remoteCommand,
+];
 
 /**
  * Creates a Shell that runs scripts over SSH. If the connection fails, the Shell returns a result
@@ -118,12 +145,13 @@ export function createSshShell(
       // ssh fails if the control socket's directory is missing, and /tmp cleanup may have removed
       // it from an idle lab (macOS does so after three days).
       if (!isConnected(lab, machine) && existsSync(labFiles.sshConfig(lab))) makeRunDir(lab.runDir);
+      const remainingMs = Math.max(1, getRemainingTimeout(timeoutMs, getElapsedMs()));
       // Log in as root, because sudo alone takes a second under emulation. The login shell reads
       // the script with a single cat: a second bash would double the startup time and read the
       // script byte by byte.
       const result = await run(buildSshCommand(lab, machine, ['eval "$(cat)"'], ['-l', 'root']), {
         input: script,
-        ...(onLine === undefined ? { timeoutMs: timeoutMs - getElapsedMs() } : { onLine }),
+        ...(onLine === undefined ? { timeoutMs: remainingMs } : { onLine }),
         ...(signal === undefined ? {} : { signal }),
       });
       // A shared connection to a machine that died silently would stall the next command too.
@@ -171,7 +199,7 @@ function toShellResult(result: CommandResult, timeoutMs: number): ShellResult {
   // Exit status 255 means that ssh itself failed (ssh(1)).
   const reached = result.exitCode !== null && result.exitCode !== 255;
   const reason = result.timedOut
-    ? `the machine did not respond within ${Math.round(timeoutMs / 1000)} s`
+    ? `the machine did not respond within ${Math.round(scaleTimeout(timeoutMs) / 1000)} s`
     : describeSshError(result.stderr);
   return {
     reached,

@@ -3,6 +3,7 @@ import { execa } from 'execa';
 import { englishLocaleEnv } from './locale.ts';
 import { formatShellCommand } from './quote.ts';
 import type { CommandResult, Runner } from './run.ts';
+import { scaleTimeout } from './timeouts.ts';
 
 /** Time for a terminal's signal to reach every process in the foreground process group. */
 const SIGNAL_DELIVERY_MS = 20;
@@ -23,7 +24,7 @@ export const runLocally: Runner = async (command, options = {}) => {
     ...(options.input === undefined ? {} : { input: options.input }),
     ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
     env: { ...englishLocaleEnv, ...options.env },
-    ...(options.timeoutMs === undefined ? {} : { timeout: options.timeoutMs }),
+    ...(options.timeoutMs === undefined ? {} : { timeout: scaleTimeout(options.timeoutMs) }),
     ...(options.signal === undefined ? {} : { cancelSignal: options.signal }),
     forceKillAfterDelay: 2000,
   });

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { scaleTimeout } from './timeouts.ts';
 
 /** Sleeps for the given time. Returns early, without throwing, when the signal aborts. */
 export async function sleepUnlessAborted(durationMs: number, signal: AbortSignal): Promise<void> {
@@ -9,6 +10,11 @@ export async function sleepUnlessAborted(durationMs: number, signal: AbortSignal
 export interface WaitOptions {
   /** Time after which no further attempt starts. The first attempt always runs. */
   readonly timeoutMs: number;
+  /**
+   * Whether HALAB_TIMEOUT_SCALE multiplies `timeoutMs`. The default is true. Pass false if the time
+   * is a duration or a threshold that must be the same on every host.
+   */
+  readonly scale?: boolean;
   /**
    * Delay between attempts, or a function that computes it from the duration of the last attempt.
    */
@@ -24,15 +30,16 @@ export interface WaitOptions {
  */
 export async function waitFor<T>(
   poll: () => Promise<T | null> | T | null,
-  { timeoutMs, intervalMs, signal }: WaitOptions,
+  { timeoutMs, scale = true, intervalMs, signal }: WaitOptions,
 ): Promise<T | null> {
+  const limitMs = scale ? scaleTimeout(timeoutMs) : timeoutMs;
   const started = performance.now();
   for (;;) {
     const attemptStarted = performance.now();
     const result = await poll();
     if (result !== null) return result;
     const now = performance.now();
-    if (now - started >= timeoutMs || signal?.aborted === true) return null;
+    if (now - started >= limitMs || signal?.aborted === true) return null;
     const delayMs = typeof intervalMs === 'number' ? intervalMs : intervalMs(now - attemptStarted);
     try {
       await sleep(delayMs, undefined, signal === undefined ? {} : { signal });

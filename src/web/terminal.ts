@@ -4,7 +4,7 @@ import type { WebSocket } from 'ws';
 import * as z from 'zod/mini';
 import type { Lab } from '../lab/lab.ts';
 import type { Shell } from '../lab/machine.ts';
-import { buildSshCommand, describeSshError, interactiveSshOptions } from '../lab/ssh.ts';
+import { buildSshCommand, describeSshError, getInteractiveSshOptions } from '../lab/ssh.ts';
 import { onAbort } from '../util/interruption.ts';
 import { shellQuote } from '../util/quote.ts';
 import { tryParseJson } from '../util/read-file.ts';
@@ -223,7 +223,7 @@ function startShell({ lab, machine }: TerminalTarget, size: Size) {
   // `-e none` disables ssh's escape commands, because "~C" could forward ports of the host. The
   // shared connection stays open while terminals use it. Whatever takes the VM away closes that
   // connection, which ends the shell at once.
-  const options = ['-tt', '-e', 'none', '-o', 'ControlPersist=5', ...interactiveSshOptions];
+  const options = ['-tt', '-e', 'none', '-o', 'ControlPersist=5', ...getInteractiveSshOptions()];
   const command = buildSshCommand(lab, machine, [shell], options);
   const wrapper = loadShellScript('web/scripts/exec-until-parent-exits.sh');
   const ssh = spawn('sh', ['-c', wrapper, 'sh', ...command], {

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { loadAllDefinitions, loadDefinitions } from '../../src/cli/commands/define/index.ts';
 import { buildProgram, runCommandLine } from '../../src/cli/program.ts';
 import { createLabState, getLabDir, writeLab } from '../../src/lab/lab.ts';
@@ -133,4 +133,15 @@ describe('usage errors with existing labs', () => {
     expect(output).toContain(next);
     for (const name of ['default', 'other']) expect(existsSync(getLabDir(name))).toBe(true);
   });
+});
+
+it('refuses to run a command with an invalid HALAB_TIMEOUT_SCALE', async () => {
+  vi.stubEnv('HALAB_TIMEOUT_SCALE', 'slow');
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    write.mockRestore();
+  });
+  expect(await runCommandLine(['node', 'halab', 'courses'], '0')).toBe(2);
+  expect(write).toHaveBeenCalledWith(expect.stringContaining('HALAB_TIMEOUT_SCALE'));
 });

@@ -2,9 +2,14 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { createLabState, labFiles, writeLab } from '../../src/lab/lab.ts';
-import { createSshShell, writeSshConfig } from '../../src/lab/ssh.ts';
+import {
+  buildSshCommand,
+  createSshShell,
+  getInteractiveSshOptions,
+  writeSshConfig,
+} from '../../src/lab/ssh.ts';
 import { removeRunDir } from '../../src/util/private-dir.ts';
 
 const originalHome = process.env.HALAB_HOME;
@@ -69,4 +74,27 @@ it.each([
     durationMs: 1,
   }));
   expect((await shell.runAsRoot('node1', 'true')).isKeyRejected).toBe(expected);
+});
+
+it('scales the timeouts of the real ssh by the current HALAB_TIMEOUT_SCALE', () => {
+  process.env.HALAB_HOME = dir;
+  const lab = writeLab(createLabState('one', { machineCount: 2 }));
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    removeRunDir(lab.runDir);
+  });
+  const address = { host: '127.0.0.1', port: 2201 };
+  vi.stubEnv('HALAB_TIMEOUT_SCALE', '7');
+  writeSshConfig(lab, { node1: address, node2: address });
+  const readTimeouts = (options: readonly string[] = []): string[] =>
+    execFileSync('ssh', buildSshCommand(lab, 'node1', ['true'], ['-G', ...options]).slice(1), {
+      encoding: 'utf8',
+    })
+      .split('\n')
+      .filter((line) => /^(connecttimeout|serveralivecountmax) /.test(line))
+      .sort();
+  expect(readTimeouts()).toEqual(['connecttimeout 70', 'serveralivecountmax 21']);
+  expect(readTimeouts(getInteractiveSshOptions())).toContain('serveralivecountmax 42');
+  vi.unstubAllEnvs();
+  expect(readTimeouts()).toEqual(['connecttimeout 10', 'serveralivecountmax 3']);
 });

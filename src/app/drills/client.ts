@@ -91,6 +91,7 @@ export async function waitForOutageAndRecovery(
     },
     {
       timeoutMs: startedAt + maxSeconds * 1000 - performance.now(),
+      scale: false,
       intervalMs: READ_INTERVAL_MS,
       signal,
     },
@@ -109,6 +110,7 @@ export async function stopMeasurementAfterRecovery(
 ): Promise<Outage> {
   await waitFor(async () => ((await sampler.read()).recovered ? true : null), {
     timeoutMs: startedAt + (maxSeconds + 5) * 1000 - performance.now(),
+    scale: false,
     intervalMs: READ_INTERVAL_MS,
     signal,
   });

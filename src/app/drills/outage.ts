@@ -6,6 +6,7 @@ import type { SampleInterval } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand, shellQuote } from '../../util/quote.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
+import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
 import { buildSampleIntervals, type Reply } from './sample-intervals.ts';
 
@@ -86,7 +87,7 @@ export async function startOutageSampler(
   const logFile = `/run/${unit}.log`;
   const started = await shell.runAsRoot(
     client,
-    `systemd-run --quiet --collect --expand-environment=no --unit=${unit} --property=RuntimeMaxSec=900 --property=KillSignal=SIGKILL --property=StandardOutput=file:${logFile} ${buildSamplerCommand(spec)}`,
+    `systemd-run --quiet --collect --expand-environment=no --unit=${unit} --property=RuntimeMaxSec=${scaleTimeout(900)} --property=KillSignal=SIGKILL --property=StandardOutput=file:${logFile} ${buildSamplerCommand(spec)}`,
   );
   if (!started.reached || started.exitCode !== 0) {
     throw new HalabError(`The outage measurement could not be started on ${client}.`, {

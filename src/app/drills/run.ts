@@ -14,6 +14,7 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
 import { runStep } from '../../util/step.ts';
+import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
 import type { Session } from '../session/session.ts';
 import { getPollDelayMs, pollChecksUntilStable } from '../session/settle.ts';
@@ -101,7 +102,7 @@ export async function runDrill(
           emit,
           signal,
           parameters: fault.parameters,
-          durationSeconds: FAULT_DURATION_SECONDS,
+          durationSeconds: scaleTimeout(FAULT_DURATION_SECONDS),
           drill: {
             id: drill.id,
             before,
@@ -273,7 +274,8 @@ async function evaluateDuringFault(
       const verdicts = drill.then.map((check) => evaluateCheck(check, state, machines));
       if (verdicts.every(isPassed)) return seconds >= holdSeconds ? verdicts : null;
       // A timeout on a busy machine proves nothing, so poll again.
-      if (hasTimedOutCommand(state) && seconds < holdSeconds + TIMEOUT_GRACE_SECONDS) return null;
+      if (hasTimedOutCommand(state) && seconds < holdSeconds + scaleTimeout(TIMEOUT_GRACE_SECONDS))
+        return null;
       return verdicts.map((verdict) =>
         isPassed(verdict)
           ? verdict

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { logCommand } from '../../lab/command-log.ts';
 import { assertMachineExists, type Lab, labFiles, readLab } from '../../lab/lab.ts';
-import { buildSshCommand, createSshShell, interactiveSshOptions } from '../../lab/ssh.ts';
+import { buildSshCommand, createSshShell, getInteractiveSshOptions } from '../../lab/ssh.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { runLocally } from '../../util/local-runner.ts';
@@ -32,7 +32,7 @@ export async function openShell(
   // Use a separate connection, because killing this shell would also close a shared ControlMaster.
   const sshOptions = [
     ...['-o', 'ControlPath=none'],
-    ...interactiveSshOptions,
+    ...getInteractiveSshOptions(),
     ...(isInteractive() ? ['-t'] : []),
   ];
   const started = new Date();

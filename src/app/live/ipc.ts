@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { chmodSync, renameSync, rmSync, statSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { addAbortSignal } from 'node:stream';
+import { scaleTimeout } from '../../util/timeouts.ts';
 import { sleepUnlessAborted, waitFor } from '../../util/wait.ts';
 import type { LabView } from './lab-view.ts';
 import { applyUpdate, diffViews, isCompleteView, type ViewUpdate } from './view-updates.ts';
@@ -81,7 +82,12 @@ async function serveSubscriber(
     // the newest one.
     await new Promise((resolve) => socket.write(lines.join(''), resolve));
     const hasChanged = (): true | null => (getRevision() === sentRevision ? null : true);
-    await waitFor(hasChanged, { timeoutMs: secondMs, intervalMs: secondMs / 10, signal });
+    await waitFor(hasChanged, {
+      timeoutMs: secondMs,
+      scale: false,
+      intervalMs: secondMs / 10,
+      signal,
+    });
   }
 }
 
@@ -97,10 +103,11 @@ export async function* subscribeToViews(
   const socket = connect({ path, signal }).setEncoding('utf8');
   // Count timer ticks instead of elapsed time. If this process was suspended, it then reads the
   // pending updates before it can time out.
-  let idleTicks = TIMEOUT_SECONDS.next - TIMEOUT_SECONDS.first;
+  const maxIdleTicks = scaleTimeout(TIMEOUT_SECONDS.next);
+  let idleTicks = maxIdleTicks - scaleTimeout(TIMEOUT_SECONDS.first);
   const timer = setInterval(() => {
     idleTicks += 1;
-    if (idleTicks > TIMEOUT_SECONDS.next) socket.destroy();
+    if (idleTicks > maxIdleTicks) socket.destroy();
   }, secondMs);
   let buffer = '';
   let partialView: Partial<LabView> = {};

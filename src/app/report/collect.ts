@@ -10,6 +10,7 @@ import { redact } from '../../util/redact.ts';
 import type { Runner } from '../../util/run.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 import { makeTempDir } from '../../util/temp-dir.ts';
+import { scaleTimeout } from '../../util/timeouts.ts';
 
 /**
  * Splits the output of `scripts/scheduler-inputs.sh` into Pacemaker's scheduler input files.
@@ -43,8 +44,9 @@ export async function collectReport(
   archive: string,
   deps: { shell: Shell; run: Runner; facts: Readonly<Record<string, unknown>> },
 ): Promise<string[]> {
-  const reportScript = loadShellScript('app/report/scripts/machine-report.sh');
-  const schedulerScript = loadShellScript('app/report/scripts/scheduler-inputs.sh');
+  const variables = { timeout_seconds: scaleTimeout(20) };
+  const reportScript = loadShellScript('app/report/scripts/machine-report.sh', variables);
+  const schedulerScript = loadShellScript('app/report/scripts/scheduler-inputs.sh', variables);
   const scratch = makeTempDir('report');
   const stem = basename(archive).replace(/\.tar\.gz$/, '');
   const name = ['', '.', '..'].includes(stem) ? 'halab-report' : stem;

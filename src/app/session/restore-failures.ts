@@ -4,6 +4,7 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { shellQuote } from '../../util/quote.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 import type { ReportProgress } from '../../util/step.ts';
+import { scaleTimeout } from '../../util/timeouts.ts';
 import type { ResourceFailure } from './checkpoint-file.ts';
 import type { Session } from './session.ts';
 
@@ -64,7 +65,7 @@ export async function waitForRunningOperations(
   nodes: readonly string[],
 ): Promise<boolean> {
   const script = loadShellScript('app/session/scripts/wait-for-operations.sh', {
-    timeout_seconds: WAIT_SECONDS,
+    timeout_seconds: scaleTimeout(WAIT_SECONDS),
   });
   const timeoutMs = (WAIT_SECONDS + 15) * 1000;
   const results = await Promise.all(

@@ -11,6 +11,7 @@ import type { ShellResult } from '../../lab/machine.ts';
 import { HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { shellQuote } from '../../util/quote.ts';
+import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
 import { findServiceNode } from './active-node.ts';
 import type { Session } from './session.ts';
@@ -80,7 +81,9 @@ async function runOnMachine(
   machine: string,
   command: LessonCommand,
 ): Promise<CommandRun> {
-  const timeoutSeconds = runsUntilInterrupted(command) ? 8 : COMMAND_TIMEOUT_MS / 1000 - 20;
+  const timeoutSeconds = runsUntilInterrupted(command)
+    ? 8
+    : scaleTimeout(COMMAND_TIMEOUT_MS / 1000 - 20);
   // Give the command its own stdin, so that it cannot consume this script. Merge stderr into
   // stdout, as a terminal does.
   const input = `printf %s ${shellQuote(command.input ?? '')}`;

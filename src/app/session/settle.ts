@@ -16,6 +16,7 @@ import {
   type Verdict,
 } from '../../course/checks/verdict.ts';
 import type { Machine } from '../../lab/machine.ts';
+import { getRemainingTimeout, scaleTimeout } from '../../util/timeouts.ts';
 import type { Session } from './session.ts';
 
 export interface SettleOptions {
@@ -125,7 +126,8 @@ export async function pollChecksUntilStable(options: SettleOptions): Promise<Set
   const getElapsedSeconds = (): number => (clock.now() - startedAt) / 1000;
   const waitUntilIdle = async (): Promise<void> => {
     if (!waitUntilDeadline && expected === undefined) return;
-    const seconds = Math.min(timeoutSeconds - getElapsedSeconds(), MAX_IDLE_WAIT_SECONDS);
+    const remainingSeconds = getRemainingTimeout(timeoutSeconds, getElapsedSeconds());
+    const seconds = Math.min(remainingSeconds, MAX_IDLE_WAIT_SECONDS);
     if (seconds > 0) await options.waitUntilIdle?.(seconds);
   };
   const reportWait = deduplicateWaitReasons(options.onWait);
@@ -195,7 +197,8 @@ export async function pollExpensiveChecks(options: SettleOptions): Promise<Settl
       options.waitUntilDeadline ||
       verdicts.some(({ status }) => status === 'unknown') ||
       (busyReason !== null && !verdicts.some(({ permanent }) => permanent));
-    if (passed || !mayStillPass || waitedSeconds >= options.timeoutSeconds || signal?.aborted) {
+    const isTimedOut = waitedSeconds >= scaleTimeout(options.timeoutSeconds);
+    if (passed || !mayStillPass || isTimedOut || signal?.aborted) {
       const formatted = verdicts.map((verdict) => formatVerdict(verdict, labName));
       return { passed, verdicts: formatted, commonMistakes: [], state, waitedSeconds };
     }
@@ -263,7 +266,7 @@ const isConclusive = (state: ClusterState): boolean =>
 function getDeadlineSeconds({ passed, state }: Poll, options: SettleOptions): number {
   const hasUnreachable = Object.values(state.machines).some((machine) => !machine.reachable);
   const hasGrace = options.waitUntilDeadline && hasUnreachable && !passed;
-  return options.timeoutSeconds + (hasGrace ? UNREACHABLE_GRACE_SECONDS : 0);
+  return scaleTimeout(options.timeoutSeconds + (hasGrace ? UNREACHABLE_GRACE_SECONDS : 0));
 }
 
 /**

@@ -2,6 +2,7 @@ import { createWatcher, type Watcher } from '../../app/live/leader-election.ts';
 import { openPollerSession, Poller } from '../../app/live/poller.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
+import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
@@ -69,7 +70,7 @@ async function printOnce(
   if (view === null && signal.aborted) return;
   if (view === null)
     throw new HalabError('Timed out while reading the state of the lab.', {
-      reason: `After ${FIRST_POLL_TIMEOUT_MS / 1000} s, some VMs had still not responded. As far as halab knows, these VMs are powered on, so they may be slow or hung.`,
+      reason: `After ${scaleTimeout(FIRST_POLL_TIMEOUT_MS) / 1000} s, some VMs had still not responded. As far as halab knows, these VMs are powered on, so they may be slow or hung.`,
       next: halabCommand(labName, 'status'),
     });
   if (json) printJson(view);

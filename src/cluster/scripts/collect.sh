@@ -2,8 +2,9 @@
 # The collector: prints the state of one machine. halab prepends each stack's collect.sh and
 # appends a call to collect_state. See docs/design/state-collection.md.
 #
-# Input variable:
-#   stack_collectors  the names of the stacks' collector functions, separated by spaces
+# Input variables:
+#   stack_collectors       the names of the stacks' collector functions, separated by spaces
+#   query_timeout_seconds  how long the stacks' collectors wait for one answer from a daemon
 # Arguments of collect_state (a flag is on when it is not empty):
 #   $1  a random token for the section markers
 #   $2  the time limit for one command, in seconds
@@ -21,7 +22,7 @@
 # Starting a process costs 20 ms or more under emulation. The script therefore reads files with
 # builtins, queries only running daemons, and uses one timer process instead of timeout(1). It
 # prints with echo, because printf writes line by line and sshd sends each write separately.
-: "${stack_collectors:?}"
+: "${stack_collectors:?}" "${query_timeout_seconds:?}"
 
 # The stacks' collectors use some of these variables and functions.
 # shellcheck disable=SC2034,SC2317

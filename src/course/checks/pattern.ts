@@ -1,4 +1,5 @@
 import { type Context, createContext, runInContext } from 'node:vm';
+import { scaleTimeout } from '../../util/timeouts.ts';
 
 /** Returns true if the text compiles as a JavaScript regular expression. */
 export function isValidPattern(pattern: string): boolean {
@@ -32,7 +33,7 @@ const canBacktrack = (pattern: string): boolean => /[*+?{|(]/.test(pattern);
 export function testPattern(
   pattern: string,
   text: string,
-  timeoutMs = DEFAULT_TIMEOUT_MS,
+  timeoutMs = scaleTimeout(DEFAULT_TIMEOUT_MS),
 ): boolean | null {
   if (!canBacktrack(pattern)) return new RegExp(pattern, 'm').test(text);
   sandbox ??= createContext({});

@@ -2,6 +2,7 @@ import { buildWaitForJoinScript } from '../../cluster/stacks/pacemaker/wait-idle
 import type { Shell } from '../../lab/machine.ts';
 import { HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
+import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
 
 /**
@@ -59,7 +60,8 @@ export async function waitForRecovery(
       const now = performance.now();
       const hasFailed = result.reached && result.exitCode === SCRIPT_FAILED_EXIT_CODE;
       failingSince = hasFailed ? (failingSince ?? now) : null;
-      if (failingSince === null || now - failingSince < limits.retrySeconds * 1000) return null;
+      if (failingSince === null || now - failingSince < scaleTimeout(limits.retrySeconds * 1000))
+        return null;
       throw new HalabError(`${machine} is running, but its services could not be restored.`, {
         reason,
         next: `To find the cause, run "${buildDiagnosticCommand(labName, machine, units)}". Fix the problem and repeat the command that failed, or restart your lesson: ${halabCommand(labName, 'reset')}`,

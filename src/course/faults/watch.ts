@@ -1,5 +1,6 @@
 import type { Emit } from '../../util/events.ts';
 import { runStep } from '../../util/step.ts';
+import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
 import {
   describeCluster,
@@ -34,11 +35,13 @@ interface WatchOptions {
 export async function watchForOutcome(
   session: FaultDeps,
   { fault, before }: InjectedFault,
-  { emit, signal, timeoutSeconds = 120, intervalMs = 1000 }: WatchOptions,
+  { emit, signal, timeoutSeconds: unscaledSeconds = 120, intervalMs = 1000 }: WatchOptions,
 ): Promise<OutcomeResult | null> {
   const { expectedOutcomes, durationSeconds } = getFaultKind(fault.kind);
   if (expectedOutcomes.length === 0) return null;
   const { machine, parameters, until } = fault;
+  // The duration of a fault can shorten the wait, and that duration must not be scaled.
+  const timeoutSeconds = scaleTimeout(unscaledSeconds);
   const injectedAt = Date.now();
   const remainingSeconds =
     until === null ? timeoutSeconds : (Date.parse(until) - injectedAt) / 1000;
@@ -59,7 +62,7 @@ export async function watchForOutcome(
         const result = evaluateOutcomes(expectedOutcomes, last);
         return result && { ...result, message: `${result.message}${describeNewFencings(last)}` };
       },
-      { timeoutMs: limitSeconds * 1000, intervalMs, signal },
+      { timeoutMs: limitSeconds * 1000, scale: false, intervalMs, signal },
     );
     if (outcome !== null || signal?.aborted === true || last === null) return outcome;
     if (limitSeconds < timeoutSeconds)

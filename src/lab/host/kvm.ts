@@ -8,6 +8,7 @@ import { englishLocaleEnv } from '../../util/locale.ts';
 import { tryParseJson, tryReadText } from '../../util/read-file.ts';
 import type { CommandResult, Runner } from '../../util/run.ts';
 import { makeTempDir } from '../../util/temp-dir.ts';
+import { scaleTimeout } from '../../util/timeouts.ts';
 import { accelerators, formatLibvirtCpuXml } from '../accelerator.ts';
 import { wrapAsSessionUser } from '../providers/rootless/libvirt.ts';
 import { BOOT_SECTOR_MESSAGE, buildBootSector } from './boot-sector.ts';
@@ -173,7 +174,7 @@ export async function runTestGuest(options: {
     return await runQemuUntilResult(
       wrapAsSessionUser(qemu),
       kind,
-      options.timeoutSeconds ?? guests[kind].timeoutSeconds,
+      scaleTimeout(options.timeoutSeconds ?? guests[kind].timeoutSeconds),
       options.signal,
     );
   } finally {

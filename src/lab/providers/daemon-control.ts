@@ -15,6 +15,7 @@ import {
   readProcessIdentity,
   terminateProcess,
 } from '../../util/process.ts';
+import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
 import type { Lab } from '../lab.ts';
 
@@ -114,17 +115,20 @@ export async function startDaemon(daemon: Daemon): Promise<void> {
       if (spawned !== null) return null;
       const [runningPid] = findDaemonPids(daemon);
       if (runningPid === undefined) spawned = spawnDaemon(daemon);
-      else if (performance.now() - started >= PID_FILE_GRACE_MS)
+      else if (performance.now() - started >= scaleTimeout(PID_FILE_GRACE_MS))
         return restorePidFile(daemon, runningPid);
       return null;
     },
     { timeoutMs: START_TIMEOUT_MS, intervalMs: 50 },
   );
   if (isReady === null)
-    throw new HalabError(`${daemon.title} did not start within ${START_TIMEOUT_MS / 1000} s.`, {
-      reason: `See the daemon's log: ${daemon.logFile}`,
-      next: halabCommand(daemon.labName, 'doctor'),
-    });
+    throw new HalabError(
+      `${daemon.title} did not start within ${scaleTimeout(START_TIMEOUT_MS) / 1000} s.`,
+      {
+        reason: `See the daemon's log: ${daemon.logFile}`,
+        next: halabCommand(daemon.labName, 'doctor'),
+      },
+    );
 }
 
 /** How long a daemon may take to start on a busy host. An early exit is detected immediately. */

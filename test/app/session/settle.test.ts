@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   getPollDelayMs,
   pollChecksUntilStable,
@@ -60,6 +60,14 @@ function runSettle(
 }
 
 describe('pollChecksUntilStable', () => {
+  it('multiplies the timeout by HALAB_TIMEOUT_SCALE', async () => {
+    vi.stubEnv('HALAB_TIMEOUT_SCALE', '4');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { waitedSeconds } = await runSettle([busy], { waitUntilDeadline: true }).result;
+    expect(waitedSeconds).toBeGreaterThanOrEqual(120);
+    expect(waitedSeconds).toBeLessThan(125);
+  });
+
   it('passes when two polls, about a second apart, agree', async () => {
     const { result, observed } = runSettle([onNode1]);
     expect(await result).toMatchObject({ passed: true, waitedSeconds: 1.5, state: onNode1 });

@@ -1,10 +1,14 @@
 #!/bin/bash
-# Prints a machine's cluster state, configuration and logs for a support report. It has no inputs.
+# Prints a machine's cluster state, configuration and logs for a support report.
 # A command that fails leaves its error and exit code in its section.
+#
+# Input:
+#   timeout_seconds  the time limit for one command
+: "${timeout_seconds:?}"
 
 section() {
   printf '\n===== %s\n' "$*"
-  timeout 20 "$@" 2>&1 || printf '(exit code %d)\n' $?
+  timeout "$timeout_seconds" "$@" 2>&1 || printf '(exit code %d)\n' $?
 }
 
 section date --iso-8601=ns

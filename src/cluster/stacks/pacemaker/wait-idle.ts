@@ -1,8 +1,12 @@
 import type { Machine, Shell } from '../../../lab/machine.ts';
 import { loadShellScript } from '../../../util/shell-script.ts';
+import { scaleTimeout } from '../../../util/timeouts.ts';
+import { QUERY_TIMEOUT_SECONDS } from '../../collector-script.ts';
 
 /** The exit code of `wait-idle.sh` on a node where Pacemaker is not running. */
 const NOT_RUNNING_EXIT_CODE = 33;
+/** How long a node may take to join the cluster. */
+const JOIN_TIMEOUT_SECONDS = 45;
 
 /**
  * Returns a shell script that waits until the local Pacemaker node has joined the cluster. The wait
@@ -10,7 +14,10 @@ const NOT_RUNNING_EXIT_CODE = 33;
  * queries are slow during that time.
  */
 export const buildWaitForJoinScript = (): string =>
-  loadShellScript('cluster/stacks/pacemaker/scripts/wait-for-join.sh');
+  loadShellScript('cluster/stacks/pacemaker/scripts/wait-for-join.sh', {
+    timeout_seconds: scaleTimeout(JOIN_TIMEOUT_SECONDS),
+    query_timeout_seconds: scaleTimeout(QUERY_TIMEOUT_SECONDS),
+  });
 
 /**
  * Waits until Pacemaker's designated controller (DC) is idle or the timeout expires. Returns
@@ -28,7 +35,8 @@ export async function waitForIdle(
   const knownDc = machines.find(({ name }) => name === dc)?.name ?? '';
   const limitSeconds = Math.max(1, Math.ceil(timeoutSeconds));
   const script = loadShellScript('cluster/stacks/pacemaker/scripts/wait-idle.sh', {
-    timeout_seconds: limitSeconds,
+    timeout_seconds: scaleTimeout(limitSeconds),
+    query_timeout_seconds: scaleTimeout(QUERY_TIMEOUT_SECONDS),
     dc: knownDc,
     not_running_exit_code: NOT_RUNNING_EXIT_CODE,
   });

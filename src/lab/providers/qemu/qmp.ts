@@ -6,6 +6,7 @@ import * as z from 'zod/mini';
 import { HalabError } from '../../../util/errors.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { tryParseJson } from '../../../util/read-file.ts';
+import { scaleTimeout } from '../../../util/timeouts.ts';
 import { waitFor } from '../../../util/wait.ts';
 import type { Lab } from '../../lab.ts';
 
@@ -87,7 +88,9 @@ function sendOnce(path: string, command: object): Promise<unknown> {
   const id = randomUUID();
   const socket = connect(path);
   return new Promise((resolve, reject) => {
-    socket.setTimeout(RESPONSE_TIMEOUT_MS, () => reject(new Error('QEMU does not respond.')));
+    socket.setTimeout(scaleTimeout(RESPONSE_TIMEOUT_MS), () =>
+      reject(new Error('QEMU does not respond.')),
+    );
     socket.once('close', () =>
       reject(
         Object.assign(

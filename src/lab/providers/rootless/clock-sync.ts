@@ -1,3 +1,5 @@
+import { scaleTimeout } from '../../../util/timeouts.ts';
+
 // While the host is suspended, the machines stop and their clocks fall behind. They have no network
 // access to a time server, so halab corrects them.
 
@@ -34,7 +36,7 @@ export const buildSetClockCommand = (domain: string, epochMs: number): string[] 
   const execArguments = { path: '/bin/date', arg: [`--set=@${(epochMs / 1000).toFixed(3)}`] };
   const args = [
     '--timeout',
-    '5',
+    String(scaleTimeout(5)),
     domain,
     JSON.stringify({ execute: 'guest-exec', arguments: execArguments }),
   ];

@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { describeFailure } from '../../../util/local-runner.ts';
 import { tryParseJson } from '../../../util/read-file.ts';
 import type { Runner } from '../../../util/run.ts';
+import { getRemainingTimeout, scaleTimeout } from '../../../util/timeouts.ts';
 import { waitFor } from '../../../util/wait.ts';
 import type { Lab } from '../../lab.ts';
 import type { Shell, ShellResult } from '../../machine.ts';
@@ -43,7 +44,7 @@ export function createAgentShell(lab: Lab, run: Runner): Shell {
     const response = await runVirsh(lab, run, [
       'qemu-agent-command',
       '--timeout',
-      '5',
+      String(scaleTimeout(5)),
       toDomainName(machine),
       JSON.stringify(command),
     ]);
@@ -86,11 +87,14 @@ export function createAgentShell(lab: Lab, run: Runner): Shell {
             });
             return response.return.exited ? response.return : null;
           },
-          { timeoutMs: timeoutMs - getElapsedMs(), intervalMs: POLL_INTERVAL_MS },
+          {
+            timeoutMs: getRemainingTimeout(timeoutMs, getElapsedMs()),
+            intervalMs: POLL_INTERVAL_MS,
+          },
         );
         if (status === null)
           return toUnreachedResult(
-            `the command did not finish within ${Math.round(timeoutMs / 1000)} s`,
+            `the command did not finish within ${Math.round(scaleTimeout(timeoutMs) / 1000)} s`,
           );
         const decode = (data = ''): string => Buffer.from(data, 'base64').toString();
         return {

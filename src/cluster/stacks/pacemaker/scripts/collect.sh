@@ -2,6 +2,7 @@
 # The Corosync and Pacemaker part of the collector. It runs inside collect_state
 # (src/cluster/scripts/collect.sh) and uses its functions and these variables:
 #   membership, follower, fencing  the flags of collect_state
+#   query_timeout_seconds          how long to wait for one answer from a controller
 #   output, code                   the results of the last capture
 # shellcheck disable=SC2154
 
@@ -44,7 +45,7 @@ collect_pacemaker() {
 
   output=
   if [ -n "$follower" ] && is_running pacemaker; then
-    capture controller crmadmin --output-as=xml --status "$HOSTNAME" --timeout=2s
+    capture controller crmadmin --output-as=xml --status "$HOSTNAME" --timeout="${query_timeout_seconds}s"
   fi
   # A node that follows the DC would only repeat the DC's status.
   if is_running pacemaker && [[ $output != *'"S_NOT_DC"'* ]]; then
@@ -57,7 +58,7 @@ collect_pacemaker() {
       dc=${BASH_REMATCH[1]}
       if [[ $output =~ \<last_update\ [^\>]*\ origin=\"([^\"]+)\" &&
         $dc == "${BASH_REMATCH[1]}" ]]; then
-        run dc crmadmin --output-as=xml --status "$dc" --timeout=2s
+        run dc crmadmin --output-as=xml --status "$dc" --timeout="${query_timeout_seconds}s"
       fi
     fi
     [ -z "$fencing" ] || run fencing stonith_admin --output-as=xml --history='*' --verbose

@@ -5,9 +5,10 @@
 #
 # Inputs:
 #   timeout_seconds        how long to wait
+#   query_timeout_seconds  how long to wait for one answer from a controller
 #   dc                     the last known DC, or empty
 #   not_running_exit_code  the exit code for a node where Pacemaker is not running
-: "${timeout_seconds:?}" "${dc?}" "${not_running_exit_code:?}"
+: "${timeout_seconds:?}" "${query_timeout_seconds:?}" "${dc?}" "${not_running_exit_code:?}"
 
 [ -d /sys/fs/cgroup/system.slice/pacemaker.service ] ||
   [ -d /sys/fs/cgroup/systemd/system.slice/pacemaker.service ] ||
@@ -15,10 +16,10 @@
 # The first sleep gives the cluster time to notice the latest change.
 while sleep 1 && ((SECONDS < timeout_seconds)); do
   if [ -z "$dc" ]; then
-    dc=$(crmadmin --dc_lookup --timeout=2s 2> /dev/null) || continue
+    dc=$(crmadmin --dc_lookup --timeout="${query_timeout_seconds}s" 2> /dev/null) || continue
     dc=${dc##*: }
   fi
-  state=$(crmadmin --status "$dc" --timeout=2s 2> /dev/null)
+  state=$(crmadmin --status "$dc" --timeout="${query_timeout_seconds}s" 2> /dev/null)
   case $state in
     *S_IDLE*) exit 0 ;;
     # The DC has changed, or there is none.

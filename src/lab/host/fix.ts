@@ -9,6 +9,12 @@ import { describeFailure } from '../../util/local-runner.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import type { CommandResult } from '../../util/run.ts';
 import { runStep, type Step } from '../../util/step.ts';
+import {
+  buildDisableFenceServiceCommands,
+  existsOnHost,
+  hasFenceService,
+  type PathExists,
+} from './fence-service.ts';
 import { type Finding, isBlocking } from './findings.ts';
 import type { Os } from './os.ts';
 import { formatInstallCommand, REBOOT_NOTE } from './remedies.ts';
@@ -21,6 +27,8 @@ export interface FixPlan {
   readonly packages: readonly string[];
   /** The commands that halab runs as root to install `packages`. */
   readonly commands: readonly (readonly string[])[];
+  /** True if halab disables the system service that the fence-virtd package creates. */
+  readonly disablesFenceService: boolean;
   /** Instructions for the user, one paragraph each, with commands on separate indented lines. */
   readonly manual: readonly string[];
 }
@@ -45,7 +53,11 @@ const installCommand = [
  * that the user must run. If there is a package conflict, the plan contains only the instructions
  * for resolving the conflict, because the conflict would make the installation fail.
  */
-export function planFix(findings: readonly Finding[], os: Os): FixPlan {
+export function planFix(
+  findings: readonly Finding[],
+  os: Os,
+  exists: PathExists = existsOnHost,
+): FixPlan {
   const withFix = findings.filter((finding) => finding.status !== 'ok' && finding.fix !== null);
   const conflicts = withFix.filter(({ id }) => id === PACKAGE_CONFLICT_ID);
   const toFix = conflicts.length > 0 ? conflicts : withFix;
@@ -70,6 +82,7 @@ export function planFix(findings: readonly Finding[], os: Os): FixPlan {
   return {
     packages,
     commands: packages.length === 0 ? [] : [updateCommand, [...installCommand, ...packages]],
+    disablesFenceService: packages.includes('fence-virtd') && !hasFenceService(exists),
     manual: [
       ...new Set([
         ...(command === null
@@ -114,9 +127,8 @@ export function describePlan(plan: FixPlan): string | null {
     : packages.includes('libvirt-daemon')
       ? ' Installing libvirt-daemon does not create a virtual network on the host.'
       : '';
-  // That service would listen on the bridge of the system libvirt.
-  const fenceVirtdNote = packages.includes('fence-virtd')
-    ? ' The fence-virtd package also starts a system service that the lab does not need. To turn it off: sudo systemctl disable --now fence_virtd'
+  const fenceVirtdNote = plan.disablesFenceService
+    ? ' Then stop and disable the system service fence_virtd, which the fence-virtd package starts as root and the lab does not need.'
     : '';
   return `Install ${packagePhrase} with apt, as root: ${formatList(packages)}.${libvirtNote}${fenceVirtdNote}`;
 }
@@ -133,10 +145,13 @@ export interface ApplyOptions {
   readonly signal?: AbortSignal;
   /** True if `apt-get update` must run first. Detected from the age of the lists by default. */
   readonly listsAreStale?: boolean;
+  /** Tests replace the host's file system with this function. */
+  readonly exists?: PathExists;
 }
 
 /**
- * Installs the plan's packages, as root or through sudo, and checks the host again.
+ * Installs the plan's packages, as root or through sudo, and checks the host again. If the plan
+ * says so, this function also disables the fence_virtd service that the installation created.
  * @returns The results of the host checks after the installation.
  * @throws HalabError if halab cannot become root or apt fails. If apt fails, the error includes the
  * end of its output.
@@ -154,7 +169,7 @@ export async function applyFix(
     LC_ALL: 'C.UTF-8',
   };
   const prefix = await getRootPrefix(stream, plan, options);
-  const runApt = (command: readonly string[], onLine: (line: string) => void) =>
+  const runAsRoot = (command: readonly string[], onLine: (line: string) => void = () => {}) =>
     // sudo resets the environment, so env(1) sets the variables after it.
     stream(
       [
@@ -173,6 +188,9 @@ export async function applyFix(
     if (exitCode === 0) return null;
     return options.signal?.aborted === true ? 'interrupted' : 'apt failed';
   };
+  const { exists = existsOnHost } = options;
+  // Someone may have set up the service while halab was waiting for the user's confirmation.
+  const disablesFenceService = plan.disablesFenceService && !hasFenceService(exists);
   const needsUpdate = options.listsAreStale ?? areAptListsStale();
   for (const command of plan.commands) {
     const isUpdate = command[1] === 'update';
@@ -188,7 +206,7 @@ export async function applyFix(
         };
     const result = await runStep(emit, step, (reportProgress) => {
       const progress = createAptProgressParser();
-      return runApt(command, (line) => {
+      return runAsRoot(command, (line) => {
         const update = progress(line);
         if (update !== null) reportProgress(update.text, update.fraction);
       });
@@ -202,7 +220,40 @@ export async function applyFix(
       next: `sudo apt-get update && sudo apt-get install --no-install-recommends --no-remove ${plan.packages.join(' ')}`,
     });
   }
+  if (disablesFenceService) await disableFenceService(runAsRoot, exists, emit);
   return runStep(emit, recheckStep, options.recheck);
+}
+
+/**
+ * Stops and disables the system service fence_virtd. A failure only emits a note with the commands
+ * to run, because a lab works while the service is running.
+ */
+async function disableFenceService(
+  runAsRoot: (command: readonly string[]) => Promise<CommandResult>,
+  exists: PathExists,
+  emit: Emit,
+): Promise<void> {
+  const commands = buildDisableFenceServiceCommands(exists);
+  if (commands.length === 0) return;
+  const step: Step<CommandResult | null> = {
+    step: 'fence-service',
+    title: 'Disabling the system service fence_virtd',
+    failure: (result) => (result === null ? null : 'failed'),
+  };
+  const failed = await runStep(emit, step, async () => {
+    for (const command of commands) {
+      const result = await runAsRoot(command);
+      if (result.exitCode !== 0) return { ...result, command };
+    }
+    return null;
+  });
+  if (failed === null) return;
+  const next = commands.map((command) => formatShellCommand(['sudo', ...command])).join(' && ');
+  emit({
+    type: 'note',
+    code: 'fence-service-not-disabled',
+    text: `${describeFailure(failed)}\nThe lab works anyway. To disable the service, run: ${next}`,
+  });
 }
 
 const recheckStep: Step<Finding[]> = {

@@ -75,7 +75,8 @@ const getPlan = async (
   system: System,
   provider: 'rootless' | 'virtualbox' = 'rootless',
   results: Readonly<Record<string, RecordedResult>> = {},
-): Promise<FixPlan> => planFix(await getBareFindings(system, provider, results), getOs(system));
+): Promise<FixPlan> =>
+  planFix(await getBareFindings(system, provider, results), getOs(system), () => false);
 
 describe('planFix', () => {
   test('installs the minimal tested set on Debian 12, without the system daemon', async () => {
@@ -102,7 +103,7 @@ describe('planFix', () => {
     expect(plan.commands[1]?.slice(-plan.packages.length)).toEqual(plan.packages);
     expect(plan.manual).toEqual([]);
     expect(describePlan(plan)).toBe(
-      'Install these 11 packages and their dependencies with apt, as root: e2fsprogs, fence-virtd, libvirt-clients, libvirt-daemon, libvirt-daemon-driver-qemu, mmdebstrap, openssh-client, qemu-system-x86, qemu-utils, vagrant and vagrant-libvirt. Installing libvirt-daemon does not create a virtual network on the host. The fence-virtd package also starts a system service that the lab does not need. To turn it off: sudo systemctl disable --now fence_virtd',
+      'Install these 11 packages and their dependencies with apt, as root: e2fsprogs, fence-virtd, libvirt-clients, libvirt-daemon, libvirt-daemon-driver-qemu, mmdebstrap, openssh-client, qemu-system-x86, qemu-utils, vagrant and vagrant-libvirt. Installing libvirt-daemon does not create a virtual network on the host. Then stop and disable the system service fence_virtd, which the fence-virtd package starts as root and the lab does not need.',
     );
   });
 
@@ -223,6 +224,7 @@ describe('planFix', () => {
     expect(planFix([okFinding], getOs('bookworm'))).toEqual({
       packages: [],
       commands: [],
+      disablesFenceService: false,
       manual: [],
     });
   });
@@ -291,6 +293,72 @@ describe('applyFix', () => {
     expect(fractions.length).toBeGreaterThan(40);
     expect(fractions).toEqual([...fractions].sort((a, b) => a - b));
     expect(fractions.at(-1)).toBe(1);
+  });
+
+  describe('with the fence-virtd package', () => {
+    const unit = '/usr/lib/systemd/system/fence_virtd.service';
+    const initScript = '/etc/init.d/fence_virtd';
+    const systemd = '/run/systemd/system';
+    const finding: Finding = {
+      ...missing,
+      fix: { explanation: 'Install it.', packages: ['fence-virtd'], commands: [] },
+    };
+
+    /** The paths that exist when halab plans, appear at the prompt, and come with the package. */
+    type Paths = Partial<Record<'atPlan' | 'atPrompt' | 'inPackage', readonly string[]>>;
+
+    /** Returns the prompt, the events and the commands that ran after apt. */
+    async function install({ atPlan = [], atPrompt = [], inPackage = [] }: Paths, exitCode = 0) {
+      const paths = [...atPlan];
+      const exists = (path: string): boolean => paths.includes(path);
+      const fencePlan = planFix([finding], os, exists);
+      paths.push(...atPrompt);
+      const { stream, commands } = createFakeStream((line) => {
+        if (line.includes('apt-get install')) paths.push(...inPackage);
+        return line.includes('fence_virtd') ? exitCode : 0;
+      });
+      const events: WorkEvent[] = [];
+      const userOptions = { ...options, uid: 1000, exists };
+      await applyFix(stream, fencePlan, (event) => events.push(event), userOptions);
+      const afterApt = commands.slice(3).map((line) => line.replace(/ env( \w+=\S+)+/, ''));
+      return { prompt: describePlan(fencePlan), events, afterApt };
+    }
+
+    test.each([
+      [[systemd], [unit, initScript], ['sudo -n systemctl disable --now fence_virtd.service']],
+      [
+        [],
+        [unit, initScript],
+        ['sudo -n update-rc.d fence_virtd disable', 'sudo -n invoke-rc.d fence_virtd stop'],
+      ],
+      [['/usr/bin/systemctl'], [unit], ['sudo -n systemctl disable fence_virtd.service']],
+      [[], [unit], []],
+    ])('disables the new service on a host with %j and %j', async (atPlan, inPackage, expected) => {
+      const { prompt, afterApt } = await install({ atPlan, inPackage });
+      expect(prompt).toContain('disable the system service fence_virtd');
+      expect(afterApt).toEqual(expected);
+    });
+
+    test.each([unit, initScript, '/etc/systemd/system/fence_virtd.service'])(
+      'leaves the service alone if %s already exists',
+      async (path) => {
+        const { prompt, afterApt } = await install({ atPlan: [systemd, path], inPackage: [unit] });
+        expect(prompt).not.toContain('disable');
+        expect(afterApt).toEqual([]);
+      },
+    );
+
+    test('leaves a service alone that appeared while halab was prompting', async () => {
+      expect((await install({ atPlan: [systemd], atPrompt: [unit] })).afterApt).toEqual([]);
+    });
+
+    test('reports a failure to disable the service, and still checks the host', async () => {
+      const { events } = await install({ atPlan: [systemd], inPackage: [unit] }, 1);
+      expect(events).toContainEqual(
+        expect.objectContaining({ code: 'fence-service-not-disabled' }),
+      );
+      expect(events.at(-1)).toMatchObject({ type: 'step-done', step: 'verify' });
+    });
   });
 
   test('does not repeat the package list in progress events', async () => {

@@ -54,7 +54,10 @@ async function runDoctor({ recording, options = {} }: RecordedHost): Promise<Doc
   const displayedDir = options.dataDir ?? `${userHome}/.local/share/halab`;
   const findings = JSON.parse(JSON.stringify(found).replaceAll(dataDir, displayedDir)) as Finding[];
   const { platform, osRelease } = recording.facts;
-  return { findings, plan: planFix(findings.filter(needsFix), identifyOs(platform, osRelease)) };
+  return {
+    findings,
+    plan: planFix(findings.filter(needsFix), identifyOs(platform, osRelease), () => false),
+  };
 }
 
 /** Renders what the user sees from `halab doctor` and `halab doctor --fix`. */

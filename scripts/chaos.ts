@@ -1,7 +1,7 @@
 // Chaos test: injects random faults into a temporary lab, kills halab at random moments, and audits
 // the cluster after every step. Stops at the first failed audit and writes a report.
 //
-//   npx tsx scripts/chaos.ts [--seed N] [--minutes M] [--plan PLAN] [--fencing] [--keep]
+//   npx tsx scripts/chaos.ts [--seed N] [--minutes M] [--plan PLAN] [--fencing] [--clone] [--keep]
 //
 // The same seed makes the same choices, but their effects depend on timing. PLAN is one of:
 //   random   random steps for --minutes (default)
@@ -10,9 +10,11 @@
 //   race     20 unplugged links, ten with a fencing delay; reports which node was fenced
 //
 // --fencing configures the fence device as in the fencing lesson; `race` needs it. --keep keeps the
-// lab afterwards, and reuses the lab of an earlier run.
+// lab afterwards, and reuses the lab of an earlier run. --clone clones the lab from an image, and adds
+// resets to that image. A second clone idles next to it, and must be unchanged at the end.
 
 import { spawn } from 'node:child_process';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { openSession } from '../src/app/session/open.ts';
@@ -24,11 +26,14 @@ import { observe } from '../src/cluster/observe.ts';
 import type { MachineState } from '../src/cluster/state.ts';
 import { faultNames, getFaultKind } from '../src/course/faults/kinds/index.ts';
 import { getLesson } from '../src/course/pick.ts';
+import { listImageFiles } from '../src/lab/image/manifest.ts';
+import { readLabImage } from '../src/lab/image/store.ts';
 import { type Lab, labExists, readLab } from '../src/lab/lab.ts';
 import { createProvider } from '../src/lab/providers/index.ts';
 import { formatFenceEvent } from '../src/lab/providers/provider.ts';
 import { createSshShell, isConnected } from '../src/lab/ssh.ts';
 import { readCommandLine } from '../src/util/command-line.ts';
+import { hashFile } from '../src/util/hash-file.ts';
 import { listUserPids } from '../src/util/linux-processes.ts';
 import { runLocally } from '../src/util/local-runner.ts';
 import { mainScript } from '../src/util/paths.ts';
@@ -42,6 +47,7 @@ const { values } = parseArgs({
     plan: { type: 'string', default: 'random' },
     lab: { type: 'string', default: 'chaos' },
     fencing: { type: 'boolean', default: false },
+    clone: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
   },
 });
@@ -68,9 +74,10 @@ async function halab(
   {
     killAfterSeconds,
     allowed = [0],
-  }: { killAfterSeconds?: number; allowed?: (number | null)[] } = {},
+    lab = values.lab,
+  }: { lab?: string; killAfterSeconds?: number; allowed?: (number | null)[] } = {},
 ) {
-  const child = spawn(process.execPath, [mainScript, '--lab', values.lab, '--yes', ...args], {
+  const child = spawn(process.execPath, [mainScript, '--lab', lab, '--yes', ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let output = '';
@@ -148,6 +155,7 @@ const steps = [
   },
   { weight: 1, make: createPowerStep },
   { weight: 1, make: createSwitchStep },
+  { weight: values.clone ? 2 : 0, make: createImageResetStep },
 ];
 
 function createFaultStep(): Step {
@@ -180,6 +188,20 @@ function createKillStep(title: string, args: string[], maxSeconds: number): Step
       await halab(['up']);
       this.hasKilled = code === 'killed';
       return this.hasKilled ? 'killed and recovered' : 'finished before the kill';
+    },
+  };
+}
+
+/** Kills a reset to the lab's image, and then returns to the baseline cluster. */
+function createImageResetStep(): Step {
+  const step = createKillStep('a reset to the image', ['reset', 'virtual-ip'], 10);
+  return {
+    title: step.title,
+    restores: true,
+    async run() {
+      const outcome = await step.run();
+      await halab(['checkpoint', 'restore', baseCheckpoint]);
+      return outcome;
     },
   };
 }
@@ -341,7 +363,7 @@ function auditProcesses(lab: Lab) {
 
 /** Builds the baseline cluster, a virtual IP with stickiness, and saves it as a checkpoint. */
 async function buildBase() {
-  await halab(['up']);
+  await halab(values.clone && !labExists(values.lab) ? ['up', '--at', 'virtual-ip'] : ['up']);
   // Saves the new VMs as a checkpoint. Without one, the reset would recreate them.
   await halab(['learn']);
   await halab(['reset', 'virtual-ip']);
@@ -465,6 +487,29 @@ function createUpStep({ recreatesLab }: { recreatesLab: boolean }): Step {
   };
 }
 
+const bystanderLab = `${values.lab}-bystander`;
+
+/**
+ * Describes everything about the second clone that the chaos next to it must not change: the boot,
+ * membership and configuration of its VMs, its fence events, and the files of the shared image.
+ */
+async function describeBystander() {
+  const lab = readLab(bystanderLab);
+  const image = readLabImage(lab);
+  if (image === null) throw new ChaosFailure('The image of the second clone is gone.');
+  const shell = createSshShell(lab, runLocally);
+  const script =
+    'set -e; cat /proc/sys/kernel/random/boot_id; cibadmin --query --scope configuration; corosync-cmapctl -m stats -g stats.srp.operational_entered';
+  const outputs = await Promise.all(nodes.map((node) => shell.runAsRoot(node, script)));
+  const failure = outputs.find(({ exitCode }) => exitCode !== 0);
+  if (failure) throw new ChaosFailure(`The second clone does not respond: ${failure.stderr}`);
+  for (const { sha256 } of listImageFiles(image.manifest))
+    if ((await hashFile(join(image.dir, sha256))) !== sha256)
+      throw new ChaosFailure(`The image file ${sha256} has changed.`);
+  const fenceEvents = createProvider(lab, runLocally).getFenceEvents();
+  return JSON.stringify([outputs.map(({ stdout }) => stdout), fenceEvents]);
+}
+
 /** Generators for the steps of each plan. */
 const plans: Record<string, () => Generator<Step>> = {
   *random() {
@@ -506,7 +551,7 @@ if (values.plan === 'race' && !values.fencing) {
   console.error('The plan "race" needs --fencing.');
   process.exit(2);
 }
-const reproduceCommand = `npx tsx scripts/chaos.ts ${values.fencing ? '--fencing ' : ''}--seed ${seed} ${values.plan === 'random' ? `--minutes ${values.minutes}` : `--plan ${values.plan}`}`;
+const reproduceCommand = `npx tsx scripts/chaos.ts ${values.fencing ? '--fencing ' : ''}${values.clone ? '--clone ' : ''}--seed ${seed} ${values.plan === 'random' ? `--minutes ${values.minutes}` : `--plan ${values.plan}`}`;
 let done = 0;
 let failed = 0;
 let title = 'setting up';
@@ -514,12 +559,24 @@ try {
   log(reproduceCommand);
   if (labExists(values.lab) && !values.keep) await halab(['destroy']);
   await buildBase();
+  if (values.clone) {
+    await halab(['destroy'], { lab: bystanderLab });
+    await halab(['up', '--at', 'virtual-ip'], { lab: bystanderLab });
+  }
+  const bystanderBefore = values.clone ? await describeBystander() : null;
   log('the lab is up and passes all audits');
   for (const step of plan()) {
     title = step.title;
     const details = await runStep(step);
     done += 1;
     log(`step ${done}: ${title}: ${details.join('; ')}; all audits pass`);
+  }
+  if (bystanderBefore !== null) {
+    title = 'checking the second clone';
+    const after = await describeBystander();
+    if (after !== bystanderBefore)
+      throw new ChaosFailure(`The second clone has changed from ${bystanderBefore} to ${after}`);
+    log('the second clone and the image are unchanged');
   }
 } catch (error) {
   failed = 1;
@@ -530,6 +587,7 @@ try {
   console.log(`To reproduce: ${reproduceCommand}`);
 } finally {
   if (!values.keep && failed === 0) await halab(['destroy']);
+  if (values.clone) await halab(['destroy'], { lab: bystanderLab });
 }
 console.log(`${done} passed, ${failed} failed`);
 process.exitCode = failed;

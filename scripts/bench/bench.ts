@@ -3,6 +3,7 @@
 import { parseArgs } from 'node:util';
 import { chalk } from 'zx';
 import { benchCheck } from './check.ts';
+import { benchClone } from './clone.ts';
 import { benchDrbdFencing } from './drbd-fencing.ts';
 import { benchPoll } from './poll.ts';
 import { benchQuickCommands } from './quick.ts';
@@ -16,6 +17,7 @@ const benches = new Map([
   ['poll', benchPoll],
   ['check', benchCheck],
   ['reset', benchReset],
+  ['clone', benchClone],
   ['watch', benchWatch],
   ['drbd-fencing', benchDrbdFencing],
 ]);

@@ -9,6 +9,7 @@ const labIndependentArgs = new Set([
   'course',
   'courses',
   'help',
+  'image',
   'install-cli',
   'lesson',
   'smoke',

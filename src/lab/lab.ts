@@ -83,6 +83,8 @@ const labStateSchema = z.object({
   memory: z.int().check(z.positive()),
   cpus: z.int().check(z.positive()),
   accelerator: z.enum(['kvm', 'hvf', 'qemu']),
+  /** The accelerator that the user asked for. If it is absent, halab detects the accelerator. */
+  requestedAccelerator: z.optional(z.enum(['kvm', 'tcg'])),
   /**
    * The QEMU version, such as "7.2", that pins the machine type when there is no libvirt to do so.
    * An empty string selects the newest machine type.
@@ -91,8 +93,13 @@ const labStateSchema = z.object({
   box: z.string(),
   /** Loopback ports for SSH, by machine name. Empty if Vagrant chooses the ports. */
   ports: z.record(z.string(), z.int()),
-  /** Whether a bring-up has finished at least once. */
+  /** Whether the machines have been created and set up completely. */
   complete: z.boolean(),
+  /**
+   * Present until the machines have been cloned from the image of this lesson, which may have to be
+   * built first. The lesson is null for the image of newly provisioned machines.
+   */
+  pendingClone: z.optional(z.object({ lesson: z.nullable(z.string()) })),
   /**
    * Faults injected by `halab fault` or by a drill. A fault is saved here before it is injected and
    * removed after it is reverted.

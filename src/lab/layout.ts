@@ -43,6 +43,10 @@ export const labFiles = {
   key: (lab: HasDir) => join(lab.dir, 'ssh-key'),
   knownHosts: (lab: HasDir) => join(lab.dir, 'known-hosts'),
   sshConfig: (lab: HasDir) => join(lab.dir, 'ssh-config'),
+  /** A symlink to the image that the lab's VMs are cloned from, if there is one. */
+  image: (lab: HasDir) => join(lab.dir, 'image'),
+  /** The directory for temporary files while the lab's VMs are saved as an image. */
+  newImage: (lab: HasDir) => join(lab.dir, 'new-image'),
   /** The directory for logs, including Vagrant's output and the machines' serial consoles. */
   logs: (lab: HasDir) => join(lab.dir, 'log'),
 } as const;

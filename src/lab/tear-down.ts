@@ -132,7 +132,8 @@ async function disposeProvider(lab: Lab, run: Runner, deps: LabDeps): Promise<vo
 }
 
 async function clearMachineState(lab: Lab): Promise<void> {
-  rmSync(labFiles.checkpoints(lab), { force: true });
+  for (const path of [labFiles.checkpoints(lab), labFiles.image(lab), labFiles.newImage(lab)])
+    rmSync(path, { recursive: true, force: true });
   if (existsSync(labFiles.state(lab)))
     writeLab({ ...lab.state, activeFaults: [], pendingCheckpoint: null });
 }

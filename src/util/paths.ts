@@ -60,6 +60,7 @@ const isUnusableDataHome = (dir: string | undefined): boolean =>
   (!isAbsolute(dir ?? '') || (dir ?? '').startsWith(join(homedir(), 'snap', '/')));
 
 export const getLabsDir = (): string => join(getHalabHome(), 'labs');
+export const getImagesDir = (): string => join(getHalabHome(), 'images');
 export const getBoxesDir = (): string => join(getHalabHome(), 'boxes');
 /**
  * Returns the VAGRANT_HOME for labs that use the rootless provider (libvirt without root

@@ -165,6 +165,7 @@ function createFakeProvider(memory: InMemoryLab, names: readonly string[]): Prov
   };
   return {
     agent: memory.hasAgent ? createFakeAgent(memory) : null,
+    images: null,
     async getStates() {
       await reachCrashPoint(memory, 'reading the power states');
       return { ...power };

@@ -1,16 +1,20 @@
 import type { Flavour } from '../../course/flavours.ts';
 import type { Lesson } from '../../course/lesson.ts';
 import { getStartedDependents, resetLessonProgress } from '../../course/progress.ts';
-import { readLab } from '../../lab/lab.ts';
+import { updateLab } from '../../lab/lab.ts';
 import { withLock } from '../../lab/lock.ts';
 import { removeMachines } from '../../lab/tear-down.ts';
 import type { Emit } from '../../util/events.ts';
 import { runLocally } from '../../util/local-runner.ts';
+import { createImageContext } from '../images/context.ts';
+import { defaultFlavour, hasImage } from '../images/identity.ts';
+import { createImageSource } from '../images/start-from-image.ts';
 import type { ResetPlan } from '../lab-actions.ts';
-import { startMachines } from '../lifecycle/up.ts';
+import { bringUpMachines } from '../lifecycle/up.ts';
 import { getLessonCheckpointName } from '../session/checkpoint-file.ts';
 import { openSession } from '../session/open.ts';
-import { findResetRoute, resetToLessonStart } from '../session/reset.ts';
+import { resetToLessonStart } from '../session/reset.ts';
+import { findResetRoute, type ResetRoute, shouldCloneImage } from '../session/reset-route.ts';
 import type { Session } from '../session/session.ts';
 
 /**
@@ -26,11 +30,13 @@ export async function resetLesson(
   const labName = session.lab.state.name;
   const rebuild = async (): Promise<Session> => {
     await removeMachines(session.lab, runLocally);
-    await startMachines(readLab(labName), { emit, signal });
+    await bringUpMachines(updateLab(session.lab, { pendingClone: undefined }), { emit, signal });
     return openSession(labName, emit, { isLocked: true });
   };
   await withLock(labName, `resetting the VMs to the start of "${lesson.title}"`, async () => {
-    const restored = await resetToLessonStart(session, lesson, { emit, signal, flavour, rebuild });
+    const images = createImageSource(session, flavour, createImageContext({ emit, signal }));
+    const resetOptions = { emit, signal, flavour, rebuild, images };
+    const restored = await resetToLessonStart(session, lesson, resetOptions);
     restored.update((progress) =>
       resetLessonProgress(restored.course, progress, lesson, { forget, at: new Date() }),
     );
@@ -41,19 +47,50 @@ export async function resetLesson(
  * Describes what a reset to the start of a lesson would do to the VMs, without changing anything.
  * Also lists the dependent lessons that the learner has already started.
  */
-export async function previewReset(session: Session, lesson: Lesson): Promise<ResetPlan> {
-  const { course } = session;
-  const checkpointNames = (await session.checkpoints()).map(({ name }) => name);
+export async function previewReset(
+  session: Session,
+  lesson: Lesson,
+  flavour = defaultFlavour,
+): Promise<ResetPlan> {
+  const { lab, course, provider } = session;
+  const checkpoints = await session.checkpoints();
+  const route = findResetRoute(
+    course,
+    lesson,
+    checkpoints.map(({ name }) => name),
+  );
+  const isImageBuilt = hasImage(lab, { course, lesson, flavour });
+  const isCloned =
+    provider.images !== null && shouldCloneImage(lesson, route, checkpoints, isImageBuilt);
   return {
-    summary: formatResetSummary(lesson, findResetRoute(course, lesson, checkpointNames)),
+    summary: isCloned
+      ? formatCloneSummary(
+          lesson,
+          isImageBuilt,
+          checkpoints.map(({ name }) => name),
+        )
+      : formatResetSummary(lesson, route),
     laterLessons: getStartedDependents(course, session.progress(), lesson),
   };
 }
 
-function formatResetSummary(
+function formatCloneSummary(
   lesson: Lesson,
-  { checkpoint, lessonsToSolve }: ReturnType<typeof findResetRoute>,
+  isImageBuilt: boolean,
+  checkpoints: readonly string[],
 ): string {
+  return [
+    `All VMs will be replaced with clones of the lab image for the lesson "${lesson.title}".`,
+    isImageBuilt
+      ? 'This takes about half a minute.'
+      : 'halab first builds that image by solving the earlier lessons, which takes several minutes.',
+    ...(checkpoints.length === 0
+      ? []
+      : [`These checkpoints will be deleted: ${checkpoints.join(', ')}.`]),
+  ].join(' ');
+}
+
+function formatResetSummary(lesson: Lesson, { checkpoint, lessonsToSolve }: ResetRoute): string {
   if (checkpoint === getLessonCheckpointName(lesson.id))
     return `All VMs will be restored to their state at the start of the lesson "${lesson.title}". This takes about ten seconds.`;
   const minutes = lessonsToSolve.length * 3 + (checkpoint === null ? 3 : 1);

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   getBootDirSegments,
@@ -16,6 +17,8 @@ import type { HostCheckOptions } from '../../lab/host/requirement.ts';
 import { canTestKvm, queryAccelerator } from '../../lab/host/requirements/acceleration.ts';
 import { describeLowMemory } from '../../lab/host/requirements/system.ts';
 import { streamLocally } from '../../lab/host/stream.ts';
+import { isClone } from '../../lab/image/link.ts';
+import { listImages } from '../../lab/image/store.ts';
 import type { Lab, LabState } from '../../lab/lab.ts';
 import { getProviderDefinition } from '../../lab/providers/index.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
@@ -41,12 +44,11 @@ export interface HostAssessment {
  * Builds the options for `checkHost` from a lab's settings. The options include the provider, the
  * number of VMs, and whether the Vagrant box (the VM image) still has to be built.
  */
-function buildHostCheckOptions(lab: Lab): HostCheckOptions {
+function buildHostCheckOptions(lab: Lab, needsBox: boolean): HostCheckOptions {
   const { provider, arch, machineCount, memory, complete, box: configuredBox } = lab.state;
   const { usesPrivateVagrantHome } = getProviderDefinition(lab).requirements;
   const currentBox = getCurrentBox(provider, arch);
-  const kernel =
-    usesPrivateVagrantHome && isBoxAdded(currentBox) ? locateBoxKernel(currentBox.name) : null;
+  const kernel = usesPrivateVagrantHome ? locateGuestKernel(currentBox.name) : null;
   const vagrantHome = usesPrivateVagrantHome ? getRootlessVagrantHome() : getUserVagrantHome();
   return {
     labName: lab.state.name,
@@ -61,6 +63,7 @@ function buildHostCheckOptions(lab: Lab): HostCheckOptions {
     // VMs that the user's own Vagrant has created no longer need their box, and an imported box
     // does not have to be built.
     needsBoxBuild:
+      needsBox &&
       (usesPrivateVagrantHome || !complete) &&
       (configuredBox === '' || configuredBox === currentBox.name) &&
       !isBoxBuilt(currentBox) &&
@@ -70,10 +73,17 @@ function buildHostCheckOptions(lab: Lab): HostCheckOptions {
 }
 
 /**
- * Returns the paths of the kernel and initrd files of a Vagrant box (a VM image). The box must
- * already be installed in halab's Vagrant home directory.
+ * Returns the paths of a kernel and an initrd with which to test KVM. They come from a Vagrant box
+ * in halab's Vagrant home directory, or else from a lab image. Returns null if there is neither.
  */
-function locateBoxKernel(boxName: string): GuestKernel {
+function locateGuestKernel(boxName: string): GuestKernel | null {
+  if (!isBoxAdded({ name: boxName })) {
+    const kernels = listImages().map(({ dir, manifest: { kernel, initrd } }) => ({
+      kernel: join(dir, kernel.sha256),
+      initrd: join(dir, initrd.sha256),
+    }));
+    return kernels.find((files) => Object.values(files).every(existsSync)) ?? null;
+  }
   const bootDir = join(getRootlessVagrantHome(), ...getBootDirSegments(boxName));
   return { kernel: join(bootDir, 'vmlinuz'), initrd: join(bootDir, 'initrd.img') };
 }
@@ -92,11 +102,16 @@ const createAbortableRunner =
 
 /**
  * Checks the host against a lab's requirements and plans how to fix those that are not met.
+ * @param needsBox False if the VMs come from a lab image, so that the box need not be built.
  * @throws Interrupted if the signal aborts. Partial results are not returned, because Ctrl-C also
  * kills the check commands and installed tools could then appear to be missing.
  */
-export async function assessHost(lab: Lab, signal?: AbortSignal): Promise<HostAssessment> {
-  const options = buildHostCheckOptions(lab);
+export async function assessHost(
+  lab: Lab,
+  signal?: AbortSignal,
+  needsBox = !isClone(lab),
+): Promise<HostAssessment> {
+  const options = buildHostCheckOptions(lab, needsBox);
   const findings = await checkHost(createAbortableRunner(signal), { ...options, signal }).finally(
     () => {
       if (signal?.aborted === true) throw new Interrupted();
@@ -132,10 +147,10 @@ export const fixHost = (
  */
 export async function ensureHostReady(
   lab: Lab,
-  options: { installMissing: boolean; emit: Emit; signal: AbortSignal },
+  options: { installMissing: boolean; needsBox?: boolean; emit: Emit; signal: AbortSignal },
 ): Promise<void> {
   if (lab.state.complete) return;
-  const assessment = await assessHost(lab, options.signal);
+  const assessment = await assessHost(lab, options.signal, options.needsBox);
   let missing = assessment.findings.filter(isBlocking);
   if (missing.length > 0 && options.installMissing && assessment.fixSummary !== null) {
     missing = (await fixHost(lab, assessment.plan, options.emit, options.signal)).filter(
@@ -166,23 +181,34 @@ export async function ensureHostReady(
  *
  * To find out whether KVM works, halab boots a test VM with KVM. The test VM uses the kernel from
  * the Vagrant box, if the box contains a kernel. If the test times out, this emits a note and
- * chooses software emulation, which always works.
+ * chooses software emulation, which always works. If the user has asked for an accelerator, there
+ * is no test.
+ * @throws HalabError if the user has asked for KVM, but /dev/kvm is not available.
  */
 export async function findAccelerator(
   lab: Lab,
   { emit, signal }: { emit: Emit; signal?: AbortSignal | undefined },
 ): Promise<LabState['accelerator']> {
   const facts = readHostFacts({ dataDir: getHalabHome(), runDir: '/tmp' });
-  const { arch } = lab.state;
+  const { arch, provider, box, requestedAccelerator } = lab.state;
+  if (requestedAccelerator === 'tcg') return 'qemu';
+  if (requestedAccelerator === 'kvm') {
+    if ((await queryAccelerator(runLocally, facts, arch)) === 'kvm') return 'kvm';
+    throw new HalabError('You asked for KVM, but this host cannot use it.', {
+      reason: `KVM needs Linux, access to /dev/kvm, and VMs with the host's CPU architecture.`,
+      next: `Find the cause with "${halabCommand(lab.state.name, 'doctor')}", or let halab choose: ${halabCommand(lab.state.name, 'up --accelerator auto')}`,
+    });
+  }
   if (!canTestKvm(facts, arch)) return queryAccelerator(runLocally, facts, arch);
   const version = await runLocally(['qemu-system-x86_64', '--version']);
+  const guestKernel = usesBaseBox(provider) ? locateGuestKernel(box) : null;
   const kvm = await checkKvm({
     run: runLocally,
     facts,
     qemuVersion: version.stdout.split('\n')[0] ?? '',
     dataDir: getHalabHome(),
     signal,
-    ...(usesBaseBox(lab.state.provider) ? { guestKernel: locateBoxKernel(lab.state.box) } : {}),
+    ...(guestKernel === null ? {} : { guestKernel }),
   }).finally(() => throwIfAborted(signal));
   if (kvm.transient === 'timeout') {
     const text = `halab could not tell whether KVM works (${kvm.reason}), so this lab will use software emulation. To test KVM again, destroy and recreate the lab when the host is less busy.`;

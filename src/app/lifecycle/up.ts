@@ -1,10 +1,17 @@
 import { existsSync } from 'node:fs';
 import { getCourseDir } from '../../course/courses.ts';
+import type { Lesson } from '../../course/lesson.ts';
+import { assertLessonFitsLab, getLesson } from '../../course/pick.ts';
+import { resetLessonProgress } from '../../course/progress.ts';
+import { accelerators } from '../../lab/accelerator.ts';
 import type { Box } from '../../lab/box/box.ts';
 import { importBox, resolveBoxSource } from '../../lab/box/transfer.ts';
 import { bringUp } from '../../lab/bring-up/bring-up.ts';
+import { isClone } from '../../lab/image/link.ts';
+import { listImages } from '../../lab/image/store.ts';
 import {
   createLabState,
+  createStubLab,
   type Lab,
   type LabState,
   labExists,
@@ -15,12 +22,18 @@ import {
 } from '../../lab/lab.ts';
 import { withLock } from '../../lab/lock.ts';
 import { chooseNetwork } from '../../lab/network.ts';
-import { getDefaultProvider } from '../../lab/providers/index.ts';
+import { getDefaultProvider, getProviderDefinition, providers } from '../../lab/providers/index.ts';
 import { getDefaultArch, type ProviderName } from '../../lab/providers/names.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { runLocally } from '../../util/local-runner.ts';
+import { createImageContext } from '../images/context.ts';
+import { defaultFlavour, findBuildRoute, hasImage, type ImageTarget } from '../images/identity.ts';
+import { startFromImage } from '../images/start-from-image.ts';
+import { loadLabCourse } from '../session/course-cache.ts';
+import { resetToLessonStart } from '../session/reset.ts';
+import { createSession, type Session } from '../session/session.ts';
 import { ensureHostReady, findAccelerator } from './preflight.ts';
 
 /** Requested settings of a lab. An omitted setting keeps the lab's current or default value. */
@@ -32,6 +45,10 @@ export interface LabSettings {
   /** Memory of each VM, in MiB. */
   readonly memory?: number;
   readonly cpus?: number;
+  /** "tcg" is QEMU's software emulation. "auto" uses KVM if it works. */
+  readonly accelerator?: 'kvm' | 'tcg' | 'auto';
+  /** The id or number of the lesson at whose start a new lab is created. */
+  readonly at?: string;
   /** Location of a prebuilt box: a file, a URL, or the address of `halab box serve`. */
   readonly box?: string;
   /** Expected SHA-256 checksum of that box, in hex. */
@@ -56,13 +73,87 @@ export const startLab = (
 ): Promise<Lab> =>
   withLock(labName, 'starting the lab', async () => {
     const box = await importRequestedBox(labName, settings, context);
+    if (settings.at !== undefined) await assertCanStartAt(labName, settings.at, settings);
     const lab = configureLab(labName, settings, box);
-    await ensureHostReady(lab, context);
-    return startMachines(lab, context);
+    const target = await findImageTarget(lab, settings.at);
+    const needsBox = target === null || findBuildRoute(lab, target).parent === null;
+    await ensureHostReady(lab, { ...context, needsBox });
+    return startMachines(lab, context, settings.at);
   });
 
-/** Creates or starts the VMs of a configured lab. The caller must hold the lab's lock. */
-export const startMachines = (lab: Lab, { emit, signal }: OperationContext): Promise<Lab> =>
+/**
+ * Checks the option `--at` before anything is written, so that a mistake leaves no lab behind.
+ * @throws HalabError (exit 2) if the lab has VMs already, or cannot run the lesson.
+ */
+async function assertCanStartAt(labName: string, at: string, settings: LabSettings): Promise<void> {
+  const current = labExists(labName) ? readLab(labName) : createStubLab(labName);
+  const { state } = current;
+  const course = await loadLabCourse(
+    createStubLab(labName, {
+      ...state,
+      ...pickSize(settings),
+      course: settings.course ?? state.course,
+    }),
+  );
+  const lesson = getLesson(course, at);
+  assertLessonFitsLab(course, lesson);
+  if (state.complete)
+    throw usageError(
+      `The lab "${labName}" exists already, and --at applies only to a new lab.`,
+      `Reset this lab with "${halabCommand(labName, `reset ${lesson.id}`)}", or create another one: ${halabCommand('NAME', `up --at ${lesson.id}`)}`,
+    );
+}
+
+/**
+ * Returns the image from which a lab's VMs must be cloned, or null if they exist already or Vagrant
+ * creates them. Without `at`, a new lab is cloned only if the image of new VMs exists.
+ */
+async function findImageTarget(lab: Lab, at: string | undefined): Promise<ImageTarget | null> {
+  const { pendingClone } = lab.state;
+  if (!getProviderDefinition(lab).supportsImages) return null;
+  const isRequested = at !== undefined || pendingClone !== undefined;
+  if (!isRequested && (hasMachines(lab) || listImages().length === 0)) return null;
+  const course = await loadLabCourse(lab);
+  const lessonName = at ?? pendingClone?.lesson ?? null;
+  const lesson = lessonName === null ? null : getLesson(course, lessonName);
+  const target = { course, lesson, flavour: defaultFlavour };
+  return isRequested || hasImage(lab, target) ? target : null;
+}
+
+/**
+ * Creates or starts the VMs of a configured lab. The caller must hold the lab's lock.
+ * @param at The lesson at whose start to create a new lab. Its prerequisites are marked as skipped.
+ */
+export async function startMachines(
+  lab: Lab,
+  context: OperationContext,
+  at?: string,
+): Promise<Lab> {
+  const target = await findImageTarget(lab, at);
+  if (target !== null) {
+    const finish = (session: Session): void => skipTo(session, target.lesson);
+    return (await startFromImage(lab.state.name, target, createImageContext(context), finish)).lab;
+  }
+  const started = await bringUpMachines(lab, context);
+  if (at === undefined) return started;
+  // The provider has no images, so solve the earlier lessons on these VMs.
+  const session = await createSession(started, context.emit);
+  const lesson = getLesson(session.course, at);
+  const options = { ...context, flavour: defaultFlavour, rebuild: async () => session };
+  skipTo(await resetToLessonStart(session, lesson, options), lesson);
+  return started;
+}
+
+/** Makes a lesson the current one, and marks its unfinished prerequisites as skipped. */
+function skipTo({ course, update }: Session, lesson: Lesson | null): void {
+  if (lesson === null) return;
+  update((progress) =>
+    resetLessonProgress(course, progress, lesson, { forget: false, at: new Date() }),
+  );
+}
+
+/** Starts a lab's VMs, and creates the missing ones with Vagrant. The caller must hold the lock. */
+export const bringUpMachines = (lab: Lab, { emit, signal }: OperationContext): Promise<Lab> =>
   bringUp(lab, { run: runLocally, emit, signal, findAccelerator });
 
 /**
@@ -103,16 +194,17 @@ export function configureLab(labName: string, settings: LabSettings, box: Box | 
   const size = pickSize(settings);
   if (labExists(labName)) {
     const lab = applySize(applyCourse(readLab(labName), settings.course), size);
-    return applyBox(applyProvider(lab, requestedProvider), box);
+    return applyAccelerator(applyBox(applyProvider(lab, requestedProvider), box), settings);
   }
   const provider = requestedProvider ?? getDefaultProvider();
+  assertAcceleratorApplies(provider, settings);
   const initialState: Partial<LabState> = {
     provider,
     network: chooseNetwork(labName, provider),
     ...size,
     ...(settings.course === undefined ? {} : { course: settings.course }),
   };
-  return applyBox(writeLab(createLabState(labName, initialState)), box);
+  return applyAccelerator(applyBox(writeLab(createLabState(labName, initialState)), box), settings);
 }
 
 type LabSize = Partial<Pick<LabState, 'machineCount' | 'memory' | 'cpus'>>;
@@ -123,9 +215,9 @@ const pickSize = ({ machines, memory, cpus }: LabSettings): LabSize => ({
   ...(cpus === undefined ? {} : { cpus }),
 });
 
-/** Returns true if Vagrant has created, or begun to create, any of the lab's VMs. */
+/** Returns true if halab has created, or begun to create, any of the lab's VMs. */
 const hasMachines = (lab: Lab): boolean =>
-  lab.state.complete || existsSync(labFiles.vagrantState(lab));
+  lab.state.complete || isClone(lab) || existsSync(labFiles.vagrantState(lab));
 
 const formatRecreateHint = ({ state }: Lab): string =>
   `To start over with other settings, delete the lab first: ${halabCommand(state.name, 'destroy')}`;
@@ -139,6 +231,31 @@ function applySize(lab: Lab, size: LabSize): Lab {
   const cpus = state.cpus === 1 ? '1 CPU' : `${state.cpus} CPUs`;
   throw new HalabError(`Cannot resize the lab "${state.name}", because it already has VMs.`, {
     reason: `The number and size of existing VMs cannot be changed. This lab has ${state.machineCount} VMs, each with ${state.memory} MiB of memory and ${cpus}.`,
+    next: formatRecreateHint(lab),
+  });
+}
+
+function assertAcceleratorApplies(provider: ProviderName, { accelerator = 'auto' }: LabSettings) {
+  if (accelerator === 'auto' || providers[provider].usesQemu) return;
+  throw usageError(
+    `The provider "${provider}" does not use QEMU, so --accelerator does not apply to it.`,
+    'Run the command again without --accelerator.',
+  );
+}
+
+/** Records the accelerator that the user asks for. Throws a HalabError if VMs use another one. */
+function applyAccelerator(lab: Lab, settings: LabSettings): Lab {
+  const { accelerator } = settings;
+  const { state } = lab;
+  if (accelerator === undefined) return lab;
+  assertAcceleratorApplies(state.provider, settings);
+  const isInUse = accelerator === (state.accelerator === 'qemu' ? 'tcg' : state.accelerator);
+  if (accelerator === 'auto' || isInUse || !hasMachines(lab))
+    return updateLab(lab, {
+      requestedAccelerator: accelerator === 'auto' ? undefined : accelerator,
+    });
+  throw new HalabError(`Cannot change the accelerator of the lab "${state.name}".`, {
+    reason: `Its VMs were created with ${accelerators[state.accelerator].title}.`,
     next: formatRecreateHint(lab),
   });
 }

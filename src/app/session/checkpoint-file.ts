@@ -1,4 +1,3 @@
-import { statfsSync } from 'node:fs';
 import * as z from 'zod';
 import { healthBaselineSchema } from '../../cluster/health-baseline.ts';
 import { livenessSchema } from '../../cluster/liveness.ts';
@@ -6,6 +5,7 @@ import { type Lab, labFiles } from '../../lab/lab.ts';
 import type { Provider } from '../../lab/providers/provider.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
+import { getFreeBytes } from '../../util/free-space.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { readStateFile, writeStateFile } from '../../util/state-file.ts';
 
@@ -18,11 +18,7 @@ const resourceFailureSchema = z.object({
 /** How often a resource has failed on a node, according to Pacemaker. */
 export type ResourceFailure = z.infer<typeof resourceFailureSchema>;
 
-const checkpointSchema = z.object({
-  name: z.string(),
-  /** The lesson whose start this checkpoint holds, or null if the learner saved it. */
-  lesson: z.string().nullable(),
-  createdAt: z.iso.datetime(),
+export const savedHealthSchema = z.object({
   baseline: healthBaselineSchema,
   /** Each VM's liveness sample from just before the save, or null if any VM gave none. */
   liveness: z.record(z.string(), livenessSchema).nullable(),
@@ -30,6 +26,18 @@ const checkpointSchema = z.object({
   pacemakerNodes: z.array(z.string()),
   /** The resource failures that belong to the saved state. */
   failures: z.array(resourceFailureSchema),
+});
+
+/** The cluster's health when its VMs were saved. A restore waits until it is as healthy again. */
+export type SavedHealth = z.infer<typeof savedHealthSchema>;
+
+const checkpointSchema = savedHealthSchema.extend({
+  name: z.string(),
+  /** The lesson whose start this checkpoint holds, or null if the learner saved it. */
+  lesson: z.string().nullable(),
+  createdAt: z.iso.datetime(),
+  /** True if the checkpoint has no snapshots, because the lab's image holds its state. */
+  isImage: z.boolean().optional(),
   /** Hash of the inputs that produced a lesson's start, or null if the learner saved it. */
   builtFrom: z.string().nullable(),
 });
@@ -76,11 +84,12 @@ export const MAX_LESSON_CHECKPOINTS = 3;
 /**
  * Returns the names of the checkpoints that are old enough to delete. halab saves a checkpoint
  * automatically at the start of each lesson, and keeps only the newest MAX_LESSON_CHECKPOINTS of
- * these. Checkpoints that the learner saved are never returned.
+ * these. Checkpoints that the learner saved are never returned. Neither is the lab's image, which
+ * takes no space in the lab.
  */
 export const selectCheckpointsToPrune = (checkpoints: readonly Checkpoint[]): string[] =>
   checkpoints
-    .filter(({ lesson }) => lesson !== null)
+    .filter(({ lesson, isImage }) => lesson !== null && isImage !== true)
     .toSorted((a, b) => b.createdAt.localeCompare(a.createdAt))
     .slice(MAX_LESSON_CHECKPOINTS)
     .map(({ name }) => name);
@@ -104,7 +113,7 @@ export function readCheckpointFile(lab: Lab, emit: Emit): Checkpoint[] {
 }
 
 /**
- * Lists the checkpoints that are in the checkpoint file and whose snapshot exists on every VM.
+ * Lists the checkpoints in the checkpoint file, except those whose snapshot is missing on any VM.
  * @throws HalabError under the same conditions as `readCheckpointFile`.
  */
 export async function listRestorableCheckpoints(
@@ -115,7 +124,7 @@ export async function listRestorableCheckpoints(
   const registered = readCheckpointFile(lab, emit);
   if (registered.length === 0) return [];
   const present = new Set(await provider.listCheckpoints());
-  return registered.filter(({ name }) => present.has(name));
+  return registered.filter(({ name, isImage }) => isImage === true || present.has(name));
 }
 
 /** Replaces the lab's checkpoint file atomically. The caller must hold the lab lock. */
@@ -132,8 +141,7 @@ export function writeCheckpointFile(lab: Lab, checkpoints: readonly Checkpoint[]
  * @throws HalabError (exit 3) if there is too little free space.
  */
 export function assertDiskSpaceForCheckpoint(lab: Lab): void {
-  const { bavail, bsize } = statfsSync(lab.dir);
-  const freeMiB = Math.floor((bavail * bsize) / 1024 / 1024);
+  const freeMiB = Math.floor(getFreeBytes(lab.dir) / 1024 / 1024);
   const neededMiB = lab.state.memory * lab.machines.length + 256;
   if (freeMiB >= neededMiB) return;
   throw new HalabError('There is not enough disk space for a checkpoint.', {

@@ -16,6 +16,7 @@ import { waitFor } from '../../util/wait.ts';
 import {
   assertDiskSpaceForCheckpoint,
   type Checkpoint,
+  type SavedHealth,
   selectCheckpointsToPrune,
   writeCheckpointFile,
 } from './checkpoint-file.ts';
@@ -25,6 +26,7 @@ import {
   listResourceFailures,
   waitForRunningOperations,
 } from './restore-failures.ts';
+import { restoreImage } from './restore-image.ts';
 import type { Session } from './session.ts';
 
 /** The name and origin of a checkpoint that is about to be saved. */
@@ -71,29 +73,17 @@ async function assertCanSaveCheckpoint({ lab, checkpoints }: Session, name: stri
 }
 
 async function saveSnapshots(session: Session, request: CheckpointRequest): Promise<Checkpoint> {
-  const { lab, provider, connections } = session;
+  const { lab, provider } = session;
   const { name } = request;
   const state = await session.observe();
-  const pacemakerNodes = listPacemakerNodes(state);
   updateLab(lab, { pendingCheckpoint: { operation: 'saving', name } });
   let isRegistered = false;
   try {
     // Remove snapshots that an interrupted or unregistered save left under this name.
     await provider.deleteCheckpoint(name);
-    // An operation in the snapshot would resume with part of its timeout already used.
-    await waitForRunningOperations(session, pacemakerNodes);
-    // Disconnect, or every restore would start by cleaning up SSH sessions without a client.
-    await Promise.all(lab.machines.map((machine) => connections.drop(machine.name)));
-    const liveness = await sampleLiveness(session);
+    const health = await prepareForSave(session, state);
     await provider.saveCheckpoint(name);
-    const checkpoint = {
-      ...request,
-      createdAt: new Date().toISOString(),
-      baseline: getHealthBaseline(state),
-      liveness,
-      pacemakerNodes,
-      failures: listResourceFailures(state),
-    };
+    const checkpoint = { ...request, createdAt: new Date().toISOString(), ...health };
     const others = session.registeredCheckpoints().filter((known) => known.name !== name);
     writeCheckpointFile(lab, [...others, checkpoint]);
     isRegistered = true;
@@ -105,6 +95,24 @@ async function saveSnapshots(session: Session, request: CheckpointRequest): Prom
     await finishSave(session, name, isRegistered).catch(() => undefined);
     throw error;
   }
+}
+
+/**
+ * Makes the VMs ready to be paused and saved, and returns the health that a restore must reach.
+ * @param state A recent observation of the cluster.
+ */
+export async function prepareForSave(session: Session, state: ClusterState): Promise<SavedHealth> {
+  const pacemakerNodes = listPacemakerNodes(state);
+  // An operation in the snapshot would resume with part of its timeout already used.
+  await waitForRunningOperations(session, pacemakerNodes);
+  // Disconnect, or every restore would start by cleaning up SSH sessions without a client.
+  await Promise.all(session.lab.machines.map(({ name }) => session.connections.drop(name)));
+  return {
+    baseline: getHealthBaseline(state),
+    liveness: await sampleLiveness(session),
+    pacemakerNodes,
+    failures: listResourceFailures(state),
+  };
 }
 
 /**
@@ -186,27 +194,30 @@ export async function restoreCheckpoint(session: Session, name: string, emit: Em
  */
 const QUICK_RESTORE_MS = 10_000;
 
-async function restoreSnapshots(
+/** Restores a checkpoint or the lab's image, and waits until the cluster has its saved health. */
+export async function restoreSnapshots(
   session: Session,
-  { name, liveness, baseline, pacemakerNodes, failures }: Checkpoint,
+  checkpoint: SavedHealth & Pick<Checkpoint, 'name' | 'isImage'>,
   reportProgress: ReportProgress,
   emit: Emit,
 ): Promise<void> {
+  const { name, isImage, liveness, baseline, pacemakerNodes, failures } = checkpoint;
   const { lab, provider, connections } = session;
   updateLab(lab, { pendingCheckpoint: { operation: 'restoring', name } });
   await provider.prepare();
   await connections.ensureFreePorts();
   // An open SSH connection hangs once its VM has gone back in time.
   await Promise.all(lab.machines.map((machine) => connections.closeAll(machine.name)));
-  await provider.restoreCheckpoint(name);
-  const resumedAt = performance.now();
+  const resumedAt = isImage
+    ? await restoreImage(session, reportProgress, emit)
+    : await provider.restoreCheckpoint(name).then(() => performance.now());
   reportProgress('VMs resumed; checking cluster health');
   const pollWhenHealthy = () => waitForBaseline(session, baseline, reportProgress);
-  const isConfirmed = await confirmLiveness(session, liveness, resumedAt);
+  const isConfirmed = resumedAt !== null && (await confirmLiveness(session, liveness, resumedAt));
   if (!isConfirmed) await pollWhenHealthy();
   if (pacemakerNodes.length > 0) {
     const areFinished = await waitForRunningOperations(session, pacemakerNodes);
-    const wasQuick = performance.now() - resumedAt < QUICK_RESTORE_MS;
+    const wasQuick = resumedAt !== null && performance.now() - resumedAt < QUICK_RESTORE_MS;
     if (!(isConfirmed && areFinished && wasQuick))
       await clearNewFailures(
         session,

@@ -18,54 +18,9 @@ import {
   saveCheckpoint,
 } from './checkpoints.ts';
 import { evaluateEntryChecks } from './entry-checks.ts';
+import { findResetRoute, shouldCloneImage } from './reset-route.ts';
 import type { Session } from './session.ts';
 import { runSolution, runSteps } from './solve.ts';
-
-/**
- * How to reach a lesson's start: the checkpoint to restore (null to recreate the VMs), and the
- * lessons whose solutions then run, in order.
- */
-export interface ResetRoute {
-  readonly checkpoint: string | null;
-  readonly lessonsToSolve: readonly Lesson[];
-}
-
-/**
- * Plans the quickest way to bring the VMs to the start of a lesson (the target). Returns a
- * checkpoint to restore, and the lessons whose solutions must run after the restore. If no
- * checkpoint is usable, `checkpoint` is null and the VMs must be recreated.
- *
- * The best choice is the target's own checkpoint. An earlier lesson's checkpoint is usable only if
- * it contains no configuration that the target does not need. This means that:
- * - Every prerequisite of the earlier lesson is also a prerequisite of the target.
- * - If the earlier lesson has setup scripts, that lesson is itself a prerequisite of the target.
- */
-export function findResetRoute(
-  course: Course,
-  lesson: Lesson,
-  checkpoints: readonly string[],
-): ResetRoute {
-  if (checkpoints.includes(getLessonCheckpointName(lesson.id)))
-    return { checkpoint: getLessonCheckpointName(lesson.id), lessonsToSolve: [] };
-  const prerequisites = getPrerequisites(course, lesson);
-  const routes = course.lessons
-    .slice(0, course.lessons.indexOf(lesson))
-    .filter(
-      (earlier) =>
-        checkpoints.includes(getLessonCheckpointName(earlier.id)) &&
-        (prerequisites.includes(earlier) || earlier.start === null) &&
-        getPrerequisites(course, earlier).every((candidate) => prerequisites.includes(candidate)),
-    )
-    .map((earlier) => {
-      const done = getPrerequisites(course, earlier);
-      return {
-        checkpoint: getLessonCheckpointName(earlier.id),
-        lessonsToSolve: prerequisites.filter((candidate) => !done.includes(candidate)),
-      };
-    });
-  const [shortest] = routes.toSorted((a, b) => a.lessonsToSolve.length - b.lessonsToSolve.length);
-  return shortest ?? { checkpoint: null, lessonsToSolve: prerequisites };
-}
 
 /**
  * Returns a hash of everything that determines the VMs' state when a lesson begins. The inputs are
@@ -103,6 +58,14 @@ export async function deleteStaleCheckpoints(session: Session): Promise<void> {
   );
 }
 
+/** The lab images that a reset can use. */
+export interface ImageSource {
+  /** Returns whether this host has an image of a lesson's start. */
+  hasImage(lesson: Lesson): boolean;
+  /** Replaces the VMs with clones of a lesson's image, which is built if necessary. */
+  startFromImage(lesson: Lesson): Promise<Session>;
+}
+
 export interface ResetOptions {
   readonly emit: Emit;
   /** The tool whose solutions are run when the lesson has no checkpoint. */
@@ -111,6 +74,8 @@ export interface ResetOptions {
   readonly saveCheckpoint?: boolean;
   /** Recreates all VMs and returns a session on them. Called when no checkpoint is usable. */
   readonly rebuild: () => Promise<Session>;
+  /** Null or absent if the reset must not use lab images. */
+  readonly images?: ImageSource | null;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -118,9 +83,10 @@ export interface ResetOptions {
  * Brings all VMs to the start of a lesson by restoring the lesson's checkpoint. The learner's
  * progress is not changed.
  *
- * If the lesson has no checkpoint, this restores an earlier lesson's checkpoint or recreates the
- * VMs. This then runs the solutions of the missing prerequisite lessons and saves a new checkpoint,
- * unless `options.saveCheckpoint` is false.
+ * If the lesson has no checkpoint, this may clone the lesson's image (see `shouldCloneImage`).
+ * Otherwise it restores an earlier lesson's checkpoint or recreates the VMs. It then runs the
+ * solutions of the missing prerequisite lessons and saves a new checkpoint, unless
+ * `options.saveCheckpoint` is false.
  * @returns The session to use from now on. This is a new session if the VMs had to be recreated.
  * @throws HalabError if the VMs do not meet the lesson's preconditions afterwards (exit 3), or if
  * the reset is interrupted.
@@ -139,6 +105,9 @@ export async function resetToLessonStart(
     checkpoints.map(({ name }) => name),
   );
   throwIfAborted(signal, () => createNotStartedError(labName));
+  const { images } = options;
+  if (images && shouldCloneImage(lesson, route, checkpoints, images.hasImage(lesson)))
+    return images.startFromImage(lesson);
   let currentSession = session;
   if (route.checkpoint === null) currentSession = await options.rebuild();
   else await restoreCheckpoint(session, route.checkpoint, emit);
@@ -146,23 +115,35 @@ export async function resetToLessonStart(
   await solveLessons(currentSession, route.lessonsToSolve, options);
   throwIfAborted(signal, () => createInterruptedError(session.lab.state.name));
   await runLessonStart(currentSession, lesson, emit);
-  const { verdicts } = await evaluateEntryChecks(currentSession, lesson, {
-    waitUntilDeadline: true,
-    signal,
-  });
-  const failed = verdicts.find((verdict) => !isPassed(verdict));
-  if (failed !== undefined) {
-    throwIfAborted(signal, () => createInterruptedError(session.lab.state.name));
-    throw new HalabError(`The VMs could not be reset to the start of "${lesson.title}".`, {
-      reason: failed.evidence,
-      next: `Try again with "${halabCommand(labName, 'reset')}", or recreate the lab with "${halabCommand(labName, 'destroy')}" and then "${halabCommand(labName, 'up')}".`,
-    });
-  }
+  await assertEntryChecksPass(currentSession, lesson, signal);
   if (options.saveCheckpoint !== false)
     await trySaveCheckpoint(session.lab.state.name, emit, () =>
       saveLessonStart(currentSession, lesson, emit),
     );
   return currentSession;
+}
+
+/**
+ * Waits until the VMs pass the entry checks of a lesson that halab has set them up for.
+ * @throws HalabError if the checks do not pass in time (exit 3), or if the signal aborts.
+ */
+export async function assertEntryChecksPass(
+  session: Session,
+  lesson: Lesson,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const labName = session.lab.state.name;
+  const { verdicts } = await evaluateEntryChecks(session, lesson, {
+    waitUntilDeadline: true,
+    signal,
+  });
+  const failed = verdicts.find((verdict) => !isPassed(verdict));
+  if (failed === undefined) return;
+  throwIfAborted(signal, () => createInterruptedError(labName));
+  throw new HalabError(`The VMs could not be reset to the start of "${lesson.title}".`, {
+    reason: failed.evidence,
+    next: `Try again with "${halabCommand(labName, 'reset')}", or recreate the lab with "${halabCommand(labName, 'destroy')}" and then "${halabCommand(labName, 'up')}".`,
+  });
 }
 
 /**

@@ -2,25 +2,28 @@ import { join } from 'node:path';
 import type { Lesson } from '../../course/lesson.ts';
 import { type Box, getCurrentBox } from '../../lab/box/box.ts';
 import { withEventLog } from '../../lab/event-log.ts';
-import { createStubLab, labExists, readLab } from '../../lab/lab.ts';
+import { createStubLab, labExists, readLab, updateLab } from '../../lab/lab.ts';
 import { machineMemoryMiB } from '../../lab/layout.ts';
 import { withLock } from '../../lab/lock.ts';
 import { getDefaultProvider } from '../../lab/providers/index.ts';
 import type { ProviderName } from '../../lab/providers/names.ts';
-import { destroyLab } from '../../lab/tear-down.ts';
+import { destroyLab, removeMachines } from '../../lab/tear-down.ts';
 import { warnOnFailure } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { runLocally } from '../../util/local-runner.ts';
 import { createMutex, type Mutex } from '../../util/mutex.ts';
 import { getHalabHome } from '../../util/paths.ts';
+import { createImageContext } from '../images/context.ts';
+import { defaultFlavour } from '../images/identity.ts';
+import { createImageSource } from '../images/start-from-image.ts';
 import { ensureHostReady } from '../lifecycle/preflight.ts';
-import { configureLab, importRequestedBox, startMachines } from '../lifecycle/up.ts';
+import { bringUpMachines, configureLab, importRequestedBox } from '../lifecycle/up.ts';
 import { collectReport } from '../report/collect.ts';
 import { hasUnfinishedOperation } from '../session/active-faults.ts';
 import { loadLabCourse } from '../session/course-cache.ts';
 import { openSession } from '../session/open.ts';
-import { deleteStaleCheckpoints } from '../session/reset.ts';
-import type { Session } from '../session/session.ts';
+import { deleteStaleCheckpoints, type ImageSource } from '../session/reset.ts';
+import { createSession, type Session } from '../session/session.ts';
 import { buildSkippedResults, type SolveMode } from './plan.ts';
 import type { SmokeResult } from './results.ts';
 import { runLessons } from './run-lessons.ts';
@@ -164,13 +167,18 @@ function runOnLab(
 ): Promise<SmokeResult[]> {
   const { settings, emit, signal, importedBox } = context;
   const provider = settings.provider ?? importedBox?.for ?? getDefaultProvider();
-  const recreateLab = (): Promise<Session> =>
+  const createLabWithoutMachines = (): Promise<Session> =>
     context.startupMutex(async () => {
       if (labExists(labName)) await destroyLab(labName, { run: runLocally, emit });
       const { course, machines, memory } = settings;
       const lab = configureLab(labName, { course, machines, memory, provider }, importedBox);
       await ensureHostReady(lab, context);
-      await startMachines(lab, context);
+      return createSession(lab, emit);
+    });
+  const rebuild = (): Promise<Session> =>
+    context.startupMutex(async () => {
+      await removeMachines(readLab(labName), runLocally);
+      await bringUpMachines(updateLab(readLab(labName), { pendingClone: undefined }), context);
       return openSession(labName, emit, { isLocked: true });
     });
   return withLock(labName, 'running the smoke test', async () => {
@@ -178,9 +186,7 @@ function runOnLab(
       const reusedSession = settings.keep
         ? await reuseLab(labName, importedBox ?? getCurrentBox(provider), context)
         : null;
-      const session = reusedSession ?? (await recreateLab());
-      // VMs that were just created and have run no lesson do not need to be recreated.
-      let isPristine = reusedSession === null;
+      const session = reusedSession ?? (await createLabWithoutMachines());
       const lessonIds = lessons.map(({ id }) => id);
       return await runLessons(session, selectLessons(session.course, lessonIds), {
         by: settings.by,
@@ -188,16 +194,18 @@ function runOnLab(
         emit,
         signal,
         keepStarts: settings.keep,
-        rebuild: async () => {
-          if (!isPristine) return recreateLab();
-          isPristine = false;
-          return session;
-        },
+        rebuild,
+        images: createSmokeImageSource(session, context),
         onResult: async (result) => {
           context.onResult(result);
           // Write each measurement at once, so that an interrupted run keeps what it has measured.
           if (settings.times !== undefined && result.outageSeconds !== undefined)
-            await writeFailoverTimes(settings.times, session, [result], settings.flavour);
+            await writeFailoverTimes(
+              settings.times,
+              await createSession(readLab(labName), emit),
+              [result],
+              settings.flavour,
+            );
         },
         onFailure: async (failedSession) => {
           await warnOnFailure(saveFailureReport(failedSession, emit), (reason) =>
@@ -214,6 +222,20 @@ function runOnLab(
         await destroyLab(labName, { run: runLocally, emit });
     }
   });
+}
+
+/**
+ * Lets the smoke test start a lesson in mid-course from an image. A lesson without prerequisites
+ * always gets new VMs, so that the test also covers Vagrant and the provisioning.
+ */
+function createSmokeImageSource(session: Session, context: LabRunContext): ImageSource | null {
+  const images = createImageSource(session, defaultFlavour, createImageContext(context));
+  return (
+    images && {
+      ...images,
+      hasImage: (lesson) => lesson.requires.length > 0 && images.hasImage(lesson),
+    }
+  );
 }
 
 /**

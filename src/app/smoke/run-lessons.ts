@@ -1,7 +1,6 @@
 import type { ClusterState } from '../../cluster/state.ts';
 import type { CheckSpec } from '../../course/checks/index.ts';
 import { isPassed } from '../../course/checks/verdict.ts';
-import type { Flavour } from '../../course/flavours.ts';
 import type { Drill, Lesson, Task } from '../../course/lesson.ts';
 import { getPrerequisites } from '../../course/progress.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
@@ -9,8 +8,10 @@ import type { Emit } from '../../util/events.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
 import { runDrill } from '../drills/run.ts';
+import { defaultFlavour } from '../images/identity.ts';
 import { evaluateEntryChecks } from '../session/entry-checks.ts';
 import {
+  type ImageSource,
   resetToLessonStart,
   runLessonStart,
   saveLessonStart,
@@ -45,19 +46,14 @@ export interface RunOptions extends SolveMode {
   readonly keepStarts: boolean;
   /** Recreates all VMs. Called when no checkpoint is available as a starting point. */
   readonly rebuild: () => Promise<Session>;
+  /** Null or absent if lessons must not start from lab images. */
+  readonly images?: ImageSource | null;
   readonly onResult: (result: SmokeResult) => void | Promise<void>;
   /** Called on the first failure, before anything changes the VMs again. */
   readonly onFailure: (session: Session) => Promise<void>;
   readonly onUndone?: OnUndone;
   readonly signal?: AbortSignal | undefined;
 }
-
-/**
- * The tool whose solutions build the starting point of a lesson in mid-course, as in `halab reset`.
- * Both tools reach the same state (see hashLessonStart), and pcs commands take at least twice as
- * long under emulation.
- */
-const prerequisiteFlavour: Flavour = 'crmsh';
 
 /**
  * Tests lessons on the VMs. For each task, this function runs either the solution or the commands
@@ -167,7 +163,7 @@ async function reachLessonStart(
   options: RunOptions,
   runCase: RunCase,
 ): Promise<{ session: Session; solved: ReadonlySet<string> } | null> {
-  const prerequisiteOptions = { ...options, flavour: prerequisiteFlavour };
+  const prerequisiteOptions = { ...options, flavour: defaultFlavour };
   const prerequisites = getPrerequisites(initialSession.course, lesson);
   const missing = prerequisites.filter(({ id }) => solved?.has(id) !== true);
   let session = initialSession;

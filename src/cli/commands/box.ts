@@ -14,7 +14,7 @@ import {
 import { buildBox, removeBoxes } from '../../lab/box/build.ts';
 import { createSbom } from '../../lab/box/sbom.ts';
 import { createBoxServer } from '../../lab/box/serve.ts';
-import { exportBox, hashFile, importBox, resolveBoxSource } from '../../lab/box/transfer.ts';
+import { exportBox, importBox, resolveBoxSource } from '../../lab/box/transfer.ts';
 import { listLabNames } from '../../lab/lab.ts';
 import { withLock } from '../../lab/lock.ts';
 import { getDefaultProvider } from '../../lab/providers/index.ts';
@@ -26,6 +26,7 @@ import {
 } from '../../lab/providers/names.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
+import { hashFile } from '../../util/hash-file.ts';
 import { Interrupted, onAbort } from '../../util/interruption.ts';
 import { listenOn } from '../../util/listen.ts';
 import { formatUrlHost, listExternalAddresses } from '../../util/local-addresses.ts';

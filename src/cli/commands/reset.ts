@@ -38,7 +38,7 @@ export async function runResetCommand(
         'A reset discards the current state of the VMs and needs confirmation, but there is no terminal to prompt in.',
         halabCommand(labName, lessonArg === undefined ? '--yes reset' : `--yes reset ${lesson.id}`),
       );
-    const choice = await confirmReset(await previewReset(session, lesson));
+    const choice = await confirmReset(await previewReset(session, lesson, options.flavour));
     if (choice === null) throw usageError('Nothing was changed.');
     forget ||= choice.forget;
   }

@@ -1,9 +1,13 @@
 import { type LabSettings, startLab } from '../../app/lifecycle/up.ts';
 import { openSession } from '../../app/session/open.ts';
+import type { Session } from '../../app/session/session.ts';
+import { getLesson } from '../../course/pick.ts';
+import { getPrerequisites } from '../../course/progress.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
+import { renderText } from '../terminal/render.ts';
 import { withProgress } from '../with-progress.ts';
 
 /**
@@ -29,11 +33,21 @@ export async function runUpCommand(
     startLab(labName, settings, { installMissing: global.yes, emit, signal }),
   );
   // Opening a session reverts the faults that a killed drill left behind.
-  await withProgress({ labName, json }, (emit) => openSession(labName, emit));
+  const session = await withProgress({ labName, json }, (emit) => openSession(labName, emit));
   if (json) printJson({ lab: labName, machines: lab.machines, provider: lab.state.provider });
   else {
+    if (settings.at !== undefined) print(describeStart(session, settings.at));
     print(`Log in to a VM: ${halabCommand(labName, 'shell node1')}`);
     print(`Start the guided course: ${halabCommand(labName)}`);
   }
   return ExitCode.success;
+}
+
+/** Says at which lesson a new lab starts, and how to take the skipped lessons later. */
+function describeStart({ lab, course }: Session, lessonName: string): string {
+  const lesson = getLesson(course, lessonName);
+  const skipped = getPrerequisites(course, lesson).map(({ id }) => id);
+  const start = `The lab is at the start of "${lesson.title}".`;
+  if (skipped.length === 0) return renderText(start);
+  return `${renderText(`${start} These lessons are marked as skipped: ${skipped.join(', ')}.`)}\nTake a skipped lesson later: ${halabCommand(lab.state.name, 'reset LESSON')}`;
 }

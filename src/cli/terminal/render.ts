@@ -24,7 +24,7 @@ import { detectStyle, renderTable, type Style, wrap } from './style.ts';
 
 // The render functions return text without a trailing newline. By default they use the current
 // style of stdout.
-const getStdoutStyle = (): Style => detectStyle(process.stdout);
+export const getStdoutStyle = (): Style => detectStyle(process.stdout);
 
 /** Renders text as a heading, wrapped to the style's width and without control characters. */
 export const renderHeading = (text: string, style: Style = getStdoutStyle()): string =>

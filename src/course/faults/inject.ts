@@ -1,4 +1,4 @@
-import { clusterUnits } from '../../cluster/stacks/index.ts';
+import { getRunningClusterUnits } from '../../cluster/stacks/index.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { type ActiveFault, readLab, updateLab } from '../../lab/lab.ts';
 import type { Provider } from '../../lab/providers/provider.ts';
@@ -158,14 +158,4 @@ export function pickDefaultTarget(state: ClusterState, nodes: readonly string[])
       .filter(({ active, nodes: runningOn }) => active && runningOn.includes(name)).length +
     getHeldGroups(state, name).length;
   return nodes.toSorted((a, b) => countResources(b) - countResources(a))[0] ?? '';
-}
-
-/**
- * Returns the cluster's systemd units (such as pacemaker.service) that are active on the named
- * machine, so that halab can restart them after a fault. Returns [] if the machine is unreachable.
- */
-function getRunningClusterUnits(state: ClusterState, name: string): string[] {
-  const machine = state.machines[name];
-  if (machine === undefined || !machine.reachable) return [];
-  return clusterUnits.filter((unit) => machine.units[unit]?.active === 'active');
 }

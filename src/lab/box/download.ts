@@ -56,7 +56,7 @@ async function downloadWithRetries(client: HttpClient, options: DownloadOptions)
       if (!(error instanceof TransferError) || signal?.aborted === true) throw error;
       attempt = getFileSize(file) > existingBytes ? 1 : attempt + 1;
       if (attempt > MAX_ATTEMPTS)
-        throw new HalabError('Cannot download the box.', {
+        throw new HalabError('The download failed.', {
           reason: `${url}: ${error.message}`,
           next: `Run the same command again to resume the download.${getProxyAdvice(client)}`,
           cause: error,
@@ -119,7 +119,7 @@ async function downloadRemainder(
     if (status === 416) discardResumeToken(file);
     const reason = `the server responded with ${status} ${response.statusText}`;
     if (status >= 500 || status === 416) throw new TransferError(reason);
-    throw new HalabError('Cannot download the box.', {
+    throw new HalabError('The download failed.', {
       reason: `${url}: ${reason}.`,
       next: `Check that the URL is correct.${getProxyAdvice(client)}`,
     });

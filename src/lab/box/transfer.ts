@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import {
   chmodSync,
   createReadStream,
@@ -14,6 +13,7 @@ import { pipeline } from 'node:stream/promises';
 import { ExitCode, HalabError, isDiskFull, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
+import { hashFile } from '../../util/hash-file.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { formatUrlHost } from '../../util/local-addresses.ts';
 import { getBoxesDir, makeDir } from '../../util/paths.ts';
@@ -195,14 +195,6 @@ const createImportError = (source: string, error: Error, isResumable: boolean): 
       : `Check that the path exists and is accessible: ${formatShellCommand(['ls', '-l', isUrl(source) ? getBoxesDir() : source])}`,
     cause: error,
   });
-
-/** Returns a file's SHA-256 in hex. The file is streamed, so it may be larger than memory. */
-export async function hashFile(file: string, signal?: AbortSignal): Promise<string> {
-  const hash = createHash('sha256');
-  const readOptions = { highWaterMark: 1024 * 1024, signal };
-  for await (const chunk of createReadStream(file, readOptions)) hash.update(chunk);
-  return hash.digest('hex');
-}
 
 /**
  * Copies a built box to a file or into a directory, and verifies the copy.

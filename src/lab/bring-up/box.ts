@@ -114,6 +114,7 @@ export const chooseAccelerator: BringUpStep = async (initialLab, options) => {
     writeVagrantConfig(lab);
   }
   const { note } = accelerators[lab.state.accelerator];
-  if (note !== null) options.emit({ type: 'note', code: 'accelerator', text: note });
+  if (note !== null && lab.state.requestedAccelerator === undefined)
+    options.emit({ type: 'note', code: 'accelerator', text: note });
   return lab;
 };

@@ -1,4 +1,5 @@
 import { throwIfAborted } from '../../util/interruption.ts';
+import { isClone } from '../image/link.ts';
 import { type Lab, writeLab } from '../lab.ts';
 import { waitForEarlierVagrant } from '../vagrant.ts';
 import { writeVagrantConfig } from '../vagrant-config.ts';
@@ -7,6 +8,7 @@ import { ensureSshKey } from './key.ts';
 import {
   prepareProvider,
   removeOrphans,
+  startClonedMachines,
   startOrCreateMachines,
   stopUntrackedMachines,
 } from './machines.ts';
@@ -18,7 +20,7 @@ import { provisionRemainingMachines, waitForMachines, writeSshAddresses } from '
  * The steps of a bring-up, in order. Each step skips work that is already done, so the whole list
  * can be run again.
  */
-const steps: readonly BringUpStep[] = [
+const vagrantSteps: readonly BringUpStep[] = [
   waitForVagrant,
   stopUntrackedMachines,
   ensureBox,
@@ -36,6 +38,28 @@ const steps: readonly BringUpStep[] = [
   markComplete,
 ];
 
+/** The steps that start a lab whose machines were cloned from an image. They need no box. */
+const cloneSteps: readonly BringUpStep[] = [
+  stopUntrackedMachines,
+  chooseSshPorts,
+  writeConfig,
+  prepareProvider,
+  startClonedMachines,
+  writeSshAddresses,
+  waitForMachines,
+];
+
+/**
+ * Sets up the SSH key, ports and configuration of a lab whose machines are about to be cloned.
+ * @returns The lab with its updated state.
+ */
+export async function prepareClone(initialLab: Lab, options: BringUpOptions): Promise<Lab> {
+  let lab = initialLab;
+  for (const step of [chooseSshPorts, writeConfig, ensureSshKey, writeSshAddresses])
+    lab = await step(lab, options);
+  return lab;
+}
+
 /**
  * Starts and provisions every machine of a lab. Each machine may be missing, partly created,
  * powered off or already running. After an interruption, calling this function again resumes the
@@ -48,7 +72,7 @@ export async function bringUp(initialLab: Lab, options: BringUpOptions): Promise
   const started = performance.now();
   let lab = initialLab;
   try {
-    for (const step of steps) {
+    for (const step of isClone(lab) ? cloneSteps : vagrantSteps) {
       throwIfAborted(options.signal);
       lab = await step(lab, options);
     }
@@ -79,5 +103,6 @@ async function writeConfig(lab: Lab): Promise<Lab> {
 }
 
 async function markComplete(lab: Lab): Promise<Lab> {
-  return writeLab({ ...lab.state, complete: true });
+  // Machines that are only created to build an image are not ready for the user.
+  return writeLab({ ...lab.state, complete: lab.state.pendingClone === undefined });
 }

@@ -93,6 +93,19 @@ export const startOrCreateMachines: BringUpStep = async (lab, options) => {
   return lab;
 };
 
+/**
+ * Starts the machines of a lab that was cloned from an image.
+ * @throws HalabError if a machine no longer exists.
+ */
+export const startClonedMachines: BringUpStep = async (lab, options) => {
+  const absentMachines = await listMachinesInStates(lab, options, ['absent']);
+  if (absentMachines.length === 0) return startOrCreateMachines(lab, options);
+  throw new HalabError(`These VMs of the lab no longer exist: ${absentMachines.join(', ')}.`, {
+    reason: 'The lab was cloned from an image, and halab can only clone all of its VMs together.',
+    next: `Clone the VMs again, at the start of your lesson: ${halabCommand(lab.state.name, 'reset')}`,
+  });
+};
+
 async function forgetHostKey(lab: Lab, machine: string, run: Runner): Promise<void> {
   if (existsSync(labFiles.sshConfig(lab))) await closeAllConnections(lab, machine, run);
   if (!existsSync(labFiles.knownHosts(lab))) return;

@@ -1,4 +1,5 @@
 import type { CommandResult, Runner } from '../../util/run.ts';
+import type { Image } from '../image/store.ts';
 import type { Lab, LabState } from '../lab.ts';
 import type { Shell } from '../machine.ts';
 import type { SshAddresses } from '../ssh.ts';
@@ -44,6 +45,42 @@ export interface Capabilities {
   readonly checkpointContents: string;
 }
 
+/** The paths of the files that hold the state of a lab's stopped machines. */
+export interface CapturedMachines {
+  readonly kernel: string;
+  readonly initrd: string;
+  /** The QEMU machine type that the saved memory needs, or null if no memory was saved. */
+  readonly machineType: string | null;
+  readonly machines: readonly {
+    readonly name: string;
+    /** The qcow2 layers that are not part of an image yet, with the newest first. */
+    readonly systemDisk: readonly string[];
+    readonly dataDisk: readonly string[];
+    readonly memory: { readonly ram: string; readonly devices: string } | null;
+  }[];
+}
+
+/** The operations that clone a lab's machines from an image, and that save them as one. */
+export interface ImageOperations {
+  /**
+   * Puts all machines into the state of the lab's image, and creates those that are missing. The
+   * lab's checkpoints are kept. If this host cannot use the image's memory, the machines boot from
+   * its disks, and `bootReason` explains why. Idempotent.
+   */
+  restore(image: Image): Promise<{ readonly bootReason: string | null }>;
+  /**
+   * Returns the disks of the machines that Vagrant created. The machines must be off, and can only
+   * be removed afterwards.
+   */
+  captureDisks(): Promise<CapturedMachines>;
+  /**
+   * Saves the running clones of an image, all at the same instant. The machines can only be removed
+   * afterwards.
+   * @param workDir An existing directory for the saved memory.
+   */
+  captureClone(parent: Image, workDir: string): Promise<CapturedMachines>;
+}
+
 /** The hypervisor operations that an existing lab needs. */
 export interface Provider extends Capabilities {
   /**
@@ -51,6 +88,8 @@ export interface Provider extends Capabilities {
    * provider has no guest agent.
    */
   readonly agent: Shell | null;
+  /** Null if the provider cannot clone machines from a lab image. */
+  readonly images: ImageOperations | null;
   /** Returns the power state of every machine, by name. */
   getStates(): Promise<Readonly<Record<string, PowerState>>>;
   /**
@@ -171,6 +210,8 @@ export interface ProviderDefinition {
   readonly capabilities: Capabilities;
   /** Whether each lab has a private virtual switch, which the host and other labs cannot see. */
   readonly hasPrivateNetwork: boolean;
+  /** Whether the provider can clone machines from a lab image. */
+  readonly supportsImages: boolean;
   /**
    * Whether dispose() removes the machines even if `vagrant destroy` fails. This is possible when
    * the disks are in the lab directory.

@@ -13,11 +13,11 @@ import {
   writeCheckpointFile,
 } from '../../../src/app/session/checkpoint-file.ts';
 import {
-  findResetRoute,
   hashLessonStart,
   resetToLessonStart,
   solveLesson,
 } from '../../../src/app/session/reset.ts';
+import { findResetRoute } from '../../../src/app/session/reset-route.ts';
 import type { Session } from '../../../src/app/session/session.ts';
 import type { Lesson } from '../../../src/course/lesson.ts';
 import { loadCourse } from '../../../src/course/load.ts';

@@ -20,8 +20,9 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getCurrentBox, isBoxBuilt } from '../../../src/lab/box/box.ts';
 import { downloadFile } from '../../../src/lab/box/download.ts';
 import { createBoxServer, parseRange } from '../../../src/lab/box/serve.ts';
-import { exportBox, hashFile, importBox } from '../../../src/lab/box/transfer.ts';
+import { exportBox, importBox } from '../../../src/lab/box/transfer.ts';
 import type { WorkEvent } from '../../../src/util/events.ts';
+import { hashFile } from '../../../src/util/hash-file.ts';
 import { getBoxesDir } from '../../../src/util/paths.ts';
 import { sha256, writeSmallBox } from './small-box.ts';
 

@@ -41,6 +41,7 @@ const groups = {
     doctor: () => import('./doctor.ts'),
     report: () => import('./report.ts'),
     box: () => import('./box.ts'),
+    image: () => import('./image.ts'),
     'install-cli': () => import('./install-cli.ts'),
     completion: () => import('./completion.ts'),
     help: () => import('./help.ts'),

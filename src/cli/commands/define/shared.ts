@@ -87,3 +87,9 @@ export const boxOption = (): Option =>
     '--box <source>',
     'create the VMs from a prebuilt box: a file, a URL, or the address of a "halab box serve" server (an IP address or HOST:PORT)',
   );
+
+export const acceleratorOption = (): Option =>
+  new Option(
+    '--accelerator <name>',
+    'how QEMU runs the VMs: with KVM, in software emulation (tcg), or with KVM if it works (auto, the default)',
+  ).choices(['kvm', 'tcg', 'auto']);

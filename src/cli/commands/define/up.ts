@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import {
+  acceleratorOption,
   type Bind,
   boxOption,
   jsonOption,
@@ -22,12 +23,17 @@ export function defineCommand(program: Command, bind: Bind): void {
       '--course <course>',
       'course for a new lab: a name from "halab courses", ./DIRECTORY or FILE.tar.gz',
     )
+    .option(
+      '--at <lesson>',
+      'create the lab at the start of this lesson, and skip the earlier lessons',
+    )
     .addOption(machinesOption())
     .addOption(providerOption())
     .addOption(boxOption())
     .option('--sha256 <hash>', 'expected SHA-256 checksum of the box given with --box')
     .addOption(memoryOption())
     .option('--cpus <count>', 'number of CPUs of each VM', parsePositiveInteger)
+    .addOption(acceleratorOption())
     .addOption(jsonOption())
     .action(bind(async () => (await import('../up.ts')).runUpCommand));
 }

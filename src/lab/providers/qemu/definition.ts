@@ -13,6 +13,7 @@ export const qemu: ProviderDefinition = {
   requirements: { hypervisor: 'qemu', platform: 'any', usesPrivateVagrantHome: false },
   capabilities: qemuCapabilities,
   hasPrivateNetwork: true,
+  supportsImages: false,
   // The disks are in the lab directory.
   canRemoveWithoutVagrant: true,
   usesQemu: true,

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeRunDir } from '../../../util/private-dir.ts';
 import { sendSignal, terminateProcess } from '../../../util/process.ts';
-import type { Lab } from '../../lab.ts';
+import { type Lab, labFiles } from '../../lab.ts';
 import type { DaemonControl } from '../daemon-control.ts';
 import { getPoolDir } from './dirs.ts';
 import { findLibvirtDaemons, findQemuProcesses, readLibvirtPidFiles } from './find-processes.ts';
@@ -70,7 +70,7 @@ export async function removeOrphans({
 
 /**
  * Removes a lab's remaining libvirt domains (VMs), stops its daemons and QEMU processes, and
- * deletes its runtime directory in /tmp.
+ * deletes its disks and its runtime directory in /tmp.
  */
 export async function releaseLabResources(
   { lab, virsh }: Hypervisor,
@@ -89,6 +89,9 @@ export async function releaseLabResources(
   // QEMU processes remain if libvirt's state was lost.
   await Promise.all(findQemuProcesses(lab).map(({ pid }) => terminateProcess(pid)));
   removeRunDir(lab.runDir);
+  // Vagrant does not know the domains and disks of a clone, and libvirt may have lost its files.
+  for (const dir of [getPoolDir(lab), join(lab.dir, 'libvirt'), labFiles.vagrantState(lab)])
+    rmSync(dir, { recursive: true, force: true });
 }
 
 const isKnownToVagrant = (lab: Lab, machine: string): boolean =>

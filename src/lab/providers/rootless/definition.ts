@@ -13,6 +13,7 @@ export const rootless: ProviderDefinition = {
   requirements: { hypervisor: 'lab-libvirt', platform: 'linux', usesPrivateVagrantHome: true },
   capabilities: rootlessCapabilities,
   hasPrivateNetwork: true,
+  supportsImages: true,
   // The libvirt daemon and the disks belong to this lab only.
   canRemoveWithoutVagrant: true,
   usesQemu: true,

@@ -29,24 +29,30 @@ import { getLibvirtEnvironment, toDomainName, wrapAsSessionUser } from './libvir
 const script = join(distDir, 'bundle', 'fence-device-daemon.js');
 
 /**
- * Returns the nodes that may fence each other, with their libvirt domain names and UUIDs. Each UUID
- * (RFC 9562, version 8) is a hash of the lab's runtime directory and the node name. The UUIDs are
- * therefore known in advance, and halab can configure fencing before the machines exist.
+ * Returns the UUID of a machine's libvirt domain. The UUID (RFC 9562, version 8) is a hash of the
+ * lab's runtime directory and the machine name. It is therefore known in advance, and halab can
+ * configure fencing before the machines exist.
  */
+export function getDomainUuid(lab: Lab, machine: string): string {
+  const hex = createHash('sha256').update(`${lab.runDir} ${machine}`).digest('hex');
+  return [
+    hex.slice(0, 8),
+    hex.slice(8, 12),
+    `8${hex.slice(13, 16)}`,
+    `8${hex.slice(17, 20)}`,
+    hex.slice(20, 32),
+  ].join('-');
+}
+
+/** Returns the nodes that may fence each other, with their libvirt domain names and UUIDs. */
 const getFenceMembers = (lab: Lab): FenceMember[] =>
   lab.machines
     .filter(({ role }) => role === 'node')
-    .map(({ name }) => {
-      const hex = createHash('sha256').update(`${lab.runDir} ${name}`).digest('hex');
-      const uuid = [
-        hex.slice(0, 8),
-        hex.slice(8, 12),
-        `8${hex.slice(13, 16)}`,
-        `8${hex.slice(17, 20)}`,
-        hex.slice(20, 32),
-      ].join('-');
-      return { machine: name, uuid, domain: toDomainName(name) };
-    });
+    .map(({ name }) => ({
+      machine: name,
+      uuid: getDomainUuid(lab, name),
+      domain: toDomainName(name),
+    }));
 
 /**
  * Returns each node's libvirt UUID and the path of its fencing socket on the host. The socket is

@@ -8,6 +8,7 @@ import { areDirsPrepared, prepareDirs } from './dirs.ts';
 import { fenceDeviceControl, getNoFenceDeviceReason, readFenceEvents } from './fence-device.ts';
 import { createAgentShell } from './guest-agent.ts';
 import { createHypervisor } from './hypervisor.ts';
+import { createImageOperations } from './images.ts';
 import { createLinks } from './links.ts';
 import { changePort } from './ports.ts';
 import { createPowerOperations } from './power.ts';
@@ -59,6 +60,7 @@ export function createRootlessProvider(
     },
     getFenceEvents: () => readFenceEvents(lab),
     agent: createAgentShell(lab, run),
+    images: createImageOperations(hypervisor, power, fenceDevice),
     getStates: hypervisor.getStates,
     isPrepared: () =>
       areDirsPrepared(lab) &&

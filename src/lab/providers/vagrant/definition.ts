@@ -19,6 +19,7 @@ const defineUserProvider = (
 ): Omit<ProviderDefinition, 'requirements'> => ({
   capabilities: vagrantCapabilities,
   hasPrivateNetwork: false,
+  supportsImages: false,
   canRemoveWithoutVagrant: false,
   usesQemu: provider === 'libvirt',
   getVagrantInvocation: () => createPlainInvocation(provider),

@@ -77,6 +77,7 @@ export function createVagrantProvider(
   return {
     ...vagrantCapabilities,
     agent: null,
+    images: null,
     ...createPowerOperations(lab, runOrThrow),
     isPrepared: () => true, // The hypervisor manages its own networks.
     async prepare() {

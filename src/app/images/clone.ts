@@ -1,0 +1,54 @@
+import { rmSync } from 'node:fs';
+import { prepareClone } from '../../lab/bring-up/bring-up.ts';
+import {
+  assertImageIntact,
+  createDamagedImageError,
+  type Image,
+  linkImage,
+} from '../../lab/image/store.ts';
+import { type Lab, labFiles, readLab } from '../../lab/lab.ts';
+import { removeMachines } from '../../lab/tear-down.ts';
+import { runStep } from '../../util/step.ts';
+import { restoreSnapshots } from '../session/checkpoints.ts';
+import { readImageHealth } from '../session/image-health.ts';
+import { createSession, type Session } from '../session/session.ts';
+import { describeImage } from './budget.ts';
+import type { ImageContext } from './context.ts';
+
+/**
+ * Replaces a lab's VMs with clones of an image. Returns when the cluster is as healthy as it was
+ * when the image was saved. The lab's checkpoints are deleted. The caller must hold the lab's lock.
+ * @throws HalabError if the image is damaged or the VMs do not start.
+ */
+export async function cloneImage(
+  labName: string,
+  image: Image,
+  context: ImageContext,
+): Promise<Session> {
+  const { emit, run, deps, sessionDeps } = context;
+  assertImageIntact(image);
+  assertImageFitsLab(readLab(labName), image);
+  const health = readImageHealth(image);
+  const title = `Cloning the VMs from the image "${describeImage(image)}"`;
+  return runStep(emit, { step: 'clone', title, estimateSeconds: 12 }, async (reportProgress) => {
+    await removeMachines(readLab(labName), run, deps);
+    linkImage(readLab(labName), image);
+    const lab = await prepareClone(readLab(labName), context);
+    rmSync(labFiles.knownHosts(lab), { force: true });
+    const session = await createSession(lab, emit, sessionDeps);
+    const checkpoint = { ...health, name: `image-${image.id}`, isImage: true };
+    await restoreSnapshots(session, checkpoint, reportProgress, emit);
+    return session;
+  });
+}
+
+/** Checks the topology. An imported manifest may claim inputs that do not match its contents. */
+function assertImageFitsLab(lab: Lab, { id, manifest }: Image): void {
+  const formatNames = ({ machines }: { machines: readonly { name: string }[] }): string =>
+    machines.map(({ name }) => name).join(', ');
+  if (formatNames(manifest) === formatNames(lab) && manifest.memoryMiB === lab.state.memory) return;
+  throw createDamagedImageError(
+    id,
+    `It should hold ${formatNames(lab)} with ${lab.state.memory} MiB each, but holds ${formatNames(manifest)} with ${manifest.memoryMiB} MiB each.`,
+  );
+}

@@ -1,0 +1,95 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Flavour } from '../../course/flavours.ts';
+import type { Course, Lesson } from '../../course/lesson.ts';
+import { getPrerequisites } from '../../course/progress.ts';
+import { getCurrentBox } from '../../lab/box/box.ts';
+import { IMAGE_FORMAT } from '../../lab/image/manifest.ts';
+import { type Image, listImages } from '../../lab/image/store.ts';
+import type { Lab } from '../../lab/lab.ts';
+import { vagrantDir } from '../../util/paths.ts';
+import { getLessonCheckpointName } from '../session/checkpoint-file.ts';
+import { findResetRoute } from '../session/reset-route.ts';
+
+/** The tool that solves earlier lessons by default. pcs takes at least twice as long. */
+export const defaultFlavour: Flavour = 'crmsh';
+
+/** The state of the VMs that an image holds. */
+export interface ImageTarget {
+  readonly course: Course;
+  /** The image holds the start of this lesson, or newly provisioned VMs if it is null. */
+  readonly lesson: Lesson | null;
+  /** The tool whose solutions solve the lesson's prerequisites. */
+  readonly flavour: Flavour;
+}
+
+/** Returns the name of a lab's box, even if the lab has not been started yet. */
+export const getBoxName = ({ state }: Lab): string =>
+  state.box || getCurrentBox(state.provider, state.arch).name;
+
+/**
+ * Returns a SHA-256 of everything that determines the contents of an image: the box, the topology,
+ * and the scripts that run on the VMs. Names are not included, so courses that have their first
+ * lessons in common share the images of those lessons.
+ */
+export function hashImageInputs(lab: Lab, { course, lesson, flavour }: ImageTarget): string {
+  const solved = (lesson === null ? [] : getPrerequisites(course, lesson)).map(
+    ({ start, tasks }) => [
+      flavour,
+      start?.steps,
+      tasks.filter(({ exercise }) => !exercise).map(({ solution }) => solution),
+    ],
+  );
+  const inputs = [
+    IMAGE_FORMAT,
+    getBoxName(lab),
+    readFileSync(join(vagrantDir, 'provision', 'machine.sh'), 'utf8'),
+    [lab.machines, lab.state.memory, lab.state.cpus],
+    solved,
+    lesson?.start?.steps ?? null,
+  ];
+  return createHash('sha256').update(JSON.stringify(inputs)).digest('hex');
+}
+
+/** Returns whether an image's memory was saved under the accelerator that a lab uses. */
+export const fitsAccelerator = (lab: Lab, { manifest }: Image): boolean =>
+  manifest.hardware?.accelerator === lab.state.accelerator;
+
+/**
+ * Returns an image that holds the target state for a lab, or null if this host has none. An image
+ * whose memory the lab can use is preferred, and then the newest one.
+ */
+export function findImage(lab: Lab, target: ImageTarget, images = listImages()): Image | null {
+  const inputs = hashImageInputs(lab, target);
+  const matches = images.filter(({ manifest }) => manifest.inputs === inputs);
+  return matches.findLast((image) => fitsAccelerator(lab, image)) ?? matches.at(-1) ?? null;
+}
+
+/** Returns whether a lab can be cloned without a build. An image without memory is unfinished. */
+export const hasImage = (lab: Lab, target: ImageTarget): boolean =>
+  findImage(lab, target)?.manifest.hardware != null;
+
+/** An existing image, and the work that leads from it to another image. */
+export interface BuildRoute {
+  /** Null if Vagrant has to create the VMs first. */
+  readonly parent: Image | null;
+  readonly lessonsToSolve: readonly Lesson[];
+}
+
+/** Finds the image on this host from which the fewest lessons lead to the target. */
+export function findBuildRoute(lab: Lab, target: ImageTarget, images = listImages()): BuildRoute {
+  const { course, lesson } = target;
+  const base = findImage(lab, { ...target, lesson: null }, images);
+  if (lesson === null) return { parent: base, lessonsToSolve: [] };
+  // The image of a lesson holds the same state as its checkpoint, so a reset's rules apply.
+  const imagesByCheckpoint = new Map(
+    course.lessons.flatMap((candidate) => {
+      const image = findImage(lab, { ...target, lesson: candidate }, images);
+      return image === null ? [] : [[getLessonCheckpointName(candidate.id), image] as const];
+    }),
+  );
+  const route = findResetRoute(course, lesson, [...imagesByCheckpoint.keys()]);
+  const parent = imagesByCheckpoint.get(route.checkpoint ?? '') ?? base;
+  return { parent, lessonsToSolve: route.lessonsToSolve };
+}

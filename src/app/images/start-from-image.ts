@@ -1,0 +1,96 @@
+import type { Flavour } from '../../course/flavours.ts';
+import type { Lesson } from '../../course/lesson.ts';
+import { type Lab, readLab, updateLab } from '../../lab/lab.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
+import { getLessonCheckpointName, writeCheckpointFile } from '../session/checkpoint-file.ts';
+import { readImageHealth } from '../session/image-health.ts';
+import { assertEntryChecksPass, hashLessonStart, type ImageSource } from '../session/reset.ts';
+import { createSession, type Session } from '../session/session.ts';
+import { enforceImageBudget, getImageBudgetBytes } from './budget.ts';
+import { ensureImage } from './build.ts';
+import { cloneImage } from './clone.ts';
+import type { ImageContext } from './context.ts';
+import { findImage, getBoxName, hasImage, type ImageTarget } from './identity.ts';
+
+/**
+ * Replaces a lab's VMs with clones of the target's image, and builds that image first if this host
+ * has none. The image becomes the lab's checkpoint of the lesson, which takes no disk space.
+ *
+ * The lab counts as incomplete until `finish` has run, and `halab up` repeats an interrupted
+ * attempt. The caller must hold the lab's lock.
+ * @param finish Work that belongs to the same operation, such as updating the learner's progress.
+ * @throws HalabError if the image cannot be built, or the clones fail the lesson's entry checks.
+ */
+export async function startFromImage(
+  labName: string,
+  target: ImageTarget,
+  context: ImageContext,
+  finish: (session: Session) => void = () => {},
+): Promise<Session> {
+  const { course, lesson } = target;
+  const { emit, signal, sessionDeps } = context;
+  const lab = await markPendingClone(readLab(labName), lesson, context);
+  let image = findImage(lab, target);
+  if (image?.manifest.hardware == null) {
+    const text = `This host has no lab image for ${lesson === null ? 'new VMs' : `"${lesson.title}"`} yet. halab builds one now, which takes several minutes. Later labs start from it in seconds.`;
+    emit({ type: 'note', code: 'image-missing', text });
+    image = await ensureImage(labName, target, context);
+    enforceImageBudget([image], emit);
+  }
+  throwIfAborted(signal);
+  const session = await cloneImage(labName, image, context);
+  if (lesson !== null) {
+    await assertEntryChecksPass(session, lesson, signal);
+    const { units: _, ...health } = readImageHealth(image);
+    const checkpoint = {
+      ...health,
+      name: getLessonCheckpointName(lesson.id),
+      lesson: lesson.id,
+      createdAt: new Date().toISOString(),
+      builtFrom: hashLessonStart(course, lesson, lab.state.box),
+      isImage: true,
+    };
+    writeCheckpointFile(lab, [checkpoint]);
+  }
+  finish(session);
+  return createSession(
+    updateLab(lab, { complete: true, pendingClone: undefined }),
+    emit,
+    sessionDeps,
+  );
+}
+
+/**
+ * Records that a lab's VMs are about to be replaced, and chooses the box and the accelerator of a
+ * new lab. An image is identified by both.
+ */
+export async function markPendingClone(
+  lab: Lab,
+  lesson: Lesson | null,
+  context: ImageContext,
+): Promise<Lab> {
+  // Report an invalid budget before a long build, not after it.
+  getImageBudgetBytes();
+  const boxedLab = updateLab(lab, { box: getBoxName(lab) });
+  return updateLab(lab, {
+    accelerator: lab.state.complete
+      ? lab.state.accelerator
+      : await context.findAccelerator(boxedLab, context),
+    complete: false,
+    pendingClone: { lesson: lesson?.id ?? null },
+  });
+}
+
+/** Lets a reset use images. Returns null if the lab's provider has none. */
+export function createImageSource(
+  { lab, course, provider }: Session,
+  flavour: Flavour,
+  context: ImageContext,
+): ImageSource | null {
+  if (provider.images === null) return null;
+  return {
+    hasImage: (lesson) => hasImage(lab, { course, lesson, flavour }),
+    startFromImage: (lesson) =>
+      startFromImage(lab.state.name, { course, lesson, flavour }, context),
+  };
+}

@@ -1,0 +1,194 @@
+import { basename } from 'node:path';
+import { describeImage, enforceImageBudget, getImageBudgetBytes } from '../../app/images/budget.ts';
+import { buildCourseImages } from '../../app/images/build-course.ts';
+import { selectImages } from '../../app/images/select.ts';
+import { accelerators } from '../../lab/accelerator.ts';
+import {
+  type Image,
+  listImages,
+  listLabsUsingImage,
+  measureImageBytes,
+  pruneImages,
+  removeImage,
+} from '../../lab/image/store.ts';
+import { exportImages, importImages } from '../../lab/image/transfer.ts';
+import { defaultCourse, defaultLayout, machineMemoryMiB } from '../../lab/layout.ts';
+import { ExitCode, usageError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { formatShellCommand } from '../../util/quote.ts';
+import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { createInterruptSignal } from '../interrupt.ts';
+import { getStdoutStyle, renderText } from '../terminal/render.ts';
+import { renderTable } from '../terminal/style.ts';
+import { withProgress } from '../with-progress.ts';
+
+/** Builds the images of the given lessons, or of all lessons, and lists them. */
+export async function runImageBuildCommand(
+  global: GlobalOptions,
+  lessons: string[],
+  {
+    json,
+    ...settings
+  }: Parameters<typeof buildCourseImages>[1] & { course?: string; json: boolean },
+): Promise<ExitCode> {
+  const signal = createInterruptSignal();
+  const course =
+    settings.course === undefined
+      ? defaultCourse
+      : await (await import('./course.ts')).resolveCourseOption(settings.course);
+  const built = await withProgress({ labName: null, json }, (emit) =>
+    buildCourseImages(
+      lessons,
+      { ...settings, course },
+      { installMissing: global.yes, emit, signal },
+    ),
+  );
+  const images = built.map(({ lesson, image }) => ({
+    ...image,
+    manifest: { ...image.manifest, start: { course, lesson } },
+  }));
+  printNewImages(getLabName(global), images, json);
+  return ExitCode.success;
+}
+
+/** Prints images that were just built or imported, and how to start a lab from the last one. */
+function printNewImages(labName: string, images: readonly Image[], json: boolean): void {
+  if (json) {
+    printJson(images.map(toJson));
+    return;
+  }
+  print(renderImages(images));
+  const last = images.at(-1);
+  if (last !== undefined) print(`\nCreate a lab from an image: ${formatUpCommand(labName, last)}`);
+}
+
+/** Returns the `halab up` command whose settings match an image. */
+function formatUpCommand(labName: string, { manifest }: Image): string {
+  const { start, machines, memoryMiB, cpus } = manifest;
+  const options = [
+    start !== null && start.course !== defaultCourse && `--course ${start.course}`,
+    start !== null && `--at ${start.lesson}`,
+    machines.length !== defaultLayout.machineCount && `--machines ${machines.length}`,
+    memoryMiB !== machineMemoryMiB.default && `--memory ${memoryMiB}`,
+    cpus !== 1 && `--cpus ${cpus}`,
+  ];
+  return halabCommand(labName, ['up', ...options.filter(Boolean)].join(' '));
+}
+
+const toJson = (image: Image) => ({
+  id: image.id,
+  course: image.manifest.start?.course ?? null,
+  lesson: image.manifest.start?.lesson ?? null,
+  machines: image.manifest.machines.map(({ name }) => name),
+  memoryMiB: image.manifest.memoryMiB,
+  cpus: image.manifest.cpus,
+  accelerator: image.manifest.hardware?.accelerator ?? null,
+  machineType: image.manifest.hardware?.machineType ?? null,
+  createdAt: image.manifest.createdAt,
+  diskBytes: measureImageBytes([image]),
+  labs: listLabsUsingImage(image.id),
+  dir: image.dir,
+});
+
+const formatGigabytes = (bytes: number): string => `${(bytes / 1e9).toFixed(1)} GB`;
+
+function renderImages(images: readonly Image[]): string {
+  const rows = images.map((image) => {
+    const { machines, memoryMiB, hardware } = image.manifest;
+    const accelerator = hardware === null ? 'disks only' : accelerators[hardware.accelerator].title;
+    return [
+      image.id,
+      describeImage(image),
+      `${machines.length} x ${memoryMiB} MiB, ${accelerator}`,
+      formatGigabytes(measureImageBytes([image])),
+      listLabsUsingImage(image.id).join(', '),
+    ];
+  });
+  return renderTable(['ID', 'Starts at', 'VMs', 'Size', 'Used by'], rows, getStdoutStyle());
+}
+
+/** Lists the images on this host, with their sizes and the labs that use them. */
+export async function runImageListCommand(
+  _global: GlobalOptions,
+  { json }: { json: boolean },
+): Promise<ExitCode> {
+  const images = listImages();
+  if (json) printJson(images.map(toJson));
+  else if (images.length === 0)
+    print(`This host has no lab images. To build one: ${halabCommand(null, 'image build LESSON')}`);
+  else {
+    const total = `Images share common files, and use ${formatGigabytes(measureImageBytes(images))} together. The limit is ${formatGigabytes(getImageBudgetBytes())} (HALAB_IMAGE_BUDGET_GB).`;
+    print(`${renderImages(images)}\n\n${renderText(total)}`);
+  }
+  return ExitCode.success;
+}
+
+/**
+ * Deletes the named images, or with `--all` every image that no lab uses.
+ * @throws HalabError (exit 2) if a named image does not exist or a lab uses it.
+ */
+export async function runImageRemoveCommand(
+  _global: GlobalOptions,
+  names: string[],
+  { all }: { all: boolean },
+): Promise<ExitCode> {
+  if (all === names.length > 0)
+    throw usageError(
+      'Either name the images to remove, or pass --all.',
+      `List the images: ${halabCommand(null, 'image list')}`,
+    );
+  const bytesBefore = measureImageBytes(listImages());
+  const images = all ? pruneImages(0) : selectImages(names);
+  for (const image of images) {
+    if (!all) removeImage(image.id);
+    print(`Removed ${image.id} (${describeImage(image)}).`);
+  }
+  for (const image of all ? listImages() : [])
+    print(
+      `Kept ${image.id}, because these labs use it: ${listLabsUsingImage(image.id).join(', ')}.`,
+    );
+  print(`Freed ${formatGigabytes(bytesBefore - measureImageBytes(listImages()))}.`);
+  return ExitCode.success;
+}
+
+/** Writes images to a file, and prints its checksum and the command that imports it. */
+export async function runImageExportCommand(
+  _global: GlobalOptions,
+  file: string,
+  names: string[],
+  { json }: { json: boolean },
+): Promise<ExitCode> {
+  const signal = createInterruptSignal();
+  const images = selectImages(names);
+  if (images.length === 0)
+    throw usageError(
+      'This host has no lab images to export.',
+      `Build one first: ${halabCommand(null, 'image build LESSON')}`,
+    );
+  const result = await withProgress({ labName: null, json }, (emit) =>
+    exportImages(images, file, emit, signal),
+  );
+  if (json) printJson({ ...result, images: images.map(({ id }) => id) });
+  else
+    print(
+      `${result.sha256}  ${result.file}\nTo import this file on another host, run there: ${halabCommand(null, formatShellCommand(['image', 'import', basename(result.file)]))}`,
+    );
+  return ExitCode.success;
+}
+
+/** Imports the images in a file or at a URL, and lists them. */
+export async function runImageImportCommand(
+  global: GlobalOptions,
+  source: string,
+  { json, sha256 }: { json: boolean; sha256?: string },
+): Promise<ExitCode> {
+  const labName = getLabName(global);
+  const signal = createInterruptSignal();
+  const images = await withProgress({ labName: null, json }, async (emit) => {
+    const imported = await importImages(source, emit, { signal, sha256 });
+    enforceImageBudget(imported, emit);
+    return imported;
+  });
+  printNewImages(labName, images, json);
+  return ExitCode.success;
+}

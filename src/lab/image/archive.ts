@@ -1,0 +1,259 @@
+import { createHash } from 'node:crypto';
+import { createReadStream, createWriteStream, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { createGunzip, createGzip } from 'node:zlib';
+import { Header, Parser, type ReadEntry } from 'tar';
+import * as z from 'zod';
+import { assertFreeSpace } from '../../util/free-space.ts';
+import { tryParseJson } from '../../util/read-file.ts';
+import { stripControlChars } from '../../util/sanitize.ts';
+import { getFormatVersion } from '../../util/state-file.ts';
+import {
+  IMAGE_FORMAT,
+  type ImageFile,
+  type ImageManifest,
+  listDiskLayers,
+  listImageFiles,
+  manifestSchema,
+} from './manifest.ts';
+import { findQcow2Problem } from './qcow2.ts';
+import { createSparseFile, type SparseFileWriter } from './sparse-file.ts';
+import { createDamagedImageError, type Image } from './store.ts';
+
+// An image file is a tar.gz. Its first entry lists the manifests of one or more images. The files
+// of these images follow, each once and named by its SHA-256. An image file is not trusted: halab
+// unpacks only entries that a manifest lists, and verifies each of them.
+
+const INDEX_FILE = 'images.json';
+const MAX_INDEX_BYTES = 4 * 1024 * 1024;
+/** QEMU's device state takes about 1 MB. halab reads it into memory. */
+const MAX_DEVICE_STATE_BYTES = 64 * 1024 * 1024;
+const TAR_BLOCK_BYTES = 512;
+const CHUNK_BYTES = 1024 * 1024;
+
+const indexSchema = z.object({
+  format: z.literal(IMAGE_FORMAT),
+  images: z.array(manifestSchema).min(1),
+});
+
+/** Thrown for a file that is not a valid image file. The message follows "FILE: ". */
+export class InvalidImageError extends Error {}
+
+interface TransferOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** Receives the completed share of the work, from 0 to 1. */
+  readonly onProgress?: (fraction: number) => void;
+}
+
+const sumBytes = (files: Iterable<ImageFile>): number =>
+  [...files].reduce((sum, { bytes }) => sum + bytes, 0);
+
+/**
+ * Writes images to an image file.
+ * @throws HalabError if a file of an image does not match its checksum.
+ */
+export async function writeImageFile(
+  images: readonly Image[],
+  file: string,
+  { signal, onProgress = () => {} }: TransferOptions = {},
+): Promise<void> {
+  const entries = new Map(
+    images.flatMap((image) =>
+      listImageFiles(image.manifest).map((entry) => [entry.sha256, { ...entry, image }] as const),
+    ),
+  );
+  const totalBytes = sumBytes(entries.values());
+  async function* generateTar(): AsyncGenerator<Buffer> {
+    const manifests = images.map(({ manifest }) => manifest);
+    const index = Buffer.from(JSON.stringify({ format: IMAGE_FORMAT, images: manifests }));
+    yield* [encodeHeader(INDEX_FILE, index.length), index, createPadding(index.length)];
+    let doneBytes = 0;
+    for (const { sha256, bytes, image } of entries.values()) {
+      yield encodeHeader(sha256, bytes);
+      const path = join(image.dir, sha256);
+      const hash = createHash('sha256');
+      for await (const chunk of createReadStream(path, { highWaterMark: CHUNK_BYTES })) {
+        hash.update(chunk);
+        doneBytes += chunk.length;
+        onProgress(doneBytes / totalBytes);
+        yield chunk;
+      }
+      if (hash.digest('hex') !== sha256)
+        throw createDamagedImageError(image.id, `${path} does not match its checksum.`);
+      yield createPadding(bytes);
+    }
+    yield Buffer.alloc(2 * TAR_BLOCK_BYTES);
+  }
+  await pipeline(
+    Readable.from(generateTar(), { objectMode: false }),
+    // Higher levels take several times as long and save little.
+    createGzip({ level: 1, chunkSize: CHUNK_BYTES }),
+    createWriteStream(file, { flush: true }),
+    { signal },
+  );
+}
+
+function encodeHeader(path: string, size: number): Buffer {
+  const block = Buffer.alloc(TAR_BLOCK_BYTES);
+  new Header({ path, size, type: 'File', mode: 0o600, mtime: new Date(0) }).encode(block);
+  return block;
+}
+
+const createPadding = (bytes: number): Buffer =>
+  Buffer.alloc((TAR_BLOCK_BYTES - (bytes % TAR_BLOCK_BYTES)) % TAR_BLOCK_BYTES);
+
+/**
+ * Unpacks and verifies an image file.
+ * @param dir An empty directory. It receives the images' files, each named by its SHA-256.
+ * @returns The manifests of the images in the file.
+ * @throws InvalidImageError if the file is damaged, truncated or unsafe.
+ * @throws HalabError if the disk has too little space.
+ */
+export async function unpackImageFile(
+  file: string,
+  dir: string,
+  { signal, onProgress = () => {} }: TransferOptions = {},
+): Promise<ImageManifest[]> {
+  const unpacker = new Unpacker(dir, onProgress);
+  try {
+    await pipeline(
+      createReadStream(file, { highWaterMark: CHUNK_BYTES }),
+      createGunzip({ chunkSize: CHUNK_BYTES }),
+      async (chunks: AsyncIterable<Buffer>) => {
+        for await (const chunk of chunks) unpacker.write(chunk);
+      },
+      { signal },
+    );
+    const manifests = unpacker.finish();
+    for (const manifest of manifests) assertFilesSafe(manifest, dir);
+    return manifests;
+  } catch (error) {
+    // pipeline() may report only that a stream was aborted, and not the reason.
+    if (unpacker.error !== null) throw unpacker.error;
+    if ((error as NodeJS.ErrnoException).code?.startsWith('Z_'))
+      throw new InvalidImageError('the file is damaged, truncated or not a tar.gz archive.');
+    throw error;
+  } finally {
+    unpacker.close();
+  }
+}
+
+/** Parses an uncompressed image file, and writes the files that its index lists. */
+class Unpacker {
+  /** The first error that occurred in `write`. */
+  error: unknown = null;
+  private readonly dir: string;
+  private readonly onProgress: (fraction: number) => void;
+  private readonly parser = new Parser({ strict: true });
+  private manifests: ImageManifest[] | null = null;
+  /** The files that the index lists and that have not been unpacked yet, by SHA-256. */
+  private readonly missing = new Map<string, ImageFile>();
+  private writer: SparseFileWriter | null = null;
+  private readBytes = 0;
+  /** The size that the tar archive has according to the index, with room for headers. */
+  private maxBytes = MAX_INDEX_BYTES + 2 * CHUNK_BYTES;
+
+  constructor(dir: string, onProgress: (fraction: number) => void) {
+    this.dir = dir;
+    this.onProgress = onProgress;
+    this.parser.on('entry', (entry: ReadEntry) => this.readEntry(entry));
+    this.parser.on('error', ({ message }: Error) => {
+      throw new InvalidImageError(`the archive is damaged (${stripControlChars(message)}).`);
+    });
+  }
+
+  write(chunk: Buffer): void {
+    try {
+      // The tar library would decompress data that starts like gzip or zstd, without a size limit.
+      if (this.readBytes === 0 && chunk[0] !== INDEX_FILE.charCodeAt(0)) throw createNoIndexError();
+      this.readBytes += chunk.length;
+      if (this.readBytes > this.maxBytes)
+        throw new InvalidImageError('the archive is larger than its index says.');
+      this.parser.write(chunk);
+      if (this.manifests !== null) this.onProgress(this.readBytes / this.maxBytes);
+    } catch (error) {
+      this.error = error;
+      throw error;
+    }
+  }
+
+  /** Returns the manifests. Throws unless all their files have been unpacked. */
+  finish(): ImageManifest[] {
+    if (this.manifests === null) throw createNoIndexError();
+    if (this.missing.size > 0)
+      throw new InvalidImageError(
+        `the archive is incomplete: it lacks ${this.missing.size} of its files.`,
+      );
+    return this.manifests;
+  }
+
+  close(): void {
+    this.writer?.close();
+  }
+
+  private readEntry(entry: ReadEntry): void {
+    if (this.manifests === null) {
+      if (entry.path !== INDEX_FILE || entry.type !== 'File' || entry.size > MAX_INDEX_BYTES)
+        throw createNoIndexError();
+      const chunks: Buffer[] = [];
+      entry.on('end', () => this.readIndex(Buffer.concat(chunks).toString()));
+      entry.on('data', (chunk) => chunks.push(chunk));
+      return;
+    }
+    const file = this.missing.get(entry.path);
+    if (file === undefined || entry.type !== 'File' || entry.size !== file.bytes)
+      throw new InvalidImageError(
+        `the archive has an entry that its index does not list: ${JSON.stringify(stripControlChars(entry.path).slice(0, 80))}.`,
+      );
+    const writer = createSparseFile(join(this.dir, file.sha256));
+    this.writer = writer;
+    entry.on('end', () => {
+      if (writer.finish() !== file.sha256)
+        throw new InvalidImageError('the archive is damaged: a file does not match its checksum.');
+      writer.close();
+      this.missing.delete(file.sha256);
+    });
+    entry.on('data', (chunk) => writer.write(chunk));
+  }
+
+  private readIndex(text: string): void {
+    const json = tryParseJson(text);
+    const format = getFormatVersion(json);
+    if (format > 0 && format !== IMAGE_FORMAT)
+      throw new InvalidImageError(
+        `the images have format version ${format}, but this halab version uses ${IMAGE_FORMAT}.`,
+      );
+    const index = indexSchema.safeParse(json);
+    if (!index.success) throw new InvalidImageError(`${INDEX_FILE} in the archive is invalid.`);
+    this.manifests = index.data.images;
+    for (const file of this.manifests.flatMap(listImageFiles)) this.missing.set(file.sha256, file);
+    const totalBytes = sumBytes(this.missing.values());
+    assertFreeSpace(this.dir, totalBytes, 'import the lab images');
+    this.maxBytes =
+      text.length + totalBytes + this.missing.size * 4 * TAR_BLOCK_BYTES + CHUNK_BYTES;
+  }
+}
+
+const createNoIndexError = (): InvalidImageError =>
+  new InvalidImageError(
+    `the file is not a halab image file, because it does not start with ${INDEX_FILE}.`,
+  );
+
+/** Checks that QEMU can open the unpacked files of an image without opening any other file. */
+function assertFilesSafe(manifest: ImageManifest, dir: string): void {
+  const getSize = ({ sha256 }: ImageFile): number => statSync(join(dir, sha256)).size;
+  if (listImageFiles(manifest).some((file) => getSize(file) !== file.bytes))
+    throw new InvalidImageError('the manifests give different sizes for the same file.');
+  for (const { sha256 } of listDiskLayers(manifest)) {
+    const problem = findQcow2Problem(join(dir, sha256));
+    if (problem !== null) throw new InvalidImageError(`a disk in the archive ${problem}.`);
+  }
+  for (const { name, memory } of manifest.machines) {
+    if (memory === null) continue;
+    const hasRamSize = getSize(memory.ram) === manifest.memoryMiB * 1024 * 1024;
+    if (!hasRamSize || getSize(memory.devices) > MAX_DEVICE_STATE_BYTES)
+      throw new InvalidImageError(`the saved memory of ${name} has the wrong size.`);
+  }
+}

@@ -1,0 +1,81 @@
+import { createHash } from 'node:crypto';
+import * as z from 'zod';
+
+// A manifest may come from an imported file, so every string that reaches a path, a domain
+// definition or the terminal is restricted to harmless characters.
+
+/** The version of the image format. Increase it when the files or the virtual hardware change. */
+export const IMAGE_FORMAT = 1;
+
+export const MANIFEST_FILE = 'manifest.json';
+
+/** The longest backing chain of a disk. Each image adds one layer to those of its parent. */
+const MAX_LAYERS = 100;
+
+const sha256Schema = z.string().regex(/^[0-9a-f]{64}$/);
+const nameSchema = z.string().regex(/^[a-z][a-z0-9-]{0,63}$/);
+
+/** A file of an image. It is stored under its SHA-256, so equal files are stored only once. */
+const fileSchema = z.object({ sha256: sha256Schema, bytes: z.int().positive() });
+export type ImageFile = z.infer<typeof fileSchema>;
+
+/** The qcow2 layers of a disk, with the newest first. */
+const diskSchema = z.array(fileSchema).min(1).max(MAX_LAYERS);
+
+const machineSchema = z.object({
+  name: nameSchema,
+  systemDisk: diskSchema,
+  dataDisk: diskSchema,
+  /** The guest's RAM as a raw file, and a QEMU migration stream with the rest of its state. */
+  memory: z.object({ ram: fileSchema, devices: fileSchema }).nullable(),
+});
+export type ImageMachine = z.infer<typeof machineSchema>;
+
+export const manifestSchema = z.object({
+  format: z.literal(IMAGE_FORMAT),
+  /** The hash of the box, the topology and the scripts that produced the image's contents. */
+  inputs: sha256Schema,
+  /** The accelerator and QEMU machine type that the saved memory needs. Null if there is none. */
+  hardware: z
+    .object({
+      accelerator: z.enum(['kvm', 'hvf', 'qemu']),
+      machineType: z.string().regex(/^pc-i440fx-[a-z0-9.-]{1,30}$/),
+    })
+    .nullable(),
+  /** The lesson that the image was built for, or null for newly provisioned VMs. */
+  start: z.object({ course: nameSchema, lesson: nameSchema }).nullable(),
+  createdAt: z.iso.datetime(),
+  /** The memory of each VM, in MiB. */
+  memoryMiB: z.int().positive(),
+  cpus: z.int().positive(),
+  kernel: fileSchema,
+  initrd: fileSchema,
+  machines: z.array(machineSchema).min(1).max(16),
+  /** The cluster's health when the image was saved. `src/app/images` defines and validates it. */
+  health: z.unknown(),
+});
+
+/** Describes a lab image: the disks and memory of all VMs of a lab, saved at the same instant. */
+export type ImageManifest = z.infer<typeof manifestSchema>;
+
+/** Returns the id of an image: 12 hex digits that depend on its inputs and its hardware. */
+export const getImageId = ({ inputs, hardware }: ImageManifest): string =>
+  createHash('sha256')
+    .update(JSON.stringify([inputs, hardware?.accelerator, hardware?.machineType]))
+    .digest('hex')
+    .slice(0, 12);
+
+/** Lists the qcow2 layers of all disks of an image. A shared layer is listed repeatedly. */
+export const listDiskLayers = ({ machines }: ImageManifest): ImageFile[] =>
+  machines.flatMap(({ systemDisk, dataDisk }) => [...systemDisk, ...dataDisk]);
+
+/** Lists all files of an image, each of them once. */
+export function listImageFiles(manifest: ImageManifest): ImageFile[] {
+  const files = [
+    manifest.kernel,
+    manifest.initrd,
+    ...listDiskLayers(manifest),
+    ...manifest.machines.flatMap(({ memory }) => (memory ? [memory.ram, memory.devices] : [])),
+  ];
+  return [...new Map(files.map((file) => [file.sha256, file])).values()];
+}

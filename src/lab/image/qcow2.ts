@@ -1,0 +1,39 @@
+import { closeSync, openSync, readSync } from 'node:fs';
+
+// The offsets and flags are from "Qcow2 Image File Format" in the QEMU documentation.
+
+const MAGIC = 0x514649fb;
+const HEADER_BYTES = 80;
+/** The incompatible feature "compression type". The others include "external data file". */
+const COMPRESSION_TYPE_BIT = 0b1000n;
+
+function readHeader(file: string): Buffer {
+  const header = Buffer.alloc(HEADER_BYTES);
+  const fd = openSync(file, 'r');
+  try {
+    readSync(fd, header, 0, HEADER_BYTES, 0);
+  } finally {
+    closeSync(fd);
+  }
+  return header;
+}
+
+/** Returns the size of the disk that a qcow2 file provides to a VM, in bytes. */
+export const readVirtualSizeBytes = (file: string): bigint => readHeader(file).readBigUInt64BE(24);
+
+/**
+ * Checks that a file is a qcow2 image that refers to no other file. This reads the header directly,
+ * because `qemu-img info` would already open a file that the header names (CVE-2024-4467).
+ * @returns The problem, such as "refers to a backing file", or null if there is none.
+ */
+export function findQcow2Problem(file: string): string | null {
+  const header = readHeader(file);
+  const version = header.readUInt32BE(4);
+  if (header.readUInt32BE(0) !== MAGIC || (version !== 2 && version !== 3))
+    return 'is not in qcow2 format';
+  if (header.readBigUInt64BE(8) !== 0n) return 'refers to a backing file';
+  if (header.readUInt32BE(32) !== 0) return 'is encrypted';
+  if (version === 3 && (header.readBigUInt64BE(72) & ~COMPRESSION_TYPE_BIT) !== 0n)
+    return 'uses an external data file or another unsupported qcow2 feature';
+  return null;
+}

@@ -1,0 +1,139 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { vagrantDir } from '../../../util/paths.ts';
+import { accelerators, formatLibvirtCpuXml } from '../../accelerator.ts';
+import type { ImageFile, ImageMachine, ImageManifest } from '../../image/manifest.ts';
+import type { Lab } from '../../lab.ts';
+import { getSwitchSocketDir } from '../lan/switch-control.ts';
+import { getXmlSafePath } from './dirs.ts';
+import { getDomainUuid, getSerialChannels } from './fence-device.ts';
+import { toDomainName } from './libvirt.ts';
+
+// The libvirt domain of a cloned VM. halab generates the definition itself, so an image cannot add
+// devices or QEMU arguments. Saved memory fits only this exact hardware: increase IMAGE_FORMAT when
+// you change a device or its address.
+
+/** The id of the QEMU memory backend that holds the guest's RAM. */
+export const RAM_BLOCK = 'guest-ram';
+
+/** Returns the file names of a VM's writable disks. They are the names that Vagrant uses. */
+export const getDiskNames = (machine: string) => ({
+  systemDisk: `${toDomainName(machine)}.img`,
+  dataDisk: `${toDomainName(machine)}-vdb.qcow2`,
+});
+
+interface DomainOptions {
+  /** A QEMU machine type. "pc" selects the newest one. */
+  readonly machineType: string;
+  /** The file to map as the guest's RAM, copy-on-write. With null, the RAM starts empty. */
+  readonly ram: ImageFile | null;
+}
+
+/** Returns the libvirt domain XML of a VM that is cloned from the lab's image. */
+export function formatCloneDomain(
+  lab: Lab,
+  { kernel, initrd }: ImageManifest,
+  machine: ImageMachine,
+  { machineType, ram }: DomainOptions,
+): string {
+  const { accelerator, memory, cpus } = lab.state;
+  const { name } = machine;
+  const disks = getDiskNames(name);
+  const cmdline = readFileSync(join(vagrantDir, 'box', 'cmdline'), 'utf8').trim();
+  const fenceSocket = getSerialChannels(lab)[name]?.socket;
+  const qemuArgs = [...getMemoryArgs(lab, ram), ...getNetworkArgs(lab, name)];
+  // There is no balloon device, because a guest could use it to punch holes in the shared RAM file.
+  return `<domain type='${accelerator}' xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>
+  <name>${toDomainName(name)}</name>
+  <uuid>${getDomainUuid(lab, name)}</uuid>
+  <memory unit='MiB'>${memory}</memory>
+  <vcpu>${cpus}</vcpu>
+  <os>
+    <type arch='x86_64' machine='${machineType}'>hvm</type>
+    <kernel>${getImagePath(lab, kernel)}</kernel>
+    <initrd>${getImagePath(lab, initrd)}</initrd>
+    <cmdline>${cmdline}</cmdline>
+  </os>
+  <features><acpi/><apic/><pae/></features>
+  ${formatLibvirtCpuXml(accelerators[accelerator].cpuModel).trim()}
+  <clock offset='utc'/>
+  <devices>
+    <controller type='usb' model='none'/>
+    <controller type='virtio-serial'>${formatPciAddress(2)}</controller>
+    ${formatDisk(lab, disks.systemDisk, machine.systemDisk, 'vda', 3)}
+    ${formatDisk(lab, disks.dataDisk, machine.dataDisk, 'vdb', 4)}
+    <serial type='file'><source path='${getXmlSafePath(lab, 'lab', 'log', `console-${name}.log`)}'/></serial>
+    ${fenceSocket === undefined ? '' : `<serial type='unix'><source mode='bind' path='${fenceSocket}'/></serial>`}
+    <channel type='unix'><target type='virtio' name='org.qemu.guest_agent.0'/></channel>
+    <rng model='virtio'><backend model='random'>/dev/urandom</backend>${formatPciAddress(6)}</rng>
+    <watchdog model='i6300esb' action='reset'>${formatPciAddress(7)}</watchdog>
+    <memballoon model='none'/>
+  </devices>
+  <qemu:commandline>
+    ${qemuArgs.map((arg) => `<qemu:arg value='${arg}'/>`).join('\n    ')}
+    <qemu:env name='GLIBC_TUNABLES' value='glibc.malloc.hugetlb=1'/>
+  </qemu:commandline>
+</domain>
+`;
+}
+
+const getImagePath = (lab: Lab, { sha256 }: ImageFile): string =>
+  getXmlSafePath(lab, 'lab', 'image', sha256);
+
+const formatPciAddress = (slot: number): string => `<address type='pci' slot='${slot}'/>`;
+
+/**
+ * Defines a writable disk on top of an image's layers. The qcow2 files name no backing files, so
+ * this XML is the only place that links them, and libvirt opens no other file.
+ */
+function formatDisk(
+  lab: Lab,
+  file: string,
+  layers: readonly ImageFile[],
+  device: string,
+  slot: number,
+): string {
+  const backingChain = layers.reduceRight(
+    (inner, layer) =>
+      `<backingStore type='file'><format type='qcow2'/><source file='${getImagePath(lab, layer)}'/>${inner}</backingStore>`,
+    '<backingStore/>',
+  );
+  return `<disk type='file' device='disk'>
+      <driver name='qemu' type='qcow2'/>
+      <source file='${getXmlSafePath(lab, 'lab', 'images', file)}'/>
+      ${backingChain}
+      <target dev='${device}' bus='virtio'/>${formatPciAddress(slot)}
+    </disk>`;
+}
+
+/**
+ * Replaces libvirt's memory backend. The id is the same with and without a file, so a checkpoint
+ * can be loaded whether the VM was resumed from the image or booted.
+ */
+function getMemoryArgs(lab: Lab, ram: ImageFile | null): string[] {
+  const backend =
+    ram === null
+      ? 'memory-backend-ram'
+      : `memory-backend-file,mem-path=${getImagePath(lab, ram)},share=off`;
+  const object = `${backend},id=${RAM_BLOCK},size=${lab.state.memory}M`;
+  return ['-object', object, '-machine', `memory-backend=${RAM_BLOCK}`];
+}
+
+/**
+ * Returns the same two NICs as `nic_args` in the Vagrantfile. They have no boot ROM, because its
+ * size differs between distributions, and QEMU would then reject the saved memory.
+ */
+function getNetworkArgs(lab: Lab, machine: string): string[] {
+  const ip = lab.machines.find(({ name }) => name === machine)?.ip ?? '';
+  const mac = Number(ip.split('.')[3]).toString(16).padStart(2, '0');
+  return [
+    '-netdev',
+    `user,id=m0,restrict=on,hostfwd=tcp:127.0.0.1:${lab.state.ports[machine]}-:22`,
+    '-device',
+    `virtio-net-pci,netdev=m0,mac=52:54:00:68:00:${mac},addr=0x10,romfile=`,
+    '-netdev',
+    `stream,id=c0,server=on,addr.type=unix,addr.path=${join(getSwitchSocketDir(lab), machine)}`,
+    '-device',
+    `virtio-net-pci,netdev=c0,mac=52:54:00:68:01:${mac},addr=0x11,romfile=`,
+  ];
+}

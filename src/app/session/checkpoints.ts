@@ -211,7 +211,7 @@ export async function restoreSnapshots(
   const resumedAt = isImage
     ? await restoreImage(session, reportProgress, emit)
     : await provider.restoreCheckpoint(name).then(() => performance.now());
-  reportProgress('VMs resumed; checking cluster health');
+  reportProgress(`VMs ${resumedAt === null ? 'booted' : 'resumed'}; checking cluster health`);
   const pollWhenHealthy = () => waitForBaseline(session, baseline, reportProgress);
   const isConfirmed = resumedAt !== null && (await confirmLiveness(session, liveness, resumedAt));
   if (!isConfirmed) await pollWhenHealthy();

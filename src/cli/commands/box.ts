@@ -15,6 +15,8 @@ import { buildBox, removeBoxes } from '../../lab/box/build.ts';
 import { createSbom } from '../../lab/box/sbom.ts';
 import { createBoxServer } from '../../lab/box/serve.ts';
 import { exportBox, importBox, resolveBoxSource } from '../../lab/box/transfer.ts';
+import { listImages } from '../../lab/image/store.ts';
+import { ensureServedFile } from '../../lab/image/transfer.ts';
 import { listLabNames } from '../../lab/lab.ts';
 import { withLock } from '../../lab/lock.ts';
 import { getDefaultProvider } from '../../lab/providers/index.ts';
@@ -207,8 +209,8 @@ const formatUpCommand = (labName: string, box: Box): string =>
       : halabCommand(labName, `up --provider ${box.for}`);
 
 /**
- * Serves the built boxes (VM images) over HTTP for `halab box import`, until the user presses
- * Ctrl-C.
+ * Serves the built boxes and the lab images over HTTP for `halab box import` and `halab image
+ * import`, until the user presses Ctrl-C.
  */
 export async function runBoxServeCommand(
   _global: GlobalOptions,
@@ -220,13 +222,17 @@ export async function runBoxServeCommand(
       getSupportedArches(provider).map((arch) => getCurrentBox(provider, arch)),
     )
     .filter(isBoxBuilt);
-  if (boxes.length === 0)
+  const imageFile = await withProgress({ labName: null }, (emit) => ensureServedFile(emit, signal));
+  if (boxes.length === 0 && imageFile === null)
     throw usageError(
       'There is no box to serve, because none has been built or imported.',
       halabCommand(null, 'box build'),
     );
   const served = await Promise.all(
-    boxes.map(async (box) => ({ ...box, sha256: await hashFile(box.file) })),
+    [
+      ...boxes.map(({ file }) => ({ file, command: 'box import' })),
+      ...(imageFile === null ? [] : [{ file: imageFile, command: 'image import' }]),
+    ].map(async (entry) => ({ ...entry, sha256: await hashFile(entry.file) })),
   );
   const server = createBoxServer(served);
   await listenOn(
@@ -234,15 +240,16 @@ export async function runBoxServeCommand(
     { address, port },
     halabCommand(null, 'box serve --address ADDRESS --port PORT'),
   );
+  const what = imageFile === null ? 'a box' : 'a box or the lab images';
   print(
     isLoopback(address)
-      ? 'Only this host can download the boxes. To allow other hosts, add "--address 0.0.0.0". To import a box, run:'
-      : 'To import a box on another host, run there:',
+      ? `Only this host can download the boxes. To allow other hosts, add "--address 0.0.0.0". To import ${what}, run:`
+      : `To import ${what} on another host, run there:`,
   );
-  for (const { file, sha256 } of served)
+  for (const { file, command, sha256 } of served)
     for (const host of listServerAddresses(address))
       print(
-        `  ${halabCommand(null, `box import http://${host}:${port}/${basename(file)} --sha256 ${sha256}`)}`,
+        `  ${halabCommand(null, `${command} http://${host}:${port}/${basename(file)} --sha256 ${sha256}`)}`,
       );
   print('Press Ctrl-C to stop.');
   await new Promise<void>((resolve) => onAbort(signal, resolve));
@@ -276,6 +283,10 @@ export async function runBoxRemoveCommand(): Promise<ExitCode> {
     );
   }
   print(`Removed the boxes and freed ${Math.round((await removeBoxes()) / 1e6)} MB.`);
+  if (listImages().length > 0)
+    print(
+      `halab kept the lab images. To delete them too: ${halabCommand(null, 'image remove --all')}`,
+    );
   const removeCommands = listUserVagrantBoxes().map((name) => `  vagrant box remove ${name}`);
   if (removeCommands.length > 0)
     print(

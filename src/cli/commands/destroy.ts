@@ -1,4 +1,5 @@
 import { destroyLabs } from '../../app/lifecycle/down.ts';
+import { listImages } from '../../lab/image/store.ts';
 import { labExists, listLabNames } from '../../lab/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -41,5 +42,9 @@ export async function runDestroyCommand(
   print(
     `Deleted ${labNames.join(', ')}. halab kept the base box (the VM image) for future labs. To delete the box too: ${halabCommand(null, 'box remove')}`,
   );
+  if (listImages().length > 0)
+    print(
+      `halab also kept the lab images. To delete them: ${halabCommand(null, 'image remove --all')}`,
+    );
   return ExitCode.success;
 }

@@ -2,7 +2,6 @@ import { basename } from 'node:path';
 import { describeImage, enforceImageBudget, getImageBudgetBytes } from '../../app/images/budget.ts';
 import { buildCourseImages } from '../../app/images/build-course.ts';
 import { selectImages } from '../../app/images/select.ts';
-import { accelerators } from '../../lab/accelerator.ts';
 import {
   type Image,
   listImages,
@@ -92,10 +91,13 @@ const toJson = (image: Image) => ({
 
 const formatGigabytes = (bytes: number): string => `${(bytes / 1e9).toFixed(1)} GB`;
 
+/** The accelerators by their names in the option `--accelerator`. */
+const acceleratorNames = { kvm: 'kvm', hvf: 'hvf', qemu: 'tcg' };
+
 function renderImages(images: readonly Image[]): string {
   const rows = images.map((image) => {
     const { machines, memoryMiB, hardware } = image.manifest;
-    const accelerator = hardware === null ? 'disks only' : accelerators[hardware.accelerator].title;
+    const accelerator = hardware === null ? 'disks only' : acceleratorNames[hardware.accelerator];
     return [
       image.id,
       describeImage(image),

@@ -2,11 +2,11 @@ import { createReadStream, statSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { basename } from 'node:path';
 import { pipeline } from 'node:stream';
-import type { Box } from './box.ts';
 
-/** A box that the server offers for download. */
-export interface ServedBox extends Pick<Box, 'file' | 'for'> {
-  /** The hex SHA-256 of the box file. */
+/** A box or an image file that the server offers for download. */
+export interface ServedFile {
+  readonly file: string;
+  /** The hex SHA-256 of the file. */
   readonly sha256: string;
 }
 
@@ -35,32 +35,32 @@ export function parseRange(
 }
 
 /**
- * Creates a read-only HTTP server for Vagrant box files. The URL path of each box is its file name.
- * The path `/` returns a list of the boxes' checksums.
+ * Creates a read-only HTTP server for boxes and image files. The URL path of each is its file
+ * name. The path `/` returns a list of the files' checksums.
  */
-export function createBoxServer(boxes: readonly ServedBox[]): Server {
-  const byPath = new Map(boxes.map((box) => [`/${basename(box.file)}`, box]));
+export function createBoxServer(files: readonly ServedFile[]): Server {
+  const byPath = new Map(files.map((served) => [`/${basename(served.file)}`, served]));
   return createServer((request, response) => {
-    const box = byPath.get(request.url ?? '');
+    const served = byPath.get(request.url ?? '');
     if (request.method !== 'GET' && request.method !== 'HEAD')
       sendText(response, 405, { allow: 'GET, HEAD' });
-    else if (request.url === '/') sendText(response, 200, {}, formatChecksumList(boxes));
-    else if (box === undefined) sendText(response, 404, {});
-    else sendBox(box, request, response);
+    else if (request.url === '/') sendText(response, 200, {}, formatChecksumList(files));
+    else if (served === undefined) sendText(response, 404, {});
+    else sendFile(served, request, response);
   });
 }
 
-/** Returns the checksum and file name of each Vagrant box, in the output format of sha256sum(1). */
-const formatChecksumList = (boxes: readonly ServedBox[]): string =>
-  boxes.map(({ sha256, file }) => `${sha256}  ${basename(file)}\n`).join('');
+/** Returns the checksum and file name of each file, in the output format of sha256sum(1). */
+const formatChecksumList = (files: readonly ServedFile[]): string =>
+  files.map(({ sha256, file }) => `${sha256}  ${basename(file)}\n`).join('');
 
-function sendBox(box: ServedBox, request: IncomingMessage, response: ServerResponse): void {
-  const size = statSync(box.file, { throwIfNoEntry: false })?.size;
+function sendFile(served: ServedFile, request: IncomingMessage, response: ServerResponse): void {
+  const size = statSync(served.file, { throwIfNoEntry: false })?.size;
   if (size === undefined) {
     sendText(response, 404, {});
     return;
   }
-  const etag = `"${box.sha256}"`;
+  const etag = `"${served.sha256}"`;
   const condition = request.headers['if-range'];
   const isSameVersion = condition === undefined || condition === etag;
   const range = isSameVersion ? parseRange(request.headers.range, size) : null;
@@ -78,7 +78,7 @@ function sendBox(box: ServedBox, request: IncomingMessage, response: ServerRespo
   // An empty file has no valid `end` offset for createReadStream.
   if (request.method === 'HEAD' || size === 0) response.end();
   // Ignore errors: a client may disconnect at any time.
-  else pipeline(createReadStream(box.file, { start: from, end: to }), response, () => {});
+  else pipeline(createReadStream(served.file, { start: from, end: to }), response, () => {});
 }
 
 function sendText(

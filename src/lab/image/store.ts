@@ -47,6 +47,9 @@ export interface Image {
 const withStoreLock = <T>(work: () => T): T =>
   withFileLockSync(join(getHalabHome(), 'locks', 'images.store'), work);
 
+/** Returns the directory for an export of all images. It is deleted when the images change. */
+export const getServedDir = (): string => join(getImagesDir(), '.served');
+
 /** Returns the image with the given id, or null if it does not exist or has no valid manifest. */
 function readImage(id: string): Image | null {
   const dir = join(getImagesDir(), id);
@@ -188,6 +191,7 @@ function deleteImageDir(id: string): void {
       `Cannot remove the lab image ${id}, because these labs use it: ${labs.join(', ')}.`,
       `Delete those labs first, for example: ${halabCommand(labs[0], 'destroy')}`,
     );
+  rmSync(getServedDir(), { recursive: true, force: true });
   // Without its manifest, a partly deleted image is not listed, and the next prune removes it.
   rmSync(join(getImagesDir(), id, MANIFEST_FILE), { force: true });
   rmSync(join(getImagesDir(), id), { recursive: true, force: true });

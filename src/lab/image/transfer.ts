@@ -11,7 +11,7 @@ import { type ReportProgress, runStep } from '../../util/step.ts';
 import { downloadFile, hashUrl, isUrl } from '../box/download.ts';
 import { withLock } from '../lock.ts';
 import { InvalidImageError, unpackImageFile, writeImageFile } from './archive.ts';
-import { assertImageIntact, type Image, storeImage } from './store.ts';
+import { assertImageIntact, getServedDir, type Image, listImages, storeImage } from './store.ts';
 
 /** The name of an image file if the user gives only a directory. */
 const DEFAULT_FILE_NAME = 'halab-images.tar.gz';
@@ -51,6 +51,22 @@ export function exportImages(
         cause: error,
       });
     }
+  });
+}
+
+/**
+ * Returns the image file for `halab box serve`, which holds all images on this host, or null if
+ * there are none. The file is kept until the images change, so that a client can resume its
+ * download after the server restarts.
+ */
+export function ensureServedFile(emit: Emit, signal?: AbortSignal): Promise<string | null> {
+  return withLock('image.serve', 'exporting the lab images', async () => {
+    const images = listImages();
+    if (images.length === 0) return null;
+    const file = join(getServedDir(), DEFAULT_FILE_NAME);
+    if (existsSync(file)) return file;
+    makeDir(getServedDir());
+    return (await exportImages(images, file, emit, signal)).file;
   });
 }
 

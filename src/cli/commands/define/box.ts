@@ -51,7 +51,9 @@ export function defineCommand(program: Command, bind: Bind): void {
     .action(bind(async () => (await import('../box.ts')).runBoxImportCommand));
   box
     .command('serve')
-    .description('serve the boxes over HTTP (to this host only, unless --address is given)')
+    .description(
+      'serve the boxes and lab images over HTTP (to this host only, unless --address is given)',
+    )
     .option(
       '--address <address>',
       'address to listen on; 0.0.0.0 listens on all interfaces',

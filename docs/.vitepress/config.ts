@@ -45,7 +45,7 @@ export default defineConfig({
         'learners/failover-times',
         'help/watchdog',
       ]),
-      createSection('Instructors', ['instructors/workshop', 'help/boxes', 'help/providers']),
+      createSection('Instructors', ['instructors/workshop', 'help/boxes', 'help/images', 'help/providers']),
       createSection('Course authors', [
         'authors/writing-a-course',
         'authors/lesson-format',

@@ -76,6 +76,7 @@ export const completers: Readonly<Record<string, Completer>> = {
       : listCourses().map((value) => ({ value, description: 'course' })),
   lesson: completeLessons,
   lessons: completeLessons,
+  at: completeLessons,
   task: (line) => completeTasksOrDrills(line, 'tasks'),
   drill: (line) => completeTasksOrDrills(line, 'drills'),
   machine: (line) => {

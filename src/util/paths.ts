@@ -60,6 +60,9 @@ const isUnusableDataHome = (dir: string | undefined): boolean =>
   (!isAbsolute(dir ?? '') || (dir ?? '').startsWith(join(homedir(), 'snap', '/')));
 
 export const getLabsDir = (): string => join(getHalabHome(), 'labs');
+/** Returns the XDG_CACHE_HOME of the temporary libvirt daemon that the host checks start. */
+export const getLibvirtCacheDir = (dataDir: string): string =>
+  join(dataDir, 'doctor', 'libvirt-cache');
 export const getImagesDir = (): string => join(getHalabHome(), 'images');
 export const getBoxesDir = (): string => join(getHalabHome(), 'boxes');
 /**

@@ -98,7 +98,13 @@ describe('tab completion', () => {
     );
     const { course } = await openCourseState('default');
     const lessons = course.lessons.map(({ id }) => id);
-    for (const args of [['learn'], ['reset'], ['smoke', 'one'], ['check', '--lesson']])
+    for (const args of [
+      ['learn'],
+      ['reset'],
+      ['smoke', 'one'],
+      ['check', '--lesson'],
+      ['up', '--at'],
+    ])
       expect(await listCompletions(...args, '')).toEqual(lessons);
   });
 
@@ -185,8 +191,8 @@ it('classifies every argument and option value as completed or free-form', async
     'unit',
   ];
   const freeFormForBoxes = ['address', 'port', 'sha256'];
-  // The glossary is YAML, which takes too long to load on a Tab press.
-  const tooSlow = ['term'];
+  // The glossary's YAML and the schema of the images take too long to load on a Tab press.
+  const tooSlow = ['term', 'images'];
   expect([...new Set(names)].sort()).toEqual(
     [...Object.keys(completers), ...freeForm, ...freeFormForBoxes, ...tooSlow].sort(),
   );

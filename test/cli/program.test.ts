@@ -78,7 +78,15 @@ describe('an extra argument', () => {
     const others = allCommands
       .filter((command) => !fixedArityCommands.includes(command))
       .map(getCommandPath);
-    expect(others).toEqual([['shell'], ['glossary'], ['help'], ['smoke']]);
+    expect(others).toEqual([
+      ['shell'],
+      ['glossary'],
+      ['image', 'build'],
+      ['image', 'remove'],
+      ['image', 'export'],
+      ['help'],
+      ['smoke'],
+    ]);
     for (const args of others)
       expect(await parse([...args, 'a', 'b', 'c'])).toEqual({ ran: true, refused: null });
   });

@@ -4,7 +4,8 @@
 //
 // The parts are:
 //   series     twenty clones in a row of the fenced DRBD cluster, three of them with a drill
-//   lifecycle  checkpoints, resets, `down`, `up` and a host crash, next to a second clone
+//   isolation  two clones of the same image, side by side
+//   lifecycle  checkpoints, resets, `down`, `up` and a host crash
 //   transfer   export, import into another HALAB_HOME without a network, and unusable memory
 //   kills      `kill -9` during a clone and during an image build
 
@@ -34,6 +35,9 @@ const [FIRST, SECOND] = ['images-1', 'images-2'];
 
 const halab = (lab: string, ...args: string[]) =>
   $({ quiet: true })`${process.execPath} ${mainScript} --lab ${lab} --yes ${args}`;
+
+const halabJson = async (lab: string, ...args: string[]) =>
+  JSON.parse((await halab(lab, ...args, '--json')).stdout);
 
 /** Runs a script as root on a VM and returns its output. Fails unless the script succeeds. */
 async function runOn(labName: string, machine: string, script: string): Promise<string> {
@@ -120,22 +124,8 @@ async function testSeries(): Promise<void> {
   }
 }
 
-async function testLifecycle(): Promise<void> {
-  const readMarker = (): Promise<string> => runOn(FIRST, 'node1', 'cat /root/marker || echo none');
-  await halab(FIRST, 'image', 'build', 'virtual-ip', FENCED_LESSON);
+async function testIsolation(): Promise<void> {
   await halab(FIRST, 'up', '--at', FENCED_LESSON);
-  await test('earlier lessons are skipped, not done', async () => {
-    const lessons: { id: string; status: string }[] = (
-      await halab(FIRST, 'lessons', '--json')
-    ).json();
-    const getStatus = (id: string) => lessons.find((lesson) => lesson.id === id)?.status;
-    assert.deepEqual([getStatus('fencing'), getStatus(FENCED_LESSON)], ['skipped', 'started']);
-    assert(lessons.every(({ status }) => status !== 'done'));
-  });
-  await test('an image in use cannot be removed', async () => {
-    const { exitCode } = await halab(FIRST, 'image', 'remove', FENCED_LESSON).nothrow();
-    assert.equal(exitCode, 2);
-  });
   await test('a clone cannot log in to, fence or write to another', async () => {
     await runOn(FIRST, 'node1', 'echo saved > /root/marker; sync');
     await halab(SECOND, 'up', '--at', FENCED_LESSON);
@@ -159,7 +149,24 @@ async function testLifecycle(): Promise<void> {
     await assertUndisturbed(FIRST);
     await destroyAndVerify(SECOND);
   });
+}
+
+async function testLifecycle(): Promise<void> {
+  const readMarker = (): Promise<string> => runOn(FIRST, 'node1', 'cat /root/marker || echo none');
+  await halab(FIRST, 'image', 'build', 'virtual-ip', FENCED_LESSON);
+  await halab(FIRST, 'up', '--at', FENCED_LESSON);
+  await test('earlier lessons are skipped, not done', async () => {
+    const lessons: { id: string; status: string }[] = await halabJson(FIRST, 'lessons');
+    const getStatus = (id: string) => lessons.find((lesson) => lesson.id === id)?.status;
+    assert.deepEqual([getStatus('fencing'), getStatus(FENCED_LESSON)], ['skipped', 'started']);
+    assert(lessons.every(({ status }) => status !== 'done'));
+  });
+  await test('an image in use cannot be removed', async () => {
+    const { exitCode } = await halab(FIRST, 'image', 'remove', FENCED_LESSON).nothrow();
+    assert.equal(exitCode, 2);
+  });
   await test("a reset to the image keeps the learner's checkpoints", async () => {
+    await runOn(FIRST, 'node1', 'echo saved > /root/marker; sync');
     await halab(FIRST, 'checkpoint', 'save', 'mine');
     await halab(FIRST, 'reset');
     assert.equal(await readMarker(), 'none');
@@ -217,7 +224,7 @@ async function withEmptyHome(work: (dir: string) => Promise<void>): Promise<void
 async function testTransfer(): Promise<void> {
   await halab(FIRST, 'image', 'build', FENCED_LESSON);
   const file = join(getHalabHome(), 'e2e-images.tar.gz');
-  const { sha256 } = (await halab(FIRST, 'image', 'export', file, FENCED_LESSON, '--json')).json();
+  const { sha256 } = await halabJson(FIRST, 'image', 'export', file, FENCED_LESSON);
   await withEmptyHome(async (home) => {
     await test('a host without a box or a network imports the image and clones it', async () => {
       const script = fileURLToPath(new URL('images-offline.sh', import.meta.url));
@@ -264,7 +271,7 @@ async function testKills(): Promise<void> {
       await killAfter('Cloning', delayMs, 'up', '--at', 'virtual-ip');
     await halab(FIRST, 'up');
     await assertUndisturbed(FIRST);
-    assert.equal((await halab(FIRST, 'status', '--json')).json().lesson, 'virtual-ip');
+    assert.equal((await halabJson(FIRST, 'status')).lesson, 'virtual-ip');
   });
   await halab(FIRST, 'destroy');
   await test('up finishes an image build that was killed three times', async () => {
@@ -281,6 +288,7 @@ async function testKills(): Promise<void> {
 
 const parts: Record<string, () => Promise<void>> = {
   series: testSeries,
+  isolation: testIsolation,
   lifecycle: testLifecycle,
   transfer: testTransfer,
   kills: testKills,

@@ -26,8 +26,7 @@ export async function cloneImage(
   context: ImageContext,
 ): Promise<Session> {
   const { emit, run, deps, sessionDeps } = context;
-  assertImageIntact(image);
-  assertImageFitsLab(readLab(labName), image);
+  assertCanClone(readLab(labName), image);
   const health = readImageHealth(image);
   const title = `Cloning the VMs from the image "${describeImage(image)}"`;
   return runStep(emit, { step: 'clone', title, estimateSeconds: 12 }, async (reportProgress) => {
@@ -40,6 +39,16 @@ export async function cloneImage(
     await restoreSnapshots(session, checkpoint, reportProgress, emit);
     return session;
   });
+}
+
+/**
+ * Checks that a lab can be cloned from an image, without changing the lab.
+ * @throws HalabError if the image is damaged.
+ */
+export function assertCanClone(lab: Lab, image: Image): void {
+  assertImageIntact(image);
+  assertImageFitsLab(lab, image);
+  readImageHealth(image);
 }
 
 /** Checks the topology. An imported manifest may claim inputs that do not match its contents. */

@@ -8,7 +8,7 @@ import { assertEntryChecksPass, hashLessonStart, type ImageSource } from '../ses
 import { createSession, type Session } from '../session/session.ts';
 import { enforceImageBudget, getImageBudgetBytes } from './budget.ts';
 import { ensureImage } from './build.ts';
-import { cloneImage } from './clone.ts';
+import { assertCanClone, cloneImage } from './clone.ts';
 import type { ImageContext } from './context.ts';
 import { findImage, getBoxName, hasImage, type ImageTarget } from './identity.ts';
 
@@ -29,7 +29,11 @@ export async function startFromImage(
 ): Promise<Session> {
   const { course, lesson } = target;
   const { emit, signal, sessionDeps } = context;
-  const lab = await markPendingClone(readLab(labName), lesson, context);
+  const current = readLab(labName);
+  // Reject a damaged image before a working lab is marked as incomplete.
+  const replacement = current.state.complete ? findImage(current, target) : null;
+  if (replacement !== null) assertCanClone(current, replacement);
+  const lab = await markPendingClone(current, lesson, context);
   let image = findImage(lab, target);
   if (image?.manifest.hardware == null) {
     const text = `This host has no lab image for ${lesson === null ? 'new VMs' : `"${lesson.title}"`} yet. halab builds one now, which takes several minutes. Later labs start from it in seconds.`;

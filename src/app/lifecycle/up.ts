@@ -116,6 +116,8 @@ async function findImageTarget(lab: Lab, at: string | undefined): Promise<ImageT
   const course = await loadLabCourse(lab);
   const lessonName = at ?? pendingClone?.lesson ?? null;
   const lesson = lessonName === null ? null : getLesson(course, lessonName);
+  // The lab may have been made smaller since an interrupted attempt.
+  if (lesson !== null) assertLessonFitsLab(course, lesson);
   const target = { course, lesson, flavour: defaultFlavour };
   return isRequested || hasImage(lab, target) ? target : null;
 }
@@ -283,7 +285,7 @@ function applyBox(lab: Lab, box: Box | null): Lab {
 function applyCourse(lab: Lab, course: string | undefined): Lab {
   const { state } = lab;
   if (course === undefined || course === state.course) return lab;
-  if (!hasMachines(lab)) return updateLab(lab, { course });
+  if (!hasMachines(lab)) return updateLab(lab, { course, pendingClone: undefined });
   throw usageError(
     `The lab "${state.name}" uses the course "${state.course}", and a lab can have only one course.`,
     `Create a second lab: ${halabCommand(course, `up --course ${course}`)}`,
@@ -303,6 +305,8 @@ function applyProvider(lab: Lab, provider: ProviderName | undefined): Lab {
       arch: getDefaultArch(provider),
       box: '',
       network: chooseNetwork(state.name, provider),
+      // A provider without images would never finish the clone, and the lab would stay incomplete.
+      pendingClone: undefined,
     });
   throw new HalabError(
     `Cannot switch the lab "${state.name}" from the provider "${state.provider}" to "${provider}".`,

@@ -26,7 +26,7 @@ import {
   listResourceFailures,
   waitForRunningOperations,
 } from './restore-failures.ts';
-import { restoreImage } from './restore-image.ts';
+import { openLabImage, restoreImage } from './restore-image.ts';
 import type { Session } from './session.ts';
 
 /** The name and origin of a checkpoint that is about to be saved. */
@@ -103,13 +103,17 @@ async function saveSnapshots(session: Session, request: CheckpointRequest): Prom
  */
 export async function prepareForSave(session: Session, state: ClusterState): Promise<SavedHealth> {
   const pacemakerNodes = listPacemakerNodes(state);
-  // An operation in the snapshot would resume with part of its timeout already used.
-  await waitForRunningOperations(session, pacemakerNodes);
+  // An operation in the snapshot would resume with part of its timeout already used. Wait as late
+  // as possible: the guest agent still works after SSH has been disconnected.
+  const hasAgent = session.provider.agent !== null;
+  if (!hasAgent) await waitForRunningOperations(session, pacemakerNodes);
   // Disconnect, or every restore would start by cleaning up SSH sessions without a client.
   await Promise.all(session.lab.machines.map(({ name }) => session.connections.drop(name)));
+  const liveness = await sampleLiveness(session);
+  if (hasAgent) await waitForRunningOperations(session, pacemakerNodes);
   return {
     baseline: getHealthBaseline(state),
-    liveness: await sampleLiveness(session),
+    liveness,
     pacemakerNodes,
     failures: listResourceFailures(state),
   };
@@ -203,6 +207,8 @@ export async function restoreSnapshots(
 ): Promise<void> {
   const { name, isImage, liveness, baseline, pacemakerNodes, failures } = checkpoint;
   const { lab, provider, connections } = session;
+  // Reject a damaged image before the restore is recorded, or every later command would repeat it.
+  if (isImage) openLabImage(session);
   updateLab(lab, { pendingCheckpoint: { operation: 'restoring', name } });
   await provider.prepare();
   await connections.ensureFreePorts();

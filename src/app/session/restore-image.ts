@@ -1,6 +1,6 @@
 import { appendFileSync } from 'node:fs';
 import { waitForRecovery } from '../../course/faults/wait-for-recovery.ts';
-import { readLabImage } from '../../lab/image/store.ts';
+import { assertImageIntact, readLabImage } from '../../lab/image/store.ts';
 import { labFiles } from '../../lab/lab.ts';
 import type { Shell } from '../../lab/machine.ts';
 import { HalabError } from '../../util/errors.ts';
@@ -18,6 +18,21 @@ import type { Session } from './session.ts';
 const IDENTITY_TIMEOUT_MS = 240_000;
 
 /**
+ * Returns the image that a lab is cloned from, and the provider's means to restore that image.
+ * @throws HalabError if the image is missing, unreadable or damaged.
+ */
+export function openLabImage({ lab, provider: { images, agent } }: Session) {
+  const image = readLabImage(lab);
+  if (image === null || images === null || agent === null)
+    throw new HalabError('The image that this lab was cloned from is missing or unreadable.', {
+      next: `Recreate the lab (this deletes its progress): ${halabCommand(lab.state.name, 'destroy')}, then ${halabCommand(lab.state.name, 'up')}`,
+    });
+  // QEMU would fill a missing or empty RAM file with zeros, and the image would then look intact.
+  assertImageIntact(image);
+  return { image, images, agent };
+}
+
+/**
  * Puts all VMs into the state of the image that the lab is cloned from, and gives them their own
  * keys. If this host cannot use the image's memory, the VMs boot and the cluster is started.
  * @returns When the VMs resumed, as a `performance.now()` value, or null if they booted.
@@ -28,13 +43,8 @@ export async function restoreImage(
   reportProgress: ReportProgress,
   emit: Emit,
 ): Promise<number | null> {
-  const { lab, provider, shell } = session;
-  const { images, agent } = provider;
-  const image = readLabImage(lab);
-  if (image === null || images === null || agent === null)
-    throw new HalabError('The image that this lab was cloned from is missing or unreadable.', {
-      next: `Recreate the lab (this deletes its progress): ${halabCommand(lab.state.name, 'destroy')}, then ${halabCommand(lab.state.name, 'up')}`,
-    });
+  const { lab, shell } = session;
+  const { image, images, agent } = openLabImage(session);
   const { units } = readImageHealth(image);
   const { bootReason } = await images.restore(image);
   const resumedAt = performance.now();

@@ -2,7 +2,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isRunningProgram } from '../../util/command-line.ts';
 import { readProcessEnv } from '../../util/linux-processes.ts';
-import { makeDir } from '../../util/paths.ts';
+import { getLibvirtCacheDir, makeDir } from '../../util/paths.ts';
 import { terminateProcess } from '../../util/process.ts';
 import type { CommandResult, Runner } from '../../util/run.ts';
 import { makeTempDir } from '../../util/temp-dir.ts';
@@ -55,9 +55,8 @@ async function runInTemporarySession(
   // Keep the path short, because a socket path is limited to 107 bytes (unix(7)).
   const dir = makeTempDir('doctor');
   try {
-    const cacheDir = ensureCacheDir(dataDir) ?? dir;
     // libvirt caches QEMU's capabilities here, which makes later runs fast.
-    const cache = join(cacheDir, 'libvirt-cache');
+    const cache = getLibvirtCacheDir(ensureCacheDir(dataDir) === null ? dir : dataDir);
     const config = join(dir, 'c');
     for (const path of [cache, config, join(dir, 'd')]) makeDir(path);
     writeDaemonConfig(config);

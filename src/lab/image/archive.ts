@@ -159,6 +159,8 @@ class Unpacker {
     this.dir = dir;
     this.onProgress = onProgress;
     this.parser.on('entry', (entry: ReadEntry) => this.readEntry(entry));
+    // The parser holds all data after the end of the archive in memory, so fail before it does.
+    this.parser.on('eof', () => this.finish());
     this.parser.on('error', ({ message }: Error) => {
       throw new InvalidImageError(`the archive is damaged (${stripControlChars(message)}).`);
     });

@@ -12,8 +12,17 @@ export const MANIFEST_FILE = 'manifest.json';
 /** The longest backing chain of a disk. Each image adds one layer to those of its parent. */
 const MAX_LAYERS = 100;
 
+/** JSON.stringify() overflows the stack, or indents without limit, if a value is nested deeply. */
+const MAX_HEALTH_DEPTH = 8;
+
+const isWithinDepth = (value: unknown, depth: number): boolean =>
+  typeof value !== 'object' ||
+  value === null ||
+  (depth > 0 && Object.values(value).every((child) => isWithinDepth(child, depth - 1)));
+
 const sha256Schema = z.string().regex(/^[0-9a-f]{64}$/);
-const nameSchema = z.string().regex(/^[a-z][a-z0-9-]{0,63}$/);
+/** A lesson id is the name of a directory, so it can have up to 255 characters. */
+const nameSchema = z.string().regex(/^[a-z][a-z0-9-]{0,254}$/);
 
 /** A file of an image. It is stored under its SHA-256, so equal files are stored only once. */
 const fileSchema = z.object({ sha256: sha256Schema, bytes: z.int().positive() });
@@ -52,7 +61,7 @@ export const manifestSchema = z.object({
   initrd: fileSchema,
   machines: z.array(machineSchema).min(1).max(16),
   /** The cluster's health when the image was saved. `src/app/images` defines and validates it. */
-  health: z.unknown(),
+  health: z.unknown().refine((health) => isWithinDepth(health, MAX_HEALTH_DEPTH)),
 });
 
 /** Describes a lab image: the disks and memory of all VMs of a lab, saved at the same instant. */

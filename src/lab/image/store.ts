@@ -86,15 +86,19 @@ export function readLabImage(lab: Lab): Image | null {
  * on import and export, because hashing them takes longer than starting a clone.
  * @throws HalabError if a file is missing or truncated.
  */
-export function assertImageIntact({ id, dir, manifest }: Image): void {
+export function assertImageIntact(image: Image): void {
+  const reason = findDamage(image);
+  if (reason !== null) throw createDamagedImageError(image.id, reason);
+}
+
+/** Describes the first file of an image that is missing or truncated. Returns null if none is. */
+function findDamage({ dir, manifest }: Image): string | null {
   for (const { sha256, bytes } of listImageFiles(manifest)) {
     const size = statSync(join(dir, sha256), { throwIfNoEntry: false })?.size;
     if (size === bytes) continue;
-    throw createDamagedImageError(
-      id,
-      `${join(dir, sha256)} ${size === undefined ? 'is missing' : `has ${size} bytes instead of ${bytes}`}.`,
-    );
+    return `${join(dir, sha256)} ${size === undefined ? 'is missing' : `has ${size} bytes instead of ${bytes}`}.`;
   }
+  return null;
 }
 
 /** Creates the error for an image on this host that cannot be used. */
@@ -149,17 +153,17 @@ const findStoredFile = ({ sha256, bytes }: ImageFile): string | null =>
     .find((file) => statSync(file, { throwIfNoEntry: false })?.size === bytes) ?? null;
 
 /**
- * Adds an image to the store. The image appears completely or not at all. If an image with the same
- * id exists already, that image is kept and returned.
+ * Adds an image to the store. The image appears completely or not at all. If an intact image with
+ * the same id exists already, that image is kept and returned.
  * @param filesDir Holds the image's new files, each named by its SHA-256 and flushed to disk. Files
  * that another image has already are shared with that image.
- * @throws HalabError if a lab uses an unreadable image with the same id.
+ * @throws HalabError if a lab uses a damaged or unreadable image with the same id.
  */
 export const storeImage = (manifest: ImageManifest, filesDir: string): Image =>
   withStoreLock(() => {
     const id = getImageId(manifest);
     const existing = readImage(id);
-    if (existing !== null) return existing;
+    if (existing !== null && findDamage(existing) === null) return existing;
     const dir = join(getImagesDir(), id);
     deleteImageDir(id);
     const newDir = join(getImagesDir(), '.new');

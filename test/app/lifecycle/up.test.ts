@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { findAccelerator } from '../../../src/app/lifecycle/preflight.ts';
 import { configureLab } from '../../../src/app/lifecycle/up.ts';
 import { memoryOption } from '../../../src/cli/commands/define/shared.ts';
 import { getBoxByHash } from '../../../src/lab/box/box.ts';
@@ -50,6 +51,25 @@ describe('the cluster network of a lab', () => {
     );
     expect(() => readLab('more')).toThrow('There is no lab');
     expect(configureNetwork('more', 'rootless')).toBe('192.168.56');
+  });
+});
+
+describe('the accelerator that the user asks for', () => {
+  test('is kept until the user asks for "auto"', async () => {
+    configureLab('one', { provider: 'rootless', accelerator: 'tcg' });
+    const lab = configureLab('one', {});
+    expect(lab.state.requestedAccelerator).toBe('tcg');
+    expect(await findAccelerator(lab, { emit: () => {} })).toBe('qemu');
+    expect(configureLab('one', { accelerator: 'auto' }).state.requestedAccelerator).toBeUndefined();
+  });
+
+  test('is accepted for existing VMs only if they use it already', () => {
+    updateLab(configureLab('one', { provider: 'rootless' }), {
+      accelerator: 'qemu',
+      complete: true,
+    });
+    expect(configureLab('one', { accelerator: 'tcg' }).state.accelerator).toBe('qemu');
+    expect(() => configureLab('one', { accelerator: 'kvm' })).toThrow('Cannot change');
   });
 });
 

@@ -63,7 +63,7 @@ async function serveBox(content: Parameters<typeof writeSmallBox>[1] = {}) {
     ...content,
   });
   const checksum = await hashFile(file);
-  const server = createBoxServer([{ file, for: 'virtualbox', sha256: checksum }]);
+  const server = createBoxServer([{ file, sha256: checksum }]);
   return {
     file,
     sum: checksum,

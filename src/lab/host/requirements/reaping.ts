@@ -1,4 +1,6 @@
+import type { CommandResult } from '../../../util/run.ts';
 import { loadShellScript } from '../../../util/shell-script.ts';
+import { runUnlessCachedSuccess } from '../cache.ts';
 import { formatContainerRun } from '../remedies.ts';
 import { isInstalled, type RequirementCheck } from '../requirement.ts';
 
@@ -13,15 +15,22 @@ export const getOrphanTestCommand = (): string[] => [
   loadShellScript('lab/host/requirements/scripts/orphan-test.sh'),
 ];
 
+const isZombie = ({ stdout }: CommandResult): boolean => /^State:\s+Z/m.test(stdout);
+
 /**
  * Checks that the host reaps orphaned processes. QEMU outlives its parent process, so PID 1 (or the
  * user's systemd) becomes its new parent. If the new parent does not reap QEMU after QEMU exits,
  * libvirt waits forever for the zombie process to disappear.
  */
-export const checkReaping: RequirementCheck = async ({ run, facts }) => {
-  const result = await run(getOrphanTestCommand());
-  if (!isInstalled(result) || !/^State:\s+Z/m.test(result.stdout)) return null;
+export const checkReaping: RequirementCheck = async ({ run, facts, options }) => {
   const { container, init } = facts.environment;
+  // Some init processes reap only every few seconds, which would slow down every new lab.
+  const key = JSON.stringify([facts.bootId, container, init]);
+  const result = await runUnlessCachedSuccess(options.dataDir, 'reaping', key, async () => {
+    const test = await run(getOrphanTestCommand());
+    return test.exitCode === 0 && !isZombie(test) ? null : test;
+  });
+  if (result === null || !isInstalled(result) || !isZombie(result)) return null;
   const parent = /^PPid:\s+(\d+)/m.exec(result.stdout)?.[1] ?? '1';
   const parentProcess = parent === '1' && init !== '' ? `PID 1 (${init})` : `PID ${parent}`;
   return {

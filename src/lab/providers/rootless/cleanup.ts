@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { forEachMachine } from '../../../util/for-each-machine.ts';
 import { removeRunDir } from '../../../util/private-dir.ts';
 import { sendSignal, terminateProcess } from '../../../util/process.ts';
 import { type Lab, labFiles } from '../../lab.ts';
@@ -79,10 +80,11 @@ export async function releaseLabResources(
   if (existsSync(lab.runDir)) {
     // Remove domains that Vagrant missed, or they would keep running without their files.
     const listed = await virsh('list', '--all', '--name');
-    for (const domain of listed.stdout.split('\n').filter((line) => line.startsWith('halab_'))) {
+    const domains = listed.stdout.split('\n').filter((line) => line.startsWith('halab_'));
+    await forEachMachine(domains, async (domain) => {
       await virsh('destroy', domain);
       await virsh('undefine', '--managed-save', '--snapshots-metadata', domain);
-    }
+    });
   }
   for (const daemon of daemons) await daemon.stop(lab);
   await Promise.all(findLibvirtDaemons(lab).map(terminateProcess));
@@ -90,8 +92,9 @@ export async function releaseLabResources(
   await Promise.all(findQemuProcesses(lab).map(({ pid }) => terminateProcess(pid)));
   removeRunDir(lab.runDir);
   // Vagrant does not know the domains and disks of a clone, and libvirt may have lost its files.
+  // Retry, because a live view in another process may be recreating the directories.
   for (const dir of [getPoolDir(lab), join(lab.dir, 'libvirt'), labFiles.vagrantState(lab)])
-    rmSync(dir, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true, maxRetries: 3 });
 }
 
 const isKnownToVagrant = (lab: Lab, machine: string): boolean =>

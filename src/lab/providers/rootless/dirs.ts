@@ -1,7 +1,21 @@
-import { existsSync, lstatSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  existsSync,
+  lstatSync,
+  readdirSync,
+  readlinkSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
-import { getRootlessVagrantHome, makeDir } from '../../../util/paths.ts';
+import {
+  getHalabHome,
+  getLibvirtCacheDir,
+  getRootlessVagrantHome,
+  makeDir,
+} from '../../../util/paths.ts';
 import { makeRunDir } from '../../../util/private-dir.ts';
+import { tryReadText } from '../../../util/read-file.ts';
 import type { Lab } from '../../lab.ts';
 import { getSwitchSocketDir } from '../lan/switch-control.ts';
 import { writeDaemonConfig } from './libvirt.ts';
@@ -35,7 +49,25 @@ export function prepareDirs(lab: Lab): void {
   makeRunDir(lab.runDir);
   for (const dir of getRequiredDirs(lab)) makeDir(dir);
   writeDaemonConfig(getConfigHome(lab));
+  copyCapabilityCache(lab);
   for (const { link, target } of getRequiredSymlinks(lab)) ensureSymlink(link, target);
+}
+
+/**
+ * Gives a new libvirt daemon the QEMU capabilities that the host checks have cached. Probing them
+ * takes seconds. libvirt discards a cache file that is out of date or incomplete.
+ */
+function copyCapabilityCache(lab: Lab): void {
+  const path = join('libvirt', 'qemu', 'cache', 'capabilities');
+  const source = join(getLibvirtCacheDir(getHalabHome()), path);
+  const target = join(lab.dir, 'libvirt', 'cache', path);
+  if (existsSync(target) || !existsSync(source)) return;
+  makeDir(target);
+  for (const name of readdirSync(source)) {
+    // Another process may be replacing the file.
+    const content = tryReadText(join(source, name));
+    if (content !== null) writeFileSync(join(target, name), content, { mode: 0o600 });
+  }
 }
 
 /**

@@ -17,6 +17,7 @@ import { formatCloneDomain, getDiskNames, RAM_BLOCK } from './clone-domain.ts';
 import { getPoolDir, getXmlSafePath } from './dirs.ts';
 import type { Hypervisor } from './hypervisor.ts';
 import { toDomainName } from './libvirt.ts';
+import { connectFenceDevice } from './reconnect-serial.ts';
 import { buildSaveFile, SavedStateError, splitSaveFile } from './saved-state.ts';
 
 /**
@@ -43,23 +44,25 @@ export function createImageOperations(
       await powerOffAll(hypervisor, power);
       await forEachImageMachine(image, (machine) => resetDisks(hypervisor, image, machine));
       const bootReason = await loadMemory(hypervisor, image);
-      if (bootReason === null) await power.resumePaused();
-      else {
+      if (bootReason !== null) {
         await powerOffAll(hypervisor, power);
         await forEachImageMachine(image, (machine) =>
           defineDomain(hypervisor, image, machine, 'pc'),
         );
         await forEachMachine(names, power.start);
       }
-      await fenceDevice.start(lab);
+      await connectFenceDevice(hypervisor, fenceDevice);
+      await power.resumePaused();
       return { bootReason };
     },
     captureDisks: () => captureVagrantDisks(hypervisor),
     async captureClone({ dir, manifest }, workDir) {
-      await fenceDevice.stop(lab);
+      // Pause first. If the fence device stopped first, the image could hold a fence agent that
+      // waits for a lost response, and its monitor operation would time out in every clone.
       await forEachMachine(names, (machine) =>
         hypervisor.virshOrThrow(`Cannot pause ${machine}.`, 'suspend', toDomainName(machine)),
       );
+      await fenceDevice.stop(lab);
       const machineType = await readMachineType(hypervisor);
       const machines = await forEachMachine(names, (name) =>
         saveMachine(hypervisor, name, workDir),

@@ -1,10 +1,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readCommandLine } from '../../../util/command-line.ts';
+import { forEachMachine } from '../../../util/for-each-machine.ts';
+import { waitFor } from '../../../util/wait.ts';
 import type { Lab } from '../../lab.ts';
 import type { DaemonControl } from '../daemon-control.ts';
 import { readPid } from '../pid-file.ts';
-import { getSerialChannels } from './fence-device.ts';
+import { getNoFenceDeviceReason, getSerialChannels } from './fence-device.ts';
 import type { Hypervisor } from './hypervisor.ts';
 import { toDomainName } from './libvirt.ts';
 
@@ -51,4 +53,37 @@ export async function recreateSerialSockets(
         `chardev-change ${FENCE_CHARDEV} ${backend}`,
       );
   }
+}
+
+/** How long fence_virtd may take to connect to the nodes, even on a busy host. */
+const CONNECT_TIMEOUT_MS = 15_000;
+
+/**
+ * Starts the fence device, and waits until it has connected to the serial port of each node that is
+ * powered on. Call it before restored nodes resume. QEMU discards what a node writes to a port that
+ * is not connected, so a monitor operation of the fence agent would time out.
+ *
+ * After the timeout, this returns anyway, so that a broken fence device cannot block a reset.
+ */
+export async function connectFenceDevice(
+  { lab, virsh }: Hypervisor,
+  fenceDevice: DaemonControl,
+): Promise<void> {
+  await fenceDevice.start(lab);
+  if (getNoFenceDeviceReason(lab) !== null) return;
+  await forEachMachine(Object.keys(getSerialChannels(lab)), (node) =>
+    waitFor(
+      async () => {
+        // The command fails for a node that is off, and then prints nothing.
+        const { stdout } = await virsh(
+          'qemu-monitor-command',
+          '--hmp',
+          toDomainName(node),
+          'info chardev',
+        );
+        return stdout.includes(`${FENCE_CHARDEV}: filename=disconnected:`) ? null : true;
+      },
+      { timeoutMs: CONNECT_TIMEOUT_MS, intervalMs: 100 },
+    ),
+  );
 }

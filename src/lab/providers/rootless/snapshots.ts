@@ -8,6 +8,7 @@ import { getPoolDir } from './dirs.ts';
 import type { Hypervisor } from './hypervisor.ts';
 import { toDomainName } from './libvirt.ts';
 import type { Links } from './links.ts';
+import { connectFenceDevice } from './reconnect-serial.ts';
 
 /**
  * Creates the operations that save, restore, list and delete checkpoints. A checkpoint is one
@@ -57,7 +58,8 @@ export function createSnapshotOperations(
       });
       // The link state is not part of a snapshot, so a disconnected link would stay down.
       await links.connect(loadedInPlace);
-      await Promise.all([resumePaused(), fenceDevice.start(lab)]);
+      await connectFenceDevice(hypervisor, fenceDevice);
+      await resumePaused();
     },
     async deleteCheckpoint(name) {
       const currentStates = await getStates();

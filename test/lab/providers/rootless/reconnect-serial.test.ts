@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { delimiter, join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { updateLab } from '../../../../src/lab/lab.ts';
 import { getFenceDeviceDir } from '../../../../src/lab/providers/rootless/dirs.ts';
 import { createFakeHost } from './fake-libvirt.ts';
@@ -68,4 +68,28 @@ it('keeps the fence device off during an unfinished restore, when the links are 
   updateLab(host.lab, { pendingCheckpoint: null });
   await provider.prepare();
   expect(host.isFenceDeviceOn).toBe(true);
+});
+
+it('resumes restored nodes only after the fence device has connected to them', async () => {
+  const host = await createFakeHost();
+  onTestFinished(() => host.remove());
+  // The wait is skipped on a host without fence_virtd.
+  writeFileSync(join(host.lab.dir, 'fence_virtd'), '');
+  vi.stubEnv('PATH', `${host.lab.dir}${delimiter}${process.env.PATH}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const events: string[] = [];
+  const getOutput = (command: readonly string[]): string => {
+    if (command.includes('list')) return ' 1   halab_node1   paused';
+    if (command.includes('resume')) events.push('resume');
+    if (command.slice(-2).join() !== 'halab_node1,info chardev') return '';
+    const isConnected = events.includes('disconnected');
+    events.push(isConnected ? 'connected' : 'disconnected');
+    return `charserial1: filename=${isConnected ? '' : 'disconnected:'}unix:/fence/node1,server=on`;
+  };
+  const provider = host.deps.createProvider(host.lab, async (command) => ({
+    ...(await host.run(['true'])),
+    stdout: getOutput(command),
+  }));
+  await provider.restoreCheckpoint('start');
+  expect(events.slice(-3)).toEqual(['disconnected', 'connected', 'resume']);
 });

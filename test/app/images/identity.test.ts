@@ -1,0 +1,134 @@
+import { describe, expect, it } from 'vitest';
+import {
+  findBuildRoute,
+  findImage,
+  hashImageInputs,
+  hasImage,
+  type ImageTarget,
+} from '../../../src/app/images/identity.ts';
+import { loadLabCourse } from '../../../src/app/session/course-cache.ts';
+import type { Lesson } from '../../../src/course/lesson.ts';
+import type { ImageManifest } from '../../../src/lab/image/manifest.ts';
+import type { Image } from '../../../src/lab/image/store.ts';
+import { createStubLab, type LabState } from '../../../src/lab/lab.ts';
+import {
+  createSmallImage,
+  storeSmallImage,
+  useTemporaryHome,
+} from '../../lab/image/small-image.ts';
+import { branch, course, createSteps, createTask, first, second, third } from './small-course.ts';
+
+useTemporaryHome();
+const createLab = (state: Partial<LabState> = {}, name = 'test') =>
+  createStubLab(name, { box: 'box', accelerator: 'qemu', ...state });
+const toTarget = (lesson: Lesson | null): ImageTarget => ({ course, lesson, flavour: 'crmsh' });
+
+describe('hashImageInputs', () => {
+  const hashLab = (state: Partial<LabState> = {}): string =>
+    hashImageInputs(createLab(state), toTarget(third));
+  /** Hashes the start of the third lesson in a course in which one lesson is changed. */
+  function hashChanged(changed: Lesson, change: Partial<Lesson>): string {
+    const lessons = course.lessons.map((lesson) =>
+      lesson === changed ? { ...lesson, ...change } : lesson,
+    );
+    const target = { ...toTarget(lessons[2] ?? null), course: { ...course, lessons } };
+    return hashImageInputs(createLab(), target);
+  }
+  const start = { description: 'Other', steps: createSteps('other') };
+  const tasks = [createTask('other')];
+
+  it.each<[string, () => string]>([
+    ['the box', () => hashLab({ box: 'other' })],
+    ['the number of VMs', () => hashLab({ machineCount: 2 })],
+    ['the network', () => hashLab({ network: '192.168.57' })],
+    ['the memory', () => hashLab({ memory: 1024 })],
+    ['the CPUs', () => hashLab({ cpus: 2 })],
+    ['the flavour', () => hashImageInputs(createLab(), { ...toTarget(third), flavour: 'pcs' })],
+    ["an indirect prerequisite's solution", () => hashChanged(first, { tasks })],
+    ["a prerequisite's setup script", () => hashChanged(second, { start })],
+    ["the lesson's setup script", () => hashChanged(third, { start })],
+  ])('depends on %s', (_, hash) => {
+    expect(hash()).not.toBe(hashLab());
+  });
+
+  const withExercise = [...first.tasks, { ...createTask('exercise'), exercise: true }];
+  it.each<[string, () => string]>([
+    ['the accelerator or the ports', () => hashLab({ accelerator: 'kvm', ports: { node1: 1 } })],
+    ["the lesson's name or tasks", () => hashChanged(third, { id: 'other', tasks })],
+    ["a prerequisite's title", () => hashChanged(first, { title: 'Other' })],
+    ["a prerequisite's exercises", () => hashChanged(first, { tasks: withExercise })],
+    ['a lesson that is not a prerequisite', () => hashChanged(branch, { tasks, start })],
+  ])('does not depend on %s', (_, hash) => {
+    expect(hash()).toBe(hashLab());
+  });
+
+  it('is the same for new VMs and for a first lesson without a setup script', () => {
+    expect(hashImageInputs(createLab(), { ...toTarget(first), flavour: 'pcs' })).toBe(
+      hashImageInputs(createLab(), toTarget(null)),
+    );
+  });
+
+  it.each(['pacemaker', 'heartbeat'])("does not depend on the lab's name in %s", async (name) => {
+    const hashLessons = async (labName: string): Promise<string[]> => {
+      const lab = createLab({ course: name }, labName);
+      const course = await loadLabCourse(lab);
+      return course.lessons.map((lesson) =>
+        hashImageInputs(lab, { course, lesson, flavour: 'pcs' }),
+      );
+    };
+    expect(await hashLessons('other')).toEqual(await hashLessons('default'));
+  });
+});
+
+const kvm = { accelerator: 'kvm', machineType: 'pc-i440fx-7.2' } as const;
+function createImage(id: string, lesson: Lesson | null, rest: Partial<ImageManifest> = {}): Image {
+  const inputs = hashImageInputs(createLab(), toTarget(lesson));
+  return { id, dir: '', usedAtMs: 0, manifest: createSmallImage(id, { inputs, ...rest }).manifest };
+}
+
+describe('findImage', () => {
+  it("prefers the lab's accelerator, and then the newest image", () => {
+    const find = (...images: Image[]) => findImage(createLab(), toTarget(third), images)?.id;
+    const foreign = createImage('kvm', third, { hardware: kvm });
+    expect(find(createImage('old', third), createImage('new', third), foreign)).toBe('new');
+    expect(find(foreign, createImage('other', second))).toBe('kvm');
+    expect(find(createImage('other', second))).toBeUndefined();
+  });
+});
+
+describe('hasImage', () => {
+  it('ignores an image without memory, but not one for another accelerator', () => {
+    const inputs = hashImageInputs(createLab(), toTarget(null));
+    storeSmallImage('disks', { inputs, hardware: null });
+    expect(hasImage(createLab(), toTarget(null))).toBe(false);
+    storeSmallImage('kvm', { inputs, hardware: kvm, createdAt: '2027-01-01T00:00:00.000Z' });
+    expect(hasImage(createLab(), toTarget(null))).toBe(true);
+  });
+});
+
+describe('findBuildRoute', () => {
+  it.each<[string, Lesson | null, (Lesson | null)[], string | undefined, string[]]>([
+    ['Vagrant without an image', third, [], undefined, ['first', 'second']],
+    ['the image of new VMs', third, [null], 'new', ['first', 'second']],
+    ['the nearest earlier image', third, [null, second], 'second', ['second']],
+    ["the lesson's own image", third, [null, second, third], 'third', []],
+    ['new VMs instead of a later image', second, [null, third], 'new', ['first']],
+    [
+      'new VMs instead of an image with other prerequisites',
+      branch,
+      [null, third],
+      'new',
+      ['first'],
+    ],
+    ["Vagrant instead of a lesson's image for new VMs", null, [second], undefined, []],
+  ])('starts from %s', (_, lesson, built, parentId, solved) => {
+    const images = built.map((start) => createImage(start?.id ?? 'new', start));
+    const { parent, lessonsToSolve } = findBuildRoute(createLab(), toTarget(lesson), images);
+    expect([parent?.id, lessonsToSolve.map(({ id }) => id)]).toEqual([parentId, solved]);
+  });
+
+  it('ignores the images of a lab with another size', () => {
+    const images = [createImage('new', null), createImage('second', second)];
+    expect(findBuildRoute(createLab({ memory: 1024 }), toTarget(third), images).parent).toBeNull();
+  });
+});

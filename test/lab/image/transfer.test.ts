@@ -1,0 +1,343 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
+import type { AddressInfo } from 'node:net';
+import { basename, join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { Header, type HeaderData, Pax } from 'tar';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { createBoxServer } from '../../../src/lab/box/serve.ts';
+import { IMAGE_FORMAT, listImageFiles } from '../../../src/lab/image/manifest.ts';
+import { listImages, removeImage } from '../../../src/lab/image/store.ts';
+import { ensureServedFile, exportImages, importImages } from '../../../src/lab/image/transfer.ts';
+import { ExitCode, HalabError } from '../../../src/util/errors.ts';
+import type { Emit } from '../../../src/util/events.ts';
+import { getImagesDir } from '../../../src/util/paths.ts';
+import {
+  createQcow2,
+  createSmallImage,
+  getRamPath,
+  hashContent,
+  MIB,
+  type SmallImage,
+  storeSmallImage,
+  useTemporaryHome,
+} from './small-image.ts';
+
+const temporary = useTemporaryHome();
+const emit = (): void => {};
+const switchHost = () => vi.stubEnv('HALAB_HOME', join(temporary.dir, 'other-home'));
+const listStore = (): string[] => (existsSync(getImagesDir()) ? readdirSync(getImagesDir()) : []);
+
+/** Returns a signal, and a progress callback that aborts it in the middle of the work. */
+function abortOnProgress(): { signal: AbortSignal; emit: Emit } {
+  const controller = new AbortController();
+  return {
+    signal: controller.signal,
+    emit: ({ type }) => type === 'step-progress' && controller.abort(),
+  };
+}
+
+describe('export and import', () => {
+  it('restores every file on another host, and keeps holes and shared files', async () => {
+    const exported = [storeSmallImage('one'), storeSmallImage('two')];
+    const { file, sha256 } = await exportImages(exported, temporary.dir, emit);
+    expect(sha256).toBe(hashContent(readFileSync(file)));
+    const entries = execFileSync('tar', ['-tzf', file], { encoding: 'utf8' }).trim().split('\n');
+    expect(entries).toEqual([...new Set(entries)]);
+    switchHost();
+    const imported = await importImages(file, emit, { sha256: sha256.toUpperCase() });
+    expect(imported.map(({ manifest }) => manifest)).toEqual(
+      exported.map(({ manifest }) => manifest),
+    );
+    expect(listStore().sort()).toEqual(exported.map(({ id }) => id).sort());
+    for (const image of imported) {
+      for (const { sha256: name } of listImageFiles(image.manifest))
+        expect(hashContent(readFileSync(join(image.dir, name)))).toBe(name);
+      expect(statSync(getRamPath(image)).blocks * 512).toBeLessThan(MIB / 4);
+      expect(statSync(join(image.dir, image.manifest.kernel.sha256)).nlink).toBe(2);
+    }
+  });
+
+  it('imports from a URL, and removes the download', async () => {
+    const image = storeSmallImage('one');
+    const served = await exportImages([image], temporary.dir, emit);
+    const server = createBoxServer([served]).listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    switchHost();
+    const { port } = server.address() as AddressInfo;
+    await importImages(`http://127.0.0.1:${port}/${basename(served.file)}`, emit);
+    expect(listStore()).toEqual([image.id]);
+  });
+
+  it('imports after a killed import', async () => {
+    const { id, manifest } = storeSmallImage('one');
+    const { file } = await exportImages(listImages(), temporary.dir, emit);
+    switchHost();
+    mkdirSync(join(getImagesDir(), '.import'), { recursive: true });
+    writeFileSync(join(getImagesDir(), '.import', manifest.kernel.sha256), 'ker');
+    await importImages(file, emit);
+    expect(listStore()).toEqual([id]);
+  });
+
+  it.each([
+    ['truncated', (path: string) => truncateSync(path, 10)],
+    ['changed', (path: string) => writeFileSync(path, Buffer.alloc(MIB, 1))],
+  ])('does not export an image with a %s file, and keeps an earlier export', async (_, damage) => {
+    const image = storeSmallImage('one');
+    damage(getRamPath(image));
+    const file = join(temporary.dir, 'earlier');
+    writeFileSync(file, 'earlier');
+    await expect(exportImages([image], file, emit)).rejects.toThrow(`${image.id} is damaged`);
+    expect(readdirSync(temporary.dir).sort()).toEqual(['earlier', 'home']);
+    expect(readFileSync(file, 'utf8')).toBe('earlier');
+  });
+
+  it('reports a directory that does not exist', async () => {
+    const file = join(temporary.dir, 'missing', 'file');
+    await expect(exportImages([storeSmallImage('one')], file, emit)).rejects.toThrow(
+      `Cannot write ${file}.`,
+    );
+  });
+
+  it('leaves no file after an interrupted export', async () => {
+    const { emit, signal } = abortOnProgress();
+    await expect(
+      exportImages([storeSmallImage('one')], temporary.dir, emit, signal),
+    ).rejects.toMatchObject({ exitCode: ExitCode.interrupted });
+    expect(readdirSync(temporary.dir)).toEqual(['home']);
+  });
+
+  it('leaves no file after an interrupted import', async () => {
+    const { file } = await exportImages([storeSmallImage('one')], temporary.dir, () => {});
+    switchHost();
+    const { emit, signal } = abortOnProgress();
+    await expect(importImages(file, emit, { signal })).rejects.toMatchObject({
+      exitCode: ExitCode.interrupted,
+    });
+    expect(listStore()).toEqual([]);
+  });
+});
+
+it('reuses the served file until the images change', async () => {
+  expect(await ensureServedFile(emit)).toBeNull();
+  const { id } = storeSmallImage('one');
+  const file = (await ensureServedFile(emit)) ?? '';
+  writeFileSync(file, 'reused');
+  expect(readFileSync((await ensureServedFile(emit)) ?? '', 'utf8')).toBe('reused');
+  const readServed = async (): Promise<string> =>
+    gunzipSync(readFileSync((await ensureServedFile(emit)) ?? '')).toString();
+  storeSmallImage('two');
+  expect(await readServed()).toMatch(/"lesson":"two"/);
+  removeImage(id);
+  expect(await readServed()).not.toMatch(/"lesson":"one"/);
+});
+
+function encodeEntry(path: string, body: string | Buffer, header: HeaderData = {}): Buffer {
+  const content = Buffer.from(body);
+  const block = Buffer.alloc(512);
+  new Header({ path, size: content.length, type: 'File', ...header }).encode(block);
+  return Buffer.concat([block, content, Buffer.alloc(-content.length & 511)]);
+}
+
+const formatIndex = (...images: object[]): string =>
+  JSON.stringify({ format: IMAGE_FORMAT, images });
+const encodeIndex = (...images: object[]): Buffer =>
+  encodeEntry('images.json', formatIndex(...images));
+const encodeFiles = (files: Iterable<[string, Buffer]>): Buffer[] =>
+  [...files].map(([sha256, content]) => encodeEntry(sha256, content));
+const endOfArchive = Buffer.alloc(1024);
+const pack = (...entries: Buffer[]): Buffer => gzipSync(Buffer.concat([...entries, endOfArchive]));
+const packImages = (...images: SmallImage[]): Buffer =>
+  pack(
+    encodeIndex(...images.map(({ manifest }) => manifest)),
+    ...encodeFiles(new Map(images.flatMap(({ files }) => [...files]))),
+  );
+
+const valid = createSmallImage('one');
+const index = encodeIndex(valid.manifest);
+/** The kernel is the first file. */
+const [kernel = Buffer.alloc(0), ...otherFiles] = encodeFiles(valid.files);
+const kernelName = valid.manifest.kernel.sha256;
+
+function importContent(content: Buffer, sha256?: string) {
+  writeFileSync(join(temporary.dir, 'file'), content);
+  return importImages(join(temporary.dir, 'file'), emit, { sha256 });
+}
+
+/** Checks that an import fails with a printable reason, and leaves no file anywhere. */
+async function expectRejected(content: Buffer, reason: string, sha256?: string): Promise<void> {
+  const error = await importContent(content, sha256).catch((thrown: unknown) => thrown);
+  expect(error).toBeInstanceOf(HalabError);
+  expect(error).toMatchObject({ reason: expect.stringContaining(reason) });
+  expect((error as HalabError).reason).not.toMatch(/\p{Cc}/u);
+  const files = readdirSync(temporary.dir, { recursive: true, encoding: 'utf8' });
+  expect(files.filter((path) => !/^home($|\/(locks|cache|images$))/.test(path))).toEqual(['file']);
+}
+
+describe('a damaged image file', () => {
+  const content = pack(index, kernel, ...otherFiles);
+
+  it('is imported if the test does not damage it', async () => {
+    expect(await importContent(content)).toHaveLength(1);
+  });
+
+  it('is rejected wherever it is truncated', async () => {
+    for (const bytes of [0, 1, 10, 200, content.length >> 1, content.length - 9, -1])
+      await expectRejected(content.subarray(0, bytes), 'truncated');
+  });
+
+  it('is rejected wherever its tar archive is truncated', async () => {
+    const tar = gunzipSync(content);
+    await expectRejected(gzipSync(tar.subarray(0, 600)), 'not a halab image file');
+    for (const bytes of [index.length, index.length + 515, MIB, tar.length - 1536])
+      await expectRejected(gzipSync(tar.subarray(0, bytes)), 'incomplete');
+  });
+
+  it('is rejected if it does not match --sha256', () =>
+    expectRejected(content, `SHA-256 is ${hashContent(content)}`, 'ab'.repeat(32)));
+
+  it.each([
+    ['is not compressed', gunzipSync(content), 'not a tar.gz'],
+    ['has a wrong CRC', Buffer.concat([content.subarray(0, -8), Buffer.alloc(8)]), 'damaged'],
+    ['has a changed file', pack(index, encodeEntry(kernelName, 'KERNEL')), 'checksum'],
+    ['has a damaged tar header', pack(index, Buffer.alloc(512, 'x')), 'damaged'],
+    ['lacks a file', pack(index, ...otherFiles), 'lacks 1 of its files'],
+    ['starts with another file', pack(kernel, index), 'does not start with images.json'],
+    ['has an index that is not JSON', pack(encodeEntry('images.json', '{')), 'is invalid'],
+    ['has an empty index', pack(encodeEntry('images.json', '')), 'images.json'],
+    ['lists no image', pack(encodeIndex()), 'is invalid'],
+    ['has a newer format', pack(encodeEntry('images.json', '{"format":99}')), 'version 99'],
+  ])('is rejected if it %s', (_, damaged, reason) => expectRejected(damaged, reason));
+
+  it('is rejected if it is not a regular file', async () => {
+    await expect(importImages(temporary.dir, emit)).rejects.toMatchObject({
+      reason: expect.stringContaining('not a regular file'),
+    });
+  });
+});
+
+describe('a hostile image file', () => {
+  it.each([
+    ['a path outside the directory', encodeEntry('../../../escaped', 'kernel')],
+    ['a listed name in another directory', encodeEntry(`../${kernelName}`, 'kernel')],
+    ['an absolute path', encodeEntry(`/${kernelName}`, 'kernel')],
+    ['a path in a pax header', Buffer.concat([new Pax({ path: '../../x' }).encode(), kernel])],
+    ['terminal escapes in a path', encodeEntry('\x1b]0;title\x07\x9b2J\nname', 'kernel')],
+    ['a symlink', encodeEntry(kernelName, 'kernel', { type: 'SymbolicLink', linkpath: '/etc' })],
+    ['a hard link', encodeEntry(kernelName, 'kernel', { type: 'Link', linkpath: '/etc/passwd' })],
+    ['a directory', encodeEntry(kernelName, '', { type: 'Directory' })],
+    ['a FIFO', encodeEntry(kernelName, 'kernel', { type: 'FIFO' })],
+    ['an unlisted file', encodeEntry(hashContent('other'), 'other')],
+    ['a duplicate file', Buffer.concat([kernel, kernel])],
+    ['a second index', index],
+    ['an oversized file', encodeEntry(kernelName, 'kernel and more')],
+  ])('is rejected if it has %s', (_, entry) =>
+    expectRejected(pack(index, entry, ...otherFiles), 'does not list'),
+  );
+
+  it('is rejected if it is compressed twice', () =>
+    expectRejected(gzipSync(packImages(valid)), 'does not start with images.json'));
+
+  it('is rejected if its index is oversized', () => {
+    const text = formatIndex(valid.manifest).padEnd(5 * MIB);
+    const content = pack(encodeEntry('images.json', text), kernel, ...otherFiles);
+    return expectRejected(content, 'does not start with images.json');
+  });
+
+  it('is rejected if much data follows its last file', () =>
+    expectRejected(pack(index, kernel, ...otherFiles, Buffer.alloc(4 * MIB)), 'larger than'));
+
+  // The tar library holds all data after the end of an archive in memory.
+  it('is rejected at the end of the archive, before the data after it is read', () =>
+    expectRejected(pack(index, endOfArchive, Buffer.alloc(8 * MIB)), 'incomplete'));
+
+  it('is rejected before unpacking if its files do not fit on the disk', () => {
+    const huge = { ...valid.manifest, kernel: { sha256: kernelName, bytes: 2 ** 52 } };
+    return expectRejected(pack(encodeIndex(huge)), 'MB are free');
+  });
+
+  const [machine] = valid.manifest.machines;
+  it.each([
+    ['a file name', { kernel: { sha256: '../../../etc/passwd', bytes: 6 } }],
+    ['a file size', { kernel: { sha256: kernelName, bytes: -1 } }],
+    ['a machine name', { machines: [{ ...machine, name: '../node1' }] }],
+    ['a machine type', { hardware: { accelerator: 'qemu', machineType: "pc-i440fx-7.2'/><x" } }],
+    ['a machine option', { hardware: { accelerator: 'qemu', machineType: 'pc-i440fx-7.2,a=b' } }],
+    ['an accelerator', { hardware: { accelerator: "kvm'", machineType: 'pc-i440fx-7.2' } }],
+    ['a lesson', { start: { course: 'pacemaker', lesson: 'one; reboot' } }],
+    ['a course', { start: { course: 'pacemaker\n', lesson: 'one' } }],
+    ['a date', { createdAt: '\x1b[2J' }],
+    ['a number of CPUs', { cpus: '1; reboot' }],
+  ])('is rejected if its manifest has %s that is not valid', (_, change) =>
+    expectRejected(
+      pack(encodeIndex({ ...valid.manifest, ...change }), kernel, ...otherFiles),
+      'images.json in the archive is invalid',
+    ),
+  );
+
+  it('is rejected if its health record is nested too deeply to be written', () => {
+    const nested = { ...valid.manifest, inputs: hashContent('two'), health: 'NESTED' };
+    const text = formatIndex(valid.manifest, nested).replace(
+      '"NESTED"',
+      '['.repeat(100_000) + ']'.repeat(100_000),
+    );
+    const content = pack(encodeEntry('images.json', text), kernel, ...otherFiles);
+    return expectRejected(content, 'images.json in the archive is invalid');
+  });
+
+  it('loses the manifest fields that halab does not know', async () => {
+    const extended = { ...valid.manifest, qemuArgs: ['-drive', 'file=/etc/passwd'] };
+    const [image] = await importContent(pack(encodeIndex(extended), kernel, ...otherFiles));
+    expect(image?.manifest).toEqual(valid.manifest);
+  });
+
+  it('is rejected if two manifests give different sizes for a file', () => {
+    const lying = { ...valid.manifest, kernel: { sha256: kernelName, bytes: 7 } };
+    const content = pack(encodeIndex(lying, valid.manifest), kernel, ...otherFiles);
+    return expectRejected(content, 'different sizes');
+  });
+
+  const patchQcow2 = (offset: number, byte: number): Buffer =>
+    createQcow2('').fill(byte, offset, offset + 1);
+  it.each([
+    ['RAM of another size', { ram: Buffer.alloc(MIB + 1) }, 'wrong size'],
+    ['a VMDK disk', { disk: Buffer.from('# Disk DescriptorFile') }, 'not in qcow2 format'],
+    ['a qcow disk of version 1', { disk: patchQcow2(7, 1) }, 'not in qcow2 format'],
+    ['an encrypted disk', { disk: patchQcow2(35, 2) }, 'is encrypted'],
+    ['a disk with an unknown feature', { disk: patchQcow2(72, 0x80) }, 'unsupported qcow2 feature'],
+  ])('adds none of its images if the last one has %s', (_, options, reason) =>
+    expectRejected(packImages(valid, createSmallImage('two', options)), reason),
+  );
+});
+
+const hasQemuImg = spawnSync('qemu-img', ['--version']).status === 0;
+
+describe.skipIf(!hasQemuImg)('a disk from qemu-img (needs qemu-img)', () => {
+  function packDisk(...options: string[]): Buffer {
+    const cwd = join(temporary.dir, 'home', 'locks');
+    mkdirSync(cwd, { recursive: true });
+    execFileSync('qemu-img', ['create', '-q', '-f', 'qcow2', ...options, 'disk', '1M'], { cwd });
+    return packImages(createSmallImage('one', { disk: readFileSync(join(cwd, 'disk')) }));
+  }
+
+  it.each(['compat=0.10', 'compat=1.1'])('is imported with %s', async (option) => {
+    expect(await importContent(packDisk('-o', option))).toHaveLength(1);
+  });
+
+  it.each(['compat=0.10', 'compat=1.1'])('is rejected with %s and a backing file', (option) =>
+    expectRejected(packDisk('-o', option, '-u', '-F', 'raw', '-b', '/etc/passwd'), 'backing file'),
+  );
+
+  it('is rejected with an external data file', () =>
+    expectRejected(packDisk('-o', 'data_file=data,data_file_raw=on'), 'external data file'));
+});

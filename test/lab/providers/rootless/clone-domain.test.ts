@@ -1,0 +1,78 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { XMLValidator } from 'fast-xml-parser';
+import { beforeEach, expect, it, vi } from 'vitest';
+import type { ImageMachine } from '../../../../src/lab/image/manifest.ts';
+import { createStubLab, type Lab } from '../../../../src/lab/lab.ts';
+import { getSwitchSocketDir } from '../../../../src/lab/providers/lan/switch-control.ts';
+import { formatCloneDomain } from '../../../../src/lab/providers/rootless/clone-domain.ts';
+import { getSerialChannels } from '../../../../src/lab/providers/rootless/fence-device.ts';
+import { vagrantDir } from '../../../../src/util/paths.ts';
+import { createSmallImage, useTemporaryHome } from '../../image/small-image.ts';
+
+const temporary = useTemporaryHome();
+const { manifest } = createSmallImage('one');
+const machine = manifest.machines[1] as ImageMachine;
+const ports = { node1: 2201, node2: 2202, storage: 2203 };
+let lab: Lab;
+beforeEach(() => {
+  vi.stubEnv('HALAB_HOME', join(temporary.dir, "R&D's <home>, too"));
+  lab = createStubLab('test', { ports, memory: 640, cpus: 2, accelerator: 'qemu' });
+});
+
+const formatDomain = ({ owner = lab, name = 'node2', ram = machine.memory?.ram ?? null } = {}) =>
+  formatCloneDomain(owner, manifest, { ...machine, name }, { machineType: 'pc', ram });
+const matchAll = (text: string, pattern: RegExp): string[] =>
+  [...text.matchAll(pattern)].map(([, group = '']) => group);
+const getQemuArgs = (xml: string): string[] => matchAll(xml, /<qemu:arg value='(.*)'\/>/g);
+
+it('is well-formed XML even if HALAB_HOME has special characters', () => {
+  expect(XMLValidator.validate(formatDomain())).toBe(true);
+});
+
+it('has the same NICs as the Vagrantfile', () => {
+  const vagrantfile = readFileSync(join(vagrantDir, 'Vagrantfile'), 'utf8');
+  const rubyCode = /^nic_args = .*?^ +(\['-netdev'.*?)^end/ms.exec(vagrantfile)?.[1] ?? '';
+  const evaluated = rubyCode
+    .replace("#{section['ports'].fetch(name)}", '2202')
+    .replace("#{File.join(section['switch_sockets'], name)}", `${getSwitchSocketDir(lab)}/node2`)
+    .replaceAll('#{mac}', '0c')
+    .replaceAll('#{device_options}', ',romfile=');
+  const args = getQemuArgs(formatDomain());
+  expect(args.slice(args.indexOf('-netdev'))).toEqual(matchAll(evaluated, /['"](.*?)['"]/g));
+});
+
+it("refers only to the lab's own paths and to /dev/urandom", () => {
+  const paths = matchAll(formatDomain().replace(/<cmdline>.*/, ''), /[>='](\/\w[^<',]+)/g);
+  expect(paths.filter((path) => !path.startsWith(`${lab.runDir}/`))).toEqual(['/dev/urandom']);
+  expect(paths).toContain(`${lab.runDir}/l/image/${manifest.kernel.sha256}`);
+});
+
+it("puts a writable disk on top of the image's layers, and ends the backing chain", () => {
+  const disks = matchAll(formatDomain(), /<disk (.*?)<\/disk>/gs);
+  expect(disks.map((disk) => matchAll(disk, /<source file='.*?\/l\/(.*?)'/g))).toEqual([
+    ['images/halab_node2.img', ...machine.systemDisk.map(({ sha256 }) => `image/${sha256}`)],
+    ['images/halab_node2-vdb.qcow2', `image/${machine.dataDisk[0]?.sha256}`],
+  ]);
+  // Without the empty element, libvirt would read a backing file's name from the last layer.
+  for (const disk of disks) expect(disk).toContain('<backingStore/>');
+});
+
+it('maps the saved RAM privately, and uses the same block name without it', () => {
+  expect(getQemuArgs(formatDomain())[1]).toBe(
+    `memory-backend-file,mem-path=${lab.runDir}/l/image/${machine.memory?.ram.sha256},share=off,id=guest-ram,size=640M`,
+  );
+  expect(getQemuArgs(formatDomain({ ram: null }))[1]).toBe(
+    'memory-backend-ram,id=guest-ram,size=640M',
+  );
+  expect(formatDomain()).toContain("<memballoon model='none'/>");
+});
+
+it('connects a node only to the fence device of its own lab, and storage to none', () => {
+  const { uuid = '', socket = '' } = getSerialChannels(lab).node2 ?? {};
+  expect(formatDomain()).toContain(`<uuid>${uuid}</uuid>`);
+  expect(formatDomain()).toContain(`<source mode='bind' path='${socket}'/>`);
+  const other = formatDomain({ owner: createStubLab('other', { ports }) });
+  for (const text of [uuid, socket]) expect(other).not.toContain(text);
+  expect(formatDomain({ name: 'storage' })).not.toContain("<serial type='unix'>");
+});

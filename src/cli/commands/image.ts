@@ -10,7 +10,7 @@ import {
   pruneImages,
   removeImage,
 } from '../../lab/image/store.ts';
-import { exportImages, importImages } from '../../lab/image/transfer.ts';
+import { exportImages, importImages, removeTransferFiles } from '../../lab/image/transfer.ts';
 import { defaultCourse, defaultLayout, machineMemoryMiB } from '../../lab/layout.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -139,6 +139,7 @@ export async function runImageRemoveCommand(
       'Either name the images to remove, or pass --all.',
       `List the images: ${halabCommand(null, 'image list')}`,
     );
+  if (all) await removeTransferFiles();
   const bytesBefore = measureImageBytes(listImages());
   const images = all ? pruneImages(0) : selectImages(names);
   for (const image of images) {

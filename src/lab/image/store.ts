@@ -15,6 +15,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { HalabError, usageError } from '../../util/errors.ts';
+import { formatList } from '../../util/format-list.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { getHalabHome, getImagesDir, makeDir } from '../../util/paths.ts';
 import { tryParseJson, tryReadText } from '../../util/read-file.ts';
@@ -46,9 +47,6 @@ export interface Image {
 /** Serializes changes, so that an image cannot be removed while a lab starts to use it. */
 const withStoreLock = <T>(work: () => T): T =>
   withFileLockSync(join(getHalabHome(), 'locks', 'images.store'), work);
-
-/** Returns the directory for an export of all images. It is deleted when the images change. */
-export const getServedDir = (): string => join(getImagesDir(), '.served');
 
 /** Returns the image with the given id, or null if it does not exist or has no valid manifest. */
 function readImage(id: string): Image | null {
@@ -102,11 +100,17 @@ function findDamage({ dir, manifest }: Image): string | null {
 }
 
 /** Creates the error for an image on this host that cannot be used. */
-export const createDamagedImageError = (id: string, reason: string): HalabError =>
-  new HalabError(`The lab image ${id} is damaged.`, {
+export function createDamagedImageError(id: string, reason: string): HalabError {
+  const commands = [
+    ...listLabsUsingImage(id).map((lab) => halabCommand(lab, 'destroy')),
+    halabCommand(null, `image remove ${id}`),
+  ].map((command) => `"${command}"`);
+  const what = commands.length === 1 ? 'the image' : 'the labs that use it, and then the image,';
+  return new HalabError(`The lab image ${id} is damaged.`, {
     reason,
-    next: `Remove the image with "${halabCommand(null, `image remove ${id}`)}", then run the failed command again.`,
+    next: `Remove ${what} with ${formatList(commands)}. halab builds the image again when a lab needs it.`,
   });
+}
 
 /**
  * Records that a lab uses an image. The image then cannot be removed or pruned.
@@ -195,7 +199,6 @@ function deleteImageDir(id: string): void {
       `Cannot remove the lab image ${id}, because these labs use it: ${labs.join(', ')}.`,
       `Delete those labs first, for example: ${halabCommand(labs[0], 'destroy')}`,
     );
-  rmSync(getServedDir(), { recursive: true, force: true });
   // Without its manifest, a partly deleted image is not listed, and the next prune removes it.
   rmSync(join(getImagesDir(), id, MANIFEST_FILE), { force: true });
   rmSync(join(getImagesDir(), id), { recursive: true, force: true });

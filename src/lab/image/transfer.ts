@@ -1,4 +1,5 @@
-import { existsSync, renameSync, rmSync, statSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { HalabError, isDiskFull } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
@@ -11,7 +12,7 @@ import { type ReportProgress, runStep } from '../../util/step.ts';
 import { downloadFile, hashUrl, isUrl } from '../box/download.ts';
 import { withLock } from '../lock.ts';
 import { InvalidImageError, unpackImageFile, writeImageFile } from './archive.ts';
-import { assertImageIntact, getServedDir, type Image, listImages, storeImage } from './store.ts';
+import { assertImageIntact, type Image, listImages, storeImage } from './store.ts';
 
 /** The name of an image file if the user gives only a directory. */
 const DEFAULT_FILE_NAME = 'halab-images.tar.gz';
@@ -56,19 +57,34 @@ export function exportImages(
 
 /**
  * Returns the image file for `halab box serve`, which holds all images on this host, or null if
- * there are none. The file is kept until the images change, so that a client can resume its
- * download after the server restarts.
+ * there are none. The file is reused unless the images have changed, so that a client can resume
+ * its download after the server restarts.
  */
 export function ensureServedFile(emit: Emit, signal?: AbortSignal): Promise<string | null> {
   return withLock('image.serve', 'exporting the lab images', async () => {
     const images = listImages();
     if (images.length === 0) return null;
-    const file = join(getServedDir(), DEFAULT_FILE_NAME);
+    const manifests = JSON.stringify(images.map(({ manifest }) => manifest));
+    const version = createHash('sha256').update(manifests).digest('hex').slice(0, 12);
+    const servedDir = join(getImagesDir(), '.served');
+    const file = join(servedDir, version, DEFAULT_FILE_NAME);
     if (existsSync(file)) return file;
-    makeDir(getServedDir());
+    rmSync(servedDir, { recursive: true, force: true });
+    makeDir(dirname(file));
     return (await exportImages(images, file, emit, signal)).file;
   });
 }
+
+/**
+ * Deletes the file that `halab box serve` has exported, and what interrupted imports have left.
+ * @throws LabBusyError if an import is running.
+ */
+export const removeTransferFiles = (): Promise<void> =>
+  withLock('image.import', 'removing lab images', async () => {
+    const names = existsSync(getImagesDir()) ? readdirSync(getImagesDir()) : [];
+    for (const name of names.filter((name) => /^\.(served|import|download-.*)$/.test(name)))
+      rmSync(join(getImagesDir(), name), { recursive: true, force: true });
+  });
 
 /** Returns a progress callback that reports each whole percent only once. */
 function toPercentSteps(reportProgress: ReportProgress, text: string): (fraction: number) => void {

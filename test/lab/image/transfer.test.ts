@@ -17,7 +17,12 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createBoxServer } from '../../../src/lab/box/serve.ts';
 import { IMAGE_FORMAT, listImageFiles } from '../../../src/lab/image/manifest.ts';
 import { listImages, removeImage } from '../../../src/lab/image/store.ts';
-import { ensureServedFile, exportImages, importImages } from '../../../src/lab/image/transfer.ts';
+import {
+  ensureServedFile,
+  exportImages,
+  importImages,
+  removeTransferFiles,
+} from '../../../src/lab/image/transfer.ts';
 import { ExitCode, HalabError } from '../../../src/util/errors.ts';
 import type { Emit } from '../../../src/util/events.ts';
 import { getImagesDir } from '../../../src/util/paths.ts';
@@ -140,6 +145,16 @@ it('reuses the served file until the images change', async () => {
   expect(await readServed()).toMatch(/"lesson":"two"/);
   removeImage(id);
   expect(await readServed()).not.toMatch(/"lesson":"one"/);
+});
+
+it('keeps the served file when an image is stored, until the transfer files are removed', async () => {
+  storeSmallImage('one');
+  const file = (await ensureServedFile(emit)) ?? '';
+  storeSmallImage('two');
+  expect(existsSync(file)).toBe(true);
+  await removeTransferFiles();
+  expect(existsSync(file)).toBe(false);
+  expect(listImages()).toHaveLength(2);
 });
 
 function encodeEntry(path: string, body: string | Buffer, header: HeaderData = {}): Buffer {

@@ -1,25 +1,38 @@
 #!/bin/bash
-# Creates the root file system of a freshly installed distribution for test/e2e/host.ts. It has
-# Node, npm and git, and none of halab's other requirements.
+# Creates the root file system of a freshly installed distribution, with Node, npm and git.
 #
-#   make-root.sh debian13 DIR
+#   make-root.sh debian13 | debian13-vm DIR
 #
+# debian13 is for test/e2e/host.ts and has none of halab's other requirements. debian13-vm is for
+# test/e2e/kvm.ts. It can boot and lacks only fence-virtd, which is in apt's cache.
 # Output goes to DIR.log. Exit codes: 0 success, 1 failure, 2 usage error, 3 missing host tool.
 set -euo pipefail
 
-[ $# = 2 ] || { sed -n '2,7s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+[ $# = 2 ] || { sed -n '2,9s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 root=$2
 
 # Reuse the mirror selection of the box build. The last line of build.sh would start a build.
 # shellcheck source=/dev/null
 source <(sed '$d' "$(dirname "$0")/../../../vagrant/box/build.sh")
 
-case $1 in
-  debian13) suite=trixie ;;
-  *) fail 2 "unknown distribution: $1; known: debian13" ;;
-esac
 # tini is an init that reaps zombies, as on any real host. iproute2 creates network namespaces.
 packages=nodejs,npm,git,ca-certificates,tini,procps,iproute2
+options=()
+case $1 in
+  debian13) suite=trixie ;;
+  debian13-vm)
+    suite=trixie
+    packages+=,linux-image-amd64,systemd-sysv,udev,kmod,dbus,libpam-systemd,apparmor,polkitd
+    packages+=,openssh-server,sudo,e2fsprogs,mmdebstrap,uidmap,qemu-system-x86,qemu-utils
+    packages+=,libvirt-clients,libvirt-daemon,libvirt-daemon-driver-qemu,vagrant,vagrant-libvirt
+    packages+=,libvirt-daemon-driver-network,libvirt-daemon-driver-storage
+    # The VM has no network, so it needs the package lists and the downloaded packages.
+    # shellcheck disable=SC2016
+    options=(--skip=cleanup/apt
+      --customize-hook='APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get install --yes --download-only fence-virtd')
+    ;;
+  *) fail 2 "unknown distribution: $1; known: debian13, debian13-vm" ;;
+esac
 
 require_tools
 tmp=$(mktemp -d /var/tmp/halab-host-root.XXXXXX)
@@ -31,7 +44,7 @@ choose_archives
 print_apt_options > "$tmp/apt.conf"
 TMPDIR=$tmp mmdebstrap --mode=root --variant=minbase --architectures=amd64 --include="$packages" \
   --aptopt="$tmp/apt.conf" --aptopt='APT::Install-Recommends "false"' --dpkgopt=force-unsafe-io \
-  "$suite" "$root" "$tmp/sources.list" >> "$log" 2>&1 < /dev/null ||
+  "${options[@]}" "$suite" "$root" "$tmp/sources.list" >> "$log" 2>&1 < /dev/null ||
   fail 1 "creating the root file system failed; the last lines of $log are:" "$(tail -n 15 "$log")"
 # mmdebstrap removes the mirror settings, but halab needs them to install packages.
 cp "$tmp/apt.conf" "$root/etc/apt/apt.conf.d/90mirror"

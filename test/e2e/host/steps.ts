@@ -16,6 +16,9 @@ export interface Sandbox extends Namespace {
   cacheBox(): void;
 }
 
+/** The part of a sandbox that is needed to run commands in it. */
+export type ShellTarget = Pick<Sandbox, 'pid' | 'environment' | 'logFile'>;
+
 export interface RunOptions {
   /** The expected exit code. The default is 0. */
   readonly code?: number;
@@ -61,11 +64,11 @@ export const findMatch = (text: string, pattern: RegExp) => pattern.exec(text)?.
 /**
  * Returns functions that run commands inside the root file system.
  * @param options `wrapper` is a command prefix that switches the user or the network namespace.
- * `command` is how that user starts halab.
+ * `command` is how that user starts halab. `timeoutScale` multiplies the timeout of every command.
  */
 export function createShell(
-  sandbox: Sandbox,
-  { wrapper = [] as string[], command = 'npm start --silent --' } = {},
+  sandbox: ShellTarget,
+  { wrapper = [] as string[], command = 'npm start --silent --', timeoutScale = 1 } = {},
 ) {
   /**
    * Runs a shell command line and returns its output. Every command has a timeout, because these
@@ -79,14 +82,14 @@ export function createShell(
     const stepStarted = performance.now();
     const { code, output } = await runInside(sandbox.pid, [...wrapper, 'bash', '-c', line], {
       ...sandbox,
-      timeoutSeconds,
+      timeoutSeconds: timeoutSeconds * timeoutScale,
       dir: cloneDir,
     });
     const seconds = ((performance.now() - stepStarted) / 1000).toFixed(1);
     appendFileSync(sandbox.logFile, `$ ${line}\n${output}\n(exit code ${code}, ${seconds} s)\n\n`);
     const problem =
       code === 124 || code === 137
-        ? `did not finish within ${timeoutSeconds} s`
+        ? `did not finish within ${timeoutSeconds * timeoutScale} s`
         : code !== expectedCode
           ? `exited with code ${code} instead of ${expectedCode}`
           : matches !== undefined && !matches.test(output)

@@ -1,0 +1,201 @@
+// The stages of the KVM test. Each stage continues from the state that the previous one left.
+
+import { TestFailure } from '../host/namespace.ts';
+import {
+  assertRunning,
+  findMatch,
+  MINUTE_SECONDS,
+  runLesson,
+  runRequiredStep,
+  runStep,
+  type Shell,
+} from '../host/steps.ts';
+import { type EmulatedHost, retry } from './emulated-host.ts';
+
+const labOptions = '--machines 2 --memory small';
+const slow = { timeoutSeconds: 5 * MINUTE_SECONDS };
+/** Lists the PIDs of the user's VMs. The kernel truncates a command name to 15 characters. */
+const listVmsCommand = 'pgrep --uid student --exact qemu-system-x86';
+
+async function checkHost({ root, student }: EmulatedHost) {
+  await runRequiredStep('the host has systemd, logind, polkit, AppArmor and KVM', async () => {
+    await root.run('systemctl start polkit && aa-enabled && test -d /sys/module/kvm_amd');
+    await student.run('cat /proc/self/cgroup', { matches: /user-1000\.slice\/session-/ });
+    await student.run('node --version', { matches: /^v24\./ });
+    const versions = await student.run(
+      'echo "Linux $(uname -r), Node $(node --version), libvirt $(virsh --version), $(qemu-system-x86_64 --version | head -n 1)"',
+    );
+    return versions.trim();
+  });
+  await runRequiredStep('doctor --fix installs fence-virtd and disables its service', async () => {
+    // The user may use sudo only for this step.
+    await root.run("echo 'student ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/student");
+    await student.halab('doctor --fix --yes', { ...slow, matches: /This host can run a lab/ });
+    await root.run('rm /etc/sudoers.d/student');
+    await root.run('systemctl is-enabled fence_virtd', { code: 1, matches: /^disabled$/m });
+    await root.run('pgrep --exact fence_virtd', { code: 1 });
+  });
+}
+
+async function startLab({ student }: EmulatedHost) {
+  await runRequiredStep('up', student.halabStep(`up ${labOptions}`, slow));
+  await runRequiredStep('two VMs are running under KVM', () => assertKvm(student));
+}
+
+/** Throws TestFailure unless halab, libvirt and a guest agree that two VMs run under KVM. */
+async function assertKvm(student: Shell) {
+  await assertRunning(student, 2);
+  // libvirt keeps the XML of each running domain in this directory.
+  await student.run(`grep -ho "<domain type='[a-z]*'" /tmp/halab-1000/*/libvirt/qemu/run/*.xml`, {
+    matches: /^(<domain type='kvm'\n){2}$/,
+  });
+  await student.halab('shell node2 -- systemd-detect-virt', { matches: /^kvm$/m });
+}
+
+/** Throws TestFailure unless the VMs are in the state in which first-cluster starts. */
+async function assertAtFirstCluster(student: Shell) {
+  // The lesson node-setup added the name, so this also tests the cluster network.
+  await student.halab('shell node1 -- ping -c 1 -W 60 node2');
+  await student.halab('shell node1 -- systemctl is-active corosync', { code: 3 });
+}
+
+async function resetLesson({ student }: EmulatedHost) {
+  await runRequiredStep('reset first-cluster restores both nodes', async () => {
+    await student.halab('reset first-cluster --yes', slow);
+    await assertAtFirstCluster(student);
+  });
+}
+
+async function fenceNode({ student }: EmulatedHost) {
+  const fence = (action: string) =>
+    student.halab(
+      `shell node1 -- sudo fence_virt -D /dev/ttyS1 -t 300 -n halab_node2 -o ${action}`,
+    );
+  await runStep('fence_virt on node1 powers node2 off, and halab logs the event', async () => {
+    await fence('off');
+    const { machines, fenceEvents } = JSON.parse(await student.halab('status --json'));
+    if (machines[1].power !== 'off' || fenceEvents.length === 0)
+      throw new TestFailure(JSON.stringify({ machines, fenceEvents }));
+    return JSON.stringify(fenceEvents.at(-1));
+  });
+}
+
+/** Ends the user's session and waits until logind has stopped the session or abandoned it. */
+async function logOut(host: EmulatedHost) {
+  const session = (await host.student.run('echo "$XDG_SESSION_ID"')).trim();
+  await host.logOut('student');
+  await retry(() =>
+    host.root.run(`systemctl show --value --property=SubState session-${session}.scope`, {
+      matches: /^(abandoned|dead|failed)$/m,
+    }),
+  );
+}
+
+async function testLogout(host: EmulatedHost) {
+  await runStep('the VMs keep running after the user logs out of an SSH session', async () => {
+    const pids = await host.root.run(listVmsCommand);
+    await logOut(host);
+    await host.root.run(listVmsCommand, { matches: new RegExp(`^${pids}$`) });
+    await assertRunning(host.student, 2);
+    await host.student.halab('shell node1 -- ping -c 1 -W 60 node2');
+  });
+}
+
+async function rebootHost(host: EmulatedHost) {
+  const { root, student } = host;
+  await runRequiredStep('reboot the host while the VMs are running', async () => {
+    const readBootId = 'cat /proc/sys/kernel/random/boot_id';
+    const bootId = (await root.run(readBootId)).trim();
+    await root.run(listVmsCommand);
+    // The next stage needs this setting, which logind reads when it starts.
+    await root.run("echo 'KillUserProcesses=yes' >> /etc/systemd/logind.conf");
+    // The delay lets this command return before sshd stops.
+    await root.run('systemd-run --on-active=5 --timer-property=AccuracySec=1 systemctl reboot');
+    await host.logOut('student');
+    await host.logOut('root');
+    await retry(() => root.run(`test "$(${readBootId})" != ${bootId}`, { timeoutSeconds: 15 }));
+    await host.waitForBoot();
+    await root.run('pgrep --exact fence_virtd', { code: 1 });
+  });
+  await runRequiredStep('up after the reboot', student.halabStep('up', slow));
+  await runStep('the VMs run under KVM again, with their disks', async () => {
+    await assertKvm(student);
+    await student.halab('shell node1 -- cat /etc/hosts', { matches: /\bnode2$/m });
+  });
+}
+
+async function testKillUserProcesses(host: EmulatedHost) {
+  const { root, student } = host;
+  await runStep('with KillUserProcesses=yes, logging out powers the VMs off', async () => {
+    await root.run(listVmsCommand);
+    await logOut(host);
+    await retry(() => root.run(listVmsCommand, { code: 1 }));
+    const { machines } = JSON.parse(await student.halab('status --json'));
+    if (!machines.every(({ power }: { power: string }) => power === 'off'))
+      throw new TestFailure(JSON.stringify(machines));
+  });
+}
+
+/** Runs a halab command that clones VMs. Throws TestFailure if they do not use saved memory. */
+async function runCloneCommand(student: Shell, args: string) {
+  const output = await student.halab(`${args} --json`, { timeoutSeconds: 10 * MINUTE_SECONDS });
+  if (!output.includes('"step":"clone"'))
+    throw new TestFailure(`halab did not clone the VMs:\n${output}`);
+  const note = findMatch(output, /.*"image-memory-unusable".*/);
+  if (note !== '') throw new TestFailure(`The clones did not use the saved memory:\n${note}`);
+}
+
+async function buildImage({ student }: EmulatedHost) {
+  await runRequiredStep('image build first-cluster', async () => {
+    await runCloneCommand(student, `image build first-cluster ${labOptions} --accelerator kvm`);
+    const images: { lesson: string | null; accelerator: string | null }[] = JSON.parse(
+      await student.halab('image list --json'),
+    );
+    if (
+      !images.some(({ lesson, accelerator }) => lesson === 'first-cluster' && accelerator === 'kvm')
+    )
+      throw new TestFailure(`Unexpected images: ${JSON.stringify(images)}`);
+  });
+}
+
+async function cloneLab({ student }: EmulatedHost) {
+  await runRequiredStep("up --at first-cluster resumes the image's saved memory", () =>
+    runCloneCommand(student, `up --at first-cluster ${labOptions}`),
+  );
+  await runStep('the clones run under KVM, at the start of the lesson', async () => {
+    await assertKvm(student);
+    await assertAtFirstCluster(student);
+  });
+}
+
+async function destroyLabs({ root, student }: EmulatedHost) {
+  await runStep('destroy --all --yes', student.halabStep('destroy --all --yes', slow));
+  await runStep('no process, run directory or lab is left', async () => {
+    // The user's systemd instance and the SSH session are not part of a lab.
+    const processes = await root.run('ps --no-headers --user student -o comm');
+    const left = processes
+      .split('\n')
+      .filter((name) => !/^(systemd|\(sd-pam\)|sshd-session|)$/.test(name));
+    if (left.length > 0) throw new TestFailure(`These processes are left: ${left.join(', ')}`);
+    await student.run('shopt -s nullglob; echo /tmp/halab-* ~/.local/share/halab/labs/*', {
+      matches: /^\n$/,
+    });
+  });
+}
+
+/** The stages by name, in the order in which they run. */
+export const stages: Record<string, (host: EmulatedHost) => Promise<unknown>> = {
+  doctor: checkHost,
+  up: startLab,
+  'node-setup': ({ student }) => runLesson(student, 'node-setup'),
+  'first-cluster': ({ student }) => runLesson(student, 'first-cluster'),
+  fence: fenceNode,
+  reset: resetLesson,
+  logout: testLogout,
+  reboot: rebootHost,
+  'kill-user-processes': testKillUserProcesses,
+  destroy: destroyLabs,
+  image: buildImage,
+  clone: cloneLab,
+  'destroy-clone': destroyLabs,
+};

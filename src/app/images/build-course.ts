@@ -8,6 +8,7 @@ import { destroyLab } from '../../lab/tear-down.ts';
 import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
 import { runLocally } from '../../util/local-runner.ts';
 import { ensureHostReady } from '../lifecycle/preflight.ts';
 import { configureLab, type LabSettings } from '../lifecycle/up.ts';
@@ -53,6 +54,10 @@ export const buildCourseImages = (
     try {
       configureLab(BUILD_LAB, settings);
       return await buildOnLab(lessonNames, context);
+    } catch (error) {
+      // The error of an interrupted solution would give advice about the temporary lab.
+      throwIfAborted(context.signal);
+      throw error;
     } finally {
       await removeLab();
     }

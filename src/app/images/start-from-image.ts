@@ -1,5 +1,6 @@
 import type { Flavour } from '../../course/flavours.ts';
 import type { Lesson } from '../../course/lesson.ts';
+import { ensureBox } from '../../lab/bring-up/box.ts';
 import { type Lab, readLab, updateLab } from '../../lab/lab.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { getLessonCheckpointName, writeCheckpointFile } from '../session/checkpoint-file.ts';
@@ -10,7 +11,7 @@ import { enforceImageBudget, getImageBudgetBytes } from './budget.ts';
 import { ensureImage } from './build.ts';
 import { assertCanClone, cloneImage } from './clone.ts';
 import type { ImageContext } from './context.ts';
-import { findImage, getBoxName, hasImage, type ImageTarget } from './identity.ts';
+import { findBuildRoute, findImage, getBoxName, hasImage, type ImageTarget } from './identity.ts';
 
 /**
  * Replaces a lab's VMs with clones of the target's image, and builds that image first if this host
@@ -33,6 +34,9 @@ export async function startFromImage(
   // Reject a damaged image before a working lab is marked as incomplete.
   const replacement = current.state.complete ? findImage(current, target) : null;
   if (replacement !== null) assertCanClone(current, replacement);
+  // A clone may have no box. Build it while the lab still works, because that can fail offline.
+  if (current.state.complete && findBuildRoute(current, target).parent === null)
+    await ensureBox(current, context);
   const lab = await markPendingClone(current, lesson, context);
   let image = findImage(lab, target);
   if (image?.manifest.hardware == null) {
@@ -76,10 +80,13 @@ export async function markPendingClone(
   // Report an invalid budget before a long build, not after it.
   getImageBudgetBytes();
   const boxedLab = updateLab(lab, { box: getBoxName(lab) });
+  const accelerator = lab.state.complete
+    ? lab.state.accelerator
+    : await context.findAccelerator(boxedLab, context);
+  // Restoring a checkpoint would leave the lab marked as incomplete, so a reset must not find one.
+  writeCheckpointFile(lab, []);
   return updateLab(lab, {
-    accelerator: lab.state.complete
-      ? lab.state.accelerator
-      : await context.findAccelerator(boxedLab, context),
+    accelerator,
     complete: false,
     pendingClone: { lesson: lesson?.id ?? null },
   });

@@ -1,6 +1,7 @@
 import type { Flavour } from '../../course/flavours.ts';
 import type { Lesson } from '../../course/lesson.ts';
 import { getStartedDependents, resetLessonProgress } from '../../course/progress.ts';
+import { ensureBox } from '../../lab/bring-up/box.ts';
 import { updateLab } from '../../lab/lab.ts';
 import { withLock } from '../../lab/lock.ts';
 import { removeMachines } from '../../lab/tear-down.ts';
@@ -28,13 +29,16 @@ export async function resetLesson(
 ): Promise<void> {
   const { emit, signal, flavour, forget } = options;
   const labName = session.lab.state.name;
+  const imageContext = createImageContext({ emit, signal });
   const rebuild = async (): Promise<Session> => {
+    // A clone may have no box. Build it while the lab still works, because that can fail offline.
+    await ensureBox(session.lab, imageContext);
     await removeMachines(session.lab, runLocally);
     await bringUpMachines(updateLab(session.lab, { pendingClone: undefined }), { emit, signal });
     return openSession(labName, emit, { isLocked: true });
   };
   await withLock(labName, `resetting the VMs to the start of "${lesson.title}"`, async () => {
-    const images = createImageSource(session, flavour, createImageContext({ emit, signal }));
+    const images = createImageSource(session, flavour, imageContext);
     const resetOptions = { emit, signal, flavour, rebuild, images };
     const restored = await resetToLessonStart(session, lesson, resetOptions);
     restored.update((progress) =>

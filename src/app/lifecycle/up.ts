@@ -32,6 +32,7 @@ import { createImageContext } from '../images/context.ts';
 import { defaultFlavour, findBuildRoute, hasImage, type ImageTarget } from '../images/identity.ts';
 import { startFromImage } from '../images/start-from-image.ts';
 import { loadLabCourse } from '../session/course-cache.ts';
+import { type CourseState, loadCourseState } from '../session/course-state.ts';
 import { resetToLessonStart } from '../session/reset.ts';
 import { createSession, type Session } from '../session/session.ts';
 import { ensureHostReady, findAccelerator } from './preflight.ts';
@@ -132,6 +133,11 @@ export async function startMachines(
   at?: string,
 ): Promise<Lab> {
   const target = await findImageTarget(lab, at);
+  // Select the lesson first, so that `halab reset` leads there too if this is interrupted.
+  if (at !== undefined) {
+    const courseState = await loadCourseState(lab, context.emit);
+    skipTo(courseState, getLesson(courseState.course, at));
+  }
   if (target !== null) {
     const finish = (session: Session): void => skipTo(session, target.lesson);
     return (await startFromImage(lab.state.name, target, createImageContext(context), finish)).lab;
@@ -142,12 +148,12 @@ export async function startMachines(
   const session = await createSession(started, context.emit);
   const lesson = getLesson(session.course, at);
   const options = { ...context, flavour: defaultFlavour, rebuild: async () => session };
-  skipTo(await resetToLessonStart(session, lesson, options), lesson);
+  await resetToLessonStart(session, lesson, options);
   return started;
 }
 
 /** Makes a lesson the current one, and marks its unfinished prerequisites as skipped. */
-function skipTo({ course, update }: Session, lesson: Lesson | null): void {
+function skipTo({ course, update }: CourseState, lesson: Lesson | null): void {
   if (lesson === null) return;
   update((progress) =>
     resetLessonProgress(course, progress, lesson, { forget: false, at: new Date() }),

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { Lesson } from '../../course/lesson.ts';
+import { getLesson } from '../../course/pick.ts';
 import { type Box, getCurrentBox } from '../../lab/box/box.ts';
 import { withEventLog } from '../../lab/event-log.ts';
 import { createStubLab, labExists, readLab, updateLab } from '../../lab/lab.ts';
@@ -13,9 +14,10 @@ import type { Emit } from '../../util/events.ts';
 import { runLocally } from '../../util/local-runner.ts';
 import { createMutex, type Mutex } from '../../util/mutex.ts';
 import { getHalabHome } from '../../util/paths.ts';
+import { ensureImage } from '../images/build.ts';
 import { createImageContext } from '../images/context.ts';
-import { defaultFlavour } from '../images/identity.ts';
-import { createImageSource } from '../images/start-from-image.ts';
+import { defaultFlavour, findBuildRoute } from '../images/identity.ts';
+import { createImageSource, markPendingClone } from '../images/start-from-image.ts';
 import { ensureHostReady } from '../lifecycle/preflight.ts';
 import { bringUpMachines, configureLab, importRequestedBox } from '../lifecycle/up.ts';
 import { collectReport } from '../report/collect.ts';
@@ -186,7 +188,14 @@ function runOnLab(
       const reusedSession = settings.keep
         ? await reuseLab(labName, importedBox ?? getCurrentBox(provider), context)
         : null;
-      const session = reusedSession ?? (await createLabWithoutMachines());
+      let session = reusedSession ?? (await createLabWithoutMachines());
+      const images = createSmokeImageSource(session, context);
+      // Create the first VMs outside any test case, so that a broken host stops the whole lab.
+      let isPristine =
+        reusedSession === null && (images === null || lessons[0]?.requires.length === 0);
+      if (isPristine) session = await rebuild();
+      else if (reusedSession === null)
+        await ensureBaseImage(session, lessons[0]?.id ?? '', context);
       const lessonIds = lessons.map(({ id }) => id);
       return await runLessons(session, selectLessons(session.course, lessonIds), {
         by: settings.by,
@@ -194,8 +203,12 @@ function runOnLab(
         emit,
         signal,
         keepStarts: settings.keep,
-        rebuild,
-        images: createSmokeImageSource(session, context),
+        rebuild: async () => {
+          if (!isPristine) return rebuild();
+          isPristine = false;
+          return session;
+        },
+        images,
         onResult: async (result) => {
           context.onResult(result);
           // Write each measurement at once, so that an interrupted run keeps what it has measured.
@@ -222,6 +235,19 @@ function runOnLab(
         await destroyLab(labName, { run: runLocally, emit });
     }
   });
+}
+
+/** Builds the image of new VMs, unless this host has an image from which a lesson can be reached. */
+async function ensureBaseImage(
+  { lab, course }: Session,
+  lessonId: string,
+  context: LabRunContext,
+): Promise<void> {
+  const target = { course, lesson: getLesson(course, lessonId), flavour: defaultFlavour };
+  if (findBuildRoute(lab, target).parent !== null) return;
+  const imageContext = createImageContext(context);
+  await markPendingClone(lab, null, imageContext);
+  await ensureImage(lab.state.name, { ...target, lesson: null }, imageContext);
 }
 
 /**

@@ -47,6 +47,14 @@ export async function runImageBuildCommand(
     manifest: { ...image.manifest, start: { course, lesson } },
   }));
   printNewImages(getLabName(global), images, json);
+  // Lessons that begin in the same state share an image, which is listed under the first of them.
+  for (const { lesson, image } of json ? [] : built)
+    if (image.manifest.start?.lesson !== lesson)
+      print(
+        renderText(
+          `The image for ${lesson} is listed as "${describeImage(image)}", because both start in the same state. To export or remove it, use its id, ${image.id}.`,
+        ),
+      );
   return ExitCode.success;
 }
 

@@ -69,6 +69,10 @@ export async function prepareClone(initialLab: Lab, options: BringUpOptions): Pr
  * @throws HalabError (exit 130) if the signal aborts.
  */
 export async function bringUp(initialLab: Lab, options: BringUpOptions): Promise<Lab> {
+  // A clone whose restore was interrupted may have no SSH keys, so waiting for SSH would never end.
+  // Opening a session repeats the restore, which also starts the machines.
+  if (isClone(initialLab) && initialLab.state.pendingCheckpoint?.operation === 'restoring')
+    return stopUntrackedMachines(initialLab, options);
   const started = performance.now();
   let lab = initialLab;
   try {

@@ -7,11 +7,12 @@ import { markPendingClone } from '../../../src/app/images/start-from-image.ts';
 import { previewReset, resetLesson } from '../../../src/app/lessons/reset-lesson.ts';
 import { configureLab, startMachines } from '../../../src/app/lifecycle/up.ts';
 import { restoreCheckpoint, saveCheckpoint } from '../../../src/app/session/checkpoints.ts';
+import { openSession } from '../../../src/app/session/open.ts';
 import { createSession } from '../../../src/app/session/session.ts';
 import type { Lesson } from '../../../src/course/lesson.ts';
-import { getLessonStatus } from '../../../src/course/progress.ts';
+import { getCurrentLesson, getLessonStatus } from '../../../src/course/progress.ts';
 import { MANIFEST_FILE } from '../../../src/lab/image/manifest.ts';
-import { type Image, listImages, readLabImage } from '../../../src/lab/image/store.ts';
+import { type Image, listImages, readLabImage, removeImage } from '../../../src/lab/image/store.ts';
 import { labFiles, readLab, updateLab } from '../../../src/lab/lab.ts';
 import { withLock } from '../../../src/lab/lock.ts';
 import { removeMachines } from '../../../src/lab/tear-down.ts';
@@ -162,7 +163,6 @@ describe('a new lab', () => {
     fake.memory.fixture = () => 'bare';
     await expect(up('third')).rejects.toThrow('could not be reset to the start of "third"');
     expect(readLab('test').state.complete).toBe(false);
-    expect((await openLab()).progress().lessons).toEqual({});
   });
 
   it('stays incomplete if a VM does not report its host keys', async () => {
@@ -268,6 +268,11 @@ describe('an interrupted `up --at`', () => {
     }
   });
 
+  it('has already selected the lesson, so that `halab reset` leads there', async () => {
+    await expect(up('third', AbortSignal.abort())).rejects.toThrow();
+    expect(getCurrentLesson(course, (await openLab()).progress())).toBe(third);
+  });
+
   it('stops at Ctrl-C, and keeps the finished images', async () => {
     const controller = new AbortController();
     fake.memory.beforeCall = (call) => call.includes('solve first') && controller.abort();
@@ -321,6 +326,38 @@ describe('a reset', () => {
     expectReady([]);
     expect(await listCheckpoints()).toEqual(['lesson-first']);
   });
+
+  it('is finished by `up` without waiting for SSH if a restore of the image was interrupted', async () => {
+    await up('third');
+    fake.memory.beforeCall = (call) => {
+      if (call.startsWith('set the identity')) throw new Error('killed');
+    };
+    await expect(reset(third)).rejects.toThrow('killed');
+    fake.memory.beforeCall = () => {};
+    clearLogs();
+    await up();
+    expect(fake.memory.calls).toEqual([]);
+    await openSession('test', fake.context.emit, { deps: fake.context.sessionDeps });
+    expectReady(thirdScripts);
+  });
+
+  it('leaves the lab ready after an earlier reset stopped before it removed the VMs', async () => {
+    await up('second');
+    await markPendingClone(readLab('test'), third, fake.context);
+    await reset(second);
+    expectReady(['solve first']);
+  });
+
+  it.each([first, second])(
+    'keeps the VMs if $id needs a box that is not available',
+    async (lesson) => {
+      await up('third');
+      for (const { id } of listImages()) if (id !== findLessonImage(third).id) removeImage(id);
+      updateLab(readLab('test'), { box: 'halab/missing' });
+      await expect(reset(lesson)).rejects.toThrow('no longer exists');
+      expectReady(thirdScripts);
+    },
+  );
 
   it('clones the VMs again if they no longer exist', async () => {
     await up('third');

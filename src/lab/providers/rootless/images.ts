@@ -197,7 +197,7 @@ async function saveMachine(
     if (!(error instanceof SavedStateError)) throw error;
     throw new HalabError(errorMessage, {
       reason: `halab cannot read the state that this version of libvirt and QEMU saved: ${error.message}.`,
-      next: `Start a lab without an image, and then go to your lesson: ${halabCommand(lab.state.name, 'destroy')}, ${halabCommand(lab.state.name, 'up')}, ${halabCommand(lab.state.name, 'learn')}, ${halabCommand(lab.state.name, 'reset LESSON')}`,
+      next: `To reach your lesson without an image, run "${halabCommand(lab.state.name, 'reset 1')}" and then "${halabCommand(lab.state.name, 'reset LESSON')}".`,
     });
   } finally {
     rmSync(saveFile, { force: true });

@@ -6,7 +6,7 @@
 //   series     twenty clones in a row of the fenced DRBD cluster, three of them with a drill
 //   isolation  two clones of the same image, side by side
 //   lifecycle  checkpoints, resets, `down`, `up` and a host crash
-//   transfer   export, import into another HALAB_HOME without a network, and unusable memory
+//   transfer   export, import into an empty HALAB_HOME without a network, and unusable memory
 //   kills      `kill -9` during a clone and during an image build
 
 import assert from 'node:assert/strict';

@@ -209,6 +209,7 @@ class Unpacker {
       throw new InvalidImageError(
         `the archive has an entry that its index does not list: ${JSON.stringify(stripControlChars(entry.path).slice(0, 80))}.`,
       );
+    this.assertFileFits(file.bytes);
     const writer = createSparseFile(join(this.dir, file.sha256));
     this.writer = writer;
     entry.on('end', () => {
@@ -218,6 +219,11 @@ class Unpacker {
       this.missing.delete(file.sha256);
     });
     entry.on('data', (chunk) => writer.write(chunk));
+  }
+
+  /** The sum of all sizes would overstate the need, because the RAM files are mostly holes. */
+  private assertFileFits(bytes: number): void {
+    assertFreeSpace(this.dir, bytes, 'import the lab images');
   }
 
   private readIndex(text: string): void {
@@ -232,7 +238,7 @@ class Unpacker {
     this.manifests = index.data.images;
     for (const file of this.manifests.flatMap(listImageFiles)) this.missing.set(file.sha256, file);
     const totalBytes = sumBytes(this.missing.values());
-    assertFreeSpace(this.dir, totalBytes, 'import the lab images');
+    for (const { bytes } of this.missing.values()) this.assertFileFits(bytes);
     this.maxBytes =
       text.length + totalBytes + this.missing.size * 4 * TAR_BLOCK_BYTES + CHUNK_BYTES;
   }

@@ -93,13 +93,14 @@ const perlWrapper = [
  */
 export async function startDaemon(daemon: Daemon): Promise<void> {
   if (isDaemonRunning(daemon)) return;
-  await Promise.all(findDaemonPids(daemon).filter(isStopped).map(terminateProcess));
   makeDir(dirname(daemon.logFile));
   const started = performance.now();
   let spawned: SpawnedDaemon | null = null;
   const isReady = await waitFor(
-    () => {
+    async () => {
       if (isDaemonRunning(daemon)) return true;
+      // Check on every attempt. A process can be suspended at any time, and it keeps the lock.
+      await Promise.all(findDaemonPids(daemon).filter(isStopped).map(terminateProcess));
       const exit = spawned?.exit ?? null;
       if (exit !== null && exit !== LOCKED_EXIT_CODE)
         throw new HalabError(`${daemon.title} failed to start.`, {

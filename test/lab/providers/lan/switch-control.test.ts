@@ -139,6 +139,14 @@ describeOnLinux.each(['linux', 'darwin'] as const)('the virtual switch daemon on
     expect(getProcessIdentity(pid)).toBeNull();
   });
 
+  it('is replaced when it is suspended during a start', async () => {
+    const pid = await ensureSwitch();
+    rmSync(pidFile());
+    const restarted = ensureSwitch();
+    process.kill(pid, 'SIGSTOP');
+    expect(await restarted).not.toBe(pid);
+  });
+
   it('is restarted after being killed, even if its pid was reused', async () => {
     const pid = await ensureSwitch();
     process.kill(pid, 'SIGKILL');

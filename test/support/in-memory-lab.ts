@@ -7,6 +7,7 @@ import { createLabState, type Lab, type LabState, writeLab } from '../../src/lab
 import type { Shell, ShellOptions, ShellResult } from '../../src/lab/machine.ts';
 import type { PowerState, Provider } from '../../src/lab/providers/provider.ts';
 import { HalabError } from '../../src/util/errors.ts';
+import { removeRunDir } from '../../src/util/private-dir.ts';
 import { recordedRaw } from '../fixtures/load.ts';
 import { shareCourseCache } from './global-setup.ts';
 
@@ -117,6 +118,7 @@ export function createInMemoryLab(state: Partial<LabState> = {}): InMemoryLab {
       memory.staleClocks.clear();
     },
     remove() {
+      removeRunDir(lab.runDir);
       if (previousHome === undefined) delete process.env.HALAB_HOME;
       else process.env.HALAB_HOME = previousHome;
       rmSync(home, { recursive: true });

@@ -27,7 +27,6 @@ import { getDefaultArch, type ProviderName } from '../../lab/providers/names.ts'
 import { HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { runLocally } from '../../util/local-runner.ts';
 import { createImageContext } from '../images/context.ts';
 import { defaultFlavour, findBuildRoute, hasImage, type ImageTarget } from '../images/identity.ts';
 import { startFromImage } from '../images/start-from-image.ts';
@@ -35,7 +34,7 @@ import { loadLabCourse } from '../session/course-cache.ts';
 import { type CourseState, loadCourseState } from '../session/course-state.ts';
 import { resetToLessonStart } from '../session/reset.ts';
 import { createSession, type Session } from '../session/session.ts';
-import { ensureHostReady, findAccelerator } from './preflight.ts';
+import { ensureHostReady } from './preflight.ts';
 
 /** Requested settings of a lab. An omitted setting keeps the lab's current or default value. */
 export interface LabSettings {
@@ -161,8 +160,8 @@ function skipTo({ course, update }: CourseState, lesson: Lesson | null): void {
 }
 
 /** Starts a lab's VMs, and creates the missing ones with Vagrant. The caller must hold the lock. */
-export const bringUpMachines = (lab: Lab, { emit, signal }: OperationContext): Promise<Lab> =>
-  bringUp(lab, { run: runLocally, emit, signal, findAccelerator });
+export const bringUpMachines = (lab: Lab, context: OperationContext): Promise<Lab> =>
+  bringUp(lab, createImageContext(context));
 
 /**
  * Imports the prebuilt Vagrant box at `settings.box` (a file or URL) into halab's box store.

@@ -190,6 +190,7 @@ export async function restoreCheckpoint(session: Session, name: string, emit: Em
   await runStep(emit, { step: 'restore', title, estimateSeconds: 8 }, (reportProgress) =>
     restoreSnapshots(session, checkpoint, reportProgress, emit),
   );
+  for (const machine of session.lab.machines) session.connections.open(machine.name);
 }
 
 /**
@@ -231,7 +232,6 @@ export async function restoreSnapshots(
         { poll: pollWhenHealthy, reportProgress, emit },
       );
   }
-  for (const machine of lab.machines) connections.open(machine.name);
   // The restore has removed all active faults, so their timers must not fire.
   for (const fault of readLab(lab.state.name).state.activeFaults) await terminateFaultTimer(fault);
   updateLab(lab, { activeFaults: [], pendingCheckpoint: null });

@@ -20,6 +20,8 @@ const text = z.string().trim().min(1);
 const step = z.strictObject({ on: machineSelectorSchema, run: text });
 const seconds = z.number().positive();
 
+export { id as idSchema, step as stepSchema, text as textSchema };
+
 const solutionSchema = z
   .strictObject({
     common: z.array(step).min(1).optional(),

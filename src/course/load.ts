@@ -8,6 +8,7 @@ import { getPackageVersion, lessonsDir } from '../util/paths.ts';
 import { checkSchema, selectorSchema } from './checks/index.ts';
 import { machineSelectorSchema } from './checks/machine-selector.ts';
 import { lintGlossary } from './glossary.ts';
+import { lintIncidents } from './incidents/load.ts';
 import {
   type Course,
   courseSchema,
@@ -63,18 +64,24 @@ export function loadCourse(dir: string, lab: CourseTarget, read: ReadText = read
 }
 
 /**
- * Lints a course, including its lesson texts and glossary. The course is validated twice: once for
- * a lab of two VMs, and once for a lab of three VMs. Returns each problem once, or an empty list if
- * the course is valid.
+ * Lints a course, including its lesson texts, glossary and incidents. The lessons are validated
+ * twice: once for a lab of two VMs, and once for a lab of three VMs. Returns each problem once, or
+ * an empty list if the course is valid.
  */
 export function lintCourse(dir: string): Diagnostic[] {
   const parse = createCachingParser();
   const results = ([3, 2] as const).map((machines) =>
     readCourse(dir, createLintTarget(machines), readText, parse),
   );
+  const lessonDirs: LessonDirs = results[0]?.lessonDirs ?? new Map();
   const diagnostics = [
     ...results.flatMap((result) => result.diagnostics),
-    ...lintLessonProse(dir, results[0]?.lessonDirs ?? new Map()),
+    ...lintLessonProse(dir, lessonDirs),
+    ...lintIncidents({
+      courseDir: dir,
+      lessonIds: [...lessonDirs.keys()],
+      variables: createLintTarget(3).variables,
+    }),
   ];
   const seen = new Set<string>();
   return sortDiagnostics(diagnostics).filter((diagnostic) => {

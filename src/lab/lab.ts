@@ -93,6 +93,8 @@ const labStateSchema = z.object({
   box: z.string(),
   /** Loopback ports for SSH, by machine name. Empty if Vagrant chooses the ports. */
   ports: z.record(z.string(), z.int()),
+  /** Present if the lab is used for incidents instead of lessons. */
+  isForIncidents: z.optional(z.literal(true)),
   /** Whether the machines have been created and set up completely. */
   complete: z.boolean(),
   /**

@@ -40,6 +40,7 @@ export const labFiles = {
   vagrantState: (lab: HasDir) => join(lab.dir, 'vagrant'),
   checkpoints: (lab: HasDir) => join(lab.dir, 'checkpoints.json'),
   progress: (lab: HasDir) => join(lab.dir, 'progress.json'),
+  incidents: (lab: HasDir) => join(lab.dir, 'incidents.json'),
   key: (lab: HasDir) => join(lab.dir, 'ssh-key'),
   knownHosts: (lab: HasDir) => join(lab.dir, 'known-hosts'),
   sshConfig: (lab: HasDir) => join(lab.dir, 'ssh-config'),

@@ -30,7 +30,7 @@ export interface CheckOptions {
  */
 export async function evaluateTask(
   session: Session,
-  task: Task,
+  task: Pick<Task, 'checks' | 'expensiveChecks' | 'timeoutSeconds'>,
   {
     noWait = false,
     waitUntilDeadline = false,

@@ -1,6 +1,7 @@
 import { formatOutageTable } from '../../app/smoke/failover-times.ts';
 import { executeSmokeRun, planSmokeRun, type SmokeSettings } from '../../app/smoke/orchestrate.ts';
-import { haveAllPassed } from '../../app/smoke/results.ts';
+import { haveAllPassed, type SmokeResult } from '../../app/smoke/results.ts';
+import { runIncidentSmoke, selectSmokeIncidents } from '../../app/smoke/run-incidents.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
 import { Interrupted } from '../../util/interruption.ts';
@@ -11,6 +12,12 @@ import { renderError } from '../terminal/render.ts';
 import { withProgress } from '../with-progress.ts';
 import { resolveCourseOption } from './course.ts';
 
+interface SmokeOptions extends SmokeSettings {
+  readonly reporter: readonly ReportTarget[];
+  readonly incidents: boolean;
+  readonly seed: number;
+}
+
 /**
  * Tests lessons by running their solutions on a dedicated lab, named "smoke" by default. The lab is
  * created for the run, and deleted afterwards unless `--keep` is given. Results go to stdout and
@@ -19,11 +26,13 @@ import { resolveCourseOption } from './course.ts';
 export async function runSmokeCommand(
   global: GlobalOptions,
   lessonIds: readonly string[],
-  { reporter, ...settings }: SmokeSettings & { readonly reporter: readonly ReportTarget[] },
+  options: SmokeOptions,
 ): Promise<ExitCode> {
+  const { reporter, incidents, seed: _, ...settings } = options;
   const course = await resolveCourseOption(settings.course);
   const signal = createInterruptSignal();
   const labName = global.lab === DEFAULT_LAB_NAME ? 'smoke' : global.lab;
+  if (incidents) return testIncidents(labName, lessonIds, { ...options, course }, global, signal);
   const plan = await planSmokeRun(labName, lessonIds, { ...settings, course });
   const reports = openReports(reporter);
   const { results, errors } = await withProgress({ labName: null, json: true }, (emit) =>
@@ -40,6 +49,33 @@ export async function runSmokeCommand(
   for (const error of errors.slice(1)) process.stderr.write(`${formatError(error)}\n`);
   if (errors.length > 0) throw errors[0];
   process.stderr.write(formatOutageTable(results));
+  return haveAllPassed(results) ? ExitCode.success : ExitCode.failed;
+}
+
+async function testIncidents(
+  labName: string,
+  names: readonly string[],
+  options: SmokeOptions,
+  { yes }: GlobalOptions,
+  signal: AbortSignal,
+): Promise<ExitCode> {
+  const incidents = await selectSmokeIncidents(labName, names, options);
+  const reports = openReports(options.reporter);
+  const results: SmokeResult[] = [];
+  const onResult = (result: SmokeResult): void => {
+    results.push(result);
+    reports.result(result);
+  };
+  await withProgress({ labName, json: true }, (emit) =>
+    runIncidentSmoke(labName, incidents, {
+      ...options,
+      installMissing: yes,
+      emit,
+      signal,
+      onResult,
+    }),
+  );
+  reports.end(results);
   return haveAllPassed(results) ? ExitCode.success : ExitCode.failed;
 }
 

@@ -31,6 +31,9 @@ const groups = {
     glossary: () => import('./glossary.ts'),
     courses: () => import('./courses.ts'),
   },
+  'Practise troubleshooting:': {
+    incident: () => import('./incident.ts'),
+  },
   'Inject faults and recover:': {
     drill: () => import('./drill.ts'),
     fault: () => import('./fault.ts'),

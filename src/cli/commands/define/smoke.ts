@@ -96,5 +96,15 @@ export function defineCommand(program: Command, bind: Bind): void {
       ).argParser(parseShard),
     )
     .option('--times <file>', 'write the measured outage times to a Markdown file')
+    .addOption(
+      new Option('--incidents', 'test the named incidents (default: all) instead of lessons')
+        .default(false)
+        .conflicts(['by', 'machines', 'provider', 'box', 'memory', 'labs', 'shard', 'times']),
+    )
+    .addOption(
+      new Option('--seed <number>', 'seed that selects the node and the values of each incident')
+        .argParser(parsePositiveInteger)
+        .default(1),
+    )
     .action(bind(async () => (await import('../smoke.ts')).runSmokeCommand));
 }

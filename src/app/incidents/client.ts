@@ -1,0 +1,90 @@
+import type { CheckSpec } from '../../course/checks/index.ts';
+import type { IncidentCluster } from '../../course/incidents/incident.ts';
+import type { SolutionStep } from '../../course/lesson.ts';
+import type { Shell } from '../../lab/machine.ts';
+import { loadShellScript } from '../../util/shell-script.ts';
+
+// A client on the third VM writes a record to the service every two seconds. Its log shows whether
+// the service works, how long it was down, and which records it must still have.
+
+export const CLIENT_MACHINE = 'storage';
+export const CLIENT_LOG = '/var/log/client.log';
+
+/** A request that takes longer than this counts as downtime even if it succeeds. */
+const MAX_REQUEST_SECONDS = 10;
+
+/** Returns the step that installs the client of a cluster. */
+export const buildClientSetup = ({ client }: IncidentCluster): SolutionStep => ({
+  on: [CLIENT_MACHINE],
+  run: loadShellScript('app/incidents/scripts/install-client.sh', {
+    write_script: client.write,
+    read_script: client.read,
+  }),
+});
+
+const buildClientCheck = (description: string, run: string, matches?: string): CheckSpec => ({
+  command: { description, on: CLIENT_MACHINE, run, exit: 0, matches },
+});
+
+const loadCountScript = (): string =>
+  loadShellScript('app/incidents/scripts/count-lost-records.sh');
+
+export const buildRunningCheck = (): CheckSpec =>
+  buildClientCheck('The client is running', 'systemctl is-active client');
+
+export const buildServedCheck = (): CheckSpec =>
+  buildClientCheck(
+    'The service acknowledges the records of the client',
+    loadShellScript('app/incidents/scripts/check-served.sh'),
+  );
+
+export const buildRecordsCheck = (): CheckSpec =>
+  buildClientCheck('The service has every acknowledged record', loadCountScript(), '^lost 0$');
+
+/** A period in which the client was not served. `from` and `until` are ISO 8601 timestamps. */
+export interface ClientOutage {
+  readonly from: string;
+  readonly until: string;
+  /** Excludes any time that the VMs spent in a snapshot. */
+  readonly seconds: number;
+}
+
+/** What the client has experienced. A field is null if it could not be read. */
+export interface ClientReport {
+  readonly outages: readonly ClientOutage[] | null;
+  readonly lostRecords: number | null;
+}
+
+/** Reads the client's outages since a point in time, and counts its lost records. */
+export async function readClientReport(shell: Shell, since: string): Promise<ClientReport> {
+  const [log, count] = await Promise.all([
+    shell.runAsRoot(CLIENT_MACHINE, `cat ${CLIENT_LOG}`),
+    shell.runAsRoot(CLIENT_MACHINE, loadCountScript()),
+  ]);
+  const lost = /^lost (\d+)$/m.exec(count.stdout)?.[1];
+  return {
+    outages: log.exitCode === 0 ? parseOutages(log.stdout, since) : null,
+    lostRecords: lost === undefined ? null : Number(lost),
+  };
+}
+
+/** Merges the failed and slow requests in the client's log into outages that end after `since`. */
+export function parseOutages(log: string, since: string): ClientOutage[] {
+  const outages: ClientOutage[] = [];
+  let wasDown = false;
+  for (const [, time = '', result, , duration] of log.matchAll(/^(\S+) (\w+) (\d+) (\d+)$/gm)) {
+    const untilMs = Date.parse(time);
+    const seconds = Math.min(Number(duration), (untilMs - Date.parse(since)) / 1000);
+    if (!(seconds > 0)) continue;
+    const isDown = result !== 'ok' || Number(duration) > MAX_REQUEST_SECONDS;
+    const previous = isDown && wasDown ? outages.pop() : undefined;
+    if (isDown)
+      outages.push({
+        from: previous?.from ?? new Date(untilMs - seconds * 1000).toISOString(),
+        until: new Date(untilMs).toISOString(),
+        seconds: (previous?.seconds ?? 0) + seconds,
+      });
+    wasDown = isDown;
+  }
+  return outages;
+}

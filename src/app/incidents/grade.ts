@@ -1,0 +1,95 @@
+import { isExpensiveCheck } from '../../course/checks/index.ts';
+import type { Incident } from '../../course/incidents/incident.ts';
+import { readLab, updateLab } from '../../lab/lab.ts';
+import { ExitCode, HalabError } from '../../util/errors.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
+import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
+import { runStep } from '../../util/step.ts';
+import { evaluateTask } from '../session/check.ts';
+import { deleteCheckpoints, restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
+import type { Session } from '../session/session.ts';
+import { type GradingOptions, runFailoverTests } from './failover-tests.ts';
+import { type Grade, gradeVerdicts, listRequirements } from './requirements.ts';
+
+/** How long the inspection waits for a cluster that is still busy. */
+const INSPECTION_TIMEOUT_SECONDS = 45;
+
+const GRADING_CHECKPOINT = 'before-grading';
+
+/**
+ * Grades what can be seen without disturbing the cluster: the service, its records and the
+ * cluster's requirements.
+ * @throws HalabError (exit 130) if the signal aborts.
+ */
+export function inspectRepair(
+  session: Session,
+  incident: Incident,
+  { emit, signal }: GradingOptions,
+): Promise<Grade> {
+  const requirements = listRequirements(incident);
+  const checks = requirements.map(({ check }) => check);
+  const task = {
+    checks: checks.filter((check) => !isExpensiveCheck(check)),
+    expensiveChecks: checks.filter(isExpensiveCheck),
+    timeoutSeconds: INSPECTION_TIMEOUT_SECONDS,
+  };
+  const failure = ({ status }: Grade) => (status === 'passed' ? null : 'not passed');
+  return runStep(emit, { step: 'inspect', title: 'Inspecting the cluster', failure }, async () => {
+    const { passed, verdicts } = await evaluateTask(session, task, { signal });
+    throwIfAborted(signal);
+    const grade = gradeVerdicts(requirements, verdicts);
+    if (passed || grade.status !== 'passed') return grade;
+    return { status: 'unknown', stage: 'service', message: 'The cluster is still changing.' };
+  });
+}
+
+/**
+ * Grades a repair by crashes and switchovers. Unless the repair passes, the VMs are then restored
+ * to how the learner left them. If this process is killed, the next command restores them. The
+ * caller must hold the lab's lock.
+ * @throws HalabError if the VMs cannot be saved or restored, or the signal aborts.
+ */
+export async function testRepair(
+  session: Session,
+  incident: Incident,
+  options: GradingOptions,
+): Promise<Grade> {
+  const { emit } = options;
+  const setPendingRestore = (name: string | null) =>
+    updateLab(readLab(session.lab.state.name), {
+      pendingCheckpoint: name === null ? null : { operation: 'restoring', name },
+    });
+  await deleteCheckpoints(session, [GRADING_CHECKPOINT]);
+  await saveCheckpoint(session, { name: GRADING_CHECKPOINT, lesson: null, builtFrom: null }, emit);
+  setPendingRestore(GRADING_CHECKPOINT);
+  let grade: Grade | null = null;
+  try {
+    grade = await runTestsOrExplain(session, incident, options);
+    return grade;
+  } finally {
+    if (grade?.status === 'passed') setPendingRestore(null);
+    else await restoreCheckpoint(session, GRADING_CHECKPOINT, emit);
+    await deleteCheckpoints(session, [GRADING_CHECKPOINT]);
+  }
+}
+
+/** Runs the failover tests. A failure of the lab gives the grade `unknown`, not `failed`. */
+async function runTestsOrExplain(
+  session: Session,
+  incident: Incident,
+  options: GradingOptions,
+): Promise<Grade> {
+  const getWorstPressure = watchPressure(readPressure);
+  try {
+    const grade = await runFailoverTests(session, incident, options);
+    const overload = describeOverload(getWorstPressure());
+    return grade.status === 'passed' || overload === null
+      ? grade
+      : { ...grade, message: `${grade.message} ${overload}` };
+  } catch (error) {
+    getWorstPressure();
+    if (!(error instanceof HalabError) || error.exitCode === ExitCode.interrupted) throw error;
+    const message = `${error.message} ${error.reason ?? ''}`.trim();
+    return { status: 'unknown', stage: 'switchover', message };
+  }
+}

@@ -1,0 +1,100 @@
+import { type CheckSpec, isExpensiveCheck } from '../../course/checks/index.ts';
+import type { FormattedVerdict } from '../../course/checks/verdict.ts';
+import type { Incident, IncidentCluster } from '../../course/incidents/incident.ts';
+import {
+  buildRecordsCheck,
+  buildRunningCheck,
+  buildServedCheck,
+  CLIENT_MACHINE,
+} from './client.ts';
+
+/** The result of grading a repair. `unknown` means that the repair could not be checked. */
+export type Grade =
+  | { readonly status: 'passed' }
+  | {
+      readonly status: 'failed' | 'unknown';
+      /** The requirement or test that did not pass. It may reveal the cause, so never show it. */
+      readonly stage: string;
+      /** What the learner is told. It describes a symptom, and never the cause. */
+      readonly message: string;
+      /** What the check observed, for the incident's author. It may reveal the cause. */
+      readonly evidence?: string | undefined;
+    };
+
+/** One check of the grading, and the grade that results if it fails. */
+export interface Requirement {
+  readonly check: CheckSpec;
+  readonly stage: string;
+  readonly refusal: string;
+}
+
+/** The stage that verifies the client itself. Without the client, nothing can be graded. */
+const CLIENT_STAGE = 'client';
+
+/** Lists the checks that a working cluster passes, without those that take seconds. */
+export const listHealthChecks = ({ requirements }: IncidentCluster): CheckSpec[] => [
+  buildServedCheck(),
+  ...requirements.flatMap(({ checks }) => checks).filter((check) => !isExpensiveCheck(check)),
+];
+
+/**
+ * Lists what a repair must achieve, in the order in which failures are reported. A requirement that
+ * the cause itself violates comes last and gets the ticket's general refusal.
+ */
+export function listRequirements({ cluster, ticket, violates, resolved }: Incident): Requirement[] {
+  const expand = (stage: string, refusal: string, checks: readonly CheckSpec[]): Requirement[] =>
+    checks.map((check) => ({ check, stage, refusal }));
+  const hidden = cluster.requirements.filter(({ id }) => violates.includes(id));
+  const visible = cluster.requirements.filter(({ id }) => !violates.includes(id));
+  const requirements = [
+    ...expand(
+      CLIENT_STAGE,
+      `The client is not running. Start it on ${CLIENT_MACHINE}: sudo systemctl start client`,
+      [buildRunningCheck()],
+    ),
+    ...expand('service', 'The service does not answer the client.', [buildServedCheck()]),
+    ...expand('records', 'The service does not return every record that it has acknowledged.', [
+      buildRecordsCheck(),
+    ]),
+    ...visible.flatMap(({ id, refusal, checks }) => expand(id, refusal, checks)),
+    ...expand('cause', ticket.unresolved, [...hidden.flatMap(({ checks }) => checks), ...resolved]),
+  ];
+  // This is the order of a task's verdicts.
+  return [
+    ...requirements.filter(({ check }) => !isExpensiveCheck(check)),
+    ...requirements.filter(({ check }) => isExpensiveCheck(check)),
+  ];
+}
+
+/**
+ * Turns verdicts into a grade. A failure takes precedence over an unknown result, because a node
+ * that is down makes many checks unknown.
+ * @param verdicts The verdicts of the first requirements, in the same order.
+ */
+export function gradeVerdicts(
+  requirements: readonly Requirement[],
+  verdicts: readonly Pick<FormattedVerdict, 'status' | 'evidence'>[],
+): Grade {
+  const results = verdicts.flatMap(({ status, evidence }, index) => {
+    const requirement = requirements[index];
+    return requirement === undefined ? [] : { ...requirement, status, evidence };
+  });
+  const worst =
+    results.find(({ status }) => status === 'failed') ??
+    results.find(({ status }) => status === 'unknown');
+  if (worst === undefined) return { status: 'passed' };
+  const { stage, refusal, evidence } = worst;
+  if (worst.status === 'unknown')
+    return {
+      status: 'unknown',
+      stage,
+      message: 'A VM is off or did not respond in time.',
+      evidence,
+    };
+  return {
+    status: stage === CLIENT_STAGE ? 'unknown' : 'failed',
+    stage,
+    message: refusal,
+    evidence,
+  };
+}

@@ -1,0 +1,78 @@
+import type { CheckSpec } from '../../course/checks/index.ts';
+import { resolveMachineNames } from '../../course/checks/machines.ts';
+import { isPassed } from '../../course/checks/verdict.ts';
+import { waitForRecovery } from '../../course/faults/wait-for-recovery.ts';
+import type { IncidentStep } from '../../course/incidents/incident.ts';
+import { HalabError } from '../../util/errors.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
+import type { Session } from '../session/session.ts';
+import { pollChecksUntilStable, type SettleResult } from '../session/settle.ts';
+import { runSteps } from '../session/solve.ts';
+
+/** How long a cluster may take to reach a state, which may involve fencing and a reboot. */
+const SETTLE_TIMEOUT_SECONDS = 240;
+
+/**
+ * Polls until the checks pass, for at most four minutes. Nothing is reported meanwhile, because a
+ * verdict could reveal the cause of an incident.
+ * @throws HalabError (exit 130) if the signal aborts.
+ */
+export async function waitForChecks(
+  { lab, observe, waitForIdle }: Session,
+  checks: readonly CheckSpec[],
+  signal: AbortSignal | undefined,
+): Promise<SettleResult> {
+  const result = await pollChecksUntilStable({
+    observe,
+    checks,
+    machines: lab.machines,
+    labName: lab.state.name,
+    timeoutSeconds: SETTLE_TIMEOUT_SECONDS,
+    waitUntilDeadline: true,
+    expected: 'pass',
+    waitUntilIdle: waitForIdle,
+    signal,
+  });
+  throwIfAborted(signal);
+  return result;
+}
+
+/**
+ * Runs the steps that plant or repair an incident, in order.
+ * @param description The subject of the error message, such as "The repair".
+ * @throws HalabError if a script fails, a wait times out or the signal aborts.
+ */
+export async function runIncidentSteps(
+  session: Session,
+  steps: readonly IncidentStep[],
+  description: string,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  for (const { on, run, 'power-off': off, 'power-on': toStart, 'wait-for': checks } of steps) {
+    throwIfAborted(signal);
+    if (on !== undefined && run !== undefined) {
+      const step = { on: resolveMachineNames(on, session.lab.machines), run };
+      await runSteps(session, [step], description);
+    }
+    if (off !== undefined) await powerOff(session, off);
+    if (toStart !== undefined) await powerOn(session, toStart);
+    if (checks === undefined) continue;
+    const { passed, verdicts } = await waitForChecks(session, checks, signal);
+    if (!passed)
+      throw new HalabError(`${description} timed out while waiting for the cluster.`, {
+        reason: verdicts.find((verdict) => !isPassed(verdict))?.evidence ?? '',
+      });
+  }
+}
+
+/** Cuts a VM's power. */
+export async function powerOff({ provider, connections }: Session, machine: string): Promise<void> {
+  await provider.powerOff(machine);
+  await connections.closeAll(machine);
+}
+
+/** Starts a VM unless the fence device has already done so, and waits until it accepts SSH. */
+export async function powerOn({ lab, provider, shell }: Session, machine: string): Promise<void> {
+  if ((await provider.getStates())[machine] === 'off') await provider.start(machine);
+  await waitForRecovery(shell, machine, { labName: lab.state.name, units: [] }, () => {});
+}

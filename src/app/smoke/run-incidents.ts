@@ -1,0 +1,170 @@
+import type { Flavour } from '../../course/flavours.ts';
+import type { Incident, IncidentStep } from '../../course/incidents/incident.ts';
+import { filterIncidents } from '../../course/incidents/select.ts';
+import { labExists } from '../../lab/lab.ts';
+import { withLock } from '../../lab/lock.ts';
+import { destroyLab } from '../../lab/tear-down.ts';
+import { ExitCode, HalabError } from '../../util/errors.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
+import { runLocally } from '../../util/local-runner.ts';
+import { waitFor } from '../../util/wait.ts';
+import { loadCatalog } from '../incidents/catalog.ts';
+import { runFailoverTests } from '../incidents/failover-tests.ts';
+import { inspectRepair } from '../incidents/grade.ts';
+import { isIncidentLab, readLabOrStub } from '../incidents/incident-lab.ts';
+import { ensureIncidentLab, type PrepareOptions, prepareIncident } from '../incidents/prepare.ts';
+import type { Grade } from '../incidents/requirements.ts';
+import { runIncidentSteps } from '../incidents/steps.ts';
+import { restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
+import type { Session } from '../session/session.ts';
+import type { SmokeResult } from './results.ts';
+
+export interface IncidentSmokeOptions extends PrepareOptions {
+  readonly course: string;
+  readonly flavour: Flavour;
+  readonly seed: number;
+  /** Keeps the lab afterwards, in the state that the last test case left. */
+  readonly keep: boolean;
+  readonly onResult: (result: SmokeResult) => void;
+}
+
+/**
+ * Returns the incidents of a course that the names select, or all of them if there is no name.
+ * @throws HalabError (exit 2) if a name is unknown, or the course has no incidents.
+ */
+export async function selectSmokeIncidents(
+  labName: string,
+  names: readonly string[],
+  options: Pick<IncidentSmokeOptions, 'course' | 'seed'>,
+): Promise<Incident[]> {
+  const all = await loadCatalog(readLabOrStub(labName), options);
+  const filters = names.length === 0 ? [{}] : names.map((name) => ({ name }));
+  return [...new Set(filters.flatMap((filter) => filterIncidents(all, filter)))];
+}
+
+/**
+ * Proves incidents on VMs: the symptom appears, the grading refuses the broken cluster and each
+ * wrong fix, and it accepts the reference repair. The lab is deleted afterwards unless `keep` is set.
+ * @throws HalabError (exit 130) if the signal aborts.
+ */
+export const runIncidentSmoke = (
+  labName: string,
+  incidents: readonly Incident[],
+  options: IncidentSmokeOptions,
+): Promise<void> =>
+  withLock(labName, 'running the smoke test', async () => {
+    const removeLab = () => destroyLab(labName, { run: runLocally, emit: options.emit });
+    if (labExists(labName) && !isIncidentLab(labName)) await removeLab();
+    ensureIncidentLab(labName);
+    try {
+      for (const incident of incidents) await testIncident(labName, incident, options);
+    } finally {
+      if (!options.keep) await removeLab();
+    }
+  });
+
+const PLANTED_CHECKPOINT = 'planted';
+
+async function testIncident(labName: string, incident: Incident, options: IncidentSmokeOptions) {
+  const { emit, signal, flavour } = options;
+  const runCase = createCaseRunner(incident, options);
+  const session = await runCase('the symptom appears', async () => {
+    const prepared = await prepareIncident(labName, incident, options);
+    return [prepared, `Seed ${options.seed}; the service ran on ${incident.primary}.`];
+  });
+  if (session === null) return;
+  await runCase('the grading refuses the broken cluster', async () => {
+    const grade = await inspectRepair(session, incident, options);
+    if (grade.status !== 'failed') throw new HalabError(describeGrade(grade));
+    return [true, describeGrade(grade)];
+  });
+  const isSaved = await runCase('the broken cluster is saved', async () => {
+    await saveCheckpoint(
+      session,
+      { name: PLANTED_CHECKPOINT, lesson: null, builtFrom: null },
+      emit,
+    );
+    return [true, 'Each fix starts from this checkpoint.'];
+  });
+  if (isSaved === null) return;
+  const fixes = [
+    ...incident.wrongFixes.map(({ description, steps, refusedBy }) => ({
+      name: `the grading refuses: ${description}`,
+      steps,
+      refusedBy,
+    })),
+    { name: `the ${flavour} repair passes`, steps: incident.repair[flavour], refusedBy: null },
+  ];
+  for (const [index, { name, ...fix }] of fixes.entries())
+    await runCase(name, async () => {
+      if (index > 0) await restoreCheckpoint(session, PLANTED_CHECKPOINT, emit);
+      const grade = await gradeFix(session, incident, fix, { emit, signal });
+      if (!isExpected(grade, fix.refusedBy))
+        throw new HalabError(`Expected ${fix.refusedBy ?? 'a pass'}. ${describeGrade(grade)}`);
+      return [true, describeGrade(grade)];
+    });
+}
+
+/**
+ * Returns a function that runs one test case and reports its result. A case returns a value and its
+ * evidence, or throws a HalabError. The function returns that value, or null if the case failed.
+ */
+const createCaseRunner =
+  ({ id }: Incident, { onResult, signal }: IncidentSmokeOptions) =>
+  async <Value>(name: string, run: () => Promise<[Value, string]>): Promise<Value | null> => {
+    const startedAt = performance.now();
+    const report = (passed: boolean, detail: string): void =>
+      onResult({
+        lesson: id,
+        name,
+        passed,
+        detail,
+        seconds: (performance.now() - startedAt) / 1000,
+      });
+    try {
+      const [value, evidence] = await run();
+      report(true, evidence);
+      return value;
+    } catch (error) {
+      if (!(error instanceof HalabError) || error.exitCode === ExitCode.interrupted) throw error;
+      throwIfAborted(signal);
+      report(false, `${error.message} ${error.reason ?? ''}`.trim());
+      return null;
+    }
+  };
+
+/** How long a fix may take to have its effect. */
+const FIX_TIMEOUT_MS = 180_000;
+
+/** Applies a fix, gives the cluster time to reach the expected grade, and returns the grade. */
+async function gradeFix(
+  session: Session,
+  incident: Incident,
+  { steps, refusedBy }: { steps: readonly IncidentStep[]; refusedBy: string | null },
+  options: Pick<PrepareOptions, 'emit' | 'signal'>,
+): Promise<Grade> {
+  const { signal } = options;
+  await runIncidentSteps(session, steps, 'The fix', signal);
+  const inspect = async (): Promise<Grade> => {
+    await session.waitForIdle(30);
+    return inspectRepair(session, incident, options);
+  };
+  const poll = async (): Promise<Grade | null> => {
+    const grade = await inspect();
+    return grade.status === 'passed' || isExpected(grade, refusedBy) ? grade : null;
+  };
+  const grade =
+    (await waitFor(poll, { timeoutMs: FIX_TIMEOUT_MS, intervalMs: 3000, signal })) ??
+    (await inspect());
+  return grade.status === 'passed' ? runFailoverTests(session, incident, options) : grade;
+}
+
+const isExpected = (grade: Grade, refusedBy: string | null): boolean =>
+  grade.status === 'passed'
+    ? refusedBy === null
+    : grade.status === 'failed' && grade.stage === refusedBy;
+
+const describeGrade = (grade: Grade): string =>
+  grade.status === 'passed'
+    ? 'The grading passed.'
+    : `The stage "${grade.stage}" is ${grade.status}: ${grade.message}\n${grade.evidence ?? ''}`.trim();

@@ -33,10 +33,10 @@ wrongFixes:
     refusedBy: members
     steps: [{ on: node1, run: "crm_resource --resource {{resource}} --clear" }]
 debrief:
-  evidence: |
-    $ crm_mon -1 --neg-locations
-    Negative Location Constraints:
-      * cli-ban-{{resource}}-on-{{secondary}} prevents {{resource}} from running on {{secondary}}
+  evidence:
+    - on: node1
+      run: crm_mon -1 --include=none,bans
+      output: cli-ban-{{resource}}-on-{{secondary}} prevents {{resource}} from running on {{secondary}}
   cause: |
     `crm_resource --ban` and `--move` work by adding a location constraint, and that constraint
     stays until somebody clears it. It has no visible effect while the service runs on the other node.

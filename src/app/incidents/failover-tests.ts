@@ -1,6 +1,7 @@
 import { getBusyReason } from '../../cluster/idle.ts';
-import { evaluateCheck, isExpensiveCheck } from '../../course/checks/index.ts';
-import { isPassed } from '../../course/checks/verdict.ts';
+import type { ClusterState } from '../../cluster/state.ts';
+import { type CheckSpec, evaluateCheck, isExpensiveCheck } from '../../course/checks/index.ts';
+import { type FormattedVerdict, formatVerdict, isPassed } from '../../course/checks/verdict.ts';
 import type { Incident, IncidentCluster } from '../../course/incidents/incident.ts';
 import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
@@ -22,9 +23,9 @@ export interface GradingOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** How long a takeover may last while the cluster keeps working on it. */
-const TAKEOVER_TIMEOUT_MS = 180_000;
-/** A cluster that has had nothing to do for this long is not going to start the service. */
+/** How long a takeover or a recovery may last while the cluster keeps working on it. */
+const BUSY_TIMEOUT_MS = 240_000;
+/** A cluster that has had nothing to do for this long is not going to recover. */
 const MAX_IDLE_MS = 45_000;
 
 /**
@@ -127,26 +128,45 @@ async function rejoin(session: Session, { switchover }: IncidentCluster, node: s
     await runSteps(session, [{ on: [node], run: switchover.rejoin }], 'The switchover');
 }
 
+/**
+ * Polls the cluster until `isReached` is true for the verdicts of the checks. Gives up early if the
+ * cluster stays idle. Returns the last verdicts, and whether the goal was reached.
+ */
+async function waitWhileBusy(
+  session: Session,
+  checks: readonly CheckSpec[],
+  isReached: (verdicts: FormattedVerdict[], state: ClusterState) => boolean | Promise<boolean>,
+  signal: AbortSignal | undefined,
+): Promise<{ readonly hasReached: boolean; readonly verdicts: readonly FormattedVerdict[] }> {
+  const { machines, state: labState } = session.lab;
+  let idleSince = performance.now();
+  let verdicts: FormattedVerdict[] = [];
+  const poll = async (): Promise<boolean | null> => {
+    await session.waitForIdle(10);
+    const state = await session.observe({ checks, extendedTimeout: true });
+    verdicts = checks.map((check) =>
+      formatVerdict(evaluateCheck(check, state, machines), labState.name),
+    );
+    if (await isReached(verdicts, state)) return true;
+    if (getBusyReason(state) !== null) idleSince = performance.now();
+    return performance.now() - idleSince > scaleTimeout(MAX_IDLE_MS) ? false : null;
+  };
+  const result = await waitFor(poll, { timeoutMs: BUSY_TIMEOUT_MS, intervalMs: 3000, signal });
+  throwIfAborted(signal);
+  return { hasReached: result === true, verdicts };
+}
+
 /** Waits until a node runs the service and has acknowledged a record. Returns whether it does. */
 async function waitForService(
   session: Session,
   node: string,
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
-  const check = buildServedCheck();
-  let idleSince = performance.now();
-  const poll = async (): Promise<boolean | null> => {
-    await session.waitForIdle(10);
-    const state = await session.observe({ checks: [check] });
-    const isServed = isPassed(evaluateCheck(check, state, session.lab.machines));
-    if (isServed && findServiceNode(state) === node && (await isNextRecordAcknowledged(session)))
-      return true;
-    if (getBusyReason(state) !== null) idleSince = performance.now();
-    return performance.now() - idleSince > scaleTimeout(MAX_IDLE_MS) ? false : null;
-  };
-  const result = await waitFor(poll, { timeoutMs: TAKEOVER_TIMEOUT_MS, intervalMs: 2000, signal });
-  throwIfAborted(signal);
-  return result === true;
+  const isServed = async (verdicts: FormattedVerdict[], state: ClusterState): Promise<boolean> =>
+    verdicts.every(isPassed) &&
+    findServiceNode(state) === node &&
+    isNextRecordAcknowledged(session);
+  return (await waitWhileBusy(session, [buildServedCheck()], isServed, signal)).hasReached;
 }
 
 /** The latest line of the client's log may date from before the takeover, so wait for a new one. */
@@ -163,7 +183,7 @@ async function waitForRequirements(
 ): Promise<string | null> {
   const requirements = listRequirements(incident).filter(({ check }) => !isExpensiveCheck(check));
   const checks = requirements.map(({ check }) => check);
-  const { verdicts } = await waitForChecks(session, checks, signal);
+  const { verdicts } = await waitWhileBusy(session, checks, (all) => all.every(isPassed), signal);
   const grade = gradeVerdicts(requirements, verdicts);
   if (grade.status === 'unknown') throw new HalabError(grade.message);
   return grade.status === 'passed' ? null : grade.message;

@@ -95,7 +95,7 @@ function formatDebrief({ title, debrief, repair, wrongFixes }: Incident): string
     `### The cause: ${title}`,
     debrief.cause,
     '### The evidence',
-    formatCodeBlock(debrief.evidence),
+    ...debrief.evidence.map(({ on, run, output }) => formatCodeBlock(`${on}# ${run}\n${output}`)),
     ...(isCommon ? formatRepair('pcs') : flavours.flatMap(formatRepair)),
     '### What does not repair it',
     wrongFixes.map(({ description }) => `- ${description}`).join('\n'),

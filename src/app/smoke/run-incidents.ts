@@ -1,6 +1,8 @@
-import type { Flavour } from '../../course/flavours.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { type Flavour, flavours } from '../../course/flavours.ts';
 import type { Incident, IncidentStep } from '../../course/incidents/incident.ts';
 import { filterIncidents } from '../../course/incidents/select.ts';
+import { findMissingOutput } from '../../course/match-output.ts';
 import { labExists } from '../../lab/lab.ts';
 import { withLock } from '../../lab/lock.ts';
 import { destroyLab } from '../../lab/tear-down.ts';
@@ -73,6 +75,10 @@ async function testIncident(labName: string, incident: Incident, options: Incide
     return [prepared, `Seed ${options.seed}; the service ran on ${incident.primary}.`];
   });
   if (session === null) return;
+  await runCase("the debrief's evidence is on the VMs", async () => [
+    true,
+    await verifyEvidence(session, incident),
+  ]);
   await runCase('the grading refuses the broken cluster', async () => {
     const grade = await inspectRepair(session, incident, options);
     if (grade.status !== 'failed') throw new HalabError(describeGrade(grade));
@@ -87,22 +93,40 @@ async function testIncident(labName: string, incident: Incident, options: Incide
     return [true, 'Each fix starts from this checkpoint.'];
   });
   if (isSaved === null) return;
-  const fixes = [
-    ...incident.wrongFixes.map(({ description, steps, refusedBy }) => ({
-      name: `the grading refuses: ${description}`,
-      steps,
-      refusedBy,
-    })),
-    { name: `the ${flavour} repair passes`, steps: incident.repair[flavour], refusedBy: null },
-  ];
-  for (const [index, { name, ...fix }] of fixes.entries())
-    await runCase(name, async () => {
+  for (const [index, fix] of listFixes(incident, flavour).entries())
+    await runCase(fix.name, async () => {
       if (index > 0) await restoreCheckpoint(session, PLANTED_CHECKPOINT, emit);
       const grade = await gradeFix(session, incident, fix, { emit, signal });
       if (!isExpected(grade, fix.refusedBy))
         throw new HalabError(`Expected ${fix.refusedBy ?? 'a pass'}. ${describeGrade(grade)}`);
       return [true, describeGrade(grade)];
     });
+}
+
+/** A wrong fix or a reference repair, as a test case. */
+interface Fix {
+  readonly name: string;
+  readonly steps: readonly IncidentStep[];
+  /** The stage that must refuse the fix, or null if the fix must pass. */
+  readonly refusedBy: string | null;
+  readonly skipsFailoverTests?: boolean;
+}
+
+/** Lists the fixes to try. The failover tests take minutes, so only one repair undergoes them. */
+function listFixes({ wrongFixes, repair }: Incident, flavour: Flavour): Fix[] {
+  const otherFlavours = flavours.filter(
+    (other) => !isDeepStrictEqual(repair[other], repair[flavour]),
+  );
+  return [
+    ...wrongFixes.map((fix) => ({ ...fix, name: `the grading refuses: ${fix.description}` })),
+    ...otherFlavours.map((other) => ({
+      name: `the ${other} repair passes the inspection`,
+      steps: repair[other],
+      refusedBy: null,
+      skipsFailoverTests: true,
+    })),
+    { name: 'the reference repair passes', steps: repair[flavour], refusedBy: null },
+  ];
 }
 
 /**
@@ -133,6 +157,23 @@ const createCaseRunner =
     }
   };
 
+/**
+ * Runs the commands that a debrief shows, and returns their output.
+ * @throws HalabError if the output differs from the debrief's.
+ */
+async function verifyEvidence({ shell }: Session, { debrief }: Incident): Promise<string> {
+  const outputs: string[] = [];
+  const missing: string[] = [];
+  for (const { on, run, output } of debrief.evidence) {
+    const { stdout } = await shell.runAsRoot(on, `exec 2>&1\n${run}`, { timeoutMs: 60_000 });
+    outputs.push(`${on}# ${run}\n${stdout.trim()}`);
+    missing.push(findMissingOutput(output.split('\n'), stdout) ?? '');
+  }
+  const transcript = outputs.join('\n');
+  if (missing.join('') === '') return transcript;
+  throw new HalabError(`The output lacks: ${missing.join(' ').trim()}\n${transcript}`);
+}
+
 /** How long a fix may take to have its effect. */
 const FIX_TIMEOUT_MS = 180_000;
 
@@ -140,7 +181,7 @@ const FIX_TIMEOUT_MS = 180_000;
 async function gradeFix(
   session: Session,
   incident: Incident,
-  { steps, refusedBy }: { steps: readonly IncidentStep[]; refusedBy: string | null },
+  { steps, refusedBy, skipsFailoverTests = false }: Fix,
   options: Pick<PrepareOptions, 'emit' | 'signal'>,
 ): Promise<Grade> {
   const { signal } = options;
@@ -156,7 +197,8 @@ async function gradeFix(
   const grade =
     (await waitFor(poll, { timeoutMs: FIX_TIMEOUT_MS, intervalMs: 3000, signal })) ??
     (await inspect());
-  return grade.status === 'passed' ? runFailoverTests(session, incident, options) : grade;
+  if (grade.status !== 'passed' || skipsFailoverTests) return grade;
+  return runFailoverTests(session, incident, options);
 }
 
 const isExpected = (grade: Grade, refusedBy: string | null): boolean =>

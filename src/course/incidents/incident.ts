@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { type CheckSpec, checkSchema } from '../checks/index.ts';
-import { machineSelectorSchema, nodesSchema } from '../checks/machine-selector.ts';
+import { machineNames, machineSelectorSchema, nodesSchema } from '../checks/machine-selector.ts';
 import type { Flavour } from '../flavours.ts';
 import { idSchema, LESSON_FORMAT, stepSchema, textSchema } from '../lesson.ts';
 import { levels } from './levels.ts';
@@ -12,6 +12,30 @@ const nodeSchema = nodesSchema.element;
 
 /** The stages of the grading that every cluster has. Requirements add their own ids. */
 export const builtInStages = ['service', 'records', 'cause', 'crash', 'switchover'] as const;
+
+/** The stage that verifies the client itself. Without the client, nothing can be graded. */
+export const CLIENT_STAGE = 'client';
+
+/** The limits on an incident's variables. Lint reads all files once for each value. */
+export const valueLimits = { variables: 10, values: 10, chars: 200 } as const;
+
+const valuesSchema = z
+  .record(
+    z
+      .string()
+      .regex(
+        /^[a-z][a-z0-9_]{0,30}$/,
+        'expected lowercase letters, digits and underscores, starting with a letter; at most 31 characters',
+      ),
+    z
+      .array(textSchema.max(valueLimits.chars, `expected at most ${valueLimits.chars} characters`))
+      .min(1)
+      .max(valueLimits.values, `expected at most ${valueLimits.values} values`),
+  )
+  .refine(
+    (values) => Object.keys(values).length <= valueLimits.variables,
+    `expected at most ${valueLimits.variables} variables`,
+  );
 
 const clusterSchema = z.strictObject({
   /** What a new colleague would be told about the cluster, in Markdown. */
@@ -74,7 +98,7 @@ export const incidentFileSchema = z.strictObject({
   ticket: idSchema,
   level: z.enum(levels),
   /** Template variables, each with the values from which the seed selects one. */
-  values: z.record(z.string().regex(/^[a-z][a-z0-9_]*$/), z.array(textSchema).min(1)).default({}),
+  values: valuesSchema.default({}),
   plant: stepsSchema,
   /** The requirements that the cause itself violates. Their refusals would reveal the cause. */
   violates: z.array(idSchema).default([]),
@@ -99,8 +123,13 @@ export const incidentFileSchema = z.strictObject({
     .array(z.strictObject({ description: textSchema, refusedBy: idSchema, steps: stepsSchema }))
     .min(1),
   debrief: z.strictObject({
-    /** The log lines or command output that point to the cause, as plain text. */
-    evidence: textSchema,
+    /**
+     * Commands whose output points to the cause. In `output`, "..." stands for any text. The smoke
+     * test compares it with the real output.
+     */
+    evidence: z
+      .array(z.strictObject({ on: z.enum(machineNames), run: textSchema, output: textSchema }))
+      .min(1),
     cause: textSchema,
     prevention: textSchema,
     /** A public report of this failure, or the manual that describes it. */

@@ -226,14 +226,17 @@ export function getLessonStatus(
 
 /**
  * Returns the lesson that the learner should work on. This is the most recently selected lesson, if
- * that lesson is unlocked and unfinished. Otherwise it is the first unlocked, unfinished lesson of
- * the course. Returns null if no such lesson is left.
+ * that lesson is unlocked and unfinished. Otherwise it is the next such lesson after it, so that a
+ * learner who started in mid-course continues from there. At the end of the course, the search
+ * starts again at the first lesson. Returns null if no such lesson is left.
  */
 export function getCurrentLesson(course: Course, progress: Progress): Lesson | null {
   const available = course.lessons.filter(({ id }) =>
     ['open', 'started'].includes(getLessonStatus(course, progress, id)),
   );
-  return available.find(({ id }) => id === progress.chosen) ?? available[0] ?? null;
+  const chosenIndex = course.lessons.findIndex(({ id }) => id === progress.chosen);
+  const next = available.find((lesson) => course.lessons.indexOf(lesson) >= chosenIndex);
+  return next ?? available[0] ?? null;
 }
 
 /** Lists the direct and indirect prerequisites of a lesson, in course order. */

@@ -123,6 +123,15 @@ describe('lesson status', () => {
     expect(getCurrentLesson(bothOpen, completeLesson(chosen, service))?.id).toBe('names');
   });
 
+  it('continues after the selected lesson, not at an earlier open one', () => {
+    const independent = ['a', 'b', 'c'].map((id): Lesson => ({ ...names, id }));
+    const [, second = names, third = names] = independent;
+    const loose: Course = { ...course, lessons: independent };
+    const progress = completeLesson(markLessonEntered(createEmptyProgress(), 'b', at), second);
+    expect(getCurrentLesson(loose, progress)?.id).toBe('c');
+    expect(getCurrentLesson(loose, completeLesson(progress, third))?.id).toBe('a');
+  });
+
   it('handles ids such as "constructor"', () => {
     const [task] = names.tasks;
     if (task === undefined) throw new Error('no task');

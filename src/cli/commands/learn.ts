@@ -2,7 +2,12 @@ import { describeActiveFaults } from '../../app/session/active-faults.ts';
 import { type CourseState, openCourseState } from '../../app/session/course-state.ts';
 import type { Lesson } from '../../course/lesson.ts';
 import { pickLesson } from '../../course/pick.ts';
-import { getCurrentTask, getPendingDrills, type Progress } from '../../course/progress.ts';
+import {
+  getCurrentTask,
+  getLessonStatus,
+  getPendingDrills,
+  type Progress,
+} from '../../course/progress.ts';
 import { labExists, readLab } from '../../lab/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -18,7 +23,7 @@ import {
 
 /**
  * Prints a lesson's introduction. If the lab exists, the command also prepares the VMs for the
- * lesson and prints the lesson's next task.
+ * lesson and prints the lesson's next task. A skipped lesson is only printed.
  */
 export async function runLearnCommand(
   global: GlobalOptions,
@@ -29,7 +34,10 @@ export async function runLearnCommand(
   const lesson = pickLesson(labName, courseState.course, courseState.progress(), lessonArg);
   print(renderLesson(courseState.course, lesson, labName));
   print('');
-  if (labExists(labName)) await beginAndPrintNextStep(labName, courseState, lesson);
+  if (getLessonStatus(courseState.course, courseState.progress(), lesson.id) === 'skipped') {
+    print(renderText('You skipped this lesson, and the VMs already have its solution.'));
+    print(`To take it now: ${halabCommand(labName, `reset ${lesson.id}`)}`);
+  } else if (labExists(labName)) await beginAndPrintNextStep(labName, courseState, lesson);
   else
     print(
       renderText(

@@ -97,6 +97,17 @@ describe('a lesson with start commands', () => {
     expect(lab.executedScripts).toEqual(startScripts);
   });
 
+  it('only prints a skipped lesson, and says how to take it', async () => {
+    const at = new Date().toISOString();
+    const skipped = { enteredAt: null, skippedAt: at, tasks: {}, drills: {}, hints: {} };
+    courseState.update((progress) => ({ ...progress, lessons: { late: skipped } }));
+    await runLearn();
+    expect(output).toContain('halab --lab test reset late');
+    expect(output).not.toContain('Check your work');
+    expect(courseState.progress().chosen).toBeNull();
+    expect(lab.calls).toEqual([]);
+  });
+
   it('refuses to run a solution before the lesson has begun', async () => {
     await expect(runSolutionCommand(global, undefined, { run: true })).rejects.toThrow(
       'You have not started the lesson',

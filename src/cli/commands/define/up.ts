@@ -25,7 +25,7 @@ export function defineCommand(program: Command, bind: Bind): void {
     )
     .option(
       '--at <lesson>',
-      'create the lab at the start of this lesson, and skip the earlier lessons',
+      'create the lab at the start of this lesson (a name or number), and skip the lessons that it builds on',
     )
     .addOption(machinesOption())
     .addOption(providerOption())

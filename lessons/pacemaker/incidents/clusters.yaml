@@ -98,3 +98,99 @@ clusters:
         checks:
           - fencing: { proven: false }
           - failover: { skip: [placement, standby, reboot, client] }
+
+  nfs:
+    description: |
+      node1 and node2 run an NFS server at {{vname}} under Pacemaker. The group `files` has a file
+      system on the DRBD resource `r0`, the NFS server, the export and the virtual IP address.
+      storage mounts the export at /mnt/share, and stands for two hundred clients like it.
+    requires: [nfs-on-drbd]
+    setup:
+      - on: storage
+        run: |
+          systemctl stop 'clerk@*'
+          umount /mnt/second
+      - on: nodes
+        run: |
+          sed -i -e 's/disk *{/& fencing resource-and-stonith;/' -e '/meta-disk/r /dev/stdin' /etc/drbd.d/r0.res <<END
+              handlers {
+                  fence-peer          /usr/lib/drbd/crm-fence-peer.sh;
+                  after-resync-target /usr/lib/drbd/crm-unfence-peer.sh;
+              }
+          END
+          drbdadm adjust r0
+      - &enable-at-boot { on: nodes, run: systemctl enable --quiet corosync pacemaker }
+      - &enable-fencing
+        on: node1
+        run: |
+          crm configure <<END
+          primitive fence stonith:fence_virt params serial_device=/dev/ttyS1 pcmk_host_map="node1:halab_node1;node2:halab_node2" op monitor interval=60s
+          rsc_defaults priority=1
+          property stonith-enabled=true priority-fencing-delay=5s
+          commit
+          END
+    client: &nfs-client
+      write: echo "$record" >> /mnt/share/records && sync /mnt/share/records
+      # Direct I/O reads from the server, not from the client's page cache.
+      read: timeout 5 dd if=/mnt/share/records iflag=direct bs=1M status=none
+    switchover: *standby
+    requirements:
+      - *fencing-enabled
+      - *quorum
+      - *managed
+      - *members
+      - *replication
+      - id: resources
+        refusal: The cluster does not run and monitor every part of the service.
+        checks:
+          - *promoted
+          - *data
+          - *vip
+          - &nfsd { resource: { agent: "ocf:heartbeat:nfsserver", started: once } }
+          - &export { resource: { agent: "ocf:heartbeat:exportfs", started: once } }
+          - *no-ignored-failures
+      - *drbd-fencing
+      - *placement
+      - *fence-device
+
+  iscsi:
+    description: |
+      node1 and node2 run an NFS server at {{vname}} under Pacemaker. The group `files` has a file
+      system on an iSCSI disk, the NFS server, the export and the virtual IP address. storage is the
+      iSCSI target. It also mounts the export at /mnt/share.
+    requires: [shared-disk]
+    setup:
+      - on: nodes
+        run: |
+          mkdir -p /etc/nfs.conf.d
+          printf '[nfsd]\ngrace-time=20\nlease-time=10\n' > /etc/nfs.conf.d/cluster.conf
+          systemctl disable --quiet --now nfs-server
+          ! mountpoint --quiet /srv/shared || install --directory --owner nobody /srv/shared/share
+      - *enable-at-boot
+      - *enable-fencing
+      - on: node1
+        run: |
+          crm configure load update - <<END
+          primitive nfsd ocf:heartbeat:nfsserver \
+              params nfsv4_only=true nfs_shared_infodir=/srv/shared/nfs nfs_server_scope={{vname}} \
+              op start timeout=120s op stop timeout=120s op monitor interval=10s timeout=30s
+          primitive share ocf:heartbeat:exportfs \
+              params directory=/srv/shared/share clientspec={{network}}/{{prefix}} options=rw,sync,no_subtree_check fsid=1 \
+              op start timeout=120s op stop timeout=120s op monitor interval=10s timeout=30s
+          group files shared nfsd share vip
+          END
+          crm_resource --wait
+      - on: storage
+        run: mkdir -p /mnt/share && mount -t nfs {{vname}}:/srv/shared/share /mnt/share
+    client: *nfs-client
+    switchover: *standby
+    requirements:
+      - *fencing-enabled
+      - *quorum
+      - *managed
+      - *members
+      - id: resources
+        refusal: The cluster does not run and monitor every part of the service.
+        checks: [*data, *vip, *nfsd, *export, *no-ignored-failures]
+      - *placement
+      - *fence-device

@@ -105,3 +105,23 @@ tickets:
       later the shop on {{primary}} was gone. We have to be able to service one node at a time.
     symptom: [*client-fails]
     unresolved: The shop would stop again as soon as one node leaves.
+  share-errors:
+    title: The clients cannot write to the file server
+    cluster: nfs
+    text: |
+      Since this morning, every client gets errors when it writes to /mnt/share. The cluster shows
+      nothing wrong. Please repair it on the servers: we cannot remount two hundred clients.
+    symptom:
+      - *client-fails
+      - resource: { agent: "ocf:heartbeat:exportfs", started: once }
+    unresolved: The other clients would still get errors.
+  share-hangs:
+    title: The file server went down during planned maintenance
+    cluster: iscsi
+    text: |
+      I put {{primary}} in standby to replace a fan. Since then, every program that touches /mnt/share
+      hangs. The file server had run on {{primary}} for months without any trouble.
+    symptom:
+      - standby: { nodes: ["{{primary}}"] }
+      - mount: { target: /srv/shared, on: nowhere }
+    unresolved: The file server would go down again during the next maintenance.

@@ -16,6 +16,7 @@ import { readRegularFile } from '../util/read-file.ts';
 import { packCourse, unpackCourse } from './archive.ts';
 import { getAddedCoursesDir, getCourseDir, listBuiltInCourses } from './courses.ts';
 import { loadGlossary } from './glossary.ts';
+import { readAllVariants } from './incidents/load.ts';
 import { LessonError, summarizeDiagnostics } from './lint/diagnostic.ts';
 import { loadCourse } from './load.ts';
 
@@ -85,8 +86,8 @@ function readArchive(file: string): Buffer {
 }
 
 /**
- * Verifies that the course in the given directory and its glossary load without errors. The course
- * is loaded twice: once for a lab of two VMs, and once for a lab of three VMs.
+ * Verifies that the course in the given directory, its glossary and its incidents load without
+ * errors. The lessons are loaded twice: once for a lab of two VMs, and once for a lab of three VMs.
  * @throws LessonError with the problems of the first load that fails.
  */
 function assertValidCourse(dir: string): void {
@@ -94,6 +95,10 @@ function assertValidCourse(dir: string): void {
     const lab = createStubLab('any', { machineCount });
     const ids = loadCourse(dir, lab).lessons.map(({ id }) => id);
     loadGlossary(dir, ids, lab.variables);
+    if (machineCount === 2) continue;
+    const source = { courseDir: dir, lessonIds: ids, variables: lab.variables };
+    const { diagnostics } = readAllVariants(source);
+    if (diagnostics.length > 0) throw new LessonError(dir, diagnostics);
   }
 }
 

@@ -5,6 +5,7 @@ import { create, Parser, type ReadEntry } from 'tar';
 import { usageError } from '../util/errors.ts';
 import { halabCommand } from '../util/halab-command.ts';
 import { isCourseName } from './courses.ts';
+import { INCIDENTS_DIR, isIncidentFileName } from './incidents/names.ts';
 
 // A course archive is a tar.gz with one directory that is named after the course. Archives are
 // untrusted, so they are unpacked in memory and only files with known names are returned. Nothing
@@ -19,7 +20,7 @@ export interface CourseFiles {
 
 /** The limit on the unpacked size: ten times the size of the largest course. */
 const MAX_UNPACKED_BYTES = 32 * 1024 * 1024;
-/** Allows for the maximum number of lessons, plus other files that the author keeps with them. */
+/** Allows for the maximum number of lessons and incidents, plus other files of the author. */
 const MAX_ENTRIES = 1000;
 
 /**
@@ -27,7 +28,8 @@ const MAX_ENTRIES = 1000;
  * "lesson.md". The path is relative to the course directory.
  */
 const isCourseFile = (path: string): boolean =>
-  /^((course|glossary)\.yaml|[a-z][a-z0-9-]*\/lesson\.(yaml|md))$/.test(path);
+  /^((course|glossary)\.yaml|[a-z][a-z0-9-]*\/lesson\.(yaml|md))$/.test(path) ||
+  (dirname(path) === INCIDENTS_DIR && isIncidentFileName(path.slice(INCIDENTS_DIR.length + 1)));
 
 /** Packs a course directory into a tar.gz that contains only the files that halab reads. */
 export async function packCourse(dir: string): Promise<Buffer> {

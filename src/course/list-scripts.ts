@@ -1,11 +1,13 @@
 import { shellQuote } from '../util/quote.ts';
+import type { CheckSpec } from './checks/index.ts';
 import { extractCommands } from './extract-commands.ts';
 import { flavours, hasCommonSolution } from './flavours.ts';
+import type { Incident, IncidentCluster, IncidentStep } from './incidents/incident.ts';
 import type { Lesson, SolutionStep } from './lesson.ts';
 
-/** A bash script from a lesson. It runs on the VMs as root, or as a user with sudo rights. */
+/** A bash script from a course. It runs on the VMs as root, or as a user with sudo rights. */
 export interface Script {
-  /** Identifies where in the lesson the script is used. */
+  /** Identifies where in the lesson or incident the script is used. */
   readonly label: string;
   readonly on: string;
   readonly run: string;
@@ -15,11 +17,11 @@ export interface Script {
  * Lists every shell script that a lesson can run on the VMs, so that a user can review the scripts.
  */
 export function listScripts({ start, entry, tasks, drills }: Lesson): Script[] {
-  const commandChecks = [
+  const allChecks = [
     ...entry,
     ...tasks.flatMap(({ checks }) => checks),
     ...drills.flatMap(({ then, never = [], after }) => [...then, ...never, ...after]),
-  ].flatMap(({ command }) => (command === undefined ? [] : [command]));
+  ];
   return [
     ...labelSteps('start', start?.steps ?? []),
     ...tasks.flatMap(({ id, solution, hints, undo }) => [
@@ -39,11 +41,7 @@ export function listScripts({ start, entry, tasks, drills }: Lesson): Script[] {
           : labelSteps(`${id}, redo ${description}`, [{ on, run: redo }])),
       ]),
     ]),
-    ...commandChecks.map(({ description, on, run }) => ({
-      label: description,
-      on: [on].flat().join(' and '),
-      run,
-    })),
+    ...labelChecks(allChecks),
     ...drills.flatMap(({ id, fault, outage, repair }) => [
       ...labelSteps(`${id}, repair`, repair ?? []),
       ...(['run', 'undo'] as const).flatMap((name) => {
@@ -61,3 +59,70 @@ export function listScripts({ start, entry, tasks, drills }: Lesson): Script[] {
 
 const labelSteps = (label: string, steps: readonly SolutionStep[]): Script[] =>
   steps.map(({ on, run }) => ({ label, on: on.join(' and '), run }));
+
+const labelChecks = (checks: readonly CheckSpec[]): Script[] =>
+  checks.flatMap(({ command }) =>
+    command === undefined
+      ? []
+      : labelSteps(command.description, [{ on: [command.on].flat(), run: command.run }]),
+  );
+
+/** The scripts of one lesson, incident or cluster. */
+export interface ScriptGroup {
+  readonly title: string;
+  readonly scripts: readonly Script[];
+}
+
+/**
+ * Lists every shell script that incidents and their clusters can run on the VMs.
+ * @param variants May contain an incident several times, with different values of its variables.
+ */
+export function listIncidentScripts(variants: readonly Incident[]): ScriptGroup[] {
+  const clusters = new Map(variants.map(({ cluster }) => [cluster.id, cluster]));
+  return [
+    ...[...clusters.values()].map((cluster) => ({
+      title: `The cluster "${cluster.id}" of the incidents`,
+      scripts: listClusterScripts(cluster),
+    })),
+    ...[...new Set(variants.map(({ id }) => id))].map((id) => ({
+      title: `The incident "${id}"`,
+      scripts: variants.filter((variant) => variant.id === id).flatMap(listVariantScripts),
+    })),
+  ];
+}
+
+const listClusterScripts = ({
+  setup,
+  client,
+  switchover,
+  requirements,
+}: IncidentCluster): Script[] => [
+  ...labelIncidentSteps('setup', setup),
+  ...Object.entries(client).map(([key, run]) => ({ label: `client, ${key}`, on: 'storage', run })),
+  ...Object.entries(switchover).flatMap(([key, run]) =>
+    run === undefined ? [] : { label: `switchover, ${key}`, on: 'nodes', run },
+  ),
+  ...labelChecks(requirements.flatMap(({ checks }) => checks)),
+];
+
+const listVariantScripts = ({
+  plant,
+  ticket,
+  resolved,
+  repair,
+  wrongFixes,
+  debrief,
+}: Incident): Script[] => [
+  ...labelIncidentSteps('plant', plant),
+  ...labelChecks([...ticket.symptom, ...resolved]),
+  ...labelIncidentSteps('evidence', debrief.evidence),
+  ...flavours.flatMap((flavour) => labelIncidentSteps('repair', repair[flavour])),
+  ...wrongFixes.flatMap(({ steps }) => labelIncidentSteps('wrong fix', steps)),
+];
+
+const labelIncidentSteps = (label: string, steps: readonly IncidentStep[]): Script[] =>
+  steps.flatMap(({ on, run, 'wait-for': checks = [] }) =>
+    on === undefined || run === undefined
+      ? labelChecks(checks)
+      : labelSteps(label, [{ on: [on].flat(), run }]),
+  );

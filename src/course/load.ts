@@ -8,7 +8,8 @@ import { getPackageVersion, lessonsDir } from '../util/paths.ts';
 import { checkSchema, selectorSchema } from './checks/index.ts';
 import { machineSelectorSchema } from './checks/machine-selector.ts';
 import { lintGlossary } from './glossary.ts';
-import { lintIncidents } from './incidents/load.ts';
+import { readAllVariants } from './incidents/load.ts';
+import { explainReservedLessonId } from './incidents/names.ts';
 import {
   type Course,
   courseSchema,
@@ -77,11 +78,11 @@ export function lintCourse(dir: string): Diagnostic[] {
   const diagnostics = [
     ...results.flatMap((result) => result.diagnostics),
     ...lintLessonProse(dir, lessonDirs),
-    ...lintIncidents({
+    ...readAllVariants({
       courseDir: dir,
       lessonIds: [...lessonDirs.keys()],
       variables: createLintTarget(3).variables,
-    }),
+    }).diagnostics,
   ];
   const seen = new Set<string>();
   return sortDiagnostics(diagnostics).filter((diagnostic) => {
@@ -179,6 +180,8 @@ function readCourse(
   }
   const ids = (courseFile?.lessons ?? []).map(parseLessonId);
   for (const [index, name] of ids.entries()) {
+    const reason = explainReservedLessonId(name);
+    if (reason !== null) yaml.report(['lessons', index], reason);
     if (ids.indexOf(name) !== index) {
       yaml.report(
         ['lessons', index],

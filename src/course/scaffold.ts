@@ -6,6 +6,7 @@ import { halabCommand } from '../util/halab-command.ts';
 import { getPackageVersion, lessonsDir, makeDir, packageRoot } from '../util/paths.ts';
 import { formatShellCommand } from '../util/quote.ts';
 import { isCourseName } from './courses.ts';
+import { explainReservedLessonId } from './incidents/names.ts';
 import { parseLessonId } from './lesson.ts';
 import { createReporter, type Diagnostic, formatDiagnostic } from './lint/diagnostic.ts';
 import { readText } from './read-text.ts';
@@ -52,6 +53,8 @@ function assertOutsideInstallation(dir: string): void {
  * @throws HalabError (exit 2) if the id is invalid, the lesson exists, or there is no course.
  */
 export function createLesson(courseDir: string, id: string): string {
+  const reason = explainReservedLessonId(id);
+  if (reason !== null) throw usageError(`Cannot add the lesson: ${reason}.`);
   if (!/^[a-z][a-z0-9-]*$/.test(id)) {
     throw usageError(
       `"${id}" is not a valid lesson id.`,

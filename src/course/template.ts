@@ -18,7 +18,7 @@ export const HALAB_PLACEHOLDER = '{{halab}}';
 /** Variables that are expanded after loading, each with the only places where it may be used. */
 const placeholderScopes: ReadonlyMap<string, string> = new Map([
   [ACTIVE_NODE, 'the `fault` of a drill'],
-  [HALAB_PLACEHOLDER, 'lesson.md, hints and takeaways'],
+  [HALAB_PLACEHOLDER, "lesson.md and a lesson's hints and takeaways"],
 ]);
 
 /**

@@ -19,9 +19,13 @@ export const listCourseChecks = (course: Course): CheckSpec[] =>
  * those units from the VMs. A check may name a unit directly, or name a cluster resource that runs
  * the unit. Each returned name includes its suffix, as in "apache2.service".
  */
-export const listCourseUnits = (course: Course): string[] => [
+export const listCourseUnits = (course: Course): string[] =>
+  listCheckUnits(listCourseChecks(course));
+
+/** Like `listCourseUnits`, for any checks. The checks of an incident belong to no lesson. */
+export const listCheckUnits = (checks: readonly CheckSpec[]): string[] => [
   ...new Set(
-    listCourseChecks(course).flatMap(({ unit, resource }) => [
+    checks.flatMap(({ unit, resource }) => [
       ...(unit === undefined ? [] : [normalizeUnitName(unit.name)]),
       ...(resource === undefined ? [] : getAgentUnits(resource.agent, resource.with)),
     ]),

@@ -26,6 +26,10 @@ const MAX_NODES = 5000;
 const MAX_ALIASES = 100;
 /** More than twice the nesting that a lesson needs. */
 const MAX_DEPTH = 40;
+/** Aliases and variables can multiply the text of a file. This is twice the largest file size. */
+const MAX_EXPANDED_CHARS = 512 * 1024;
+/** What a node counts towards MAX_EXPANDED_CHARS, so that repeated short values count too. */
+const CHARS_PER_NODE = 20;
 
 /** A parsed YAML document and the offsets of its lines. */
 interface ParsedYaml {
@@ -87,12 +91,16 @@ export class YamlFile {
   readonly #report: ReportProblem;
   #lines = new LineCounter();
   #hasReported = false;
+  #expandedChars = 0;
   #document: Document.Parsed | null = null;
 
-  /** Reads and parses the file, and reports YAML errors and unknown variables. */
+  /**
+   * Reads and parses the file, and reports YAML errors and unknown variables.
+   * @param variables For a file that declares variables, a function of its unexpanded content.
+   */
   constructor(
     path: string,
-    variables: LabVariables,
+    variables: LabVariables | ((data: unknown) => LabVariables),
     diagnostics: Diagnostic[],
     read: ReadText,
     parse: ParseYaml = parseYaml,
@@ -118,7 +126,10 @@ export class YamlFile {
       );
       return;
     }
-    this.data = this.#expandVariables(data, variables, []);
+    const allVariables = typeof variables === 'function' ? variables(data) : variables;
+    const expanded = this.#expandVariables(data, allVariables, []);
+    if (this.#expandedChars <= MAX_EXPANDED_CHARS) this.data = expanded;
+    else this.report([], 'the file is too large once its aliases and variables are expanded');
   }
 
   /**
@@ -236,8 +247,10 @@ export class YamlFile {
   }
 
   #expandVariables(value: unknown, variables: LabVariables, path: Path): unknown {
+    this.#expandedChars += CHARS_PER_NODE;
+    if (this.#expandedChars > MAX_EXPANDED_CHARS) return undefined;
     if (typeof value === 'string') {
-      return expandTemplate(
+      const text = expandTemplate(
         value,
         variables,
         getAllowedPlaceholders(path),
@@ -251,6 +264,8 @@ export class YamlFile {
           );
         },
       );
+      this.#expandedChars += Math.max(text.length, value.length);
+      return text;
     }
     if (Array.isArray(value)) {
       return value.map((entry, index) => this.#expandVariables(entry, variables, [...path, index]));

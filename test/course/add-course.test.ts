@@ -19,6 +19,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { packCourse } from '../../src/course/archive.ts';
 import { createLabState, writeLab } from '../../src/lab/lab.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../cli/isolated-halab.ts';
+import { shopDir } from '../fixtures/shop.ts';
 
 const validCourse = fileURLToPath(new URL('../fixtures/lessons/valid', import.meta.url));
 
@@ -398,6 +399,47 @@ describe('an added course', () => {
     expect(code).toBe(0);
     expect(said).toContain('pacemaker:');
     expect(said).toContain('needs halab 99.0.0 or newer');
+  });
+});
+
+describe('a course with incidents', () => {
+  const getPath = (name: string): string => join(course, 'incidents', name);
+  beforeEach(() => {
+    rmSync(course, { recursive: true });
+    cpSync(shopDir, course, { recursive: true });
+  });
+
+  it('is packed and added with its incidents, and shows every script with every value', async () => {
+    writeFileSync(getPath('notes.sh'), 'evil');
+    const file = join(sandbox, 'friday.tar.gz');
+    writeFileSync(file, await packCourse(course));
+    expect(await halab.run('course', 'add', file)).toMatchObject({ code: 0 });
+    expect(readdirSync(join(halab.home, 'courses', 'friday', 'incidents')).sort()).toEqual(
+      readdirSync(join(shopDir, 'incidents')).sort(),
+    );
+    const { output } = await halab.run('course', 'show', 'friday');
+    const scripts = readdirSync(join(shopDir, 'incidents')).flatMap((name) => [
+      ...readFileSync(getPath(name), 'utf8').matchAll(
+        /\b(?:run|write|read|leave|rejoin): ([\w-]+)/g,
+      ),
+    ]);
+    expect(scripts.length).toBeGreaterThan(15);
+    for (const [, script] of scripts) expect(output).toContain(script);
+    for (const value of ['apache', 'address-192.168.56.100', 'data'])
+      expect(output).toContain(`ban ${value}`);
+  });
+
+  it('is rejected if only the last value of a variable makes an incident invalid', async () => {
+    const source = readFileSync(getPath('typo.yaml'), 'utf8');
+    const level = 'level: "{{a}}"\nvalues: { a: [easy, medium, hard, last] }';
+    writeFileSync(getPath('typo.yaml'), source.replace('level: hard', level));
+    expect(await addRejected(await packCourse(course))).toContain('friday/incidents/typo.yaml:4:8');
+  });
+
+  it.each(['incidents', 'incidents/ban.yaml'])('is rejected if %s is a link', async (name) => {
+    renameSync(join(course, name), join(sandbox, 'secret'));
+    symlinkSync(join(sandbox, 'secret'), join(course, name));
+    expect(await addRejected(await packCourse(course))).toContain(`"friday/${name}" is a link`);
   });
 });
 

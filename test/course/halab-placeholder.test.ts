@@ -67,7 +67,7 @@ describe('lint', () => {
 
   it('rejects {{halab}} in a script', () => {
     expect(lintEdited('lesson.yaml', 'run: dust', 'run: "{{halab}} up"')).toEqual([
-      '{{halab}} can be used only in lesson.md, hints and takeaways',
+      "{{halab}} can be used only in lesson.md and a lesson's hints and takeaways",
     ]);
   });
 

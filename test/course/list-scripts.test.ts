@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { getCourseDir, listBuiltInCourses } from '../../src/course/courses.ts';
-import { listScripts } from '../../src/course/list-scripts.ts';
+import { readAllVariants } from '../../src/course/incidents/load.ts';
+import { listIncidentScripts, listScripts } from '../../src/course/list-scripts.ts';
 import { loadCourse } from '../../src/course/load.ts';
 import { createStubLab } from '../../src/lab/lab.ts';
 
@@ -60,4 +61,15 @@ describe.each(
       expect(result).toEqual({ status: 0, output: '' });
     },
   );
+});
+
+it.each(listBuiltInCourses())('the incidents of %s have scripts with valid syntax', (name) => {
+  const lab = createStubLab('test');
+  const courseDir = getCourseDir(name);
+  const lessonIds = loadCourse(courseDir, lab).lessons.map(({ id }) => id);
+  const { incidents } = readAllVariants({ courseDir, lessonIds, variables: lab.variables });
+  const groups = listIncidentScripts(incidents);
+  const scripts = [...new Set(groups.flatMap((group) => group.scripts.map(({ run }) => run)))];
+  const results = checkSyntax(scripts).map((result, index) => ({ ...result, run: scripts[index] }));
+  expect(results.filter(({ status, output }) => status !== 0 || output !== '')).toEqual([]);
 });

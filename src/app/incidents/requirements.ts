@@ -1,6 +1,10 @@
 import { type CheckSpec, isExpensiveCheck } from '../../course/checks/index.ts';
 import type { FormattedVerdict } from '../../course/checks/verdict.ts';
-import type { Incident, IncidentCluster } from '../../course/incidents/incident.ts';
+import {
+  CLIENT_STAGE,
+  type Incident,
+  type IncidentCluster,
+} from '../../course/incidents/incident.ts';
 import {
   buildRecordsCheck,
   buildRunningCheck,
@@ -27,9 +31,6 @@ export interface Requirement {
   readonly stage: string;
   readonly refusal: string;
 }
-
-/** The stage that verifies the client itself. Without the client, nothing can be graded. */
-const CLIENT_STAGE = 'client';
 
 /** Lists the checks that a working cluster passes, without those that take seconds. */
 export const listHealthChecks = ({ requirements }: IncidentCluster): CheckSpec[] => [

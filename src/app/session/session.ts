@@ -11,7 +11,7 @@ import {
   needsFencingHistory,
   needsMembership,
 } from '../../course/checks/index.ts';
-import { listCourseUnits } from '../../course/units.ts';
+import { listCheckUnits, listCourseUnits } from '../../course/units.ts';
 import { type Connections, createSshConnections } from '../../lab/connections.ts';
 import { logEvent } from '../../lab/event-log.ts';
 import type { Lab } from '../../lab/lab.ts';
@@ -114,7 +114,7 @@ export async function createSession(
         await Promise.all(machines.map(({ name }) => ensureConnection(shell, lab, name)));
       const startedAt = performance.now();
       const state = await observe(shell, machines, {
-        units,
+        units: [...units, ...listCheckUnits(checks ?? [])],
         setClocks,
         commandsOnly,
         dc: brief ? dc : null,

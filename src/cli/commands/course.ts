@@ -4,7 +4,9 @@ import { loadLabCourse } from '../../app/session/course-cache.ts';
 import { addCourse, removeCourse } from '../../course/add-course.ts';
 import { packCourse, unpackCourse } from '../../course/archive.ts';
 import { getCourseDir, isCourseName, listCourses } from '../../course/courses.ts';
+import { readAllVariants } from '../../course/incidents/load.ts';
 import { LessonError } from '../../course/lint/diagnostic.ts';
+import { listIncidentScripts, listScripts } from '../../course/list-scripts.ts';
 import { lintCourse } from '../../course/load.ts';
 import { createCourse } from '../../course/scaffold.ts';
 import { createStubLab } from '../../lab/lab.ts';
@@ -54,15 +56,25 @@ export async function runCourseAddCommand(
 /**
  * Prints the scripts that a course can run on the VMs, so that the user can review the scripts. A
  * course can include lessons from halab's built-in courses. The scripts of those lessons are not
- * printed.
+ * printed. The scripts of an incident are printed with each value of its variables.
  */
 export async function runCourseShowCommand(
   _global: GlobalOptions,
   name: string,
 ): Promise<ExitCode> {
   const dir = getCourseDir(name);
-  const { lessons } = await loadLabCourse(createStubLab('any', { course: name }));
-  print(renderScripts(lessons.filter(({ id }) => existsSync(join(dir, id)))));
+  const lab = createStubLab('any', { course: name });
+  const { lessons } = await loadLabCourse(lab);
+  const { incidents, diagnostics } = readAllVariants({
+    courseDir: dir,
+    lessonIds: lessons.map(({ id }) => id),
+    variables: lab.variables,
+  });
+  if (diagnostics.length > 0) throw new LessonError(dir, diagnostics);
+  const lessonScripts = lessons
+    .filter(({ id }) => existsSync(join(dir, id)))
+    .map((lesson) => ({ title: `${lesson.title} (${lesson.id})`, scripts: listScripts(lesson) }));
+  print(renderScripts([...lessonScripts, ...listIncidentScripts(incidents)]));
   return ExitCode.success;
 }
 

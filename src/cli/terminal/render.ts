@@ -7,7 +7,7 @@ import type { FormattedVerdict, VerdictStatus } from '../../course/checks/verdic
 import type { Flavour } from '../../course/flavours.ts';
 import { hasCommonSolution } from '../../course/flavours.ts';
 import type { Course, Drill, Lesson, Task } from '../../course/lesson.ts';
-import { listScripts } from '../../course/list-scripts.ts';
+import type { ScriptGroup } from '../../course/list-scripts.ts';
 import { suggestLargerLab } from '../../course/pick.ts';
 import {
   describeLabShortfall,
@@ -325,18 +325,21 @@ export function renderSolution(
 }
 
 /**
- * Renders every script that the lessons can run on the machines, grouped by lesson. If a lesson
- * runs the same script on the same machines several times, the script is listed only once.
+ * Renders groups of scripts. If a group runs the same script on the same machines several times,
+ * the script is listed only once.
  */
-export function renderScripts(lessons: readonly Lesson[], style: Style = getStdoutStyle()): string {
-  const parts = lessons.flatMap((lesson) => {
-    const all = listScripts(lesson);
-    const unique = all.filter(
-      ({ on, run }, index) =>
-        all.findIndex((script) => script.on === on && script.run === run) === index,
-    );
+export function renderScripts(
+  groups: readonly ScriptGroup[],
+  style: Style = getStdoutStyle(),
+): string {
+  const parts = groups.flatMap(({ title, scripts }) => {
+    const seen = new Set<string>();
+    const unique = scripts.filter(({ on, run }) => {
+      const key = `${on}\n${run}`;
+      return !seen.has(key) && seen.add(key);
+    });
     return [
-      style.bold(stripControlChars(`${lesson.title} (${lesson.id})`)),
+      style.bold(stripControlChars(title)),
       ...unique.map(({ label, on, run }) =>
         [
           wrap(stripControlChars(`${label}, on ${on}:`), style.width),

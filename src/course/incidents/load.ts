@@ -1,24 +1,31 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { LabVariables } from '../../lab/variables.ts';
-import { isExpensiveCheck } from '../checks/index.ts';
 import { createReporter, type Diagnostic, LessonError } from '../lint/diagnostic.ts';
 import { getField, getStrings } from '../lint/rules.ts';
 import { readText } from '../read-text.ts';
+import { expandTemplate } from '../template.ts';
 import { createCachingParser, type ParseYaml, YamlFile } from '../yaml-file.ts';
 import {
   builtInStages,
+  CLIENT_STAGE,
   clustersFileSchema,
   type Incident,
   type IncidentCluster,
-  type IncidentFile,
   incidentFileSchema,
   ticketsFileSchema,
+  valueLimits,
 } from './incident.ts';
+import { INCIDENTS_DIR, isIncidentFileName } from './names.ts';
+import {
+  type DeclaredValues,
+  reportExpensiveChecks,
+  reportInvalidStages,
+  reportInvalidValues,
+  reportInvalidWaits,
+  reportUnknown,
+} from './rules.ts';
 import { pickBySeed } from './seed.ts';
-
-/** The directory of a course that holds its incidents. */
-export const INCIDENTS_DIR = 'incidents';
 
 /** A course whose incidents are loaded for a lab. */
 export interface IncidentSource {
@@ -47,46 +54,67 @@ export function loadIncidents(source: IncidentSource, seed: number): Incident[] 
   return incidents;
 }
 
-/** Lints the incidents of a course with each value of each variable. Problems may be repeated. */
-export function lintIncidents(source: IncidentSource): Diagnostic[] {
+/**
+ * Loads the incidents of a course several times, so that each variable takes each of its values.
+ * Stops after the first round that finds problems.
+ */
+export function readAllVariants(source: IncidentSource): {
+  incidents: Incident[];
+  diagnostics: Diagnostic[];
+} {
   const context: LoadContext = { ...source, diagnostics: [], parse: createCachingParser() };
+  const incidents: Incident[] = [];
   let rounds = 1;
-  for (let round = 0; round < rounds; round += 1)
-    readIncidents(context, (values) => {
-      rounds = Math.min(Math.max(rounds, values.length), MAX_LINTED_VALUES);
-      return values[round % values.length] ?? '';
-    });
-  return context.diagnostics;
+  for (let round = 0; round < rounds && context.diagnostics.length === 0; round += 1)
+    incidents.push(
+      ...readIncidents(context, (values) => {
+        rounds = Math.max(rounds, values.length);
+        return values[round % values.length] ?? '';
+      }),
+    );
+  return { incidents, diagnostics: context.diagnostics };
 }
 
-/** Each value costs one more pass over all files, which a hostile course could exploit. */
-const MAX_LINTED_VALUES = 10;
+/** A larger number would slow down every `halab incident` command. */
+const MAX_INCIDENTS = 100;
 
 function readIncidents(context: LoadContext, selectValue: SelectValue): Incident[] {
   const dir = join(context.courseDir, INCIDENTS_DIR);
-  const ids = listIncidentIds(dir, context.diagnostics);
-  if (ids.length === 0) return [];
+  const names = listYamlFiles(dir, context.diagnostics);
+  if (names.length === 0) return [];
   const primary = selectValue(['node1', 'node2'], 'primary');
-  const nodes = { primary, secondary: primary === 'node1' ? 'node2' : 'node1' };
-  const open = (name: string, variables: object, diagnostics = context.diagnostics): YamlFile => {
-    const path = join(dir, `${name}.yaml`);
-    const allVariables = { ...variables, ...context.variables };
-    return new YamlFile(path, allVariables, diagnostics, readText, context.parse);
-  };
+  const secondary = primary === 'node1' ? 'node2' : 'node1';
+  const variables = { ...context.variables, primary, secondary };
+  const open = (name: string, known: ConstructorParameters<typeof YamlFile>[1]): YamlFile =>
+    new YamlFile(join(dir, `${name}.yaml`), known, context.diagnostics, readText, context.parse);
   // The cluster is saved as an image, so it must not depend on the seed.
-  const clusters = readClusters(open('clusters', {}), context.lessonIds);
-  const ticketsFile = open('tickets', nodes);
+  const clusters = readClusters(open('clusters', context.variables), context.lessonIds);
+  const ticketsFile = open('tickets', variables);
   const tickets = ticketsFile.read(ticketsFileSchema)?.tickets;
-  for (const [id, { cluster }] of Object.entries(tickets ?? {}))
+  for (const [id, { cluster, symptom }] of Object.entries(tickets ?? {})) {
     if (clusters !== null && !clusters.has(cluster))
       reportUnknown(ticketsFile, ['tickets', id, 'cluster'], cluster, [...clusters.keys()]);
+    reportExpensiveChecks(ticketsFile, ['tickets', id, 'symptom'], symptom);
+  }
 
+  const ids = names.filter((name) => name !== 'clusters' && name !== 'tickets');
+  if (ids.length > MAX_INCIDENTS) {
+    const report = createReporter(dir, context.diagnostics);
+    report(`found ${ids.length} incidents; expected at most ${MAX_INCIDENTS}`);
+    return [];
+  }
   return ids.flatMap((id) => {
-    // The file declares variables that it uses itself, so read the declarations first.
-    const values = selectValues(getField(open(id, {}, []).data, 'values'), selectValue);
-    const yaml = open(id, { ...values, ...nodes });
+    let declared: DeclaredValues = [];
+    const yaml = open(id, (data) => {
+      declared = readDeclaredValues(data, variables);
+      const selected = declared.map(([name, values]) => [name, selectValue(values, name)]);
+      return { ...Object.fromEntries(selected), ...variables };
+    });
+    reportInvalidValues(yaml, declared, variables);
     const file = yaml.read(incidentFileSchema);
-    if (file === null || tickets === undefined) return [];
+    if (file === null) return [];
+    reportInvalidWaits(yaml, file);
+    if (tickets === undefined) return [];
     const ticket = Object.hasOwn(tickets, file.ticket) ? tickets[file.ticket] : undefined;
     if (ticket === undefined) reportUnknown(yaml, ['ticket'], file.ticket, Object.keys(tickets));
     const cluster = clusters?.get(ticket?.cluster ?? '');
@@ -105,29 +133,46 @@ function readIncidents(context: LoadContext, selectValue: SelectValue): Incident
   });
 }
 
-function listIncidentIds(dir: string, diagnostics: Diagnostic[]): string[] {
-  if (!existsSync(dir)) return [];
-  const names = readdirSync(dir)
-    .filter((file) => file.endsWith('.yaml'))
+/** Returns the sorted names of the YAML files in a directory, without ".yaml". */
+function listYamlFiles(dir: string, diagnostics: Diagnostic[]): string[] {
+  let files: string[];
+  try {
+    files = readdirSync(dir).filter((file) => /^[^.].*\.ya?ml$/is.test(file));
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    const report = createReporter(dir, diagnostics);
+    if (code === 'ENOTDIR') report('expected a directory with incident files');
+    else if (code !== 'ENOENT') report(`the directory cannot be read: ${message}`);
+    return [];
+  }
+  for (const file of files.filter((candidate) => !isIncidentFileName(candidate))) {
+    const report = createReporter(join(dir, file), diagnostics);
+    report(
+      'expected NAME.yaml, where NAME has up to 60 lowercase letters, digits and hyphens, and starts with a letter',
+    );
+  }
+  return files
+    .filter(isIncidentFileName)
     .map((file) => basename(file, '.yaml'))
-    .filter((name) => name !== 'clusters' && name !== 'tickets');
-  const isValid = (name: string): boolean => /^[a-z][a-z0-9-]*$/.test(name);
-  for (const name of names.filter((candidate) => !isValid(candidate)))
-    createReporter(
-      join(dir, `${name}.yaml`),
-      diagnostics,
-    )('expected a file name of lowercase letters, digits and hyphens, starting with a letter');
-  return names.filter(isValid).sort();
+    .sort();
 }
 
-/** Selects a value for each variable under the key `values`, which may still be invalid. */
-const selectValues = (declared: unknown, selectValue: SelectValue): Record<string, string> =>
-  Object.fromEntries(
-    Object.keys(declared ?? {}).map((name) => {
-      const values = getStrings(declared, name);
-      return [name, values.length === 0 ? '' : selectValue(values, name)];
-    }),
-  );
+/**
+ * Reads the key `values` of a file that has not been validated yet, and expands the built-in
+ * variables in each value. The limits apply here already, because each use repeats a value.
+ */
+function readDeclaredValues(data: unknown, variables: LabVariables): DeclaredValues {
+  const declared = getField(data, 'values');
+  // YamlFile reports the errors, with their positions.
+  const expand = (value: string): string =>
+    expandTemplate(value.trim().slice(0, valueLimits.chars), variables, [], () => undefined);
+  return Object.keys(typeof declared === 'object' ? (declared ?? {}) : {})
+    .slice(0, valueLimits.variables)
+    .map((name) => {
+      const values = getStrings(declared, name).slice(0, valueLimits.values).map(expand);
+      return [name.slice(0, valueLimits.chars), values.length === 0 ? [''] : values];
+    });
+}
 
 function readClusters(
   yaml: YamlFile,
@@ -140,7 +185,7 @@ function readClusters(
     for (const [index, lesson] of requires.entries())
       if (!lessonIds.includes(lesson))
         reportUnknown(yaml, ['clusters', id, 'requires', index], lesson, lessonIds);
-    const stages: string[] = [...builtInStages];
+    const stages: string[] = [CLIENT_STAGE, ...builtInStages];
     for (const [index, requirement] of requirements.entries()) {
       if (stages.includes(requirement.id))
         yaml.report(
@@ -151,27 +196,4 @@ function readClusters(
     }
   }
   return new Map(clusters.map((cluster) => [cluster.id, cluster]));
-}
-
-/** Reports references to requirements and stages that the incident's grading does not have. */
-function reportInvalidStages(yaml: YamlFile, file: IncidentFile, cluster: IncidentCluster): void {
-  const requirements = cluster.requirements.map(({ id }) => id);
-  for (const [index, id] of file.violates.entries())
-    if (!requirements.includes(id)) reportUnknown(yaml, ['violates', index], id, requirements);
-  const stages = [...builtInStages, ...requirements];
-  for (const [index, { refusedBy }] of file.wrongFixes.entries())
-    if (!stages.includes(refusedBy))
-      reportUnknown(yaml, ['wrongFixes', index, 'refusedBy'], refusedBy, stages);
-  for (const [index, step] of file.plant.entries())
-    if (step['wait-for']?.some(isExpensiveCheck))
-      yaml.report(['plant', index, 'wait-for'], 'a step cannot wait for a "failover" check');
-}
-
-function reportUnknown(
-  yaml: YamlFile,
-  path: readonly PropertyKey[],
-  name: string,
-  known: readonly string[],
-): void {
-  yaml.report(path, `unknown name "${name}"; expected one of ${known.join(', ')}`);
 }

@@ -66,6 +66,12 @@ function describeIssue(issue: z.core.$ZodIssue, schema: z.ZodType, data: unknown
             ...toErrors(`${name}: ${omittedCount} more unknown keys are not listed here`),
           ];
     }
+    case 'invalid_key': {
+      const expected = issue.issues[0]?.message ?? issue.message;
+      return [
+        { path, isKey: true, message: `invalid key ${formatValue(path.at(-1))}; ${expected}` },
+      ];
+    }
     case 'invalid_type':
       if (actual === undefined)
         return toErrors(`${name} is missing; expected ${describeType(issue.expected)}`);

@@ -179,26 +179,41 @@ export async function checkRepair(
   await loadOpenAttempt(labName, emit);
   return withLock(labName, 'checking the repair', async () => {
     const current = await loadOpenAttempt(labName, emit);
-    const { incident, attempt } = current;
     const submittedAt = new Date();
-    const at = submittedAt.toISOString();
-    const session = await openSession(labName, emit, { isLocked: true });
-    let grade = await inspectRepair(session, incident, options);
-    if (grade.status === 'passed') {
-      // Read the report now, because the failover tests cause downtime of their own.
-      const report = await readClientReport(session.shell, attempt.startedAt);
-      await options.confirmTests();
-      grade = await testRepair(session, incident, options);
-      if (grade.status === 'passed')
-        return { ...endAttempt(current, { outcome: 'solved', at }, report, emit), grade };
+    try {
+      return await gradeAttempt(current, submittedAt.toISOString(), options);
+    } finally {
+      // An interrupted check is not repair time either. A solved attempt ends at `submittedAt`.
+      const seconds = (Date.now() - submittedAt.getTime()) / 1000;
+      updateAttempt(current, emit, ({ end, gradingSeconds }) =>
+        end === null ? { gradingSeconds: gradingSeconds + seconds } : {},
+      );
     }
-    const refusal = grade.status === 'failed' ? [{ at, message: grade.message }] : [];
-    const updated = updateAttempt(current, emit, ({ refusals, gradingSeconds }) => ({
-      refusals: [...refusals, ...refusal],
-      gradingSeconds: gradingSeconds + (Date.now() - submittedAt.getTime()) / 1000,
-    }));
-    return { ...updated, grade };
   });
+}
+
+async function gradeAttempt(
+  current: IncidentAttempt,
+  at: string,
+  options: CheckOptions,
+): Promise<IncidentAttempt & { readonly grade: Grade }> {
+  const { lab, incident, attempt } = current;
+  const { emit } = options;
+  const session = await openSession(lab.state.name, emit, { isLocked: true });
+  let grade = await inspectRepair(session, incident, options);
+  if (grade.status === 'passed') {
+    // Read the report now, because the failover tests cause downtime of their own.
+    const report = await readClientReport(session.shell, attempt.startedAt);
+    await options.confirmTests();
+    grade = await testRepair(session, incident, options);
+    if (grade.status === 'passed')
+      return { ...endAttempt(current, { outcome: 'solved', at }, report, emit), grade };
+  }
+  const refusal = grade.status === 'failed' ? [{ at, message: grade.message }] : [];
+  const updated = updateAttempt(current, emit, ({ refusals }) => ({
+    refusals: [...refusals, ...refusal],
+  }));
+  return { ...updated, grade };
 }
 
 /**
@@ -209,6 +224,9 @@ export async function giveUp(labName: string, emit: Emit): Promise<IncidentAttem
   await loadOpenAttempt(labName, emit);
   return withLock(labName, 'ending the incident', async () => {
     const current = await loadOpenAttempt(labName, emit);
+    // A killed check leaves the VMs in the middle of a test, whose downtime must not count.
+    if (current.lab.state.pendingCheckpoint !== null)
+      await openSession(labName, emit, { isLocked: true });
     const shell = defaultSessionDeps.createShell(current.lab);
     const report = await readClientReport(shell, current.attempt.startedAt);
     return endAttempt(current, { outcome: 'given-up', at: new Date().toISOString() }, report, emit);

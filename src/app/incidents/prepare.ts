@@ -13,7 +13,7 @@ import { defaultFlavour, findBuildRoute, findImage, type ImageTarget } from '../
 import { startFromImage } from '../images/start-from-image.ts';
 import { ensureHostReady } from '../lifecycle/preflight.ts';
 import { configureLab } from '../lifecycle/up.ts';
-import { getLessonCheckpointName } from '../session/checkpoint-file.ts';
+import { getLessonCheckpointName, readCheckpointFile } from '../session/checkpoint-file.ts';
 import { deleteCheckpoints, restoreCheckpoint } from '../session/checkpoints.ts';
 import { createSession, type Session } from '../session/session.ts';
 import { loadCourseFor } from './catalog.ts';
@@ -124,9 +124,11 @@ async function resetCluster(
   const { emit } = options;
   const lab = updateLab(readLab(labName), { course: target.course.name });
   const image = findImage(lab, target);
-  if (lab.state.complete && image !== null && image.id === readLabImage(lab)?.id) {
+  const name = getLessonCheckpointName(target.lesson.id);
+  // Two clusters with the same scripts share an image, but not the name of its checkpoint.
+  const hasCheckpoint = readCheckpointFile(lab, emit).some((saved) => saved.name === name);
+  if (lab.state.complete && hasCheckpoint && image !== null && image.id === readLabImage(lab)?.id) {
     const session = await createSession(lab, emit);
-    const name = getLessonCheckpointName(target.lesson.id);
     await restoreCheckpoint(session, name, emit);
     const others = session.registeredCheckpoints().filter((saved) => saved.name !== name);
     await deleteCheckpoints(

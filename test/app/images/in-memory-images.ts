@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { ImageContext } from '../../../src/app/images/context.ts';
 import { getBootDirSegments, getCurrentBox } from '../../../src/lab/box/box.ts';
 import type { Image } from '../../../src/lab/image/store.ts';
-import { type Lab, readLab } from '../../../src/lab/lab.ts';
+import { type Lab, type LabState, readLab } from '../../../src/lab/lab.ts';
 import type { Shell } from '../../../src/lab/machine.ts';
 import { toLoopbackAddresses } from '../../../src/lab/ports.ts';
 import type {
@@ -26,14 +26,13 @@ export interface ImageLab {
   readonly events: WorkEvent[];
 }
 
-const names = ['node1', 'node2'];
 const success = { reached: true, exitCode: 0, stdout: '', stderr: '', durationMs: 1 };
 
-export function createImageLab(): ImageLab {
-  const memory = createInMemoryLab({ provider: 'rootless', complete: false, memory: 1 });
+export function createImageLab(state: Partial<LabState> = {}): ImageLab {
+  const memory = createInMemoryLab({ provider: 'rootless', complete: false, memory: 1, ...state });
   const bootDir = join(getRootlessVagrantHome(), ...getBootDirSegments(getCurrentBox().name));
   mkdirSync(bootDir, { recursive: true });
-  for (const name of names) memory.power[name] = 'absent';
+  for (const { name } of memory.lab.machines) memory.power[name] = 'absent';
   memory.hasAgent = true;
   memory.fixture = () =>
     memory.executedScripts.node1?.includes('solve first') ? 'vip-started' : 'bare';
@@ -71,6 +70,7 @@ function logCall(memory: InMemoryLab, call: string): void {
 }
 
 function createImageProvider(memory: InMemoryLab, lab: Lab): MachineProvider {
+  const names = lab.machines.map(({ name }) => name);
   const provider = memory.deps.createProvider(lab);
   const agent: Shell = {
     async runAsRoot(machine, script) {
@@ -85,7 +85,8 @@ function createImageProvider(memory: InMemoryLab, lab: Lab): MachineProvider {
     agent,
     images: createImageOperations(memory, lab),
     changePort: null,
-    getAddresses: async () => toLoopbackAddresses({ node1: 2201, node2: 2202 }),
+    getAddresses: async () =>
+      toLoopbackAddresses(Object.fromEntries(names.map((name, index) => [name, 2201 + index]))),
     async vagrant([verb]) {
       logCall(memory, `vagrant ${verb}`);
       if (verb === 'up') memory.recreate();
@@ -106,6 +107,7 @@ export function readImageScripts({ dir, manifest }: Image, machine = 'node1'): s
 }
 
 function createImageOperations(memory: InMemoryLab, lab: Lab): ImageOperations {
+  const names = lab.machines.map(({ name }) => name);
   const capture = (machineType: string | null): CapturedMachines => {
     logCall(memory, machineType === null ? 'capture the disks' : 'capture the clone');
     const dir = join(lab.dir, `capture-${memory.calls.length}`);

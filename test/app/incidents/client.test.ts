@@ -1,0 +1,81 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { CLIENT_LOG, parseOutages } from '../../../src/app/incidents/client.ts';
+import { loadShellScript } from '../../../src/util/shell-script.ts';
+
+describe('parseOutages', () => {
+  const at = (time: string): string => `2026-01-01T10:${time}.000Z`;
+  const parse = (...lines: string[]) =>
+    parseOutages(lines.map((line) => `2026-01-01T10:${line}\n`).join(''), at('01:00'));
+
+  it('merges consecutive failed and slow requests, and ends an outage at a success', () => {
+    expect(
+      parse(
+        ...['01:02Z ok 1 2', '01:09Z failed 2 7', '01:29Z ok 3 20'],
+        ...['01:31Z ok 4 2', '01:33Z failed 5 2'],
+      ),
+    ).toEqual([
+      { from: at('01:02'), until: at('01:29'), seconds: 27 },
+      { from: at('01:31'), until: at('01:33'), seconds: 2 },
+    ]);
+  });
+
+  it('counts only the time since the ticket', () => {
+    expect(parse('00:56Z failed 1 7', '01:03Z failed 2 7')).toEqual([
+      { from: at('01:00'), until: at('01:03'), seconds: 3 },
+    ]);
+  });
+
+  it('ignores damaged lines, and the time that the VM spent in a snapshot', () => {
+    expect(parse('01:02Z failed 1 2', '01:0', 'xx failed 2 2', '09:00Z failed 3 2')).toEqual([
+      { from: at('01:00'), until: at('09:00'), seconds: 4 },
+    ]);
+  });
+});
+
+// The scripts need bash 5, as on the VMs.
+describe.skipIf(process.platform !== 'linux')('the scripts', () => {
+  const dir = mkdtempSync(join(tmpdir(), 'halab-client-'));
+  afterAll(() => rmSync(dir, { recursive: true }));
+
+  /** Runs a script with temporary files in place of the client's log and its `read` script. */
+  function run(name: string, log: string, read = '') {
+    writeFileSync(join(dir, 'log'), log);
+    writeFileSync(join(dir, 'read'), read);
+    const script = loadShellScript(`app/incidents/scripts/${name}.sh`)
+      .replaceAll(CLIENT_LOG, 'log')
+      .replaceAll('/usr/local/lib/client/', './');
+    return spawnSync('bash', ['-c', script], { cwd: dir, encoding: 'utf8' });
+  }
+
+  const log = 'T ok 1 2\nT failed 2 2\nT ok 3 2\n';
+
+  it.each([
+    ['every acknowledged record is stored', log, 'seq 3', 0],
+    ['only an unacknowledged record is missing', log, 'echo 1; echo 3', 0],
+    ['a record is only part of a stored line', log, 'echo 1; echo 33', 1],
+    ['a crash left NUL bytes in the file', log, String.raw`printf '1\n\0\0%s\n' 3`, 0],
+    ['the service has no records', log, 'true', 2],
+    ['no record was acknowledged', 'T failed 2 2\n', 'echo 2', 0],
+  ])('counts the lost records if %s', (_, clientLog, read, lost) => {
+    expect(run('count-lost-records', clientLog, read)).toMatchObject({
+      status: 0,
+      stdout: `lost ${lost}\n`,
+    });
+  });
+
+  it('prints no count if the records cannot be read', () => {
+    expect(run('count-lost-records', log, 'seq 3; false')).toMatchObject({ status: 1, stdout: '' });
+  });
+
+  it('counts the client as served only if its latest record is acknowledged and recent', () => {
+    const now = Math.round(Date.now() / 1000);
+    // A record from the future stays recent however slow this host is.
+    const recent = `T ok ${now + 3600} 2\n`;
+    const logs = [recent, `${recent}T failed ${now} 2\n`, `T ok ${now - 12} 2\n`, ''];
+    expect(logs.map((text) => run('check-served', text).status)).toEqual([0, 1, 1, 1]);
+  });
+});

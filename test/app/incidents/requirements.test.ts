@@ -1,0 +1,52 @@
+import { assert, expect, it } from 'vitest';
+import { gradeVerdicts, listRequirements } from '../../../src/app/incidents/requirements.ts';
+import { loadShopIncidents } from '../../fixtures/shop.ts';
+
+const [ban, typo] = loadShopIncidents(1);
+assert(ban !== undefined && typo !== undefined);
+
+/** Grades an incident whose stages pass, except for the given ones. */
+const grade = (statuses: Record<string, 'failed' | 'unknown'>, incident = ban) => {
+  const requirements = listRequirements(incident);
+  return gradeVerdicts(
+    requirements,
+    requirements.map(({ stage }) => ({ status: statuses[stage] ?? 'passed', evidence: 'secret' })),
+  );
+};
+
+it('hides the requirement that the cause violates behind the refusal of the ticket', () => {
+  expect(listRequirements(ban).map(({ stage }) => stage)).toEqual([
+    ...['client', 'service', 'records', 'fencing'],
+    ...['cause', 'cause'],
+  ]);
+  expect(grade({ cause: 'failed' })).toMatchObject({ message: 'The shop would go down again.' });
+  expect(grade({ placement: 'failed' }, typo)).toMatchObject({
+    message: 'A constraint bans the shop.',
+  });
+});
+
+it('lists expensive checks last, where their verdicts are', () => {
+  const expensive = { id: 'simulation', refusal: '', checks: [{ failover: { skip: [] } }] };
+  const requirements = [expensive, ...ban.cluster.requirements];
+  const listed = listRequirements({ ...ban, cluster: { ...ban.cluster, requirements } });
+  expect(listed.at(-1)?.stage).toBe('simulation');
+});
+
+it.each([
+  [{}, { status: 'passed' }],
+  [
+    { fencing: 'failed', cause: 'failed' },
+    { status: 'failed', stage: 'fencing' },
+  ],
+  [
+    { service: 'unknown', cause: 'failed' },
+    { status: 'failed', stage: 'cause' },
+  ],
+  [{ records: 'unknown' }, { status: 'unknown', message: expect.not.stringContaining('secret') }],
+  [
+    { client: 'failed', service: 'failed' },
+    { status: 'unknown', stage: 'client' },
+  ],
+] as const)('grades the verdicts %j', (statuses, expected) => {
+  expect(grade(statuses)).toMatchObject(expected);
+});

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Argument, Command, Option } from 'commander';
 import { loadLabCourse } from '../app/session/course-cache.ts';
-import { listCourses } from '../course/courses.ts';
+import { getCourseDir, listCourses } from '../course/courses.ts';
 import { createEmptyProgress, getCurrentLesson, type Progress } from '../course/progress.ts';
 import {
   defaultCourse,
@@ -74,6 +75,7 @@ export const completers: Readonly<Record<string, Completer>> = {
     /[./]/.test(prefix)
       ? completeFiles(line, prefix)
       : listCourses().map((value) => ({ value, description: 'course' })),
+  name: (line) => (line.command.parent?.name() === 'incident' ? completeTickets(line) : []),
   lesson: completeLessons,
   lessons: completeLessons,
   at: completeLessons,
@@ -142,6 +144,19 @@ async function loadSelectedCourse(line: ParsedLine): ReturnType<typeof loadLabCo
 async function completeLessons(line: ParsedLine): Promise<Candidate[]> {
   const { lessons } = await loadSelectedCourse(line);
   return lessons.map(({ id, title }) => ({ value: id, description: title }));
+}
+
+/** Lists the names of the tickets, and never those of the incidents, which reveal their causes. */
+async function completeTickets({ options }: ParsedLine): Promise<Candidate[]> {
+  const { isMap, parseDocument } = await import('yaml');
+  const names = (options.course === undefined ? listCourses() : [options.course])
+    .map((course) => join(getCourseDir(course), 'incidents', 'tickets.yaml'))
+    .filter((file) => existsSync(file))
+    .flatMap((file) => {
+      const tickets = parseDocument(decodeUtf8(readRegularFile(file))).get('tickets');
+      return isMap(tickets) ? tickets.items.map(({ key }) => String(key)) : [];
+    });
+  return [...new Set(names)].map((value) => ({ value, description: 'ticket' }));
 }
 
 /**

@@ -19,7 +19,11 @@ type Dispatch = (
   load: () => Promise<Action>,
   global: GlobalOptions,
   commandArgs: readonly unknown[],
+  isCourseCommand: boolean,
 ) => Promise<void>;
+
+/** The commands that a lab for incidents refuses, because they could reveal or repair the cause. */
+const COURSE_COMMANDS = ['learn', 'lessons', 'check', 'hint', 'solution', 'drill', 'reset'];
 
 /**
  * Parses the command line, runs the command, prints any error, and returns the exit code. Each
@@ -28,7 +32,7 @@ type Dispatch = (
 export async function runCommandLine(argv: readonly string[], version: string): Promise<ExitCode> {
   let exitCode: ExitCode = ExitCode.success;
   const definitions = await loadDefinitions(argv.slice(2));
-  const program = buildProgram(version, definitions, async (load, global, commandArgs) => {
+  const dispatch: Dispatch = async (load, global, commandArgs, isCourseCommand) => {
     // Reject an invalid value before the command changes anything.
     getTimeoutScale();
     const { listCorruptLabs } = await import('../lab/lab.ts');
@@ -36,9 +40,14 @@ export async function runCommandLine(argv: readonly string[], version: string): 
       const { recoverCorruptStates } = await import('../lab/recover-state.ts');
       for (const note of recoverCorruptStates()) process.stderr.write(`${note}\n`);
     }
+    if (isCourseCommand) {
+      const { assertCourseLab } = await import('../app/incidents/incident-lab.ts');
+      assertCourseLab(global.lab);
+    }
     const action = (await load()) as unknown as (...args: unknown[]) => Promise<ExitCode>;
     exitCode = await action(global, ...commandArgs);
-  });
+  };
+  const program = buildProgram(version, definitions, dispatch);
   try {
     // Make the path absolute now, because child halab processes run in other directories.
     if (process.env.HALAB_HOME) process.env.HALAB_HOME = resolve(process.env.HALAB_HOME);
@@ -110,6 +119,9 @@ export function buildProgram(
         load,
         { ...program.opts(), isLabExplicit: program.getOptionValueSource('lab') === 'cli' },
         args.slice(0, -1),
+        program.commands.some(
+          (command) => command === args.at(-1) && COURSE_COMMANDS.includes(command.name()),
+        ),
       );
 
   program.hook('preAction', (_, command) => rejectExcessArguments(command));

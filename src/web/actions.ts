@@ -1,7 +1,10 @@
 import * as z from 'zod/mini';
+import type { IncidentActions } from '../app/incident-actions.ts';
+import { assertCourseLab } from '../app/incidents/incident-lab.ts';
 import type { LabActions } from '../app/lab-actions.ts';
 import { messages } from '../app/live/messages.ts';
 import { flavours } from '../course/flavours.ts';
+import { levels } from '../course/incidents/levels.ts';
 import type { Lesson, Task } from '../course/lesson.ts';
 import {
   assertLessonFitsLab,
@@ -34,6 +37,13 @@ const requestSchemas = {
   begin: z.object({ lesson: z.string(), force: z.optional(z.boolean()) }),
   'plan-reset': lessonRequest,
   reset: z.object({ lesson: z.string(), forget: z.boolean() }),
+  'incident-start': z.object({
+    ticket: z.optional(z.object({ course: z.string(), name: z.string() })),
+    level: z.optional(z.enum(levels)),
+  }),
+  'incident-hint': z.object({}),
+  'incident-check': z.object({ mayDisturb: z.boolean() }),
+  'incident-give-up': z.object({}),
   up: z.object({}),
   down: z.object({}),
   stop: z.object({}),
@@ -45,6 +55,8 @@ export const isActionName = (name: string): name is ActionName =>
 interface ActionRunnerOptions {
   /** Returns the lab's actions. Called for each request, because the lab may have changed. */
   getActions(): Promise<LabActions>;
+  /** Present in a lab for incidents. */
+  readonly incidents?: IncidentActions | undefined;
   /** Called when an action starts or makes progress, and with null when it ends. */
   onProgress(action: ActionView | null): void;
 }
@@ -80,12 +92,15 @@ export class ActionRunner {
     const parsed = requestSchemas[name].safeParse(body);
     if (!parsed.success)
       throw usageError(`The request for the action "${name}" is invalid.`, 'Reload the page.');
+    const actions = await this.options.getActions();
+    // A lesson's verdicts could reveal the cause of an incident, and a reset would repair it.
+    if ('lesson' in parsed.data) assertCourseLab(actions.labName);
     // The cast is safe because the request was parsed with this action's schema.
     const handler = this.handlers[name] as (
       request: unknown,
       actions: LabActions,
     ) => Promise<Actions[ActionName]['response']>;
-    return handler(parsed.data, await this.options.getActions());
+    return handler(parsed.data, actions);
   }
 
   /** The title of the running action, or null if there is none. */
@@ -175,6 +190,30 @@ export class ActionRunner {
       );
       return { reset: true };
     },
+    'incident-start': async ({ ticket, level }) => {
+      const incidents = this.getIncidents();
+      await this.runExclusive('incident-start', messages.actions.startIncident, (emit, signal) =>
+        incidents.start({ ...ticket, level }, emit, signal),
+      );
+      return { started: true };
+    },
+    'incident-hint': async () => {
+      await this.getIncidents().revealHint();
+      return { revealed: true };
+    },
+    'incident-check': async ({ mayDisturb }) => {
+      const incidents = this.getIncidents();
+      return this.runExclusive('incident-check', messages.actions.checkRepair, (emit, signal) =>
+        incidents.check(mayDisturb, emit, signal),
+      );
+    },
+    'incident-give-up': async () => {
+      const incidents = this.getIncidents();
+      await this.runExclusive('incident-give-up', messages.actions.giveUp, () =>
+        incidents.giveUp(),
+      );
+      return { ended: true };
+    },
     up: async (_, actions) => {
       await this.runExclusive('up', messages.actions.up, (emit, signal) =>
         actions.bringUp(emit, signal),
@@ -188,6 +227,12 @@ export class ActionRunner {
       return { down: true };
     },
   };
+
+  private getIncidents(): IncidentActions {
+    const { incidents } = this.options;
+    if (incidents !== undefined) return incidents;
+    throw usageError('This lab is used for a course, so it has no incidents.', 'Reload the page.');
+  }
 
   /**
    * Finds the first failing check of a lesson task. When the learner asks for a hint, the page

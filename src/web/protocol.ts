@@ -1,7 +1,10 @@
 import type { DrillResult } from '../app/drills/run.ts';
+import type { RepairResult } from '../app/incident-actions.ts';
+import type { AttemptView, TicketSummary } from '../app/incidents/views.ts';
 import type { LabView } from '../app/live/lab-view.ts';
 import type { FormattedVerdict } from '../course/checks/verdict.ts';
 import type { Flavour } from '../course/flavours.ts';
+import type { Level } from '../course/incidents/levels.ts';
 import type { LessonStatus } from '../course/progress.ts';
 
 // The API between the web UI's server and its page. This file contains only types, because the page
@@ -19,10 +22,21 @@ export type ServerMessage =
   | { readonly kind: 'course'; readonly course: CourseView }
   /** One lesson. All lessons are sent on connect, so that the user can read any of them. */
   | { readonly kind: 'lesson'; readonly lesson: LessonView }
+  /** Sent instead of the course and its lessons in a lab for incidents. */
+  | { readonly kind: 'incidents'; readonly incidents: IncidentsView }
   /** The action that the server is running for a page, or null if it is idle. */
   | { readonly kind: 'action'; readonly action: ActionView | null }
   /** Sent just before the server closes all sockets. `error` is null for a requested shutdown. */
   | { readonly kind: 'shutdown'; readonly error: ErrorView | null };
+
+/** The texts of an attempt are Markdown from a possibly untrusted course, like a lesson's. */
+export interface IncidentsView {
+  readonly tickets: readonly TicketSummary[];
+  /** The latest attempt, or null if there is none or an incident is being prepared. */
+  readonly attempt: AttemptView | null;
+  /** Why the tickets or the attempt could not be loaded, or null if both were. */
+  readonly error: ErrorView | null;
+}
 
 export interface CourseView {
   readonly title: string;
@@ -192,6 +206,21 @@ export interface Actions {
     request: { readonly lesson: string; readonly forget: boolean };
     response: { readonly reset: true };
   };
+  /**
+   * Prepares an incident, and discards any open attempt. Without `ticket`, any ticket is chosen.
+   * The `incidents` message carries the new attempt, and later its hints and its result.
+   */
+  'incident-start': {
+    request: {
+      readonly ticket?: Pick<TicketSummary, 'course' | 'name'> | undefined;
+      readonly level?: Level | undefined;
+    };
+    response: { readonly started: true };
+  };
+  'incident-hint': { request: Record<string, never>; response: { readonly revealed: true } };
+  /** Grades the repair. The failover tests run only with `mayDisturb`. */
+  'incident-check': { request: { readonly mayDisturb: boolean }; response: RepairResult };
+  'incident-give-up': { request: Record<string, never>; response: { readonly ended: true } };
   /** Starts the VMs from any state. */
   up: { request: Record<string, never>; response: { readonly up: true } };
   /** Shuts the VMs down and keeps their disks. It cannot be stopped once it has started. */

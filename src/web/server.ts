@@ -7,6 +7,7 @@ import { Hono, type MiddlewareHandler } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
 import { secureHeaders } from 'hono/secure-headers';
 import { type WebSocket, WebSocketServer } from 'ws';
+import type { IncidentActions } from '../app/incident-actions.ts';
 import type { LabActions } from '../app/lab-actions.ts';
 import type { LabView } from '../app/live/lab-view.ts';
 import type { Watcher } from '../app/live/leader-election.ts';
@@ -21,6 +22,7 @@ import { ActionRunner, isActionName, ServerBusyError } from './actions.ts';
 import { createAuthMiddleware, getBasePath } from './auth.ts';
 import { Broadcaster } from './broadcaster.ts';
 import { ConnectionPool } from './connection-pool.ts';
+import { createIncidentPublisher } from './incident-publisher.ts';
 import { listen } from './listen.ts';
 import type { ListenAddress } from './listen-address.ts';
 import { enforceRateLimit, type RateLimit, TokenBucket } from './rate-limit.ts';
@@ -55,6 +57,8 @@ const DEBOUNCE_MS = 100;
 interface WebServerOptions {
   readonly lab: Lab;
   readonly courseState: CourseState;
+  /** Present in a lab for incidents, whose page shows them instead of the course. */
+  readonly incidents?: IncidentActions | undefined;
   /** A watcher that is already running. */
   readonly watcher: Watcher;
   readonly shell: Shell;
@@ -89,7 +93,13 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
   const scheme = pem === null ? 'http' : 'https';
   const host = formatUrlHost(address);
   const broadcaster = new Broadcaster();
+  const { incidents, courseState } = options;
+  const publishProgress =
+    incidents === undefined
+      ? createCoursePublisher(courseState, broadcaster)
+      : createIncidentPublisher(incidents, broadcaster);
   const runner = new ActionRunner({
+    incidents,
     getActions: options.getActions,
     onProgress: (action) => broadcaster.publish({ kind: 'action', action }),
   });
@@ -106,10 +116,11 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
     connections,
     broadcaster,
     runner,
+    publishProgress,
   });
   const server = await listen(options.lab.state.name, options.listenAddress, app, sockets);
   server.on('connection', (socket) => connections.add(socket));
-  const stopPublishing = startPublishing(options, broadcaster);
+  const stopPublishing = startPublishing(options.watcher, broadcaster, publishProgress);
   const { port: boundPort } = server.address() as AddressInfo;
   return {
     url: `${scheme}://${host}:${boundPort}/?token=${token}`,
@@ -140,6 +151,8 @@ interface AppDeps {
   readonly connections: ConnectionPool;
   readonly broadcaster: Broadcaster;
   readonly runner: ActionRunner;
+  /** Sends the learner's progress in the course or the incidents, if it has changed. */
+  readonly publishProgress: () => Promise<void> | void;
 }
 
 /**
@@ -148,7 +161,7 @@ interface AppDeps {
  */
 function createApp(
   options: WebServerOptions,
-  { auth, basePath, connections, broadcaster, runner }: AppDeps,
+  { auth, basePath, connections, broadcaster, runner, publishProgress }: AppDeps,
 ): Hono {
   const { lab, pageDir, shell, watcher, clock } = options;
   const requests = new TokenBucket(REQUEST_RATE_LIMIT, clock);
@@ -237,7 +250,10 @@ function createApp(
     async (c) => {
       const actionName = c.req.param('name');
       if (!isActionName(actionName)) return c.notFound();
-      return c.json(await runner.run(actionName, await c.req.json().catch(() => null)));
+      const response = await runner.run(actionName, await c.req.json().catch(() => null));
+      // Otherwise the page would enable its buttons again while it still shows the old state.
+      await publishProgress();
+      return c.json(response);
     },
   );
   app.onError((error, c) => {
@@ -285,24 +301,11 @@ function explainUnavailableShell(
   return power === 'on' ? null : messages.noShellReason[power](name);
 }
 
-/**
- * Sends the lab's status, the course and the learner's progress to all connected browser tabs
- * whenever that data changes.
- * @returns A function that stops the updates.
- */
-function startPublishing(
-  { watcher, courseState }: WebServerOptions,
-  broadcaster: Broadcaster,
-): () => void {
+/** Returns a function that sends the course and its lessons if the progress has changed. */
+function createCoursePublisher(courseState: CourseState, broadcaster: Broadcaster): () => void {
   const { course } = courseState;
   let lastProgressJson = '';
-  const publish = (): void => {
-    const view = watcher.getView();
-    // Leave the timestamps out of the comparison, so that they alone do not trigger a message.
-    broadcaster.publish(
-      { kind: 'lab', lab: view },
-      { ...view, at: null, nextPollAt: view.nextPollAt !== null },
-    );
+  return () => {
     const progress = courseState.progress();
     const progressJson = JSON.stringify(progress);
     if (progressJson === lastProgressJson) return;
@@ -310,6 +313,27 @@ function startPublishing(
     broadcaster.publish({ kind: 'course', course: buildCourseView(course, progress) });
     for (const lesson of course.lessons)
       broadcaster.publish({ kind: 'lesson', lesson: buildLessonView(course, lesson, progress) });
+  };
+}
+
+/**
+ * Sends the lab's status and the learner's progress to all connected browser tabs whenever that
+ * data changes.
+ * @returns A function that stops the updates.
+ */
+function startPublishing(
+  watcher: Watcher,
+  broadcaster: Broadcaster,
+  publishProgress: AppDeps['publishProgress'],
+): () => void {
+  const publish = (): void => {
+    const view = watcher.getView();
+    // Leave the timestamps out of the comparison, so that they alone do not trigger a message.
+    broadcaster.publish(
+      { kind: 'lab', lab: view },
+      { ...view, at: null, nextPollAt: view.nextPollAt !== null },
+    );
+    void publishProgress();
   };
   broadcaster.publish({ kind: 'launch', isStartedByNpm: wasStartedByNpm() });
   broadcaster.publish({ kind: 'action', action: null });

@@ -31,6 +31,12 @@ afterEach(() => {
   rmSync(home, { recursive: true, force: true });
 });
 
+it('completes the tickets of incidents, but not the incidents, whose names reveal the cause', async () => {
+  const names = await listCompletions('incident', 'start', '');
+  expect(names).toContain('failed-switchover');
+  expect(names).not.toContain('leftover-ban');
+});
+
 describe('tab completion', () => {
   it.each([
     [
@@ -185,7 +191,7 @@ it('classifies every argument and option value as completed or free-form', async
     'labs',
     'listen',
     'memory',
-    'name',
+    'seed',
     'shard',
     'timeline',
     'unit',

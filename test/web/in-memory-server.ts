@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createLabActions } from '../../src/app/create-lab-actions.ts';
+import { createIncidentActions } from '../../src/app/incident-actions.ts';
 import { createWatcher, type Watcher } from '../../src/app/live/leader-election.ts';
 import { openCourseState } from '../../src/app/session/course-state.ts';
 import type { LabState } from '../../src/lab/lab.ts';
@@ -79,6 +80,7 @@ export async function serveInMemory(options: InMemoryServerOptions = {}): Promis
     ...{ lab: memory.lab, courseState: await openCourseState('test'), watcher, listenAddress },
     pageDir: options.pageDir ?? page,
     clock: options.clock,
+    incidents: labState?.isForIncidents ? createIncidentActions('test', false) : undefined,
     shell: memory.deps.createShell(memory.lab),
     getActions: async () => createLabActions('test', await openCourseState('test'), memory.deps),
   });

@@ -3,6 +3,7 @@ import type { Finding } from '../../lab/host/findings.ts';
 import type { Machine } from '../../lab/machine.ts';
 import type { PowerState } from '../../lab/providers/provider.ts';
 import { halabCommand } from '../../util/halab-command.ts';
+import { incidentCommand } from '../incidents/incident-lab.ts';
 import type { UnreadableVitals, Vitals } from './vitals.ts';
 
 /** The facts about a lab that `diagnoseLabFacts` examines. */
@@ -60,8 +61,35 @@ function createWarning(
   };
 }
 
-function diagnoseMachine(name: string, { labName, power, state, vitals }: LabFacts): Finding[] {
-  const powerState = power[name] ?? 'absent';
+/**
+ * Reports only the machines of a lab for incidents that are not running. Any other finding could
+ * reveal the cause of the incident.
+ */
+export function diagnoseIncidentLab({
+  labName,
+  machines,
+  power,
+}: Pick<LabFacts, 'labName' | 'machines' | 'power'>): Finding[] {
+  const problems = machines.flatMap(({ name }) => {
+    const powerState = power[name] ?? 'absent';
+    if (powerState !== 'absent') return diagnosePower(labName, name, powerState);
+    return createWarning(
+      'absent',
+      name,
+      'the VM does not exist',
+      'the VM must exist',
+      'Start a new incident, which creates all VMs again.',
+      incidentCommand(labName, 'start'),
+    );
+  });
+  const found = 'halab skips this diagnosis, because it could reveal the cause of an incident';
+  return [
+    ...problems,
+    { id: 'cluster-skipped', title: 'Cluster', status: 'unknown', found, needed: '', fix: null },
+  ];
+}
+
+function diagnosePower(labName: string, name: string, powerState: PowerState): Finding[] {
   if (powerState === 'absent')
     return [
       createWarning(
@@ -97,6 +125,12 @@ function diagnoseMachine(name: string, { labName, power, state, vitals }: LabFac
         halabCommand(labName, 'up'),
       ),
     ];
+  return [];
+}
+
+function diagnoseMachine(name: string, { labName, power, state, vitals }: LabFacts): Finding[] {
+  const powerProblems = diagnosePower(labName, name, power[name] ?? 'absent');
+  if (powerProblems.length > 0) return powerProblems;
   const machine = state.machines[name];
   if (machine?.reachable !== true)
     return [

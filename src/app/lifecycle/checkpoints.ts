@@ -2,7 +2,8 @@ import { withLock } from '../../lab/lock.ts';
 import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { assertCheckpointName } from '../session/checkpoint-file.ts';
+import { incidentCommand, isIncidentLab } from '../incidents/incident-lab.ts';
+import { assertCheckpointName, getLessonCheckpointName } from '../session/checkpoint-file.ts';
 import { deleteCheckpoints, restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
 import { openSession, openSessionWithoutRecovery } from '../session/open.ts';
 
@@ -22,12 +23,20 @@ export async function saveNamedCheckpoint(
   );
 }
 
-/** Restores all VMs from a checkpoint while holding the lab's lock. Progress is not changed. */
+/**
+ * Restores all VMs from a checkpoint while holding the lab's lock. Progress is not changed.
+ * @throws HalabError (exit 2) if the checkpoint holds the cluster from before an incident.
+ */
 export async function restoreNamedCheckpoint(
   labName: string,
   name: string,
   emit: Emit,
 ): Promise<void> {
+  if (isIncidentLab(labName) && name.startsWith(getLessonCheckpointName('')))
+    throw usageError(
+      `The checkpoint "${name}" is from before the incident, so restoring it would remove the cause.`,
+      `Start a new incident instead: ${incidentCommand(labName, 'start')}`,
+    );
   const session = await openSessionWithoutRecovery(labName, emit);
   await withLock(labName, `restoring the checkpoint "${name}"`, () =>
     restoreCheckpoint(session, name, emit),

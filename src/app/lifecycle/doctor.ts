@@ -8,7 +8,7 @@ import { createSshShell } from '../../lab/ssh.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { runLocally } from '../../util/local-runner.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
-import { diagnoseLabFacts } from '../diagnosis/diagnose.ts';
+import { diagnoseIncidentLab, diagnoseLabFacts } from '../diagnosis/diagnose.ts';
 import { diagnoseFailover } from '../diagnosis/failover.ts';
 import { readVitals } from '../diagnosis/vitals.ts';
 import { findOverdueFaults } from '../session/active-faults.ts';
@@ -85,7 +85,7 @@ export function createSwitchFinding(
 
 /**
  * Queries the power state and health of each VM once, and returns the problems found with the
- * virtual switch, the VMs and the cluster.
+ * virtual switch, the VMs and the cluster. The VMs of a lab for incidents are not contacted.
  */
 async function diagnoseMachines(lab: Lab): Promise<Finding[]> {
   const shell = createSshShell(lab, runLocally);
@@ -93,6 +93,13 @@ async function diagnoseMachines(lab: Lab): Promise<Finding[]> {
   const switchFindings = provider.isPrepared()
     ? []
     : [createSwitchFinding(lab.state.name, provider)];
+  if (lab.state.isForIncidents) {
+    const facts = { labName: lab.state.name, machines: lab.machines };
+    return [
+      ...switchFindings,
+      ...diagnoseIncidentLab({ ...facts, power: await provider.getStates() }),
+    ];
+  }
   const [power, state, vitals] = await Promise.all([
     provider.getStates(),
     observe(shell, lab.machines),

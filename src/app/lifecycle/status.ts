@@ -22,7 +22,9 @@ export interface StatusReport {
   readonly lab: Lab;
   readonly pendingStartup: PendingStartup | null;
   readonly machines: readonly MachineStatus[];
-  /** The current lesson, or null if no lesson is left. */
+  /** The ticket of the latest incident, or null if the lab has none. */
+  readonly incident: { readonly title: string; readonly isOpen: boolean } | null;
+  /** The current lesson, or null if no lesson is left or the lab is used for incidents. */
   readonly lesson: Lesson | null;
   readonly task: Task | null;
   readonly checkpointNames: readonly string[];
@@ -63,12 +65,14 @@ export async function collectStatus(labName: string): Promise<StatusReport> {
     };
   });
   const progress = session.progress();
-  const lesson = getCurrentLesson(session.course, progress);
+  const { isForIncidents } = lab.state;
+  const lesson = isForIncidents ? null : getCurrentLesson(session.course, progress);
   const checkpoints = (await tryQuery(session.checkpoints())) ?? session.registeredCheckpoints();
   return {
     lab,
     pendingStartup,
     machines,
+    incident: isForIncidents ? await tryQuery(readIncidentStatus(labName)) : null,
     lesson,
     task: lesson === null ? null : getCurrentTask(lesson, progress),
     checkpointNames: checkpoints.map(({ name }) => name),
@@ -79,6 +83,13 @@ export async function collectStatus(labName: string): Promise<StatusReport> {
     fenceEvents: provider.getFenceEvents(),
     problems,
   };
+}
+
+async function readIncidentStatus(labName: string): Promise<StatusReport['incident']> {
+  // The status of a course lab must not wait for the incident loader to be imported.
+  const { createIncidentActions } = await import('../incident-actions.ts');
+  const attempt = await createIncidentActions(labName, false).readAttempt();
+  return attempt && { title: attempt.title, isOpen: attempt.result === null };
 }
 
 /**

@@ -30,10 +30,13 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { createImageContext } from '../images/context.ts';
 import { defaultFlavour, findBuildRoute, hasImage, type ImageTarget } from '../images/identity.ts';
 import { startFromImage } from '../images/start-from-image.ts';
+import { assertCourseLab, readLabOrStub } from '../incidents/incident-lab.ts';
 import { loadLabCourse } from '../session/course-cache.ts';
 import { type CourseState, loadCourseState } from '../session/course-state.ts';
 import { resetToLessonStart } from '../session/reset.ts';
 import { createSession, type Session } from '../session/session.ts';
+import { describeMissingIncident } from '../session/startup.ts';
+import { isMeantForIncidents } from './lab-purpose.ts';
 import { ensureHostReady } from './preflight.ts';
 
 /** Requested settings of a lab. An omitted setting keeps the lab's current or default value. */
@@ -72,6 +75,8 @@ export const startLab = (
   context: OperationContext & { readonly installMissing: boolean },
 ): Promise<Lab> =>
   withLock(labName, 'starting the lab', async () => {
+    if (settings.at !== undefined) assertCourseLab(labName);
+    assertNoIncidentMissing(labName);
     const box = await importRequestedBox(labName, settings, context);
     if (settings.at !== undefined) await assertCanStartAt(labName, settings.at, settings);
     const lab = configureLab(labName, settings, box);
@@ -80,6 +85,16 @@ export const startLab = (
     await ensureHostReady(lab, { ...context, needsBox });
     return startMachines(lab, context, settings.at);
   });
+
+/**
+ * Checks that a lab for incidents already has its VMs, which only starting an incident can create.
+ * @throws HalabError (exit 3) if it does not.
+ */
+function assertNoIncidentMissing(labName: string): void {
+  if (!isMeantForIncidents(labName) || readLabOrStub(labName).state.complete) return;
+  const { summary, reason, next } = describeMissingIncident(labName);
+  throw new HalabError(summary, { reason, next });
+}
 
 /**
  * Checks the option `--at` before anything is written, so that a mistake leaves no lab behind.
@@ -131,6 +146,7 @@ export async function startMachines(
   context: OperationContext,
   at?: string,
 ): Promise<Lab> {
+  assertNoIncidentMissing(lab.state.name);
   const target = await findImageTarget(lab, at);
   // Select the lesson first, so that `halab reset` leads there too if this is interrupted.
   if (at !== undefined) {

@@ -53,7 +53,8 @@ export interface LabView {
   readonly address: { readonly ip: string; readonly holders: readonly AddressHolder[] };
   /** The machine that pings the virtual IP address once a second, and its results, oldest first. */
   readonly client: { readonly from: string; readonly results: readonly SampleResult[] } | null;
-  readonly position: CoursePosition;
+  /** Null in a lab for incidents, where the verdicts of a task could reveal the cause. */
+  readonly position: CoursePosition | null;
   /** The drill whose fault is currently active. */
   readonly drill: { readonly title: string; readonly since: string } | null;
   readonly lastDrill: (DrillSummary & { readonly title: string }) | null;
@@ -149,7 +150,7 @@ export function buildLabView(input: LabViewInput, now: Date): LabView {
       from: client.from,
       results: client.samples.map(({ result }) => result),
     },
-    position: buildCoursePosition(input),
+    position: labState.isForIncidents ? null : buildCoursePosition(input),
     drill:
       labState.activeFaults.flatMap(({ drill, since }) =>
         drill === null ? [] : [{ title: findDrillTitle(drill, since, input), since }],
@@ -194,7 +195,7 @@ function findDrillTitle(
  */
 export function fillFromPreviousView(current: LabView, previous: LabView): LabView {
   const { polledAt, dcs, resources, drbd, address, position } = previous;
-  const isSameTask = current.position.task?.title === position.task?.title;
+  const isSameTask = current.position?.task?.title === position?.task?.title;
   return {
     ...current,
     polledAt,
@@ -210,7 +211,10 @@ export function fillFromPreviousView(current: LabView, previous: LabView): LabVi
         power: machine.power ?? (current.pausedReason === null ? previousMachine.power : null),
       };
     }),
-    position: { ...current.position, checks: isSameTask ? position.checks : null },
+    position: current.position && {
+      ...current.position,
+      checks: isSameTask ? (position?.checks ?? null) : null,
+    },
   };
 }
 

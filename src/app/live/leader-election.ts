@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Lab } from '../../lab/lab.ts';
+import { type Lab, readLab } from '../../lab/lab.ts';
 import { getPackageVersion } from '../../util/paths.ts';
 import { isOwnedDir } from '../../util/private-dir.ts';
 import { sleepUnlessAborted } from '../../util/wait.ts';
@@ -21,7 +21,8 @@ import { openPollerSession, Poller } from './poller.ts';
 export class Watcher {
   /** Called whenever the view may have changed. */
   onChange: () => void = () => {};
-  private readonly session: Session;
+  private session: Session;
+  private readonly deps: SessionDeps | undefined;
   /** The number of milliseconds that count as one second. Tests lower it to run faster. */
   private readonly secondMs: number;
   private readonly socketPath: string;
@@ -29,7 +30,8 @@ export class Watcher {
   /** The last view of the previous source. It is shown until the new source has polled. */
   private previousView: LabView | null = null;
 
-  constructor(session: Session, secondMs = 1000) {
+  constructor(session: Session, secondMs = 1000, deps?: SessionDeps) {
+    this.deps = deps;
     this.session = session;
     this.secondMs = secondMs;
     this.socketPath = getSocketPath(session.lab);
@@ -85,9 +87,12 @@ export class Watcher {
 
   /**
    * Makes this process the leader: it polls the lab and publishes the view to other halab
-   * processes. Returns when another process takes over or the signal aborts.
+   * processes. Returns when another process takes over, the session is outdated or the signal
+   * aborts.
    */
   private async lead(signal: AbortSignal): Promise<void> {
+    if (this.isSessionOutdated())
+      this.session = await openPollerSession(this.session.lab.state.name, this.deps);
     const replaced = new AbortController();
     const leaderSignal = AbortSignal.any([signal, replaced.signal]);
     const poller = new Poller(this.session, this.secondMs, this.getView().client);
@@ -97,13 +102,35 @@ export class Watcher {
       this.onChange();
     };
     this.setSource(() => poller.getView());
-    const tasks = [poller.watch(leaderSignal), this.publish(() => revision, leaderSignal)];
+    const tasks = [
+      poller.watch(leaderSignal),
+      this.publish(() => revision, leaderSignal),
+      this.waitUntilSessionOutdated(leaderSignal),
+    ];
     try {
       await Promise.race(tasks);
     } finally {
       replaced.abort();
     }
     await Promise.all(tasks);
+  }
+
+  /**
+   * Returns true if the lab has another course, other SSH ports or another accelerator than the
+   * session knows. Starting an incident can change all three. A recreated lab does not count,
+   * because the poller reports it as an error.
+   */
+  private isSessionOutdated(): boolean {
+    const known = this.session.lab.state;
+    const current = readLab(known.name).state;
+    const serialize = ({ course, ports, accelerator }: Lab['state']): string =>
+      JSON.stringify([course, ports, accelerator]);
+    return current.createdAt === known.createdAt && serialize(current) !== serialize(known);
+  }
+
+  private async waitUntilSessionOutdated(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted && !this.isSessionOutdated())
+      await sleepUnlessAborted(this.secondMs, signal);
   }
 
   /**
@@ -167,4 +194,4 @@ export const createWatcher = async (
   name: string,
   deps?: SessionDeps,
   secondMs?: number,
-): Promise<Watcher> => new Watcher(await openPollerSession(name, deps), secondMs);
+): Promise<Watcher> => new Watcher(await openPollerSession(name, deps), secondMs, deps);

@@ -2,6 +2,8 @@ import type { FenceEvent } from '../../lab/providers/provider.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatDuration } from '../../util/time-format.ts';
 import { formatOutageDuration } from '../drills/format-outage.ts';
+import { DEFAULT_INCIDENT_LAB_NAME } from '../incident-lab-name.ts';
+import type { TicketSummary } from '../incidents/views.ts';
 import type { DrillSummary } from './activity.ts';
 import type { HeartbeatView, NodeStatus, ResourceProblem } from './cluster-view.ts';
 
@@ -15,6 +17,7 @@ export const messages = {
   /** The page's `lang` attribute, from which a screen reader chooses its voice. */
   language: 'en',
   skipToLesson: 'Skip to the lesson',
+  skipToIncident: 'Skip to the incident',
   skipToTerminals: 'Skip to the terminals',
   skipToLab: 'Skip to the lab status',
   connecting: 'Connecting to halab …',
@@ -283,6 +286,57 @@ export const messages = {
   confirmShutDownButton: 'Shut down the machines',
   next: (nextStep: string): string => `Next: ${nextStep}`,
 
+  // Incidents. The guided CLI uses some of these too.
+  incidents: {
+    pointer: (): string =>
+      `To practise on a broken cluster, run this in a terminal on the host: ${halabCommand(DEFAULT_INCIDENT_LAB_NAME, 'desk')}`,
+    title: 'Practise on a broken cluster',
+    intro:
+      'halab breaks a working cluster and gives you the ticket of a user. Find the cause and repair it. Incidents run on three VMs of their own, so your course stays as it is.',
+    ticket: 'Ticket',
+    tickets: 'Tickets',
+    severalCauses:
+      'One ticket can have several causes. halab prefers one that you have not solved.',
+    level: 'Level',
+    anyLevel: 'any level',
+    levelOf: (level: string): string => `Level: ${level}`,
+    ticketProgress: ({ course, levels, solved, incidents }: TicketSummary): string =>
+      `${course}; ${levels.join(', ')}; ${solved} of ${incidents} solved`,
+    start: 'Start',
+    startTicket: (title: string): string => `Start: ${title}`,
+    startAny: 'Start any ticket',
+    startAnother: 'Choose another ticket',
+    confirmDiscard: 'Discard the incident that you are working on?',
+    confirmDiscardDetail: 'The new incident replaces the machines, with all your changes on them.',
+    confirmDiscardButton: 'Discard and start',
+    preparing:
+      'The ticket appears when the cluster is ready. The first incident on a cluster takes several minutes, because halab builds that cluster.',
+    elapsed: 'Open for',
+    someOff: 'At least one machine is off.',
+    confirmTests: 'Run the failover tests?',
+    confirmTestsButton: 'Run the tests',
+    results: {
+      passed: 'The incident is resolved.',
+      failed: 'The incident is not resolved yet.',
+      unknown: 'The repair could not be checked, which costs you nothing.',
+    },
+    giveUp: 'Give up',
+    confirmGiveUp: 'End the incident and show its cause?',
+    confirmGiveUpDetail: 'The cluster stays broken, so that you can follow the debrief on it.',
+    confirmGiveUpButton: 'Show the cause',
+    givenUp: 'You gave up. The cluster stays as you left it.',
+    figures: {
+      timeToRepair: 'Time to repair',
+      timeSpent: 'Time spent',
+      downtime: 'Client downtime',
+      lostRecords: 'Records lost',
+      hintsUsed: 'Hints used',
+      unknown: 'unknown',
+    },
+    timeline: 'Timeline',
+    debrief: 'Debrief',
+  },
+
   // Titles of running actions
   actions: {
     check: (task: string): string => `Checking "${task}"`,
@@ -290,6 +344,9 @@ export const messages = {
     drill: (title: string): string => `Running the drill "${title}"`,
     begin: (lesson: string): string => `Starting "${lesson}"`,
     reset: (lesson: string): string => `Resetting to the start of "${lesson}"`,
+    startIncident: 'Starting an incident',
+    checkRepair: 'Checking the repair',
+    giveUp: 'Ending the incident',
     up: 'Starting the machines',
     down: 'Shutting down the machines',
     poll: 'Checking the machines',
@@ -322,6 +379,8 @@ export const messages = {
     lesson: (title: string): string => `Lesson done: ${title}`,
     drill: (title: string, passed: boolean): string =>
       `Drill ${passed ? 'passed' : 'failed'}: ${title}`,
+    ticket: (title: string): string => `New ticket: ${title}`,
+    resolved: (title: string): string => `Incident resolved: ${title}`,
     partitioned: 'The cluster is partitioned.',
     disconnected: 'No connection to halab.',
     reconnected: 'Reconnected to halab.',

@@ -5,6 +5,7 @@ import { observe } from '../../cluster/observe.ts';
 import type { ClusterState, MachineState } from '../../cluster/state.ts';
 import { getRequiredCommands, needsFencingHistory } from '../../course/checks/index.ts';
 import { getReachableMachines } from '../../course/checks/machines.ts';
+import type { Task } from '../../course/lesson.ts';
 import { listCourseUnits } from '../../course/units.ts';
 import { accelerators } from '../../lab/accelerator.ts';
 import { followEvents, getEventLogFile } from '../../lab/event-log.ts';
@@ -18,6 +19,7 @@ import { runLocally } from '../../util/local-runner.ts';
 import { getProcessIdentity } from '../../util/process.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
 import { sleepUnlessAborted } from '../../util/wait.ts';
+import { incidentCommand } from '../incidents/incident-lab.ts';
 import { hasDrillFault } from '../session/active-faults.ts';
 import {
   createSession,
@@ -170,16 +172,23 @@ export class Poller {
    */
   private getPausedReason(): string | null {
     const { lockHolder } = this;
-    const { pendingCheckpoint, complete } = this.lab.state;
+    const { name: labName, pendingCheckpoint, complete, isForIncidents } = this.lab.state;
     const isReady = pendingCheckpoint === null && complete;
-    if (
-      isReady &&
-      (lockHolder === null || this.lab.machines.some(({ name }) => this.isConnected(name)))
-    )
-      return null;
-    return lockHolder === null
-      ? `The machines are only partly set up. To continue, run: ${halabCommand(this.lab.state.name, 'up')}`
-      : `Another halab process is using the lab: ${lockHolder.purpose} (since ${formatTimeOfDay(lockHolder.since)}).`;
+    // In a lab for incidents, the lock holder may be planting the cause, which nobody may watch.
+    const canPollUnderLock =
+      !isForIncidents && this.lab.machines.some(({ name }) => this.isConnected(name));
+    if (isReady && (lockHolder === null || canPollUnderLock)) return null;
+    if (lockHolder !== null)
+      return `Another halab process is using the lab: ${lockHolder.purpose} (since ${formatTimeOfDay(lockHolder.since)}).`;
+    return isForIncidents && !complete
+      ? `No incident is ready. To start one, run: ${incidentCommand(labName, 'start')}`
+      : `The machines are only partly set up. To continue, run: ${halabCommand(labName, 'up')}`;
+  }
+
+  /** Returns the task whose checks each poll collects data for. A lab for incidents has none. */
+  private getTask(): Task | null {
+    const { course, progress } = this.session;
+    return this.lab.state.isForIncidents ? null : getActiveTask(course, progress());
   }
 
   /**
@@ -286,7 +295,7 @@ export class Poller {
     this.rereadLabState();
     const { session, lab, lastPoll } = this;
     if (lastPoll === null) return false;
-    if (lastPoll.task !== getActiveTask(session.course, session.progress())) return true;
+    if (lastPoll.task !== this.getTask()) return true;
     if (!this.scheduler.isIdle() || this.lockHolder !== null || this.getPausedReason() !== null)
       return false;
     const commands = getRequiredCommands(lastPoll.task?.checks ?? [], lab.machines);
@@ -323,7 +332,7 @@ export class Poller {
     if (this.getPausedReason() !== null) return;
     const { session, lab, lastPoll } = this;
     const { course, provider } = session;
-    const task = getActiveTask(course, session.progress());
+    const task = this.getTask();
     const checks = task?.checks ?? [];
     const finishPoll = this.scheduler.startPoll();
     const connected = lab.machines.filter(({ name }) => this.isConnected(name));

@@ -38,16 +38,18 @@ export function describeActiveFaults(
     name,
     activeFaults,
     pendingCheckpoint,
-  }: Pick<LabState, 'name' | 'activeFaults' | 'pendingCheckpoint'>,
+    isForIncidents,
+  }: Pick<LabState, 'name' | 'activeFaults' | 'pendingCheckpoint' | 'isForIncidents'>,
   now: Date,
 ): string[] {
   const undoCommand = halabCommand(name, 'fault --undo');
+  const recoverCommand = halabCommand(name, isForIncidents ? 'up' : 'check');
   const messages: string[] = [];
   if (pendingCheckpoint !== null)
     messages.push(
       pendingCheckpoint.operation === 'saving'
-        ? `Checkpoint "${pendingCheckpoint.name}" is being saved, which pauses the VMs for a few seconds. If the save was interrupted, your work is not lost. To resume the VMs, run: ${halabCommand(name, 'check')}`
-        : `Checkpoint "${pendingCheckpoint.name}" is being restored. If the restore was interrupted, finish it by running: ${halabCommand(name, 'check')}`,
+        ? `Checkpoint "${pendingCheckpoint.name}" is being saved, which pauses the VMs for a few seconds. If the save was interrupted, your work is not lost. To resume the VMs, run: ${recoverCommand}`
+        : `Checkpoint "${pendingCheckpoint.name}" is being restored. If the restore was interrupted, finish it by running: ${recoverCommand}`,
     );
   for (const { kind, machine, since, until, drill } of activeFaults) {
     const byDrill = drill === null ? '' : ` by the drill "${drill}"`;

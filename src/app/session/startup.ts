@@ -3,6 +3,7 @@ import { getLockHolder } from '../../lab/lock.ts';
 import { HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
+import { incidentCommand } from '../incidents/incident-lab.ts';
 
 /** Explains why a lab's VMs cannot be used yet. */
 export interface PendingStartup {
@@ -24,6 +25,7 @@ export interface PendingStartup {
 export function findPendingStartup({ state }: Lab): PendingStartup | null {
   if (state.complete) return null;
   const holder = getLockHolder(state.name);
+  if (holder === null && state.isForIncidents) return describeMissingIncident(state.name);
   if (holder === null)
     return {
       phase: 'incomplete',
@@ -38,6 +40,14 @@ export function findPendingStartup({ state }: Lab): PendingStartup | null {
     next: `Wait until the VMs are up. To follow the progress, run: ${halabCommand(state.name, 'watch')}`,
   };
 }
+
+/** Explains that a lab for incidents has no usable VMs. Only starting an incident creates them. */
+export const describeMissingIncident = (labName: string): PendingStartup => ({
+  phase: 'incomplete',
+  summary: `The lab "${labName}" is not ready.`,
+  reason: 'No incident has been started, or its preparation was interrupted.',
+  next: `Start an incident: ${incidentCommand(labName, 'start')}`,
+});
 
 /**
  * Formats one paragraph that says why a lab is not ready and what to do next. Commands such as

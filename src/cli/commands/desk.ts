@@ -1,6 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createLabActions } from '../../app/create-lab-actions.ts';
+import { createIncidentActions } from '../../app/incident-actions.ts';
+import { ensureIncidentLab } from '../../app/incidents/prepare.ts';
+import { isMeantForIncidents } from '../../app/lifecycle/lab-purpose.ts';
 import { createWatcher } from '../../app/live/leader-election.ts';
 import { openCourseState } from '../../app/session/course-state.ts';
 import { type Lab, readLab } from '../../lab/lab.ts';
@@ -30,7 +33,7 @@ export async function runDeskCommand(
   options: DeskOptions,
 ): Promise<ExitCode> {
   const labName = getLabName(global);
-  const lab = readLab(labName);
+  const lab = isMeantForIncidents(labName) ? ensureIncidentLab(labName) : readLab(labName);
   const pageDir = join(packageRoot, 'dist', 'web', 'page');
   if (!existsSync(join(pageDir, 'index.html')))
     throw new HalabError('The web UI cannot start, because it has not been built yet.', {
@@ -43,6 +46,7 @@ export async function runDeskCommand(
   const server = await startWebServer({
     lab,
     courseState,
+    incidents: lab.state.isForIncidents ? createIncidentActions(labName, global.yes) : undefined,
     watcher,
     pageDir,
     listenAddress,

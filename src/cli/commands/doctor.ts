@@ -49,7 +49,10 @@ export async function runDoctorCommand(
       print(`\nTo fix the problems above, run: ${formatFixCommand(labName, options)}`);
   } else if (findings.some(({ status }) => status === 'unknown')) {
     print('\nNo problems were found on this host, but some requirements could not be checked.');
-  } else if (pendingStartup?.phase === 'starting') {
+  } else if (
+    pendingStartup !== null &&
+    (pendingStartup.phase === 'starting' || lab.state.isForIncidents)
+  ) {
     print(`\nThis host can run a lab. ${formatPendingStartup(pendingStartup)}`);
   } else {
     // The guided course creates a new lab with the default provider; any other needs `up`.

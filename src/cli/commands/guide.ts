@@ -1,16 +1,33 @@
 import { createLabActions } from '../../app/create-lab-actions.ts';
+import { getIncidentLabName } from '../../app/incidents/incident-lab.ts';
+import { isMeantForIncidents } from '../../app/lifecycle/lab-purpose.ts';
 import { openCourseState } from '../../app/session/course-state.ts';
 import type { ExitCode } from '../../util/errors.ts';
+import { DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName } from '../context.ts';
-import { runGuide } from '../terminal/guide/index.ts';
+import type { IncidentContext } from '../terminal/guide/incidents.ts';
+import { runGuide, runIncidentGuide } from '../terminal/guide/index.ts';
+import type { GuideOptions } from '../terminal/guide/options.ts';
 
 /**
- * Starts or resumes the guided course in the terminal. This function is called when the user runs
- * `halab` without a subcommand.
+ * Starts or resumes the guided course in the terminal, or shows the incident menu in a lab for
+ * incidents. This function is called when the user runs `halab` without a subcommand.
  */
 export async function runGuideCommand(global: GlobalOptions): Promise<ExitCode> {
   const labName = getLabName(global);
-  return runGuide(createLabActions(labName, await openCourseState(labName)), {
-    yes: global.yes,
-  });
+  const options = { yes: global.yes };
+  if (isMeantForIncidents(labName)) return runIncidentGuide(await openIncidents(labName, options));
+  return runGuide(createLabActions(labName, await openCourseState(labName)), options, () =>
+    openIncidents(getIncidentLabName(DEFAULT_LAB_NAME), options),
+  );
+}
+
+async function openIncidents(labName: string, options: GuideOptions): Promise<IncidentContext> {
+  // The guided course must not wait for the incident loader to be imported.
+  const { createIncidentActions } = await import('../../app/incident-actions.ts');
+  return {
+    incidents: createIncidentActions(labName, options.yes),
+    lab: createLabActions(labName, await openCourseState(labName)),
+    options,
+  };
 }

@@ -1,3 +1,5 @@
+import { incidentCommand } from '../../app/incidents/incident-lab.ts';
+import { isMeantForIncidents } from '../../app/lifecycle/lab-purpose.ts';
 import { collectStatus, type StatusReport } from '../../app/lifecycle/status.ts';
 import { describeActiveFaults } from '../../app/session/active-faults.ts';
 import { formatPendingStartup } from '../../app/session/startup.ts';
@@ -21,9 +23,11 @@ export async function runStatusCommand(
 ): Promise<ExitCode> {
   const labName = getLabName(global);
   if (!labExists(labName)) {
+    const command = isMeantForIncidents(labName)
+      ? incidentCommand(labName, 'start')
+      : halabCommand(labName, 'up');
     if (options.json) printJson({ lab: labName, exists: false });
-    else
-      print(`There is no lab named "${labName}" yet. To create it: ${halabCommand(labName, 'up')}`);
+    else print(`There is no lab named "${labName}" yet. To create it: ${command}`);
     return ExitCode.success;
   }
   const report = await collectStatus(labName);
@@ -43,6 +47,7 @@ function toJson(report: StatusReport): object {
     machines: report.machines,
     lesson: report.lesson?.id ?? null,
     task: report.task?.id ?? null,
+    ...(state.isForIncidents ? { incident: report.incident } : {}),
     activeFaults: state.activeFaults,
     pendingCheckpoint: state.pendingCheckpoint,
     checkpoints: report.checkpointNames,
@@ -56,10 +61,9 @@ function toJson(report: StatusReport): object {
 }
 
 function formatStatus(report: StatusReport): string {
-  const { lab, pendingStartup, lesson, task, checkpointSizeBytes } = report;
+  const { lab, pendingStartup, checkpointSizeBytes } = report;
   const { usesQemu, canRemoveWithoutVagrant } = getProviderDefinition(lab);
   const accelerator = usesQemu ? ` (${accelerators[lab.state.accelerator].title})` : '';
-  const nextTask = task === null ? '' : `, next task: ${task.title}`;
   const diskNote = canRemoveWithoutVagrant ? '' : '; the hypervisor stores the VM disks elsewhere';
   const checkpointSize =
     checkpointSizeBytes === null
@@ -79,12 +83,9 @@ function formatStatus(report: StatusReport): string {
       ...(pendingStartup === null
         ? []
         : [['State', formatPendingStartup(pendingStartup)] as const]),
-      [
-        'Lesson',
-        lesson === null
-          ? 'none (no lessons remain to be done in this lab)'
-          : `${lesson.title}${nextTask}`,
-      ],
+      lab.state.isForIncidents
+        ? ['Incident', formatIncident(report)]
+        : ['Lesson', formatLesson(report)],
       ['Disk', `${formatMegabytes(report.diskBytes)} in ${lab.dir}${diskNote}`],
       ['Checkpoints', `${report.checkpointNames.length}${checkpointSize}`],
       ['Fence device', formatFenceDeviceStatus(report)],
@@ -92,6 +93,16 @@ function formatStatus(report: StatusReport): string {
       ...report.problems.map((text) => ['Problem', text] as const),
     ],
   });
+}
+
+function formatIncident({ incident }: StatusReport): string {
+  if (incident === null) return 'none';
+  return incident.isOpen ? incident.title : `${incident.title} (over)`;
+}
+
+function formatLesson({ lesson, task }: StatusReport): string {
+  if (lesson === null) return 'none (no lessons remain to be done in this lab)';
+  return task === null ? lesson.title : `${lesson.title}, next task: ${task.title}`;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { incidentCommand } from '../../app/incidents/incident-lab.ts';
 import { type LabSettings, startLab } from '../../app/lifecycle/up.ts';
 import { openSession } from '../../app/session/open.ts';
 import type { Session } from '../../app/session/session.ts';
@@ -38,7 +39,11 @@ export async function runUpCommand(
   else {
     if (settings.at !== undefined) print(describeStart(session, settings.at));
     print(`Log in to a VM: ${halabCommand(labName, 'shell node1')}`);
-    print(`Start the guided course: ${halabCommand(labName)}`);
+    print(
+      lab.state.isForIncidents
+        ? `Show the current incident: ${incidentCommand(labName, 'show')}`
+        : `Start the guided course: ${halabCommand(labName)}`,
+    );
   }
   return ExitCode.success;
 }

@@ -239,6 +239,7 @@ function renderClientPings({ client, address }: LabView, style: Style): string[]
  * checks.
  */
 function renderCurrentTask({ lab, position }: LabView, style: Style, detail: Detail): string[] {
+  if (position === null) return [];
   const isCompact = detail !== 'full';
   const { lesson, task, checks, nextCommand } = position;
   if (lesson === null) return [messages.noLessonsLeft];

@@ -96,9 +96,10 @@ export class WatchScreen {
     const rows = terminal.rows - 2;
     const lines = renderLabView(pausedView ?? this.deps.getView(), style, rows);
     const pause = pausedView === null ? 'p: pause' : 'p: resume';
+    const lessonKeys = this.hasLessons() ? ['c: check', 'h: hint', 'd: drill'] : [];
     const keys =
       this.drill === null
-        ? ['c: check', 'h: hint', 'd: drill', 'l: log', pause, 'q: quit']
+        ? [...lessonKeys, 'l: log', pause, 'q: quit']
         : ['Drill running', 'l: log', pause, 'q: stop the drill and quit'];
     const footer = prompt?.text ?? keys.join(` ${style.symbols.separator} `);
     terminal.draw([
@@ -109,13 +110,20 @@ export class WatchScreen {
   }
 
   private onKey(key: string): void {
-    const bindings = this.prompt?.bindings ?? this.keys;
+    const bindings = this.prompt?.bindings ?? {
+      ...(this.hasLessons() ? this.lessonKeys : {}),
+      ...this.keys,
+    };
     this.prompt = null;
     if (Object.hasOwn(bindings, key)) bindings[key]?.();
     this.paint();
   }
 
-  private readonly keys: KeyBindings = {
+  private hasLessons(): boolean {
+    return this.deps.getView().position !== null;
+  }
+
+  private readonly lessonKeys: KeyBindings = {
     c: () => this.runInForeground(['check', '--now']),
     h: () => this.runInForeground(['hint']),
     d: () => {
@@ -123,6 +131,9 @@ export class WatchScreen {
       const text = 'Run the next drill now? It injects a fault. Press y to confirm.';
       this.prompt = { text, bindings: { y: () => void this.runDrill() } };
     },
+  };
+
+  private readonly keys: KeyBindings = {
     l: () => {
       const names = this.deps.getView().machines.map(({ name }) => name);
       // Open the journal at its end, in the machine's own pager.

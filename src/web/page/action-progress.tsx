@@ -13,16 +13,16 @@ export function ActionProgress({ action, nowMs }: { action: ActionView; nowMs: n
       <header>
         <strong>{action.title}</strong>
         <time>{formatDuration((nowMs - Date.parse(action.startedAt)) / 1000)}</time>
-        {/* A shutdown cannot be stopped. */}
-        {action.name !== 'down' && (
+        {/* These two actions cannot be stopped. */}
+        {action.name !== 'down' && action.name !== 'incident-give-up' && (
           <button type="button" onClick={() => requestAction('stop', {})}>
             {messages.stop}
           </button>
         )}
       </header>
       <ul>
-        {action.steps.slice(-5).map(({ step, title, text, state }) => (
-          <li key={step}>
+        {action.steps.slice(-5).map(({ step, title, text, state }, index) => (
+          <li key={`${index}-${step}`}>
             <StatusIcon name={STEP_ICONS[state]} />
             <span>{messages.step(title, text)}</span>
           </li>

@@ -2,6 +2,7 @@ import { useEffect, useReducer, useRef, useState } from 'preact/hooks';
 import { messages } from '../../app/live/messages.ts';
 import { formatAnnouncement } from './a11y-text.ts';
 import { keepConnected } from './connection.ts';
+import { IncidentPane } from './incident.tsx';
 import { LabPane } from './lab.tsx';
 import { LessonPane } from './lesson.tsx';
 import { receiveServerMessage } from './server-message.ts';
@@ -39,12 +40,15 @@ export function App() {
   usePaneCycling();
   const pageData = selectPageData(state);
   if (pageData === null) return <p class="connecting">{messages.connecting}</p>;
-  const { lab, course, lesson } = pageData;
+  const { lab } = pageData;
+  const paneProps = { action: state.action, nowMs: time - state.clockOffsetMs };
   return (
     <>
       <nav class="skip-links">
         <a href="#lab">{messages.skipToLab}</a>
-        <a href="#lesson">{messages.skipToLesson}</a>
+        <a href="#lesson">
+          {'incidents' in pageData ? messages.skipToIncident : messages.skipToLesson}
+        </a>
         <a href="#terminals">{messages.skipToTerminals}</a>
       </nav>
       <p class="visually-hidden" role="status">
@@ -63,14 +67,15 @@ export function App() {
         nowMs={Math.max(time - state.clockOffsetMs, Date.parse(lab.at))}
         isConnected={state.connection === 'open'}
       />
-      <LessonPane
-        course={course}
-        lesson={lesson}
-        lab={lab}
-        action={state.action}
-        nowMs={time - state.clockOffsetMs}
-        onShow={(id) => dispatch({ kind: 'select-lesson', lesson: id })}
-      />
+      {'incidents' in pageData ? (
+        <IncidentPane {...pageData} {...paneProps} />
+      ) : (
+        <LessonPane
+          {...pageData}
+          {...paneProps}
+          onShow={(id) => dispatch({ kind: 'select-lesson', lesson: id })}
+        />
+      )}
       <TerminalPane machines={lab.machines.map(({ name }) => name)} />
     </>
   );

@@ -6,9 +6,17 @@ import { StatusIcon } from './status-icon.tsx';
 /**
  * Shows an error with its reason and the suggested next step. If the error has exit code 3, the
  * panel also shows a button that starts the VMs. That exit code means a problem with the lab, for
- * example that its VMs are stopped.
+ * example that its VMs are stopped. Set `offersStart` to false to leave the button out.
  */
-export function ErrorPanel({ error, isBusy }: { error: ErrorView; isBusy: boolean }) {
+export function ErrorPanel({
+  error,
+  isBusy,
+  offersStart = true,
+}: {
+  error: ErrorView;
+  isBusy: boolean;
+  offersStart?: boolean;
+}) {
   const { message, reason, next, exitCode } = error;
   return (
     <div class="error-panel" role="alert">
@@ -18,7 +26,9 @@ export function ErrorPanel({ error, isBusy }: { error: ErrorView; isBusy: boolea
       </p>
       {reason !== null && <p class="reason">{reason}</p>}
       {next !== null && <p>{messages.next(next)}</p>}
-      {exitCode === 3 && error !== messages.noResponse && <StartLabButton isBusy={isBusy} />}
+      {offersStart && exitCode === 3 && error !== messages.noResponse && (
+        <StartLabButton isBusy={isBusy} />
+      )}
     </div>
   );
 }

@@ -33,6 +33,7 @@ export function LessonList({ course, shown, onShow }: LessonListProps) {
           </li>
         ))}
       </ol>
+      <p class="muted">{messages.incidents.pointer()}</p>
     </article>
   );
 }

@@ -4,6 +4,7 @@ import { App } from './app.tsx';
 import './base.css';
 import './lab.css';
 import './lesson.css';
+import './incident.css';
 import './terminals.css';
 
 document.documentElement.lang = messages.language;

@@ -1,5 +1,12 @@
 import type { LabView } from '../../app/live/lab-view.ts';
-import type { ActionView, CourseView, ErrorView, LessonView, ServerMessage } from '../protocol.ts';
+import type {
+  ActionView,
+  CourseView,
+  ErrorView,
+  IncidentsView,
+  LessonView,
+  ServerMessage,
+} from '../protocol.ts';
 
 /** The page's state: the data received from the server, and the lesson being displayed. */
 export interface PageState {
@@ -13,6 +20,8 @@ export interface PageState {
   readonly failedDrill: LabView['lastDrill'];
   readonly course: CourseView | null;
   readonly lessons: Readonly<Record<string, LessonView>>;
+  /** Null unless the lab is used for incidents. */
+  readonly incidents: IncidentsView | null;
   readonly action: ActionView | null;
   /**
    * The server's shutdown message, or null if none was received. `error` is null for a requested
@@ -36,6 +45,7 @@ export const initialState: PageState = {
   failedDrill: null,
   course: null,
   lessons: {},
+  incidents: null,
   action: null,
   shutdown: null,
   selectedLesson: null,
@@ -106,6 +116,8 @@ function applyServerMessage(
     }
     case 'lesson':
       return { ...state, lessons: { ...state.lessons, [message.lesson.id]: message.lesson } };
+    case 'incidents':
+      return { ...state, incidents: message.incidents };
     case 'action':
       return { ...state, action: message.action, shutdown: null };
     case 'shutdown':
@@ -114,29 +126,29 @@ function applyServerMessage(
 }
 
 /** The data that the page needs before it can render anything correctly. */
-export interface PageData {
-  readonly lab: LabView;
-  readonly course: CourseView;
-  readonly lesson: LessonView;
-}
+export type PageData =
+  | { readonly lab: LabView; readonly course: CourseView; readonly lesson: LessonView }
+  | { readonly lab: LabView; readonly incidents: IncidentsView };
 
 /**
- * Returns the data that the page displays: the lab's status, the course and the selected lesson.
- * Returns null until the server has sent all three.
+ * Returns the data that the page displays: the lab's status, and either the incidents or the course
+ * with the selected lesson. Returns null until the server has sent all of it.
  */
 export function selectPageData({
   lab,
   course,
   lessons,
   selectedLesson,
+  incidents,
 }: PageState): PageData | null {
+  if (lab !== null && incidents !== null) return { lab, incidents };
   const lesson = lessons[selectedLesson ?? ''];
   return lab === null || course === null || lesson === undefined ? null : { lab, course, lesson };
 }
 
 /** An event that a screen reader should announce immediately. */
 export type Announcement =
-  | { readonly kind: 'task' | 'lesson'; readonly title: string }
+  | { readonly kind: 'task' | 'lesson' | 'ticket' | 'resolved'; readonly title: string }
   | { readonly kind: 'drill'; readonly title: string; readonly passed: boolean }
   | { readonly kind: 'partitioned' | 'disconnected' | 'reconnected' };
 
@@ -159,6 +171,14 @@ export function findAnnouncements(before: PageState, after: PageState): Announce
     const previous = before.lessons[id];
     if (previous !== undefined && previous !== lesson)
       announcements.push(...findCompletions(previous, lesson));
+  }
+  const attempt = after.incidents?.attempt;
+  if (before.incidents !== null && attempt != null) {
+    const previous = before.incidents.attempt;
+    if (attempt.startedAt !== previous?.startedAt)
+      announcements.push({ kind: 'ticket', title: attempt.title });
+    else if (previous.result === null && attempt.result?.outcome === 'solved')
+      announcements.push({ kind: 'resolved', title: attempt.title });
   }
   return announcements;
 }

@@ -61,7 +61,7 @@ export function TaskItem({ lesson, task, lab, number, isCurrent, isBusy }: TaskP
  * Returns null if the server is evaluating a different task or has no results yet.
  */
 const getLiveChecks = ({ position }: LabView, lesson: LessonView, task: TaskView) =>
-  position.lesson === lesson.title && position.task?.title === task.title ? position.checks : null;
+  position?.lesson === lesson.title && position.task?.title === task.title ? position.checks : null;
 
 interface CurrentTaskProps extends Pick<TaskProps, 'lesson' | 'task' | 'isBusy'> {
   readonly checks: readonly FormattedVerdict[] | null;

@@ -4,10 +4,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { evaluateOutage } from '../../../src/app/drills/client.ts';
 import { parsePingLog } from '../../../src/app/drills/outage.ts';
+import type { IncidentActions } from '../../../src/app/incident-actions.ts';
+import type { AttemptView } from '../../../src/app/incidents/views.ts';
 import type { LabActions } from '../../../src/app/lab-actions.ts';
 import { revealNextHint } from '../../../src/app/session/course-state.ts';
 import { readProgress, writeProgress } from '../../../src/app/session/progress-file.ts';
-import { runGuide } from '../../../src/cli/terminal/guide/index.ts';
+import { runGuide, runIncidentGuide } from '../../../src/cli/terminal/guide/index.ts';
 import { renderError } from '../../../src/cli/terminal/render.ts';
 import { type CheckSpec, evaluateCheck } from '../../../src/course/checks/index.ts';
 import {
@@ -27,6 +29,7 @@ import {
 } from '../../../src/course/progress.ts';
 import { defaultLayout, getLabVariables } from '../../../src/lab/layout.ts';
 import { ExitCode, HalabError } from '../../../src/util/errors.ts';
+import { openAttempt, solvedAttempt } from '../../fixtures/attempt-views.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 
 /** The scenario that a test passes as JSON in $GUIDE. */
@@ -52,6 +55,8 @@ export interface Scenario {
   readonly missingCli?: boolean;
   /** Pretends that Vagrant is missing and can be installed. */
   readonly missingVagrant?: boolean;
+  /** Pretends that the lab is used for incidents. */
+  readonly isForIncidents?: boolean;
 }
 
 const resolvePath = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
@@ -248,13 +253,42 @@ function createRecordedActions(scenario: Scenario): LabActions {
   };
 }
 
+/** Creates incident actions without VMs. The repair counts as correct once a hint has been read. */
+function createFakeIncidents(): IncidentActions {
+  let attempt: AttemptView | null = null;
+  const change = async (view: AttemptView): Promise<AttemptView> => {
+    attempt = view;
+    return view;
+  };
+  const { name, title } = openAttempt;
+  return {
+    labName: 'incident',
+    readRevision: () => JSON.stringify(attempt),
+    listTickets: async () => [
+      { course: 'pacemaker', name, title, levels: ['easy', 'hard'], incidents: 2, solved: 0 },
+    ],
+    readAttempt: async () => attempt,
+    start: ({ level = 'easy' }) => change({ ...openAttempt, level }),
+    revealHint: () => change({ ...openAttempt, hints: ['Read the scores.'] }),
+    async check(mayDisturb) {
+      if (attempt?.hints.length === 0) return { status: 'failed', message: 'It is still down.' };
+      if (!mayDisturb) return { status: 'unconfirmed', message: 'A node may lose power.' };
+      await change(solvedAttempt);
+      return { status: 'passed' };
+    },
+    giveUp: () => change(solvedAttempt),
+  };
+}
+
 /** Runs the guided course as `halab` does, and returns the exit code. */
 async function main(): Promise<number> {
   const scenario = JSON.parse(process.env.GUIDE ?? '') as Scenario;
   try {
-    return await runGuide(createRecordedActions(scenario), {
-      yes: scenario.yes ?? false,
-    });
+    const lab = createRecordedActions(scenario);
+    const options = { yes: scenario.yes ?? false };
+    const context = { incidents: createFakeIncidents(), lab, options };
+    if (scenario.isForIncidents === true) return await runIncidentGuide(context);
+    return await runGuide(lab, options, async () => context);
   } catch (error) {
     process.stderr.write(`${renderError(error)}\n`);
     return error instanceof HalabError ? error.exitCode : ExitCode.error;

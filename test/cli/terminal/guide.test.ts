@@ -396,3 +396,41 @@ it('shows a menu that offers a shell if a lesson cannot start', async () => {
   await terminal.waitForText('Another halab process is using this lab.');
   await terminal.waitForText('open a shell on a machine');
 });
+
+describe('the incident menu', () => {
+  it('leads from a lesson through an incident and back', async () => {
+    markLabUp();
+    const user = startGuide({ states: learnerStates });
+    await user.answer('What next?', 'p');
+    await user.answer('What next?', 'n');
+    await user.answer('Which ticket?', '1');
+    await user.answer('Which level?', '2');
+    await user.waitForText('The shop is down (hard)');
+    await user.answer('What next?', 'c');
+    await user.waitForText('The incident is not resolved yet. It is still down.');
+    await user.answer('What next?', 'h');
+    await user.waitForText('Read the scores.');
+    await user.answer('What next?', 'c');
+    await user.waitForText('A node may lose power.');
+    await user.answer('Run the failover tests?', 'y');
+    await user.waitForText('The incident is resolved.');
+    expect(user.screen()).toContain('A constraint was left behind.');
+    await user.answer('What next?', 'b');
+    await user.answer("Shut down the incident's machines?", 'n');
+    await user.waitForText('check my work');
+  });
+
+  it('opens directly in a lab for incidents, and asks before it shows the cause', async () => {
+    markLabUp();
+    const user = startGuide({ states: [], isForIncidents: true });
+    await user.answer('What next?', 'n');
+    await user.answer('Which ticket?', 'a');
+    await user.answer('Which level?', 'a');
+    await user.answer('What next?', 'a');
+    await user.answer('End the incident and show its cause?', 'n');
+    await user.answer('What next?', 'q');
+    await user.answer("Shut down the incident's machines?", 'y');
+    await user.waitForText('All machines are off.');
+    expect(user.screen()).not.toMatch(/constraint|Lesson/);
+  });
+});

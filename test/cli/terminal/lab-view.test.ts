@@ -184,12 +184,12 @@ it('includes the lab name in the commands that it suggests', () => {
 
 it('marks a check that could not be evaluated with "?" instead of as failed', () => {
   const view = views['after-a-drill'] as LabView;
-  const checks = (view.position.checks ?? []).map((verdict) => ({
+  const checks = (view.position?.checks ?? []).map((verdict) => ({
     ...verdict,
     status: 'unknown' as const,
   }));
   const text = renderLabView(
-    { ...view, position: { ...view.position, checks } },
+    { ...view, position: view.position && { ...view.position, checks } },
     createStyle({ width: 79 }),
     99,
   ).join('\n');

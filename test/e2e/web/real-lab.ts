@@ -23,8 +23,10 @@ const { WEB_LAB: reusedLab, WEB_SCREENSHOT_DIR: screenshotDir } = process.env;
 /** Set WEB_LAB=NAME to use that lab and leave it running, which saves minutes on the next run. */
 export const lab = reusedLab ?? 'e2e-desk';
 
-export const halab = (...args: string[]) =>
-  promisify(execFile)(process.execPath, [mainScript, ...args, '--lab', lab, '--yes']);
+export const runInLab = (labName: string, ...args: string[]) =>
+  promisify(execFile)(process.execPath, [mainScript, '--lab', labName, '--yes', ...args]);
+
+export const halab = (...args: string[]) => runInLab(lab, ...args);
 
 /** Starts three VMs and resets them to the start of a lesson. */
 export async function prepareLab(lesson: string): Promise<void> {
@@ -32,8 +34,8 @@ export async function prepareLab(lesson: string): Promise<void> {
   await halab('reset', lesson, '--forget-later');
 }
 
-export async function cleanUpLab(): Promise<void> {
-  if (reusedLab === undefined) await halab('destroy');
+export async function cleanUpLab(labName = lab): Promise<void> {
+  if (reusedLab === undefined) await runInLab(labName, 'destroy');
 }
 
 export interface RunningServer {
@@ -47,10 +49,12 @@ export interface RunningServer {
   end(signal?: NodeJS.Signals): Promise<number | null>;
 }
 
+export const serve = (...args: string[]): Promise<RunningServer> => serveLab(lab, ...args);
+
 /** Starts `halab desk`. */
-export async function serve(...args: string[]): Promise<RunningServer> {
+export async function serveLab(labName: string, ...args: string[]): Promise<RunningServer> {
   const mark = randomUUID();
-  const child = spawn(process.execPath, [mainScript, 'desk', '--lab', lab, ...args], {
+  const child = spawn(process.execPath, [mainScript, 'desk', '--lab', labName, ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
     env: { ...process.env, WEB_MARK: mark },
   });

@@ -30,7 +30,7 @@ afterAll(() => browser.close());
 beforeEach(async () => {
   served = await serveInMemory({ pageDir: built, secondMs: 200, fixture: 'two-online' });
   (await openCourseState('test')).update(() => progressAt('virtual-ip', 'vip'));
-  await until(() => expect(served.watcher.getView().position.checks).not.toBeNull());
+  await until(() => expect(served.watcher.getView().position?.checks).toBeInstanceOf(Array));
 });
 afterEach(async () => {
   await page.context().close();

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { AttemptView } from '../../../src/app/incidents/views.ts';
 import type { LabView } from '../../../src/app/live/lab-view.ts';
 import {
   findAnnouncements,
@@ -8,6 +9,7 @@ import {
   selectPageData,
 } from '../../../src/web/page/state.ts';
 import type { CourseView, LessonView, ServerMessage } from '../../../src/web/protocol.ts';
+import { openAttempt, solvedAttempt } from '../../fixtures/attempt-views.ts';
 import { scenes } from '../scenes.ts';
 
 const course = (current: string | null): CourseView => ({
@@ -149,4 +151,17 @@ describe("a drill's result", () => {
       collectAnnouncements(ended(60, 'late'), labMessage('failover'), ended(60, 'late')),
     ).toEqual([failed]);
   });
+});
+
+it('shows incidents without a course, and announces a new ticket and its repair', () => {
+  const withAttempt = (state: PageState, attempt: AttemptView | null): PageState =>
+    applyMessages(state, { kind: 'incidents', incidents: { tickets: [], attempt, error: null } });
+  const idle = withAttempt(applyMessages(initialState, labMessage('healthy')), null);
+  const open = withAttempt(idle, openAttempt);
+  const solved = withAttempt(open, solvedAttempt);
+  const { title } = openAttempt;
+  expect(selectPageData(idle)).toHaveProperty('incidents');
+  expect(findAnnouncements(idle, open)).toEqual([{ kind: 'ticket', title }]);
+  expect(findAnnouncements(open, solved)).toEqual([{ kind: 'resolved', title }]);
+  expect(findAnnouncements(initialState, open)).toEqual([]);
 });

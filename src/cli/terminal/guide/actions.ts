@@ -28,6 +28,8 @@ import { offerToStartMachines } from './setup.ts';
 export interface LessonContext {
   readonly actions: LabActions;
   readonly options: GuideOptions;
+  /** Runs the incident menu until the learner returns to the course. */
+  readonly practise: () => Promise<void>;
   readonly course: Course;
   readonly lesson: Lesson;
   flavour: Flavour;
@@ -57,7 +59,7 @@ export const runWithCheckingProgress = <T>(
  * @returns The action's result, or null if the action failed.
  */
 export async function tryMenuAction<T>(
-  { actions, options }: LessonContext,
+  { actions, options }: Pick<LessonContext, 'actions' | 'options'>,
   action: () => Promise<T>,
 ): Promise<T | null> {
   try {

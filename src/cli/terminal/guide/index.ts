@@ -1,3 +1,4 @@
+import { incidentCommand } from '../../../app/incidents/incident-lab.ts';
 import type { LabActions } from '../../../app/lab-actions.ts';
 import type { Course, Lesson } from '../../../course/lesson.ts';
 import {
@@ -13,6 +14,8 @@ import { runInterruptibly } from '../interruptible.ts';
 import { printBlock, printParagraphs } from '../print.ts';
 import { confirm } from '../prompt.ts';
 import { describeLabTooSmall, renderHeading } from '../render.ts';
+import { type LessonContext, tryMenuAction } from './actions.ts';
+import { type IncidentContext, runIncidentMenu } from './incidents.ts';
 import { type Destination, pickLesson, runLesson } from './lesson.ts';
 import { promptCourseEndMenu } from './menus.ts';
 import type { GuideOptions } from './options.ts';
@@ -22,45 +25,68 @@ import { ensureLabRunning, offerCliInstall } from './setup.ts';
  * Runs the guided course in the terminal: prepares the host and the VMs, then resumes the lessons
  * where the learner left off. The output stays in the terminal's scrollback. Only menus are erased,
  * after the learner has answered them.
+ * @param openIncidents Called when the learner chooses to practise on incidents.
  * @returns The exit code: 0 if the learner quit from a menu, 130 after Ctrl-C.
  * @throws HalabError with exit code 2 if there is no terminal, or 3 if the lab cannot run.
  */
-export async function runGuide(actions: LabActions, options: GuideOptions): Promise<ExitCode> {
+export async function runGuide(
+  actions: LabActions,
+  options: GuideOptions,
+  openIncidents: () => Promise<IncidentContext>,
+): Promise<ExitCode> {
   if (process.stdin.isTTY !== true || process.stdout.isTTY !== true) {
     throw usageError(
       'The guided course needs an interactive terminal.',
       `If no terminal is available, use the individual commands instead. Start the lab with "${halabCommand(actions.labName, 'up --yes')}". Then work through the course with "${halabCommand(actions.labName, 'learn')}", "${halabCommand(actions.labName, 'check')}" and "${halabCommand(actions.labName, 'drill')}".`,
     );
   }
+  return runUntilInterrupted(actions.labName, async () => {
+    if (!(await ensureLabRunning(actions, options))) return;
+    if (!options.yes) await offerCliInstall(actions);
+    const practise = async () => runIncidentMenu(await openIncidents(), 'back');
+    await runLessons({ actions, options, practise });
+  });
+}
+
+/** Like `runGuide`, but for a lab for incidents, which has only the incident menu. */
+export async function runIncidentGuide(context: IncidentContext): Promise<ExitCode> {
+  const { labName } = context.incidents;
+  if (process.stdin.isTTY !== true || process.stdout.isTTY !== true)
+    throw usageError(
+      'The incident menu needs an interactive terminal.',
+      `Use the individual commands instead: ${incidentCommand(labName, '--help')}`,
+    );
+  return runUntilInterrupted(labName, () => runIncidentMenu(context, 'quit'));
+}
+
+async function runUntilInterrupted(labName: string, run: () => Promise<void>): Promise<ExitCode> {
   try {
-    const ready = await ensureLabRunning(actions, options);
-    if (ready) {
-      if (!options.yes) await offerCliInstall(actions);
-      await runLessons(actions, options);
-    }
+    await run();
     return ExitCode.success;
   } catch (error) {
     if (!(error instanceof Interrupted)) throw error;
-    const resumeHint = `To continue, run: ${halabCommand(actions.labName)}`;
+    const resumeHint = `To continue, run: ${halabCommand(labName)}`;
     if (error.message === '') printParagraphs('', `Your progress is saved. ${resumeHint}`);
     else printParagraphs('', error.message, resumeHint);
     return ExitCode.interrupted;
   }
 }
 
-async function runLessons(actions: LabActions, options: GuideOptions): Promise<void> {
+type GuideContext = Pick<LessonContext, 'actions' | 'options' | 'practise'>;
+
+async function runLessons(guide: GuideContext): Promise<void> {
+  const { actions } = guide;
   const course = actions.course();
   const first = getCurrentLesson(course, actions.readProgress());
   if (first !== null && getLessonStatus(course, actions.readProgress(), first.id) === 'started')
     printWelcomeBack(actions, course, first);
   let destination: Destination = first ?? 'finished';
   for (;;) {
-    if (destination === 'finished') destination = await showCourseEnd(actions, course);
+    if (destination === 'finished') destination = await showCourseEnd(guide, course);
     if (destination === 'quit') return quit(actions);
     if (destination === 'finished') continue;
     destination = await runLesson({
-      actions,
-      options,
+      ...guide,
       course,
       lesson: destination,
       flavour: 'pcs',
@@ -82,7 +108,7 @@ function printWelcomeBack(actions: LabActions, course: Course, lesson: Lesson): 
   );
 }
 
-async function showCourseEnd(actions: LabActions, course: Course): Promise<Destination> {
+async function showCourseEnd(guide: GuideContext, course: Course): Promise<Destination> {
   const [oversizedLesson] = getLessonsNeedingMoreMemory(course);
   if (oversizedLesson === undefined) {
     printBlock(renderHeading(`You have finished the course "${course.title}".`));
@@ -93,8 +119,11 @@ async function showCourseEnd(actions: LabActions, course: Course): Promise<Desti
     );
     printParagraphs('', describeLabTooSmall(course, oversizedLesson));
   }
-  if ((await promptCourseEndMenu()) === 'quit') return 'quit';
-  return (await pickLesson({ actions, course })) ?? 'finished';
+  const choice = await promptCourseEndMenu();
+  if (choice === 'quit') return 'quit';
+  if (choice === 'list') return (await pickLesson({ ...guide, course })) ?? 'finished';
+  await tryMenuAction(guide, guide.practise);
+  return 'finished';
 }
 
 async function quit(actions: LabActions): Promise<void> {

@@ -121,7 +121,7 @@ const checkPrerequisites = (
 
 /**
  * Performs one of the choices that every lesson menu offers: open a shell, reset the lesson, list
- * the lessons, or quit.
+ * the lessons, practise on incidents, or quit.
  * @returns "stay" if the caller should show the same menu again. Any other value tells the guided
  * course to leave the lesson, for example to quit.
  */
@@ -131,6 +131,7 @@ async function handleCommonChoice(
 ): Promise<Destination | 'stay'> {
   if (choice === 'quit') return 'quit';
   if (choice === 'shell') await openShell(context);
+  if (choice === 'incidents') await tryMenuAction(context, context.practise);
   if (choice === 'reset' && (await resetLesson(context))) return context.lesson;
   if (choice === 'list') return (await pickLesson(context)) ?? 'stay';
   return 'stay';

@@ -1,4 +1,6 @@
+import type { AttemptView, TicketSummary } from '../../../app/incidents/views.ts';
 import { type Flavour, flavours } from '../../../course/flavours.ts';
+import { type Level, levels } from '../../../course/incidents/levels.ts';
 import type { Course, Drill, Lesson, Task } from '../../../course/lesson.ts';
 import { canBeEntered, getLessonStatus, type Progress } from '../../../course/progress.ts';
 import type { Machine } from '../../../lab/machine.ts';
@@ -7,13 +9,20 @@ import { type Choice, choose } from '../prompt.ts';
 // The menus of the guided course. They only return the choice; the callers act on it.
 
 /** The choices that every lesson menu offers. */
-export type CommonChoice = 'shell' | 'reset' | 'list' | 'quit';
+export type CommonChoice = 'shell' | 'reset' | 'list' | 'incidents' | 'quit';
+
+const incidentsChoice = {
+  key: 'p',
+  name: 'practise on a broken cluster',
+  value: 'incidents',
+} as const;
 
 const commonChoices: readonly Choice<CommonChoice | 'read'>[] = [
   { key: 's', name: 'open a shell on a machine', value: 'shell' },
   { key: 'r', name: 'read the text again', value: 'read' },
   { key: 'x', name: 'reset this lesson', value: 'reset' },
   { key: 'l', name: 'list the lessons', value: 'list' },
+  incidentsChoice,
   { key: 'q', name: 'quit', value: 'quit' },
 ];
 
@@ -101,11 +110,12 @@ export const promptPrerequisitesMenu = (
     default: 'retry',
   });
 
-/** Shows the menu at the end of the course. The learner can list the lessons or quit. */
-export const promptCourseEndMenu = (): Promise<'list' | 'quit'> =>
-  choose<'list' | 'quit'>({
+/** Shows the menu at the end of the course. */
+export const promptCourseEndMenu = (): Promise<'list' | 'incidents' | 'quit'> =>
+  choose<'list' | 'incidents' | 'quit'>({
     message: 'What next?',
     choices: [
+      incidentsChoice,
       { key: 'l', name: 'list the lessons', value: 'list' },
       { key: 'q', name: 'quit', value: 'quit' },
     ],
@@ -126,6 +136,71 @@ export function promptLesson(course: Course, progress: Progress): Promise<Lesson
     message: 'Go to a lesson?',
     choices: [...choices, { key: 'b', name: 'go back', value: null }],
   });
+}
+
+export type IncidentChoice = 'check' | 'hint' | 'shell' | 'read' | 'up' | 'give-up' | 'start';
+
+/** Shows the incident menu for the latest attempt, which is null if there is none. */
+export function promptIncidentMenu(
+  attempt: AttemptView | null,
+  exit: 'back' | 'quit',
+): Promise<IncidentChoice | 'leave'> {
+  const isOpen = attempt?.result === null;
+  const hintsLeft = attempt === null ? 0 : attempt.hintCount - attempt.hints.length;
+  const hintName = hintsLeft > 0 ? `hint (${hintsLeft} left)` : 'show the hints again';
+  const choices: Choice<IncidentChoice | 'leave'>[] = [];
+  if (isOpen)
+    choices.push(
+      { key: 'c', name: 'check my repair', value: 'check' },
+      { key: 'h', name: hintName, value: 'hint' },
+      { key: 'a', name: 'answer: give up and show the cause', value: 'give-up' },
+    );
+  if (attempt !== null)
+    choices.push(
+      { key: 's', name: 'open a shell on a machine', value: 'shell' },
+      { key: 'r', name: `read the ${isOpen ? 'ticket' : 'debrief'} again`, value: 'read' },
+      { key: 'u', name: 'start the machines that are off', value: 'up' },
+    );
+  choices.push(
+    { key: 'n', name: 'start a new incident', value: 'start' },
+    exit === 'back'
+      ? { key: 'b', name: 'back to the course', value: 'leave' }
+      : { key: 'q', name: 'quit', value: 'leave' },
+  );
+  return choose({ message: 'What next?', choices, default: isOpen ? 'shell' : 'start' });
+}
+
+/** Asks the learner to choose a ticket. Returns null if the learner goes back instead. */
+export const promptTicket = (
+  tickets: readonly TicketSummary[],
+): Promise<TicketSummary | 'any' | null> =>
+  choose<TicketSummary | 'any' | null>({
+    message: 'Which ticket?',
+    choices: [
+      { key: 'a', name: 'any ticket', value: 'any' },
+      ...tickets.map((ticket, index) => ({
+        key: String(index + 1),
+        name: `${ticket.title} (${ticket.solved} of ${ticket.incidents} solved)`,
+        value: ticket,
+      })),
+      { key: 'b', name: 'go back', value: null },
+    ],
+    default: 'any',
+  });
+
+/** Asks for one of the tickets' levels, if they have several. Returns undefined for any level. */
+export async function promptLevel(tickets: readonly TicketSummary[]): Promise<Level | undefined> {
+  const offered = levels.filter((level) => tickets.some((ticket) => ticket.levels.includes(level)));
+  if (offered.length < 2) return undefined;
+  const level = await choose<Level | 'any'>({
+    message: 'Which level?',
+    choices: [
+      { key: 'a', name: 'any level', value: 'any' },
+      ...offered.map((name, index) => ({ key: String(index + 1), name, value: name })),
+    ],
+    default: 'any',
+  });
+  return level === 'any' ? undefined : level;
 }
 
 export const promptFlavour = (defaultFlavour: Flavour): Promise<Flavour> =>

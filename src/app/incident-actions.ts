@@ -1,0 +1,90 @@
+import { withEventLog } from '../lab/event-log.ts';
+import type { Emit } from '../util/events.ts';
+import { readAttemptFile } from './incidents/attempt-file.ts';
+import {
+  checkRepair,
+  chooseIncident,
+  FAILOVER_TEST_WARNING,
+  giveUp,
+  type IncidentRequest,
+  loadAttempt,
+  revealHint,
+  startIncident,
+} from './incidents/attempts.ts';
+import { readLabOrStub } from './incidents/incident-lab.ts';
+import {
+  type AttemptView,
+  buildAttemptView,
+  listTickets,
+  type TicketSummary,
+} from './incidents/views.ts';
+import { printNotesToStderr } from './session/course-state.ts';
+
+/**
+ * What the learner is told about a check. `unknown` means that the repair could not be checked.
+ * `unconfirmed` means that only the failover tests remain, and `message` then describes them.
+ */
+export type RepairResult =
+  | { readonly status: 'passed' }
+  | { readonly status: 'failed' | 'unknown' | 'unconfirmed'; readonly message: string };
+
+/**
+ * The operations on incidents that the guided CLI and the web UI share. No result reveals the cause
+ * of an open incident.
+ */
+export interface IncidentActions {
+  readonly labName: string;
+  /** Returns a value that changes whenever the attempt or the progress does. This is cheap. */
+  readRevision(): string;
+  listTickets(): Promise<readonly TicketSummary[]>;
+  /** Returns the latest attempt, open or finished, or null if there is none. */
+  readAttempt(): Promise<AttemptView | null>;
+  /** Prepares an incident, and discards any open attempt without asking. */
+  start(request: IncidentRequest, emit: Emit, signal: AbortSignal): Promise<AttemptView>;
+  revealHint(): Promise<AttemptView>;
+  /**
+   * Grades the repair. Without `mayDisturb`, the check stops before the failover tests, so that the
+   * lab is not locked while the learner decides.
+   */
+  check(mayDisturb: boolean, emit: Emit, signal: AbortSignal): Promise<RepairResult>;
+  giveUp(): Promise<AttemptView>;
+}
+
+class TestsNotConfirmed extends Error {}
+
+/** @param installMissing Whether starting an incident may install missing host packages. */
+export function createIncidentActions(labName: string, installMissing: boolean): IncidentActions {
+  const readFile = () => readAttemptFile(readLabOrStub(labName), printNotesToStderr);
+  return {
+    labName,
+    readRevision: () => JSON.stringify(readFile()),
+    listTickets: () => listTickets(labName, printNotesToStderr),
+    readAttempt: async () =>
+      readFile().attempt === null
+        ? null
+        : buildAttemptView(await loadAttempt(labName, printNotesToStderr)),
+    async start(request, emit, signal) {
+      const choice = await chooseIncident(labName, request, emit);
+      const options = { emit: withEventLog(labName, emit), signal, installMissing };
+      return buildAttemptView(await startIncident(labName, choice, options));
+    },
+    revealHint: async () => buildAttemptView(await revealHint(labName, printNotesToStderr)),
+    async check(mayDisturb, emit, signal) {
+      const confirmTests = async (): Promise<void> => {
+        if (!mayDisturb) throw new TestsNotConfirmed();
+      };
+      try {
+        const options = { emit: withEventLog(labName, emit), signal, confirmTests };
+        const { grade } = await checkRepair(labName, options);
+        // Copy the fields one by one, because the other fields of a grade reveal the cause.
+        return grade.status === 'passed'
+          ? { status: grade.status }
+          : { status: grade.status, message: grade.message };
+      } catch (error) {
+        if (!(error instanceof TestsNotConfirmed)) throw error;
+        return { status: 'unconfirmed', message: FAILOVER_TEST_WARNING };
+      }
+    },
+    giveUp: async () => buildAttemptView(await giveUp(labName, printNotesToStderr)),
+  };
+}

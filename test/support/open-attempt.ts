@@ -1,0 +1,22 @@
+import { updateAttemptFile } from '../../src/app/incidents/attempt-file.ts';
+import { readLab } from '../../src/lab/lab.ts';
+
+/** Records an open attempt at a built-in incident, without planting its cause. */
+export function recordOpenAttempt(labName: string, incident = 'leftover-ban'): void {
+  const attempt = {
+    course: 'pacemaker',
+    incident,
+    seed: 1,
+    startArgs: '--seed 1',
+    startedAt: new Date().toISOString(),
+    hintsShownAt: [],
+    refusals: [],
+    gradingSeconds: 0,
+    end: null,
+  };
+  updateAttemptFile(
+    readLab(labName),
+    () => {},
+    (file) => ({ ...file, attempt }),
+  );
+}

@@ -1,0 +1,71 @@
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { renderLabView } from '../../src/cli/terminal/lab-view.ts';
+import { detectStyle } from '../../src/cli/terminal/style.ts';
+import { updateLab } from '../../src/lab/lab.ts';
+import { withLock } from '../../src/lab/lock.ts';
+import { recordOpenAttempt } from '../support/open-attempt.ts';
+import { until } from '../support/wait.ts';
+import { EventSubscriber, TestClient } from './client.ts';
+import { type InMemoryServer, serveInMemory } from './in-memory-server.ts';
+
+let served: InMemoryServer;
+let client: TestClient;
+let page: EventSubscriber;
+beforeEach(async () => {
+  served = await serveInMemory({ labState: { isForIncidents: true } });
+  client = new TestClient(served.server);
+  page = new EventSubscriber(client.socket('/api/events'));
+  await until(() => expect(getIncidents()?.tickets[0]).toHaveProperty('title'));
+});
+afterEach(() => served.close());
+
+const getIncidents = () => page.received.incidents?.incidents;
+
+it('shows the cluster, but no course, task or verdict', async () => {
+  await until(() => expect(page.received.lab?.lab.resources[0]).toHaveProperty('id'));
+  expect(page.received.lab?.lab.position).toBeNull();
+  expect(Object.keys(page.received).sort()).toEqual(['action', 'incidents', 'lab', 'launch']);
+  const lines = renderLabView(served.watcher.getView(), detectStyle(process.stdout), 100);
+  expect(lines.join('\n')).not.toMatch(/lesson|task/i);
+});
+
+it('sends a hint only on request, and the cause only after the learner gives up', async () => {
+  recordOpenAttempt('test');
+  await until(() => expect(getIncidents()?.attempt).toMatchObject({ hints: [], result: null }));
+  await client.runAction('incident-hint', {});
+  await until(() => expect(getIncidents()?.attempt?.hints).toHaveLength(1));
+  expect(JSON.stringify(page.received)).not.toMatch(/\bban\b/);
+  expect(await client.runAction('incident-give-up', {})).toEqual({ ended: true });
+  await until(() => expect(getIncidents()?.attempt?.result?.debrief).toMatch(/\bban\b/));
+});
+
+it('still lists the tickets if the incident of the attempt no longer exists', async () => {
+  recordOpenAttempt('test', 'removed');
+  await until(() => expect(getIncidents()?.error).toMatchObject({ exitCode: 2 }));
+  expect(getIncidents()?.tickets).not.toEqual([]);
+});
+
+it('refuses the actions of lessons', async () => {
+  const lesson = 'node-setup';
+  const responses = [
+    await client.runAction('begin', { lesson }),
+    await client.runAction('check', { lesson, task: 'names' }),
+    await client.runAction('reset', { lesson, forget: true }),
+  ];
+  for (const { error } of responses) expect(error?.message).toContain('has no lessons');
+});
+
+it('pauses the live view while another command may be planting a cause', async () => {
+  await until(() => expect(served.watcher.getView().polledAt).not.toBeNull());
+  await withLock('test', 'preparing an incident', () =>
+    until(() => expect(served.watcher.getView().pausedReason).toContain('preparing an incident')),
+  );
+});
+
+it('follows the lab to the course of the next incident', async () => {
+  const getNode = () => served.watcher.getView().machines[0]?.node;
+  await until(() => expect(getNode()).toMatchObject({ heartbeat: null }));
+  served.memory.fixture = () => 'bare';
+  updateLab(served.memory.lab, { course: 'heartbeat' });
+  await until(() => expect(getNode()).toMatchObject({ heartbeat: { status: 'unconfigured' } }));
+});

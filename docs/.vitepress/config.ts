@@ -39,6 +39,7 @@ export default defineConfig({
       createSection('Learners', [
         'learners/getting-started',
         'help/lab',
+        'help/incidents',
         'learners/troubleshooting',
         'learners/upgrade-and-uninstall',
         'learners/glossary',
@@ -50,6 +51,7 @@ export default defineConfig({
         'authors/writing-a-course',
         'authors/lesson-format',
         'authors/checks',
+        'authors/incidents',
         'help/courses',
       ]),
       createSection('CI', ['ci/index']),

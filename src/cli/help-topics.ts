@@ -5,7 +5,15 @@ import { packageRoot } from '../util/paths.ts';
 /**
  * Topics of `halab help` other than commands. Each has a file in docs/help and a man page section.
  */
-export const helpTopics = ['lab', 'providers', 'boxes', 'images', 'courses', 'watchdog'] as const;
+export const helpTopics = [
+  'lab',
+  'providers',
+  'boxes',
+  'images',
+  'courses',
+  'incidents',
+  'watchdog',
+] as const;
 
 /** Reads the Markdown text of a help topic from docs/help. */
 export const readHelpTopic = (topic: (typeof helpTopics)[number]): string =>

@@ -6,8 +6,8 @@ export const isIncidentFileName = (name: string): boolean =>
   /^[a-z][a-z0-9-]{0,59}\.yaml$/.test(name);
 
 /**
- * Returns why a lesson cannot have an id, or null if it can. "incidents" is the name of a directory,
- * and "incidents-CLUSTER" names the lab image of an incident's cluster.
+ * Returns why a lesson cannot have an id, or null if it can. "incidents" is the name of a
+ * directory, and "incidents-CLUSTER" names the lab image of an incident's cluster.
  */
 export const explainReservedLessonId = (id: string): string | null =>
   /^incidents(-|$)/.test(id)

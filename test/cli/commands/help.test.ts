@@ -8,7 +8,7 @@ beforeEach(() => {
 afterEach(() => halab.remove());
 
 it.each([
-  [['help'], 'Help topics: halab help lab | providers | boxes | images | courses | watchdog'],
+  [['help'], 'Help topics: halab help lab | providers | boxes | images | courses | incidents'],
   [['help', 'providers'], 'Providers: where the machines run'],
   [['help', 'box', 'show'], 'Usage: halab box show'],
   [['--help'], 'Help topics: halab help'],

@@ -23,6 +23,12 @@ export const findLibvirtDaemons = (lab: Lab): number[] =>
 export const readLibvirtPidFiles = (lab: Lab): (number | null)[] =>
   sessionDaemons.map((daemon) => readPid(join(lab.runDir, 'libvirt', `${daemon}.pid`)));
 
+/** Returns whether libvirt still has a pid file for a machine whose QEMU process is gone. */
+export function hasQemuDied(lab: Lab, machine: string): boolean {
+  const pid = readPid(join(lab.runDir, 'libvirt', 'qemu', 'run', `${toDomainName(machine)}.pid`));
+  return pid !== null && !isRunningProgram(pid, 'qemu-system');
+}
+
 /**
  * Returns the pid and machine name of each QEMU process of a lab, whether or not libvirt tracks it.
  * A process belongs to the lab if its command line mentions the lab's runtime directory.

@@ -3,9 +3,11 @@ import { HalabError } from '../../../util/errors.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { describeFailure } from '../../../util/local-runner.ts';
 import type { Runner } from '../../../util/run.ts';
+import { waitFor } from '../../../util/wait.ts';
 import { type Lab, labFiles } from '../../lab.ts';
 import type { HypervisorCommand, PowerState } from '../provider.ts';
 import { prepareDirs } from './dirs.ts';
+import { hasQemuDied } from './find-processes.ts';
 import { runVirsh, toDomainName } from './libvirt.ts';
 
 /** A client for the lab's libvirt daemon, shared by all parts of the rootless provider. */
@@ -24,6 +26,9 @@ export interface Hypervisor {
   listInState(state: PowerState): Promise<string[]>;
 }
 
+/** How long libvirt may take to notice that a QEMU process is gone. */
+const RECONNECT_TIMEOUT_MS = 10_000;
+
 export function createHypervisor(lab: Lab, run: Runner): Hypervisor {
   const names = lab.machines.map(({ name }) => name);
   const virsh: HypervisorCommand = (...args) => runVirsh(lab, run, args);
@@ -37,7 +42,7 @@ export function createHypervisor(lab: Lab, run: Runner): Hypervisor {
     }
     return result.stdout;
   };
-  const getStates = async (): Promise<Record<string, PowerState>> => {
+  const listStates = async (): Promise<Record<string, PowerState>> => {
     // Do not recreate the directories of a lab that has been destroyed in the meantime.
     if (!existsSync(labFiles.state(lab)))
       return Object.fromEntries(names.map((name) => [name, 'absent']));
@@ -53,6 +58,18 @@ export function createHypervisor(lab: Lab, run: Runner): Hypervisor {
     return Object.fromEntries(
       names.map((name) => [name, parsePowerState(domainStates.get(toDomainName(name)))]),
     );
+  };
+  // A libvirt daemon that has just started lists the domains of its predecessor as running, until
+  // it has failed to reconnect to each of them.
+  const getStates = async (): Promise<Record<string, PowerState>> => {
+    const listIfCurrent = async (): Promise<Record<string, PowerState> | null> => {
+      const states = await listStates();
+      const isStale = (name: string): boolean =>
+        ['running', 'paused'].includes(states[name] ?? '') && hasQemuDied(lab, name);
+      return names.some(isStale) ? null : states;
+    };
+    const options = { timeoutMs: RECONNECT_TIMEOUT_MS, intervalMs: 200 };
+    return (await waitFor(listIfCurrent, options)) ?? listStates();
   };
   const listInState = async (state: PowerState): Promise<string[]> => {
     const currentStates = await getStates();

@@ -2,7 +2,7 @@ format: 1
 clusters:
   web:
     description: |
-      node1 and node2 run a web shop at http://{{vname}}/ under classic Heartbeat. One line in
+      node1 and node2 run a web shop at `http://{{vname}}/` under classic Heartbeat. One line in
       /etc/ha.d/haresources has the DRBD resource `r0`, its file system, the virtual IP address and
       Apache. A second line has a print server. The cluster has no fence device.
     requires: [resource-groups]

@@ -2,7 +2,7 @@ format: 1
 clusters:
   web:
     description: |
-      node1 and node2 run a web shop at http://{{vname}}/ under Pacemaker. The group `web` has a
+      node1 and node2 run a web shop at `http://{{vname}}/` under Pacemaker. The group `web` has a
       file system on the DRBD resource `r0`, the virtual IP address and Apache. The nodes fence each
       other with the device `fence`, whose plugs are called `halab_node1` and `halab_node2`.
     requires: [drbd-fencing]
@@ -81,9 +81,9 @@ clusters:
         checks:
           - command:
               description: DRBD has a fencing policy and a fence-peer handler
-              on: nowhere
-              run: |
-                ! { drbdadm dump r0 | grep -q 'fence-peer.*fence-peer' && drbdadm dump r0 | grep -q 'fencing *resource-'; }
+              on: nodes
+              run: drbdadm dump r0 | grep -cE "fencing +resource-|fence-peer +.*fence-peer"
+              matches: ^2$
       - &placement
         id: placement
         refusal: A constraint ties the service to one node, or bans it from one.

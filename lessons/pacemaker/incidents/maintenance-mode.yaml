@@ -18,7 +18,7 @@ repair:
   crmsh: [{ on: node1, run: crm configure property maintenance-mode=false }]
 wrongFixes:
   - description: Starting Apache by hand
-    refusedBy: cause
+    refusedBy: resources
     steps:
       - on: "{{primary}}"
         run: crm_resource --resource apache --force-start > /dev/null 2>&1

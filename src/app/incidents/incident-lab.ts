@@ -1,10 +1,9 @@
 import { createStubLab, type Lab, labExists, readLab } from '../../lab/lab.ts';
 import { usageError } from '../../util/errors.ts';
 import { DEFAULT_LAB_NAME, halabCommand } from '../../util/halab-command.ts';
+import { DEFAULT_INCIDENT_LAB_NAME } from '../incident-lab-name.ts';
 
 // Incidents run in a lab of their own, so the learner's course and cluster stay as they are.
-
-const DEFAULT_INCIDENT_LAB_NAME = 'incident';
 
 /** Returns whether a lab exists and is used for incidents. */
 export const isIncidentLab = (labName: string): boolean =>

@@ -175,7 +175,7 @@ async function verifyEvidence({ shell }: Session, { debrief }: Incident): Promis
 }
 
 /** How long a fix may take to have its effect. */
-const FIX_TIMEOUT_MS = 180_000;
+const FIX_TIMEOUT_MS = 150_000;
 
 /** Applies a fix, gives the cluster time to reach the expected grade, and returns the grade. */
 async function gradeFix(

@@ -17,7 +17,7 @@ export const runLocally: Runner = async (command, options = {}) => {
   if (program === undefined) throw new Error('The command is empty.');
   const started = performance.now();
   const { onLine } = options;
-  const result = await execa(program, args, {
+  const subprocess = execa(program, args, {
     reject: false,
     ...(onLine === undefined ? {} : { stdout: forwardLines(onLine) }),
     stdin: options.input === undefined ? 'ignore' : 'pipe',
@@ -28,6 +28,12 @@ export const runLocally: Runner = async (command, options = {}) => {
     ...(options.signal === undefined ? {} : { cancelSignal: options.signal }),
     forceKillAfterDelay: 2000,
   });
+  // execa also waits for the pipes to close, but another process may hold them open. ssh passes them
+  // to its ControlMaster, which keeps them for as long as the remote command runs.
+  subprocess.once('exit', () => {
+    if (subprocess.killed) for (const stream of subprocess.stdio) stream?.destroy();
+  });
+  const result = await subprocess;
   // Ctrl-C also reaches halab. Let halab handle it before the caller treats this as a failure.
   if (result.signal !== undefined) await sleep(SIGNAL_DELIVERY_MS);
   const couldNotStart = result.exitCode === undefined && result.code === 'ENOENT';

@@ -21,3 +21,16 @@ it('streams each output line until the signal aborts', async () => {
   stop.abort();
   expect(await ended).toMatchObject({ exitCode: null, stdout: '' });
 });
+
+// The background process keeps the output pipes open until they have no reader.
+const holdPipes = ['sh', '-c', 'echo started; (while echo waiting >&2; do sleep 0.1; done) & wait'];
+
+it('returns at the timeout although another process holds the output open', async () => {
+  expect((await runLocally(holdPipes, { timeoutMs: 200 })).timedOut).toBe(true);
+});
+
+it('returns when it is aborted although another process holds the output open', async () => {
+  const controller = new AbortController();
+  const options = { signal: controller.signal, onLine: () => controller.abort() };
+  expect((await runLocally(holdPipes, options)).exitCode).toBeNull();
+});

@@ -10,7 +10,7 @@ plant:
       crm_resource --wait
   - power-off: "{{primary}}"
   - on: "{{secondary}}"
-    run: until stonith_admin --history {{primary}} | grep -q failed; do sleep 2; done
+    run: until stonith_admin --history {{primary}} -V | grep -q failed; do sleep 2; done
 violates: [fence-device, placement]
 hints:
   - "{{primary}} is UNCLEAN, and Pacemaker does nothing until it has been fenced. Why can {{secondary}} not use the device? Expect a second problem behind the first."

@@ -9,10 +9,10 @@ plant:
       crm_resource --wait
   - power-off: "{{primary}}"
   - on: "{{secondary}}"
-    run: until stonith_admin --history {{primary}} | grep -q failed; do sleep 2; done
+    run: until stonith_admin --history {{primary}} -V | grep -q failed; do sleep 2; done
 violates: [fence-device]
 hints:
-  - "{{primary}} is UNCLEAN, and Pacemaker does nothing until it has been fenced. Look at `stonith_admin --history '*'`."
+  - "{{primary}} is UNCLEAN, and Pacemaker does nothing until it has been fenced. Look at `stonith_admin --history '*' --verbose`."
   - "`crm_mon -1 --inactive` also lists the resources that are stopped."
   - Enable the resource `fence`. The cluster then fences {{primary}}, which also switches it on.
 repair:

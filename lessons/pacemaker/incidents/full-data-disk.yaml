@@ -12,8 +12,7 @@ plant:
       # fallocate fails when the disk is full, but keeps what it has allocated.
       fallocate --length 1T {{file}} 2> /dev/null || true
       # Fill the last block of the records, so that the next one needs a new block.
-      size=$(stat --format %s records/all.txt)
-      head -c $((4096 - size % 4096)) /dev/zero | tr '\0' '\n' >> records/all.txt
+      yes '' | head -c 100000 >> records/all.txt 2> /dev/null || true
 hints:
   - The cluster monitors only what its agents test. Send an order with `curl 'http://{{vname}}/keep?1'`, and read Apache's error log.
   - Run `df` on the active node, and find the largest file with `du -ax /srv/data | sort -n`.

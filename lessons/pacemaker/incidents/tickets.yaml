@@ -94,7 +94,7 @@ tickets:
       - command:
           description: The node that had the service was fenced
           on: "{{secondary}}"
-          run: stonith_admin --history {{primary}}
+          run: stonith_admin --history {{primary}} -V
           matches: successful
     unresolved: The next move would reboot a node again.
   spare-stopped:

@@ -30,8 +30,8 @@ wrongFixes:
 debrief:
   evidence:
     - on: "{{secondary}}"
-      run: journalctl -u corosync | grep -i -m 1 'ring'
-      output: ... failed to parse node address ...
+      run: journalctl -u corosync | grep -m 1 'failed to parse'
+      output: ... [MAIN ] failed to parse ...
   cause: |
     corosync.conf has names instead of addresses, and the other team replaced /etc/hosts. Corosync
     resolves the names when it starts, so a running node never notices.

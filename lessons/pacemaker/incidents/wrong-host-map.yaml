@@ -12,11 +12,11 @@ plant:
       crm_resource --wait
   - power-off: "{{primary}}"
   - on: "{{secondary}}"
-    run: until stonith_admin --history {{primary}} | grep -q failed; do sleep 2; done
+    run: until stonith_admin --history {{primary}} -V | grep -q failed; do sleep 2; done
 violates: [fence-device]
 crash: ["{{secondary}}"]
 hints:
-  - "{{primary}} is UNCLEAN, and Pacemaker does nothing until it has been fenced. Look at `stonith_admin --history '*'` and the journal."
+  - "{{primary}} is UNCLEAN, and Pacemaker does nothing until it has been fenced. Look at `stonith_admin --history '*' --verbose` and the journal."
   - The device is running, but `stonith_admin --list {{primary}}` finds none for that node. Compare `pcmk_host_map` with `crm_node --list`.
   - Set `pcmk_host_map` to `node1:halab_node1;node2:halab_node2`. The cluster then fences {{primary}}, which also switches it on.
 repair:

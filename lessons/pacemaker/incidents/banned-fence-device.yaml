@@ -15,14 +15,24 @@ violates: [fence-device, placement]
 hints:
   - "{{primary}} is UNCLEAN, and Pacemaker does nothing until it has been fenced. Why can {{secondary}} not use the device? Expect a second problem behind the first."
   - A node cannot use a fence device from which it is banned. Look at all location constraints.
-  - Run `crm_resource --clear` for both `fence` and `web`.
+  - Run `crm_resource --clear` for both `fence` and `web`. Then switch {{primary}} on with `stonith_admin --unfence {{primary}}`.
 repair:
-  pcs: [{ on: "{{secondary}}", run: pcs resource clear web && pcs constraint delete "cli-ban-fence-on-$(uname -n)" }]
-  crmsh: [{ on: "{{secondary}}", run: crm resource clear web && crm resource clear fence }]
+  pcs:
+    - on: "{{secondary}}"
+      run: pcs resource clear web && pcs constraint delete cli-ban-fence-on-{{secondary}}
+    - &switch-on
+      on: "{{secondary}}"
+      run: |
+        crm_resource --wait
+        stonith_admin --unfence {{primary}}
+  crmsh:
+    - on: "{{secondary}}"
+      run: crm resource clear web && crm resource clear fence
+    - *switch-on
 wrongFixes:
   - description: Clearing only the ban of the fence device
     refusedBy: cause
-    steps: [{ on: "{{secondary}}", run: crm_resource --resource fence --clear }]
+    steps: [{ on: "{{secondary}}", run: crm_resource --resource fence --clear }, *switch-on]
 debrief:
   evidence:
     - on: "{{secondary}}"

@@ -56,6 +56,11 @@ clusters:
         id: members
         refusal: Only one node is available to run the service.
         checks:
+          # The next check has no result while a node is powered off.
+          - command:
+              description: No node is offline
+              on: nowhere
+              run: crm_mon -1 --include=none,nodes | grep -E 'OFFLINE|UNCLEAN'
           - online: { nodes: all, dc: true }
           - standby: { nodes: none }
       - &replication

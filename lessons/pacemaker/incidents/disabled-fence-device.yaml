@@ -14,10 +14,20 @@ violates: [fence-device]
 hints:
   - "{{primary}} is UNCLEAN, and Pacemaker does nothing until it has been fenced. Look at `stonith_admin --history '*' --verbose`."
   - "`crm_mon -1 --inactive` also lists the resources that are stopped."
-  - Enable the resource `fence`. The cluster then fences {{primary}}, which also switches it on.
+  - Enable the resource `fence`. When the cluster has fenced {{primary}}, switch it on with `stonith_admin --unfence {{primary}}`.
 repair:
-  pcs: [{ on: "{{secondary}}", run: pcs stonith enable fence }]
-  crmsh: [{ on: "{{secondary}}", run: crm resource start fence }]
+  pcs:
+    - on: "{{secondary}}"
+      run: pcs stonith enable fence
+    - &switch-on
+      on: "{{secondary}}"
+      run: |
+        crm_resource --wait
+        stonith_admin --unfence {{primary}}
+  crmsh:
+    - on: "{{secondary}}"
+      run: crm resource start fence
+    - *switch-on
 wrongFixes:
   - description: Disabling fencing
     refusedBy: fencing-enabled
@@ -37,8 +47,8 @@ debrief:
     - on: "{{secondary}}"
       run: crm_mon -1 --inactive | grep 'UNCLEAN (offline)\|fence_virt'
       output: |
-        Node {{primary}}: UNCLEAN (offline)
-        fence (stonith:fence_virt): Stopped (disabled)
+        * Node {{primary}}: UNCLEAN (offline)
+        * fence (stonith:fence_virt): Stopped (disabled)
   cause: |
     A maintenance script disabled the fence device, and ended before it enabled it again. Pacemaker
     does not use a disabled device, and does not take over from a node that it cannot fence.

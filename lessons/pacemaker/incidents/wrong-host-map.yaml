@@ -18,14 +18,20 @@ crash: ["{{secondary}}"]
 hints:
   - "{{primary}} is UNCLEAN, and Pacemaker does nothing until it has been fenced. Look at `stonith_admin --history '*' --verbose` and the journal."
   - The device is running, but `stonith_admin --list {{primary}}` finds none for that node. Compare `pcmk_host_map` with `crm_node --list`.
-  - Set `pcmk_host_map` to `node1:halab_node1;node2:halab_node2`. The cluster then fences {{primary}}, which also switches it on.
+  - Set `pcmk_host_map` to `node1:halab_node1;node2:halab_node2`. When the cluster has fenced {{primary}}, switch it on with `stonith_admin --unfence {{primary}}`.
 repair:
   pcs:
     - on: "{{secondary}}"
       run: pcs stonith update fence pcmk_host_map='node1:halab_node1;node2:halab_node2'
+    - &switch-on
+      on: "{{secondary}}"
+      run: |
+        crm_resource --wait
+        stonith_admin --unfence {{primary}}
   crmsh:
     - on: "{{secondary}}"
       run: crm resource param fence set pcmk_host_map 'node1:halab_node1;node2:halab_node2'
+    - *switch-on
 wrongFixes:
   - description: Confirming the fencing by hand, and nothing else
     refusedBy: cause

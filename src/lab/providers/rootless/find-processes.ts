@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProcesses, isRunningProgram } from '../../../util/command-line.ts';
 import { listUserPids, readProcessEnv } from '../../../util/linux-processes.ts';
@@ -23,11 +24,10 @@ export const findLibvirtDaemons = (lab: Lab): number[] =>
 export const readLibvirtPidFiles = (lab: Lab): (number | null)[] =>
   sessionDaemons.map((daemon) => readPid(join(lab.runDir, 'libvirt', `${daemon}.pid`)));
 
-/** Returns whether libvirt still has a pid file for a machine whose QEMU process is gone. */
-export function hasQemuDied(lab: Lab, machine: string): boolean {
-  const pid = readPid(join(lab.runDir, 'libvirt', 'qemu', 'run', `${toDomainName(machine)}.pid`));
-  return pid !== null && !isRunningProgram(pid, 'qemu-system');
-}
+/** Returns whether libvirt has run machines of a lab, but one machine has no QEMU process now. */
+export const hasQemuDied = (lab: Lab, name: string): boolean =>
+  existsSync(join(lab.runDir, 'libvirt', 'qemu', 'run')) &&
+  !findQemuProcesses(lab).some(({ machine }) => machine === name);
 
 /**
  * Returns the pid and machine name of each QEMU process of a lab, whether or not libvirt tracks it.

@@ -27,7 +27,7 @@ export interface Hypervisor {
 }
 
 /** How long libvirt may take to notice that a QEMU process is gone. */
-const RECONNECT_TIMEOUT_MS = 10_000;
+const RECONNECT_TIMEOUT_MS = 20_000;
 
 export function createHypervisor(lab: Lab, run: Runner): Hypervisor {
   const names = lab.machines.map(({ name }) => name);

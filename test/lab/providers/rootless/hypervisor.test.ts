@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { createHypervisor } from '../../../../src/lab/providers/rootless/hypervisor.ts';
@@ -14,10 +13,7 @@ afterEach(() => host.remove());
 
 it('waits until libvirt has noticed that the QEMU process of a machine is gone', async () => {
   const domain = toDomainName('node1');
-  const pidDir = join(host.lab.runDir, 'libvirt', 'qemu', 'run');
-  makeDir(pidDir);
-  // This process is alive, but it is not QEMU.
-  writeFileSync(join(pidDir, `${domain}.pid`), String(process.pid));
+  makeDir(join(host.lab.runDir, 'libvirt', 'qemu', 'run'));
   host.domains.set(domain, 'running');
   host.onPoint = (point) => {
     if (point.startsWith('after')) host.domains.set(domain, 'shut off');

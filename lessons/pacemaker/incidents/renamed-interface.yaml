@@ -36,7 +36,7 @@ debrief:
   evidence:
     - on: node1
       run: crm_mon -1 --include=none,failures
-      output: ... vip start on ... could not be executed ...
+      output: ... vip start on ... returned 'Not configured' ([findif] failed) ...
   cause: |
     The configuration was copied from a cluster whose interface is called {{nic}}. The address could not
     start, and Apache comes after it in the group.

@@ -1,6 +1,13 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { describeActiveFaults } from '../../../src/app/session/active-faults.ts';
-import { createLabState, type LabState, labExists, writeLab } from '../../../src/lab/lab.ts';
+import {
+  createLabState,
+  createStubLab,
+  type LabState,
+  labExists,
+  writeLab,
+} from '../../../src/lab/lab.ts';
+import { removeRunDir } from '../../../src/util/private-dir.ts';
 import { recordOpenAttempt } from '../../support/open-attempt.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 
@@ -10,7 +17,10 @@ let halab: IsolatedHalab;
 beforeEach(() => {
   halab = createIsolatedHalab();
 });
-afterEach(() => halab.remove());
+afterEach(() => {
+  removeRunDir(createStubLab('incident').runDir);
+  halab.remove();
+});
 
 const createLab = (state: Partial<LabState> = {}) =>
   writeLab(createLabState('incident', { isForIncidents: true, ...state }));

@@ -136,7 +136,10 @@ describe.skipIf(!hasLibvirt)('with a real libvirt', () => {
       writeFileSync(join(home, 'libvirt', 'qemu.conf'), 'security_driver = "no such driver"\n');
       return runLocally(command, options);
     };
-    expect(await querySessionDaemon(breakConfig, dataDir)).toMatchObject({ exitCode: 1 });
+    const { exitCode, timedOut } = await querySessionDaemon(breakConfig, dataDir);
+    // When the daemon exits, virsh sometimes ends with a signal instead of an exit code.
+    expect([1, null]).toContain(exitCode);
+    expect(timedOut).toBe(false);
     expect(listSessionPids(dataDir)).toEqual([]);
   });
 });

@@ -66,7 +66,7 @@ export function createLabActions(
   };
 }
 
-const readLabOrStub = (labName: string): Lab => selectLabToDiagnose(labName).lab;
+const getLabToDiagnose = (labName: string): Lab => selectLabToDiagnose(labName).lab;
 
 /**
  * Creates two `LabActions` methods. One checks whether the host can run a lab. The other installs
@@ -77,12 +77,12 @@ function createHostActions(labName: string) {
   return {
     getLabPlan: () => ({
       dataDir: getHalabHome(),
-      memoryMiB: readLabOrStub(labName).state.memory,
+      memoryMiB: getLabToDiagnose(labName).state.memory,
       diskMiB: 4096,
     }),
     getCliInstallOffer: offerCliInstall,
     async diagnoseHost(): Promise<HostDiagnosis> {
-      lastAssessment = await assessHost(readLabOrStub(labName));
+      lastAssessment = await assessHost(getLabToDiagnose(labName));
       return {
         findings: lastAssessment.findings,
         fixSummary: lastAssessment.fixSummary,
@@ -94,7 +94,7 @@ function createHostActions(labName: string) {
         throw new Error(
           'Internal error: halab tried to fix the host (applyFix) before checking the host (diagnoseHost).',
         );
-      return fixHost(readLabOrStub(labName), lastAssessment.plan, emit, signal);
+      return fixHost(getLabToDiagnose(labName), lastAssessment.plan, emit, signal);
     },
   } satisfies Partial<LabActions>;
 }
@@ -135,7 +135,7 @@ function createMachineActions(context: ActionContext) {
       context.courseState = await openCourseState(labName);
     },
     async openShell(machine) {
-      await openShell(readLabOrStub(labName), machine);
+      await openShell(getLabToDiagnose(labName), machine);
     },
     shutDown: (emit) => stopLab(labName, context.withLog(emit)),
   } satisfies Partial<LabActions>;

@@ -1,5 +1,7 @@
 import { withEventLog } from '../lab/event-log.ts';
+import { readLabOrStub } from '../lab/lab.ts';
 import type { Emit } from '../util/events.ts';
+import { createExamActions, type ExamActions } from './exam-actions.ts';
 import { readAttemptFile } from './incidents/attempt-file.ts';
 import {
   checkRepair,
@@ -11,7 +13,6 @@ import {
   revealHint,
   startIncident,
 } from './incidents/attempts.ts';
-import { readLabOrStub } from './incidents/incident-lab.ts';
 import {
   type AttemptView,
   buildAttemptView,
@@ -34,7 +35,7 @@ export type RepairResult =
  */
 export interface IncidentActions {
   readonly labName: string;
-  /** Returns a value that changes whenever the attempt or the progress does. This is cheap. */
+  /** Returns a value that changes with the attempt, the exam or the progress. This is cheap. */
   readRevision(): string;
   listTickets(): Promise<readonly TicketSummary[]>;
   /** Returns the latest attempt, open or finished, or null if there is none. */
@@ -48,6 +49,8 @@ export interface IncidentActions {
    */
   check(mayDisturb: boolean, emit: Emit, signal: AbortSignal): Promise<RepairResult>;
   giveUp(): Promise<AttemptView>;
+  /** Exams use the same lab. */
+  readonly exams: ExamActions;
 }
 
 class TestsNotConfirmed extends Error {}
@@ -57,6 +60,7 @@ export function createIncidentActions(labName: string, installMissing: boolean):
   const readFile = () => readAttemptFile(readLabOrStub(labName), printNotesToStderr);
   return {
     labName,
+    exams: createExamActions(labName, installMissing),
     readRevision: () => JSON.stringify(readFile()),
     listTickets: () => listTickets(labName, printNotesToStderr),
     readAttempt: async () =>

@@ -12,6 +12,7 @@ export const helpTopics = [
   'images',
   'courses',
   'incidents',
+  'exams',
   'watchdog',
 ] as const;
 

@@ -15,8 +15,8 @@ import { makeDir } from '../util/paths.ts';
 import { readRegularFile } from '../util/read-file.ts';
 import { packCourse, unpackCourse } from './archive.ts';
 import { getAddedCoursesDir, getCourseDir, listBuiltInCourses } from './courses.ts';
+import { readAllVariants } from './exams/load.ts';
 import { loadGlossary } from './glossary.ts';
-import { readAllVariants } from './incidents/load.ts';
 import { LessonError, summarizeDiagnostics } from './lint/diagnostic.ts';
 import { loadCourse } from './load.ts';
 
@@ -86,7 +86,7 @@ function readArchive(file: string): Buffer {
 }
 
 /**
- * Verifies that the course in the given directory, its glossary and its incidents load without
+ * Verifies that the course in the given directory, its glossary, incidents and exams load without
  * errors. The lessons are loaded twice: once for a lab of two VMs, and once for a lab of three VMs.
  * @throws LessonError with the problems of the first load that fails.
  */

@@ -5,7 +5,7 @@ import { create, Parser, type ReadEntry } from 'tar';
 import { usageError } from '../util/errors.ts';
 import { halabCommand } from '../util/halab-command.ts';
 import { isCourseName } from './courses.ts';
-import { INCIDENTS_DIR, isIncidentFileName } from './incidents/names.ts';
+import { EXAMS_DIR, INCIDENTS_DIR, isSeededFileName } from './file-names.ts';
 
 // A course archive is a tar.gz with one directory that is named after the course. Archives are
 // untrusted, so they are unpacked in memory and only files with known names are returned. Nothing
@@ -29,7 +29,9 @@ const MAX_ENTRIES = 1000;
  */
 const isCourseFile = (path: string): boolean =>
   /^((course|glossary)\.yaml|[a-z][a-z0-9-]*\/lesson\.(yaml|md))$/.test(path) ||
-  (dirname(path) === INCIDENTS_DIR && isIncidentFileName(path.slice(INCIDENTS_DIR.length + 1)));
+  [INCIDENTS_DIR, EXAMS_DIR].some(
+    (dir) => dirname(path) === dir && isSeededFileName(path.slice(dir.length + 1)),
+  );
 
 /** Packs a course directory into a tar.gz that contains only the files that halab reads. */
 export async function packCourse(dir: string): Promise<Buffer> {

@@ -1,5 +1,6 @@
 import { shellQuote } from '../util/quote.ts';
 import type { CheckSpec } from './checks/index.ts';
+import { type Exam, listCriteria } from './exams/exam.ts';
 import { extractCommands } from './extract-commands.ts';
 import { flavours, hasCommonSolution } from './flavours.ts';
 import type { Incident, IncidentCluster, IncidentStep } from './incidents/incident.ts';
@@ -67,7 +68,7 @@ const labelChecks = (checks: readonly CheckSpec[]): Script[] =>
       : labelSteps(command.description, [{ on: [command.on].flat(), run: command.run }]),
   );
 
-/** The scripts of one lesson, incident or cluster. */
+/** The scripts of one lesson, incident, cluster or exam. */
 export interface ScriptGroup {
   readonly title: string;
   readonly scripts: readonly Script[];
@@ -90,6 +91,22 @@ export function listIncidentScripts(variants: readonly Incident[]): ScriptGroup[
     })),
   ];
 }
+
+/**
+ * Lists every shell script that exams can run on the VMs, apart from those of their incidents.
+ * @param variants May contain an exam several times, with different values of its variables.
+ */
+export const listExamScripts = (variants: readonly Exam[]): ScriptGroup[] =>
+  [...new Set(variants.map(({ id }) => id))].map((id) => ({
+    title: `The exam "${id}"`,
+    scripts: variants
+      .filter((variant) => variant.id === id)
+      .flatMap((exam) => [
+        ...labelChecks(listCriteria(exam).flatMap(({ checks }) => checks)),
+        ...flavours.flatMap((flavour) => labelIncidentSteps('solution', exam.solution[flavour])),
+        ...exam.mistakes.flatMap(({ steps }) => labelIncidentSteps('mistake', steps)),
+      ]),
+  }));
 
 const listClusterScripts = ({
   setup,

@@ -7,9 +7,9 @@ import { usageError } from '../util/errors.ts';
 import { getPackageVersion, lessonsDir } from '../util/paths.ts';
 import { checkSchema, selectorSchema } from './checks/index.ts';
 import { machineSelectorSchema } from './checks/machine-selector.ts';
+import { readAllVariants } from './exams/load.ts';
+import { explainReservedLessonId } from './file-names.ts';
 import { lintGlossary } from './glossary.ts';
-import { readAllVariants } from './incidents/load.ts';
-import { explainReservedLessonId } from './incidents/names.ts';
 import {
   type Course,
   courseSchema,
@@ -65,7 +65,7 @@ export function loadCourse(dir: string, lab: CourseTarget, read: ReadText = read
 }
 
 /**
- * Lints a course, including its lesson texts, glossary and incidents. The lessons are validated
+ * Lints a course, including its lesson texts, glossary, incidents and exams. The lessons are validated
  * twice: once for a lab of two VMs, and once for a lab of three VMs. Returns each problem once, or
  * an empty list if the course is valid.
  */

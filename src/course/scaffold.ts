@@ -6,7 +6,7 @@ import { halabCommand } from '../util/halab-command.ts';
 import { getPackageVersion, lessonsDir, makeDir, packageRoot } from '../util/paths.ts';
 import { formatShellCommand } from '../util/quote.ts';
 import { isCourseName } from './courses.ts';
-import { explainReservedLessonId } from './incidents/names.ts';
+import { explainReservedLessonId } from './file-names.ts';
 import { parseLessonId } from './lesson.ts';
 import { createReporter, type Diagnostic, formatDiagnostic } from './lint/diagnostic.ts';
 import { readText } from './read-text.ts';

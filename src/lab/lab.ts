@@ -16,6 +16,7 @@ import {
   getLabVariables,
   getMachines,
   isLabName,
+  labExists,
   labFiles,
   listLabNames,
   machineMemoryMiB,
@@ -93,7 +94,7 @@ const labStateSchema = z.object({
   box: z.string(),
   /** Loopback ports for SSH, by machine name. Empty if Vagrant chooses the ports. */
   ports: z.record(z.string(), z.int()),
-  /** Present if the lab is used for incidents instead of lessons. */
+  /** Present if the lab is used for incidents and exams instead of lessons. */
   isForIncidents: z.optional(z.literal(true)),
   /** Whether the machines have been created and set up completely. */
   complete: z.boolean(),
@@ -211,6 +212,10 @@ export function createLabState(name: string, overrides: Partial<LabState> = {}):
  */
 export const createStubLab = (name: string, overrides: Partial<LabState> = {}): Lab =>
   createLabFromState(createLabState(name, overrides));
+
+/** Returns a lab, or a placeholder with the default settings if it does not exist yet. */
+export const readLabOrStub = (labName: string): Lab =>
+  labExists(labName) ? readLab(labName) : createStubLab(labName);
 
 /**
  * Reads and validates a lab's lab.json.

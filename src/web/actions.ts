@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { renderReportPage } from '../app/exams/report-page.ts';
 import type { IncidentActions } from '../app/incident-actions.ts';
 import { assertCourseLab } from '../app/incidents/incident-lab.ts';
 import type { LabActions } from '../app/lab-actions.ts';
@@ -44,6 +45,10 @@ const requestSchemas = {
   'incident-hint': z.object({}),
   'incident-check': z.object({ mayDisturb: z.boolean() }),
   'incident-give-up': z.object({}),
+  'exam-start': z.object({ course: z.string(), name: z.string() }),
+  'exam-submit': z.object({}),
+  'exam-give-up': z.object({}),
+  'exam-report': z.object({}),
   up: z.object({}),
   down: z.object({}),
   stop: z.object({}),
@@ -213,6 +218,29 @@ export class ActionRunner {
         incidents.giveUp(),
       );
       return { ended: true };
+    },
+    'exam-start': async (request) => {
+      const { exams } = this.getIncidents();
+      await this.runExclusive('exam-start', messages.actions.startExam, (emit, signal) =>
+        exams.start(request, emit, signal),
+      );
+      return { started: true };
+    },
+    'exam-submit': async () => {
+      const { exams } = this.getIncidents();
+      await this.runExclusive('exam-submit', messages.actions.submitExam, exams.submit);
+      return { submitted: true };
+    },
+    'exam-give-up': async () => {
+      const { exams } = this.getIncidents();
+      await this.runExclusive('exam-give-up', messages.actions.giveUpExam, exams.giveUp);
+      return { ended: true };
+    },
+    'exam-report': async () => {
+      const exam = await this.getIncidents().exams.read();
+      if (exam?.phase !== 'finished')
+        throw usageError('There is no report until the exam is over.', 'Reload the page.');
+      return { html: renderReportPage(exam.report) };
     },
     up: async (_, actions) => {
       await this.runExclusive('up', messages.actions.up, (emit, signal) =>

@@ -4,7 +4,7 @@ import type { IncidentsView } from './protocol.ts';
 import { buildErrorView } from './views.ts';
 
 /**
- * Returns a function that sends the tickets and the attempt to all pages if they have changed. Its
+ * Returns a function that sends the incidents and exams to all pages if they have changed. Its
  * promise never rejects: the pages show the error, and the terminals stay usable.
  */
 export function createIncidentPublisher(
@@ -13,14 +13,19 @@ export function createIncidentPublisher(
 ): () => Promise<void> {
   let publishedRevision: string | null = null;
   async function publishIfChanged(): Promise<void> {
-    let view: IncidentsView = { tickets: [], attempt: null, error: null };
+    let view: IncidentsView = { tickets: [], exams: [], attempt: null, exam: null, error: null };
     try {
       const revision = incidents.readRevision();
       if (revision === publishedRevision) return;
       publishedRevision = revision;
       // Load the tickets first, so that the learner can replace an attempt that fails to load.
       view = { ...view, tickets: await incidents.listTickets() };
-      view = { ...view, attempt: await incidents.readAttempt() };
+      view = { ...view, exams: await incidents.exams.list() };
+      view = {
+        ...view,
+        attempt: await incidents.readAttempt(),
+        exam: await incidents.exams.read(),
+      };
     } catch (error) {
       view = { ...view, error: buildErrorView(error) };
     }

@@ -1,4 +1,5 @@
 import type { DrillResult } from '../app/drills/run.ts';
+import type { ExamSummary, ExamView } from '../app/exams/views.ts';
 import type { RepairResult } from '../app/incident-actions.ts';
 import type { AttemptView, TicketSummary } from '../app/incidents/views.ts';
 import type { LabView } from '../app/live/lab-view.ts';
@@ -34,7 +35,10 @@ export interface IncidentsView {
   readonly tickets: readonly TicketSummary[];
   /** The latest attempt, or null if there is none or an incident is being prepared. */
   readonly attempt: AttemptView | null;
-  /** Why the tickets or the attempt could not be loaded, or null if both were. */
+  readonly exams: readonly ExamSummary[];
+  /** The latest exam, or null if there is none. */
+  readonly exam: ExamView | null;
+  /** Why a part of this view could not be loaded, or null if all of it was. */
   readonly error: ErrorView | null;
 }
 
@@ -221,6 +225,16 @@ export interface Actions {
   /** Grades the repair. The failover tests run only with `mayDisturb`. */
   'incident-check': { request: { readonly mayDisturb: boolean }; response: RepairResult };
   'incident-give-up': { request: Record<string, never>; response: { readonly ended: true } };
+  /** Prepares an exam. The `incidents` message carries its tasks, and later its report. */
+  'exam-start': {
+    request: Pick<ExamSummary, 'course' | 'name'>;
+    response: { readonly started: true };
+  };
+  /** Grades the current part, or continues an interrupted submission. */
+  'exam-submit': { request: Record<string, never>; response: { readonly submitted: true } };
+  'exam-give-up': { request: Record<string, never>; response: { readonly ended: true } };
+  /** Returns the report of the finished exam as an HTML document. */
+  'exam-report': { request: Record<string, never>; response: { readonly html: string } };
   /** Starts the VMs from any state. */
   up: { request: Record<string, never>; response: { readonly up: true } };
   /** Shuts the VMs down and keeps their disks. It cannot be stopped once it has started. */

@@ -1,8 +1,12 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { getCourseDir, listBuiltInCourses } from '../../src/course/courses.ts';
-import { readAllVariants } from '../../src/course/incidents/load.ts';
-import { listIncidentScripts, listScripts } from '../../src/course/list-scripts.ts';
+import { readAllVariants } from '../../src/course/exams/load.ts';
+import {
+  listExamScripts,
+  listIncidentScripts,
+  listScripts,
+} from '../../src/course/list-scripts.ts';
 import { loadCourse } from '../../src/course/load.ts';
 import { createStubLab } from '../../src/lab/lab.ts';
 
@@ -63,12 +67,12 @@ describe.each(
   );
 });
 
-it.each(listBuiltInCourses())('the incidents of %s have scripts with valid syntax', (name) => {
+it.each(listBuiltInCourses())('the incidents and exams of %s have valid scripts', (name) => {
   const lab = createStubLab('test');
   const courseDir = getCourseDir(name);
   const lessonIds = loadCourse(courseDir, lab).lessons.map(({ id }) => id);
-  const { incidents } = readAllVariants({ courseDir, lessonIds, variables: lab.variables });
-  const groups = listIncidentScripts(incidents);
+  const { incidents, exams } = readAllVariants({ courseDir, lessonIds, variables: lab.variables });
+  const groups = [...listIncidentScripts(incidents), ...listExamScripts(exams)];
   const scripts = [...new Set(groups.flatMap((group) => group.scripts.map(({ run }) => run)))];
   const results = checkSyntax(scripts).map((result, index) => ({ ...result, run: scripts[index] }));
   expect(results.filter(({ status, output }) => status !== 0 || output !== '')).toEqual([]);

@@ -2,6 +2,7 @@ format: 1
 title: a shared secret that differs between the nodes
 ticket: not-replicating
 level: medium
+lesson: drbd
 plant:
   - on: nodes
     run: |

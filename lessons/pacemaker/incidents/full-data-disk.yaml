@@ -2,6 +2,7 @@ format: 1
 title: a full file system
 ticket: orders-failing
 level: easy
+lesson: monitor-tuning
 values:
   file: [tmp/export.partial, www/.cache/thumbnails.tmp]
 plant:

@@ -2,6 +2,7 @@ format: 1
 title: a ban that an earlier move left behind
 ticket: failed-switchover
 level: easy
+lesson: failover-policy
 values:
   resource: [web, vip, data]
 plant:

@@ -2,6 +2,7 @@ format: 1
 title: maintenance mode that was never switched off
 ticket: shop-down
 level: easy
+lesson: maintenance
 plant:
   - on: "{{primary}}"
     run: |

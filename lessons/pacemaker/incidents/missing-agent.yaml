@@ -2,6 +2,7 @@ format: 1
 title: a resource agent that is missing on one node
 ticket: failed-switchover
 level: easy
+lesson: web-server
 values:
   agent: [apache, IPaddr2]
 plant:

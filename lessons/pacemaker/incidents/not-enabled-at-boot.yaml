@@ -2,6 +2,7 @@ format: 1
 title: cluster services that were masked and disabled
 ticket: missing-node
 level: easy
+lesson: fencing
 plant:
   - on: "{{secondary}}"
     run: |

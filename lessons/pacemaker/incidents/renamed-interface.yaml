@@ -2,6 +2,7 @@ format: 1
 title: a virtual IP address on an interface that does not exist
 ticket: shop-down
 level: easy
+lesson: virtual-ip
 values:
   nic: [enp0s8, ens4, bond0]
 plant:

@@ -2,6 +2,7 @@ format: 1
 title: a DRBD split brain
 ticket: not-replicating
 level: hard
+lesson: split-brain
 plant:
   - on: "{{secondary}}"
     run: |

@@ -2,6 +2,7 @@ format: 1
 title: a node name in corosync.conf that no longer resolves
 ticket: missing-node
 level: medium
+lesson: node-setup
 plant:
   - on: nodes
     run: |

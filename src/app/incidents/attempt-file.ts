@@ -1,10 +1,13 @@
 import { join } from 'node:path';
 import * as z from 'zod/mini';
 import { withFileLockSync } from '../../lab/flock.ts';
-import { type Lab, labFiles } from '../../lab/lab.ts';
+import { type Lab, labFiles, readLabOrStub } from '../../lab/lab.ts';
+import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { getHalabHome } from '../../util/paths.ts';
 import { readStateFile, writeStateFile } from '../../util/state-file.ts';
+import { examAttemptSchema } from '../exams/exam-attempt.ts';
+import { examCommand } from './incident-lab.ts';
 
 const time = z.iso.datetime();
 
@@ -37,7 +40,7 @@ const attemptSchema = z.object({
 export type Attempt = z.infer<typeof attemptSchema>;
 
 const fileSpec = {
-  description: 'your incidents',
+  description: 'your incidents and exams',
   format: 1,
   schema: z.object({
     format: z.literal(1),
@@ -45,6 +48,8 @@ const fileSpec = {
     solved: z.array(z.string()),
     /** The latest attempt. It is null while an incident is being prepared. */
     attempt: z.nullable(attemptSchema),
+    /** The latest exam. It is in this file because an exam and an incident share the VMs. */
+    exam: z.optional(examAttemptSchema),
   }),
 };
 
@@ -58,7 +63,7 @@ export type AttemptFile = z.infer<typeof fileSpec.schema>;
 export function readAttemptFile(lab: Lab, emit: Emit): AttemptFile {
   const { data, backupPath } = readStateFile(labFiles.incidents(lab), fileSpec);
   if (backupPath !== null) {
-    const text = `The record of your incidents is corrupt and was moved to ${backupPath}.`;
+    const text = `The record of your incidents and exams is corrupt and was moved to ${backupPath}.`;
     emit({ type: 'note', code: 'incidents-corrupt', text });
   }
   return data ?? { format: 1, solved: [], attempt: null };
@@ -78,3 +83,15 @@ export const updateAttemptFile = (
     writeStateFile(labFiles.incidents(lab), fileSpec, file);
     return file;
   });
+
+/**
+ * Checks that no exam is in progress in a lab.
+ * @throws HalabError (exit 2) if one is.
+ */
+export function assertNoOpenExam(labName: string, emit: Emit): void {
+  if (readAttemptFile(readLabOrStub(labName), emit).exam?.endedAt === null)
+    throw usageError(
+      'An exam is in progress.',
+      `Continue it with "${examCommand(labName, 'status')}", or end it: ${examCommand(labName, 'give-up')}`,
+    );
+}

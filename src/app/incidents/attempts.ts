@@ -8,18 +8,24 @@ import {
   pickIncident,
 } from '../../course/incidents/select.ts';
 import type { Lab } from '../../lab/lab.ts';
+import { readLabOrStub } from '../../lab/lab.ts';
 import { defaultCourse } from '../../lab/layout.ts';
 import { withLock } from '../../lab/lock.ts';
 import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { openSession } from '../session/open.ts';
 import { defaultSessionDeps } from '../session/session.ts';
-import { type Attempt, readAttemptFile, updateAttemptFile } from './attempt-file.ts';
+import {
+  type Attempt,
+  assertNoOpenExam,
+  readAttemptFile,
+  updateAttemptFile,
+} from './attempt-file.ts';
 import { loadCatalog } from './catalog.ts';
 import { type ClientReport, readClientReport } from './client.ts';
 import type { GradingOptions } from './failover-tests.ts';
 import { inspectRepair, testRepair } from './grade.ts';
-import { incidentCommand, readLabOrStub } from './incident-lab.ts';
+import { incidentCommand } from './incident-lab.ts';
 import { ensureIncidentLab, type PrepareOptions, prepareIncident } from './prepare.ts';
 import type { Grade } from './requirements.ts';
 
@@ -75,7 +81,8 @@ export async function chooseIncident(
 
 /**
  * Prepares an incident in a lab, and opens an attempt. Any earlier attempt is discarded.
- * @throws HalabError if the lab is busy, the incident cannot be prepared or the signal aborts.
+ * @throws HalabError if the lab is busy or has an open exam, the incident cannot be prepared or the
+ * signal aborts.
  */
 export const startIncident = (
   labName: string,
@@ -84,6 +91,7 @@ export const startIncident = (
 ): Promise<IncidentAttempt> =>
   withLock(labName, 'preparing an incident', async () => {
     const { emit } = options;
+    assertNoOpenExam(labName, emit);
     updateAttemptFile(ensureIncidentLab(labName), emit, (file) => ({ ...file, attempt: null }));
     const { lab } = await prepareIncident(labName, incident, options);
     const attempt: Attempt = {
@@ -106,6 +114,7 @@ export const startIncident = (
  * @throws HalabError (exit 2) if there is none, or its incident has been removed from the course.
  */
 export async function loadAttempt(labName: string, emit: Emit): Promise<IncidentAttempt> {
+  assertNoOpenExam(labName, emit);
   const lab = readLabOrStub(labName);
   const { attempt } = readAttemptFile(lab, emit);
   const next = `Start one: ${incidentCommand(labName, 'start')}`;

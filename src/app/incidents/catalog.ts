@@ -1,10 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { getCourseDir, listCourses } from '../../course/courses.ts';
+import type { Exam } from '../../course/exams/exam.ts';
+import { loadExams } from '../../course/exams/load.ts';
+import { EXAMS_DIR, INCIDENTS_DIR } from '../../course/file-names.ts';
 import type { Incident } from '../../course/incidents/incident.ts';
 import { loadIncidents } from '../../course/incidents/load.ts';
-import { INCIDENTS_DIR } from '../../course/incidents/names.ts';
 import type { Course } from '../../course/lesson.ts';
+import type { SeededSource } from '../../course/seeded-file.ts';
 import { createStubLab, type Lab } from '../../lab/lab.ts';
 import { loadLabCourse } from '../session/course-cache.ts';
 
@@ -12,20 +15,44 @@ import { loadLabCourse } from '../session/course-cache.ts';
 export const loadCourseFor = ({ state }: Lab, course: string): Promise<Course> =>
   loadLabCourse(createStubLab(state.name, { ...state, course }));
 
+/** Selects one course or all courses, and the values of their variables. */
+interface CatalogRequest {
+  readonly course?: string | undefined;
+  readonly seed: number;
+}
+
 /**
- * Loads the incidents of one course or of all courses, with the variables of a seed.
+ * Loads the incidents of one course or of all courses.
  * @throws HalabError (exit 2) if the course does not exist or is invalid.
  */
-export async function loadCatalog(
+export const loadCatalog = async (
   lab: Lab,
-  { course, seed }: { readonly course?: string | undefined; readonly seed: number },
-): Promise<Incident[]> {
-  const incidents: Incident[] = [];
+  { course, seed }: CatalogRequest,
+): Promise<Incident[]> =>
+  (await listSources(lab, course, INCIDENTS_DIR)).flatMap((source) => loadIncidents(source, seed));
+
+/**
+ * Loads the exams of one course or of all courses.
+ * @throws HalabError (exit 2) if the course does not exist or is invalid.
+ */
+export const loadExamCatalog = async (
+  lab: Lab,
+  { course, seed }: CatalogRequest,
+): Promise<Exam[]> =>
+  (await listSources(lab, course, EXAMS_DIR)).flatMap((source) => loadExams(source, seed));
+
+/** Lists the selected courses that have the given directory. */
+async function listSources(
+  lab: Lab,
+  course: string | undefined,
+  dir: string,
+): Promise<SeededSource[]> {
+  const sources: SeededSource[] = [];
   for (const name of course === undefined ? listCourses() : [course]) {
     const courseDir = getCourseDir(name);
-    if (!existsSync(join(courseDir, INCIDENTS_DIR))) continue;
+    if (!existsSync(join(courseDir, dir))) continue;
     const lessonIds = (await loadCourseFor(lab, name)).lessons.map(({ id }) => id);
-    incidents.push(...loadIncidents({ courseDir, lessonIds, variables: lab.variables }, seed));
+    sources.push({ courseDir, lessonIds, variables: lab.variables });
   }
-  return incidents;
+  return sources;
 }

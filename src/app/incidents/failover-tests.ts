@@ -1,20 +1,17 @@
-import { getBusyReason } from '../../cluster/idle.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { type CheckSpec, evaluateCheck, isExpensiveCheck } from '../../course/checks/index.ts';
-import { type FormattedVerdict, formatVerdict, isPassed } from '../../course/checks/verdict.ts';
+import { isExpensiveCheck } from '../../course/checks/index.ts';
+import { type FormattedVerdict, isPassed } from '../../course/checks/verdict.ts';
 import type { Incident, IncidentCluster } from '../../course/incidents/incident.ts';
 import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
-import { throwIfAborted } from '../../util/interruption.ts';
 import { runStep } from '../../util/step.ts';
-import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
 import { findServiceNode } from '../session/active-node.ts';
 import type { Session } from '../session/session.ts';
 import { runSteps } from '../session/solve.ts';
 import { buildServedCheck, CLIENT_LOG, CLIENT_MACHINE } from './client.ts';
 import { type Grade, gradeVerdicts, listHealthChecks, listRequirements } from './requirements.ts';
-import { powerOff, powerOn, waitForChecks } from './steps.ts';
+import { powerOff, powerOn, waitForChecks, waitWhileBusy } from './steps.ts';
 
 // The part of the grading that disturbs the cluster. These tests do not put the cluster back.
 
@@ -22,11 +19,6 @@ export interface GradingOptions {
   readonly emit: Emit;
   readonly signal?: AbortSignal | undefined;
 }
-
-/** How long a takeover or a recovery may last while the cluster keeps working on it. */
-const BUSY_TIMEOUT_MS = 240_000;
-/** A cluster that has had nothing to do for this long is not going to recover. */
-const MAX_IDLE_MS = 45_000;
 
 /**
  * Crashes the nodes that the incident names, then switches the service over and back. The crashes
@@ -46,7 +38,7 @@ export async function runFailoverTests(
     );
     if (message !== null) return { status: 'failed', stage: 'crash', message };
   }
-  for (const _ of ['there', 'back']) {
+  for (let switchovers = 0; switchovers < 2; switchovers += 1) {
     const node = await findActiveNode(session);
     const message = await runTest('switchover', `Moving the service away from ${node}`, () =>
       testSwitchover(session, incident, node, signal),
@@ -71,9 +63,9 @@ async function testCrash(
   await powerOn(session, node);
   const refusal = await waitForRequirements(session, incident, signal);
   if (refusal !== null) return `${node} lost power and booted again. ${refusal}`;
-  return bootId === (await readBootId(session, peer))
-    ? null
-    : `After ${node} lost power, ${peer} rebooted too.`;
+  return (await hasGoneDown(session, peer, bootId))
+    ? `After ${node} lost power, ${peer} rebooted too.`
+    : null;
 }
 
 /** Returns what went wrong in a planned switchover, or null if nothing did. */
@@ -86,7 +78,7 @@ async function testSwitchover(
   const peer = getPeer(session, node);
   const bootId = await readBootId(session, node);
   const hasMoved = await moveService(session, incident.cluster, node, signal);
-  if (bootId !== (await readBootId(session, node)))
+  if (await hasGoneDown(session, node, bootId))
     return `${node} went down while it handed the service over to ${peer}.`;
   if (!hasMoved) return `After ${node} gave up the service, ${peer} did not serve the client.`;
   await rejoin(session, incident.cluster, node);
@@ -126,34 +118,6 @@ async function moveService(
 async function rejoin(session: Session, { switchover }: IncidentCluster, node: string) {
   if (switchover.rejoin !== undefined)
     await runSteps(session, [{ on: [node], run: switchover.rejoin }], 'The switchover');
-}
-
-/**
- * Polls the cluster until `isReached` is true for the verdicts of the checks. Gives up early if the
- * cluster stays idle. Returns the last verdicts, and whether the goal was reached.
- */
-async function waitWhileBusy(
-  session: Session,
-  checks: readonly CheckSpec[],
-  isReached: (verdicts: FormattedVerdict[], state: ClusterState) => boolean | Promise<boolean>,
-  signal: AbortSignal | undefined,
-): Promise<{ readonly hasReached: boolean; readonly verdicts: readonly FormattedVerdict[] }> {
-  const { machines, state: labState } = session.lab;
-  let idleSince = performance.now();
-  let verdicts: FormattedVerdict[] = [];
-  const poll = async (): Promise<boolean | null> => {
-    await session.waitForIdle(10);
-    const state = await session.observe({ checks, extendedTimeout: true });
-    verdicts = checks.map((check) =>
-      formatVerdict(evaluateCheck(check, state, machines), labState.name),
-    );
-    if (await isReached(verdicts, state)) return true;
-    if (getBusyReason(state) !== null) idleSince = performance.now();
-    return performance.now() - idleSince > scaleTimeout(MAX_IDLE_MS) ? false : null;
-  };
-  const result = await waitFor(poll, { timeoutMs: BUSY_TIMEOUT_MS, intervalMs: 3000, signal });
-  throwIfAborted(signal);
-  return { hasReached: result === true, verdicts };
 }
 
 /** Waits until a node runs the service and has acknowledged a record. Returns whether it does. */
@@ -198,7 +162,25 @@ async function findActiveNode(session: Session): Promise<string> {
 const getPeer = ({ lab }: Session, node: string): string =>
   lab.machines.find(({ name, role }) => role === 'node' && name !== node)?.name ?? node;
 
-/** Returns a value that changes with each boot of a VM, or "" if the VM is unreachable. */
-const readBootId = async ({ shell }: Session, machine: string): Promise<string> =>
-  (await shell.runAsRoot(machine, 'cat /proc/sys/kernel/random/boot_id', { timeoutMs: 30_000 }))
-    .stdout;
+/** Returns whether a VM is off, or has rebooted since it had the given boot id. */
+const hasGoneDown = async (session: Session, machine: string, bootId: string): Promise<boolean> =>
+  (await session.provider.getStates())[machine] === 'off' ||
+  bootId !== (await readBootId(session, machine));
+
+/** Long enough for a VM that has just been fenced to boot again. */
+const BOOT_ID_TIMEOUT_MS = 180_000;
+
+/**
+ * Returns a value that changes with each boot of a VM.
+ * @throws HalabError if the VM stays unreachable.
+ */
+async function readBootId({ shell }: Session, machine: string): Promise<string> {
+  const read = async (): Promise<string | null> => {
+    const script = 'cat /proc/sys/kernel/random/boot_id';
+    const { exitCode, stdout } = await shell.runAsRoot(machine, script, { timeoutMs: 30_000 });
+    return exitCode === 0 ? stdout : null;
+  };
+  const bootId = await waitFor(read, { timeoutMs: BOOT_ID_TIMEOUT_MS, intervalMs: 2000 });
+  if (bootId === null) throw new HalabError(`${machine} does not respond.`);
+  return bootId;
+}

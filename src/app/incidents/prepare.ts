@@ -1,7 +1,8 @@
 import { resolveMachineNames } from '../../course/checks/machines.ts';
 import { isPassed } from '../../course/checks/verdict.ts';
+import { INCIDENTS_DIR } from '../../course/file-names.ts';
 import type { Incident } from '../../course/incidents/incident.ts';
-import type { Lesson } from '../../course/lesson.ts';
+import type { Course, Lesson } from '../../course/lesson.ts';
 import { readLabImage } from '../../lab/image/store.ts';
 import { type Lab, labExists, readLab, updateLab } from '../../lab/lab.ts';
 import { getDefaultProvider, providers } from '../../lab/providers/index.ts';
@@ -19,7 +20,6 @@ import { createSession, type Session } from '../session/session.ts';
 import { loadCourseFor } from './catalog.ts';
 import { buildClientSetup } from './client.ts';
 import { ensureServiceOn } from './failover-tests.ts';
-import { incidentCommand } from './incident-lab.ts';
 import { listHealthChecks } from './requirements.ts';
 import { runIncidentSteps, waitForChecks } from './steps.ts';
 
@@ -39,7 +39,7 @@ export function ensureIncidentLab(labName: string): Lab {
   const provider = getDefaultProvider();
   if (!providers[provider].supportsImages)
     throw usageError(
-      `Incidents need lab images and a fence device, which the provider "${provider}" lacks.`,
+      `Incidents and exams need lab images and a fence device, which the provider "${provider}" lacks.`,
       'Run halab on a Linux host.',
     );
   return updateLab(configureLab(labName, { provider, machines: 3 }), { isForIncidents: true });
@@ -57,17 +57,17 @@ export async function prepareIncident(
   options: PrepareOptions,
 ): Promise<Session> {
   const { emit, signal } = options;
-  const target = await buildImageTarget(readLab(labName), incident);
-  const session = await resetCluster(labName, target, options);
+  const start = describeStart(readLab(labName), incident);
+  const session = await resetCluster(labName, incident.course, start, options);
   try {
     const step = { step: 'plant', title: 'Preparing the incident', estimateSeconds: 45 };
     await runStep(emit, step, () => plantCause(session, incident, signal));
   } catch (error) {
     if (!(error instanceof HalabError) || error.exitCode === ExitCode.interrupted) throw error;
-    await restoreCheckpoint(session, getLessonCheckpointName(target.lesson.id), emit);
+    await restoreCheckpoint(session, getLessonCheckpointName(start.id), emit);
     throw new HalabError('The incident could not be prepared. The cluster works normally again.', {
       reason: `${error.message} ${error.reason ?? ''}`.trim(),
-      next: `Try again with "${incidentCommand(labName, 'start')}". If the error returns, report it to the author of ${incident.course}/incidents/${incident.id}.yaml.`,
+      next: `Run the command again. If the error returns, report it to the author of ${incident.course}/incidents/${incident.id}.yaml.`,
       cause: error,
     });
   }
@@ -84,27 +84,32 @@ async function plantCause(session: Session, incident: Incident, signal: AbortSig
     });
 }
 
-/**
- * Describes an incident's cluster as one more lesson at the end of its course. The start of that
- * lesson is then built, saved and shared like any other lab image.
- */
-async function buildImageTarget(
-  lab: Lab,
-  { course: courseName, cluster }: Incident,
-): Promise<ImageTarget & { readonly lesson: Lesson }> {
-  const course = await loadCourseFor(lab, courseName);
+/** The state of the VMs in which an incident or an exam begins. */
+type StartingPoint = Pick<Lesson, 'id' | 'title' | 'requires' | 'start' | 'entry'>;
+
+function describeStart(lab: Lab, { cluster }: Incident): StartingPoint {
   const setup = cluster.setup.map(({ on, run }) => ({
     on: resolveMachineNames(on, lab.machines),
     run,
   }));
-  const lesson: Lesson = {
-    id: `incidents-${cluster.id}`,
+  return {
+    id: `${INCIDENTS_DIR}-${cluster.id}`,
     title: `the incidents of the ${cluster.id} cluster`,
-    minutes: 0,
-    machines: 3,
     requires: cluster.requires,
     start: { description: 'Setting up the cluster', steps: [...setup, buildClientSetup(cluster)] },
     entry: listHealthChecks(cluster),
+  };
+}
+
+/**
+ * Describes a starting point as one more lesson at the end of its course. The start of that lesson
+ * is then built, saved and shared like any other lab image.
+ */
+function buildImageTarget(course: Course, startingPoint: StartingPoint): ImageTarget {
+  const lesson: Lesson = {
+    ...startingPoint,
+    minutes: 0,
+    machines: 3,
     tasks: [],
     drills: [],
     takeaways: [],
@@ -115,16 +120,22 @@ async function buildImageTarget(
   return { course: { ...course, lessons }, lesson, flavour: defaultFlavour };
 }
 
-/** Puts the VMs into the state of the target's image, and deletes their other checkpoints. */
-async function resetCluster(
+/**
+ * Puts a lab's VMs into the state of a starting point, and deletes their other checkpoints. The
+ * caller must hold the lab's lock.
+ * @throws HalabError if the VMs cannot be created or restored.
+ */
+export async function resetCluster(
   labName: string,
-  target: ImageTarget & { readonly lesson: Lesson },
+  course: string,
+  startingPoint: StartingPoint,
   options: PrepareOptions,
 ): Promise<Session> {
   const { emit } = options;
-  const lab = updateLab(readLab(labName), { course: target.course.name });
+  const target = buildImageTarget(await loadCourseFor(readLab(labName), course), startingPoint);
+  const lab = updateLab(readLab(labName), { course });
   const image = findImage(lab, target);
-  const name = getLessonCheckpointName(target.lesson.id);
+  const name = getLessonCheckpointName(startingPoint.id);
   // Two clusters with the same scripts share an image, but not the name of its checkpoint.
   const hasCheckpoint = readCheckpointFile(lab, emit).some((saved) => saved.name === name);
   if (lab.state.complete && hasCheckpoint && image !== null && image.id === readLabImage(lab)?.id) {

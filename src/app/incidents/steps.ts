@@ -1,10 +1,14 @@
-import type { CheckSpec } from '../../course/checks/index.ts';
+import { getBusyReason } from '../../cluster/idle.ts';
+import type { ClusterState } from '../../cluster/state.ts';
+import { type CheckSpec, evaluateCheck } from '../../course/checks/index.ts';
 import { resolveMachineNames } from '../../course/checks/machines.ts';
-import { isPassed } from '../../course/checks/verdict.ts';
+import { type FormattedVerdict, formatVerdict, isPassed } from '../../course/checks/verdict.ts';
 import { waitForRecovery } from '../../course/faults/wait-for-recovery.ts';
 import type { IncidentStep } from '../../course/incidents/incident.ts';
 import { HalabError } from '../../util/errors.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
+import { scaleTimeout } from '../../util/timeouts.ts';
+import { waitFor } from '../../util/wait.ts';
 import type { Session } from '../session/session.ts';
 import { pollChecksUntilStable, type SettleResult } from '../session/settle.ts';
 import { runSteps } from '../session/solve.ts';
@@ -37,8 +41,41 @@ export async function waitForChecks(
   return result;
 }
 
+/** How long a takeover or a recovery may last while the cluster keeps working on it. */
+const BUSY_TIMEOUT_MS = 240_000;
+/** A cluster that has had nothing to do for this long is not going to recover. */
+const MAX_IDLE_MS = 45_000;
+
 /**
- * Runs the steps that plant or repair an incident, in order.
+ * Polls the cluster until `isReached` is true for the verdicts of the checks. Gives up early if the
+ * cluster stays idle. Returns the last verdicts, and whether the goal was reached.
+ */
+export async function waitWhileBusy(
+  session: Session,
+  checks: readonly CheckSpec[],
+  isReached: (verdicts: FormattedVerdict[], state: ClusterState) => boolean | Promise<boolean>,
+  signal: AbortSignal | undefined,
+): Promise<{ readonly hasReached: boolean; readonly verdicts: readonly FormattedVerdict[] }> {
+  const { machines, state: labState } = session.lab;
+  let idleSince = performance.now();
+  let verdicts: FormattedVerdict[] = [];
+  const poll = async (): Promise<boolean | null> => {
+    await session.waitForIdle(10);
+    const state = await session.observe({ checks, extendedTimeout: true });
+    verdicts = checks.map((check) =>
+      formatVerdict(evaluateCheck(check, state, machines), labState.name),
+    );
+    if (await isReached(verdicts, state)) return true;
+    if (getBusyReason(state) !== null) idleSince = performance.now();
+    return performance.now() - idleSince > scaleTimeout(MAX_IDLE_MS) ? false : null;
+  };
+  const result = await waitFor(poll, { timeoutMs: BUSY_TIMEOUT_MS, intervalMs: 3000, signal });
+  throwIfAborted(signal);
+  return { hasReached: result === true, verdicts };
+}
+
+/**
+ * Runs the steps of an incident or an exam, in order.
  * @param description The subject of the error message, such as "The repair".
  * @throws HalabError if a script fails, a wait times out or the signal aborts.
  */

@@ -2,12 +2,12 @@ import { type Flavour, flavours } from '../../course/flavours.ts';
 import type { Incident, IncidentStep } from '../../course/incidents/incident.ts';
 import { type Level, levels } from '../../course/incidents/levels.ts';
 import { getIncidentKey } from '../../course/incidents/select.ts';
+import { readLabOrStub } from '../../lab/lab.ts';
 import type { Emit } from '../../util/events.ts';
 import { readAttemptFile } from './attempt-file.ts';
 import type { IncidentAttempt } from './attempts.ts';
 import { loadCatalog } from './catalog.ts';
 import { CLIENT_LOG, CLIENT_MACHINE } from './client.ts';
-import { readLabOrStub } from './incident-lab.ts';
 import { type AttemptSummary, summarizeAttempt } from './summary.ts';
 
 // What a user interface may show. An open attempt's view has nothing that reveals the cause.
@@ -75,7 +75,8 @@ export function buildAttemptView({ incident, attempt }: IncidentAttempt): Attemp
   };
 }
 
-const formatTicket = ({ ticket, cluster }: Incident): string =>
+/** Returns the report, a description of the cluster and what counts as a repair, in Markdown. */
+export const formatTicket = ({ ticket, cluster }: Incident): string =>
   [
     ticket.text.replaceAll(/^/gm, '> '),
     '### The cluster',

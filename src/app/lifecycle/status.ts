@@ -24,6 +24,8 @@ export interface StatusReport {
   readonly machines: readonly MachineStatus[];
   /** The ticket of the latest incident, or null if the lab has none. */
   readonly incident: { readonly title: string; readonly isOpen: boolean } | null;
+  /** The latest exam, or null if the lab has none or has an incident. */
+  readonly exam: StatusReport['incident'];
   /** The current lesson, or null if no lesson is left or the lab is used for incidents. */
   readonly lesson: Lesson | null;
   readonly task: Task | null;
@@ -68,11 +70,13 @@ export async function collectStatus(labName: string): Promise<StatusReport> {
   const { isForIncidents } = lab.state;
   const lesson = isForIncidents ? null : getCurrentLesson(session.course, progress);
   const checkpoints = (await tryQuery(session.checkpoints())) ?? session.registeredCheckpoints();
+  const exercises = isForIncidents ? await tryQuery(readExercises(labName)) : null;
   return {
     lab,
     pendingStartup,
     machines,
-    incident: isForIncidents ? await tryQuery(readIncidentStatus(labName)) : null,
+    incident: exercises?.incident ?? null,
+    exam: exercises?.exam ?? null,
     lesson,
     task: lesson === null ? null : getCurrentTask(lesson, progress),
     checkpointNames: checkpoints.map(({ name }) => name),
@@ -85,11 +89,15 @@ export async function collectStatus(labName: string): Promise<StatusReport> {
   };
 }
 
-async function readIncidentStatus(labName: string): Promise<StatusReport['incident']> {
+async function readExercises(labName: string): Promise<Pick<StatusReport, 'incident' | 'exam'>> {
   // The status of a course lab must not wait for the incident loader to be imported.
   const { createIncidentActions } = await import('../incident-actions.ts');
-  const attempt = await createIncidentActions(labName, false).readAttempt();
-  return attempt && { title: attempt.title, isOpen: attempt.result === null };
+  const actions = createIncidentActions(labName, false);
+  const attempt = await actions.readAttempt();
+  if (attempt !== null)
+    return { incident: { title: attempt.title, isOpen: attempt.result === null }, exam: null };
+  const exam = await actions.exams.read();
+  return { incident: null, exam: exam && { title: exam.title, isOpen: exam.phase !== 'finished' } };
 }
 
 /**

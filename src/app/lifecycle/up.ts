@@ -17,6 +17,7 @@ import {
   labExists,
   labFiles,
   readLab,
+  readLabOrStub,
   updateLab,
   writeLab,
 } from '../../lab/lab.ts';
@@ -30,7 +31,7 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { createImageContext } from '../images/context.ts';
 import { defaultFlavour, findBuildRoute, hasImage, type ImageTarget } from '../images/identity.ts';
 import { startFromImage } from '../images/start-from-image.ts';
-import { assertCourseLab, readLabOrStub } from '../incidents/incident-lab.ts';
+import { assertCourseLab } from '../incidents/incident-lab.ts';
 import { loadLabCourse } from '../session/course-cache.ts';
 import { type CourseState, loadCourseState } from '../session/course-state.ts';
 import { resetToLessonStart } from '../session/reset.ts';
@@ -101,7 +102,7 @@ function assertNoIncidentMissing(labName: string): void {
  * @throws HalabError (exit 2) if the lab has VMs already, or cannot run the lesson.
  */
 async function assertCanStartAt(labName: string, at: string, settings: LabSettings): Promise<void> {
-  const current = labExists(labName) ? readLab(labName) : createStubLab(labName);
+  const current = readLabOrStub(labName);
   const { state } = current;
   const course = await loadLabCourse(
     createStubLab(labName, {

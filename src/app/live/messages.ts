@@ -2,6 +2,7 @@ import type { FenceEvent } from '../../lab/providers/provider.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatDuration } from '../../util/time-format.ts';
 import { formatOutageDuration } from '../drills/format-outage.ts';
+import type { ExamPosition, ExamSummary } from '../exams/views.ts';
 import { DEFAULT_INCIDENT_LAB_NAME } from '../incident-lab-name.ts';
 import type { TicketSummary } from '../incidents/views.ts';
 import type { DrillSummary } from './activity.ts';
@@ -294,7 +295,7 @@ export const messages = {
     intro:
       'halab breaks a working cluster and gives you the ticket of a user. Find the cause and repair it. Incidents run on three VMs of their own, so your course stays as it is.',
     ticket: 'Ticket',
-    tickets: 'Tickets',
+    tickets: 'Tickets and exams',
     severalCauses:
       'One ticket can have several causes. halab prefers one that you have not solved.',
     level: 'Level',
@@ -338,6 +339,37 @@ export const messages = {
   },
 
   // Titles of running actions
+  exams: {
+    title: 'Take a practice exam',
+    intro:
+      'Build a cluster from requirements, and then repair incidents, against the clock. You get no hints, and no results until the end.',
+    selfAssessment:
+      'This is a self-assessment and not a certification. On your own computer, you can read the answers and change the clock.',
+    contents: ({ minutes, objectives, incidents }: ExamSummary): string =>
+      `${minutes} minutes; tasks: ${objectives}; incidents: ${incidents}`,
+    confirmStart: 'Start the exam?',
+    confirmStartDetail:
+      'The exam replaces the machines of any incident. The clock starts when the tasks appear.',
+    confirmStartButton: 'Start the exam',
+    preparing: 'The tasks appear when the machines are ready. The clock has not started yet.',
+    part: ({ part, partCount }: ExamPosition): string => `Part ${part} of ${partCount}`,
+    timeLeft: 'Time left',
+    timeIsUp: 'The time has run out. Submit this part to have it graded.',
+    submit: 'Submit',
+    confirmSubmit: ({ part, partCount }: ExamPosition): string =>
+      `Submit part ${part} of ${partCount}?`,
+    confirmSubmitDetail: 'You cannot return to it. The clock stops while halab grades it.',
+    confirmSubmitButton: 'Submit this part',
+    submitted:
+      'You have submitted a part. The clock stays stopped until halab has graded it and prepared the next one.',
+    resume: 'Continue',
+    confirmGiveUp: 'End the exam?',
+    confirmGiveUpDetail: 'The parts that have not been graded earn no points.',
+    confirmGiveUpButton: 'End the exam',
+    review: (lesson: string): string => `Review the lesson "${lesson}"`,
+    lessonsToReview: 'Lessons to review',
+    saveReport: 'Save a printable page',
+  },
   actions: {
     check: (task: string): string => `Checking "${task}"`,
     hint: (task: string): string => `Getting a hint for "${task}"`,
@@ -347,6 +379,9 @@ export const messages = {
     startIncident: 'Starting an incident',
     checkRepair: 'Checking the repair',
     giveUp: 'Ending the incident',
+    startExam: 'Starting the exam',
+    submitExam: 'Grading your work',
+    giveUpExam: 'Ending the exam',
     up: 'Starting the machines',
     down: 'Shutting down the machines',
     poll: 'Checking the machines',

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { Course, Lesson, Task } from '../../course/lesson.ts';
 import { countHintsShown, markHintShown, type Progress } from '../../course/progress.ts';
 import { withFileLockSync } from '../../lab/flock.ts';
-import { createStubLab, type Lab, labExists, labFiles, readLab } from '../../lab/lab.ts';
+import { type Lab, labFiles, readLabOrStub } from '../../lab/lab.ts';
 import type { Emit } from '../../util/events.ts';
 import { getHalabHome } from '../../util/paths.ts';
 import { loadLabCourse } from './course-cache.ts';
@@ -44,10 +44,7 @@ export async function loadCourseState(lab: Lab, emit: Emit): Promise<CourseState
  * this uses a placeholder lab with default settings.
  */
 export const openCourseState = (labName: string): Promise<CourseState> =>
-  loadCourseState(
-    labExists(labName) ? readLab(labName) : createStubLab(labName),
-    printNotesToStderr,
-  );
+  loadCourseState(readLabOrStub(labName), printNotesToStderr);
 
 /**
  * Advances to the next hint for a lesson task, and records in the learner's progress that the hint

@@ -3,32 +3,19 @@ import { type Flavour, flavours } from '../../course/flavours.ts';
 import type { Incident, IncidentStep } from '../../course/incidents/incident.ts';
 import { filterIncidents } from '../../course/incidents/select.ts';
 import { findMissingOutput } from '../../course/match-output.ts';
-import { labExists } from '../../lab/lab.ts';
+import { readLabOrStub } from '../../lab/lab.ts';
 import { withLock } from '../../lab/lock.ts';
-import { destroyLab } from '../../lab/tear-down.ts';
-import { ExitCode, HalabError } from '../../util/errors.ts';
-import { throwIfAborted } from '../../util/interruption.ts';
-import { runLocally } from '../../util/local-runner.ts';
+import { HalabError } from '../../util/errors.ts';
 import { waitFor } from '../../util/wait.ts';
 import { loadCatalog } from '../incidents/catalog.ts';
 import { runFailoverTests } from '../incidents/failover-tests.ts';
 import { inspectRepair } from '../incidents/grade.ts';
-import { isIncidentLab, readLabOrStub } from '../incidents/incident-lab.ts';
-import { ensureIncidentLab, type PrepareOptions, prepareIncident } from '../incidents/prepare.ts';
+import { type PrepareOptions, prepareIncident } from '../incidents/prepare.ts';
 import type { Grade } from '../incidents/requirements.ts';
 import { runIncidentSteps } from '../incidents/steps.ts';
 import { restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
 import type { Session } from '../session/session.ts';
-import type { SmokeResult } from './results.ts';
-
-export interface IncidentSmokeOptions extends PrepareOptions {
-  readonly course: string;
-  readonly flavour: Flavour;
-  readonly seed: number;
-  /** Keeps the lab afterwards, in the state that the last test case left. */
-  readonly keep: boolean;
-  readonly onResult: (result: SmokeResult) => void;
-}
+import { createCaseRunner, type SeededSmokeOptions, withIncidentLab } from './seeded-run.ts';
 
 /**
  * Returns the incidents of a course that the names select, or all of them if there is no name.
@@ -37,7 +24,7 @@ export interface IncidentSmokeOptions extends PrepareOptions {
 export async function selectSmokeIncidents(
   labName: string,
   names: readonly string[],
-  options: Pick<IncidentSmokeOptions, 'course' | 'seed'>,
+  options: Pick<SeededSmokeOptions, 'course' | 'seed'>,
 ): Promise<Incident[]> {
   const all = await loadCatalog(readLabOrStub(labName), options);
   const filters = names.length === 0 ? [{}] : names.map((name) => ({ name }));
@@ -52,24 +39,19 @@ export async function selectSmokeIncidents(
 export const runIncidentSmoke = (
   labName: string,
   incidents: readonly Incident[],
-  options: IncidentSmokeOptions,
+  options: SeededSmokeOptions,
 ): Promise<void> =>
-  withLock(labName, 'running the smoke test', async () => {
-    const removeLab = () => destroyLab(labName, { run: runLocally, emit: options.emit });
-    if (labExists(labName) && !isIncidentLab(labName)) await removeLab();
-    ensureIncidentLab(labName);
-    try {
+  withIncidentLab(labName, options, () =>
+    withLock(labName, 'running the smoke test', async () => {
       for (const incident of incidents) await testIncident(labName, incident, options);
-    } finally {
-      if (!options.keep) await removeLab();
-    }
-  });
+    }),
+  );
 
 const PLANTED_CHECKPOINT = 'planted';
 
-async function testIncident(labName: string, incident: Incident, options: IncidentSmokeOptions) {
+async function testIncident(labName: string, incident: Incident, options: SeededSmokeOptions) {
   const { emit, signal, flavour } = options;
-  const runCase = createCaseRunner(incident, options);
+  const runCase = createCaseRunner(incident.id, options);
   const session = await runCase('the symptom appears', async () => {
     const prepared = await prepareIncident(labName, incident, options);
     return [prepared, `Seed ${options.seed}; the service ran on ${incident.primary}.`];
@@ -130,34 +112,6 @@ function listFixes({ wrongFixes, repair }: Incident, flavour: Flavour): Fix[] {
 }
 
 /**
- * Returns a function that runs one test case and reports its result. A case returns a value and its
- * evidence, or throws a HalabError. The function returns that value, or null if the case failed.
- */
-const createCaseRunner =
-  ({ id }: Incident, { onResult, signal }: IncidentSmokeOptions) =>
-  async <Value>(name: string, run: () => Promise<[Value, string]>): Promise<Value | null> => {
-    const startedAt = performance.now();
-    const report = (passed: boolean, detail: string): void =>
-      onResult({
-        lesson: id,
-        name,
-        passed,
-        detail,
-        seconds: (performance.now() - startedAt) / 1000,
-      });
-    try {
-      const [value, evidence] = await run();
-      report(true, evidence);
-      return value;
-    } catch (error) {
-      if (!(error instanceof HalabError) || error.exitCode === ExitCode.interrupted) throw error;
-      throwIfAborted(signal);
-      report(false, `${error.message} ${error.reason ?? ''}`.trim());
-      return null;
-    }
-  };
-
-/**
  * Runs the commands that a debrief shows, and returns their output.
  * @throws HalabError if the output differs from the debrief's.
  */
@@ -178,10 +132,10 @@ async function verifyEvidence({ shell }: Session, { debrief }: Incident): Promis
 const FIX_TIMEOUT_MS = 150_000;
 
 /** Applies a fix, gives the cluster time to reach the expected grade, and returns the grade. */
-async function gradeFix(
+export async function gradeFix(
   session: Session,
   incident: Incident,
-  { steps, refusedBy, skipsFailoverTests = false }: Fix,
+  { steps, refusedBy, skipsFailoverTests = false }: Omit<Fix, 'name'>,
   options: Pick<PrepareOptions, 'emit' | 'signal'>,
 ): Promise<Grade> {
   const { signal } = options;

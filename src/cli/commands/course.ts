@@ -4,9 +4,9 @@ import { loadLabCourse } from '../../app/session/course-cache.ts';
 import { addCourse, removeCourse } from '../../course/add-course.ts';
 import { packCourse, unpackCourse } from '../../course/archive.ts';
 import { getCourseDir, isCourseName, listCourses } from '../../course/courses.ts';
-import { readAllVariants } from '../../course/incidents/load.ts';
+import { readAllVariants } from '../../course/exams/load.ts';
 import { LessonError } from '../../course/lint/diagnostic.ts';
-import { listIncidentScripts, listScripts } from '../../course/list-scripts.ts';
+import { listExamScripts, listIncidentScripts, listScripts } from '../../course/list-scripts.ts';
 import { lintCourse } from '../../course/load.ts';
 import { createCourse } from '../../course/scaffold.ts';
 import { createStubLab } from '../../lab/lab.ts';
@@ -56,7 +56,7 @@ export async function runCourseAddCommand(
 /**
  * Prints the scripts that a course can run on the VMs, so that the user can review the scripts. A
  * course can include lessons from halab's built-in courses. The scripts of those lessons are not
- * printed. The scripts of an incident are printed with each value of its variables.
+ * printed. The scripts of an incident or an exam are printed with each value of its variables.
  */
 export async function runCourseShowCommand(
   _global: GlobalOptions,
@@ -65,7 +65,7 @@ export async function runCourseShowCommand(
   const dir = getCourseDir(name);
   const lab = createStubLab('any', { course: name });
   const { lessons } = await loadLabCourse(lab);
-  const { incidents, diagnostics } = readAllVariants({
+  const { incidents, exams, diagnostics } = readAllVariants({
     courseDir: dir,
     lessonIds: lessons.map(({ id }) => id),
     variables: lab.variables,
@@ -74,7 +74,9 @@ export async function runCourseShowCommand(
   const lessonScripts = lessons
     .filter(({ id }) => existsSync(join(dir, id)))
     .map((lesson) => ({ title: `${lesson.title} (${lesson.id})`, scripts: listScripts(lesson) }));
-  print(renderScripts([...lessonScripts, ...listIncidentScripts(incidents)]));
+  print(
+    renderScripts([...lessonScripts, ...listIncidentScripts(incidents), ...listExamScripts(exams)]),
+  );
   return ExitCode.success;
 }
 

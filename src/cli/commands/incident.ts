@@ -11,20 +11,16 @@ import {
   revealHint,
   startIncident,
 } from '../../app/incidents/attempts.ts';
-import {
-  getIncidentLabName,
-  incidentCommand,
-  readLabOrStub,
-} from '../../app/incidents/incident-lab.ts';
+import { getIncidentLabName, incidentCommand } from '../../app/incidents/incident-lab.ts';
 import { buildAttemptView, listTickets } from '../../app/incidents/views.ts';
 import { printNotesToStderr } from '../../app/session/course-state.ts';
-import { ExitCode, usageError } from '../../util/errors.ts';
+import { readLabOrStub } from '../../lab/lab.ts';
+import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { isInteractive } from '../../util/tty.ts';
 import { type GlobalOptions, getLabName, print, printJson, printNotice } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
+import { requireConsent } from '../require-consent.ts';
 import { printParagraphs } from '../terminal/print.ts';
-import { confirm } from '../terminal/prompt.ts';
 import {
   renderIncidentHints,
   renderIncidentResult,
@@ -35,21 +31,6 @@ import { detectStyle } from '../terminal/style.ts';
 import { withProgress } from '../with-progress.ts';
 
 const getLab = (global: GlobalOptions): string => getIncidentLabName(getLabName(global));
-
-/**
- * Asks a question unless `--yes` is given.
- * @param args The arguments of `halab incident` that the user would repeat with `--yes`.
- * @throws HalabError (exit 2) if the answer is no, or there is no terminal.
- */
-async function requireConsent(global: GlobalOptions, question: string, args: string) {
-  if (global.yes) return;
-  if (!isInteractive())
-    throw usageError(
-      `halab needs an answer, but there is no terminal to prompt in: ${question}`,
-      incidentCommand(getLab(global), `${args} --yes`),
-    );
-  if (!(await confirm(question, true))) throw usageError('Nothing was changed.');
-}
 
 export async function runIncidentListCommand(
   global: GlobalOptions,
@@ -77,7 +58,7 @@ export async function runIncidentStartCommand(
     await requireConsent(
       global,
       'Discard the incident that you are working on?',
-      `start ${choice.startArgs}`,
+      incidentCommand(labName, `start ${choice.startArgs} --yes`),
     );
   const signal = createInterruptSignal();
   const started = await withProgress({ labName, json }, (emit) =>
@@ -110,7 +91,11 @@ export async function runIncidentCheckCommand(
   const signal = createInterruptSignal();
   const confirmTests = async (): Promise<void> => {
     if (!json) printNotice(FAILOVER_TEST_WARNING);
-    await requireConsent(global, 'Run the failover tests?', 'check');
+    await requireConsent(
+      global,
+      'Run the failover tests?',
+      incidentCommand(labName, 'check --yes'),
+    );
   };
   const { grade, ...checked } = await withProgress({ labName, json }, (emit) =>
     checkRepair(labName, { emit, signal, confirmTests }),
@@ -140,7 +125,11 @@ export async function runIncidentGiveUpCommand(
 ): Promise<ExitCode> {
   const labName = getLab(global);
   await loadOpenAttempt(labName, printNotesToStderr);
-  await requireConsent(global, 'End the incident and show its cause?', 'give-up');
+  await requireConsent(
+    global,
+    'End the incident and show its cause?',
+    incidentCommand(labName, 'give-up --yes'),
+  );
   printAttempt(await giveUp(labName, printNotesToStderr), json);
   return ExitCode.success;
 }

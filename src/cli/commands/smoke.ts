@@ -1,6 +1,7 @@
 import { formatOutageTable } from '../../app/smoke/failover-times.ts';
 import { executeSmokeRun, planSmokeRun, type SmokeSettings } from '../../app/smoke/orchestrate.ts';
 import { haveAllPassed, type SmokeResult } from '../../app/smoke/results.ts';
+import { runExamSmoke, selectSmokeExams } from '../../app/smoke/run-exams.ts';
 import { runIncidentSmoke, selectSmokeIncidents } from '../../app/smoke/run-incidents.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
@@ -15,6 +16,7 @@ import { resolveCourseOption } from './course.ts';
 interface SmokeOptions extends SmokeSettings {
   readonly reporter: readonly ReportTarget[];
   readonly incidents: boolean;
+  readonly exams: boolean;
   readonly seed: number;
 }
 
@@ -28,11 +30,12 @@ export async function runSmokeCommand(
   lessonIds: readonly string[],
   options: SmokeOptions,
 ): Promise<ExitCode> {
-  const { reporter, incidents, seed: _, ...settings } = options;
+  const { reporter, incidents, exams, seed: _, ...settings } = options;
   const course = await resolveCourseOption(settings.course);
   const signal = createInterruptSignal();
   const labName = global.lab === DEFAULT_LAB_NAME ? 'smoke' : global.lab;
-  if (incidents) return testIncidents(labName, lessonIds, { ...options, course }, global, signal);
+  if (incidents || exams)
+    return testIncidentsOrExams(labName, lessonIds, { ...options, course }, global, signal);
   const plan = await planSmokeRun(labName, lessonIds, { ...settings, course });
   const reports = openReports(reporter);
   const { results, errors } = await withProgress({ labName: null, json: true }, (emit) =>
@@ -52,14 +55,16 @@ export async function runSmokeCommand(
   return haveAllPassed(results) ? ExitCode.success : ExitCode.failed;
 }
 
-async function testIncidents(
+async function testIncidentsOrExams(
   labName: string,
   names: readonly string[],
   options: SmokeOptions,
   { yes }: GlobalOptions,
   signal: AbortSignal,
 ): Promise<ExitCode> {
-  const incidents = await selectSmokeIncidents(labName, names, options);
+  const runTests = options.exams
+    ? runExamSmoke.bind(null, labName, await selectSmokeExams(labName, names, options))
+    : runIncidentSmoke.bind(null, labName, await selectSmokeIncidents(labName, names, options));
   const reports = openReports(options.reporter);
   const results: SmokeResult[] = [];
   const onResult = (result: SmokeResult): void => {
@@ -67,13 +72,7 @@ async function testIncidents(
     reports.result(result);
   };
   await withProgress({ labName, json: true }, (emit) =>
-    runIncidentSmoke(labName, incidents, {
-      ...options,
-      installMissing: yes,
-      emit,
-      signal,
-      onResult,
-    }),
+    runTests({ ...options, installMissing: yes, emit, signal, onResult }),
   );
   reports.end(results);
   return haveAllPassed(results) ? ExitCode.success : ExitCode.failed;

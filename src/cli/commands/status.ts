@@ -47,7 +47,7 @@ function toJson(report: StatusReport): object {
     machines: report.machines,
     lesson: report.lesson?.id ?? null,
     task: report.task?.id ?? null,
-    ...(state.isForIncidents ? { incident: report.incident } : {}),
+    ...(state.isForIncidents ? { incident: report.incident, exam: report.exam } : {}),
     activeFaults: state.activeFaults,
     pendingCheckpoint: state.pendingCheckpoint,
     checkpoints: report.checkpointNames,
@@ -84,7 +84,7 @@ function formatStatus(report: StatusReport): string {
         ? []
         : [['State', formatPendingStartup(pendingStartup)] as const]),
       lab.state.isForIncidents
-        ? ['Incident', formatIncident(report)]
+        ? [report.exam ? 'Exam' : 'Incident', formatExercise(report.exam ?? report.incident)]
         : ['Lesson', formatLesson(report)],
       ['Disk', `${formatMegabytes(report.diskBytes)} in ${lab.dir}${diskNote}`],
       ['Checkpoints', `${report.checkpointNames.length}${checkpointSize}`],
@@ -95,9 +95,9 @@ function formatStatus(report: StatusReport): string {
   });
 }
 
-function formatIncident({ incident }: StatusReport): string {
-  if (incident === null) return 'none';
-  return incident.isOpen ? incident.title : `${incident.title} (over)`;
+function formatExercise(exercise: StatusReport['incident']): string {
+  if (exercise === null) return 'none';
+  return exercise.isOpen ? exercise.title : `${exercise.title} (over)`;
 }
 
 function formatLesson({ lesson, task }: StatusReport): string {

@@ -3,6 +3,7 @@ import { type CheckSpec, checkSchema } from '../checks/index.ts';
 import { machineNames, machineSelectorSchema, nodesSchema } from '../checks/machine-selector.ts';
 import type { Flavour } from '../flavours.ts';
 import { idSchema, LESSON_FORMAT, stepSchema, textSchema } from '../lesson.ts';
+import { valuesSchema } from '../seeded-file.ts';
 import { levels } from './levels.ts';
 
 // The schemas of the files in a course's `incidents` directory. See docs/authors/incidents.md.
@@ -15,27 +16,6 @@ export const builtInStages = ['service', 'records', 'cause', 'crash', 'switchove
 
 /** The stage that verifies the client itself. Without the client, nothing can be graded. */
 export const CLIENT_STAGE = 'client';
-
-/** The limits on an incident's variables. Lint reads all files once for each value. */
-export const valueLimits = { variables: 10, values: 10, chars: 200 } as const;
-
-const valuesSchema = z
-  .record(
-    z
-      .string()
-      .regex(
-        /^[a-z][a-z0-9_]{0,30}$/,
-        'expected lowercase letters, digits and underscores, starting with a letter; at most 31 characters',
-      ),
-    z
-      .array(textSchema.max(valueLimits.chars, `expected at most ${valueLimits.chars} characters`))
-      .min(1)
-      .max(valueLimits.values, `expected at most ${valueLimits.values} values`),
-  )
-  .refine(
-    (values) => Object.keys(values).length <= valueLimits.variables,
-    `expected at most ${valueLimits.variables} variables`,
-  );
 
 const clusterSchema = z.strictObject({
   /** What a new colleague would be told about the cluster, in Markdown. */
@@ -88,7 +68,31 @@ const incidentStepSchema = z
       ['on,run', 'power-off', 'power-on', 'wait-for'].includes(Object.keys(step).sort().join()),
     'expected the keys "on" and "run", or exactly one of "power-off", "power-on" and "wait-for"',
   );
-const stepsSchema = z.array(incidentStepSchema).min(1);
+export const stepsSchema = z.array(incidentStepSchema).min(1);
+
+/** A reference repair or solution: steps for each cluster tool, or the same steps for both. */
+export const referenceStepsSchema = z
+  .strictObject({
+    common: stepsSchema.optional(),
+    pcs: stepsSchema.optional(),
+    crmsh: stepsSchema.optional(),
+  })
+  .refine(
+    (steps) => ['common', 'crmsh,pcs'].includes(Object.keys(steps).sort().join()),
+    'expected separate steps under the keys "pcs" and "crmsh", or a single list under the key "common"',
+  );
+
+/** The steps of a reference repair or solution, by cluster tool. */
+export type ReferenceSteps = Readonly<Record<Flavour, readonly IncidentStep[]>>;
+
+export const resolveReferenceSteps = ({
+  common,
+  pcs,
+  crmsh,
+}: z.infer<typeof referenceStepsSchema>): ReferenceSteps => ({
+  pcs: common ?? pcs ?? [],
+  crmsh: common ?? crmsh ?? [],
+});
 
 /** The schema of incidents/NAME.yaml. */
 export const incidentFileSchema = z.strictObject({
@@ -97,6 +101,8 @@ export const incidentFileSchema = z.strictObject({
   title: textSchema,
   ticket: idSchema,
   level: z.enum(levels),
+  /** The lesson that teaches what the repair needs. An exam report refers to it. */
+  lesson: idSchema,
   /** Template variables, each with the values from which the seed selects one. */
   values: valuesSchema.default({}),
   plant: stepsSchema,
@@ -109,16 +115,7 @@ export const incidentFileSchema = z.strictObject({
   hints: z
     .array(textSchema)
     .length(3, 'expected three hints: where to look, the cause, the repair'),
-  repair: z
-    .strictObject({
-      common: stepsSchema.optional(),
-      pcs: stepsSchema.optional(),
-      crmsh: stepsSchema.optional(),
-    })
-    .refine(
-      (repair) => ['common', 'crmsh,pcs'].includes(Object.keys(repair).sort().join()),
-      'expected separate repairs under the keys "pcs" and "crmsh", or a single repair under the key "common"',
-    ),
+  repair: referenceStepsSchema,
   wrongFixes: z
     .array(z.strictObject({ description: textSchema, refusedBy: idSchema, steps: stepsSchema }))
     .min(1),
@@ -157,5 +154,5 @@ export interface Incident
   /** The node that runs the service before the cause is planted. */
   readonly primary: string;
   readonly resolved: readonly CheckSpec[];
-  readonly repair: Readonly<Record<Flavour, readonly IncidentStep[]>>;
+  readonly repair: ReferenceSteps;
 }

@@ -1,6 +1,4 @@
-import type { LabVariables } from '../../lab/variables.ts';
 import { type CheckSpec, getCheckKind, isExpensiveCheck } from '../checks/index.ts';
-import { ACTIVE_NODE, HALAB_PLACEHOLDER } from '../template.ts';
 import type { YamlFile } from '../yaml-file.ts';
 import {
   builtInStages,
@@ -9,53 +7,37 @@ import {
   type IncidentStep,
 } from './incident.ts';
 
-// Lint rules for incident files that the schemas cannot express.
+// Lint rules for incident and exam files that the schemas cannot express.
 
 type Path = readonly PropertyKey[];
 
-/** The variables that an incident file declares, each with its possible values. */
-export type DeclaredValues = readonly (readonly [name: string, values: readonly string[]])[];
-
-/** Reports variables that have a built-in name, and values that use another declared variable. */
-export function reportInvalidValues(
-  yaml: YamlFile,
-  declared: DeclaredValues,
-  builtIn: LabVariables,
-): void {
-  for (const [name, values] of declared) {
-    if (Object.hasOwn(builtIn, name) || [ACTIVE_NODE, HALAB_PLACEHOLDER].includes(`{{${name}}}`))
-      yaml.report(['values', name], `{{${name}}} is built in; expected another name`, true);
-    for (const [index, value] of values.entries())
-      if (value.includes('{{'))
-        yaml.report(['values', name, index], 'a value can use only built-in variables');
-  }
-}
-
-/** Reports expensive checks in a list that halab waits for. A wait never evaluates them. */
+/**
+ * Reports expensive checks in a list that halab waits for. A wait never evaluates them.
+ * @param alternative Where the author can use such a check instead.
+ */
 export function reportExpensiveChecks(
   yaml: YamlFile,
   path: Path,
   checks: readonly CheckSpec[],
+  alternative = 'a requirement, a criterion or under "resolved"',
 ): void {
   for (const [index, check] of checks.entries()) {
     if (isExpensiveCheck(check))
       yaml.report(
         [...path, index],
-        `halab cannot wait for the check "${getCheckKind(check)}"; use it in a requirement or under "resolved"`,
+        `halab cannot wait for the check "${getCheckKind(check)}"; use it in ${alternative}`,
       );
   }
 }
 
-/** Reports expensive checks in the `wait-for` steps of an incident file. */
-export function reportInvalidWaits(yaml: YamlFile, file: IncidentFile): void {
-  const reportSteps = (path: Path, steps: readonly IncidentStep[] = []): void => {
-    for (const [index, { 'wait-for': checks = [] }] of steps.entries())
-      reportExpensiveChecks(yaml, [...path, index, 'wait-for'], checks);
-  };
-  reportSteps(['plant'], file.plant);
-  for (const [key, steps] of Object.entries(file.repair)) reportSteps(['repair', key], steps);
-  for (const [index, { steps }] of file.wrongFixes.entries())
-    reportSteps(['wrongFixes', index, 'steps'], steps);
+/** Reports expensive checks in the `wait-for` steps of a list. */
+export function reportInvalidWaits(
+  yaml: YamlFile,
+  path: Path,
+  steps: readonly IncidentStep[] = [],
+): void {
+  for (const [index, { 'wait-for': checks = [] }] of steps.entries())
+    reportExpensiveChecks(yaml, [...path, index, 'wait-for'], checks);
 }
 
 /** Reports references to requirements and stages that the incident's grading does not have. */

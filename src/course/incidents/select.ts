@@ -1,9 +1,9 @@
 import { usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
+import { pickBySeed } from '../seed.ts';
 import { appendSuggestion } from '../suggest.ts';
 import type { Incident } from './incident.ts';
 import type { Level } from './levels.ts';
-import { pickBySeed } from './seed.ts';
 
 /** What the user asks for. Every field narrows the choice. */
 export interface IncidentFilter {

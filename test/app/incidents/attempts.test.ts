@@ -1,6 +1,7 @@
-import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import '../../support/shop-mocks.ts';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { readAttemptFile } from '../../../src/app/incidents/attempt-file.ts';
 import {
   checkRepair,
@@ -10,115 +11,23 @@ import {
   revealHint,
   startIncident,
 } from '../../../src/app/incidents/attempts.ts';
-import { CLIENT_LOG } from '../../../src/app/incidents/client.ts';
 import { getIncidentLabName } from '../../../src/app/incidents/incident-lab.ts';
-import { createSession, defaultSessionDeps } from '../../../src/app/session/session.ts';
-import type { observe } from '../../../src/cluster/observe.ts';
-import type { ClusterState } from '../../../src/cluster/state.ts';
+import { createSession } from '../../../src/app/session/session.ts';
 import { getAddedCoursesDir } from '../../../src/course/courses.ts';
 import { labFiles, readLab, updateLab } from '../../../src/lab/lab.ts';
 import { ExitCode } from '../../../src/util/errors.ts';
-import type { Emit } from '../../../src/util/events.ts';
-import { shopDir } from '../../fixtures/shop.ts';
-import { createImageLab, type ImageLab } from '../images/in-memory-images.ts';
+import {
+  emit,
+  failing,
+  imageLab,
+  isBanned,
+  listScripts,
+  memory,
+} from '../../support/simulated-shop.ts';
 
-// Runs the course "shop" on an in-memory lab. The simulated cluster derives its state from the
-// scripts that the VMs have run, so a restore rolls it back. Sleeping only advances the clock.
-
-const world = vi.hoisted(() => ({
-  sleptMs: 0,
-  context: {},
-  simulate: (state: ClusterState, _commands: readonly string[]) => state,
-}));
-vi.mock('node:timers/promises', () => ({
-  async setTimeout(milliseconds: number) {
-    world.sleptMs += milliseconds;
-    await new Promise(setImmediate);
-  },
-}));
-vi.mock('../../../src/app/images/context.ts', () => ({
-  createImageContext: (options: object) => ({ ...world.context, ...options }),
-}));
-vi.mock('../../../src/app/lifecycle/preflight.ts', () => ({ ensureHostReady: async () => {} }));
-vi.mock('../../../src/cluster/observe.ts', async (importOriginal) => {
-  const original = await importOriginal<{ observe: typeof observe }>();
-  return {
-    observe: async (...args: Parameters<typeof observe>) =>
-      world.simulate(
-        await original.observe(...args),
-        args[2]?.commands?.map(({ run }) => run) ?? [],
-      ),
-  };
-});
-// The real module flushes every file to disk, which would take most of the time.
-vi.mock('write-file-atomic', () => ({
-  default: {
-    sync(file: string, text: string) {
-      rmSync(file, { force: true });
-      writeFileSync(file, text);
-    },
-  },
-}));
-
-let imageLab: ImageLab;
-let memory: ImageLab['memory'];
 let controller: AbortController;
-/** Scripts and check commands fail if they contain one of these texts. */
-let failing: string[];
-const emit: Emit = (event) => imageLab.events.push(event);
-
-const listScripts = (): string[] => Object.values(memory.executedScripts).flat();
-const isBanned = (): boolean =>
-  listScripts().some((script) => script.startsWith('ban ')) && !listScripts().includes('pcs-clear');
-const countSwitchovers = (): number => listScripts().filter((run) => run === 'leave-node').length;
-const getExitCode = (run: string): number =>
-  Number(failing.some((text) => run.includes(text)) || (run === 'test-placement' && isBanned()));
-
-function simulateCluster(state: ClusterState, commands: readonly string[]): ClusterState {
-  const nodes = countSwitchovers() % 2 === 0 ? ['node1', 'node2'] : ['node2', 'node1'];
-  const activeNodes = nodes.filter((node) => memory.power[node] === 'running').slice(0, 1);
-  const commandOutputs = Object.fromEntries(
-    commands.map((run) => [run, { output: 'lost 0', exitCode: getExitCode(run) }]),
-  );
-  const machines = Object.values(state.machines).map((machine) => {
-    if (!machine.reachable) return [machine.name, machine];
-    const pacemaker = machine.pacemaker && {
-      ...machine.pacemaker,
-      resources: machine.pacemaker.resources.map((running) => ({ ...running, nodes: activeNodes })),
-    };
-    return [machine.name, { ...machine, commandOutputs, pacemaker }];
-  });
-  return { ...state, machines: Object.fromEntries(machines) };
-}
-
-function getOutput(script: string): string {
-  if (script !== `cat ${CLIENT_LOG}`) return script.includes('lost') ? 'lost 0' : '';
-  // The client fails only during the switchovers of the grading.
-  return countSwitchovers() > 1 ? '2100-01-01T00:00:00Z failed 1 9\n' : '';
-}
-
 beforeEach(() => {
-  imageLab = createImageLab({ machineCount: 3, isForIncidents: true });
-  ({ memory } = imageLab);
   controller = new AbortController();
-  failing = [];
-  cpSync(shopDir, join(getAddedCoursesDir(), 'shop'), { recursive: true });
-  Object.assign(world, { sleptMs: 0, context: imageLab.context, simulate: simulateCluster });
-  memory.fixture = () => 'vip-started';
-  memory.respond = (_, script) => ({
-    ...{ reached: true, stderr: '', durationMs: 1 },
-    exitCode: getExitCode(script),
-    stdout: getOutput(script),
-  });
-  vi.spyOn(performance, 'now').mockImplementation(() => world.sleptMs);
-  const { createShell, createProvider, createConnections } = imageLab.context.sessionDeps;
-  vi.spyOn(defaultSessionDeps, 'createShell').mockImplementation(createShell);
-  vi.spyOn(defaultSessionDeps, 'createProvider').mockImplementation(createProvider);
-  vi.spyOn(defaultSessionDeps, 'createConnections').mockImplementation(createConnections);
-});
-afterEach(() => {
-  vi.restoreAllMocks();
-  memory.remove();
 });
 
 async function start(name = 'ban') {
@@ -167,7 +76,7 @@ describe('starting an incident', () => {
   });
 
   it.each(['test-banned', 'test-symptom'])('restores the cluster if %s fails', async (command) => {
-    failing = [command];
+    failing.push(command);
     await expect(start()).rejects.toThrow('could not be prepared');
     expect(isBanned()).toBe(false);
     expect(listScripts()).toContain('set-up-cluster');

@@ -254,7 +254,7 @@ function createRecordedActions(scenario: Scenario): LabActions {
 }
 
 /** Creates incident actions without VMs. The repair counts as correct once a hint has been read. */
-function createFakeIncidents(): IncidentActions {
+function createFakeIncidents(): Omit<IncidentActions, 'exams'> {
   let attempt: AttemptView | null = null;
   const change = async (view: AttemptView): Promise<AttemptView> => {
     attempt = view;

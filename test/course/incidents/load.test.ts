@@ -13,6 +13,7 @@ let course = '';
 beforeEach(() => {
   course = mkdtempSync(join(tmpdir(), 'halab-incidents-'));
   cpSync(shopDir, course, { recursive: true });
+  rmSync(join(course, 'exams'), { recursive: true });
 });
 afterEach(() => rmSync(course, { recursive: true }));
 
@@ -107,7 +108,7 @@ describe('the files', () => {
   it('reports a file in place of the directory', () => {
     rmSync(join(course, 'incidents'), { recursive: true });
     writeFileSync(join(course, 'incidents'), '');
-    expect(lint()).toEqual(['incidents: expected a directory with incident files']);
+    expect(lint()).toEqual(['incidents: expected a directory with YAML files']);
   });
 
   it('reports YAML files that it would not read, missing files and special files', () => {
@@ -144,10 +145,12 @@ it.each(['incidents', 'incidents-web'])('reserves the lesson id "%s"', (id) => {
   expect(lint()).toContainEqual(expect.stringMatching(/^course.yaml:4:17: .* is reserved/));
 });
 
-it('accepts the example in the authoring guide', () => {
-  const guide = readFileSync(join(packageRoot, 'docs', 'authors', 'incidents.md'), 'utf8');
+it('accepts the examples in the authoring guides', () => {
+  const guide = ['incidents.md', 'exams.md']
+    .map((name) => readFileSync(join(packageRoot, 'docs', 'authors', name), 'utf8'))
+    .join('');
   const files = [...guide.matchAll(/^```yaml\n# (\S+\.yaml)\n(.*?)^```$/gms)];
-  expect(files).toHaveLength(4);
+  expect(files).toHaveLength(5);
   rmSync(course, { recursive: true });
   for (const [, name = '', source = ''] of files) {
     mkdirSync(dirname(join(course, name)), { recursive: true });

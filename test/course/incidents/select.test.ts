@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { pickBySeed } from '../../../src/course/incidents/seed.ts';
 import {
   filterIncidents,
   findUnsolvedSeed,
   pickIncident,
 } from '../../../src/course/incidents/select.ts';
+import { pickBySeed } from '../../../src/course/seed.ts';
 import { loadShopIncidents } from '../../fixtures/shop.ts';
 
 const incidents = loadShopIncidents(1);

@@ -88,7 +88,7 @@ async function typeRepair(): Promise<void> {
 }
 
 it('solves an incident after a failed check and a hint', { timeout: 90 * MINUTE_MS }, async () => {
-  await getButton('Tickets').waitFor();
+  await getButton('Tickets and exams').waitFor();
   await screenshot('1-opened');
 
   // The page offers only tickets, and a ticket has several causes.

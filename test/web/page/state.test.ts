@@ -155,7 +155,10 @@ describe("a drill's result", () => {
 
 it('shows incidents without a course, and announces a new ticket and its repair', () => {
   const withAttempt = (state: PageState, attempt: AttemptView | null): PageState =>
-    applyMessages(state, { kind: 'incidents', incidents: { tickets: [], attempt, error: null } });
+    applyMessages(state, {
+      kind: 'incidents',
+      incidents: { tickets: [], exams: [], exam: null, attempt, error: null },
+    });
   const idle = withAttempt(applyMessages(initialState, labMessage('healthy')), null);
   const open = withAttempt(idle, openAttempt);
   const solved = withAttempt(open, solvedAttempt);

@@ -31,8 +31,9 @@ const groups = {
     glossary: () => import('./glossary.ts'),
     courses: () => import('./courses.ts'),
   },
-  'Practise troubleshooting:': {
+  'Test your skills:': {
     incident: () => import('./incident.ts'),
+    exam: () => import('./exam.ts'),
   },
   'Inject faults and recover:': {
     drill: () => import('./drill.ts'),

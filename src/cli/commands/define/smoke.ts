@@ -15,6 +15,9 @@ import {
 const formats = ['tap', 'junit', 'json'] as const;
 const defaultReporters: readonly ReportTarget[] = [{ format: 'tap', file: null }];
 
+/** The options that apply only to tests of lessons. */
+const lessonOptions = ['by', 'machines', 'provider', 'box', 'memory', 'labs', 'shard', 'times'];
+
 /** Parses one `--reporter FORMAT[:FILE]` value and appends it to the reporters given so far. */
 export function parseReporter(
   text: string,
@@ -99,10 +102,15 @@ export function defineCommand(program: Command, bind: Bind): void {
     .addOption(
       new Option('--incidents', 'test the named incidents (default: all) instead of lessons')
         .default(false)
-        .conflicts(['by', 'machines', 'provider', 'box', 'memory', 'labs', 'shard', 'times']),
+        .conflicts(lessonOptions),
     )
     .addOption(
-      new Option('--seed <number>', 'seed that selects the node and the values of each incident')
+      new Option('--exams', 'test the named exams (default: all) instead of lessons')
+        .default(false)
+        .conflicts([...lessonOptions, 'incidents']),
+    )
+    .addOption(
+      new Option('--seed <number>', 'seed that selects the values of each incident or exam')
         .argParser(parsePositiveInteger)
         .default(1),
     )

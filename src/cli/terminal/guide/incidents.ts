@@ -20,7 +20,7 @@ import type { GuideOptions } from './options.ts';
 
 /** The incidents of a lab, and the actions on that lab's VMs. */
 export interface IncidentContext {
-  readonly incidents: IncidentActions;
+  readonly incidents: Omit<IncidentActions, 'exams'>;
   readonly lab: Pick<LabActions, 'getLabStatus' | 'bringUp' | 'openShell' | 'shutDown'>;
   readonly options: GuideOptions;
 }

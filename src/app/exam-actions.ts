@@ -1,0 +1,43 @@
+import { withEventLog } from '../lab/event-log.ts';
+import { readLabOrStub } from '../lab/lab.ts';
+import type { Emit } from '../util/events.ts';
+import { chooseExam, type ExamRequest, giveUpExam, startExam, submitPart } from './exams/exams.ts';
+import { buildExamView, type ExamSummary, type ExamView, listExams } from './exams/views.ts';
+import { readAttemptFile } from './incidents/attempt-file.ts';
+import { printNotesToStderr } from './session/course-state.ts';
+
+/** The operations on exams that the web UI offers. */
+export interface ExamActions {
+  list(): Promise<readonly ExamSummary[]>;
+  /** Returns the latest exam, open or finished, or null if there is none. */
+  read(): Promise<ExamView | null>;
+  /** Prepares an exam, and discards any open incident without asking. */
+  start(request: ExamRequest, emit: Emit, signal: AbortSignal): Promise<void>;
+  submit(emit: Emit, signal: AbortSignal): Promise<void>;
+  giveUp(): Promise<void>;
+}
+
+/** @param installMissing Whether preparing the VMs may install missing host packages. */
+export function createExamActions(labName: string, installMissing: boolean): ExamActions {
+  const getOptions = (emit: Emit, signal: AbortSignal) => ({
+    emit: withEventLog(labName, emit),
+    signal,
+    installMissing,
+  });
+  return {
+    list: () => listExams(labName),
+    async read() {
+      const { exam } = readAttemptFile(readLabOrStub(labName), printNotesToStderr);
+      return exam === undefined ? null : buildExamView(labName, exam);
+    },
+    async start(request, emit, signal) {
+      await startExam(labName, await chooseExam(labName, request), getOptions(emit, signal));
+    },
+    async submit(emit, signal) {
+      await submitPart(labName, getOptions(emit, signal));
+    },
+    async giveUp() {
+      await giveUpExam(labName, printNotesToStderr);
+    },
+  };
+}

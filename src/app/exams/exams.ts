@@ -1,0 +1,232 @@
+import { randomInt } from 'node:crypto';
+import { type Exam, listCriteria } from '../../course/exams/exam.ts';
+import { EXAMS_DIR } from '../../course/file-names.ts';
+import type { Incident } from '../../course/incidents/incident.ts';
+import { appendSuggestion } from '../../course/suggest.ts';
+import { readLab, readLabOrStub } from '../../lab/lab.ts';
+import { withLock } from '../../lab/lock.ts';
+import { HalabError, usageError } from '../../util/errors.ts';
+import type { Emit } from '../../util/events.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
+import { assertNoOpenExam, readAttemptFile, updateAttemptFile } from '../incidents/attempt-file.ts';
+import { loadCatalog, loadExamCatalog } from '../incidents/catalog.ts';
+import { examCommand } from '../incidents/incident-lab.ts';
+import {
+  ensureIncidentLab,
+  type PrepareOptions,
+  prepareIncident,
+  resetCluster,
+} from '../incidents/prepare.ts';
+import { deleteCheckpoints, restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
+import { openSession, openSessionWithoutRecovery } from '../session/open.ts';
+import type { Session } from '../session/session.ts';
+import {
+  createExamAttempt,
+  type ExamAttempt,
+  type ExamPart,
+  findCurrentPartIndex,
+  getRemainingSeconds,
+} from './exam-attempt.ts';
+import { gradeCluster, gradeIncident } from './grade.ts';
+
+// What a learner does with an exam: start it, submit each part, or give up. Each step is recorded
+// before the next one begins, so a repeated submission continues where a killed one stopped.
+
+export interface ExamRequest {
+  /** The default is the shortest exam. */
+  readonly name?: string | undefined;
+  /** The default is every course. */
+  readonly course?: string | undefined;
+  /** The default is a random seed. */
+  readonly seed?: number | undefined;
+}
+
+/** An exam that has been selected but not started. */
+export interface ExamChoice {
+  readonly exam: Exam;
+  readonly seed: number;
+}
+
+/**
+ * Selects the exam that a request describes, without changing anything.
+ * @throws HalabError (exit 2) if no exam matches.
+ */
+export async function chooseExam(
+  labName: string,
+  { name, course, seed = randomInt(1, 100_000) }: ExamRequest,
+): Promise<ExamChoice> {
+  const exams = await loadExamCatalog(readLabOrStub(labName), { course, seed });
+  const [exam] = exams
+    .filter(({ id }) => name === undefined || id === name)
+    .toSorted((a, b) => a.minutes - b.minutes);
+  if (exam !== undefined) return { exam, seed };
+  const names = exams.map(({ id }) => id);
+  throw usageError(
+    name === undefined
+      ? 'The course has no exams.'
+      : appendSuggestion(`There is no exam "${name}"`, name, names),
+    `List the exams: ${examCommand(labName, 'list')}`,
+  );
+}
+
+/**
+ * Prepares the VMs for an exam, and starts its clock. Any incident in the lab is discarded.
+ * @throws HalabError if the lab is busy or has an open exam, or the VMs cannot be prepared.
+ */
+export const startExam = (
+  labName: string,
+  { exam, seed }: ExamChoice,
+  options: PrepareOptions,
+): Promise<ExamAttempt> =>
+  withLock(labName, 'preparing an exam', async () => {
+    const { emit, signal } = options;
+    assertNoOpenExam(labName, emit);
+    updateAttemptFile(ensureIncidentLab(labName), emit, (file) => ({ ...file, attempt: null }));
+    await resetToExam(labName, exam, options);
+    throwIfAborted(signal);
+    return saveExam(labName, createExamAttempt(exam, seed, new Date().toISOString()), emit);
+  });
+
+/** Puts the VMs into the state in which an exam begins. The caller must hold the lab's lock. */
+export const resetToExam = (
+  labName: string,
+  { id, course, title, requires }: Exam,
+  options: PrepareOptions,
+): Promise<Session> =>
+  resetCluster(
+    labName,
+    course,
+    { id: `${EXAMS_DIR}-${id}`, title, requires, start: null, entry: [] },
+    options,
+  );
+
+function saveExam(labName: string, exam: ExamAttempt, emit: Emit): ExamAttempt {
+  updateAttemptFile(readLab(labName), emit, (file) => ({ ...file, exam }));
+  return exam;
+}
+
+/**
+ * Reads a lab's latest exam, open or finished, without contacting a VM.
+ * @throws HalabError (exit 2) if there is none.
+ */
+export function readExamAttempt(labName: string, emit: Emit): ExamAttempt {
+  const { exam } = readAttemptFile(readLabOrStub(labName), emit);
+  if (exam !== undefined) return exam;
+  throw usageError('No exam has been started.', `Start one: ${examCommand(labName, 'start')}`);
+}
+
+/** Like `readExamAttempt`, but also throws a usage error if the exam is over. */
+export function readOpenExamAttempt(labName: string, emit: Emit): ExamAttempt {
+  const attempt = readExamAttempt(labName, emit);
+  if (attempt.endedAt === null) return attempt;
+  throw usageError(
+    'The last exam is over.',
+    `Read its report with "${examCommand(labName, 'report')}", or start another one: ${examCommand(labName, 'start')}`,
+  );
+}
+
+/**
+ * Loads what a part of an exam is about: the exam's objectives, or an incident.
+ * @throws HalabError (exit 2) if the course no longer has it.
+ */
+export async function loadPartContent(
+  labName: string,
+  attempt: ExamAttempt,
+  { incident }: ExamPart,
+): Promise<Exam | Incident> {
+  const load = incident === null ? loadExamCatalog : loadCatalog;
+  const all: readonly (Exam | Incident)[] = await load(readLab(labName), attempt);
+  const content = all.find(({ id }) => id === (incident ?? attempt.exam));
+  if (content !== undefined) return content;
+  throw usageError(
+    `The course "${attempt.course}" no longer has this part of your exam.`,
+    `End the exam: ${examCommand(labName, 'give-up')}`,
+  );
+}
+
+const SUBMITTED_CHECKPOINT = 'submitted';
+
+/**
+ * Grades the current part of the open exam. Then starts the next part, or ends the exam if no part
+ * or no time is left. The clock stops meanwhile.
+ * @throws HalabError if no exam is open, the lab is busy or fails, or the signal aborts. Calling
+ * this again then grades the work as it was first submitted.
+ */
+export async function submitPart(labName: string, options: PrepareOptions): Promise<ExamAttempt> {
+  const { emit } = options;
+  const submittedAt = new Date().toISOString();
+  readOpenExamAttempt(labName, emit);
+  return withLock(labName, 'grading the exam', async () => {
+    let attempt = readOpenExamAttempt(labName, emit);
+    const updatePart = (change: Partial<ExamPart>): void => {
+      attempt = saveExam(labName, changeCurrentPart(attempt, change), emit);
+    };
+    const submitted = getCurrentPart(attempt);
+    if (submitted?.startedAt != null) {
+      const content = await loadPartContent(labName, attempt, submitted);
+      const session = await (submitted.stoppedAt === null ? saveWork : restoreWork)(labName, emit);
+      updatePart({ stoppedAt: submitted.stoppedAt ?? submittedAt });
+      updatePart({ results: await gradePart(session, content, options) });
+    }
+    const next = getCurrentPart(attempt);
+    if (next === undefined || getRemainingSeconds(attempt) <= 0)
+      return saveExam(labName, { ...attempt, endedAt: new Date().toISOString() }, emit);
+    const content = await loadPartContent(labName, attempt, next);
+    if ('ticket' in content) await prepareIncident(labName, content, options);
+    updatePart({ startedAt: new Date().toISOString() });
+    return attempt;
+  });
+}
+
+const getCurrentPart = (attempt: ExamAttempt): ExamPart | undefined =>
+  attempt.parts[findCurrentPartIndex(attempt)];
+
+function changeCurrentPart(attempt: ExamAttempt, change: Partial<ExamPart>): ExamAttempt {
+  const current = getCurrentPart(attempt);
+  const parts = attempt.parts.map((part) => (part === current ? { ...part, ...change } : part));
+  return { ...attempt, parts };
+}
+
+const gradePart = (session: Session, content: Exam | Incident, options: PrepareOptions) =>
+  'ticket' in content
+    ? gradeIncident(session, content, options)
+    : gradeCluster(session, listCriteria(content), options);
+
+/**
+ * Saves the VMs, so that an interrupted grading can start again from the learner's work.
+ * @throws HalabError if a VM is not running.
+ */
+async function saveWork(labName: string, emit: Emit): Promise<Session> {
+  const session = await openSession(labName, emit, { isLocked: true });
+  const states = await session.provider.getStates();
+  const stopped = session.lab.machines.find(({ name }) => states[name] !== 'running');
+  if (stopped !== undefined)
+    throw new HalabError(`Nothing was submitted, because ${stopped.name} is not running.`, {
+      next: `Start the VMs with "${halabCommand(labName, 'up')}", and submit again.`,
+    });
+  await deleteCheckpoints(session, [SUBMITTED_CHECKPOINT]);
+  const request = { name: SUBMITTED_CHECKPOINT, lesson: null, builtFrom: null };
+  await saveCheckpoint(session, request, emit);
+  return session;
+}
+
+async function restoreWork(labName: string, emit: Emit): Promise<Session> {
+  const session = await openSessionWithoutRecovery(labName, emit, { isLocked: true });
+  await restoreCheckpoint(session, SUBMITTED_CHECKPOINT, emit);
+  return session;
+}
+
+/**
+ * Ends the open exam without grading its current part. This works even if the VMs are off.
+ * @throws HalabError if no exam is open, or the lab is busy.
+ */
+export function giveUpExam(labName: string, emit: Emit): Promise<ExamAttempt> {
+  readOpenExamAttempt(labName, emit);
+  return withLock(labName, 'ending the exam', async () => {
+    const attempt = readOpenExamAttempt(labName, emit);
+    const now = new Date().toISOString();
+    const stoppedAt = getCurrentPart(attempt)?.stoppedAt ?? now;
+    return saveExam(labName, { ...changeCurrentPart(attempt, { stoppedAt }), endedAt: now }, emit);
+  });
+}

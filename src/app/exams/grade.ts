@@ -1,0 +1,171 @@
+import { isExpensiveCheck } from '../../course/checks/index.ts';
+import { type FormattedVerdict, isPassed } from '../../course/checks/verdict.ts';
+import type { Criterion } from '../../course/exams/exam.ts';
+import type { Incident } from '../../course/incidents/incident.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
+import { stripControlChars } from '../../util/sanitize.ts';
+import { runStep } from '../../util/step.ts';
+import { waitFor } from '../../util/wait.ts';
+import { type GradingOptions, runFailoverTests } from '../incidents/failover-tests.ts';
+import { inspectRepair } from '../incidents/grade.ts';
+import type { Grade } from '../incidents/requirements.ts';
+import { powerOff, waitWhileBusy } from '../incidents/steps.ts';
+import { evaluateTask } from '../session/check.ts';
+import type { Session } from '../session/session.ts';
+import type { CriterionResult } from './exam-attempt.ts';
+
+// Grades the parts of an exam. The grading disturbs the cluster, and does not put it back.
+
+/** The results of a part, by criterion id. */
+type Results = Record<string, CriterionResult>;
+
+const PASSED: CriterionResult = { status: 'passed', evidence: '' };
+
+/** How long a node may take to shut down before halab cuts its power. */
+const SHUTDOWN_TIMEOUT_MS = 120_000;
+/** How long a node may take to boot. The learner may have made it unbootable. */
+const BOOT_TIMEOUT_MS = 300_000;
+const EXPENSIVE_CHECK_TIMEOUT_SECONDS = 45;
+
+/**
+ * Grades the cluster that the learner has built. Reboots all nodes and evaluates every criterion.
+ * Then cuts the power to each node in turn, and evaluates the criteria that must survive a crash.
+ * @throws HalabError if a VM cannot be controlled, or the signal aborts.
+ */
+export async function gradeCluster(
+  session: Session,
+  criteria: readonly Criterion[],
+  { emit, signal }: GradingOptions,
+): Promise<Results> {
+  const nodes = session.lab.machines.filter(({ role }) => role === 'node').map(({ name }) => name);
+  const results: Results = {};
+  const listPassing = (): Criterion[] =>
+    criteria.filter(({ id }) => results[id]?.status === 'passed');
+  await runStep(emit, { step: 'reboot', title: 'Rebooting all nodes' }, async () => {
+    await shutDown(session, nodes, signal);
+    await boot(session, nodes, signal);
+  });
+  await runStep(emit, { step: 'inspect', title: 'Inspecting the cluster' }, async () => {
+    const occasion = 'After the reboot';
+    Object.assign(results, await evaluateCriteria(session, criteria, occasion, signal));
+    for (const { id, checks } of listPassing())
+      if (checks.some(isExpensiveCheck))
+        results[id] = summarizeVerdicts(await runAllChecks(session, checks, signal), occasion);
+  });
+  const healthy = listPassing();
+  for (const [index, node] of nodes.entries()) {
+    const tested = listPassing().filter(({ survivesCrash }) => survivesCrash);
+    if (tested.length === 0) break;
+    await runStep(emit, { step: 'crash', title: `Cutting the power to ${node}` }, async () => {
+      if (index > 0) {
+        // The previous node must rejoin first. If it does not, this crash shows the consequence.
+        await boot(session, nodes, signal);
+        await evaluateCriteria(session, healthy, '', signal);
+      }
+      await powerOff(session, node);
+      const occasion = `After ${node} lost power`;
+      Object.assign(results, await evaluateCriteria(session, tested, occasion, signal));
+    });
+  }
+  return results;
+}
+
+/** Stops all nodes before any starts again, so that nothing survives in the memory of a peer. */
+async function shutDown(session: Session, nodes: readonly string[], signal?: AbortSignal) {
+  const { shell, provider, connections } = session;
+  // Ignore the result: the connection may close before it arrives.
+  await Promise.all(nodes.map((node) => shell.runAsRoot(node, 'systemctl poweroff --no-block')));
+  await Promise.all(nodes.map((node) => connections.closeAll(node)));
+  let running = nodes;
+  const pollAllOff = async (): Promise<true | null> => {
+    const states = await provider.getStates();
+    running = nodes.filter((node) => states[node] !== 'off');
+    return running.length === 0 ? true : null;
+  };
+  await waitFor(pollAllOff, { timeoutMs: SHUTDOWN_TIMEOUT_MS, intervalMs: 1000, signal });
+  throwIfAborted(signal);
+  for (const node of running) await powerOff(session, node);
+}
+
+/** Starts the nodes that are off, and waits for SSH. The checks report a node that does not boot. */
+async function boot({ shell, provider }: Session, nodes: readonly string[], signal?: AbortSignal) {
+  const states = await provider.getStates();
+  for (const node of nodes) if (states[node] === 'off') await provider.start(node);
+  const pollAllUp = async (): Promise<true | null> => {
+    const replies = await Promise.all(nodes.map((node) => shell.runAsRoot(node, 'true')));
+    return replies.every(({ reached }) => reached) ? true : null;
+  };
+  await waitFor(pollAllUp, { timeoutMs: BOOT_TIMEOUT_MS, intervalMs: 2000, signal });
+  throwIfAborted(signal);
+}
+
+/**
+ * Waits until the criteria pass or the cluster stays idle. Skips their expensive checks.
+ * @param occasion Says when the checks ran, such as "After the reboot".
+ */
+async function evaluateCriteria(
+  session: Session,
+  criteria: readonly Criterion[],
+  occasion: string,
+  signal: AbortSignal | undefined,
+): Promise<Results> {
+  const entries = criteria.flatMap(({ id, checks }) =>
+    checks.filter((check) => !isExpensiveCheck(check)).map((check) => ({ id, check })),
+  );
+  const checks = entries.map(({ check }) => check);
+  const { verdicts } = await waitWhileBusy(session, checks, (all) => all.every(isPassed), signal);
+  return Object.fromEntries(
+    criteria.map(({ id }) => {
+      const own = verdicts.filter((_, index) => entries[index]?.id === id);
+      return [id, summarizeVerdicts(own, occasion)];
+    }),
+  );
+}
+
+async function runAllChecks(
+  session: Session,
+  checks: Criterion['checks'],
+  signal: AbortSignal | undefined,
+): Promise<readonly FormattedVerdict[]> {
+  const task = {
+    checks: checks.filter((check) => !isExpensiveCheck(check)),
+    expensiveChecks: checks.filter(isExpensiveCheck),
+    timeoutSeconds: EXPENSIVE_CHECK_TIMEOUT_SECONDS,
+  };
+  const { verdicts } = await evaluateTask(session, task, { signal });
+  throwIfAborted(signal);
+  return verdicts;
+}
+
+/** A failure takes precedence over an unknown result, as in the grading of an incident. */
+function summarizeVerdicts(
+  verdicts: readonly FormattedVerdict[],
+  occasion: string,
+): CriterionResult {
+  const worst =
+    verdicts.find(({ status }) => status === 'failed') ??
+    verdicts.find(({ status }) => status === 'unknown');
+  if (worst === undefined) return PASSED;
+  return { status: worst.status, evidence: `${occasion}: ${stripControlChars(worst.evidence)}` };
+}
+
+/**
+ * Grades the repair of an incident.
+ * @throws HalabError if a VM cannot be controlled, or the signal aborts.
+ */
+export async function gradeIncident(
+  session: Session,
+  incident: Incident,
+  { emit, signal }: GradingOptions,
+): Promise<Results> {
+  // The steps of the grading would show the learner which of them failed.
+  const options = { emit: () => {}, signal };
+  return runStep(emit, { step: 'inspect', title: 'Testing the repair' }, async () => {
+    const repair = toResult(await inspectRepair(session, incident, options));
+    if (repair.status !== 'passed') return { repair };
+    return { repair, failover: toResult(await runFailoverTests(session, incident, options)) };
+  });
+}
+
+const toResult = (grade: Grade): CriterionResult =>
+  grade.status === 'passed' ? PASSED : { status: grade.status, evidence: grade.message };

@@ -1,0 +1,115 @@
+import { type Exam, listCriteria } from '../../course/exams/exam.ts';
+import { readLabOrStub } from '../../lab/lab.ts';
+import { withLock } from '../../lab/lock.ts';
+import { HalabError } from '../../util/errors.ts';
+import { chooseExam, giveUpExam, resetToExam, startExam, submitPart } from '../exams/exams.ts';
+import { gradeCluster } from '../exams/grade.ts';
+import { buildExamReport } from '../exams/report.ts';
+import { readAttemptFile } from '../incidents/attempt-file.ts';
+import { loadExamCatalog } from '../incidents/catalog.ts';
+import { runIncidentSteps } from '../incidents/steps.ts';
+import { openSession } from '../session/open.ts';
+import { gradeFix } from './run-incidents.ts';
+import { createCaseRunner, type SeededSmokeOptions, withIncidentLab } from './seeded-run.ts';
+
+/**
+ * Returns the exams of a course that the names select, or all of them if there is no name.
+ * @throws HalabError (exit 2) if a name is unknown, or the course has no exams.
+ */
+export async function selectSmokeExams(
+  labName: string,
+  names: readonly string[],
+  { course, seed }: Pick<SeededSmokeOptions, 'course' | 'seed'>,
+): Promise<Exam[]> {
+  const choose = async (name?: string) => (await chooseExam(labName, { name, course, seed })).exam;
+  if (names.length > 0) return Promise.all([...new Set(names)].map(choose));
+  const all = await loadExamCatalog(readLabOrStub(labName), { course, seed });
+  // Without any exam, `choose` throws the error that explains this.
+  return all.length > 0 ? all : [await choose()];
+}
+
+/**
+ * Proves exams on VMs: the reference solution scores 100%, an untouched lab scores 0%, and each
+ * mistake loses exactly the criteria that it lists.
+ * @throws HalabError (exit 130) if the signal aborts.
+ */
+export const runExamSmoke = (
+  labName: string,
+  exams: readonly Exam[],
+  options: SeededSmokeOptions,
+): Promise<void> =>
+  withIncidentLab(labName, options, async () => {
+    for (const exam of exams) {
+      const runCase = createCaseRunner(exam.id, options);
+      await runCase('the reference solution scores 100%', async () => [
+        true,
+        await takeExam(labName, exam, 'solved', options),
+      ]);
+      for (const mistake of exam.mistakes)
+        await runCase(`a mistake loses its points: ${mistake.description}`, async () => [
+          true,
+          await testMistake(labName, exam, mistake, options),
+        ]);
+      await runCase('an untouched lab scores 0%', async () => [
+        true,
+        await takeExam(labName, exam, 'untouched', options),
+      ]);
+    }
+  });
+
+/**
+ * Takes an exam as a learner does, and returns one line for each criterion.
+ * @throws HalabError unless every criterion passes if solved, or none if untouched.
+ */
+async function takeExam(
+  labName: string,
+  exam: Exam,
+  mode: 'solved' | 'untouched',
+  options: SeededSmokeOptions,
+): Promise<string> {
+  const { emit, signal, flavour, seed } = options;
+  // An earlier test case may have failed in the middle of its exam.
+  if (readAttemptFile(readLabOrStub(labName), emit).exam?.endedAt === null)
+    await giveUpExam(labName, emit);
+  await startExam(labName, { exam, seed }, options);
+  const open = () => openSession(labName, emit);
+  if (mode === 'solved')
+    await runIncidentSteps(await open(), exam.solution[flavour], 'The solution', signal);
+  let attempt = await submitPart(labName, options);
+  for (const { incident } of exam.incidents) {
+    const fix = { steps: incident.repair[flavour], refusedBy: null, skipsFailoverTests: true };
+    if (mode === 'solved') await gradeFix(await open(), incident, fix, options);
+    attempt = await submitPart(labName, options);
+  }
+  const report = buildExamReport(attempt, []);
+  const lines = (report?.objectives ?? [])
+    .flatMap(({ criteria }) => criteria)
+    .map(({ status, description, explanation }) => `${status}: ${description} ${explanation}`)
+    .join('\n');
+  if (report === null || report.points !== (mode === 'solved' ? report.maxPoints : 0))
+    throw new HalabError(`The exam scored ${report?.points} points.\n${lines}`);
+  return lines;
+}
+
+/**
+ * Grades the reference solution with a mistake, and returns one line for each lost criterion.
+ * @throws HalabError if other criteria are lost than the mistake lists.
+ */
+const testMistake = (
+  labName: string,
+  exam: Exam,
+  { steps, loses }: Exam['mistakes'][number],
+  options: SeededSmokeOptions,
+): Promise<string> =>
+  withLock(labName, 'running the smoke test', async () => {
+    const session = await resetToExam(labName, exam, options);
+    const allSteps = [...exam.solution[options.flavour], ...steps];
+    await runIncidentSteps(session, allSteps, 'The solution', options.signal);
+    const results = await gradeCluster(session, listCriteria(exam), options);
+    const lost = Object.entries(results).filter(([, { status }]) => status !== 'passed');
+    const lines = lost.map(([id, { status, evidence }]) => `${id} ${status}: ${evidence}`);
+    const lostIds = lost.map(([id]) => id);
+    if (lostIds.toSorted().join() !== loses.toSorted().join())
+      throw new HalabError([`Expected to lose ${loses.join(', ')}.`, ...lines].join('\n'));
+    return lines.join('\n');
+  });

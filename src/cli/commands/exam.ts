@@ -1,0 +1,159 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { ExamAttempt } from '../../app/exams/exam-attempt.ts';
+import {
+  chooseExam,
+  type ExamRequest,
+  giveUpExam,
+  readExamAttempt,
+  readOpenExamAttempt,
+  startExam,
+  submitPart,
+} from '../../app/exams/exams.ts';
+import { renderReportPage } from '../../app/exams/report-page.ts';
+import { buildExamView, type ExamView, listExams } from '../../app/exams/views.ts';
+import { assertNoOpenExam, readAttemptFile } from '../../app/incidents/attempt-file.ts';
+import { examCommand, getIncidentLabName } from '../../app/incidents/incident-lab.ts';
+import { messages } from '../../app/live/messages.ts';
+import { printNotesToStderr } from '../../app/session/course-state.ts';
+import { readLabOrStub } from '../../lab/lab.ts';
+import { ExitCode, usageError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { createInterruptSignal } from '../interrupt.ts';
+import { requireConsent } from '../require-consent.ts';
+import { printParagraphs } from '../terminal/print.ts';
+import { renderExamReport, renderExams, renderOpenExam } from '../terminal/render-exam.ts';
+import { detectStyle } from '../terminal/style.ts';
+import { withProgress } from '../with-progress.ts';
+
+type JsonOption = { readonly json: boolean };
+
+const getLab = (global: GlobalOptions): string => getIncidentLabName(getLabName(global));
+
+export async function runExamListCommand(
+  global: GlobalOptions,
+  { json }: JsonOption,
+): Promise<ExitCode> {
+  const labName = getLab(global);
+  const exams = await listExams(labName);
+  if (json) printJson(exams);
+  else {
+    print(renderExams(exams, detectStyle(process.stdout)));
+    print(`\nTo start one: ${examCommand(labName, 'start [EXAM]')}`);
+  }
+  return ExitCode.success;
+}
+
+export async function runExamStartCommand(
+  global: GlobalOptions,
+  name: string | undefined,
+  { json, ...request }: Omit<ExamRequest, 'name'> & JsonOption,
+): Promise<ExitCode> {
+  const labName = getLab(global);
+  assertNoOpenExam(labName, printNotesToStderr);
+  const choice = await chooseExam(labName, { ...request, name });
+  const { exam, seed } = choice;
+  const hasIncident =
+    readAttemptFile(readLabOrStub(labName), printNotesToStderr).attempt?.end === null;
+  if (hasIncident)
+    await requireConsent(
+      global,
+      messages.incidents.confirmDiscard,
+      examCommand(labName, `start ${exam.id} --course ${exam.course} --seed ${seed} --yes`),
+    );
+  const signal = createInterruptSignal();
+  const attempt = await withProgress({ labName, json }, (emit) =>
+    startExam(labName, choice, { emit, signal, installMissing: global.yes }),
+  );
+  return printExam(labName, attempt, json);
+}
+
+export async function runExamStatusCommand(
+  global: GlobalOptions,
+  { json }: JsonOption,
+): Promise<ExitCode> {
+  const labName = getLab(global);
+  return printExam(labName, readExamAttempt(labName, printNotesToStderr), json);
+}
+
+export async function runExamSubmitCommand(
+  global: GlobalOptions,
+  { json }: JsonOption,
+): Promise<ExitCode> {
+  const labName = getLab(global);
+  const view = await buildExamView(labName, readOpenExamAttempt(labName, printNotesToStderr));
+  if (view.phase === 'working')
+    await requireConsent(
+      global,
+      `${messages.exams.confirmSubmit(view)} ${messages.exams.confirmSubmitDetail}`,
+      examCommand(labName, 'submit --yes'),
+    );
+  const signal = createInterruptSignal();
+  const attempt = await withProgress({ labName, json }, (emit) =>
+    submitPart(labName, { emit, signal, installMissing: global.yes }),
+  );
+  return printExam(labName, attempt, json);
+}
+
+export async function runExamGiveUpCommand(
+  global: GlobalOptions,
+  { json }: JsonOption,
+): Promise<ExitCode> {
+  const labName = getLab(global);
+  readOpenExamAttempt(labName, printNotesToStderr);
+  await requireConsent(
+    global,
+    `${messages.exams.confirmGiveUp} ${messages.exams.confirmGiveUpDetail}`,
+    examCommand(labName, 'give-up --yes'),
+  );
+  return printExam(labName, await giveUpExam(labName, printNotesToStderr), json);
+}
+
+export async function runExamReportCommand(
+  global: GlobalOptions,
+  { json, html }: JsonOption & { readonly html?: string },
+): Promise<ExitCode> {
+  const labName = getLab(global);
+  const view = await buildExamView(labName, readExamAttempt(labName, printNotesToStderr));
+  if (view.phase !== 'finished')
+    throw usageError(
+      'There is no report until the exam is over.',
+      `Continue the exam: ${examCommand(labName, 'status')}`,
+    );
+  if (html !== undefined) {
+    mkdirSync(dirname(html), { recursive: true });
+    writeFileSync(html, renderReportPage(view.report));
+    print(`Wrote ${html}. Open it in a browser to print it.`);
+  } else if (json) printJson(view.report);
+  else printView(labName, view);
+  return ExitCode.success;
+}
+
+async function printExam(labName: string, attempt: ExamAttempt, json: boolean): Promise<ExitCode> {
+  const view = await buildExamView(labName, attempt);
+  if (json) printJson(view);
+  else printView(labName, view);
+  return ExitCode.success;
+}
+
+/** Prints the tasks of an open exam, or the report of a finished one, with the next steps. */
+function printView(labName: string, view: ExamView): void {
+  const style = detectStyle(process.stdout);
+  if (view.phase === 'finished') {
+    print(`\n${renderExamReport(view.report, style)}\n`);
+    print(`For a printable page: ${examCommand(labName, 'report --html report.html')}`);
+    print(`To repeat this exam:  ${examCommand(labName, `start ${view.report.startArgs}`)}`);
+    print(`To shut down its VMs: ${halabCommand(labName, 'down')}`);
+    return;
+  }
+  print(`\n${renderOpenExam(view, Date.now(), style)}\n`);
+  if (view.phase === 'submitted') {
+    printParagraphs(messages.exams.submitted);
+    print(`To continue after an interruption: ${examCommand(labName, 'submit')}`);
+    return;
+  }
+  print(`To log in:            ${halabCommand(labName, 'shell node1')}`);
+  print(`To see the time left: ${examCommand(labName, 'status')}`);
+  print(`To submit this part:  ${examCommand(labName, 'submit')}`);
+}

@@ -1,0 +1,75 @@
+import { useEffect, useRef, useState } from 'preact/hooks';
+import type { ExamView } from '../../app/exams/views.ts';
+import { messages } from '../../app/live/messages.ts';
+import { useAction } from './actions.ts';
+import { ConfirmDialog } from './confirm-dialog.tsx';
+import { ErrorPanel } from './error-panel.tsx';
+import { ExamResult } from './exam-result.tsx';
+import { Prose } from './prose.tsx';
+
+interface ExamProps {
+  readonly exam: ExamView;
+  readonly isBusy: boolean;
+  /** The server's current time in milliseconds. */
+  readonly nowMs: number;
+}
+
+/** Renders the current part of an open exam with its toolbar, or the report of a finished one. */
+export function Exam({ exam, isBusy, nowMs }: ExamProps) {
+  const submit = useAction('exam-submit');
+  const giveUp = useAction('exam-give-up');
+  const [question, setQuestion] = useState<'submit' | 'give-up' | null>(null);
+  const error = submit.error ?? giveUp.error;
+  const end = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    // An error appears below the tasks, which are longer than the pane.
+    if (error !== null) end.current?.scrollIntoView({ block: 'nearest' });
+  }, [error]);
+  if (exam.phase === 'finished') return <ExamResult report={exam.report} />;
+  const text = messages.exams;
+  const isWorking = exam.phase === 'working';
+  return (
+    <article>
+      <h1>{exam.title}</h1>
+      <h2>{text.part(exam)}</h2>
+      <div aria-live="polite">
+        {isWorking && nowMs > Date.parse(exam.deadline) && <p class="note">{text.timeIsUp}</p>}
+        {!isWorking && <p>{text.submitted}</p>}
+      </div>
+      {isWorking && <Prose markdown={exam.text} />}
+      {error !== null && <ErrorPanel error={error} isBusy={isBusy} offersStart={false} />}
+      <div class="ticket-end" ref={end} />
+      <div class="buttons task-toolbar">
+        <button
+          type="button"
+          class="primary"
+          disabled={isBusy}
+          onClick={() => (isWorking ? setQuestion('submit') : submit.run({}))}
+        >
+          {isWorking ? text.submit : text.resume}
+        </button>
+        <button type="button" disabled={isBusy} onClick={() => setQuestion('give-up')}>
+          {messages.incidents.giveUp}
+        </button>
+      </div>
+      {question === 'submit' && (
+        <ConfirmDialog
+          title={text.confirmSubmit(exam)}
+          choices={[{ label: text.confirmSubmitButton, onSelect: () => void submit.run({}) }]}
+          onClose={() => setQuestion(null)}
+        >
+          <p>{text.confirmSubmitDetail}</p>
+        </ConfirmDialog>
+      )}
+      {question === 'give-up' && (
+        <ConfirmDialog
+          title={text.confirmGiveUp}
+          choices={[{ label: text.confirmGiveUpButton, onSelect: () => void giveUp.run({}) }]}
+          onClose={() => setQuestion(null)}
+        >
+          <p>{text.confirmGiveUpDetail}</p>
+        </ConfirmDialog>
+      )}
+    </article>
+  );
+}

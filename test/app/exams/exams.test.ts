@@ -1,0 +1,186 @@
+import '../../support/shop-mocks.ts';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import {
+  chooseExam,
+  giveUpExam,
+  readExamAttempt,
+  startExam,
+  submitPart,
+} from '../../../src/app/exams/exams.ts';
+import { buildExamView } from '../../../src/app/exams/views.ts';
+import { chooseIncident, revealHint, startIncident } from '../../../src/app/incidents/attempts.ts';
+import { getAddedCoursesDir } from '../../../src/course/courses.ts';
+import { ExitCode } from '../../../src/util/errors.ts';
+import {
+  emit,
+  failing,
+  imageLab,
+  isBanned,
+  listScripts,
+  memory,
+} from '../../support/simulated-shop.ts';
+
+let controller: AbortController;
+beforeEach(() => {
+  controller = new AbortController();
+  vi.useFakeTimers({ toFake: ['Date'], now: new Date('2026-01-01T10:00:00Z') });
+});
+afterEach(() => vi.useRealTimers());
+
+const getOptions = () => ({ emit, signal: controller.signal, installMissing: false });
+const start = async () =>
+  startExam('test', await chooseExam('test', { course: 'shop', seed: 1 }), getOptions());
+const submit = () => submitPart('test', getOptions());
+const readView = () => buildExamView('test', readExamAttempt('test', emit));
+const passMinutes = (minutes: number) => vi.setSystemTime(Date.now() + minutes * 60_000);
+const listPowerCalls = () => memory.calls.filter((call) => /^(power off|start) /.test(call));
+
+async function readReport() {
+  const view = await readView();
+  if (view.phase !== 'finished') throw new Error(`The exam is in the phase "${view.phase}".`);
+  return view.report;
+}
+
+/** Submits the first part, ends the exam, and returns the criteria of that part. */
+async function gradeFirstPart() {
+  await submit();
+  await giveUpExam('test', emit);
+  return (await readReport()).objectives[0]?.criteria;
+}
+
+describe('taking an exam', () => {
+  it('goes through the tasks and both incidents, and shows no result before the end', async () => {
+    await start();
+    expect(await readView()).toMatchObject({ part: 1, text: expect.stringMatching(/Name it \w+/) });
+    await submit();
+    expect(isBanned()).toBe(true);
+    expect(await readView()).toMatchObject({ phase: 'working', part: 2, partCount: 3 });
+    await submit();
+    expect(listScripts()).toContain('add-typo');
+    expect(JSON.stringify([await readView(), imageLab.events])).not.toMatch(/typo|passed|failed/);
+    await submit();
+    const report = await readReport();
+    expect(report.objectives.map(({ points }) => points)).toEqual([80, 0, 9]);
+    expect(report).toMatchObject({ percent: 89, outcome: 'passed', review: [{ id: 'base' }] });
+    await expect(submit()).rejects.toThrow('The last exam is over');
+  });
+
+  it('stops the clock while it grades a part and prepares the next one', async () => {
+    await start();
+    passMinutes(10);
+    memory.beforeCall = (call) => call.startsWith('power off') && passMinutes(60);
+    await submit();
+    const deadline = new Date(Date.now() + 20 * 60_000).toISOString();
+    expect(await readView()).toMatchObject({ part: 2, deadline });
+  });
+
+  it('grades a late part, but starts no further part', async () => {
+    await start();
+    passMinutes(33);
+    await submit();
+    expect(await readReport()).toMatchObject({ points: 80, outcome: 'over-time' });
+    expect(isBanned()).toBe(false);
+  });
+
+  it('allows no hint, incident or second exam until the learner gives up', async () => {
+    await start();
+    const choice = await chooseIncident('test', { name: 'ban', course: 'shop' }, emit);
+    const startBan = () => startIncident('test', choice, getOptions());
+    for (const action of [start, startBan, () => revealHint('test', emit)])
+      await expect(action()).rejects.toThrow('An exam is in progress');
+    await giveUpExam('test', emit);
+    await startBan();
+    expect(await readReport()).toMatchObject({ points: 0, outcome: 'failed' });
+  });
+
+  it('can be ended after it has been removed from its course', async () => {
+    await start();
+    rmSync(join(getAddedCoursesDir(), 'shop', 'exams'), { recursive: true });
+    await expect(submit()).rejects.toThrow('no longer has this part');
+    await giveUpExam('test', emit);
+    expect(await readReport()).toMatchObject({ maxPoints: 100 });
+  });
+
+  it('suggests the name of an exam', async () => {
+    await expect(chooseExam('test', { name: 'shot' })).rejects.toThrow('"short"');
+  });
+});
+
+describe('grading the cluster', () => {
+  it('stops both nodes before it starts one, and then crashes each node', async () => {
+    await start();
+    memory.calls.length = 0;
+    await submit();
+    expect(listPowerCalls()).toEqual([
+      ...['power off node1', 'power off node2', 'start node1', 'start node2'],
+      ...['power off node1', 'start node1', 'power off node2'],
+    ]);
+  });
+
+  it('gives no points for work that the reboot undoes', async () => {
+    await start();
+    memory.beforeCall = (call) => call === 'start node1' && failing.push('test-name');
+    expect(await gradeFirstPart()).toMatchObject([
+      { points: 0, explanation: expect.stringMatching(/^After the reboot: /) },
+      { points: 50 },
+    ]);
+  });
+
+  it('gives no points for a service that only one node can run', async () => {
+    await start();
+    memory.beforeCall = () => {
+      const isAlone = memory.power.node1 === 'running' && memory.power.node2 === 'off';
+      failing.splice(0, failing.length, ...(isAlone ? ['test-page'] : []));
+    };
+    expect(await gradeFirstPart()).toMatchObject([
+      { points: 30 },
+      { points: 0, explanation: expect.stringMatching(/^After node2 lost power: /) },
+    ]);
+  });
+
+  it('skips the crashes if no criterion that needs them has passed', async () => {
+    await start();
+    failing.push('test-page');
+    memory.calls.length = 0;
+    await submit();
+    expect(listPowerCalls()).toHaveLength(4);
+  });
+});
+
+describe('an interrupted submission', () => {
+  it('keeps the clock running if a VM is off', async () => {
+    await start();
+    memory.power.node2 = 'off';
+    await expect(submit()).rejects.toThrow('Nothing was submitted');
+    expect(await readView()).toMatchObject({ phase: 'working', part: 1 });
+  });
+
+  it('grades the work as it was submitted, without charging for the delay', async () => {
+    await start();
+    passMinutes(5);
+    memory.beforeCall = (call) => call === 'start node1' && controller.abort();
+    await expect(submit()).rejects.toMatchObject({ exitCode: ExitCode.interrupted });
+    passMinutes(600);
+    expect(await readView()).toMatchObject({ phase: 'submitted', remainingSeconds: 25 * 60 });
+    memory.executedScripts.node1 = ['late-work'];
+    let gradedScripts: string[] = ['not graded'];
+    memory.beforeCall = (call) => {
+      if (call === 'start node1') gradedScripts = listScripts();
+    };
+    controller = new AbortController();
+    await submit();
+    expect(gradedScripts).toEqual(['build-shop', 'build-shop']);
+    expect(await readView()).toMatchObject({ phase: 'working', part: 2 });
+  });
+
+  it('keeps the grade if the next incident cannot be prepared', async () => {
+    await start();
+    failing.push('test-symptom');
+    await expect(submit()).rejects.toThrow('could not be prepared');
+    expect(await readView()).toMatchObject({ phase: 'submitted', part: 2 });
+    failing.splice(0, 1, 'test-name');
+    expect(await gradeFirstPart()).toMatchObject([{ points: 30 }, { points: 50 }]);
+  });
+});

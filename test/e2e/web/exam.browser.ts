@@ -1,0 +1,100 @@
+import { readFileSync } from 'node:fs';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { chooseExam, readExamAttempt } from '../../../src/app/exams/exams.ts';
+import { ensureIncidentLab } from '../../../src/app/incidents/prepare.ts';
+import { runIncidentSteps } from '../../../src/app/incidents/steps.ts';
+import { openSession } from '../../../src/app/session/open.ts';
+import { gradeFix } from '../../../src/app/smoke/run-incidents.ts';
+import { openBrowser } from './browser.ts';
+import { cleanUpLab, lab, type RunningServer, serveLab, takeScreenshot } from './real-lab.ts';
+import { runInTerminal } from './terminal.ts';
+
+// Takes the one-hour exam in a browser on real VMs, and leaves its second incident unrepaired. The
+// reference solution reaches the VMs over SSH. Set WEB_SCREENSHOT_DIR to save screenshots.
+
+const MINUTE_MS = 60_000;
+const examLab = `${lab}-incidents`;
+const emit = (): void => {};
+
+let browser: Browser;
+let server: RunningServer;
+let page: Page;
+const pageErrors: string[] = [];
+
+const getButton = (name: string) => page.getByRole('button', { name, exact: true });
+const screenshot = (name: string): Promise<void> => takeScreenshot(page, `exam-${name}`);
+
+beforeAll(async () => {
+  ensureIncidentLab(examLab);
+  server = await serveLab(examLab);
+  browser = await openBrowser();
+  page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
+  page.setDefaultTimeout(4 * MINUTE_MS);
+  page.on('pageerror', ({ message }) => pageErrors.push(message));
+  await page.goto(server.url);
+});
+
+afterEach(() => screenshot('last'));
+
+afterAll(async () => {
+  await browser?.close();
+  await server?.end();
+  await cleanUpLab(examLab);
+}, 10 * MINUTE_MS);
+
+/** Clicks a button and its confirmation, and waits until the action has succeeded. */
+async function runAction(action: string, button: string, confirmation: string): Promise<void> {
+  await getButton(button).click();
+  const responded = page.waitForResponse(`**/api/actions/${action}`, { timeout: 40 * MINUTE_MS });
+  await getButton(confirmation).click();
+  await page.locator('.action-progress li').first().waitFor();
+  await screenshot(action);
+  const response = await responded;
+  expect(response.ok(), await response.text()).toBe(true);
+}
+
+const submit = () => runAction('exam-submit', 'Submit', 'Submit this part');
+
+/** Waits until a part has begun, and checks that the learner has a shell on node1. */
+async function waitForPart(part: number): Promise<void> {
+  await page.getByRole('heading', { name: `Part ${part} of 3` }).waitFor();
+  await page.getByRole('tab', { name: 'node1' }).click();
+  await page.getByRole('tabpanel').locator('.shell-status').waitFor({ state: 'detached' });
+  await runInTerminal(page, `echo part=$((${part}))`, new RegExp(`part=${part}`));
+  await screenshot(`part-${part}`);
+}
+
+it('takes an exam and saves its report', { timeout: 120 * MINUTE_MS }, async () => {
+  await getButton('Start: One-hour practice exam').scrollIntoViewIfNeeded();
+  await screenshot('list');
+  await runAction('exam-start', 'Start: One-hour practice exam', 'Start the exam');
+  await waitForPart(1);
+  const { seed } = readExamAttempt(examLab, emit);
+  const { exam } = await chooseExam(examLab, { name: 'one-hour', seed });
+  const open = () => openSession(examLab, emit);
+  await runIncidentSteps(await open(), exam.solution.crmsh, 'The solution', undefined);
+  await submit();
+
+  await waitForPart(2);
+  const [first, second] = exam.incidents;
+  if (first === undefined || second === undefined) throw new Error('An incident is missing.');
+  expect(await page.getByRole('main').innerText()).not.toContain(first.incident.title);
+  const fix = { steps: first.incident.repair.crmsh, refusedBy: null, skipsFailoverTests: true };
+  await gradeFix(await open(), first.incident, fix, { emit, signal: new AbortController().signal });
+  await submit();
+
+  await waitForPart(3);
+  await submit();
+  const summary = `You passed. You scored ${100 - second.points} of 100 points`;
+  expect(await page.locator('.outcome').innerText(), `seed ${seed}`).toContain(summary);
+  await screenshot('report');
+
+  const downloaded = page.waitForEvent('download');
+  await getButton('Save a printable page').click();
+  const printable = await browser.newPage();
+  await printable.setContent(readFileSync(await (await downloaded).path(), 'utf8'));
+  expect(await printable.locator('body').innerText()).toContain(summary);
+  await takeScreenshot(printable, 'exam-printable');
+  expect(pageErrors).toEqual([]);
+});

@@ -13,15 +13,16 @@ values:
   threshold: ["2", "3", "4"]
 intro: |
   node1 ({{node1_ip}}) and node2 ({{node2_ip}}) have Corosync, Pacemaker, pcs, crmsh and Apache
-  installed, but nothing is configured. The VM `storage` acts as a client. You may use any tool and
+  installed, but nothing is configured. The VM `storage` acts as a client, and needs no changes.
+
+  pcsd is not running, and the nodes cannot log in to each other with SSH. You may use any tool and
   the man pages.
 objectives:
   - title: Create the cluster
     lesson: first-cluster
     text: |
       Create a cluster named `{{cluster}}` from both nodes, with a Corosync token timeout of
-      {{token}} ms. The cluster must start at boot, and a node that survives its peer must keep
-      quorum.
+      {{token}} ms. The cluster must start at boot. If one node fails, the other must keep quorum.
     criteria:
       - id: members
         description: Both nodes start the cluster at boot and join it.
@@ -41,9 +42,9 @@ objectives:
   - title: Configure fencing
     lesson: fencing
     text: |
-      Each node must be able to fence the other. The fence device uses the agent `fence_virt` on the
-      serial port `/dev/ttyS1`. It calls the nodes `halab_node1` and `halab_node2`. The cluster must
-      monitor the device.
+      Each node must be able to fence the other, with one or more monitored fence devices. Use the
+      agent `fence_virt` on the serial port `/dev/ttyS1`. On that port, the hypervisor knows node1
+      as `halab_node1` and node2 as `halab_node2`. You may test the fencing.
     criteria:
       - id: fencing
         description: Fencing is enabled, and the device can fence each node.
@@ -55,7 +56,7 @@ objectives:
     lesson: virtual-ip
     text: |
       The cluster must provide the address {{address}}/{{prefix}} with the agent
-      `ocf:heartbeat:IPaddr2`, and monitor it at least every 20 seconds.
+      `ocf:heartbeat:IPaddr2`, and monitor it with an interval of 20 seconds or less.
     criteria:
       - id: address
         description: The cluster runs the address and monitors it often enough.
@@ -80,8 +81,8 @@ objectives:
     lesson: web-server
     text: |
       `http://{{address}}/` must return a page that contains the text `{{banner}}`. The cluster must
-      run and monitor Apache with the agent `ocf:heartbeat:apache`. Put both resources into a group
-      named `{{group}}`, so that Apache starts after the address and on the same node.
+      run and monitor Apache with the agent `ocf:heartbeat:apache`. Put the address and Apache into
+      a group named `{{group}}`, so that Apache starts after the address and on the same node.
     criteria:
       - id: group
         description: The cluster runs Apache after the address, in the required group.
@@ -108,8 +109,8 @@ objectives:
   - title: Set the failover policy
     lesson: failover-policy
     text: |
-      All resources must have a default stickiness of {{stickiness}}. Apache must move to the other
-      node after {{threshold}} failures. Set that limit on the Apache resource.
+      Set the cluster-wide default for resource stickiness to {{stickiness}}. Configure the Apache
+      resource so that it moves to the other node after {{threshold}} failures.
     criteria:
       - id: stickiness
         description: The default stickiness has the required value.

@@ -17,8 +17,10 @@ values:
 intro: |
   node1 ({{node1_ip}}) and node2 ({{node2_ip}}) have Corosync, Pacemaker, pcs, crmsh, DRBD, Apache
   and an NFS server installed, but nothing is configured. Each node has an empty disk, `/dev/vdb`.
-  The VM `storage` ({{storage_ip}}) acts as a client. The cluster must monitor every resource. You
-  may use any tool and the man pages.
+  The VM `storage` ({{storage_ip}}) acts as a client. The cluster must monitor every resource.
+
+  pcsd is not running, and the nodes cannot log in to each other with SSH. You may use any tool and
+  the man pages.
 objectives:
   - title: Create the cluster
     lesson: first-cluster
@@ -55,8 +57,9 @@ objectives:
   - title: Configure fencing
     lesson: fencing
     text: |
-      Each node must be able to fence the other. The fence device uses the agent `fence_virt` on the
-      serial port `/dev/ttyS1`. It calls the nodes `halab_node1` and `halab_node2`.
+      Each node must be able to fence the other, with one or more monitored fence devices. Use the
+      agent `fence_virt` on the serial port `/dev/ttyS1`. On that port, the hypervisor knows node1
+      as `halab_node1` and node2 as `halab_node2`. You may test the fencing.
 
       In a fence race, the node that runs the services must get a head start of {{delay}} seconds,
       whichever node that is.
@@ -211,8 +214,8 @@ objectives:
   - title: Set the failover policy
     lesson: failover-policy
     text: |
-      All resources must have a default stickiness of {{stickiness}}. Apache must move to the other
-      node after {{threshold}} failures. Set that limit on the Apache resource.
+      Set the cluster-wide default for resource stickiness to {{stickiness}}. Configure the Apache
+      resource so that it moves to the other node after {{threshold}} failures.
     criteria:
       - id: stickiness
         description: The default stickiness has the required value.

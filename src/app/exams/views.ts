@@ -82,7 +82,7 @@ function formatObjectives({ intro, objectives, incidents }: Exam): string {
       text,
     ]),
     '### Grading',
-    'halab reboots all nodes before it grades your work, and then cuts the power to each node in turn. Only what works without your help earns points. You cannot return to a part after you have submitted it.',
+    'halab reboots all nodes before it grades your work. It then cuts the power to one node at a time, and waits for each node to rejoin. Only what works without your help earns points. You cannot return to a part after you have submitted it.',
     ...(incidents.length === 0
       ? []
       : [

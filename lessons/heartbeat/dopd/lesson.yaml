@@ -76,14 +76,15 @@ tasks:
           description: DRBD has a fencing policy, in its configuration file and at run time
           on: nodes
           run: |
-            policy() { awk '$1 == "fencing" { policy = $2 } END { sub(/;/, "", policy); print policy == "" ? "dont-care" : policy }'; }
-            echo "configured: $(drbdadm dump r0 2> /dev/null | policy), running: $(drbdsetup show r0 | policy)"
+            # Unlike "drbdadm dump r0", a dry run includes the settings of the common section.
+            policy() { grep -oP 'fencing[=\s]+\K[a-z-]+' || echo dont-care; }
+            echo "configured: $(drbdadm --dry-run attach r0 2> /dev/null | policy), running: $(drbdsetup show r0 | policy)"
           matches: "configured: resource-\\S+, running: resource-"
       - command:
           description: DRBD runs drbd-peer-outdater when it loses its peer
           on: nodes
           run: |
-            program=$(drbdadm dump r0 2> /dev/null | tr -d '";' | awk '$1 == "fence-peer" { program = $2 } END { print program }')
+            program=$(drbdadm --dry-run fence-peer r0 2> /dev/null | grep -oP '^/bin/sh -c \K[^\\ ]+')
             [ -n "$program" ] || { echo "r0 has no fence-peer handler."; exit 1; }
             echo "The handler is $program."
           matches: /drbd-peer-outdater\.

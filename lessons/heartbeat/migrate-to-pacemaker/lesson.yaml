@@ -165,7 +165,10 @@ tasks:
       - command:
           description: DRBD's handlers notify Pacemaker instead of dopd
           on: nodes
-          run: drbdadm dump r0 | tr -d '";' | awk '$1 == "fence-peer" || $1 == "after-resync-target" { print $1, $2 }'
+          run: |
+            for handler in fence-peer after-resync-target; do
+                echo $handler $(drbdadm --dry-run $handler r0 2> /dev/null | grep -oP '^/bin/sh -c \K[^\\ ]+')
+            done
           matches: '^(?=[^]*fence-peer /usr/lib/drbd/crm-fence-peer\.sh)(?=[^]*after-resync-target /usr/lib/drbd/crm-unfence-peer\.sh)'
     hints:
       - Two cluster managers must not control the same service. Heartbeat has to release its resources on both nodes and must not start at boot. DRBD must not start at boot either, because Pacemaker will start it.

@@ -163,8 +163,9 @@ tasks:
           description: DRBD uses the policy resource-and-stonith, in its configuration file and at run time
           on: nodes
           run: |
-            policy() { awk '$1 == "fencing" { policy = $2 } END { sub(/;/, "", policy); print policy == "" ? "dont-care" : policy }'; }
-            echo "configured: $(drbdadm dump r0 | policy), running: $(drbdsetup show r0 | policy)"
+            # Unlike "drbdadm dump r0", a dry run includes the settings of the common section.
+            policy() { grep -oP 'fencing[=\s]+\K[a-z-]+' || echo dont-care; }
+            echo "configured: $(drbdadm --dry-run attach r0 2> /dev/null | policy), running: $(drbdsetup show r0 | policy)"
           matches: "configured: resource-and-stonith, running: resource-and-stonith"
       - command:
           description: DRBD runs crm-fence-peer.sh when it loses its peer, and crm-unfence-peer.sh after a resync
@@ -172,7 +173,7 @@ tasks:
           run: |
             for pair in fence-peer:crm-fence-peer.sh after-resync-target:crm-unfence-peer.sh; do
                 handler=${pair%:*}
-                program=$(drbdadm dump r0 | tr -d '";' | awk -v name=$handler '$1 == name { program = $2 } END { print program }')
+                program=$(drbdadm --dry-run $handler r0 | grep -oP '^/bin/sh -c \K[^\\ ]+')
                 [ -n "$program" ] || { echo "r0 has no $handler handler."; exit 1; }
                 [ "${program##*/}" = "${pair#*:}" ] || { echo "The $handler handler is $program."; exit 1; }
                 [ -x "$program" ] || { echo "$program is missing or not executable."; exit 1; }

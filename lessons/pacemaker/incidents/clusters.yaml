@@ -79,8 +79,9 @@ clusters:
           - command:
               description: DRBD has a fencing policy and a fence-peer handler
               on: nodes
-              run: drbdadm dump r0 | grep -cE "fencing +resource-|fence-peer +.*fence-peer"
-              matches: ^2$
+              run: |
+                drbdadm --dry-run attach r0 | grep -q fencing=resource- &&
+                    [ -x "$(drbdadm --dry-run fence-peer r0 | grep -oP '/\S*/crm-fence-peer[^\\ ]*')" ]
       - id: placement
         refusal: A constraint ties the service to one node, or bans it from one.
         checks:

@@ -13,7 +13,7 @@ export interface ExamActions {
   read(): Promise<ExamView | null>;
   /** Prepares an exam, and discards any open incident without asking. */
   start(request: ExamRequest, emit: Emit, signal: AbortSignal): Promise<void>;
-  submit(emit: Emit, signal: AbortSignal): Promise<void>;
+  submit(part: number, emit: Emit, signal: AbortSignal): Promise<void>;
   giveUp(): Promise<void>;
 }
 
@@ -33,8 +33,8 @@ export function createExamActions(labName: string, installMissing: boolean): Exa
     async start(request, emit, signal) {
       await startExam(labName, await chooseExam(labName, request), getOptions(emit, signal));
     },
-    async submit(emit, signal) {
-      await submitPart(labName, getOptions(emit, signal));
+    async submit(part, emit, signal) {
+      await submitPart(labName, part, getOptions(emit, signal));
     },
     async giveUp() {
       await giveUpExam(labName, printNotesToStderr);

@@ -46,7 +46,7 @@ const requestSchemas = {
   'incident-check': z.object({ mayDisturb: z.boolean() }),
   'incident-give-up': z.object({}),
   'exam-start': z.object({ course: z.string(), name: z.string() }),
-  'exam-submit': z.object({}),
+  'exam-submit': z.object({ part: z.int() }),
   'exam-give-up': z.object({}),
   'exam-report': z.object({}),
   up: z.object({}),
@@ -226,9 +226,11 @@ export class ActionRunner {
       );
       return { started: true };
     },
-    'exam-submit': async () => {
+    'exam-submit': async ({ part }) => {
       const { exams } = this.getIncidents();
-      await this.runExclusive('exam-submit', messages.actions.submitExam, exams.submit);
+      await this.runExclusive('exam-submit', messages.actions.submitExam, (emit, signal) =>
+        exams.submit(part, emit, signal),
+      );
       return { submitted: true };
     },
     'exam-give-up': async () => {

@@ -231,7 +231,7 @@ export interface Actions {
     response: { readonly started: true };
   };
   /** Grades the current part, or continues an interrupted submission. */
-  'exam-submit': { request: Record<string, never>; response: { readonly submitted: true } };
+  'exam-submit': { request: { readonly part: number }; response: { readonly submitted: true } };
   'exam-give-up': { request: Record<string, never>; response: { readonly ended: true } };
   /** Returns the report of the finished exam as an HTML document. */
   'exam-report': { request: Record<string, never>; response: { readonly html: string } };

@@ -22,7 +22,8 @@ objectives:
     lesson: first-cluster
     text: |
       Create a cluster named `{{cluster}}` from both nodes, with a Corosync token timeout of
-      {{token}} ms. The cluster must start at boot. If one node fails, the other must keep quorum.
+      {{token}} ms. The cluster must start at boot. If one node fails, the other must keep quorum,
+      without the help of a third machine.
     criteria:
       - id: members
         description: Both nodes start the cluster at boot and join it.
@@ -67,6 +68,10 @@ objectives:
               with: { ip: "{{address}}" }
               started: once
               monitor-at-most: 20
+          - command:
+              description: The address has the prefix length {{prefix}}
+              on: one-node
+              run: ip -oneline address | grep -F ' {{address}}/{{prefix}} '
       - id: address-failover
         description: The address survives the loss of either node.
         points: 8

@@ -82,7 +82,7 @@ objectives:
           - command:
               description: Resources have a priority above 0
               on: node1
-              run: cibadmin --query --xpath "//meta_attributes/nvpair[@name='priority'][@value > 0]"
+              run: cibadmin --query --xpath "//meta_attributes[not(parent::*[@class='stonith'])]/nvpair[@name='priority'][@value > 0]"
   - title: Replicate a disk
     lesson: drbd
     text: |
@@ -142,16 +142,18 @@ objectives:
           - command:
               description: The resource {{volume}} has a fencing policy and both handlers
               on: nodes
-              run: >-
-                drbdadm dump {{volume}} | grep -oE
-                'fencing +resource-|/usr/lib/drbd/crm-fence-peer|/usr/lib/drbd/crm-unfence-peer' | sort -u | wc -l
-              matches: ^3$
+              run: |
+                drbdadm --dry-run attach {{volume}} | grep -q fencing=resource- &&
+                    [ -x "$(drbdadm --dry-run fence-peer {{volume}} | grep -oP '/\S*/crm-fence-peer[^\\ ]*')" ] &&
+                    [ -x "$(for handler in after-resync-target unfence-peer; do drbdadm --dry-run $handler {{volume}}; done |
+                        grep -m 1 -oP '/\S*/crm-unfence-peer[^\\ ]*')" ]
   - title: Add a web server
     lesson: web-server
     text: |
       The cluster must provide the address {{address}}/{{prefix}}, and run Apache with the agent
       `ocf:heartbeat:apache`. `http://{{address}}/` must return the file
-      `{{directory}}/www/index.html`, which must contain the text `{{banner}}`.
+      `{{directory}}/www/index.html`, which must contain the text `{{banner}}`. Colocate the address
+      and Apache with the file system.
     criteria:
       - id: web-constraints
         description: Apache and the address run with the file system, and Apache starts after it.
@@ -190,6 +192,7 @@ objectives:
         points: 6
         checks:
           - resource: { agent: "ocf:heartbeat:nfsserver", started: once }
+          - ordered: { first: *filesystem, then: { agent: "ocf:heartbeat:nfsserver" } }
           - command:
               description: nfs_shared_infodir is below {{directory}}
               on: node1
@@ -198,14 +201,16 @@ objectives:
         description: The export starts after the file system and before the address.
         points: 6
         checks:
-          - ordered: { first: *filesystem, then: &export { agent: "ocf:heartbeat:exportfs" } }
+          - ordered:
+              first: *filesystem
+              then: &export { agent: "ocf:heartbeat:exportfs", with: { directory: "{{directory}}/{{export}}" } }
           - ordered: { first: *export, then: *address }
       - id: export
         description: The directory is exported, also after the loss of either node.
         points: 12
         survivesCrash: true
         checks:
-          - resource: { agent: "ocf:heartbeat:exportfs", started: once }
+          - resource: { agent: "ocf:heartbeat:exportfs", with: { directory: "{{directory}}/{{export}}" }, started: once }
           - exported: { path: "{{directory}}/{{export}}", to: "{{network}}/{{prefix}}", options: [rw], on: one-node }
           - command:
               description: storage can connect to the NFS server at {{address}}

@@ -9,15 +9,19 @@ import { HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
+import { runStep } from '../../util/step.ts';
 import { assertNoOpenExam, readAttemptFile, updateAttemptFile } from '../incidents/attempt-file.ts';
 import { loadCatalog, loadExamCatalog } from '../incidents/catalog.ts';
+import { CLIENT_MACHINE, isClientRunning } from '../incidents/client.ts';
 import { examCommand } from '../incidents/incident-lab.ts';
 import {
   ensureIncidentLab,
+  PlantingError,
   type PrepareOptions,
   prepareIncident,
   resetCluster,
 } from '../incidents/prepare.ts';
+import { assertDiskSpaceForCheckpoint } from '../session/checkpoint-file.ts';
 import { deleteCheckpoints, restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
 import { openSession, openSessionWithoutRecovery } from '../session/open.ts';
 import type { Session } from '../session/session.ts';
@@ -83,7 +87,9 @@ export const startExam = (
     const { emit, signal } = options;
     assertNoOpenExam(labName, emit);
     updateAttemptFile(ensureIncidentLab(labName), emit, (file) => ({ ...file, attempt: null }));
-    await resetToExam(labName, exam, options);
+    const { lab } = await resetToExam(labName, exam, options);
+    // A submission needs this space, and the learner must not have to free it against the clock.
+    assertDiskSpaceForCheckpoint(lab);
     throwIfAborted(signal);
     return saveExam(labName, createExamAttempt(exam, seed, new Date().toISOString()), emit);
   });
@@ -150,10 +156,15 @@ const SUBMITTED_CHECKPOINT = 'submitted';
 /**
  * Grades the current part of the open exam. Then starts the next part, or ends the exam if no part
  * or no time is left. The clock stops meanwhile.
- * @throws HalabError if no exam is open, the lab is busy or fails, or the signal aborts. Calling
- * this again then grades the work as it was first submitted.
+ * @param partNumber The part that the learner means, from 1. Another process may have submitted it.
+ * @throws HalabError if that part is not the current one, the lab is busy or fails, or the signal
+ * aborts. Calling this again then grades the work as it was first submitted.
  */
-export async function submitPart(labName: string, options: PrepareOptions): Promise<ExamAttempt> {
+export async function submitPart(
+  labName: string,
+  partNumber: number,
+  options: PrepareOptions,
+): Promise<ExamAttempt> {
   const { emit } = options;
   const submittedAt = new Date().toISOString();
   readOpenExamAttempt(labName, emit);
@@ -164,8 +175,13 @@ export async function submitPart(labName: string, options: PrepareOptions): Prom
     };
     const submitted = getCurrentPart(attempt);
     if (submitted?.startedAt != null) {
+      if (submitted !== attempt.parts[partNumber - 1])
+        throw usageError(
+          `Part ${partNumber} has been submitted already, and the next part has begun.`,
+          `Show its tasks: ${examCommand(labName, 'status')}`,
+        );
       const content = await loadPartContent(labName, attempt, submitted);
-      const session = await (submitted.stoppedAt === null ? saveWork : restoreWork)(labName, emit);
+      const session = await saveOrRestoreWork(labName, submitted, emit);
       updatePart({ stoppedAt: submitted.stoppedAt ?? submittedAt });
       updatePart({ results: await gradePart(session, content, options) });
     }
@@ -173,7 +189,7 @@ export async function submitPart(labName: string, options: PrepareOptions): Prom
     if (next === undefined || getRemainingSeconds(attempt) <= 0)
       return saveExam(labName, { ...attempt, endedAt: new Date().toISOString() }, emit);
     const content = await loadPartContent(labName, attempt, next);
-    if ('ticket' in content) await prepareIncident(labName, content, options);
+    if ('ticket' in content) await prepareExamIncident(labName, content, options);
     updatePart({ startedAt: new Date().toISOString() });
     return attempt;
   });
@@ -188,16 +204,38 @@ function changeCurrentPart(attempt: ExamAttempt, change: Partial<ExamPart>): Exa
   return { ...attempt, parts };
 }
 
-const gradePart = (session: Session, content: Exam | Incident, options: PrepareOptions) =>
-  'ticket' in content
-    ? gradeIncident(session, content, options)
-    : gradeCluster(session, listCriteria(content), options);
+/**
+ * Grades a part in one step, because a list of steps would reveal results. If a criterion could
+ * not be checked, the host may have been busy, so the part is graded a second time.
+ */
+function gradePart(session: Session, content: Exam | Incident, { emit, signal }: PrepareOptions) {
+  const grade = () =>
+    'ticket' in content
+      ? gradeIncident(session, content, signal)
+      : gradeCluster(session, listCriteria(content), signal);
+  const step = { step: 'grade', title: 'Grading your work', estimateSeconds: 240 };
+  return runStep(emit, step, async () => {
+    const results = await grade();
+    if (Object.values(results).every(({ status }) => status !== 'unknown')) return results;
+    await restoreCheckpoint(session, SUBMITTED_CHECKPOINT, () => {});
+    return grade();
+  });
+}
 
 /**
- * Saves the VMs, so that an interrupted grading can start again from the learner's work.
- * @throws HalabError if a VM is not running.
+ * Saves the VMs, so that the grading can start again from the learner's work. If the part has been
+ * submitted before, restores that work instead.
+ * @throws HalabError if a VM or the client of an incident is not running.
  */
-async function saveWork(labName: string, emit: Emit): Promise<Session> {
+async function saveOrRestoreWork(labName: string, part: ExamPart, emit: Emit): Promise<Session> {
+  const unrecovered = await openSessionWithoutRecovery(labName, emit, { isLocked: true });
+  const isSaved = (await unrecovered.checkpoints()).some(
+    ({ name }) => name === SUBMITTED_CHECKPOINT,
+  );
+  if (part.stoppedAt !== null && isSaved) {
+    await restoreCheckpoint(unrecovered, SUBMITTED_CHECKPOINT, emit);
+    return unrecovered;
+  }
   const session = await openSession(labName, emit, { isLocked: true });
   const states = await session.provider.getStates();
   const stopped = session.lab.machines.find(({ name }) => states[name] !== 'running');
@@ -205,16 +243,28 @@ async function saveWork(labName: string, emit: Emit): Promise<Session> {
     throw new HalabError(`Nothing was submitted, because ${stopped.name} is not running.`, {
       next: `Start the VMs with "${halabCommand(labName, 'up')}", and submit again.`,
     });
+  if (part.incident !== null && !(await isClientRunning(session.shell)))
+    throw new HalabError('Nothing was submitted, because the client is not running.', {
+      next: `Run "sudo systemctl start client" on ${CLIENT_MACHINE}, and submit again.`,
+    });
   await deleteCheckpoints(session, [SUBMITTED_CHECKPOINT]);
   const request = { name: SUBMITTED_CHECKPOINT, lesson: null, builtFrom: null };
   await saveCheckpoint(session, request, emit);
   return session;
 }
 
-async function restoreWork(labName: string, emit: Emit): Promise<Session> {
-  const session = await openSessionWithoutRecovery(labName, emit, { isLocked: true });
-  await restoreCheckpoint(session, SUBMITTED_CHECKPOINT, emit);
-  return session;
+/** Prepares an incident. The details of a failed planting would reveal its cause. */
+async function prepareExamIncident(labName: string, incident: Incident, options: PrepareOptions) {
+  try {
+    assertDiskSpaceForCheckpoint((await prepareIncident(labName, incident, options)).lab);
+  } catch (error) {
+    if (!(error instanceof PlantingError)) throw error;
+    throw new HalabError('The next part could not be prepared. Your points and time are safe.', {
+      reason: 'The cluster did not break as intended, which can happen on a busy host.',
+      next: `Try again: ${examCommand(labName, 'submit')}`,
+      cause: error,
+    });
+  }
 }
 
 /**

@@ -4,10 +4,8 @@ import type { Criterion } from '../../course/exams/exam.ts';
 import type { Incident } from '../../course/incidents/incident.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
-import { runStep } from '../../util/step.ts';
 import { waitFor } from '../../util/wait.ts';
-import { type GradingOptions, runFailoverTests } from '../incidents/failover-tests.ts';
-import { inspectRepair } from '../incidents/grade.ts';
+import { inspectRepair, runTestsOrExplain } from '../incidents/grade.ts';
 import type { Grade } from '../incidents/requirements.ts';
 import { powerOff, waitWhileBusy } from '../incidents/steps.ts';
 import { evaluateTask } from '../session/check.ts';
@@ -35,37 +33,30 @@ const EXPENSIVE_CHECK_TIMEOUT_SECONDS = 45;
 export async function gradeCluster(
   session: Session,
   criteria: readonly Criterion[],
-  { emit, signal }: GradingOptions,
+  signal: AbortSignal | undefined,
 ): Promise<Results> {
   const nodes = session.lab.machines.filter(({ role }) => role === 'node').map(({ name }) => name);
-  const results: Results = {};
+  await shutDown(session, nodes, signal);
+  await boot(session, nodes, signal);
+  const afterReboot = 'After the reboot';
+  const results = await evaluateCriteria(session, criteria, afterReboot, signal);
   const listPassing = (): Criterion[] =>
     criteria.filter(({ id }) => results[id]?.status === 'passed');
-  await runStep(emit, { step: 'reboot', title: 'Rebooting all nodes' }, async () => {
-    await shutDown(session, nodes, signal);
-    await boot(session, nodes, signal);
-  });
-  await runStep(emit, { step: 'inspect', title: 'Inspecting the cluster' }, async () => {
-    const occasion = 'After the reboot';
-    Object.assign(results, await evaluateCriteria(session, criteria, occasion, signal));
-    for (const { id, checks } of listPassing())
-      if (checks.some(isExpensiveCheck))
-        results[id] = summarizeVerdicts(await runAllChecks(session, checks, signal), occasion);
-  });
   const healthy = listPassing();
+  for (const { id, checks } of healthy)
+    if (checks.some(isExpensiveCheck))
+      results[id] = summarizeVerdicts(await runAllChecks(session, checks, signal), afterReboot);
   for (const [index, node] of nodes.entries()) {
     const tested = listPassing().filter(({ survivesCrash }) => survivesCrash);
     if (tested.length === 0) break;
-    await runStep(emit, { step: 'crash', title: `Cutting the power to ${node}` }, async () => {
-      if (index > 0) {
-        // The previous node must rejoin first. If it does not, this crash shows the consequence.
-        await boot(session, nodes, signal);
-        await evaluateCriteria(session, healthy, '', signal);
-      }
-      await powerOff(session, node);
-      const occasion = `After ${node} lost power`;
-      Object.assign(results, await evaluateCriteria(session, tested, occasion, signal));
-    });
+    if (index > 0) {
+      // The previous node must rejoin first. If it does not, this crash shows the consequence.
+      await boot(session, nodes, signal);
+      await evaluateCriteria(session, healthy, afterReboot, signal);
+    }
+    await powerOff(session, node);
+    const afterCrash = `After ${node} lost power`;
+    Object.assign(results, await evaluateCriteria(session, tested, afterCrash, signal));
   }
   return results;
 }
@@ -151,20 +142,18 @@ function summarizeVerdicts(
 
 /**
  * Grades the repair of an incident.
- * @throws HalabError if a VM cannot be controlled, or the signal aborts.
+ * @throws HalabError (exit 130) if the signal aborts.
  */
 export async function gradeIncident(
   session: Session,
   incident: Incident,
-  { emit, signal }: GradingOptions,
+  signal: AbortSignal | undefined,
 ): Promise<Results> {
   // The steps of the grading would show the learner which of them failed.
   const options = { emit: () => {}, signal };
-  return runStep(emit, { step: 'inspect', title: 'Testing the repair' }, async () => {
-    const repair = toResult(await inspectRepair(session, incident, options));
-    if (repair.status !== 'passed') return { repair };
-    return { repair, failover: toResult(await runFailoverTests(session, incident, options)) };
-  });
+  const repair = toResult(await inspectRepair(session, incident, options));
+  if (repair.status !== 'passed') return { repair };
+  return { repair, failover: toResult(await runTestsOrExplain(session, incident, options)) };
 }
 
 const toResult = (grade: Grade): CriterionResult =>

@@ -37,7 +37,7 @@ export interface ExamReport {
   readonly passPercent: number;
   readonly usedSeconds: number;
   readonly allowedSeconds: number;
-  /** `over-time` means that the points would have been enough. */
+  /** `over-time` means that the score reaches the pass mark only with a part that was late. */
   readonly outcome: 'passed' | 'failed' | 'over-time';
   /** The outcome, the score and the time, in complete sentences. */
   readonly summary: string;
@@ -57,9 +57,12 @@ export function buildExamReport(
   const { points, maxPoints } = sumPoints(objectives);
   const percent = Math.floor((100 * points) / maxPoints);
   const allowedSeconds = attempt.minutes * 60;
-  // A part that was never graded has earned nothing, so its time cannot make the exam late.
-  const graded = attempt.parts.filter(({ results }) => results !== null);
-  const isLate = getRemainingSeconds({ ...attempt, parts: graded }) < -GRACE_SECONDS;
+  const punctual = attempt.parts.filter(
+    (_, index, parts) =>
+      getRemainingSeconds({ ...attempt, parts: parts.slice(0, index + 1) }) >= -GRACE_SECONDS,
+  );
+  const punctualPoints = sumPoints(punctual.flatMap(scoreObjectives)).points;
+  const isLate = 100 * punctualPoints < passPercent * maxPoints;
   const missed = objectives.filter((objective) => objective.points < objective.maxPoints);
   const outcome = percent < passPercent ? 'failed' : isLate ? 'over-time' : 'passed';
   const usedSeconds = Math.round(allowedSeconds - getRemainingSeconds(attempt));
@@ -91,7 +94,7 @@ const scoreObjectives = ({ objectives, results }: ExamPart): ObjectiveReport[] =
         passed: '',
         failed: result?.evidence ?? '',
         unknown: `This could not be checked. ${result?.evidence}`,
-        'not-graded': results === null ? 'This part was not submitted.' : 'This was not tested.',
+        'not-graded': results === null ? 'This part was not graded.' : 'This was not tested.',
       }[status];
       const earned = status === 'passed' ? points : 0;
       return { description, points: earned, maxPoints: points, status, explanation };

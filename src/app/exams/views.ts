@@ -40,20 +40,32 @@ export interface ExamPosition {
   readonly partCount: number;
 }
 
-/** An exam as the learner sees it. */
-export type ExamView =
+/** An open exam as the learner sees it. */
+export type OpenExamView =
   /** The clock runs until `deadline`, an ISO 8601 time. `text` has the tasks, in Markdown. */
   | (ExamPosition & { readonly phase: 'working'; readonly deadline: string; readonly text: string })
   /** The clock has stopped. halab is grading or preparing a part, or was interrupted doing so. */
-  | (ExamPosition & { readonly phase: 'submitted'; readonly remainingSeconds: number })
+  | (ExamPosition & { readonly phase: 'submitted'; readonly remainingSeconds: number });
+
+export type ExamView =
+  | OpenExamView
   | { readonly phase: 'finished'; readonly title: string; readonly report: ExamReport };
 
 /** @throws HalabError (exit 2) if the course no longer has the exam's current part. */
 export async function buildExamView(labName: string, attempt: ExamAttempt): Promise<ExamView> {
   const { lessons } = await loadCourseFor(readLab(labName), attempt.course);
   const report = buildExamReport(attempt, lessons);
+  return report === null
+    ? buildOpenExamView(labName, attempt)
+    : { phase: 'finished', title: attempt.title, report };
+}
+
+/** Like `buildExamView`, for an exam that is known to be open. */
+export async function buildOpenExamView(
+  labName: string,
+  attempt: ExamAttempt,
+): Promise<OpenExamView> {
   const { title, parts } = attempt;
-  if (report !== null) return { phase: 'finished', title, report };
   const index = findCurrentPartIndex(attempt);
   const part = parts[index];
   const position = { title, part: part ? index + 1 : parts.length, partCount: parts.length };

@@ -29,8 +29,13 @@ const buildClientCheck = (description: string, run: string, matches?: string): C
 const loadCountScript = (): string =>
   loadShellScript('app/incidents/scripts/count-lost-records.sh');
 
+const IS_RUNNING_SCRIPT = 'systemctl is-active client';
+
+export const isClientRunning = async (shell: Shell): Promise<boolean> =>
+  (await shell.runAsRoot(CLIENT_MACHINE, IS_RUNNING_SCRIPT)).exitCode === 0;
+
 export const buildRunningCheck = (): CheckSpec =>
-  buildClientCheck('The client is running', 'systemctl is-active client');
+  buildClientCheck('The client is running', IS_RUNNING_SCRIPT);
 
 export const buildServedCheck = (): CheckSpec =>
   buildClientCheck(

@@ -74,7 +74,7 @@ export async function testRepair(
 }
 
 /** Runs the failover tests. A failure of the lab gives the grade `unknown`, not `failed`. */
-async function runTestsOrExplain(
+export async function runTestsOrExplain(
   session: Session,
   incident: Incident,
   options: GradingOptions,

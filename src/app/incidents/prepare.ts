@@ -30,6 +30,9 @@ export interface PrepareOptions {
   readonly installMissing: boolean;
 }
 
+/** The planting of an incident has failed. The error may reveal the incident's cause. */
+export class PlantingError extends HalabError {}
+
 /**
  * Creates the state file of a lab for incidents, unless the lab exists.
  * @throws HalabError (exit 2) if this host's provider cannot run incidents.
@@ -65,11 +68,14 @@ export async function prepareIncident(
   } catch (error) {
     if (!(error instanceof HalabError) || error.exitCode === ExitCode.interrupted) throw error;
     await restoreCheckpoint(session, getLessonCheckpointName(start.id), emit);
-    throw new HalabError('The incident could not be prepared. The cluster works normally again.', {
-      reason: `${error.message} ${error.reason ?? ''}`.trim(),
-      next: `Run the command again. If the error returns, report it to the author of ${incident.course}/incidents/${incident.id}.yaml.`,
-      cause: error,
-    });
+    throw new PlantingError(
+      'The incident could not be prepared. The cluster works normally again.',
+      {
+        reason: `${error.message} ${error.reason ?? ''}`.trim(),
+        next: `Run the command again. If the error returns, report it to the author of ${incident.course}/incidents/${incident.id}.yaml.`,
+        cause: error,
+      },
+    );
   }
   return session;
 }

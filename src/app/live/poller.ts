@@ -181,7 +181,7 @@ export class Poller {
     if (lockHolder !== null)
       return `Another halab process is using the lab: ${lockHolder.purpose} (since ${formatTimeOfDay(lockHolder.since)}).`;
     return isForIncidents && !complete
-      ? `No incident is ready. To start one, run: ${incidentCommand(labName, 'start')}`
+      ? `No incident or exam is ready. Run the interrupted command again, or start an incident: ${incidentCommand(labName, 'start')}`
       : `The machines are only partly set up. To continue, run: ${halabCommand(labName, 'up')}`;
   }
 

@@ -45,8 +45,8 @@ export function findPendingStartup({ state }: Lab): PendingStartup | null {
 export const describeMissingIncident = (labName: string): PendingStartup => ({
   phase: 'incomplete',
   summary: `The lab "${labName}" is not ready.`,
-  reason: 'No incident has been started, or its preparation was interrupted.',
-  next: `Start an incident: ${incidentCommand(labName, 'start')}`,
+  reason: 'No incident or exam has been started, or its preparation was interrupted.',
+  next: `Run the interrupted command again, or start an incident: ${incidentCommand(labName, 'start')}`,
 });
 
 /**

@@ -75,11 +75,11 @@ async function takeExam(
   const open = () => openSession(labName, emit);
   if (mode === 'solved')
     await runIncidentSteps(await open(), exam.solution[flavour], 'The solution', signal);
-  let attempt = await submitPart(labName, options);
-  for (const { incident } of exam.incidents) {
+  let attempt = await submitPart(labName, 1, options);
+  for (const [index, { incident }] of exam.incidents.entries()) {
     const fix = { steps: incident.repair[flavour], refusedBy: null, skipsFailoverTests: true };
     if (mode === 'solved') await gradeFix(await open(), incident, fix, options);
-    attempt = await submitPart(labName, options);
+    attempt = await submitPart(labName, index + 2, options);
   }
   const report = buildExamReport(attempt, []);
   const lines = (report?.objectives ?? [])
@@ -105,7 +105,7 @@ const testMistake = (
     const session = await resetToExam(labName, exam, options);
     const allSteps = [...exam.solution[options.flavour], ...steps];
     await runIncidentSteps(session, allSteps, 'The solution', options.signal);
-    const results = await gradeCluster(session, listCriteria(exam), options);
+    const results = await gradeCluster(session, listCriteria(exam), options.signal);
     const lost = Object.entries(results).filter(([, { status }]) => status !== 'passed');
     const lines = lost.map(([id, { status, evidence }]) => `${id} ${status}: ${evidence}`);
     const lostIds = lost.map(([id]) => id);

@@ -11,7 +11,12 @@ import {
   submitPart,
 } from '../../app/exams/exams.ts';
 import { renderReportPage } from '../../app/exams/report-page.ts';
-import { buildExamView, type ExamView, listExams } from '../../app/exams/views.ts';
+import {
+  buildExamView,
+  buildOpenExamView,
+  type ExamView,
+  listExams,
+} from '../../app/exams/views.ts';
 import { assertNoOpenExam, readAttemptFile } from '../../app/incidents/attempt-file.ts';
 import { examCommand, getIncidentLabName } from '../../app/incidents/incident-lab.ts';
 import { messages } from '../../app/live/messages.ts';
@@ -82,7 +87,7 @@ export async function runExamSubmitCommand(
   { json }: JsonOption,
 ): Promise<ExitCode> {
   const labName = getLab(global);
-  const view = await buildExamView(labName, readOpenExamAttempt(labName, printNotesToStderr));
+  const view = await buildOpenExamView(labName, readOpenExamAttempt(labName, printNotesToStderr));
   if (view.phase === 'working')
     await requireConsent(
       global,
@@ -91,7 +96,7 @@ export async function runExamSubmitCommand(
     );
   const signal = createInterruptSignal();
   const attempt = await withProgress({ labName, json }, (emit) =>
-    submitPart(labName, { emit, signal, installMissing: global.yes }),
+    submitPart(labName, view.part, { emit, signal, installMissing: global.yes }),
   );
   return printExam(labName, attempt, json);
 }

@@ -1,5 +1,5 @@
 import type { ExamReport, ObjectiveReport } from '../../app/exams/report.ts';
-import type { ExamSummary, ExamView } from '../../app/exams/views.ts';
+import type { ExamSummary, OpenExamView } from '../../app/exams/views.ts';
 import { messages } from '../../app/live/messages.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatDuration, formatTimeOfDay } from '../../util/time-format.ts';
@@ -16,11 +16,7 @@ export const renderExams = (exams: readonly ExamSummary[], style: Style): string
   );
 
 /** Renders the tasks of an open exam. The clock comes last, so that it stays on the screen. */
-export function renderOpenExam(
-  view: Exclude<ExamView, { phase: 'finished' }>,
-  nowMs: number,
-  style: Style,
-): string {
+export function renderOpenExam(view: OpenExamView, nowMs: number, style: Style): string {
   const heading = `## ${view.title}: ${messages.exams.part(view).toLowerCase()}`;
   if (view.phase === 'submitted') {
     const clock = `The clock has stopped with ${formatDuration(view.remainingSeconds)} left.`;

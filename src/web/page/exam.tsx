@@ -25,6 +25,8 @@ export function Exam({ exam, isBusy, nowMs }: ExamProps) {
     // An error appears below the tasks, which are longer than the pane.
     if (error !== null) end.current?.scrollIntoView({ block: 'nearest' });
   }, [error]);
+  // A question is about one part, which another page or a terminal may have submitted.
+  useEffect(() => setQuestion(null), [exam.phase]);
   if (exam.phase === 'finished') return <ExamResult report={exam.report} />;
   const text = messages.exams;
   const isWorking = exam.phase === 'working';
@@ -44,7 +46,7 @@ export function Exam({ exam, isBusy, nowMs }: ExamProps) {
           type="button"
           class="primary"
           disabled={isBusy}
-          onClick={() => (isWorking ? setQuestion('submit') : submit.run({}))}
+          onClick={() => (isWorking ? setQuestion('submit') : submit.run({ part: exam.part }))}
         >
           {isWorking ? text.submit : text.resume}
         </button>
@@ -55,7 +57,12 @@ export function Exam({ exam, isBusy, nowMs }: ExamProps) {
       {question === 'submit' && (
         <ConfirmDialog
           title={text.confirmSubmit(exam)}
-          choices={[{ label: text.confirmSubmitButton, onSelect: () => void submit.run({}) }]}
+          choices={[
+            {
+              label: text.confirmSubmitButton,
+              onSelect: () => void submit.run({ part: exam.part }),
+            },
+          ]}
           onClose={() => setQuestion(null)}
         >
           <p>{text.confirmSubmitDetail}</p>

@@ -2,6 +2,7 @@ import '../../support/shop-mocks.ts';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { findCurrentPartIndex } from '../../../src/app/exams/exam-attempt.ts';
 import {
   chooseExam,
   giveUpExam,
@@ -11,6 +12,8 @@ import {
 } from '../../../src/app/exams/exams.ts';
 import { buildExamView } from '../../../src/app/exams/views.ts';
 import { chooseIncident, revealHint, startIncident } from '../../../src/app/incidents/attempts.ts';
+import { deleteCheckpoints } from '../../../src/app/session/checkpoints.ts';
+import { openSession } from '../../../src/app/session/open.ts';
 import { getAddedCoursesDir } from '../../../src/course/courses.ts';
 import { ExitCode } from '../../../src/util/errors.ts';
 import {
@@ -32,7 +35,8 @@ afterEach(() => vi.useRealTimers());
 const getOptions = () => ({ emit, signal: controller.signal, installMissing: false });
 const start = async () =>
   startExam('test', await chooseExam('test', { course: 'shop', seed: 1 }), getOptions());
-const submit = () => submitPart('test', getOptions());
+const submit = () =>
+  submitPart('test', findCurrentPartIndex(readExamAttempt('test', emit)) + 1, getOptions());
 const readView = () => buildExamView('test', readExamAttempt('test', emit));
 const passMinutes = (minutes: number) => vi.setSystemTime(Date.now() + minutes * 60_000);
 const listPowerCalls = () => memory.calls.filter((call) => /^(power off|start) /.test(call));
@@ -64,7 +68,7 @@ describe('taking an exam', () => {
     const report = await readReport();
     expect(report.objectives.map(({ points }) => points)).toEqual([80, 0, 9]);
     expect(report).toMatchObject({ percent: 89, outcome: 'passed', review: [{ id: 'base' }] });
-    await expect(submit()).rejects.toThrow('The last exam is over');
+    await expect(submitPart('test', 3, getOptions())).rejects.toThrow('The last exam is over');
   });
 
   it('stops the clock while it grades a part and prepares the next one', async () => {
@@ -83,6 +87,49 @@ describe('taking an exam', () => {
     expect(await readReport()).toMatchObject({ points: 80, outcome: 'over-time' });
     expect(isBanned()).toBe(false);
   });
+
+  it('does not take a pass away because a later part is late', async () => {
+    await start();
+    await submit();
+    passMinutes(40);
+    await submit();
+    expect(await readReport()).toMatchObject({ points: 80, outcome: 'passed' });
+  });
+
+  it('does not submit the next part in place of the one that the learner means', async () => {
+    await start();
+    await submit();
+    await expect(submitPart('test', 1, getOptions())).rejects.toThrow('submitted already');
+    expect(await readView()).toMatchObject({ phase: 'working', part: 2 });
+  });
+
+  it('refuses to submit an incident while its client is stopped', async () => {
+    await start();
+    await submit();
+    failing.push('is-active client');
+    await expect(submit()).rejects.toThrow('the client is not running');
+    expect(await readView()).toMatchObject({ phase: 'working', part: 2 });
+  });
+
+  it.each([
+    [1, 11],
+    [2, 6],
+  ])(
+    'grades a repair whose failover test breaks %i times with %i points',
+    async (count, points) => {
+      await start();
+      await submit();
+      memory.executedScripts.node1 = [...(memory.executedScripts.node1 ?? []), 'pcs-clear'];
+      let remaining = count;
+      memory.beforeCall = (call) => {
+        if (call.startsWith('power off'))
+          failing.splice(0, 1, remaining-- > 0 ? 'rejoin-node' : '§');
+      };
+      await submit();
+      await giveUpExam('test', emit);
+      expect((await readReport()).objectives[1]?.points).toBe(points);
+    },
+  );
 
   it('allows no hint, incident or second exam until the learner gives up', async () => {
     await start();
@@ -175,10 +222,23 @@ describe('an interrupted submission', () => {
     expect(await readView()).toMatchObject({ phase: 'working', part: 2 });
   });
 
+  it('grades the current VMs if the submitted work has been deleted', async () => {
+    await start();
+    memory.beforeCall = (call) => call === 'start node2' && controller.abort();
+    await expect(submit()).rejects.toMatchObject({ exitCode: ExitCode.interrupted });
+    memory.beforeCall = () => {};
+    controller = new AbortController();
+    await deleteCheckpoints(await openSession('test', emit), ['submitted']);
+    expect(await gradeFirstPart()).toMatchObject([{ points: 30 }, { points: 50 }]);
+  });
+
   it('keeps the grade if the next incident cannot be prepared', async () => {
     await start();
     failing.push('test-symptom');
-    await expect(submit()).rejects.toThrow('could not be prepared');
+    await expect(submit()).rejects.toMatchObject({
+      message: expect.stringContaining('could not be prepared'),
+      next: expect.not.stringContaining('ban'),
+    });
     expect(await readView()).toMatchObject({ phase: 'submitted', part: 2 });
     failing.splice(0, 1, 'test-name');
     expect(await gradeFirstPart()).toMatchObject([{ points: 30 }, { points: 50 }]);

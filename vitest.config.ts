@@ -11,9 +11,12 @@ const testFiles = readdirSync(join(import.meta.dirname, 'test'), {
   .filter((file) => file.endsWith('.test.ts'))
   .map((file) => join('test', file));
 
-/** Test files that mock or reload modules, and so cannot share a module cache with other files. */
+/**
+ * Test files that mock or reload modules, or import a file NAME-mocks.ts that does. They cannot
+ * share a module cache with other files.
+ */
 const isolatedFiles = testFiles.filter((file) =>
-  /vi\.(mock|doMock|hoisted|resetModules)\(/.test(
+  /vi\.(mock|doMock|hoisted|resetModules)\(|-mocks\.ts'/.test(
     readFileSync(join(import.meta.dirname, file), 'utf8'),
   ),
 );

@@ -1,8 +1,9 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import type { Argument, Command, Option } from 'commander';
 import { loadLabCourse } from '../app/session/course-cache.ts';
 import { getCourseDir, listCourses } from '../course/courses.ts';
+import { EXAMS_DIR, isSeededFileName } from '../course/file-names.ts';
 import { createEmptyProgress, getCurrentLesson, type Progress } from '../course/progress.ts';
 import {
   defaultCourse,
@@ -76,6 +77,7 @@ export const completers: Readonly<Record<string, Completer>> = {
       ? completeFiles(line, prefix)
       : listCourses().map((value) => ({ value, description: 'course' })),
   name: (line) => (line.command.parent?.name() === 'incident' ? completeTickets(line) : []),
+  exam: completeExams,
   lesson: completeLessons,
   lessons: completeLessons,
   at: completeLessons,
@@ -115,6 +117,7 @@ export const completers: Readonly<Record<string, Completer>> = {
   file: completeFiles,
   directory: completeFiles,
   times: completeFiles,
+  html: completeFiles,
   box: completeFiles,
   source: completeFiles,
 };
@@ -144,6 +147,21 @@ async function loadSelectedCourse(line: ParsedLine): ReturnType<typeof loadLabCo
 async function completeLessons(line: ParsedLine): Promise<Candidate[]> {
   const { lessons } = await loadSelectedCourse(line);
   return lessons.map(({ id, title }) => ({ value: id, description: title }));
+}
+
+const listExamFiles = (course: string): string[] => {
+  const dir = join(getCourseDir(course), EXAMS_DIR);
+  return existsSync(dir) ? readdirSync(dir).filter(isSeededFileName) : [];
+};
+
+function completeExams({ options }: ParsedLine): Candidate[] {
+  const files = (options.course === undefined ? listCourses() : [options.course]).flatMap(
+    listExamFiles,
+  );
+  return [...new Set(files)].map((file) => ({
+    value: basename(file, '.yaml'),
+    description: 'exam',
+  }));
 }
 
 /** Lists the names of the tickets, and never those of the incidents, which reveal their causes. */

@@ -162,6 +162,10 @@ describe('tab completion', () => {
   });
 });
 
+it('completes the names of the exams', async () => {
+  expect(await listCompletions('exam', 'start', '')).toContain('one-hour');
+});
+
 /** Progress of a lesson that a reset skipped. */
 const skipped = {
   enteredAt: null,

@@ -431,7 +431,7 @@ describe('a course with incidents', () => {
 
   it('is rejected if only the last value of a variable makes an incident invalid', async () => {
     const source = readFileSync(getPath('typo.yaml'), 'utf8');
-    const level = 'level: "{{a}}"\nvalues: { a: [easy, medium, hard, last] }';
+    const level = 'level: "{{a}}"\nvalues: { a: [hard, hard, hard, last] }';
     writeFileSync(getPath('typo.yaml'), source.replace('level: hard', level));
     expect(await addRejected(await packCourse(course))).toContain('friday/incidents/typo.yaml:4:8');
   });

@@ -47,7 +47,7 @@ it.each(['up', 'shell node1 -- true', 'status'])(
   'suggests "incident start" for "%s" after an interrupted preparation',
   async (line) => {
     createLab({ pendingClone: { lesson: 'incidents-web' } });
-    expect((await run(line)).output).toContain('Start an incident: halab incident start');
+    expect((await run(line)).output).toContain('start an incident: halab incident start');
   },
 );
 

@@ -415,6 +415,10 @@ drills:
         run: |
           # Faults that halab injects must not count as failures of the machine.
           rm -rf /var/lib/boots
+          # A power cut would bring the files back if their removal were not on disk.
+          sync
+          # The daemon has exited if this boot was one too many.
+          systemctl start feeder
     after: &whole
       - online: { nodes: all, dc: true }
       - resource: *vip

@@ -127,6 +127,7 @@ const listVariantScripts = ({
   ticket,
   resolved,
   repair,
+  otherRepairs,
   wrongFixes,
   debrief,
 }: Incident): Script[] => [
@@ -134,6 +135,7 @@ const listVariantScripts = ({
   ...labelChecks([...ticket.symptom, ...resolved]),
   ...labelIncidentSteps('evidence', debrief.evidence),
   ...flavours.flatMap((flavour) => labelIncidentSteps('repair', repair[flavour])),
+  ...otherRepairs.flatMap(({ steps }) => labelIncidentSteps('repair', steps)),
   ...wrongFixes.flatMap(({ steps }) => labelIncidentSteps('wrong fix', steps)),
 ];
 

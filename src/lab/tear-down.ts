@@ -1,6 +1,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import type { Emit } from '../util/events.ts';
 import { forEachMachine } from '../util/for-each-machine.ts';
+import { throwIfAborted } from '../util/interruption.ts';
 import { terminateByIdentity, terminateFaultTimer } from '../util/process.ts';
 import type { Runner } from '../util/run.ts';
 import { runStep } from '../util/step.ts';
@@ -8,6 +9,7 @@ import { waitFor } from '../util/wait.ts';
 import { defaultLabDeps, type LabDeps } from './bring-up/step.ts';
 import { getLabDir, hasValidState, type Lab, labFiles, writeLab } from './lab.ts';
 import { getProviderDefinition } from './providers/index.ts';
+import type { Provider } from './providers/provider.ts';
 import { loadLabForRemoval } from './recover-state.ts';
 import { closeAllConnections } from './ssh.ts';
 import { createVagrantError, findRunningVagrant, waitForEarlierVagrant } from './vagrant.ts';
@@ -43,17 +45,29 @@ export async function shutDownLab(
       );
     }
     await closeConnections(lab, run);
-    let stillOn: string[] = [];
-    const pollAllOff = async (): Promise<true | null> => {
-      const states = Object.entries(await provider.getStates());
-      stillOn = states.flatMap(([name, state]) =>
-        state === 'off' || state === 'absent' ? [] : [name],
-      );
-      return stillOn.length === 0 ? true : null;
-    };
-    await waitFor(pollAllOff, { timeoutMs: SHUTDOWN_TIMEOUT_MS, intervalMs: 1000 });
-    await forEachMachine(stillOn, (machine) => provider.powerOff(machine));
+    const names = lab.machines.map(({ name }) => name);
+    await waitUntilOff(provider, names, { timeoutMs: SHUTDOWN_TIMEOUT_MS });
   });
+}
+
+/**
+ * Waits for machines that are shutting down, and powers off those that outlast the timeout.
+ * @throws HalabError (exit 130) if the signal aborts.
+ */
+export async function waitUntilOff(
+  provider: Provider,
+  machines: readonly string[],
+  { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal?: AbortSignal | undefined },
+): Promise<void> {
+  let stillOn = machines;
+  const pollAllOff = async (): Promise<true | null> => {
+    const states = await provider.getStates();
+    stillOn = machines.filter((name) => states[name] !== 'off' && states[name] !== 'absent');
+    return stillOn.length === 0 ? true : null;
+  };
+  await waitFor(pollAllOff, { timeoutMs, intervalMs: 1000, signal });
+  throwIfAborted(signal);
+  await forEachMachine(stillOn, (machine) => provider.powerOff(machine));
 }
 
 /**

@@ -131,7 +131,7 @@ export const scenes: Readonly<Record<string, readonly LabView[]>> = {
     {
       ...buildTestView(recordedState('vip-started'), { progress, client: samples('||||||||   ') }),
       pausedReason:
-        'Another halab process is using the lab: resetting the lab to the start of "Virtual IP failover" (since 14:03:01).',
+        'halab is busy with the lab: resetting the lab to the start of "Virtual IP failover" (since 14:03:01).',
       machines: healthy.machines.map((machine) => ({
         ...machine,
         power: null,

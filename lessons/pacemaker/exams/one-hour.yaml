@@ -8,7 +8,7 @@ values:
   token: ["5000", "6000", "7000"]
   address: ["{{vip}}", "{{vip2}}"]
   group: [frontend, portal, intranet]
-  banner: [Open for business, All systems normal, Welcome aboard]
+  banner: [open-for-business, all-systems-normal, welcome-aboard]
   stickiness: ["150", "200", "500"]
   threshold: ["2", "3", "4"]
 intro: |

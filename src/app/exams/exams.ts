@@ -228,13 +228,13 @@ function gradePart(session: Session, content: Exam | Incident, { emit, signal }:
  * @throws HalabError if a VM or the client of an incident is not running.
  */
 async function saveOrRestoreWork(labName: string, part: ExamPart, emit: Emit): Promise<Session> {
-  const unrecovered = await openSessionWithoutRecovery(labName, emit, { isLocked: true });
-  const isSaved = (await unrecovered.checkpoints()).some(
-    ({ name }) => name === SUBMITTED_CHECKPOINT,
-  );
-  if (part.stoppedAt !== null && isSaved) {
-    await restoreCheckpoint(unrecovered, SUBMITTED_CHECKPOINT, emit);
-    return unrecovered;
+  if (part.stoppedAt !== null) {
+    // The restore replaces whatever an interrupted grading has left, so that needs no recovery.
+    const session = await openSessionWithoutRecovery(labName, emit, { isLocked: true });
+    if ((await session.checkpoints()).some(({ name }) => name === SUBMITTED_CHECKPOINT)) {
+      await restoreCheckpoint(session, SUBMITTED_CHECKPOINT, emit);
+      return session;
+    }
   }
   const session = await openSession(labName, emit, { isLocked: true });
   const states = await session.provider.getStates();

@@ -1,14 +1,14 @@
 import { isExpensiveCheck } from '../../course/checks/index.ts';
-import { type FormattedVerdict, isPassed } from '../../course/checks/verdict.ts';
+import { type FormattedVerdict, findWorst, isPassed } from '../../course/checks/verdict.ts';
 import type { Criterion } from '../../course/exams/exam.ts';
 import type { Incident } from '../../course/incidents/incident.ts';
+import { waitUntilOff } from '../../lab/tear-down.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
 import { waitFor } from '../../util/wait.ts';
 import { inspectRepair, runTestsOrExplain } from '../incidents/grade.ts';
 import type { Grade } from '../incidents/requirements.ts';
-import { powerOff, waitWhileBusy } from '../incidents/steps.ts';
-import { evaluateTask } from '../session/check.ts';
+import { evaluateChecks, powerOff, waitWhileBusy } from '../incidents/steps.ts';
 import type { Session } from '../session/session.ts';
 import type { CriterionResult } from './exam-attempt.ts';
 
@@ -23,7 +23,6 @@ const PASSED: CriterionResult = { status: 'passed', evidence: '' };
 const SHUTDOWN_TIMEOUT_MS = 120_000;
 /** How long a node may take to boot. The learner may have made it unbootable. */
 const BOOT_TIMEOUT_MS = 300_000;
-const EXPENSIVE_CHECK_TIMEOUT_SECONDS = 45;
 
 /**
  * Grades the cluster that the learner has built. Reboots all nodes and evaluates every criterion.
@@ -43,9 +42,11 @@ export async function gradeCluster(
   const listPassing = (): Criterion[] =>
     criteria.filter(({ id }) => results[id]?.status === 'passed');
   const healthy = listPassing();
-  for (const { id, checks } of healthy)
-    if (checks.some(isExpensiveCheck))
-      results[id] = summarizeVerdicts(await runAllChecks(session, checks, signal), afterReboot);
+  for (const { id, checks } of healthy) {
+    if (!checks.some(isExpensiveCheck)) continue;
+    const { verdicts } = await evaluateChecks(session, checks, signal);
+    results[id] = summarizeVerdicts(verdicts, afterReboot);
+  }
   for (const [index, node] of nodes.entries()) {
     const tested = listPassing().filter(({ survivesCrash }) => survivesCrash);
     if (tested.length === 0) break;
@@ -67,15 +68,7 @@ async function shutDown(session: Session, nodes: readonly string[], signal?: Abo
   // Ignore the result: the connection may close before it arrives.
   await Promise.all(nodes.map((node) => shell.runAsRoot(node, 'systemctl poweroff --no-block')));
   await Promise.all(nodes.map((node) => connections.closeAll(node)));
-  let running = nodes;
-  const pollAllOff = async (): Promise<true | null> => {
-    const states = await provider.getStates();
-    running = nodes.filter((node) => states[node] !== 'off');
-    return running.length === 0 ? true : null;
-  };
-  await waitFor(pollAllOff, { timeoutMs: SHUTDOWN_TIMEOUT_MS, intervalMs: 1000, signal });
-  throwIfAborted(signal);
-  for (const node of running) await powerOff(session, node);
+  await waitUntilOff(provider, nodes, { timeoutMs: SHUTDOWN_TIMEOUT_MS, signal });
 }
 
 /** Starts the nodes that are off, and waits for SSH. The checks report a node that does not boot. */
@@ -113,29 +106,11 @@ async function evaluateCriteria(
   );
 }
 
-async function runAllChecks(
-  session: Session,
-  checks: Criterion['checks'],
-  signal: AbortSignal | undefined,
-): Promise<readonly FormattedVerdict[]> {
-  const task = {
-    checks: checks.filter((check) => !isExpensiveCheck(check)),
-    expensiveChecks: checks.filter(isExpensiveCheck),
-    timeoutSeconds: EXPENSIVE_CHECK_TIMEOUT_SECONDS,
-  };
-  const { verdicts } = await evaluateTask(session, task, { signal });
-  throwIfAborted(signal);
-  return verdicts;
-}
-
-/** A failure takes precedence over an unknown result, as in the grading of an incident. */
 function summarizeVerdicts(
   verdicts: readonly FormattedVerdict[],
   occasion: string,
 ): CriterionResult {
-  const worst =
-    verdicts.find(({ status }) => status === 'failed') ??
-    verdicts.find(({ status }) => status === 'unknown');
+  const worst = findWorst(verdicts);
   if (worst === undefined) return PASSED;
   return { status: worst.status, evidence: `${occasion}: ${stripControlChars(worst.evidence)}` };
 }

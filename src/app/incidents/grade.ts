@@ -1,18 +1,13 @@
-import { isExpensiveCheck } from '../../course/checks/index.ts';
 import type { Incident } from '../../course/incidents/incident.ts';
 import { readLab, updateLab } from '../../lab/lab.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
-import { throwIfAborted } from '../../util/interruption.ts';
 import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
 import { runStep } from '../../util/step.ts';
-import { evaluateTask } from '../session/check.ts';
 import { deleteCheckpoints, restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
 import type { Session } from '../session/session.ts';
 import { type GradingOptions, runFailoverTests } from './failover-tests.ts';
 import { type Grade, gradeVerdicts, listRequirements } from './requirements.ts';
-
-/** How long the inspection waits for a cluster that is still busy. */
-const INSPECTION_TIMEOUT_SECONDS = 45;
+import { evaluateChecks } from './steps.ts';
 
 const GRADING_CHECKPOINT = 'before-grading';
 
@@ -28,15 +23,9 @@ export function inspectRepair(
 ): Promise<Grade> {
   const requirements = listRequirements(incident);
   const checks = requirements.map(({ check }) => check);
-  const task = {
-    checks: checks.filter((check) => !isExpensiveCheck(check)),
-    expensiveChecks: checks.filter(isExpensiveCheck),
-    timeoutSeconds: INSPECTION_TIMEOUT_SECONDS,
-  };
   const failure = ({ status }: Grade) => (status === 'passed' ? null : 'not passed');
   return runStep(emit, { step: 'inspect', title: 'Inspecting the cluster', failure }, async () => {
-    const { passed, verdicts } = await evaluateTask(session, task, { signal });
-    throwIfAborted(signal);
+    const { passed, verdicts } = await evaluateChecks(session, checks, signal);
     const grade = gradeVerdicts(requirements, verdicts);
     if (passed || grade.status !== 'passed') return grade;
     return { status: 'unknown', stage: 'service', message: 'The cluster is still changing.' };

@@ -1,5 +1,5 @@
 import { type CheckSpec, isExpensiveCheck } from '../../course/checks/index.ts';
-import type { FormattedVerdict } from '../../course/checks/verdict.ts';
+import { type FormattedVerdict, findWorst } from '../../course/checks/verdict.ts';
 import {
   CLIENT_STAGE,
   type Incident,
@@ -68,8 +68,7 @@ export function listRequirements({ cluster, ticket, violates, resolved }: Incide
 }
 
 /**
- * Turns verdicts into a grade. A failure takes precedence over an unknown result, because a node
- * that is down makes many checks unknown.
+ * Turns verdicts into a grade.
  * @param verdicts The verdicts of the first requirements, in the same order.
  */
 export function gradeVerdicts(
@@ -80,9 +79,7 @@ export function gradeVerdicts(
     const requirement = requirements[index];
     return requirement === undefined ? [] : { ...requirement, status, evidence };
   });
-  const worst =
-    results.find(({ status }) => status === 'failed') ??
-    results.find(({ status }) => status === 'unknown');
+  const worst = findWorst(results);
   if (worst === undefined) return { status: 'passed' };
   const { stage, refusal, evidence } = worst;
   if (worst.status === 'unknown')

@@ -1,6 +1,6 @@
 import { getBusyReason } from '../../cluster/idle.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { type CheckSpec, evaluateCheck } from '../../course/checks/index.ts';
+import { type CheckSpec, evaluateCheck, isExpensiveCheck } from '../../course/checks/index.ts';
 import { resolveMachineNames } from '../../course/checks/machines.ts';
 import { type FormattedVerdict, formatVerdict, isPassed } from '../../course/checks/verdict.ts';
 import { waitForRecovery } from '../../course/faults/wait-for-recovery.ts';
@@ -9,6 +9,7 @@ import { HalabError } from '../../util/errors.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
+import { evaluateTask } from '../session/check.ts';
 import type { Session } from '../session/session.ts';
 import { pollChecksUntilStable, type SettleResult } from '../session/settle.ts';
 import { runSteps } from '../session/solve.ts';
@@ -37,6 +38,28 @@ export async function waitForChecks(
     waitUntilIdle: waitForIdle,
     signal,
   });
+  throwIfAborted(signal);
+  return result;
+}
+
+/** How long `evaluateChecks` waits for a cluster that is still busy. */
+const EVALUATION_TIMEOUT_SECONDS = 45;
+
+/**
+ * Evaluates checks as a task does: the expensive ones come last, and only if all others pass.
+ * @throws HalabError (exit 130) if the signal aborts.
+ */
+export async function evaluateChecks(
+  session: Session,
+  checks: readonly CheckSpec[],
+  signal: AbortSignal | undefined,
+): Promise<SettleResult> {
+  const task = {
+    checks: checks.filter((check) => !isExpensiveCheck(check)),
+    expensiveChecks: checks.filter(isExpensiveCheck),
+    timeoutSeconds: EVALUATION_TIMEOUT_SECONDS,
+  };
+  const result = await evaluateTask(session, task, { signal });
   throwIfAborted(signal);
   return result;
 }

@@ -179,7 +179,7 @@ export class Poller {
       !isForIncidents && this.lab.machines.some(({ name }) => this.isConnected(name));
     if (isReady && (lockHolder === null || canPollUnderLock)) return null;
     if (lockHolder !== null)
-      return `Another halab process is using the lab: ${lockHolder.purpose} (since ${formatTimeOfDay(lockHolder.since)}).`;
+      return `halab is busy with the lab: ${lockHolder.purpose} (since ${formatTimeOfDay(lockHolder.since)}).`;
     return isForIncidents && !complete
       ? `No incident or exam is ready. Run the interrupted command again, or start an incident: ${incidentCommand(labName, 'start')}`
       : `The machines are only partly set up. To continue, run: ${halabCommand(labName, 'up')}`;

@@ -219,7 +219,9 @@ export async function restoreSnapshots(
     ? await restoreImage(session, reportProgress, emit)
     : await provider.restoreCheckpoint(name).then(() => performance.now());
   reportProgress(`VMs ${resumedAt === null ? 'booted' : 'resumed'}; checking cluster health`);
-  const pollWhenHealthy = () => waitForBaseline(session, baseline, reportProgress);
+  // A learner's work on an incident or an exam may have been saved while it was falling apart.
+  const isRequired = isImage === true || !lab.state.isForIncidents;
+  const pollWhenHealthy = () => waitForBaseline(session, { baseline, isRequired }, reportProgress);
   const isConfirmed = resumedAt !== null && (await confirmLiveness(session, liveness, resumedAt));
   if (!isConfirmed) await pollWhenHealthy();
   if (pacemakerNodes.length > 0) {
@@ -347,12 +349,13 @@ const RECOVERY_TIMEOUT_MS = 180_000;
 /**
  * Sets the guest clocks after a restore, then polls until the cluster is as healthy as it was when
  * the checkpoint was saved (`baseline`).
- * @returns The first cluster state that meets the baseline.
- * @throws HalabError if that takes longer than RECOVERY_TIMEOUT_MS.
+ * @returns The first cluster state that meets the baseline, or else the state after
+ * RECOVERY_TIMEOUT_MS.
+ * @throws HalabError if the baseline is required and is not met in that time.
  */
 async function waitForBaseline(
   session: Session,
-  baseline: HealthBaseline,
+  { baseline, isRequired }: { readonly baseline: HealthBaseline; readonly isRequired: boolean },
   reportProgress: ReportProgress,
 ): Promise<ClusterState> {
   let unmetReason: string | null = null;
@@ -365,6 +368,7 @@ async function waitForBaseline(
   };
   const healthy = await waitFor(pollBaseline, { timeoutMs: RECOVERY_TIMEOUT_MS, intervalMs: 500 });
   if (healthy !== null) return healthy;
+  if (!isRequired) return session.observe();
   throw new HalabError('The cluster did not return to its saved state after the restore.', {
     reason: unmetReason ?? '',
     next: `Inspect the cluster with "${halabCommand(session.lab.state.name, 'shell node1 -- sudo crm_mon -1')}", or reset to an earlier lesson with "${halabCommand(session.lab.state.name, 'reset LESSON')}".`,

@@ -33,7 +33,7 @@ export async function selectSmokeIncidents(
 
 /**
  * Proves incidents on VMs: the symptom appears, the grading refuses the broken cluster and each
- * wrong fix, and it accepts the reference repair. The lab is deleted afterwards unless `keep` is set.
+ * wrong fix, and it accepts each repair. The lab is deleted afterwards unless `keep` is set.
  * @throws HalabError (exit 130) if the signal aborts.
  */
 export const runIncidentSmoke = (
@@ -85,7 +85,7 @@ async function testIncident(labName: string, incident: Incident, options: Seeded
     });
 }
 
-/** A wrong fix or a reference repair, as a test case. */
+/** A wrong fix or a repair, as a test case. */
 interface Fix {
   readonly name: string;
   readonly steps: readonly IncidentStep[];
@@ -94,8 +94,8 @@ interface Fix {
   readonly skipsFailoverTests?: boolean;
 }
 
-/** Lists the fixes to try. The failover tests take minutes, so only one repair undergoes them. */
-function listFixes({ wrongFixes, repair }: Incident, flavour: Flavour): Fix[] {
+/** Lists the fixes to try. The failover tests take minutes, so the other tool's repair skips them. */
+function listFixes({ wrongFixes, repair, otherRepairs }: Incident, flavour: Flavour): Fix[] {
   const otherFlavours = flavours.filter(
     (other) => !isDeepStrictEqual(repair[other], repair[flavour]),
   );
@@ -108,6 +108,11 @@ function listFixes({ wrongFixes, repair }: Incident, flavour: Flavour): Fix[] {
       skipsFailoverTests: true,
     })),
     { name: 'the reference repair passes', steps: repair[flavour], refusedBy: null },
+    ...otherRepairs.map(({ description, steps }) => ({
+      name: `the grading accepts: ${description}`,
+      steps,
+      refusedBy: null,
+    })),
   ];
 }
 

@@ -49,6 +49,16 @@ export const unknown = createFinding('unknown');
 export const isPassed = ({ status }: Pick<Finding, 'status'>): boolean => status === 'passed';
 
 /**
+ * Returns the first failed result, or else the first unknown one. A failure takes precedence, because
+ * a node that is down makes many checks unknown.
+ */
+export const findWorst = <T extends Pick<Finding, 'status'>>(
+  results: readonly T[],
+): T | undefined =>
+  results.find(({ status }) => status === 'failed') ??
+  results.find(({ status }) => status === 'unknown');
+
+/**
  * Returns true if the value is a finding (a check result). Lookups such as `getClusterView` return
  * either the requested value or a finding that explains why it is unavailable.
  */

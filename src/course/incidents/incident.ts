@@ -116,6 +116,10 @@ export const incidentFileSchema = z.strictObject({
     .array(textSchema)
     .length(3, 'expected three hints: where to look, the cause, the repair'),
   repair: referenceStepsSchema,
+  /** Correct repairs that differ from the reference. The smoke test verifies that each passes. */
+  otherRepairs: z
+    .array(z.strictObject({ description: textSchema, steps: stepsSchema }))
+    .default([]),
   wrongFixes: z
     .array(z.strictObject({ description: textSchema, refusedBy: idSchema, steps: stepsSchema }))
     .min(1),

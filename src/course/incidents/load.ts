@@ -94,8 +94,9 @@ function lintIncidentFile(yaml: YamlFile, file: IncidentFile, lessonIds: readonl
   reportInvalidWaits(yaml, ['plant'], file.plant);
   for (const [key, steps] of Object.entries(file.repair))
     reportInvalidWaits(yaml, ['repair', key], steps);
-  for (const [index, { steps }] of file.wrongFixes.entries())
-    reportInvalidWaits(yaml, ['wrongFixes', index, 'steps'], steps);
+  for (const key of ['otherRepairs', 'wrongFixes'] as const)
+    for (const [index, { steps }] of file[key].entries())
+      reportInvalidWaits(yaml, [key, index, 'steps'], steps);
 }
 
 function readClusters(

@@ -8,7 +8,7 @@ import { openSession } from '../../../src/app/session/open.ts';
 import type { Session } from '../../../src/app/session/session.ts';
 import type { FailCount } from '../../../src/cluster/stacks/pacemaker/state.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
-import { readLab } from '../../../src/lab/lab.ts';
+import { readLab, updateLab } from '../../../src/lab/lab.ts';
 import type { Shell } from '../../../src/lab/machine.ts';
 import type { Emit } from '../../../src/util/events.ts';
 import { loadShellScript } from '../../../src/util/shell-script.ts';
@@ -110,6 +110,31 @@ describe('restoring a Pacemaker cluster', () => {
     expect(failCounts).toEqual([]);
     expect(listCleanups()).toHaveLength(2);
     expect(notes).toEqual([]);
+  });
+
+  /** Restores a checkpoint whose node2 then stays off, as it does if its peer fences it. */
+  async function restoreAndLoseNode(isForIncidents: boolean): Promise<void> {
+    await save();
+    const { observe, provider } = session;
+    session = {
+      ...session,
+      lab: updateLab(session.lab, { isForIncidents }),
+      async observe(options) {
+        await provider.powerOff('node2');
+        elapsedMs += 600_000;
+        return observe(options);
+      },
+    };
+    await restoreSlowly();
+  }
+
+  it('fails if the cluster does not regain its saved health', async () => {
+    await expect(restoreAndLoseNode(false)).rejects.toThrow('did not return to its saved state');
+  });
+
+  it('finishes the restore of an incident that does not regain its saved health', async () => {
+    await restoreAndLoseNode(true);
+    expect(readLab('test').state.pendingCheckpoint).toBeNull();
   });
 
   it('keeps the failures that were part of the checkpoint', async () => {

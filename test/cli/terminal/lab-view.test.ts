@@ -63,7 +63,7 @@ const views: Readonly<Record<string, LabView>> = {
   reset: buildTestView(recordedState('vip-started'), {
     progress: progressAt('virtual-ip', 'vip'),
     pausedReason:
-      'Another halab process is using the lab: resetting the machines to the start of "Virtual IP failover" (since 14:03:01).',
+      'halab is busy with the lab: resetting the machines to the start of "Virtual IP failover" (since 14:03:01).',
     client: samples('||||||||   '),
   }),
   crowded: buildTestView(recordedState('fencing-race-without-1'), {

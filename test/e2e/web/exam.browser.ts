@@ -1,47 +1,20 @@
 import { readFileSync } from 'node:fs';
-import type { Browser, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { chooseExam, readExamAttempt } from '../../../src/app/exams/exams.ts';
-import { ensureIncidentLab } from '../../../src/app/incidents/prepare.ts';
 import { runIncidentSteps } from '../../../src/app/incidents/steps.ts';
 import { openSession } from '../../../src/app/session/open.ts';
 import { gradeFix } from '../../../src/app/smoke/run-incidents.ts';
-import { openBrowser } from './browser.ts';
-import { cleanUpLab, lab, type RunningServer, serveLab, takeScreenshot } from './real-lab.ts';
+import { incidentLab, openIncidentDesk } from './incident-desk.ts';
+import { takeScreenshot } from './real-lab.ts';
 import { runInTerminal } from './terminal.ts';
 
 // Takes the one-hour exam in a browser on real VMs, and leaves its second incident unrepaired. The
 // reference solution reaches the VMs over SSH. Set WEB_SCREENSHOT_DIR to save screenshots.
 
 const MINUTE_MS = 60_000;
-const examLab = `${lab}-incidents`;
 const emit = (): void => {};
 
-let browser: Browser;
-let server: RunningServer;
-let page: Page;
-const pageErrors: string[] = [];
-
-const getButton = (name: string) => page.getByRole('button', { name, exact: true });
-const screenshot = (name: string): Promise<void> => takeScreenshot(page, `exam-${name}`);
-
-beforeAll(async () => {
-  ensureIncidentLab(examLab);
-  server = await serveLab(examLab);
-  browser = await openBrowser();
-  page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
-  page.setDefaultTimeout(4 * MINUTE_MS);
-  page.on('pageerror', ({ message }) => pageErrors.push(message));
-  await page.goto(server.url);
-});
-
-afterEach(() => screenshot('last'));
-
-afterAll(async () => {
-  await browser?.close();
-  await server?.end();
-  await cleanUpLab(examLab);
-}, 10 * MINUTE_MS);
+const { browser, page, pageErrors, getButton, screenshot } = await openIncidentDesk('exam');
 
 /** Clicks a button and its confirmation, and waits until the action has succeeded. */
 async function runAction(action: string, button: string, confirmation: string): Promise<void> {
@@ -70,9 +43,9 @@ it('takes an exam and saves its report', { timeout: 120 * MINUTE_MS }, async () 
   await screenshot('list');
   await runAction('exam-start', 'Start: One-hour practice exam', 'Start the exam');
   await waitForPart(1);
-  const { seed } = readExamAttempt(examLab, emit);
-  const { exam } = await chooseExam(examLab, { name: 'one-hour', seed });
-  const open = () => openSession(examLab, emit);
+  const { seed } = readExamAttempt(incidentLab, emit);
+  const { exam } = await chooseExam(incidentLab, { name: 'one-hour', seed });
+  const open = () => openSession(incidentLab, emit);
   await runIncidentSteps(await open(), exam.solution.crmsh, 'The solution', undefined);
   await submit();
 

@@ -213,7 +213,7 @@ it('virtual switch killed: shows the partition and names the switch as the cause
 
 it('lab reset: reports the other process and does not report any VM as down', async () => {
   const reset = halab('reset', lesson);
-  await expectStatus(/^Another halab process is using the lab: reset/m);
+  await expectStatus(/^halab is busy with the lab: reset/m);
   await takeScreenshot(page, 'reset');
   await reset;
   await expectHealthy();

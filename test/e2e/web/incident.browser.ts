@@ -1,50 +1,16 @@
-import type { Browser, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { loadAttempt } from '../../../src/app/incidents/attempts.ts';
 import { CLIENT_LOG, CLIENT_MACHINE } from '../../../src/app/incidents/client.ts';
-import { ensureIncidentLab } from '../../../src/app/incidents/prepare.ts';
-import { openBrowser } from './browser.ts';
-import {
-  cleanUpLab,
-  lab,
-  type RunningServer,
-  runInLab,
-  serveLab,
-  takeScreenshot,
-} from './real-lab.ts';
+import { incidentLab, openIncidentDesk } from './incident-desk.ts';
+import { runInLab } from './real-lab.ts';
 import { runInTerminal } from './terminal.ts';
 
 // Solves an incident in a browser on real VMs. The page is open before the VMs are created, and is
 // never reloaded. Set WEB_SCREENSHOT_DIR to save screenshots.
 
 const MINUTE_MS = 60_000;
-const incidentLab = `${lab}-incidents`;
 
-let browser: Browser;
-let server: RunningServer;
-let page: Page;
-const pageErrors: string[] = [];
-
-const getButton = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
-const screenshot = (name: string): Promise<void> => takeScreenshot(page, `incident-${name}`);
-
-beforeAll(async () => {
-  ensureIncidentLab(incidentLab);
-  server = await serveLab(incidentLab);
-  browser = await openBrowser();
-  page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
-  page.setDefaultTimeout(4 * MINUTE_MS);
-  page.on('pageerror', ({ message }) => pageErrors.push(message));
-  await page.goto(server.url);
-});
-
-afterEach(() => screenshot('last'));
-
-afterAll(async () => {
-  await browser?.close();
-  await server?.end();
-  await cleanUpLab(incidentLab);
-}, 10 * MINUTE_MS);
+const { page, pageErrors, getButton, screenshot } = await openIncidentDesk('incident');
 
 /** Runs a command in a VM's terminal as soon as the VM has a shell. Returns its exit code. */
 async function typeCommand(machine: string, command: string, marker: string): Promise<number> {

@@ -113,12 +113,11 @@ describe('restoring a Pacemaker cluster', () => {
   });
 
   /** Restores a checkpoint whose node2 then stays off, as it does if its peer fences it. */
-  async function restoreAndLoseNode(isForIncidents: boolean): Promise<void> {
+  async function restoreAndLoseNode(): Promise<void> {
     await save();
     const { observe, provider } = session;
     session = {
       ...session,
-      lab: updateLab(session.lab, { isForIncidents }),
       async observe(options) {
         await provider.powerOff('node2');
         elapsedMs += 600_000;
@@ -129,11 +128,12 @@ describe('restoring a Pacemaker cluster', () => {
   }
 
   it('fails if the cluster does not regain its saved health', async () => {
-    await expect(restoreAndLoseNode(false)).rejects.toThrow('did not return to its saved state');
+    await expect(restoreAndLoseNode()).rejects.toThrow('did not return to its saved state');
   });
 
   it('finishes the restore of an incident that does not regain its saved health', async () => {
-    await restoreAndLoseNode(true);
+    session = { ...session, lab: updateLab(session.lab, { isForIncidents: true }) };
+    await restoreAndLoseNode();
     expect(readLab('test').state.pendingCheckpoint).toBeNull();
   });
 

@@ -1,12 +1,9 @@
 import { basename, join, resolve } from 'node:path';
-import * as z from 'zod';
 import { defaultLayout, getLabVariables, getMachines, type LabLayout } from '../lab/layout.ts';
 import type { Machine } from '../lab/machine.ts';
 import type { LabVariables } from '../lab/variables.ts';
 import { usageError } from '../util/errors.ts';
 import { getPackageVersion, lessonsDir } from '../util/paths.ts';
-import { checkSchema, selectorSchema } from './checks/index.ts';
-import { machineSelectorSchema } from './checks/machine-selector.ts';
 import { readAllVariants } from './exams/load.ts';
 import { explainReservedLessonId } from './file-names.ts';
 import { lintGlossary } from './glossary.ts';
@@ -122,17 +119,6 @@ function sortDiagnostics(diagnostics: readonly Diagnostic[]): Diagnostic[] {
       files.indexOf(a.file) - files.indexOf(b.file) || a.line - b.line || a.column - b.column,
   );
 }
-
-/** Schemas that occur many times in a lesson. The JSON Schema defines each once, under this id. */
-const sharedSchemas = z
-  .registry<{ id: string }>()
-  .add(checkSchema, { id: 'check' })
-  .add(selectorSchema, { id: 'resource' })
-  .add(machineSelectorSchema, { id: 'places' });
-
-/** Builds the JSON Schema of lesson.yaml, which editors use for completion and validation. */
-export const buildLessonJsonSchema = (): unknown =>
-  z.toJSONSchema(lessonSchema, { io: 'input', metadata: sharedSchemas });
 
 /**
  * Returns the machines and template variables of a default lab with the given number of VMs, so

@@ -6,9 +6,10 @@ import * as z from 'zod';
 import { checkSchema } from '../../src/course/checks/index.ts';
 import { getCourseDir, listBuiltInCourses } from '../../src/course/courses.ts';
 import { loadGlossary } from '../../src/course/glossary.ts';
+import { buildJsonSchema } from '../../src/course/json-schema.ts';
 import { lessonSchema } from '../../src/course/lesson.ts';
 import { formatDiagnostic, LessonError } from '../../src/course/lint/diagnostic.ts';
-import { buildLessonJsonSchema, lintCourse, loadCourse } from '../../src/course/load.ts';
+import { lintCourse, loadCourse } from '../../src/course/load.ts';
 import { listCourseUnits } from '../../src/course/units.ts';
 import { createStubLab } from '../../src/lab/lab.ts';
 import { lessonsDir } from '../../src/util/paths.ts';
@@ -155,12 +156,21 @@ describe('the JSON Schema for editors', () => {
     readonly $defs: Readonly<Record<string, { readonly properties: object }>>;
     readonly required: string[];
   }
-  const schema = buildLessonJsonSchema() as Schema;
+  const schema = buildJsonSchema('lesson') as Schema;
 
   it('contains the keys of lesson.yaml and the checks', () => {
     expect(schema.required).toContain('tasks');
     expect(schema.required).not.toContain('drills');
     expect(Object.keys(schema.$defs.check?.properties ?? {})).toContain('no-leftovers');
+  });
+
+  it.each([
+    ['incident', 'plant'],
+    ['clusters', 'clusters'],
+    ['tickets', 'tickets'],
+    ['exam', 'objectives'],
+  ] as const)('also exists for the file kind %s', (kind, key) => {
+    expect((buildJsonSchema(kind) as Schema).required).toContain(key);
   });
 
   it('defines checks once and is equivalent to the inlined schema', () => {
@@ -184,7 +194,7 @@ describe('the JSON Schema for editors', () => {
 
   it('is up to date; regenerate with: halab lesson schema > lessons/lesson.schema.json', () => {
     const committed = readFileSync(join(lessonsDir, 'lesson.schema.json'), 'utf8');
-    expect(JSON.parse(committed)).toEqual(JSON.parse(JSON.stringify(buildLessonJsonSchema())));
+    expect(JSON.parse(committed)).toEqual(JSON.parse(JSON.stringify(buildJsonSchema('lesson'))));
   });
 
   it('is referenced at the top of every lesson', () => {

@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { getCourseDir, listBuiltInCourses } from '../../course/courses.ts';
+import { buildJsonSchema, type FileKind } from '../../course/json-schema.ts';
 import { formatDiagnostic } from '../../course/lint/diagnostic.ts';
-import { buildLessonJsonSchema, lintCourse } from '../../course/load.ts';
+import { lintCourse } from '../../course/load.ts';
 import { createLesson } from '../../course/scaffold.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -48,7 +49,7 @@ export async function runLessonNewCommand(
   return ExitCode.success;
 }
 
-export async function runLessonSchemaCommand(): Promise<ExitCode> {
-  printJson(buildLessonJsonSchema());
+export async function runLessonSchemaCommand(_: GlobalOptions, kind: FileKind): Promise<ExitCode> {
+  printJson(buildJsonSchema(kind));
   return ExitCode.success;
 }

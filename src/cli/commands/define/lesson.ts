@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { Argument, type Command } from 'commander';
 import type { Bind } from './shared.ts';
 
 /**
@@ -24,6 +24,11 @@ export function defineCommand(program: Command, bind: Bind): void {
     .action(bind(async () => (await import('../lesson.ts')).runLessonLintCommand));
   lesson
     .command('schema')
-    .description('print the JSON Schema of lesson.yaml')
+    .addArgument(
+      new Argument('[kind]', 'kind of file')
+        .choices(['lesson', 'incident', 'clusters', 'tickets', 'exam'])
+        .default('lesson'),
+    )
+    .description('print the JSON Schema of a lesson, incident or exam file')
     .action(bind(async () => (await import('../lesson.ts')).runLessonSchemaCommand));
 }

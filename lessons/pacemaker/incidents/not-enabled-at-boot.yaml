@@ -8,6 +8,7 @@ plant:
     run: |
       systemctl disable --quiet --now pacemaker corosync
       systemctl mask --quiet corosync
+violates: [boot]
 crash: ["{{secondary}}"]
 hints:
   - Start at the lowest layer. Does Corosync run on {{secondary}}?
@@ -21,7 +22,7 @@ repair:
         systemctl enable --now corosync pacemaker
 wrongFixes:
   - description: Starting the services without enabling them
-    refusedBy: crash
+    refusedBy: cause
     steps: [{ on: "{{secondary}}", run: systemctl unmask corosync && systemctl start pacemaker }]
 debrief:
   evidence:

@@ -57,6 +57,15 @@ tickets:
           run: crm_mon -1 --include=none,nodes
           matches: Online. \[ {{primary}} \]
     unresolved: The spare node could drop out again in the same way.
+  no-takeover:
+    title: A node lost power, and the other did not take over
+    cluster: web
+    text: |
+      An electrician cut the power to {{primary}} by mistake. The shop has been down since, although
+      {{secondary}} is running. The power is back, but nobody has switched {{primary}} on. We passed
+      the failover test last year, so what went wrong?
+    symptom: [*client-fails]
+    unresolved: The next power failure would take the shop down again.
   not-replicating:
     title: Monitoring says that the data is not replicated
     cluster: web
@@ -72,3 +81,47 @@ tickets:
           run: drbdadm cstate r0
           matches: WFConnection|StandAlone
     unresolved: Replication would stop again in the same way.
+  reboot-on-move:
+    title: Every planned move reboots a node
+    cluster: web
+    text: |
+      Whenever we move the shop to the other node, the node that had it reboots. It has just happened
+      to {{primary}} again. The shop does come back, but the outage is much longer than it used to be.
+    symptom:
+      - *client-works
+      - online: { nodes: all, dc: true }
+      - drbd: { connected: true, disk: UpToDate }
+      - command:
+          description: The node that had the service was fenced
+          on: "{{secondary}}"
+          run: stonith_admin --history {{primary}} -V
+          matches: successful
+    unresolved: The next move would reboot a node again.
+  spare-stopped:
+    title: We stopped the spare node, and the shop stopped too
+    cluster: web
+    text: |
+      I stopped the cluster software on {{secondary}}, which was running nothing important. Seconds
+      later the shop on {{primary}} was gone. We have to be able to service one node at a time.
+    symptom: [*client-fails]
+    unresolved: The shop would stop again as soon as one node leaves.
+  share-errors:
+    title: The clients cannot write to the file server
+    cluster: nfs
+    text: |
+      Since this morning, every client gets errors when it writes to /mnt/share. The cluster shows
+      nothing wrong. Please repair it on the servers: we cannot remount two hundred clients.
+    symptom:
+      - *client-fails
+      - resource: { agent: "ocf:heartbeat:exportfs", started: once }
+    unresolved: The other clients would still get errors.
+  share-hangs:
+    title: The file server went down during planned maintenance
+    cluster: iscsi
+    text: |
+      I put {{primary}} in standby to replace a fan. Since then, every program that touches /mnt/share
+      hangs. The file server had run on {{primary}} for months without any trouble.
+    symptom:
+      - standby: { nodes: ["{{primary}}"] }
+      - mount: { target: /srv/shared, on: nowhere }
+    unresolved: The file server would go down again during the next maintenance.

@@ -1,0 +1,54 @@
+format: 1
+clusters:
+  web:
+    description: |
+      node1 and node2 run a web shop at `http://{{vname}}/` under classic Heartbeat. One line in
+      /etc/ha.d/haresources has the DRBD resource `r0`, its file system, the virtual IP address and
+      Apache. A second line has a print server. The cluster has no fence device.
+    requires: [resource-groups]
+    setup:
+      - on: nodes
+        run: |
+          cat > /usr/lib/cgi-bin/keep <<'END'
+          #!/bin/bash
+          # Stores an order, and responds once it is on disk.
+          printf 'Content-Type: text/plain\n\n'
+          [[ $QUERY_STRING =~ ^[0-9]+$ ]] || exit 0
+          echo "$QUERY_STRING" >> /srv/data/www/records/all.txt &&
+              sync /srv/data/www/records/all.txt && echo "kept $QUERY_STRING"
+          END
+          chmod +x /usr/lib/cgi-bin/keep
+          echo 'ScriptAlias /keep /usr/lib/cgi-bin/keep' > /etc/apache2/conf-enabled/shop.conf
+          a2enmod --quiet cgid
+          systemctl enable --quiet heartbeat
+          mountpoint --quiet /srv/data || exit 0
+          install --directory --owner www-data /srv/data/www/records
+          systemctl restart apache2
+    client:
+      write: |
+        [ "$(timeout 5 busybox wget -q -O - "http://{{vname}}/keep?$record")" = "kept $record" ]
+      read: timeout 5 busybox wget -q -O - http://{{vname}}/records/all.txt
+    switchover:
+      leave: /usr/share/heartbeat/hb_standby
+    requirements:
+      - id: members
+        refusal: Only one node is available to run the service.
+        checks:
+          - heartbeat-members: { nodes: all }
+      - id: replication
+        refusal: The data is not replicated to both nodes.
+        checks:
+          - drbd: { connected: true, disk: UpToDate, primary: one-node }
+      - id: resources
+        refusal: Heartbeat does not run every part of the service.
+        checks:
+          - address: { ip: "{{vip}}", on: one-node, managed: true }
+          - unit: { name: apache2, enabled: false, on: nodes }
+      - id: boot
+        refusal: A node would not rejoin the cluster after a reboot.
+        checks:
+          - unit: { name: heartbeat.service, enabled: true, on: nodes }
+      - id: takeover
+        refusal: The service would not survive the loss or the reboot of a node.
+        checks:
+          - failover: { skip: [standby, client] }

@@ -17,10 +17,11 @@ resolved:
   - command:
       description: Apache accepts its configuration
       on: nodes
-      run: apache2ctl configtest
+      # -T skips the document root, which only the active node has.
+      run: apache2ctl -t -T
 hints:
   - Read Heartbeat's messages in the journal of {{secondary}}, from the moment of the handover.
-  - One script of the line failed, so Heartbeat released the whole line. Run `apache2ctl configtest` on {{secondary}}.
+  - One script of the line failed, so Heartbeat released the whole line. Run `apache2ctl -t -T` on {{secondary}}.
   - Remove /etc/apache2/conf-enabled/hardening.conf on {{secondary}}, or correct the directive in it.
 repair:
   common: [{ on: "{{secondary}}", run: rm /etc/apache2/conf-enabled/hardening.conf }]
@@ -42,6 +43,6 @@ debrief:
     A misspelled directive kept Apache from starting on {{secondary}}. When one script fails,
     Heartbeat stops the whole line.
   prevention: |
-    Run `apache2ctl configtest` on the spare node too. Heartbeat does not monitor services, so
+    Run `apache2ctl -t -T` on the spare node too. Heartbeat does not monitor services, so
     monitor them from outside.
   source: https://github.com/ClusterLabs/PAF/issues/25

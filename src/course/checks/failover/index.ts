@@ -11,7 +11,7 @@ import {
   requireMachines,
 } from '../machines.ts';
 import { defineMessages, type Strings } from '../messages.ts';
-import { type Finding, failed, isFinding, passed, unknown } from '../verdict.ts';
+import { type Finding, failed, findWorst, isFinding, passed, unknown } from '../verdict.ts';
 import { listClientConditions } from './client.ts';
 import type { Condition, QueryResult } from './condition.ts';
 import { listFenceDeviceConditions } from './fence-devices.ts';
@@ -83,8 +83,7 @@ export const failoverCheck = defineCheck(schema, {
       .flatMap(([, conditions]) => conditions)
       .flatMap((condition) => evaluateCondition(condition, context.state) ?? []);
     return (
-      problems.find(({ status }) => status === 'failed') ??
-      problems[0] ??
+      findWorst(problems) ??
       passed(message('failover.ok', { aspects: plan.map(([aspect]) => aspect) }))
     );
   },

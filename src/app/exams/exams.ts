@@ -22,7 +22,7 @@ import {
   resetCluster,
 } from '../incidents/prepare.ts';
 import { assertDiskSpaceForCheckpoint } from '../session/checkpoint-file.ts';
-import { deleteCheckpoints, restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
+import { restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
 import { openSession, openSessionWithoutRecovery } from '../session/open.ts';
 import type { Session } from '../session/session.ts';
 import {
@@ -247,9 +247,7 @@ async function saveOrRestoreWork(labName: string, part: ExamPart, emit: Emit): P
     throw new HalabError('Nothing was submitted, because the client is not running.', {
       next: `Run "sudo systemctl start client" on ${CLIENT_MACHINE}, and submit again.`,
     });
-  await deleteCheckpoints(session, [SUBMITTED_CHECKPOINT]);
-  const request = { name: SUBMITTED_CHECKPOINT, lesson: null, builtFrom: null };
-  await saveCheckpoint(session, request, emit);
+  await saveCurrentWork(session, SUBMITTED_CHECKPOINT, emit);
   return session;
 }
 

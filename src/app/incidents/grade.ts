@@ -3,7 +3,7 @@ import { readLab, updateLab } from '../../lab/lab.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
 import { runStep } from '../../util/step.ts';
-import { deleteCheckpoints, restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
+import { deleteCheckpoints, restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
 import type { Session } from '../session/session.ts';
 import { type GradingOptions, runFailoverTests } from './failover-tests.ts';
 import { type Grade, gradeVerdicts, listRequirements } from './requirements.ts';
@@ -48,8 +48,7 @@ export async function testRepair(
     updateLab(readLab(session.lab.state.name), {
       pendingCheckpoint: name === null ? null : { operation: 'restoring', name },
     });
-  await deleteCheckpoints(session, [GRADING_CHECKPOINT]);
-  await saveCheckpoint(session, { name: GRADING_CHECKPOINT, lesson: null, builtFrom: null }, emit);
+  await saveCurrentWork(session, GRADING_CHECKPOINT, emit);
   setPendingRestore(GRADING_CHECKPOINT);
   let grade: Grade | null = null;
   try {

@@ -38,6 +38,8 @@ const checkpointSchema = savedHealthSchema.extend({
   createdAt: z.iso.datetime(),
   /** True if the checkpoint has no snapshots, because the lab's image holds its state. */
   isImage: z.boolean().optional(),
+  /** True if the cluster may have been failing when it was saved. A restore then accepts that. */
+  mayBeUnstable: z.boolean().optional(),
   /** Hash of the inputs that produced a lesson's start, or null if the learner saved it. */
   builtFrom: z.string().nullable(),
 });

@@ -30,7 +30,7 @@ import { openLabImage, restoreImage } from './restore-image.ts';
 import type { Session } from './session.ts';
 
 /** The name and origin of a checkpoint that is about to be saved. */
-type CheckpointRequest = Pick<Checkpoint, 'name' | 'lesson' | 'builtFrom'>;
+type CheckpointRequest = Pick<Checkpoint, 'name' | 'lesson' | 'builtFrom' | 'mayBeUnstable'>;
 
 /**
  * Saves a snapshot of every VM as one checkpoint. The VMs are paused during the save. The save is
@@ -48,6 +48,16 @@ export async function saveCheckpoint(
   return runStep(emit, { step: 'checkpoint', title, estimateSeconds: 8 }, () =>
     saveSnapshots(session, request),
   );
+}
+
+/**
+ * Saves the VMs in whatever state the learner has left them, and replaces any checkpoint of that
+ * name. The caller must hold the lab lock.
+ * @throws HalabError under the same conditions as `saveCheckpoint`.
+ */
+export async function saveCurrentWork(session: Session, name: string, emit: Emit): Promise<void> {
+  await deleteCheckpoints(session, [name]);
+  await saveCheckpoint(session, { name, lesson: null, builtFrom: null, mayBeUnstable: true }, emit);
 }
 
 /**
@@ -202,7 +212,7 @@ const QUICK_RESTORE_MS = 10_000;
 /** Restores a checkpoint or the lab's image, and waits until the cluster has its saved health. */
 export async function restoreSnapshots(
   session: Session,
-  checkpoint: SavedHealth & Pick<Checkpoint, 'name' | 'isImage'>,
+  checkpoint: SavedHealth & Pick<Checkpoint, 'name' | 'isImage' | 'mayBeUnstable'>,
   reportProgress: ReportProgress,
   emit: Emit,
 ): Promise<void> {
@@ -219,8 +229,7 @@ export async function restoreSnapshots(
     ? await restoreImage(session, reportProgress, emit)
     : await provider.restoreCheckpoint(name).then(() => performance.now());
   reportProgress(`VMs ${resumedAt === null ? 'booted' : 'resumed'}; checking cluster health`);
-  // A learner's work on an incident or an exam may have been saved while it was falling apart.
-  const isRequired = isImage === true || !lab.state.isForIncidents;
+  const isRequired = checkpoint.mayBeUnstable !== true;
   const pollWhenHealthy = () => waitForBaseline(session, { baseline, isRequired }, reportProgress);
   const isConfirmed = resumedAt !== null && (await confirmLiveness(session, liveness, resumedAt));
   if (!isConfirmed) await pollWhenHealthy();

@@ -13,7 +13,7 @@ import { inspectRepair } from '../incidents/grade.ts';
 import { type PrepareOptions, prepareIncident } from '../incidents/prepare.ts';
 import type { Grade } from '../incidents/requirements.ts';
 import { runIncidentSteps } from '../incidents/steps.ts';
-import { restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
+import { restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
 import type { Session } from '../session/session.ts';
 import { createCaseRunner, type SeededSmokeOptions, withIncidentLab } from './seeded-run.ts';
 
@@ -67,11 +67,7 @@ async function testIncident(labName: string, incident: Incident, options: Seeded
     return [true, describeGrade(grade)];
   });
   const isSaved = await runCase('the broken cluster is saved', async () => {
-    await saveCheckpoint(
-      session,
-      { name: PLANTED_CHECKPOINT, lesson: null, builtFrom: null },
-      emit,
-    );
+    await saveCurrentWork(session, PLANTED_CHECKPOINT, emit);
     return [true, 'Each fix starts from this checkpoint.'];
   });
   if (isSaved === null) return;

@@ -1,9 +1,9 @@
-import { existsSync, readdirSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Argument, Command, Option } from 'commander';
 import { loadLabCourse } from '../app/session/course-cache.ts';
 import { getCourseDir, listCourses } from '../course/courses.ts';
-import { EXAMS_DIR, isSeededFileName } from '../course/file-names.ts';
+import { EXAMS_DIR } from '../course/file-names.ts';
 import { createEmptyProgress, getCurrentLesson, type Progress } from '../course/progress.ts';
 import {
   defaultCourse,
@@ -149,19 +149,12 @@ async function completeLessons(line: ParsedLine): Promise<Candidate[]> {
   return lessons.map(({ id, title }) => ({ value: id, description: title }));
 }
 
-const listExamFiles = (course: string): string[] => {
-  const dir = join(getCourseDir(course), EXAMS_DIR);
-  return existsSync(dir) ? readdirSync(dir).filter(isSeededFileName) : [];
-};
-
-function completeExams({ options }: ParsedLine): Candidate[] {
-  const files = (options.course === undefined ? listCourses() : [options.course]).flatMap(
-    listExamFiles,
+async function completeExams({ options }: ParsedLine): Promise<Candidate[]> {
+  const { listSeededFiles } = await import('../course/seeded-file.ts');
+  const names = (options.course === undefined ? listCourses() : [options.course]).flatMap(
+    (course) => listSeededFiles(join(getCourseDir(course), EXAMS_DIR), []),
   );
-  return [...new Set(files)].map((file) => ({
-    value: basename(file, '.yaml'),
-    description: 'exam',
-  }));
+  return [...new Set(names)].map((value) => ({ value, description: 'exam' }));
 }
 
 /** Lists the names of the tickets, and never those of the incidents, which reveal their causes. */

@@ -18,3 +18,8 @@ export function explainReservedLessonId(id: string): string | null {
     ? null
     : `the lesson id "${id}" is reserved; expected an id that is not "${dir}" and does not start with "${dir}-"`;
 }
+
+/** The kinds of course file that have a JSON Schema. */
+export const fileKinds = ['lesson', 'incident', 'clusters', 'tickets', 'exam'] as const;
+
+export type FileKind = (typeof fileKinds)[number];

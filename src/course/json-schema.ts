@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { checkSchema, selectorSchema } from './checks/index.ts';
 import { machineSelectorSchema } from './checks/machine-selector.ts';
 import { examFileSchema } from './exams/exam.ts';
+import type { FileKind } from './file-names.ts';
 import { clustersFileSchema, incidentFileSchema, ticketsFileSchema } from './incidents/incident.ts';
 import { lessonSchema } from './lesson.ts';
 
@@ -11,9 +12,7 @@ const fileSchemas = {
   clusters: clustersFileSchema,
   tickets: ticketsFileSchema,
   exam: examFileSchema,
-};
-
-export type FileKind = keyof typeof fileSchemas;
+} satisfies Record<FileKind, z.ZodType>;
 
 /** Schemas that occur many times in a file. The JSON Schema defines each once, under this id. */
 const sharedSchemas = z

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { getCourseDir, listBuiltInCourses } from '../../course/courses.ts';
-import { buildJsonSchema, type FileKind } from '../../course/json-schema.ts';
+import type { FileKind } from '../../course/file-names.ts';
+import { buildJsonSchema } from '../../course/json-schema.ts';
 import { formatDiagnostic } from '../../course/lint/diagnostic.ts';
 import { lintCourse } from '../../course/load.ts';
 import { createLesson } from '../../course/scaffold.ts';

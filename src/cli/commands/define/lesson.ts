@@ -1,4 +1,5 @@
 import { Argument, type Command } from 'commander';
+import { fileKinds } from '../../../course/file-names.ts';
 import type { Bind } from './shared.ts';
 
 /**
@@ -24,11 +25,7 @@ export function defineCommand(program: Command, bind: Bind): void {
     .action(bind(async () => (await import('../lesson.ts')).runLessonLintCommand));
   lesson
     .command('schema')
-    .addArgument(
-      new Argument('[kind]', 'kind of file')
-        .choices(['lesson', 'incident', 'clusters', 'tickets', 'exam'])
-        .default('lesson'),
-    )
+    .addArgument(new Argument('[kind]', 'kind of file').choices(fileKinds).default('lesson'))
     .description('print the JSON Schema of a lesson, incident or exam file')
     .action(bind(async () => (await import('../lesson.ts')).runLessonSchemaCommand));
 }

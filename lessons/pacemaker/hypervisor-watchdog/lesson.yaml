@@ -417,7 +417,7 @@ drills:
           rm -rf /var/lib/boots
           # A power cut would bring the files back if their removal were not on disk.
           sync
-          # The daemon has exited if this boot was one too many.
+          # The daemon exits at the fourth boot within an hour, so start it again.
           systemctl start feeder
     after: &whole
       - online: { nodes: all, dc: true }

@@ -3,12 +3,16 @@ import { once } from 'node:events';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { restoreCheckpoint, saveCheckpoint } from '../../../src/app/session/checkpoints.ts';
+import {
+  restoreCheckpoint,
+  saveCheckpoint,
+  saveCurrentWork,
+} from '../../../src/app/session/checkpoints.ts';
 import { openSession } from '../../../src/app/session/open.ts';
 import type { Session } from '../../../src/app/session/session.ts';
 import type { FailCount } from '../../../src/cluster/stacks/pacemaker/state.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
-import { readLab, updateLab } from '../../../src/lab/lab.ts';
+import { readLab } from '../../../src/lab/lab.ts';
 import type { Shell } from '../../../src/lab/machine.ts';
 import type { Emit } from '../../../src/util/events.ts';
 import { loadShellScript } from '../../../src/util/shell-script.ts';
@@ -114,7 +118,6 @@ describe('restoring a Pacemaker cluster', () => {
 
   /** Restores a checkpoint whose node2 then stays off, as it does if its peer fences it. */
   async function restoreAndLoseNode(): Promise<void> {
-    await save();
     const { observe, provider } = session;
     session = {
       ...session,
@@ -128,11 +131,12 @@ describe('restoring a Pacemaker cluster', () => {
   }
 
   it('fails if the cluster does not regain its saved health', async () => {
+    await save();
     await expect(restoreAndLoseNode()).rejects.toThrow('did not return to its saved state');
   });
 
-  it('finishes the restore of an incident that does not regain its saved health', async () => {
-    session = { ...session, lab: updateLab(session.lab, { isForIncidents: true }) };
+  it('finishes the restore of unfinished work that does not regain its health', async () => {
+    await saveCurrentWork(session, 'mine', emit);
     await restoreAndLoseNode();
     expect(readLab('test').state.pendingCheckpoint).toBeNull();
   });

@@ -164,13 +164,15 @@ tasks:
       - mount: *mounted
     hints:
       - Heartbeat must keep working, so block only DRBD's traffic. Which port does r0.res use?
-      - On the primary, drop incoming TCP packets to and from port 7789. DRBD notices after about 10 seconds.
+      - On the primary, reject incoming TCP packets to and from port 7789. DRBD notices within about 10 seconds.
       - |
         On the primary:
 
         ```text on=active
-        $ sudo iptables -A INPUT -p tcp --dport 7789 -j DROP
-        $ sudo iptables -A INPUT -p tcp --sport 7789 -j DROP
+        $ sudo iptables -A INPUT -p tcp --dport 7789 \
+            -j REJECT --reject-with tcp-reset
+        $ sudo iptables -A INPUT -p tcp --sport 7789 \
+            -j REJECT --reject-with tcp-reset
         ```
     solution:
       common:
@@ -178,8 +180,8 @@ tasks:
           run: |
             iptables -F
             findmnt /srv/data > /dev/null || exit 0
-            iptables -A INPUT -p tcp --dport 7789 -j DROP
-            iptables -A INPUT -p tcp --sport 7789 -j DROP
+            iptables -A INPUT -p tcp --dport 7789 -j REJECT --reject-with tcp-reset
+            iptables -A INPUT -p tcp --sport 7789 -j REJECT --reject-with tcp-reset
 
   - id: resync
     title: Restore the replication link

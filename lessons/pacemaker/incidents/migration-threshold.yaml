@@ -1,5 +1,5 @@
 format: 1
-title: old failures that never expire
+title: one crash on each node leaves no node for Apache
 ticket: shop-down
 level: easy
 lesson: failover-policy
@@ -56,7 +56,8 @@ debrief:
       output: "apache: migration-threshold=1 fail-count=1 ..."
   cause: |
     With `migration-threshold=1`, one failure bans a resource from a node. Fail counts never expire by
-    default, so two crashes left no node for Apache, even if they were months apart.
+    default, so two crashes left no node for Apache. The same would happen if they were months apart.
   prevention: |
-    Combine `migration-threshold` with `failure-timeout`, and raise an alert for every fail count.
+    Allow a few restarts with a higher `migration-threshold`, let old failures expire with
+    `failure-timeout`, and raise an alert for every fail count.
   source: https://github.com/corosync/corosync/issues/455

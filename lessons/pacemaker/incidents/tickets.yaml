@@ -19,8 +19,8 @@ tickets:
     title: The shop is down
     cluster: web
     text: |
-      Customers cannot reach the shop. Both servers answer to ping, and nobody on this shift has
-      changed anything. I thought that the cluster was there to prevent this.
+      Customers cannot reach the shop. Both servers answer to ping. I thought that the cluster was
+      there to prevent this.
     symptom:
       - *client-fails
       - online: { nodes: all }

@@ -8,6 +8,7 @@ plant:
     run: |
       printf '{{node1_ip}} node1-ring\n{{node2_ip}} node2-ring\n' >> /etc/hosts
       sed -i 's/{{node1_ip}}/node1-ring/; s/{{node2_ip}}/node2-ring/' /etc/corosync/corosync.conf
+      touch --date '90 days ago' /etc/hosts /etc/corosync/corosync.conf
   - on: "{{secondary}}"
     run: |
       systemctl stop pacemaker corosync

@@ -64,8 +64,11 @@ export async function evaluateChecks(
   return result;
 }
 
-/** How long a takeover or a recovery may last while the cluster keeps working on it. */
-const BUSY_TIMEOUT_MS = 240_000;
+/**
+ * How long a start, takeover or recovery may last while the cluster keeps working on it. On a busy
+ * host, emulated nodes can need over four minutes to start DRBD, NFS and Apache after a reboot.
+ */
+const BUSY_TIMEOUT_MS = 480_000;
 /** A cluster that has had nothing to do for this long is not going to recover. */
 const MAX_IDLE_MS = 45_000;
 

@@ -10,7 +10,7 @@ plant:
     run: |
       mkdir -p /var/lib/quarantine
       mv /usr/lib/ocf/resource.d/heartbeat/{{agent}} /var/lib/quarantine/
-      logger --tag malware-scan "quarantined 1 suspicious script in /var/lib/quarantine"
+      logger --tag malware-scan "moved the suspicious script {{agent}} to /var/lib/quarantine"
       crm_resource --refresh --resource web --node {{secondary}}
       crm_resource --wait
   - { on: "{{primary}}", run: crm_standby --update on && crm_resource --wait }
@@ -36,10 +36,14 @@ debrief:
     - on: "{{secondary}}"
       run: journalctl -u pacemaker | grep -i -m 1 'probe.*not installed'
       output: ... Not installed ...
+    - on: "{{secondary}}"
+      run: journalctl -t malware-scan
+      output: ... moved the suspicious script {{agent}} to /var/lib/quarantine
   cause: |
     A malware scanner removed the agent from {{secondary}}. The configuration is shared by the
     cluster, but agents are ordinary files on each node. Pacemaker noticed when it probed the
     resource, but a failed probe on an idle node is easy to overlook.
   prevention: |
-    Verify the packages of both nodes after changes, and test a switchover regularly.
+    Exclude the agents from the scanner's automatic quarantine. Verify the packages of both nodes
+    after changes, and test a switchover regularly.
   source: https://github.com/ClusterLabs/pcs/issues/667

@@ -58,7 +58,7 @@ export const messages = {
   client: 'Client',
   reachable: 'reachable',
   unreachableFor: (seconds: number): string => `no reply for ${seconds} s`,
-  cannotPing: 'no machine is available to ping from',
+  cannotPing: 'no ping result',
   lastOutage: (seconds: number): string => `last outage: ${seconds} s`,
   wholeSeconds: (seconds: number): string => `${seconds} s`,
   partitioned: (dcNames: readonly string[]): string =>

@@ -1,5 +1,5 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
-import type { MiddlewareHandler } from 'hono';
+import type { Context, MiddlewareHandler } from 'hono';
 import { setCookie } from 'hono/cookie';
 import { halabCommand } from '../util/halab-command.ts';
 
@@ -59,16 +59,19 @@ export function createAuthMiddleware(
       // Redirect to remove the token from the address bar and the browser history.
       return c.redirect(path, 303);
     }
-    // Check every cookie, because a page on another port can set one with the same name.
-    const cookies = (c.req.header('cookie') ?? '').split(';');
-    if (!cookies.some((cookie) => isEqualConstantTime(cookie.trim(), `${COOKIE_NAME}=${token}`)))
-      return c.text(accessHint, 401);
+    if (!hasCookie(c, COOKIE_NAME, token)) return c.text(accessHint, 401);
     return next();
   };
 }
 
+/** Checks every cookie, because a page on another port can set one with the same name. */
+export const hasCookie = (c: Context, name: string, token: string): boolean =>
+  (c.req.header('cookie') ?? '')
+    .split(';')
+    .some((cookie) => isEqualConstantTime(cookie.trim(), `${name}=${token}`));
+
 /** Compares two strings in constant time, so that response times do not reveal the secret token. */
-const isEqualConstantTime = (candidate: string, token: string): boolean =>
+export const isEqualConstantTime = (candidate: string, token: string): boolean =>
   timingSafeEqual(sha256(candidate), sha256(token));
 
 const sha256 = (text: string): Buffer => createHash('sha256').update(text).digest();

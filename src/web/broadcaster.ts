@@ -1,13 +1,4 @@
 import type { WebSocket } from 'ws';
-import type { ServerMessage } from './protocol.ts';
-
-/**
- * Returns the cache key for a message to the web page. The server caches only the latest message
- * for each key. The key is the message's `kind` field, plus the lesson ID if the message describes
- * a lesson.
- */
-const getTopic = (message: ServerMessage): string =>
-  message.kind === 'lesson' ? `lesson ${message.lesson.id}` : message.kind;
 
 /** The send state of one connected page. */
 interface Subscriber {
@@ -20,12 +11,19 @@ interface Subscriber {
  * Publishes state to all connected pages when it changes. Each page has at most one message in
  * flight and then gets the latest value of each topic, so a slow reader causes no backlog.
  */
-export class Broadcaster {
+export class Broadcaster<Message> {
   /** The latest message of each topic, as JSON. */
   private readonly latest = new Map<string, string>();
   /** The JSON that is compared to decide whether a topic has changed. */
   private readonly fingerprints = new Map<string, string>();
   private readonly subscribers = new Map<WebSocket, Subscriber>();
+
+  private readonly getTopic: (message: Message) => string;
+
+  /** @param getTopic Names the part of the state that a message replaces. */
+  constructor(getTopic: (message: Message) => string) {
+    this.getTopic = getTopic;
+  }
 
   /** The number of connected pages. */
   get size(): number {
@@ -33,13 +31,13 @@ export class Broadcaster {
   }
 
   /**
-   * Sends a message to all connected pages, unless it equals the previous message of the same kind.
+   * Sends a message to all connected pages, unless it equals the previous message of the same topic.
    * The message is also cached for pages that connect later.
    * @param comparable The value that is compared to detect a change. The default is the whole
    * message. For example, to ignore changed timestamps, pass a copy without them.
    */
-  publish(message: ServerMessage, comparable: unknown = message): void {
-    const topic = getTopic(message);
+  publish(message: Message, comparable: unknown = message): void {
+    const topic = this.getTopic(message);
     const fingerprint = JSON.stringify(comparable);
     // Store it even if it is unchanged: a page that connects later sets its clock from the
     // timestamp.
@@ -56,12 +54,12 @@ export class Broadcaster {
    * Sends a message to all connected pages immediately, ahead of any queued messages. It is used to
    * announce that the server is shutting down.
    */
-  publishFinal(message: ServerMessage): void {
+  publishFinal(message: Message): void {
     for (const socket of this.subscribers.keys()) socket.send(JSON.stringify(message));
   }
 
   /**
-   * Registers a page's WebSocket. The page immediately receives the latest message of each kind. It
+   * Registers a page's WebSocket. The page immediately receives the latest message of each topic. It
    * then receives updates until the socket closes.
    */
   subscribe(socket: WebSocket): void {

@@ -1,5 +1,6 @@
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { join } from 'node:path';
 import writeFileAtomic from 'write-file-atomic';
 import { HalabError } from '../util/errors.ts';
@@ -17,9 +18,11 @@ const VALIDITY_DAYS = 365;
  * A certificate is renewed when it has fewer days left, so that it cannot expire during a course.
  */
 const MIN_REMAINING_DAYS = 30;
+/** `ub-common-name` in RFC 5280. */
+const MAX_COMMON_NAME_CHARS = 64;
 
 /**
- * Returns a self-signed TLS certificate and its private key for an IP address of the host, as one
+ * Returns a self-signed TLS certificate and its private key for an IP address or a DNS name, as one
  * PEM string. Creates the certificate if none is stored or the stored one expires soon. All labs
  * share the stored certificate, so the user has to accept it in the browser only once.
  * @throws HalabError if openssl is missing or fails.
@@ -85,7 +88,7 @@ async function createCertificate(address: string, dir: string, run: Runner): Pro
 }
 
 /**
- * Returns the openssl configuration for creating a TLS server certificate for the given IP address.
+ * Returns the openssl configuration for creating a TLS server certificate for the given address.
  * The host's openssl.cnf is not used, because it may mark the certificate as a CA certificate.
  * Firefox rejects a server that presents a CA certificate.
  */
@@ -94,9 +97,9 @@ prompt = no
 distinguished_name = name
 x509_extensions = use
 [name]
-CN = halab desk at ${address}
+CN = ${`halab at ${address}`.slice(0, MAX_COMMON_NAME_CHARS)}
 [use]
-subjectAltName = IP:${address}
+subjectAltName = ${isIP(address) === 0 ? 'DNS' : 'IP'}:${address}
 basicConstraints = critical, CA:FALSE
 keyUsage = critical, digitalSignature
 extendedKeyUsage = serverAuth

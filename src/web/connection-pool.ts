@@ -1,4 +1,6 @@
 import type { Socket } from 'node:net';
+import type { HttpBindings } from '@hono/node-server';
+import type { MiddlewareHandler } from 'hono';
 
 /**
  * Returns a key that identifies a connection by its remote address and port. The socket object
@@ -55,3 +57,11 @@ export class ConnectionPool {
     for (const socket of this.all) socket.destroy();
   }
 }
+
+/** Marks the connection of each request as authenticated. It must follow the authentication. */
+export const markConnections =
+  (connections: ConnectionPool): MiddlewareHandler =>
+  (c, next) => {
+    connections.markAuthenticated((c.env as HttpBindings).incoming.socket);
+    return next();
+  };

@@ -1,6 +1,6 @@
 import type { IncidentActions } from '../app/incident-actions.ts';
 import type { Broadcaster } from './broadcaster.ts';
-import type { IncidentsView } from './protocol.ts';
+import type { IncidentsView, ServerMessage } from './protocol.ts';
 import { buildErrorView } from './views.ts';
 
 /**
@@ -9,7 +9,7 @@ import { buildErrorView } from './views.ts';
  */
 export function createIncidentPublisher(
   incidents: IncidentActions,
-  broadcaster: Pick<Broadcaster, 'publish'>,
+  broadcaster: Pick<Broadcaster<ServerMessage>, 'publish'>,
 ): () => Promise<void> {
   let publishedRevision: string | null = null;
   async function publishIfChanged(): Promise<void> {

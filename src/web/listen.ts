@@ -1,31 +1,49 @@
+import { once } from 'node:events';
 import type { Server } from 'node:http';
-import { createServer } from 'node:https';
-import type { Socket } from 'node:net';
+import { createServer, type ServerOptions } from 'node:https';
+import type { AddressInfo, Socket } from 'node:net';
 import { createAdaptorServer, type WebSocketServerLike } from '@hono/node-server';
 import type { Hono } from 'hono';
-import type { WebSocketServer } from 'ws';
-import { halabCommand } from '../util/halab-command.ts';
+import { WebSocketServer } from 'ws';
 import { listenOn } from '../util/listen.ts';
-import { formatAccessHint } from './auth.ts';
+import type { ConnectionPool } from './connection-pool.ts';
 import type { ListenAddress } from './listen-address.ts';
+
+/** The size limit for a WebSocket message from a page. */
+const MAX_MESSAGE_BYTES = 1024 * 1024;
 
 /**
  * How long a new connection may take to send its request, so that idle ones cannot block others.
  */
 const REQUEST_TIMEOUT_MS = 5000;
 
+/** What to tell a user who cannot reach the server. */
+interface Advice {
+  /** How to get access. It is sent to a client that uses plain HTTP with an HTTPS server. */
+  readonly access: string;
+  /** What to do if the server cannot listen. */
+  readonly otherPort: string;
+}
+
+export interface Listener {
+  readonly port: number;
+  /** Closes all connections and stops listening. */
+  close(): Promise<void>;
+}
+
 /**
- * Starts a server for the web app. The server uses HTTPS if `listenAddress` includes a TLS
- * certificate, and HTTP otherwise.
+ * Starts a server for a web app. The server uses HTTPS if the address includes a TLS certificate or
+ * other TLS options, and HTTP otherwise.
  * @throws HalabError if the address or port is unavailable.
  */
 export async function listen(
-  labName: string,
-  listenAddress: ListenAddress,
-  app: Hono,
-  sockets: WebSocketServer,
-): Promise<Server> {
-  const { pem } = listenAddress;
+  listenAddress: ListenAddress & { readonly tls?: ServerOptions },
+  app: Pick<Hono, 'fetch'>,
+  connections: ConnectionPool,
+  advice: Advice,
+): Promise<Listener> {
+  const { pem, tls = pem === null ? null : { key: pem, cert: pem } } = listenAddress;
+  const sockets = new WebSocketServer({ noServer: true, maxPayload: MAX_MESSAGE_BYTES });
   const common = {
     fetch: app.fetch,
     // The two libraries work together at run time, but their type declarations do not match.
@@ -34,34 +52,45 @@ export async function listen(
   const limits = {
     headersTimeout: REQUEST_TIMEOUT_MS,
     requestTimeout: 2 * REQUEST_TIMEOUT_MS,
+    handshakeTimeout: REQUEST_TIMEOUT_MS,
     connectionsCheckingInterval: 1000,
   };
-  const tls = { key: pem, cert: pem, handshakeTimeout: REQUEST_TIMEOUT_MS };
   const server = createAdaptorServer(
-    pem === null
+    tls === null
       ? { ...common, serverOptions: limits }
       : { ...common, createServer, serverOptions: { ...limits, ...tls } },
   ) as Server;
-  if (pem !== null) rejectPlainHttp(server, labName);
-  const next = `To let halab pick a free port, run the command without a port: ${halabCommand(labName, pem === null ? 'desk' : 'desk --listen ADDRESS')}`;
-  await listenOn(server, listenAddress, next);
-  return server;
+  if (tls !== null) rejectPlainHttp(server, advice.access);
+  server.on('connection', (socket) => connections.add(socket));
+  await listenOn(server, listenAddress, advice.otherPort);
+  return {
+    port: (server.address() as AddressInfo).port,
+    async close() {
+      const closed = once(server, 'close');
+      server.close();
+      server.closeIdleConnections();
+      for (const socket of sockets.clients) socket.close(1001);
+      const forceCloseTimer = setTimeout(() => connections.destroy(), 1000);
+      await closed;
+      clearTimeout(forceCloseTimer);
+    },
+  };
 }
 
 /** The first byte of a TLS connection: the handshake record type (RFC 8446, section 5.1). */
 const TLS_HANDSHAKE_BYTE = 22;
 
-const formatHttpsOnlyResponse = (labName: string): string => `HTTP/1.1 400 Bad Request\r
+const formatHttpsOnlyResponse = (accessHint: string): string => `HTTP/1.1 400 Bad Request\r
 Content-Type: text/plain; charset=utf-8\r
 Connection: close\r
 \r
-This server only accepts HTTPS. ${formatAccessHint(labName)}`;
+This server only accepts HTTPS. ${accessHint}`;
 
 /**
  * Makes a TLS server answer plain HTTP requests with an explanation. Otherwise the browser would
  * only report an empty response.
  */
-function rejectPlainHttp(server: Server, labName: string): void {
+function rejectPlainHttp(server: Server, accessHint: string): void {
   const tlsListeners = server.listeners('connection') as ((socket: Socket) => void)[];
   server.removeAllListeners('connection');
   server.on('connection', (socket) => {
@@ -70,7 +99,7 @@ function rejectPlainHttp(server: Server, labName: string): void {
     socket.on('error', () => {});
     socket.once('data', (firstChunk: Buffer) => {
       if (firstChunk[0] !== TLS_HANDSHAKE_BYTE) {
-        socket.end(formatHttpsOnlyResponse(labName));
+        socket.end(formatHttpsOnlyResponse(accessHint));
         return;
       }
       socket.setTimeout(0);

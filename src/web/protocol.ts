@@ -257,14 +257,19 @@ export interface ErrorView {
   readonly exitCode: number;
 }
 
+export interface TerminalSize {
+  readonly columns: number;
+  readonly rows: number;
+}
+
 /**
  * A control message from the page on the WebSocket `api/terminals/MACHINE?columns=80&rows=24`. Text
  * frames carry JSON control messages, and binary frames carry terminal data in both directions. The
  * socket stays open while the VM is down, and a new shell starts when it is back.
- * A message over 1 MiB, or exceeding MESSAGE_RATE_LIMIT in server.ts, closes the socket.
+ * A message over 1 MiB, or exceeding MESSAGE_RATE_LIMIT in rate-limit.ts, closes the socket.
  */
 export type TerminalClientMessage =
-  | { readonly resize: { readonly columns: number; readonly rows: number } }
+  | { readonly resize: TerminalSize }
   /**
    * Acknowledges that this many more bytes have been rendered. The server stops sending when 256
    * KiB are unacknowledged. One acknowledgement per 16 KiB is enough.
@@ -274,7 +279,9 @@ export type TerminalClientMessage =
 /**
  * A control message from the server on a terminal socket. `connected` means that a new shell has
  * started and will print its prompt. `disconnected` says why there is no shell.
+ * `size` tells a page that follows somebody else's terminal which size that terminal has.
  */
 export type TerminalServerMessage =
   | { readonly state: 'connected' }
-  | { readonly state: 'disconnected'; readonly reason: string };
+  | { readonly state: 'disconnected'; readonly reason: string }
+  | { readonly size: TerminalSize };

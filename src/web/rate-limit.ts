@@ -8,6 +8,17 @@ export interface RateLimit {
 }
 
 /**
+ * Rate limit for all authenticated requests together, including WebSocket upgrades. Loading a page
+ * takes about ten requests, and all pages may reload at once.
+ */
+export const REQUEST_RATE_LIMIT: RateLimit = { burst: 300, perSecond: 20 };
+/**
+ * Rate limit per WebSocket. A held key sends 30 messages per second, a mouse one per frame, and a
+ * paste is a single message.
+ */
+export const MESSAGE_RATE_LIMIT: RateLimit = { burst: 5000, perSecond: 1000 };
+
+/**
  * A token bucket rate limiter. Rejected events cost nothing, so a client that keeps retrying
  * eventually gets through.
  */

@@ -56,16 +56,7 @@ export async function serveInMemory(options: InMemoryServerOptions = {}): Promis
   writeFileSync(join(page, 'index.html'), '<!doctype html><title>halab</title>');
   writeFileSync(join(page, 'assets', 'page-1234.js'), 'document.title = "page"');
   const binDir = join(dir, 'programs');
-  mkdirSync(binDir);
-  const ssh = fileURLToPath(new URL('fake-ssh.ts', import.meta.url));
-  const tsxLoader = createRequire(ssh).resolve('tsx');
-  // Skip the host's and the user's shell profiles, whose effects and run time are unpredictable.
-  writeFakeExecutable(binDir, 'shell', 'exec bash --noprofile --norc');
-  writeFakeExecutable(
-    binDir,
-    'ssh',
-    `SHELL="${join(binDir, 'shell')}" exec "${process.execPath}" --import "${tsxLoader}" "${ssh}" "$@"`,
-  );
+  writeFakeSsh(binDir);
   const originalPath = process.env.PATH;
   process.env.PATH = `${binDir}${delimiter}${originalPath}`;
   const stop = new AbortController();
@@ -95,4 +86,18 @@ export async function serveInMemory(options: InMemoryServerOptions = {}): Promis
       rmSync(dir, { recursive: true });
     },
   };
+}
+
+/** Creates a directory with an `ssh` that runs a shell on the host instead of on a VM. */
+export function writeFakeSsh(binDir: string): void {
+  mkdirSync(binDir);
+  const ssh = fileURLToPath(new URL('fake-ssh.ts', import.meta.url));
+  const tsxLoader = createRequire(ssh).resolve('tsx');
+  // Skip the host's and the user's shell profiles, whose effects and run time are unpredictable.
+  writeFakeExecutable(binDir, 'shell', 'exec bash --noprofile --norc');
+  writeFakeExecutable(
+    binDir,
+    'ssh',
+    `SHELL="${join(binDir, 'shell')}" exec "${process.execPath}" --import "${tsxLoader}" "${ssh}" "$@"`,
+  );
 }

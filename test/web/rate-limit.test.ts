@@ -1,8 +1,7 @@
 import { once } from 'node:events';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { WebSocket } from 'ws';
-import { TokenBucket } from '../../src/web/rate-limit.ts';
-import { MESSAGE_RATE_LIMIT, REQUEST_RATE_LIMIT } from '../../src/web/server.ts';
+import { MESSAGE_RATE_LIMIT, REQUEST_RATE_LIMIT, TokenBucket } from '../../src/web/rate-limit.ts';
 import { writeFakeExecutable } from '../support/fake-executable.ts';
 import { until } from '../support/wait.ts';
 import { TerminalClient, TestClient, waitForClose } from './client.ts';

@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { Hono } from 'hono';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { WebSocketServer } from 'ws';
 import { runLocally } from '../../src/util/local-runner.ts';
 import { getHalabHome } from '../../src/util/paths.ts';
 import type { Runner } from '../../src/util/run.ts';
 import { createAuthMiddleware } from '../../src/web/auth.ts';
 import { ensureCertificate, getFingerprint } from '../../src/web/certificate.ts';
+import { ConnectionPool } from '../../src/web/connection-pool.ts';
 import { listen } from '../../src/web/listen.ts';
 import { parseListenAddress } from '../../src/web/listen-address.ts';
 import { until } from '../support/wait.ts';
@@ -218,9 +218,9 @@ describe('the listen address', () => {
       /^"192\.0\.2\.1" is not an address/,
     ],
   ])('reports a usage error for %s', async (_, getAddress, message) => {
-    const sockets = new WebSocketServer({ noServer: true });
+    const advice = { access: '', otherPort: '' };
     await expect(
-      listen('test', { ...getAddress(), pem }, new Hono(), sockets),
+      listen({ ...getAddress(), pem }, new Hono(), new ConnectionPool(1), advice),
     ).rejects.toMatchObject({
       message: expect.stringMatching(message),
       exitCode: 2,

@@ -4,21 +4,20 @@ import type { ActionName, Actions, ErrorView } from '../protocol.ts';
 
 type ActionResponse<Name extends ActionName> = Actions[Name]['response'];
 
-/** The result of an action: either its response or an error. */
-export type ActionResult<Name extends ActionName> =
-  | { readonly response: ActionResponse<Name>; readonly error: null }
+/** The result of a request: either its response or an error. */
+export type RequestResult<Response> =
+  | { readonly response: Response; readonly error: null }
   | { readonly response: null; readonly error: ErrorView };
 
-/**
- * Asks the server to run an action, such as "check" or "reset". The promise never rejects. A
- * failure is returned in the result as an `ErrorView`.
- */
-export async function requestAction<Name extends ActionName>(
-  name: Name,
-  request: Actions[Name]['request'],
-): Promise<ActionResult<Name>> {
+export type ActionResult<Name extends ActionName> = RequestResult<ActionResponse<Name>>;
+
+/** Posts JSON to the server. The promise never rejects: a failure is returned in the result. */
+export async function postJson<Response>(
+  path: string,
+  request: unknown,
+): Promise<RequestResult<Response>> {
   try {
-    const response = await fetch(`api/actions/${name}`, {
+    const response = await fetch(path, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify(request),
@@ -30,6 +29,12 @@ export async function requestAction<Name extends ActionName>(
     return { response: null, error: messages.noResponse };
   }
 }
+
+/** Asks the server to run an action, such as "check" or "reset". The promise never rejects. */
+export const requestAction = <Name extends ActionName>(
+  name: Name,
+  request: Actions[Name]['request'],
+): Promise<ActionResult<Name>> => postJson(`api/actions/${name}`, request);
 
 /**
  * A Preact hook for a button that runs an action on the server. The returned object says whether

@@ -18,8 +18,9 @@ import { TerminalPane } from './terminals.tsx';
 /**
  * Renders the whole page. Until the server has sent the full state, the page only says that it is
  * connecting.
+ * @param reportsLostConnection False if the enclosing page reports that itself.
  */
-export function App() {
+export function App({ reportsLostConnection = true }) {
   const [state, dispatch] = useReducer(reducePageState, initialState);
   useEffect(
     () =>
@@ -55,7 +56,7 @@ export function App() {
         {/* A new key forces a new element, so that a repeated message is announced again. */}
         <span key={announcements.count}>{announcements.text}</span>
       </p>
-      {state.connection === 'lost' && (
+      {state.connection === 'lost' && reportsLostConnection && (
         <p class="connection-lost">
           {state.shutdown === null
             ? messages.connectionLost(lab.lab)

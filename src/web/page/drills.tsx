@@ -115,10 +115,13 @@ function Timeline({ svg, caption, name }: TimelineView & { name: string }) {
     () => URL.createObjectURL(new Blob([svg], { type: 'image/svg+xml' })),
     [svg],
   );
-  useEffect(() => () => URL.revokeObjectURL(imageUrl), [imageUrl]);
+  // In a tab of its own, a blob's SVG could run scripts with this page's origin. In a classroom, the
+  // SVG comes from a seat, so its URL must end as soon as the image has been read.
+  const revoke = (): void => URL.revokeObjectURL(imageUrl);
+  useEffect(() => revoke, [imageUrl]);
   return (
     <figure class="timeline">
-      <img src={imageUrl} alt="" />
+      <img src={imageUrl} alt="" onLoad={revoke} onError={revoke} />
       <figcaption>
         {caption}{' '}
         <button

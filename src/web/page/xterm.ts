@@ -3,18 +3,12 @@ import { Terminal } from '@xterm/xterm';
 import '@xterm/xterm/css/xterm.css';
 import { messages } from '../../app/live/messages.ts';
 import type { TerminalClientMessage, TerminalServerMessage } from '../protocol.ts';
+import { formatTerminalReset, limitRepeatCounts } from '../terminal-sequences.ts';
 import { keepConnected } from './connection.ts';
 import { darkColors, lightColors } from './terminal-colors.ts';
 
 /** The page acknowledges output each time this many bytes have been rendered. */
 const ACK_INTERVAL_BYTES = 16 * 1024;
-
-/**
- * Resets the modes that a program may have left on when its VM went away: the alternate screen
- * (entered first, or leaving it would move the cursor), mouse reporting, and through a soft reset
- * the cursor, keys and colours. The scrollback is preserved.
- */
-const RESET_SEQUENCE = '\u001b[?1049h\u001b[?1049l\u001b[?1000;1006l\u001b[!p';
 
 export interface TerminalHandle {
   /** Turns xterm's screen reader mode on or off. It slows rendering, so it is off by default. */
@@ -42,6 +36,7 @@ export function openTerminal(
     scrollback: 5000,
     theme: colors(),
   });
+  limitRepeatCounts(terminal.parser);
   const fit = new FitAddon();
   terminal.loadAddon(fit);
   terminal.open(element);
@@ -49,12 +44,13 @@ export function openTerminal(
     'aria-label',
     `${messages.terminalLabel(machine)}. ${messages.terminalKeys}`,
   );
+  let hasFixedSize = false;
   // A hidden element has no size to fit to.
   const fitIfVisible = (): void => {
     if (element.clientWidth === 0) return;
     // The page's font size scales with the window.
     terminal.options.fontSize = Number.parseFloat(style.fontSize);
-    fit.fit();
+    if (!hasFixedSize) fit.fit();
   };
   fitIfVisible();
 
@@ -62,7 +58,8 @@ export function openTerminal(
   const send = (message: TerminalClientMessage): void => socket?.send(JSON.stringify(message));
   let ackBytes = 0;
   const disconnect = keepConnected(
-    () => `api/terminals/${machine}?columns=${terminal.cols}&rows=${terminal.rows}`,
+    () =>
+      `api/terminals/${encodeURIComponent(machine)}?columns=${terminal.cols}&rows=${terminal.rows}`,
     {
       onOpen(opened) {
         socket = opened;
@@ -75,12 +72,14 @@ export function openTerminal(
       onMessage(data) {
         if (typeof data === 'string') {
           const message = JSON.parse(data) as TerminalServerMessage;
+          if ('size' in message) {
+            hasFixedSize = true;
+            terminal.resize(message.size.columns, message.size.rows);
+            return;
+          }
           onStatus(message.state === 'disconnected' ? messages.noShell(message.reason) : null);
-          // Start the new prompt on a fresh line.
           if (message.state === 'connected')
-            terminal.write(
-              terminal.buffer.normal.cursorX > 0 ? `${RESET_SEQUENCE}\r\n` : RESET_SEQUENCE,
-            );
+            terminal.write(formatTerminalReset(terminal.buffer.normal.cursorX));
           return;
         }
         const sourceSocket = socket;

@@ -1,0 +1,39 @@
+import { createLabActions } from '../app/create-lab-actions.ts';
+import { createIncidentActions } from '../app/incident-actions.ts';
+import { createWatcher } from '../app/live/leader-election.ts';
+import { readOnlyDeps } from '../app/live/poller.ts';
+import { openCourseState } from '../app/session/course-state.ts';
+import { defaultSessionDeps, type SessionDeps } from '../app/session/session.ts';
+import { readLab } from '../lab/lab.ts';
+import type { DeskOptions } from './desk.ts';
+
+/** External dependencies of a desk. Tests replace them with an in-memory lab. */
+export interface DeskDeps {
+  readonly actions: SessionDeps;
+  /** Used by the live view and the terminals, which must keep their SSH connections open. */
+  readonly watcher: SessionDeps;
+}
+
+export const defaultDeskDeps: DeskDeps = { actions: defaultSessionDeps, watcher: readOnlyDeps };
+
+/**
+ * Loads what the desk of a lab needs. The caller must start the watcher.
+ * @param installMissing Whether starting an incident may install missing host packages.
+ * @throws HalabError (exit 2) if the lab does not exist or its course is invalid.
+ */
+export async function loadDeskOptions(
+  labName: string,
+  installMissing: boolean,
+  deps = defaultDeskDeps,
+): Promise<DeskOptions> {
+  const lab = readLab(labName);
+  const { isForIncidents } = lab.state;
+  return {
+    lab,
+    courseState: await openCourseState(labName),
+    incidents: isForIncidents ? createIncidentActions(labName, installMissing) : undefined,
+    watcher: await createWatcher(labName, deps.watcher),
+    shell: deps.watcher.createShell(lab),
+    getActions: async () => createLabActions(labName, await openCourseState(labName), deps.actions),
+  };
+}

@@ -40,3 +40,7 @@ export function throwIfAborted(
 ): void {
   if (signal?.aborted === true) throw createError();
 }
+
+/** Resolves when the signal aborts, or at once if it has already aborted. */
+export const waitForAbort = (signal: AbortSignal): Promise<void> =>
+  new Promise((resolve) => onAbort(signal, () => resolve()));

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
+import { accessSync, closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
 
 /** The default size limit, far above the size of any legitimate lesson or state file. */
 const MAX_FILE_BYTES = 16 * 1024 * 1024;
@@ -94,4 +94,14 @@ function findFirstDifference(left: Buffer, right: Buffer): number {
   let offset = 0;
   while (offset < left.length && left[offset] === right[offset]) offset += 1;
   return offset;
+}
+
+/** Returns whether this process may access a file in the given way, such as `constants.W_OK`. */
+export function hasAccess(file: string, mode: number): boolean {
+  try {
+    accessSync(file, mode);
+    return true;
+  } catch {
+    return false;
+  }
 }

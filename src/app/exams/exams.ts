@@ -1,6 +1,5 @@
 import { randomInt } from 'node:crypto';
 import { type Exam, listCriteria } from '../../course/exams/exam.ts';
-import { EXAMS_DIR } from '../../course/file-names.ts';
 import type { Incident } from '../../course/incidents/incident.ts';
 import { appendSuggestion } from '../../course/suggest.ts';
 import { readLab, readLabOrStub } from '../../lab/lab.ts';
@@ -15,6 +14,7 @@ import { loadCatalog, loadExamCatalog } from '../incidents/catalog.ts';
 import { CLIENT_MACHINE, isClientRunning } from '../incidents/client.ts';
 import { examCommand } from '../incidents/incident-lab.ts';
 import {
+  describeExamStart,
   ensureIncidentLab,
   PlantingError,
   type PrepareOptions,
@@ -97,15 +97,9 @@ export const startExam = (
 /** Puts the VMs into the state in which an exam begins. The caller must hold the lab's lock. */
 export const resetToExam = (
   labName: string,
-  { id, course, title, requires }: Exam,
+  exam: Exam,
   options: PrepareOptions,
-): Promise<Session> =>
-  resetCluster(
-    labName,
-    course,
-    { id: `${EXAMS_DIR}-${id}`, title, requires, start: null, entry: [] },
-    options,
-  );
+): Promise<Session> => resetCluster(labName, exam.course, describeExamStart(exam), options);
 
 function saveExam(labName: string, exam: ExamAttempt, emit: Emit): ExamAttempt {
   updateAttemptFile(readLab(labName), emit, (file) => ({ ...file, exam }));

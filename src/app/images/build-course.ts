@@ -10,6 +10,7 @@ import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { runLocally } from '../../util/local-runner.ts';
+import { listAttemptImageTargets } from '../incidents/prepare.ts';
 import { ensureHostReady } from '../lifecycle/preflight.ts';
 import { configureLab, type LabSettings } from '../lifecycle/up.ts';
 import { loadLabCourse } from '../session/course-cache.ts';
@@ -23,6 +24,8 @@ import { markPendingClone } from './start-from-image.ts';
 const BUILD_LAB = 'image-build';
 
 interface BuildContext {
+  /** Also builds the images of the course's incidents and exams. */
+  readonly withIncidents?: boolean;
   readonly installMissing: boolean;
   readonly emit: Emit;
   readonly signal: AbortSignal;
@@ -76,6 +79,7 @@ async function buildOnLab(lessonNames: readonly string[], context: BuildContext)
   const targets = course.lessons
     .filter((lesson) => (named.length === 0 ? fitsLab(course, lesson) : named.includes(lesson)))
     .map((lesson) => ({ course, lesson, flavour: defaultFlavour }));
+  if (context.withIncidents) targets.push(...(await listAttemptImageTargets(lab, course)));
   const needsBox = targets.some((target) => findBuildRoute(lab, target).parent === null);
   await ensureHostReady(lab, { ...context, needsBox });
   const imageContext = createImageContext(context);

@@ -24,6 +24,8 @@ export interface ImageTarget {
   readonly flavour: Flavour;
 }
 
+export type LessonImageTarget = ImageTarget & { readonly lesson: Lesson };
+
 /** Returns the name of a lab's box, even if the lab has not been started yet. */
 export const getBoxName = ({ state }: Lab): string =>
   state.box || getCurrentBox(state.provider, state.arch).name;

@@ -1,6 +1,7 @@
 import { resolveMachineNames } from '../../course/checks/machines.ts';
 import { isPassed } from '../../course/checks/verdict.ts';
-import { INCIDENTS_DIR } from '../../course/file-names.ts';
+import type { Exam } from '../../course/exams/exam.ts';
+import { EXAMS_DIR, INCIDENTS_DIR } from '../../course/file-names.ts';
 import type { Incident } from '../../course/incidents/incident.ts';
 import type { Course, Lesson } from '../../course/lesson.ts';
 import { readLabImage } from '../../lab/image/store.ts';
@@ -10,14 +11,19 @@ import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { runStep } from '../../util/step.ts';
 import { createImageContext } from '../images/context.ts';
-import { defaultFlavour, findBuildRoute, findImage, type ImageTarget } from '../images/identity.ts';
+import {
+  defaultFlavour,
+  findBuildRoute,
+  findImage,
+  type LessonImageTarget,
+} from '../images/identity.ts';
 import { startFromImage } from '../images/start-from-image.ts';
 import { ensureHostReady } from '../lifecycle/preflight.ts';
 import { configureLab } from '../lifecycle/up.ts';
 import { getLessonCheckpointName, readCheckpointFile } from '../session/checkpoint-file.ts';
 import { deleteCheckpoints, restoreCheckpoint } from '../session/checkpoints.ts';
 import { createSession, type Session } from '../session/session.ts';
-import { loadCourseFor } from './catalog.ts';
+import { loadCatalog, loadCourseFor, loadExamCatalog } from './catalog.ts';
 import { buildClientSetup } from './client.ts';
 import { ensureServiceOn } from './failover-tests.ts';
 import { listHealthChecks } from './requirements.ts';
@@ -107,11 +113,33 @@ function describeStart(lab: Lab, { cluster }: Incident): StartingPoint {
   };
 }
 
+export const describeExamStart = ({ id, title, requires }: Exam): StartingPoint => ({
+  id: `${EXAMS_DIR}-${id}`,
+  title,
+  requires,
+  start: null,
+  entry: [],
+});
+
+/** Lists the lab images from which the incidents and exams of a lab's course start. */
+export async function listAttemptImageTargets(
+  lab: Lab,
+  course: Course,
+): Promise<LessonImageTarget[]> {
+  const request = { course: lab.state.course, seed: 1 };
+  const starts = [
+    ...(await loadCatalog(lab, request)).map((incident) => describeStart(lab, incident)),
+    ...(await loadExamCatalog(lab, request)).map(describeExamStart),
+  ];
+  const byId = new Map(starts.map((start) => [start.id, start]));
+  return [...byId.values()].map((start) => buildImageTarget(course, start));
+}
+
 /**
  * Describes a starting point as one more lesson at the end of its course. The start of that lesson
  * is then built, saved and shared like any other lab image.
  */
-function buildImageTarget(course: Course, startingPoint: StartingPoint): ImageTarget {
+function buildImageTarget(course: Course, startingPoint: StartingPoint): LessonImageTarget {
   const lesson: Lesson = {
     ...startingPoint,
     minutes: 0,

@@ -40,7 +40,8 @@ import { changesCheckOutcome } from './outcome-change.ts';
 import { PingClient } from './ping-client.ts';
 import { PollScheduler } from './poll-scheduler.ts';
 
-const readOnlyDeps: SessionDeps = {
+/** The dependencies of a session that keeps its SSH connections open when a command times out. */
+export const readOnlyDeps: SessionDeps = {
   ...defaultSessionDeps,
   createShell: (lab) => createSshShell(lab, runLocally, { keepConnectionOnTimeout: true }),
 };

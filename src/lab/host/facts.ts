@@ -1,8 +1,8 @@
-import { accessSync, constants, existsSync, statfsSync } from 'node:fs';
+import { constants, existsSync, statfsSync } from 'node:fs';
 import { release, totalmem, userInfo } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { type BuildLocation, listBuildLocations } from '../../util/build-location.ts';
-import { tryReadText } from '../../util/read-file.ts';
+import { hasAccess, tryReadText } from '../../util/read-file.ts';
 import { type HostEnvironment, readHostEnvironment } from './environment.ts';
 
 /**
@@ -112,15 +112,6 @@ export function readHostFacts(dirs: { dataDir: string; runDir: string }): HostFa
 
 /** Reads a file, or returns "" if it is missing or unreadable. */
 const readOrEmpty = (file: string): string => tryReadText(file) ?? '';
-
-function hasAccess(file: string, mode: number): boolean {
-  try {
-    accessSync(file, mode);
-    return true;
-  } catch {
-    return false;
-  }
-}
 
 /**
  * Returns the absolute path of the directory if it exists, otherwise of its nearest existing

@@ -4,6 +4,7 @@ import {
   existsSync,
   fsyncSync,
   linkSync,
+  lstatSync,
   openSync,
   readdirSync,
   renameSync,
@@ -204,11 +205,14 @@ function deleteImageDir(id: string): void {
   rmSync(join(getImagesDir(), id), { recursive: true, force: true });
 }
 
-/** Returns the disk space that images use together, in bytes. A shared file counts once. */
+/**
+ * Returns the disk space that images use together, in bytes. A shared file counts once, and a
+ * symlink to another directory does not count.
+ */
 export function measureImageBytes(images: readonly Image[]): number {
   const files = images.flatMap(({ dir }) =>
     (existsSync(dir) ? readdirSync(dir) : []).flatMap(
-      (name) => statSync(join(dir, name), { throwIfNoEntry: false }) ?? [],
+      (name) => lstatSync(join(dir, name), { throwIfNoEntry: false }) ?? [],
     ),
   );
   // Count allocated blocks instead of file lengths, because the RAM files are sparse.

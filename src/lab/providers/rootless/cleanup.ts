@@ -86,8 +86,7 @@ export async function releaseLabResources(
       await virsh('undefine', '--managed-save', '--snapshots-metadata', domain);
     });
   }
-  for (const daemon of daemons) await daemon.stop(lab);
-  await Promise.all(findLibvirtDaemons(lab).map(terminateProcess));
+  await stopDaemons(lab, daemons);
   // QEMU processes remain if libvirt's state was lost.
   await Promise.all(findQemuProcesses(lab).map(({ pid }) => terminateProcess(pid)));
   removeRunDir(lab.runDir);
@@ -95,6 +94,12 @@ export async function releaseLabResources(
   // Retry, because a live view in another process may be recreating the directories.
   for (const dir of [getPoolDir(lab), join(lab.dir, 'libvirt'), labFiles.vagrantState(lab)])
     rmSync(dir, { recursive: true, force: true, maxRetries: 3 });
+}
+
+/** Stops the given daemons of a lab, and its libvirt daemon. */
+export async function stopDaemons(lab: Lab, daemons: readonly DaemonControl[]): Promise<void> {
+  for (const daemon of daemons) await daemon.stop(lab);
+  await Promise.all(findLibvirtDaemons(lab).map(terminateProcess));
 }
 
 const isKnownToVagrant = (lab: Lab, machine: string): boolean =>

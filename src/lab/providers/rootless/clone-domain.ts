@@ -26,7 +26,7 @@ interface DomainOptions {
   /** A QEMU machine type. "pc" selects the newest one. */
   readonly machineType: string;
   /** The file to map as the guest's RAM, copy-on-write. With null, the RAM starts empty. */
-  readonly ram: ImageFile | null;
+  readonly ramPath: string | null;
 }
 
 /** Returns the libvirt domain XML of a VM that is cloned from the lab's image. */
@@ -34,14 +34,14 @@ export function formatCloneDomain(
   lab: Lab,
   { kernel, initrd }: ImageManifest,
   machine: ImageMachine,
-  { machineType, ram }: DomainOptions,
+  { machineType, ramPath }: DomainOptions,
 ): string {
   const { accelerator, memory, cpus } = lab.state;
   const { name } = machine;
   const disks = getDiskNames(name);
   const cmdline = readFileSync(join(vagrantDir, 'box', 'cmdline'), 'utf8').trim();
   const fenceSocket = getSerialChannels(lab)[name]?.socket;
-  const qemuArgs = [...getMemoryArgs(lab, ram), ...getNetworkArgs(lab, name)];
+  const qemuArgs = [...getMemoryArgs(lab, ramPath), ...getNetworkArgs(lab, name)];
   // There is no balloon device, because a guest could use it to punch holes in the shared RAM file.
   return `<domain type='${accelerator}' xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>
   <name>${toDomainName(name)}</name>
@@ -77,7 +77,8 @@ export function formatCloneDomain(
 `;
 }
 
-const getImagePath = (lab: Lab, { sha256 }: ImageFile): string =>
+/** Returns the path by which a domain definition refers to a file of the lab's image. */
+export const getImagePath = (lab: Lab, { sha256 }: ImageFile): string =>
   getXmlSafePath(lab, 'lab', 'image', sha256);
 
 const formatPciAddress = (slot: number): string => `<address type='pci' slot='${slot}'/>`;
@@ -110,11 +111,9 @@ function formatDisk(
  * Replaces libvirt's memory backend. The id is the same with and without a file, so a checkpoint
  * can be loaded whether the VM was resumed from the image or booted.
  */
-function getMemoryArgs(lab: Lab, ram: ImageFile | null): string[] {
+function getMemoryArgs(lab: Lab, ramPath: string | null): string[] {
   const backend =
-    ram === null
-      ? 'memory-backend-ram'
-      : `memory-backend-file,mem-path=${getImagePath(lab, ram)},share=off`;
+    ramPath === null ? 'memory-backend-ram' : `memory-backend-file,mem-path=${ramPath},share=off`;
   const object = `${backend},id=${RAM_BLOCK},size=${lab.state.memory}M`;
   return ['-object', object, '-machine', `memory-backend=${RAM_BLOCK}`];
 }

@@ -1,19 +1,20 @@
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { constants, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HalabError, warnOnFailure } from '../../../util/errors.ts';
 import { forEachMachine } from '../../../util/for-each-machine.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { describeFailure } from '../../../util/local-runner.ts';
 import { getRootlessVagrantHome } from '../../../util/paths.ts';
+import { hasAccess } from '../../../util/read-file.ts';
 import { accelerators } from '../../accelerator.ts';
 import { getBootDirSegments } from '../../box/box.ts';
-import type { ImageMachine } from '../../image/manifest.ts';
+import type { ImageFile, ImageMachine } from '../../image/manifest.ts';
 import { readVirtualSizeBytes } from '../../image/qcow2.ts';
 import type { Image } from '../../image/store.ts';
 import { readLab } from '../../lab.ts';
 import type { DaemonControl } from '../daemon-control.ts';
 import type { CapturedMachines, ImageOperations, Provider } from '../provider.ts';
-import { formatCloneDomain, getDiskNames, RAM_BLOCK } from './clone-domain.ts';
+import { formatCloneDomain, getDiskNames, getImagePath, RAM_BLOCK } from './clone-domain.ts';
 import { getPoolDir, getXmlSafePath } from './dirs.ts';
 import type { Hypervisor } from './hypervisor.ts';
 import { toDomainName } from './libvirt.ts';
@@ -138,7 +139,7 @@ function defineDomain(
 ): Promise<void> {
   // Read the lab again, because a machine may have just been given another SSH port.
   const lab = readLab(hypervisor.lab.state.name);
-  const xml = formatCloneDomain(lab, manifest, machine, { machineType, ram: null });
+  const xml = formatCloneDomain(lab, manifest, machine, { machineType, ramPath: null });
   return runVirshWithFile(hypervisor, machine.name, xml, [
     `Cannot define ${machine.name}.`,
     'define',
@@ -160,7 +161,8 @@ async function loadMemory(hypervisor: Hypervisor, image: Image): Promise<string 
     const { name, memory } = machine;
     if (memory === null) throw new HalabError(`The image has no saved memory for ${name}.`);
     await defineDomain(hypervisor, image, machine, machineType);
-    const xml = formatCloneDomain(lab, image.manifest, machine, { machineType, ram: memory.ram });
+    const ramPath = await prepareRamFile(hypervisor, image, memory.ram);
+    const xml = formatCloneDomain(lab, image.manifest, machine, { machineType, ramPath });
     const saveFile = buildSaveFile(xml, readFileSync(join(image.dir, memory.devices.sha256)));
     const errorMessage = `QEMU cannot load the saved memory of ${name}.`;
     await runVirshWithFile(hypervisor, name, saveFile, [errorMessage, 'restore', '--paused']);
@@ -170,6 +172,22 @@ async function loadMemory(hypervisor: Hypervisor, image: Image): Promise<string 
     failure = reason;
   });
   return failure;
+}
+
+/**
+ * Returns the path of a VM's saved RAM for QEMU. QEMU opens that file for writing, although it
+ * never changes it. If the image belongs to another user, the lab therefore gets a sparse copy.
+ */
+async function prepareRamFile(hypervisor: Hypervisor, image: Image, ram: ImageFile) {
+  const { lab } = hypervisor;
+  const original = join(image.dir, ram.sha256);
+  if (hasAccess(original, constants.W_OK)) return getImagePath(lab, ram);
+  const copy = join(getPoolDir(lab), ram.sha256);
+  if (!existsSync(copy)) {
+    await runQemuImg(hypervisor, 'convert', '-f', 'raw', '-O', 'raw', original, `${copy}.new`);
+    renameSync(`${copy}.new`, copy);
+  }
+  return getXmlSafePath(lab, 'lab', 'images', ram.sha256);
 }
 
 /** Returns the QEMU machine type of the lab's VMs, such as "pc-i440fx-7.2". */

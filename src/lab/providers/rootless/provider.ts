@@ -3,7 +3,12 @@ import { toLoopbackAddresses } from '../../ports.ts';
 import type { DaemonControl } from '../daemon-control.ts';
 import { virtualSwitchControl } from '../lan/switch-control.ts';
 import type { Capabilities, MachineProvider, ProviderDeps } from '../provider.ts';
-import { releaseLabResources, removeOrphans, stopUntrackedMachines } from './cleanup.ts';
+import {
+  releaseLabResources,
+  removeOrphans,
+  stopDaemons,
+  stopUntrackedMachines,
+} from './cleanup.ts';
 import { areDirsPrepared, prepareDirs } from './dirs.ts';
 import { fenceDeviceControl, getNoFenceDeviceReason, readFenceEvents } from './fence-device.ts';
 import { createAgentShell } from './guest-agent.ts';
@@ -83,3 +88,7 @@ export function createRootlessProvider(
     changePort: (machine, ports) => changePort(lab, run, machine, ports),
   };
 }
+
+/** Stops all daemons of a lab whose VMs are off. The next command that needs them starts them. */
+export const stopRootlessDaemons = (lab: Lab): Promise<void> =>
+  stopDaemons(lab, [fenceDeviceControl, virtualSwitchControl]);

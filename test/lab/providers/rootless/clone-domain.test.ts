@@ -20,8 +20,8 @@ beforeEach(() => {
   lab = createStubLab('test', { ports, memory: 640, cpus: 2, accelerator: 'qemu' });
 });
 
-const formatDomain = ({ owner = lab, name = 'node2', ram = machine.memory?.ram ?? null } = {}) =>
-  formatCloneDomain(owner, manifest, { ...machine, name }, { machineType: 'pc', ram });
+const formatDomain = ({ owner = lab, name = 'node2', ramPath = '/ram' as string | null } = {}) =>
+  formatCloneDomain(owner, manifest, { ...machine, name }, { machineType: 'pc', ramPath });
 const matchAll = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].map(([, group = '']) => group);
 const getQemuArgs = (xml: string): string[] => matchAll(xml, /<qemu:arg value='(.*)'\/>/g);
@@ -60,9 +60,9 @@ it("puts a writable disk on top of the image's layers, and ends the backing chai
 
 it('maps the saved RAM privately, and uses the same block name without it', () => {
   expect(getQemuArgs(formatDomain())[1]).toBe(
-    `memory-backend-file,mem-path=${lab.runDir}/l/image/${machine.memory?.ram.sha256},share=off,id=guest-ram,size=640M`,
+    'memory-backend-file,mem-path=/ram,share=off,id=guest-ram,size=640M',
   );
-  expect(getQemuArgs(formatDomain({ ram: null }))[1]).toBe(
+  expect(getQemuArgs(formatDomain({ ramPath: null }))[1]).toBe(
     'memory-backend-ram,id=guest-ram,size=640M',
   );
   expect(formatDomain()).toContain("<memballoon model='none'/>");

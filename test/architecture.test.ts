@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { packageRoot } from '../src/util/paths.ts';
 
 /** The directories of src, from top to bottom. A file may import from its own layer and below. */
-const LAYERS = ['cli', 'web', 'app', 'course', 'cluster', 'lab', 'util'];
+const LAYERS = ['cli', 'classroom', 'web', 'app', 'course', 'cluster', 'lab', 'util'];
 
 const srcDir = join(packageRoot, 'src');
 
@@ -63,6 +63,7 @@ describe('layers', () => {
 describe('portability to macOS', () => {
   /** Code that runs only on Linux, or that inspects the host and so handles each platform. */
   const linuxOnly = [
+    'classroom/seat/',
     'lab/host/',
     'lab/box/build.ts',
     'lab/providers/rootless/',

@@ -3,6 +3,7 @@
 import { parseArgs } from 'node:util';
 import { chalk } from 'zx';
 import { benchCheck } from './check.ts';
+import { benchClassroom } from './classroom.ts';
 import { benchClone } from './clone.ts';
 import { benchDrbdFencing } from './drbd-fencing.ts';
 import { benchPoll } from './poll.ts';
@@ -18,6 +19,7 @@ const benches = new Map([
   ['check', benchCheck],
   ['reset', benchReset],
   ['clone', benchClone],
+  ['classroom', benchClassroom],
   ['watch', benchWatch],
   ['drbd-fencing', benchDrbdFencing],
 ]);

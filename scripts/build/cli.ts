@@ -1,8 +1,17 @@
-import { build } from 'rolldown';
+import { build, type Plugin } from 'rolldown';
 import { getLoaderHash } from '../../src/app/session/course-cache.ts';
 import { distDir, packageRoot } from '../../src/util/paths.ts';
 import { stubAliases } from '../stubs/aliases.ts';
 import { describeDependencies } from './dependencies.ts';
+
+/** The source map of the generated Kubernetes client would be a third of the package's size. */
+const omitKubernetesSourceMap: Plugin = {
+  name: 'omit-kubernetes-source-map',
+  generateBundle(_, bundle) {
+    for (const file of Object.keys(bundle))
+      if (/^bundle\/kubernetes-.*\.map$/.test(file)) delete bundle[file];
+  },
+};
 
 /**
  * Bundles halab and its dependencies into a few files in dist/. Node needs about half a millisecond
@@ -19,7 +28,7 @@ export async function bundleCli(): Promise<void> {
     platform: 'node',
     // On a slow host, this report would show up in the output of `npm start`.
     checks: { pluginTimings: false },
-    plugins: describeDependencies('bundle'),
+    plugins: [...describeDependencies('bundle'), omitKubernetesSourceMap],
     resolve: { alias: stubAliases },
     transform: {
       define: {

@@ -3,17 +3,19 @@ import { build } from 'vite';
 import { distDir, packageRoot } from '../../src/util/paths.ts';
 import { describeDependencies } from './dependencies.ts';
 
-/** Builds the web UI into dist/web/page. The page is self-contained, as its CSP requires. */
-export async function bundlePage(): Promise<void> {
+/**
+ * Builds src/LAYER/page into dist/LAYER/page. The page is self-contained, as its CSP requires.
+ * @param base The prefix of the URLs of the page's files.
+ */
+export async function bundlePage(layer: 'web' | 'classroom', base: string): Promise<void> {
   await build({
-    root: join(packageRoot, 'src', 'web', 'page'),
+    root: join(packageRoot, 'src', layer, 'page'),
     configFile: false,
     logLevel: 'warn',
-    // The server mounts the page under a random path, so all URLs must be relative.
-    base: './',
+    base,
     plugins: describeDependencies('.'),
     build: {
-      outDir: join(distDir, 'web', 'page'),
+      outDir: join(distDir, layer, 'page'),
       emptyOutDir: true,
       sourcemap: true,
       // On a slow host, this report would show up in the output of `npm start`.

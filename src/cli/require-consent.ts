@@ -12,6 +12,7 @@ export async function requireConsent(
   { yes }: GlobalOptions,
   question: string,
   commandWithYes: string,
+  { defaultAnswer = true } = {},
 ): Promise<void> {
   if (yes) return;
   if (!isInteractive())
@@ -19,5 +20,5 @@ export async function requireConsent(
       `halab needs an answer, but there is no terminal to prompt in: ${question}`,
       commandWithYes,
     );
-  if (!(await confirm(question, true))) throw usageError('Nothing was changed.');
+  if (!(await confirm(question, defaultAnswer))) throw usageError('Nothing was changed.');
 }

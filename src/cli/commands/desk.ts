@@ -1,14 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { createLabActions } from '../../app/create-lab-actions.ts';
-import { createIncidentActions } from '../../app/incident-actions.ts';
 import { ensureIncidentLab } from '../../app/incidents/prepare.ts';
 import { isMeantForIncidents } from '../../app/lifecycle/lab-purpose.ts';
-import { createWatcher } from '../../app/live/leader-election.ts';
-import { openCourseState } from '../../app/session/course-state.ts';
 import { type Lab, readLab } from '../../lab/lab.ts';
 import { getProviderDefinition } from '../../lab/providers/index.ts';
-import { createSshShell } from '../../lab/ssh.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { runLocally } from '../../util/local-runner.ts';
@@ -16,7 +11,9 @@ import { packageRoot } from '../../util/paths.ts';
 import { findBrowserOpener, openInBrowser } from '../../web/browser.ts';
 import { ensureCertificate, getFingerprint } from '../../web/certificate.ts';
 import { type ListenAddress, parseListenAddress } from '../../web/listen-address.ts';
+import { loadDeskOptions } from '../../web/open-desk.ts';
 import { startWebServer } from '../../web/server.ts';
+import { formatCertificateNotice } from '../certificate-notice.ts';
 import { type GlobalOptions, getLabName, print } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
 
@@ -41,18 +38,8 @@ export async function runDeskCommand(
     });
   const listenAddress = await resolveListenAddress(labName, options);
   const interrupted = createInterruptSignal();
-  const courseState = await openCourseState(labName);
-  const watcher = await createWatcher(labName);
-  const server = await startWebServer({
-    lab,
-    courseState,
-    incidents: lab.state.isForIncidents ? createIncidentActions(labName, global.yes) : undefined,
-    watcher,
-    pageDir,
-    listenAddress,
-    shell: createSshShell(lab, runLocally, { keepConnectionOnTimeout: true }),
-    getActions: async () => createLabActions(labName, await openCourseState(labName)),
-  });
+  const deskOptions = await loadDeskOptions(labName, global.yes);
+  const server = await startWebServer({ ...deskOptions, pageDir, listenAddress });
   print(
     listenAddress.pem === null
       ? `Open this address in your browser. It grants access to the lab, so keep it private:\n\n    ${server.url}\n`
@@ -64,7 +51,7 @@ export async function runDeskCommand(
   if (opener !== null && options.open !== false && options.listen === undefined)
     openInBrowser(server.url, opener);
   try {
-    await watcher.watch(interrupted);
+    await deskOptions.watcher.watch(interrupted);
     const runningAction = server.getRunningAction();
     if (runningAction !== null)
       print(
@@ -97,10 +84,6 @@ async function resolveListenAddress(
   return { address: parsed.address, port: parsed.port ?? port, pem };
 }
 
-/** Formats a SHA-256 fingerprint as two lines of 16 bytes, which are easier to compare by eye. */
-const formatFingerprint = (fingerprint: string): string =>
-  `    ${fingerprint.slice(0, 47)}\n    ${fingerprint.slice(48)}`;
-
 /**
  * Returns a sentence that says which networks a remote user of the web UI can reach from the VMs.
  * The sentence is part of the security warning that `halab desk --listen` prints. See SECURITY.md.
@@ -128,8 +111,4 @@ reset the lab, shut it down and start it.
 ${describeExposure(lab)}
 Share the address only with people whom you would trust at your keyboard.
 
-The browser will show a warning, because the certificate is self-signed. View the
-certificate and continue only if it has this SHA-256 fingerprint:
-
-${formatFingerprint(fingerprint)}
-`;
+${formatCertificateNotice(fingerprint)}`;

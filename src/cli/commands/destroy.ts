@@ -1,10 +1,11 @@
 import { destroyLabs } from '../../app/lifecycle/down.ts';
+import { classroomExists } from '../../classroom/hub/state.ts';
 import { listImages } from '../../lab/image/store.ts';
 import { labExists, listLabNames } from '../../lab/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';
-import { type GlobalOptions, getLabName, print } from '../context.ts';
+import { type GlobalOptions, getLabName, print, printNotice } from '../context.ts';
 import { confirm } from '../terminal/prompt.ts';
 import { withProgress } from '../with-progress.ts';
 
@@ -17,6 +18,10 @@ export async function runDestroyCommand(
     throw usageError(
       `The options conflict: "--lab ${global.lab}" selects one lab, but "--all" selects every lab.`,
       `Run either ${halabCommand(global.lab, 'destroy')} or ${halabCommand(null, 'destroy --all')}`,
+    );
+  if (options.all && classroomExists())
+    printNotice(
+      `This host also has a classroom. To delete it: ${halabCommand(null, 'classroom destroy')}`,
     );
   const labNames = options.all ? listLabNames() : [getLabName(global)];
   if (!options.all && !labExists(global.lab)) {

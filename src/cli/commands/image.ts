@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { describeImage, enforceImageBudget, getImageBudgetBytes } from '../../app/images/budget.ts';
 import { buildCourseImages } from '../../app/images/build-course.ts';
 import { selectImages } from '../../app/images/select.ts';
+import { explainReservedLessonId } from '../../course/file-names.ts';
 import {
   type Image,
   listImages,
@@ -27,8 +28,13 @@ export async function runImageBuildCommand(
   lessons: string[],
   {
     json,
+    incidents,
     ...settings
-  }: Parameters<typeof buildCourseImages>[1] & { course?: string; json: boolean },
+  }: Parameters<typeof buildCourseImages>[1] & {
+    course?: string;
+    json: boolean;
+    incidents: boolean;
+  },
 ): Promise<ExitCode> {
   const signal = createInterruptSignal();
   const course =
@@ -39,7 +45,7 @@ export async function runImageBuildCommand(
     buildCourseImages(
       lessons,
       { ...settings, course },
-      { installMissing: global.yes, emit, signal },
+      { withIncidents: incidents, installMissing: global.yes, emit, signal },
     ),
   );
   const images = built.map(({ lesson, image }) => ({
@@ -65,7 +71,9 @@ function printNewImages(labName: string, images: readonly Image[], json: boolean
     return;
   }
   print(renderImages(images));
-  const last = images.at(-1);
+  const last = images.findLast(
+    ({ manifest }) => explainReservedLessonId(manifest.start?.lesson ?? '') === null,
+  );
   if (last !== undefined) print(`\nCreate a lab from an image: ${formatUpCommand(labName, last)}`);
 }
 

@@ -5,7 +5,7 @@ import { runIncidentSteps } from '../../../src/app/incidents/steps.ts';
 import { openSession } from '../../../src/app/session/open.ts';
 import { gradeFix } from '../../../src/app/smoke/run-incidents.ts';
 import { incidentLab, openIncidentDesk } from './incident-desk.ts';
-import { takeScreenshot } from './real-lab.ts';
+import { takeScreenshot } from './screenshots.ts';
 import { runInTerminal } from './terminal.ts';
 
 // Takes the one-hour exam in a browser on real VMs, and leaves its second incident unrepaired. The

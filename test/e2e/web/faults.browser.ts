@@ -6,16 +6,8 @@ import { readLab } from '../../../src/lab/lab.ts';
 import { halabCommand } from '../../../src/util/halab-command.ts';
 import { openBrowser } from './browser.ts';
 import { listDescendants, listLabProcesses, listProcesses, sendSignal } from './processes.ts';
-import {
-  cleanUpLab,
-  getArtifactPath,
-  halab,
-  lab,
-  prepareLab,
-  type RunningServer,
-  serve,
-  takeScreenshot,
-} from './real-lab.ts';
+import { cleanUpLab, halab, lab, prepareLab, type RunningServer, serve } from './real-lab.ts';
+import { getArtifactPath, takeScreenshot } from './screenshots.ts';
 
 // Injects one fault after another on real VMs while the page is open. The page must report each one
 // correctly and recover without a reload. Set WEB_SCREENSHOT_DIR to save screenshots and

@@ -1,7 +1,8 @@
 import { afterAll, afterEach } from 'vitest';
 import { ensureIncidentLab } from '../../../src/app/incidents/prepare.ts';
 import { openBrowser } from './browser.ts';
-import { cleanUpLab, lab, serveLab, takeScreenshot } from './real-lab.ts';
+import { cleanUpLab, lab, serveLab } from './real-lab.ts';
+import { takeScreenshot } from './screenshots.ts';
 
 const MINUTE_MS = 60_000;
 

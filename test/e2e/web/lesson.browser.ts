@@ -5,15 +5,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { loadCourse } from '../../../src/course/load.ts';
 import { createStubLab } from '../../../src/lab/lab.ts';
 import { openBrowser } from './browser.ts';
-import {
-  cleanUpLab,
-  getArtifactPath,
-  lab,
-  prepareLab,
-  type RunningServer,
-  serve,
-  takeScreenshot,
-} from './real-lab.ts';
+import { cleanUpLab, lab, prepareLab, type RunningServer, serve } from './real-lab.ts';
+import { getArtifactPath, takeScreenshot } from './screenshots.ts';
 
 // Runs the third lesson in a browser on real VMs, from its first task to its last drill: once with
 // the mouse and once with the keyboard. Commands are typed into the page's terminals. Set

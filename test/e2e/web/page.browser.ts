@@ -263,8 +263,13 @@ it.each([
     await figure.getByText('detection 3.3 s, start 1.3 s. storage lost 42 samples.').waitFor();
     const timelineImage = figure.locator('img');
     await figure.scrollIntoViewIfNeeded();
-    expect(await timelineImage.evaluate((image) => image.naturalWidth)).toBe(560);
+    expect(await timelineImage.evaluate((image: HTMLImageElement) => image.naturalWidth)).toBe(560);
     await screenshot(`timeline-${colorScheme}`);
+    // As a document, the SVG could run scripts.
+    const tab = await page.context().newPage();
+    const imageUrl = (await timelineImage.getAttribute('src')) ?? '';
+    await expect(tab.goto(imageUrl)).rejects.toThrow('ERR_FILE_NOT_FOUND');
+    await tab.close();
     expect((await new AxeBuilder({ page }).include('.drills').analyze()).violations).toEqual([]);
 
     const saved = async (format: string): Promise<Buffer> => {
@@ -404,7 +409,7 @@ it.for([
     await expectNothingDone();
     // Click from a script, because an overlay could intercept a real mouse click.
     const baits = page.locator('.prose').getByText(/^(bait|touch me)$/);
-    await baits.evaluateAll((elements) => {
+    await baits.evaluateAll((elements: HTMLElement[]) => {
       for (const bait of elements) bait.click();
     });
     await expectNothingDone();

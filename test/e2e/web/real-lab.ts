@@ -1,10 +1,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import type { Page } from 'playwright-core';
 import { inject } from 'vitest';
 import { mainScript } from '../../../src/util/paths.ts';
 
@@ -18,7 +15,7 @@ declare module 'vitest' {
 }
 
 process.env.HALAB_HOME = inject('halabHome');
-const { WEB_LAB: reusedLab, WEB_SCREENSHOT_DIR: screenshotDir } = process.env;
+const reusedLab = process.env.WEB_LAB;
 
 /** Set WEB_LAB=NAME to use that lab and leave it running, which saves minutes on the next run. */
 export const lab = reusedLab ?? 'e2e-desk';
@@ -73,16 +70,4 @@ export async function serveLab(labName: string, ...args: string[]): Promise<Runn
       };
   }
   throw new Error('halab desk exited without printing a URL.');
-}
-
-/** Returns the path for a test artifact, or null if WEB_SCREENSHOT_DIR is not set. */
-export function getArtifactPath(file: string): string | null {
-  if (screenshotDir === undefined) return null;
-  mkdirSync(screenshotDir, { recursive: true });
-  return join(screenshotDir, file);
-}
-
-export async function takeScreenshot(page: Page, name: string): Promise<void> {
-  const path = getArtifactPath(`${name}.png`);
-  if (path !== null) await page.screenshot({ path });
 }

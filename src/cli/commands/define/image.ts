@@ -24,6 +24,7 @@ export function defineCommand(program: Command, bind: Bind): void {
     .description('build the images of lessons, unless they are already built')
     .argument('[lessons...]', 'lesson names or numbers (default: all lessons of the course)')
     .option('--course <course>', 'a name from "halab courses", ./DIRECTORY or FILE.tar.gz')
+    .option('--incidents', "also build the images of the course's incidents and exams", false)
     .addOption(machinesOption())
     .addOption(memoryOption())
     .option('--cpus <count>', 'number of CPUs of each VM', parsePositiveInteger)

@@ -35,6 +35,9 @@ const groups = {
     incident: () => import('./incident.ts'),
     exam: () => import('./exam.ts'),
   },
+  'Teach a class:': {
+    classroom: () => import('./classroom.ts'),
+  },
   'Inject faults and recover:': {
     drill: () => import('./drill.ts'),
     fault: () => import('./fault.ts'),

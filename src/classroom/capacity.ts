@@ -1,0 +1,84 @@
+import { availableParallelism, totalmem } from 'node:os';
+import { defaultLayout, machineMemoryMiB } from '../lab/layout.ts';
+import { ExitCode, HalabError } from '../util/errors.ts';
+import { getFreeBytes } from '../util/free-space.ts';
+import { halabCommand } from '../util/halab-command.ts';
+
+// The figures come from docs/instructors/classroom.md, "Sizing".
+
+export interface Resources {
+  readonly memoryMiB: number;
+  readonly cpus: number;
+  readonly diskMiB: number;
+}
+
+const guestMemoryMiB = defaultLayout.machineCount * machineMemoryMiB.default;
+/** QEMU's own memory per VM. Most of it holds translated code under software emulation. */
+const QEMU_MEMORY_MIB = 400;
+/** The seat's own process, libvirt, the virtual switch, the fence device and ssh. */
+const SEAT_PROCESS_MEMORY_MIB = 400;
+
+/**
+ * The limits of one seat. Its disk holds up to three lesson checkpoints and one suspended state for
+ * each lab, and a save needs room for all of the VMs' memory.
+ */
+export const seatLimits = {
+  memoryMiB:
+    guestMemoryMiB + defaultLayout.machineCount * QEMU_MEMORY_MIB + SEAT_PROCESS_MEMORY_MIB,
+  cpus: defaultLayout.machineCount,
+  diskMiB: 5 * guestMemoryMiB + 768,
+  /** Processes and threads. */
+  tasks: 1024,
+} as const;
+
+/** Most seats are idle at any moment, so their CPU limits may add up to more than the host has. */
+const CPUS_PER_SEAT = 1;
+
+/** What the hub and the operating system need. The lab images take further disk space. */
+const hubResources: Resources = { memoryMiB: 1024, cpus: 1, diskMiB: 1024 };
+
+/** Returns what a host needs to run a classroom with all of its seats in use. */
+export const planResources = (seats: number): Resources => ({
+  memoryMiB: hubResources.memoryMiB + seats * seatLimits.memoryMiB,
+  cpus: hubResources.cpus + seats * CPUS_PER_SEAT,
+  diskMiB: hubResources.diskMiB + seats * seatLimits.diskMiB,
+});
+
+/** Reads this host's memory and CPUs, and the free disk space in an existing directory. */
+export const readHostResources = (dir: string): Resources => ({
+  // constrainedMemory() is the limit of this process's cgroup. It is 0 or huge if there is none.
+  memoryMiB: Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) / 2 ** 20),
+  cpus: availableParallelism(),
+  diskMiB: Math.floor(getFreeBytes(dir) / 2 ** 20),
+});
+
+/** Returns the number of seats that fit into a host's memory and disk. */
+export const countFittingSeats = (host: Resources): number =>
+  Math.max(
+    0,
+    Math.min(
+      ...(['memoryMiB', 'diskMiB'] as const).map((key) =>
+        Math.floor((host[key] - hubResources[key]) / seatLimits[key]),
+      ),
+    ),
+  );
+
+export const formatGiB = (mib: number): string => `${(mib / 1024).toFixed(1)} GiB`;
+
+/**
+ * Checks that a host can hold a number of seats. Too few CPUs only slow the seats down.
+ * @throws HalabError (exit 2) if the memory or the disk is too small.
+ */
+export function assertSeatsFit(seats: number, host: Resources): void {
+  const fitting = countFittingSeats(host);
+  if (seats <= fitting) return;
+  const needed = planResources(seats);
+  throw new HalabError(`This host has room for ${fitting} of the ${seats} seats.`, {
+    exitCode: ExitCode.usage,
+    reason: `The seats need ${formatGiB(needed.memoryMiB)} of memory and ${formatGiB(needed.diskMiB)} of disk space. The host has ${formatGiB(host.memoryMiB)} and ${formatGiB(host.diskMiB)}.`,
+    next:
+      fitting === 0
+        ? 'Use a larger host.'
+        : `Use a larger host or Kubernetes, or run: ${halabCommand(null, `classroom start --seats ${fitting}`)}`,
+  });
+}

@@ -1,0 +1,43 @@
+import { stringify } from 'csv-stringify/sync';
+import type { ClassroomState } from './state.ts';
+
+/** Lists each learner's results. The list contains none of the classroom's secrets. */
+export const listResults = ({ seats }: ClassroomState) =>
+  seats
+    .toSorted((a, b) => a.number - b.number)
+    .flatMap(({ number, learner }) => {
+      if (learner === null) return [];
+      const { name, subject, joinedAt, results } = learner;
+      return [{ seat: number, name, subject, joinedAt, results }];
+    });
+
+const COLUMNS = [
+  'seat',
+  'name',
+  'subject',
+  'kind',
+  'key',
+  'title',
+  'outcome',
+  'score',
+  'maxScore',
+  'hintsUsed',
+  'seconds',
+];
+
+/** Formats one row for each result, and one for each learner without any. */
+export const formatResultsCsv = (state: ClassroomState): string =>
+  stringify(
+    listResults(state).flatMap(({ results, ...learner }) =>
+      results.length === 0 ? [learner] : results.map((result) => ({ ...learner, ...result })),
+    ),
+    {
+      columns: COLUMNS,
+      header: true,
+      // Excel needs the byte order mark to read the file as UTF-8.
+      bom: true,
+      // A spreadsheet would run a name such as "=1+1" as a formula. Some also split at semicolons.
+      escape_formulas: true,
+      quoted_string: true,
+    },
+  );

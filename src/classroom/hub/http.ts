@@ -1,0 +1,27 @@
+import type { Context } from 'hono';
+import type { ContentfulStatusCode } from 'hono/utils/http-status';
+import type * as z from 'zod/mini';
+import { usageError } from '../../util/errors.ts';
+import { buildErrorView } from '../../web/views.ts';
+
+/** Answers with an error in the form that the pages display. */
+export const sendError = (
+  c: Context,
+  status: ContentfulStatusCode,
+  message: string,
+  next?: string,
+) => c.json({ error: buildErrorView(usageError(message, next)) }, status);
+
+/**
+ * Parses the JSON body of a request.
+ * @throws HalabError (exit 2) with `message` if the body does not match the schema.
+ */
+export async function readBody<Schema extends z.ZodMiniType>(
+  c: Context,
+  schema: Schema,
+  message = 'The request is invalid.',
+): Promise<z.infer<Schema>> {
+  const parsed = schema.safeParse(await c.req.json().catch(() => null));
+  if (!parsed.success) throw usageError(message);
+  return parsed.data;
+}

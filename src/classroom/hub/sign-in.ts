@@ -1,0 +1,85 @@
+import { type Context, Hono } from 'hono';
+import * as z from 'zod/mini';
+import { isEqualConstantTime } from '../../web/auth.ts';
+import { limitBodySize } from '../../web/middleware.ts';
+import { type RateLimit, TokenBucket } from '../../web/rate-limit.ts';
+import type { SignInOptions, SignInResponse } from '../protocol.ts';
+import type { Classroom } from './classroom.ts';
+import { normalizeCode } from './codes.ts';
+import { createTextSchema } from './commands.ts';
+import { readBody, sendError } from './http.ts';
+import { type Area, startSession } from './sessions.ts';
+
+export const MAX_NAME_CHARS = 60;
+
+/** Wrong codes per client address. A whole class may share one address, so right ones are free. */
+export const WRONG_CODE_LIMIT: RateLimit = { burst: 30, perSecond: 0.5 };
+/** Once this many addresses are known, all further ones share one limit. */
+const MAX_TRACKED_ADDRESSES = 10_000;
+
+const requestSchema = z.union([
+  z.object({ joinCode: z.string(), name: createTextSchema(1, MAX_NAME_CHARS) }),
+  z.object({ returnCode: z.string() }),
+  z.object({ instructorToken: z.string() }),
+]);
+
+const isSameCode = (candidate: string, code: string): boolean =>
+  isEqualConstantTime(normalizeCode(candidate), normalizeCode(code));
+
+interface SignInDeps {
+  readonly classroom: Classroom;
+  readonly hasOidc: boolean;
+  getClientAddress(c: Context): string;
+  onWrongCode(): void;
+  onInstructorSignIn(c: Context): void;
+}
+
+/** Creates the routes that exchange a code or the instructor's token for a cookie. */
+export function createSignInRoutes(deps: SignInDeps): Hono {
+  const { classroom, hasOidc } = deps;
+  const { state, catalog } = classroom;
+  const getWrongCodeBucket = createBucketsByAddress();
+  const signIn = (c: Context, area: Area, token: string) =>
+    c.json<SignInResponse>({ path: startSession(c, state.url, area, token) });
+  return new Hono()
+    .get('/', (c) => c.json<SignInOptions>({ courseTitle: catalog.courseTitle, hasOidc }))
+    .post('/', limitBodySize, async (c) => {
+      const request = await readBody(
+        c,
+        requestSchema,
+        `Enter the code, and a name of up to ${MAX_NAME_CHARS} characters.`,
+      );
+      // The token cannot be guessed, and a learner's wrong codes must not lock the instructor out.
+      if ('instructorToken' in request) {
+        if (!isEqualConstantTime(request.instructorToken, state.instructorToken))
+          return sendError(c, 401, "This is not the instructor's link of this classroom.");
+        deps.onInstructorSignIn(c);
+        return signIn(c, 'board', state.instructorToken);
+      }
+      // The same holds for a personal code, which has 60 random bits.
+      const code = 'returnCode' in request ? request.returnCode : null;
+      const returning = classroom
+        .listTakenSeats()
+        .find(({ record }) => code !== null && isSameCode(code, record.learner.returnCode));
+      if (returning !== undefined) return signIn(c, 'desk', returning.record.learner.token);
+      const wrongCodes = getWrongCodeBucket(deps.getClientAddress(c));
+      if (!wrongCodes.take())
+        return sendError(c, 429, 'There were too many wrong codes.', 'Try again in a minute.');
+      if ('joinCode' in request && isSameCode(request.joinCode, state.joinCode)) {
+        wrongCodes.refund();
+        return signIn(c, 'desk', classroom.join(request.name, null).token);
+      }
+      deps.onWrongCode();
+      return sendError(c, 401, 'The code is wrong.', 'Check it, or ask the instructor.');
+    });
+}
+
+function createBucketsByAddress(): (address: string) => TokenBucket {
+  const buckets = new Map<string, TokenBucket>();
+  const overflow = new TokenBucket(WRONG_CODE_LIMIT);
+  return (address) => {
+    if (!buckets.has(address) && buckets.size < MAX_TRACKED_ADDRESSES)
+      buckets.set(address, new TokenBucket(WRONG_CODE_LIMIT));
+    return buckets.get(address) ?? overflow;
+  };
+}

@@ -1,0 +1,132 @@
+import { randomBytes } from 'node:crypto';
+import { existsSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import * as z from 'zod/mini';
+import { HalabError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { getHalabHome } from '../../util/paths.ts';
+import { readStateFile, writeStateFile } from '../../util/state-file.ts';
+import { activitySchema, jobSchema, resultSchema } from '../seat/protocol.ts';
+import { createCode, createToken } from './codes.ts';
+
+// Everything that the hub must remember is in one file, which is replaced atomically. The file says
+// what each seat should be doing, so a restarted hub only has to reconnect and carry on.
+
+const noteSchema = z.object({ text: z.string(), at: z.iso.datetime() });
+
+const learnerSchema = z.object({
+  name: z.string(),
+  /** The value of the learner's cookie. */
+  token: z.string(),
+  returnCode: z.string(),
+  /** The learner's OpenID Connect subject, or null if they have used the join code. */
+  subject: z.nullable(z.string()),
+  joinedAt: z.iso.datetime(),
+  hand: z.nullable(noteSchema),
+  message: z.nullable(noteSchema),
+  /** The seat's latest report, which stays available while the seat is suspended or lost. */
+  activity: z.nullable(activitySchema),
+  taskSeconds: z.number(),
+  results: z.array(resultSchema),
+});
+export type Learner = z.infer<typeof learnerSchema>;
+
+const queuedJobSchema = z.extend(jobSchema, {
+  /** Orders the queue. */
+  position: z.int(),
+  /** True once the job has had its turn, and the seat may run it. */
+  isAdmitted: z.boolean(),
+});
+export type QueuedJob = z.infer<typeof queuedJobSchema>;
+
+const seatSchema = z.object({
+  number: z.int(),
+  /** The pre-shared key of the seat's TLS connections. */
+  key: z.string(),
+  /** Null while the seat is in the warm pool. */
+  learner: z.nullable(learnerSchema),
+  /** What the spawner should do with the seat's process. */
+  process: z.enum(['running', 'stopped', 'removed']),
+  /** The unfinished jobs, oldest first. Only the first one can be admitted. */
+  jobs: z.array(queuedJobSchema),
+  /** The latest job that has failed, until another job makes up for it. */
+  failure: z.nullable(z.object({ isStart: z.boolean(), text: z.string() })),
+});
+export type SeatRecord = z.infer<typeof seatSchema>;
+
+const placementSchema = z.discriminatedUnion('kind', [
+  /** The seats run on this host, each under a Unix account of its own or all under the hub's. */
+  z.object({ kind: z.enum(['own-accounts', 'shared-account']), dir: z.string() }),
+  z.object({ kind: z.literal('kubernetes') }),
+]);
+export type Placement = z.infer<typeof placementSchema>;
+
+const stateSchema = z.object({
+  format: z.literal(1),
+  /** Tells this classroom's Unix accounts from those of others. */
+  id: z.string(),
+  course: z.string(),
+  placement: placementSchema,
+  /** The address at which browsers reach the hub, without a trailing slash. */
+  url: z.string(),
+  joinCode: z.string(),
+  instructorToken: z.string(),
+  isJoiningOpen: z.boolean(),
+  /** The lesson at which new seats begin. */
+  firstLesson: z.string(),
+  /** The last lesson that the class may work on, or null if there is no limit. */
+  lastLesson: z.nullable(z.string()),
+  /** The number of jobs that have ever been queued. */
+  jobCount: z.int(),
+  seats: z.array(seatSchema),
+});
+export type ClassroomState = z.infer<typeof stateSchema>;
+
+const fileSpec = { description: 'the classroom', format: 1, schema: stateSchema };
+
+export const getClassroomDir = (): string => join(getHalabHome(), 'classroom');
+
+const getStateFile = (): string => join(getClassroomDir(), 'classroom.json');
+
+export const classroomExists = (): boolean => existsSync(getStateFile());
+
+export const createClassroomId = (): string => randomBytes(3).toString('hex');
+
+export const createClassroomState = (
+  settings: Pick<ClassroomState, 'id' | 'course' | 'placement' | 'firstLesson'>,
+): ClassroomState => ({
+  format: 1,
+  ...settings,
+  url: '',
+  joinCode: createCode(2),
+  instructorToken: createToken(),
+  isJoiningOpen: true,
+  lastLesson: null,
+  jobCount: 0,
+  seats: [],
+});
+
+/**
+ * Reads the classroom's state. Returns null if there is no classroom.
+ * @throws HalabError if the file is unreadable or corrupt.
+ */
+export function readClassroomState(): ClassroomState | null {
+  const { data, backupPath } = readStateFile(getStateFile(), fileSpec);
+  if (backupPath === null) return data;
+  // Without the file, the next start would create a new classroom on top of the old seats.
+  renameSync(backupPath, getStateFile());
+  throw new HalabError('The file that stores the classroom is corrupt.', {
+    reason: `${getStateFile()} is not valid JSON, or lacks some of its fields.`,
+    next: `Repair the file or restore it from a backup, then run: ${halabCommand(null, 'classroom start')}`,
+  });
+}
+
+/** @throws HalabError if the file cannot be written. It then keeps its previous content. */
+export const writeClassroomState = (state: ClassroomState): void =>
+  writeStateFile(getStateFile(), fileSpec, state);
+
+/** The secrets are in the fragments of the links, which browsers do not send to any server. */
+export const getLinks = ({ url, joinCode, instructorToken }: ClassroomState) => ({
+  join: `${url}/#code=${joinCode}`,
+  instructor: `${url}/#instructor=${instructorToken}`,
+});

@@ -1,0 +1,21 @@
+import { render } from 'preact';
+import '../../web/page/base.css';
+import '../../web/page/lab.css';
+import '../../web/page/lesson.css';
+import '../../web/page/incident.css';
+import '../../web/page/terminals.css';
+import { Board } from './board.tsx';
+import './classroom.css';
+import { LearnerDesk, VisitedDesk } from './desk.tsx';
+import { SignIn } from './sign-in.tsx';
+
+// The hub serves this one page at all of its paths. ../protocol.ts lists them.
+const [, area, , role] = location.pathname.split('/');
+
+function selectPage() {
+  if (area === 'desk') return <LearnerDesk />;
+  if (area !== 'board') return <SignIn />;
+  return role === 'watch' || role === 'type' ? <VisitedDesk role={role} /> : <Board />;
+}
+
+render(selectPage(), document.body);

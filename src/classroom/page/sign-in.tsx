@@ -1,0 +1,71 @@
+import { useEffect, useState } from 'preact/hooks';
+import type { SignInOptions, SignInRequest, SignInResponse } from '../protocol.ts';
+import { readForm, useHubRequest } from './hub.ts';
+import { ErrorText } from './notices.tsx';
+
+/** The key in localStorage of the path of the desk that this browser has used last. */
+export const DESK_PATH_KEY = 'halab-desk-path';
+
+/** Lets a learner join or return. With the instructor's link, it leads straight to the board. */
+export function SignIn() {
+  const [link] = useState(() => new URLSearchParams(location.hash.slice(1)));
+  const [options, setOptions] = useState<SignInOptions | null>(null);
+  const { error, post } = useHubRequest();
+  const signIn = async (request: SignInRequest): Promise<void> => {
+    const response = await post<SignInResponse>('/api/sign-in', request);
+    if (response !== null) location.replace(response.path);
+  };
+  useEffect(() => {
+    // Opening another link in this tab changes only the fragment.
+    addEventListener('hashchange', () => location.reload());
+    const instructorToken = link.get('instructor');
+    if (instructorToken !== null) void signIn({ instructorToken });
+    void fetch('/api/sign-in').then(async (response) => setOptions(await response.json()));
+  }, []);
+  const deskPath = localStorage.getItem(DESK_PATH_KEY);
+  return (
+    <main class="card">
+      <h1>{options?.courseTitle ?? 'halab classroom'}</h1>
+      {deskPath !== null && (
+        <p>
+          You have joined in this browser before. <a href={deskPath}>Continue at your seat.</a>
+        </p>
+      )}
+      <form
+        onSubmit={(event) => {
+          const read = readForm(event);
+          void signIn({ joinCode: read('code'), name: read('name') });
+        }}
+      >
+        <label>
+          Class code
+          <input name="code" defaultValue={link.get('code') ?? ''} autocomplete="off" required />
+        </label>
+        <label>
+          Your name
+          <input name="name" maxLength={60} autocomplete="name" required />
+        </label>
+        <button type="submit" class="primary">
+          Join the class
+        </button>
+      </form>
+      <ErrorText text={error} />
+      {options?.hasOidc && (
+        <p>
+          <a href="/oidc/start">Sign in with your organisation's account instead</a>
+        </p>
+      )}
+      <details>
+        <summary>I already have a seat</summary>
+        <form onSubmit={(event) => signIn({ returnCode: readForm(event)('code') })}>
+          <label>
+            Your personal code
+            <input name="code" autocomplete="off" required />
+          </label>
+          <button type="submit">Return to my seat</button>
+        </form>
+        <p class="muted">Your desk shows this code. The instructor can also look it up.</p>
+      </details>
+    </main>
+  );
+}

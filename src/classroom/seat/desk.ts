@@ -1,0 +1,80 @@
+import { randomUUID } from 'node:crypto';
+import type { IncidentActions } from '../../app/incident-actions.ts';
+import { readAttemptFile } from '../../app/incidents/attempt-file.ts';
+import type { LabView } from '../../app/live/lab-view.ts';
+import { readLab } from '../../lab/lab.ts';
+import { createDesk, type Desk } from '../../web/desk.ts';
+import { loadDeskOptions } from '../../web/open-desk.ts';
+import type { ServeTerminal } from '../../web/terminal.ts';
+import type { Mode, SeatSettings } from './labs.ts';
+import type { Report, Role } from './protocol.ts';
+import { reportCourse, reportExam, reportIncident } from './report.ts';
+import { SharedTerminal } from './shared-terminal.ts';
+
+/** The web UI of the lab that a seat is running. */
+export interface SeatDesk extends Pick<Desk, 'api' | 'runner'> {
+  readonly id: string;
+  /** Summarises the learner's work. Returns null if the lab has neither an incident nor an exam. */
+  readReport(): Promise<Report | null>;
+  /** Stops the running action, and ends the terminals. */
+  close(): Promise<void>;
+}
+
+/**
+ * Opens the desk of one of a seat's labs.
+ * @param onError Called if the lab can no longer be watched.
+ * @throws HalabError if the lab does not exist or its course is invalid.
+ */
+export async function openSeatDesk(
+  { labNames, deps }: SeatSettings,
+  mode: Mode,
+  onError: (error: unknown) => void,
+): Promise<SeatDesk> {
+  const options = await loadDeskOptions(labNames[mode], false, deps);
+  const { courseState, incidents, watcher } = options;
+  const closing = new AbortController();
+  const watching = watcher.watch(closing.signal).catch(onError);
+  const desk = createDesk(options, shareTerminals(closing.signal));
+  const readAttempt = incidents && createAttemptReader(incidents);
+  return {
+    id: randomUUID(),
+    api: desk.api,
+    runner: desk.runner,
+    readReport: async () =>
+      readAttempt === undefined
+        ? reportCourse(courseState.course, courseState.progress(), watcher.getView())
+        : readAttempt(watcher.getView()),
+    async close() {
+      await desk.stop(null);
+      closing.abort();
+      await watching;
+    },
+  };
+}
+
+/** Connects all pages to the same shell on each VM, until the signal aborts. */
+function shareTerminals(signal: AbortSignal): ServeTerminal {
+  const terminals = new Map<string, SharedTerminal>();
+  return async (socket, { target, size, bucket, query }) => {
+    const terminal = terminals.get(target.machine) ?? new SharedTerminal(target, size, signal);
+    terminals.set(target.machine, terminal);
+    terminal.attach(socket, query.role as Role, size, bucket);
+    await new Promise((resolve) => socket.once('close', resolve));
+  };
+}
+
+/** Loading an attempt parses the course's files, so it is repeated only after a change. */
+function createAttemptReader(incidents: IncidentActions) {
+  const load = async () => ({
+    revision: incidents.readRevision(),
+    attempt: await incidents.readAttempt(),
+    exam: readAttemptFile(readLab(incidents.labName), () => {}).exam ?? null,
+  });
+  let loaded: Awaited<ReturnType<typeof load>> | null = null;
+  return async (view: LabView): Promise<Report | null> => {
+    if (loaded?.revision !== incidents.readRevision()) loaded = await load();
+    const { attempt, exam } = loaded;
+    // Starting an exam discards the attempt at an incident, but not the other way round.
+    return attempt === null ? exam && reportExam(exam, view) : reportIncident(attempt, view);
+  };
+}

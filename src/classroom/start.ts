@@ -1,0 +1,175 @@
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { assertLessonFitsLab, getLesson } from '../course/pick.ts';
+import { defaultCourse } from '../lab/layout.ts';
+import { withLock } from '../lab/lock.ts';
+import { HalabError, usageError } from '../util/errors.ts';
+import type { Emit } from '../util/events.ts';
+import { halabCommand } from '../util/halab-command.ts';
+import { distDir } from '../util/paths.ts';
+import { runStep } from '../util/step.ts';
+import { type AddressOptions, resolveHubAddress } from './address.ts';
+import { loadCatalog, loadSeatCourse } from './hub/catalog.ts';
+import { discoverProvider } from './hub/oidc.ts';
+import { startHub } from './hub/server.ts';
+import {
+  type ClassroomState,
+  createClassroomId,
+  createClassroomState,
+  getClassroomDir,
+  readClassroomState,
+  writeClassroomState,
+} from './hub/state.ts';
+import { createLogger } from './log.ts';
+import {
+  choosePlacement,
+  type PlacementOptions,
+  prepareSpawner,
+  removeLocalSeats,
+} from './placement.ts';
+import { linkSharedContent } from './shared-content.ts';
+import type { Spawner } from './spawners/spawner.ts';
+
+/** The options of `halab classroom start`. Its help describes them. */
+export interface ClassroomRequest extends AddressOptions, PlacementOptions {
+  readonly seats: number;
+  readonly course?: string | undefined;
+  readonly at?: string | undefined;
+  readonly warm: number;
+  readonly parallel: number;
+  readonly idleMinutes: number;
+  readonly metricsPort?: number | undefined;
+  readonly oidcIssuer?: string | undefined;
+  readonly oidcClientId?: string | undefined;
+  readonly installMissing: boolean;
+}
+
+export interface RunningClassroom {
+  readonly state: ClassroomState;
+  /** The hub's certificate and key, if halab has created them. */
+  readonly selfSignedPem: string | null;
+  /** Stops the hub. Seats on this host are saved to disk, and seats on Kubernetes keep running. */
+  stop(emit: Emit): Promise<void>;
+}
+
+/** Runs `work` while no other process runs or deletes the classroom. */
+export const withClassroomLock = <T>(purpose: string, work: () => Promise<T>): Promise<T> =>
+  // A lab name cannot contain a dot.
+  withLock('classroom.hub', purpose, work);
+
+export const getHubLogFile = (): string => join(getClassroomDir(), 'hub.log');
+
+/**
+ * Starts the classroom of this HALAB_HOME, and creates it first if there is none. The caller must
+ * hold the classroom's lock.
+ * @throws HalabError if the request is invalid or the seats cannot run. No seat has started then.
+ */
+export async function startClassroom(
+  request: ClassroomRequest,
+  emit: Emit,
+  signal: AbortSignal,
+): Promise<RunningClassroom> {
+  const pageDir = join(distDir, 'classroom', 'page');
+  if (!existsSync(pageDir))
+    throw new HalabError('The classroom has not been built yet.', { next: 'npm run build' });
+  linkSharedContent();
+  const { listenAddress, url, isSelfSigned } = await resolveHubAddress(request);
+  const oidc = await resolveOidc(request);
+  const state = await loadOrCreateState(request);
+  const spawner = await prepareSpawner(state, { ...request, emit, signal });
+  const isOnKubernetes = state.placement.kind === 'kubernetes';
+  const hub = await startHub({
+    ...{ state, spawner, listenAddress, url, oidc, pageDir },
+    catalog: await loadCatalog(state.course),
+    log: createLogger(isOnKubernetes ? null : getHubLogFile()),
+    maxSeats: request.seats,
+    warmSeats: request.warm,
+    parallelJobs: request.parallel,
+    idleMs: request.idleMinutes * 60_000,
+    metricsPort: request.metricsPort,
+  });
+  return {
+    state,
+    selfSignedPem: isSelfSigned ? listenAddress.pem : null,
+    async stop(stopEmit) {
+      await hub.close();
+      if (!isOnKubernetes) await stopSeats(state, spawner, request.parallel, stopEmit);
+    },
+  };
+}
+
+async function resolveOidc({ oidcIssuer: issuer, oidcClientId: clientId }: ClassroomRequest) {
+  if (issuer === undefined && clientId === undefined) return null;
+  if (issuer === undefined || clientId === undefined)
+    throw usageError('--oidc-issuer and --oidc-client-id must be given together.');
+  return discoverProvider({ issuer, clientId, clientSecret: process.env.HALAB_OIDC_CLIENT_SECRET });
+}
+
+/** The course and the placement can change only while the classroom has no seats. */
+async function loadOrCreateState(request: ClassroomRequest): Promise<ClassroomState> {
+  const saved = readClassroomState();
+  const id = saved?.id ?? createClassroomId();
+  const courseName = request.course ?? saved?.course ?? defaultCourse;
+  const course = await loadSeatCourse(courseName);
+  const savedLesson = saved?.course === courseName ? saved.firstLesson : undefined;
+  const lesson = getLesson(course, request.at ?? savedLesson ?? '1');
+  assertLessonFitsLab(course, lesson);
+  const placement = choosePlacement(id, request);
+  const settings = { id, course: courseName, placement, firstLesson: lesson.id };
+  if (saved !== null && saved.seats.length > 0) {
+    assertSameSettings(saved, settings);
+    if (saved.seats.filter(({ learner }) => learner !== null).length > request.seats)
+      throw usageError(
+        `The classroom has more learners than ${request.seats} seats.`,
+        halabCommand(null, `classroom start --seats ${saved.seats.length}`),
+      );
+    return { ...saved, firstLesson: lesson.id };
+  }
+  if (saved !== null) await removeLocalSeats(saved);
+  const lastLesson = saved?.course === courseName ? saved.lastLesson : null;
+  const state = { ...(saved ?? createClassroomState(settings)), ...settings, lastLesson };
+  // Save it now, so that `halab classroom destroy` finds whatever the preparation creates.
+  writeClassroomState(state);
+  return state;
+}
+
+function assertSameSettings(
+  saved: ClassroomState,
+  { course, placement }: Pick<ClassroomState, 'course' | 'placement'>,
+): void {
+  if (course === saved.course && isDeepStrictEqual(placement, saved.placement)) return;
+  const where = 'dir' in saved.placement ? ` in ${saved.placement.dir}` : '';
+  throw usageError(
+    `The classroom already has seats for the course "${saved.course}" (${saved.placement.kind}${where}), and that cannot be changed.`,
+    `Start it with the same --course, --shared-account and --seat-dir as before, or delete it: ${halabCommand(null, 'classroom destroy')}`,
+  );
+}
+
+/** Stops the seats' processes. Their records stay as they are, so the next start resumes them. */
+function stopSeats(state: ClassroomState, spawner: Spawner, parallel: number, emit: Emit) {
+  const step = { step: 'stop-seats', title: 'Saving the seats to disk' };
+  return runStep(emit, step, async (reportProgress) => {
+    const remaining = [...state.seats];
+    const stopNext = async (): Promise<void> => {
+      for (let seat = remaining.shift(); seat !== undefined; seat = remaining.shift()) {
+        reportProgress(`seat ${state.seats.length - remaining.length} of ${state.seats.length}`);
+        await spawner.stop(seat);
+      }
+    };
+    await Promise.all(Array.from({ length: parallel }, stopNext));
+  });
+}
+
+/**
+ * Deletes a classroom on this host, with its seats, accounts, results and logs.
+ * @throws HalabError if the hub is running, or a seat cannot be removed.
+ */
+export const destroyClassroom = (emit: Emit): Promise<void> =>
+  withClassroomLock('deleting the classroom', () =>
+    runStep(emit, { step: 'destroy-classroom', title: 'Deleting the classroom' }, async () => {
+      const state = readClassroomState();
+      if (state !== null) await removeLocalSeats(state);
+      rmSync(getClassroomDir(), { recursive: true, force: true });
+    }),
+  );

@@ -1,0 +1,148 @@
+import { renderUnicodeCompact } from 'uqr';
+import {
+  countFittingSeats,
+  formatGiB,
+  planResources,
+  readHostResources,
+  seatLimits,
+} from '../../classroom/capacity.ts';
+import {
+  type ClassroomState,
+  classroomExists,
+  getLinks,
+  readClassroomState,
+} from '../../classroom/hub/state.ts';
+import {
+  type ClassroomRequest,
+  destroyClassroom,
+  getHubLogFile,
+  type RunningClassroom,
+  startClassroom,
+  withClassroomLock,
+} from '../../classroom/start.ts';
+import { ExitCode, usageError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { waitForAbort } from '../../util/interruption.ts';
+import { getHalabHome, makeDir } from '../../util/paths.ts';
+import { getFingerprint } from '../../web/certificate.ts';
+import { formatCertificateNotice } from '../certificate-notice.ts';
+import { type GlobalOptions, print, printJson, printNotice } from '../context.ts';
+import { createInterruptSignal } from '../interrupt.ts';
+import { requireConsent } from '../require-consent.ts';
+import { printParagraphs } from '../terminal/print.ts';
+import { getStdoutStyle } from '../terminal/render.ts';
+import { renderTable } from '../terminal/style.ts';
+import { withProgress } from '../with-progress.ts';
+
+/** Runs the hub until Ctrl-C or SIGTERM. */
+export async function runClassroomStartCommand(
+  global: GlobalOptions,
+  options: Omit<ClassroomRequest, 'installMissing'>,
+): Promise<ExitCode> {
+  const signal = createInterruptSignal();
+  const course =
+    options.course && (await (await import('./course.ts')).resolveCourseOption(options.course));
+  const request = { ...options, course, installMissing: global.yes };
+  await withClassroomLock('running the classroom', async () => {
+    const classroom = await withProgress({ labName: null }, (emit) =>
+      startClassroom(request, emit, signal),
+    );
+    // The output of a pod goes to a log that others may read, so it must not contain the links.
+    if (options.kubernetes === undefined) printWelcome(classroom, options.listen !== undefined);
+    await waitForAbort(signal);
+    await withProgress({ labName: null }, classroom.stop);
+  });
+  if (options.kubernetes === undefined)
+    printParagraphs(
+      'The classroom has stopped. To continue the class, run the same command again.',
+    );
+  return ExitCode.success;
+}
+
+function printWelcome({ state, selfSignedPem }: RunningClassroom, isReachable: boolean): void {
+  print(formatLinks(state));
+  if (selfSignedPem !== null) print(formatCertificateNotice(getFingerprint(selfSignedPem)));
+  if (!isReachable)
+    printParagraphs('Only this host can connect. To let learners in, add --listen ADDRESS.');
+  if (state.placement.kind === 'shared-account')
+    printNotice(
+      'Warning: all seats share one Unix account and have no limits. A learner who breaks out of a VM can reach the other seats and this hub. To give each seat an account of its own, run halab as root.',
+    );
+  printParagraphs(`The hub logs to ${getHubLogFile()}`);
+  printParagraphs('Press Ctrl-C to save all seats to disk and stop the classroom.');
+}
+
+function formatLinks(state: ClassroomState): string {
+  const { join, instructor } = getLinks(state);
+  return `\
+Your board is at this address. It controls the whole class, so keep it private:
+
+    ${instructor}
+
+Learners open ${state.url} and enter the code ${state.joinCode}, or use this link:
+
+    ${join}
+
+${renderUnicodeCompact(join, { border: 2 }).replaceAll(/^/gm, '    ')}
+`;
+}
+
+export async function runClassroomLinksCommand(
+  _global: GlobalOptions,
+  { json }: { json: boolean },
+): Promise<ExitCode> {
+  const state = readClassroomState();
+  if (state === null || state.url === '')
+    throw usageError(
+      'No classroom has been started.',
+      halabCommand(null, 'classroom start --seats 10'),
+    );
+  if (json) printJson({ ...getLinks(state), joinCode: state.joinCode });
+  else print(formatLinks(state));
+  return ExitCode.success;
+}
+
+export async function runClassroomPlanCommand(
+  _global: GlobalOptions,
+  { seats, json }: { seats: number; json: boolean },
+): Promise<ExitCode> {
+  makeDir(getHalabHome());
+  const [needed, host] = [planResources(seats), readHostResources(getHalabHome())];
+  const fittingSeats = countFittingSeats(host);
+  if (json) {
+    printJson({ seats, needed, host, fittingSeats, seatLimits });
+    return ExitCode.success;
+  }
+  const formatRow = (title: string, key: keyof typeof host, format: (n: number) => string) => [
+    title,
+    ...[needed, host].map((resources) => format(resources[key])),
+  ];
+  const rows = [
+    formatRow('Memory', 'memoryMiB', formatGiB),
+    formatRow('CPUs', 'cpus', String),
+    formatRow('Free disk space', 'diskMiB', formatGiB),
+  ];
+  print(renderTable(['Resource', `For ${seats} seats`, 'This host'], rows, getStdoutStyle()));
+  printParagraphs(
+    '',
+    `Each seat may use ${formatGiB(seatLimits.memoryMiB)} of memory and ${formatGiB(seatLimits.diskMiB)} of disk space. The lab images take further disk space.`,
+    `This host has the memory and disk space for ${fittingSeats} seats.${host.cpus < needed.cpus ? ' With fewer CPUs than planned, the seats are slower, and drills may fail.' : ''}`,
+  );
+  return ExitCode.success;
+}
+
+export async function runClassroomDestroyCommand(global: GlobalOptions): Promise<ExitCode> {
+  if (!classroomExists()) {
+    print('There is no classroom, so there is nothing to delete.');
+    return ExitCode.success;
+  }
+  await requireConsent(
+    global,
+    "Delete the classroom, with all learners' labs and results?",
+    halabCommand(null, 'classroom destroy --yes'),
+    { defaultAnswer: false },
+  );
+  await withProgress({ labName: null }, destroyClassroom);
+  print('Deleted the classroom. halab kept the lab images for future classes.');
+  return ExitCode.success;
+}

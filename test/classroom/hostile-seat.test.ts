@@ -1,0 +1,105 @@
+import { once } from 'node:events';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import type { WebSocket } from 'ws';
+import type { SeatView } from '../../src/classroom/protocol.ts';
+import { until } from '../support/wait.ts';
+import type { HubClient } from './client.ts';
+import { HostileSeat } from './hostile-seat.ts';
+import { TestHub } from './test-hub.ts';
+
+const seat = new HostileSeat();
+const hub = new TestHub();
+let learner: HubClient;
+let view: Partial<SeatView>;
+
+beforeAll(async () => {
+  await hub.start('', { spawner: seat.spawner });
+  learner = await hub.join('Mallory');
+  view = learner.followSeat();
+});
+beforeEach(() =>
+  until(() => {
+    expect(seat.sockets.get('/control')?.readyState).toBe(1);
+    expect(view.phase).toBe('ready');
+  }),
+);
+afterAll(() => hub.close());
+
+const script = '<script>alert(1)</script>';
+
+/** Runs an attack on the control socket, and waits until the hub has dropped and reopened it. */
+async function expectDisconnect(attack: () => void): Promise<void> {
+  const closed = once(seat.sockets.get('/control') as WebSocket, 'close');
+  attack();
+  expect((await closed)[0]).not.toBe(1000);
+  await until(() => expect(view.phase).toBe('lost'));
+}
+
+it("passes on none of a seat's headers, and only JSON", async () => {
+  const headers = { 'content-type': 'text/html', 'set-cookie': 'stolen=1', location: '/elsewhere' };
+  seat.respond = (response) => response.writeHead(302, headers).end(JSON.stringify({ script }));
+  const response = await learner.post('api/actions/stop');
+  expect(response.status).toBe(400);
+  expect(response.headers.get('content-type')).toBe('application/json');
+  expect(response.headers.get('x-content-type-options')).toBe('nosniff');
+  expect([response.headers.get('set-cookie'), response.headers.get('location')]).toEqual([
+    null,
+    null,
+  ]);
+  seat.respond = (answer) => answer.writeHead(200, headers).end(script);
+  expect(await learner.postForError('api/actions/stop')).toBe('Your seat did not answer.');
+  const [upgrade] = (await once(learner.socket('api/events'), 'upgrade')) as [IncomingMessage];
+  expect(upgrade.headers['set-cookie']).toBeUndefined();
+});
+
+it("serves the desk's page itself, and forbids inline scripts", async () => {
+  const response = await learner.get('');
+  expect(await response.text()).not.toContain(script);
+  expect(response.headers.get('content-security-policy')).toContain("script-src 'self';");
+  expect((await learner.get('assets/index.js')).status).toBe(404);
+});
+
+it('does not buffer an endless response', async () => {
+  seat.respond = (response) => response.end(JSON.stringify({ text: 'x'.repeat(5_000_000) }));
+  expect(await learner.postForError('api/actions/stop')).toBe('Your seat did not answer.');
+});
+
+it('does not collect requests that a seat never answers', async () => {
+  const held: ServerResponse[] = [];
+  seat.respond = (response) => held.push(response);
+  const errors = Array.from({ length: 10 }, () => learner.postForError('api/actions/stop'));
+  expect(await Promise.race(errors)).toBe('Your seat did not answer.');
+  await until(() => expect(held).toHaveLength(6));
+  for (const response of held) response.end('{}');
+  await Promise.all(errors);
+});
+
+it('disconnects a seat that sends an oversized text', () =>
+  expectDisconnect(() => seat.sendStatus({ job: { ...seat.status.job, text: 'x'.repeat(401) } })));
+
+it('disconnects a seat that floods it with statuses', () =>
+  expectDisconnect(() => {
+    for (let count = 0; count < 5000; count += 1) seat.sendStatus();
+  }));
+
+it('stops reading from a seat while the page reads nothing', async () => {
+  seat.sockets.delete('/events');
+  const page = learner.socket('api/events');
+  await once(page, 'open');
+  page.pause();
+  await until(() => expect(seat.sockets.has('/events')).toBe(true));
+  const socket = seat.sockets.get('/events') as WebSocket;
+  const megabyte = Buffer.alloc(1_000_000);
+  let sentCount = 0;
+  const sendNext = (): void => {
+    if (++sentCount < 200) socket.send(megabyte, (error) => error ?? sendNext());
+  };
+  sendNext();
+  // The sending has stalled once a hundred requests to the hub see no progress.
+  for (let idle = 0, seen = 0; idle < 100; seen = sentCount) {
+    await hub.anonymous().get('healthz');
+    idle = seen === sentCount ? idle + 1 : 0;
+  }
+  expect(sentCount).toBeLessThan(100);
+});

@@ -1,0 +1,15 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import { mainScript } from '../../src/util/paths.ts';
+
+/** Runs `halab classroom start` with real VMs, and returns once it has printed its links. */
+export async function startHubProcess(...options: (string | number)[]): Promise<ChildProcess> {
+  const args = [mainScript, 'classroom', 'start', ...options.map(String)];
+  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  for await (const line of createInterface({ input: child.stdout })) {
+    if (!line.startsWith('Press Ctrl-C')) continue;
+    child.stdout.resume();
+    return child;
+  }
+  throw new Error('The hub has exited.');
+}

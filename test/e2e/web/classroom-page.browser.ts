@@ -1,0 +1,86 @@
+import { join as joinPath } from 'node:path';
+import { AxeBuilder } from '@axe-core/playwright';
+import type { Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { getLinks } from '../../../src/classroom/hub/state.ts';
+import { distDir } from '../../../src/util/paths.ts';
+import { buildSeatProgram, TestHub } from '../../classroom/test-hub.ts';
+import { openBrowser } from './browser.ts';
+import {
+  act,
+  getButton,
+  getRow,
+  join,
+  openPage,
+  pageErrors,
+  typeCommand,
+  waitForRow,
+} from './classroom-pages.ts';
+import { takeScreenshot } from './screenshots.ts';
+import { getTerminalRows } from './terminal.ts';
+
+// Tests the classroom's pages in a browser. The seats are real processes with in-memory labs.
+
+const seatProgram = await buildSeatProgram();
+const browser = await openBrowser();
+const hub = new TestHub();
+const markup = '<img src=x onerror=alert(1)>';
+let board: Page;
+let learner: Page;
+
+beforeAll(async () => {
+  await hub.start(seatProgram, { maxSeats: 30, pageDir: joinPath(distDir, 'classroom', 'page') });
+  board = await openPage(browser, getLinks(hub.state).instructor, 1920);
+  learner = await join(browser, getLinks(hub.state).join, markup);
+});
+afterAll(async () => {
+  await browser.close();
+  await hub.close();
+});
+
+async function expectAccessible(page: Page): Promise<void> {
+  const { violations } = await new AxeBuilder({ page }).withTags(['wcag2a', 'wcag2aa']).analyze();
+  expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
+}
+
+it('shows a name and a note as text, and leaves both off the projector', async () => {
+  await learner.getByLabel('Your question').fill(`${markup}?`);
+  await getButton(learner, 'Raise hand').click();
+  await waitForRow(board, markup, `Hand raised ${markup}?`);
+  expect(await board.locator('table img').count()).toBe(0);
+  const opened = board.context().waitForEvent('page');
+  await board.getByRole('link', { name: 'Projector view' }).click();
+  const projector = await opened;
+  await projector.getByText('Hand raised', { exact: true }).waitFor();
+  expect(await projector.content()).not.toContain('onerror');
+  await takeScreenshot(projector, 'classroom-projector');
+  await expectAccessible(projector);
+  await projector.close();
+});
+
+it('restores a terminal after a reload, and shows it to the instructor', async () => {
+  await typeCommand(learner, 'node1', 'kept=42');
+  await learner.reload();
+  await typeCommand(learner, 'node1', 'echo "kept=$kept"');
+  await act(board, null, 'Send a message', 'We continue at two.');
+  await getRow(board, markup).getByRole('link').click();
+  await getTerminalRows(board)
+    .filter({ hasText: /done1=0.*kept=42/s })
+    .waitFor();
+  await learner.getByText('The instructor is watching').waitFor();
+  await takeScreenshot(board, 'classroom-watching');
+  await takeScreenshot(learner, 'classroom-watched');
+  await expectAccessible(learner);
+  await board.getByRole('link', { name: 'Board' }).click();
+});
+
+it('fits thirty learners on one screen', async () => {
+  for (let number = 2; number <= 30; number += 1) await hub.join(`Learner ${number}`);
+  await board.setViewportSize({ width: 1920, height: 1080 });
+  await waitForRow(board, 'Learner 30', 'in the queue');
+  await waitForRow(board, 'Learner 4', 'No problems');
+  await takeScreenshot(board, 'classroom-thirty');
+  expect(await board.evaluate('document.documentElement.scrollHeight')).toBeLessThanOrEqual(1080);
+  await expectAccessible(board);
+  expect(pageErrors).toEqual([]);
+});

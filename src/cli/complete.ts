@@ -120,6 +120,10 @@ export const completers: Readonly<Record<string, Completer>> = {
   html: completeFiles,
   box: completeFiles,
   source: completeFiles,
+  cert: completeFiles,
+  key: completeFiles,
+  seatDir: completeFiles,
+  kubernetes: completeFiles,
 };
 
 const readJsonFile = (file: string): unknown => JSON.parse(decodeUtf8(readRegularFile(file)));

@@ -201,9 +201,25 @@ it('classifies every argument and option value as completed or free-form', async
     'unit',
   ];
   const freeFormForBoxes = ['address', 'port', 'sha256'];
+  const freeFormForClassrooms = [
+    'idleMinutes',
+    'metricsPort',
+    'oidcClientId',
+    'oidcIssuer',
+    'parallel',
+    'seats',
+    'url',
+    'warm',
+  ];
   // The glossary's YAML and the schema of the images take too long to load on a Tab press.
   const tooSlow = ['term', 'images'];
   expect([...new Set(names)].sort()).toEqual(
-    [...Object.keys(completers), ...freeForm, ...freeFormForBoxes, ...tooSlow].sort(),
+    [
+      ...Object.keys(completers),
+      ...freeForm,
+      ...freeFormForBoxes,
+      ...freeFormForClassrooms,
+      ...tooSlow,
+    ].sort(),
   );
 });

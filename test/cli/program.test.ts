@@ -61,6 +61,9 @@ describe('an extra argument', () => {
     const validArgs = [
       ...getCommandPath(command),
       ...command.registeredArguments.map(({ argChoices }) => argChoices?.[0] ?? 'word'),
+      ...command.options
+        .filter(({ mandatory }) => mandatory)
+        .map(({ long, argChoices }) => `${long}=${argChoices?.[0] ?? 1024}`),
     ];
     expect(await parse(validArgs)).toEqual({ ran: true, refused: null });
     for (const excess of [['other'], ['--', 'other'], ['other', 'more'], ['']]) {

@@ -43,7 +43,10 @@ it('has the same NICs as the Vagrantfile', () => {
 });
 
 it("refers only to the lab's own paths and to /dev/urandom", () => {
-  const paths = matchAll(formatDomain().replace(/<cmdline>.*/, ''), /[>='](\/\w[^<',]+)/g);
+  const paths = matchAll(
+    formatDomain({ ramPath: null }).replace(/<cmdline>.*/, ''),
+    /[>='](\/\w[^<',]+)/g,
+  );
   expect(paths.filter((path) => !path.startsWith(`${lab.runDir}/`))).toEqual(['/dev/urandom']);
   expect(paths).toContain(`${lab.runDir}/l/image/${manifest.kernel.sha256}`);
 });

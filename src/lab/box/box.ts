@@ -36,7 +36,7 @@ export interface Box {
   /** The names of the add-ons in the box, sorted. */
   readonly addons: readonly string[];
   /** The course for which the box was selected, if it is known. Suggested commands name it. */
-  readonly course?: string;
+  readonly course?: string | undefined;
 }
 
 /**

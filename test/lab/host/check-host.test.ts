@@ -7,6 +7,7 @@ import type { Finding } from '../../../src/lab/host/findings.ts';
 import type { HostCheckOptions } from '../../../src/lab/host/requirement.ts';
 import { isVersionAtLeast } from '../../../src/lab/host/requirement.ts';
 import { describeLowMemory } from '../../../src/lab/host/requirements/system.ts';
+import { defaultTopology } from '../../../src/lab/topology.ts';
 import { commandNotFound, commandOutput, overrideRecording } from './hosts.ts';
 import { createRecordedRunner, type Recording, readRecording } from './recording.ts';
 
@@ -375,11 +376,15 @@ describe('user privileges', () => {
       });
     });
 
-    test('suggests building the box that the course needs', async () => {
+    test('suggests building the box that the course and the provider need', async () => {
       const host = overrideRecording(ada, {}, { buildLocations: [] });
-      const findings = await getFindings(host, { boxCourse: 'production' });
+      const findings = await getFindings(host, {
+        boxCourse: 'production',
+        provider: 'libvirt',
+        topology: { ...defaultTopology, addons: ['postgresql'] },
+      });
       expect(findings['box-dir']?.fix?.commands).toEqual([
-        'TMPDIR=DIR halab box build --course production',
+        'TMPDIR=DIR halab box build --provider libvirt --course production',
       ]);
     });
 

@@ -4,6 +4,7 @@ import { formatList } from '../../../util/format-list.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { vagrantDir } from '../../../util/paths.ts';
 import { formatShellCommand } from '../../../util/quote.ts';
+import { formatBuildCommand } from '../../box/box.ts';
 import type { Arch } from '../../providers/names.ts';
 import { REQUIRED_SUBORDINATE_IDS } from '../facts.ts';
 import type { Component } from '../packages.ts';
@@ -235,6 +236,12 @@ export const checkBuildDir: RequirementCheck = ({ facts, options }) => {
       'a directory that has 4096 MiB free, is accessible to other users, and is not mounted noexec (needed to build the Vagrant box)',
   };
   if (location === undefined) {
+    const buildCommand = formatBuildCommand({
+      for: options.provider,
+      arch: getGuestArch({ options, facts }),
+      addons: options.topology?.addons ?? [],
+      course: options.boxCourse,
+    });
     return {
       ...base,
       status: 'missing',
@@ -243,7 +250,7 @@ export const checkBuildDir: RequirementCheck = ({ facts, options }) => {
         explanation:
           'Fix the reported problem with one of the listed directories, or set TMPDIR to another directory on a local disk.',
         packages: [],
-        commands: [`TMPDIR=DIR ${halabCommand(null, 'box build')}${formatCourseOption(options)}`],
+        commands: [`TMPDIR=DIR ${buildCommand}`],
       },
     };
   }

@@ -6,11 +6,11 @@ requires: [storage-server]
 setup:
   - on: node1
     run: |
-      # Without a fence device, Pacemaker would no longer stop anything.
-      crm_attribute --type rsc_defaults --name target-role --update Stopped
-      crm_resource --wait --timeout 240
-      cibadmin --delete-all --force --xpath "//primitive | //rsc_defaults"
-      crm_resource --wait --timeout 240
+      # The fence device goes last. Without it, Pacemaker neither stops nor forgets other resources.
+      for xpath in "//primitive[@class!='stonith']" "//primitive | //rsc_defaults"; do
+          cibadmin --delete-all --force --xpath "$xpath"
+          crm_resource --wait --timeout 240
+      done
 values:
   alias: [webdisk, array1, sitelun]
   vg: [webvg, sitevg, clustervg]

@@ -198,7 +198,7 @@ tasks:
           description: Both balancers request /health from each back end
           on: [web1, web2]
           run: |
-            # Only the latest check counts. Unlike a client, a check has no user agent by default.
+            # Only the latest health check counts. Unlike a client, it has no user agent by default.
             awk '$7 ~ /^\/health/ || /"-"$/ { seen[$1] = $7 ~ /^\/health/ }
                 END {
                     print "lb1:", (seen["{{lb1_back_ip}}"] || seen["{{lb1_ip}}"] ? "yes" : "no")

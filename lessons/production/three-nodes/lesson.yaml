@@ -377,8 +377,9 @@ drills:
           # The fenced node may already have rejoined, so the current votes prove nothing.
           run: |
             ip -brief address | grep -qF ' {{vip}}/' || { echo "This node does not have the address."; exit 1; }
-            journalctl --boot --since -10min --output cat --identifier pacemaker-controld |
-                grep -o 'Peer .* was terminated .* by [^ ]*' || { echo "This node has seen no recent fencing."; exit 1; }
+            journalctl --boot --output cat --identifier pacemaker-controld |
+                grep -e 'state is now lost' -e 'was terminated' | tail -n 1 |
+                grep -o 'Peer .* was terminated .* by [^ ]*' || { echo "This node has seen no fencing since it last lost a peer."; exit 1; }
     after:
       - membership: *members
       - online: *online

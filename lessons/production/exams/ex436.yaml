@@ -1,5 +1,5 @@
 format: 1
-title: Three-hour exam on the EX436 objectives (experimental)
+title: Three-hour exam on the EX436 objectives
 minutes: 180
 passPercent: 70
 requires: [storage-server]

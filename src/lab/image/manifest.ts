@@ -5,7 +5,7 @@ import * as z from 'zod';
 // definition or the terminal is restricted to harmless characters.
 
 /** The version of the image format. Increase it when the files or the virtual hardware change. */
-export const IMAGE_FORMAT = 2;
+export const IMAGE_FORMAT = 3;
 
 export const MANIFEST_FILE = 'manifest.json';
 

@@ -21,6 +21,16 @@ describe('the failover check', () => {
     await expect(lines.join('')).toMatchFileSnapshot('golden/failover.txt');
   });
 
+  it('refuses a plug whose UUID belongs to no node', () => {
+    // Change the UUID that each node reports, and keep the fence device's list.
+    const json = JSON.stringify(recordedState('as-taught', FAILOVER_FIXTURES));
+    const state = JSON.parse(json.replaceAll(/"output":"[\da-f]{8}-/g, '"output":"00000000-'));
+    expect(formatVerdict(evaluateCheck(check, state, machines), 'default')).toMatchObject({
+      status: 'failed',
+      evidence: expect.stringContaining('that plug belongs to another VM'),
+    });
+  });
+
   it('is unknown if its commands have not run', () => {
     expect(evaluateCheck(check, recordedState('quorum-done'), machines)).toMatchObject({
       status: 'unknown',

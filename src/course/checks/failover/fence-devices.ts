@@ -218,7 +218,10 @@ function checkPlugs(
       const names = listed.filter((name) => !UUID.test(name));
       return misconfigured(message('failover.unknown-plug', { id, node, plug, plugs: names }));
     }
-    const owner = nodesByUuid.get(UUID.test(plug) ? plug : (listed[index + 1] ?? '')) ?? node;
+    const uuid = UUID.test(plug) ? plug : (listed[index + 1] ?? '');
+    // Not every device lists UUIDs, and not every VM has DMI data.
+    if (![uuid, ...nodesByUuid.keys()].every((text) => UUID.test(text))) continue;
+    const owner = nodesByUuid.get(uuid) ?? 'another VM';
     if (owner !== node)
       return misconfigured(message('failover.wrong-plug', { id, node, plug, owner }));
   }

@@ -50,7 +50,7 @@ export function formatCloneDomain(
   // There is no balloon device, because a guest could use it to punch holes in the shared RAM file.
   return `<domain type='${accelerator}' xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>
   <name>${toDomainName(name)}</name>
-  <uuid>${getDomainUuid(lab, name)}</uuid>
+  <uuid>${getDomainUuid(name)}</uuid>
   <memory unit='MiB'>${memoryMiB}</memory>
   <vcpu>${cpus}</vcpu>
   <os>

@@ -30,11 +30,14 @@ const script = join(distDir, 'bundle', 'fence-device-daemon.js');
 
 /**
  * Returns the UUID of a machine's libvirt domain. The UUID (RFC 9562, version 8) is a hash of the
- * lab's runtime directory and the machine name. It is therefore known in advance, and halab can
- * configure fencing before the machines exist.
+ * machine name, so halab can configure fencing before the machines exist.
+ *
+ * The UUID must be the same in every lab: a clone resumes with the image's UUID in its DMI data, and
+ * the failover check compares that with the fence device's list. Each lab has its own libvirt
+ * daemon, so the UUIDs do not conflict.
  */
-export function getDomainUuid(lab: Lab, machine: string): string {
-  const hex = createHash('sha256').update(`${lab.runDir} ${machine}`).digest('hex');
+export function getDomainUuid(machine: string): string {
+  const hex = createHash('sha256').update(machine).digest('hex');
   return [
     hex.slice(0, 8),
     hex.slice(8, 12),
@@ -50,7 +53,7 @@ const getFenceMembers = (lab: Lab): FenceMember[] =>
     .filter(({ role }) => role === 'node')
     .map(({ name }) => ({
       machine: name,
-      uuid: getDomainUuid(lab, name),
+      uuid: getDomainUuid(name),
       domain: toDomainName(name),
     }));
 

@@ -56,11 +56,16 @@ it('maps the saved RAM privately, and uses the same block name without it', () =
   expect(formatDomain()).toContain("<memballoon model='none'/>");
 });
 
+it('gives a clone the UUID that the VM had when the image was built', () => {
+  const builder = createStubLab('builder', { ports });
+  expect(formatDomain()).toContain(`<uuid>${getSerialChannels(builder).node2?.uuid}</uuid>`);
+});
+
 it('connects a node only to the fence device of its own lab, and storage to none', () => {
   const { uuid = '', socket = '' } = getSerialChannels(lab).node2 ?? {};
   expect(formatDomain()).toContain(`<uuid>${uuid}</uuid>`);
   expect(formatDomain()).toContain(`<source mode='bind' path='${socket}'/>`);
   const other = formatDomain({ owner: createStubLab('other', { ports }) });
-  for (const text of [uuid, socket]) expect(other).not.toContain(text);
+  expect(other).not.toContain(socket);
   expect(formatDomain({ name: 'storage' })).not.toContain("<serial type='unix'>");
 });

@@ -41,14 +41,15 @@ describe('the fence device of a lab', () => {
     rmSync(home, { recursive: true });
   });
 
-  it('has serial channels for the nodes only, with stable UUIDs that are unique to the lab', () => {
+  it('has serial channels for the nodes only, with the same UUIDs in every lab', () => {
     const firstChannels = getSerialChannels(createStubLab('one'));
     expect(Object.keys(firstChannels)).toEqual(['node1', 'node2']);
     expect(getSerialChannels(createStubLab('one'))).toEqual(firstChannels);
     const channels = [firstChannels, getSerialChannels(createStubLab('two'))].flatMap(
       Object.values,
     );
-    expect(new Set(channels.map(({ uuid }) => uuid)).size).toBe(4);
+    expect(new Set(channels.map(({ uuid }) => uuid)).size).toBe(2);
+    expect(new Set(channels.map(({ socket }) => socket)).size).toBe(4);
     for (const { uuid } of channels)
       expect(uuid).toMatch(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/);
   });

@@ -31,6 +31,15 @@ describe('the failover check', () => {
     });
   });
 
+  it('finds swapped plugs even if one node reports no UUID', () => {
+    const json = JSON.stringify(recordedState('swapped-plugs', FAILOVER_FIXTURES));
+    const state = JSON.parse(json.replace(/"output":"[\da-f-]{36}/, '"output":"'));
+    expect(formatVerdict(evaluateCheck(check, state, machines), 'default')).toMatchObject({
+      status: 'failed',
+      evidence: expect.stringContaining('that plug belongs to node'),
+    });
+  });
+
   it('is unknown if its commands have not run', () => {
     expect(evaluateCheck(check, recordedState('quorum-done'), machines)).toMatchObject({
       status: 'unknown',

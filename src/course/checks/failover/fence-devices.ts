@@ -220,8 +220,8 @@ function checkPlugs(
     }
     const uuid = UUID.test(plug) ? plug : (listed[index + 1] ?? '');
     // Not every device lists UUIDs, and not every VM has DMI data.
-    if (![uuid, ...nodesByUuid.keys()].every((text) => UUID.test(text))) continue;
-    const owner = nodesByUuid.get(uuid) ?? 'another VM';
+    const hasAllUuids = [uuid, ...nodesByUuid.keys()].every((text) => UUID.test(text));
+    const owner = nodesByUuid.get(uuid) ?? (hasAllUuids ? 'another VM' : node);
     if (owner !== node)
       return misconfigured(message('failover.wrong-plug', { id, node, plug, owner }));
   }

@@ -25,15 +25,15 @@ import {
 import type { Session } from '../src/app/session/session.ts';
 import { runSolution } from '../src/app/session/solve.ts';
 import { selectLessons } from '../src/app/smoke/sharding.ts';
-import type { LessonCommand } from '../src/course/extract-commands.ts';
+import { flavours as allFlavours, type Flavour } from '../src/course/model/flavours.ts';
+import type { Lesson } from '../src/course/model/lesson.ts';
+import { getPrerequisites } from '../src/course/progress/progress.ts';
+import type { LessonCommand } from '../src/course/text/extract-commands.ts';
 import {
   extractCommands,
   extractCommandsForFlavour,
   findAssumedActiveNode,
-} from '../src/course/extract-commands.ts';
-import { flavours as allFlavours, type Flavour } from '../src/course/flavours.ts';
-import type { Lesson } from '../src/course/lesson.ts';
-import { getPrerequisites } from '../src/course/progress.ts';
+} from '../src/course/text/extract-commands.ts';
 import { mainScript } from '../src/util/paths.ts';
 
 const { positionals, values } = parseArgs({

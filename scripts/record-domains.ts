@@ -9,12 +9,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { accelerators } from '../src/lab/accelerator.ts';
-import { bringUp } from '../src/lab/bring-up/bring-up.ts';
-import { createLabState, writeLab } from '../src/lab/lab.ts';
+import { bringUp } from '../src/lab/lifecycle/bring-up.ts';
+import { destroyLab } from '../src/lab/lifecycle/tear-down.ts';
 import { createProvider } from '../src/lab/providers/index.ts';
 import { runVirsh, toDomainName } from '../src/lab/providers/rootless/libvirt.ts';
-import { destroyLab } from '../src/lab/tear-down.ts';
+import { accelerators } from '../src/lab/state/accelerator.ts';
+import { createLabState, writeLab } from '../src/lab/state/lab.ts';
 import { runLocally as run } from '../src/util/local-runner.ts';
 import { getRootlessVagrantHome, packageRoot } from '../src/util/paths.ts';
 

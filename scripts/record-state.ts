@@ -27,15 +27,15 @@ import { writeFailoverTimes } from '../src/app/smoke/write-failover-times.ts';
 import type { ObserveOptions } from '../src/cluster/collect.ts';
 import { collect } from '../src/cluster/collect.ts';
 import { getRequiredCommands, needsFencingHistory } from '../src/course/checks/index.ts';
-import { flavours } from '../src/course/flavours.ts';
-import { listCourseUnits } from '../src/course/units.ts';
-import { createStubLab, readLab } from '../src/lab/lab.ts';
-import { withLock } from '../src/lab/lock.ts';
-import type { Machine, Shell } from '../src/lab/machine.ts';
+import { flavours } from '../src/course/model/flavours.ts';
+import { listCourseUnits } from '../src/course/model/units.ts';
 import { createProvider } from '../src/lab/providers/index.ts';
 import type { Provider } from '../src/lab/providers/provider.ts';
-import { createSshShell } from '../src/lab/ssh.ts';
+import { createSshShell } from '../src/lab/ssh/ssh.ts';
+import { createStubLab, readLab } from '../src/lab/state/lab.ts';
+import type { Machine, Shell } from '../src/lab/state/machine.ts';
 import { runLocally } from '../src/util/local-runner.ts';
+import { withLock } from '../src/util/lock.ts';
 import { storeRecorded } from '../test/fixtures/recorded.ts';
 
 const { positionals, values } = parseArgs({

@@ -11,7 +11,7 @@ import { type Browser, chromium } from 'playwright-core';
 import { openSession } from '../src/app/session/open.ts';
 import type { Session } from '../src/app/session/session.ts';
 import { runSolution } from '../src/app/session/solve.ts';
-import { getLesson } from '../src/course/pick.ts';
+import { getLesson } from '../src/course/progress/pick.ts';
 import { type HalabTerminal, joinSpans, startHalab } from './terminal/start-halab.ts';
 import { renderSvg } from './terminal/svg.ts';
 

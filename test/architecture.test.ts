@@ -54,7 +54,7 @@ describe('layers', () => {
 
   it('names no machine outside comments, because the topology declares them', () => {
     expect(findMatches(/^(?! *(?:\/?\*|\/\/)).*\b(?:node|lb|web)\d.*/gm, [])).toEqual([]);
-    expect(findMatches(/'storage'/g, ['lab/machine.ts'])).toEqual([]);
+    expect(findMatches(/'storage'/g, ['lab/state/machine.ts'])).toEqual([]);
   });
 
   it('keeps terminal input and output in the CLI layer', () => {
@@ -76,7 +76,7 @@ describe('portability to macOS', () => {
     'lab/providers/vagrant/data-disks.ts',
     'util/linux-processes.ts',
     // Queries the QEMU version for the rootless provider.
-    'app/lifecycle/preflight.ts',
+    'app/session/preflight.ts',
     // These have a fallback for other platforms.
     'util/command-line.ts',
     'util/pressure.ts',

@@ -1,5 +1,5 @@
 import { $ } from 'zx';
-import { readLab } from '../../src/lab/lab.ts';
+import { readLab } from '../../src/lab/state/lab.ts';
 import { mainScript } from '../../src/util/paths.ts';
 import {
   type BenchOptions,

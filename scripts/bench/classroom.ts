@@ -19,8 +19,8 @@ import {
   readClassroomState,
 } from '../../src/classroom/hub/state.ts';
 import { getHubTlsOptions } from '../../src/classroom/seat/tls.ts';
-import { findFreePorts } from '../../src/lab/ports.ts';
-import { defaultTopology } from '../../src/lab/topology.ts';
+import { findFreePorts } from '../../src/lab/ssh/ports.ts';
+import { defaultTopology } from '../../src/lab/state/topology.ts';
 import { getHalabHome, mainScript } from '../../src/util/paths.ts';
 import { waitFor } from '../../src/util/wait.ts';
 import { HubClient } from '../../test/classroom/client.ts';

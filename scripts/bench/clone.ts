@@ -7,14 +7,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { $ } from 'zx';
 import { defaultFlavour } from '../../src/app/images/identity.ts';
-import { ensureHostReady } from '../../src/app/lifecycle/preflight.ts';
 import { bringUpMachines, configureLab } from '../../src/app/lifecycle/up.ts';
+import { ensureHostReady } from '../../src/app/session/preflight.ts';
 import { resetToLessonStart } from '../../src/app/session/reset.ts';
 import { createSession } from '../../src/app/session/session.ts';
-import { getLesson } from '../../src/course/pick.ts';
+import { getLesson } from '../../src/course/progress/pick.ts';
 import { measureImageBytes, readLabImage } from '../../src/lab/image/store.ts';
-import { labExists, readLab } from '../../src/lab/lab.ts';
 import { createProvider } from '../../src/lab/providers/index.ts';
+import { labExists, readLab } from '../../src/lab/state/lab.ts';
 import { readCommandLine } from '../../src/util/command-line.ts';
 import { sumOverFiles } from '../../src/util/disk-usage.ts';
 import { listUserPids, readProcessEnv } from '../../src/util/linux-processes.ts';

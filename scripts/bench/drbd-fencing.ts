@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { runDrill } from '../../src/app/drills/run.ts';
 import { openSession } from '../../src/app/session/open.ts';
 import { runSteps } from '../../src/app/session/solve.ts';
-import { getLesson } from '../../src/course/pick.ts';
+import { getLesson } from '../../src/course/progress/pick.ts';
 import { type BenchOptions, measureAlternately, median } from './measure.ts';
 
 /**

@@ -1,8 +1,8 @@
 // Helpers that the benchmarks share.
 import { $ } from 'zx';
-import type { Lab } from '../../src/lab/lab.ts';
 import { getRootlessInvocation } from '../../src/lab/providers/rootless/vagrant-env.ts';
-import { buildVagrantCommand, getVagrantEnvironment } from '../../src/lab/vagrant.ts';
+import { buildVagrantCommand, getVagrantEnvironment } from '../../src/lab/providers/vagrant-cli.ts';
+import type { Lab } from '../../src/lab/state/lab.ts';
 
 export interface BenchOptions {
   /** The name of the lab, for benchmarks that need one. */

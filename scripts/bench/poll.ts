@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { $ } from 'zx';
 import { openReadOnlySession } from '../../src/app/session/open.ts';
 import { observe } from '../../src/cluster/observe.ts';
-import { listCourseUnits } from '../../src/course/units.ts';
-import { getEventLogFile } from '../../src/lab/event-log.ts';
-import { buildSshCommand } from '../../src/lab/ssh.ts';
+import { listCourseUnits } from '../../src/course/model/units.ts';
+import { buildSshCommand } from '../../src/lab/ssh/ssh.ts';
+import { getEventLogFile } from '../../src/lab/state/event-log.ts';
 import { mainScript } from '../../src/util/paths.ts';
 import { type BenchOptions, measureAlternately, median } from './measure.ts';
 

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { listBuiltInCourses } from '../../src/course/courses.ts';
-import { type Syllabus, type SyllabusSection, syllabi } from '../../src/course/syllabus.ts';
+import { listBuiltInCourses } from '../../src/course/model/courses.ts';
+import { type Syllabus, type SyllabusSection, syllabi } from '../../src/course/model/syllabus.ts';
 import { lessonsDir } from '../../src/util/paths.ts';
 
 /** A task or an exam, with its name in Markdown and its syllabus tags. */
@@ -96,7 +96,7 @@ function renderSyllabus(
 export const renderSyllabusMap = (tasks: readonly Tagged[], exams: readonly Tagged[]): string =>
   `# Syllabus map
 
-<!-- Generated from src/course/syllabi.json and the lessons by: npx vitest run test/docs -u -->
+<!-- Generated from src/course/model/syllabi.json and the lessons by: npx vitest run test/docs -u -->
 
 This page maps three public syllabi to the tasks that practise them. The wording of the objectives
 and the mapping are halab's own, and the publishers have not reviewed them.

@@ -1,5 +1,5 @@
 import { availableParallelism, totalmem } from 'node:os';
-import { createLayout, getMachines, sumMemoryMiB, type Topology } from '../lab/topology.ts';
+import { createLayout, getMachines, sumMemoryMiB, type Topology } from '../lab/state/topology.ts';
 import { ExitCode, HalabError } from '../util/errors.ts';
 import { getFreeBytes } from '../util/free-space.ts';
 import { halabCommand } from '../util/halab-command.ts';

@@ -1,12 +1,12 @@
 import { chmodSync, existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { buildCourseImages } from '../app/images/build-course.ts';
+import { buildCourseImages } from '../app/actions/build-course-images.ts';
 import { defaultFlavour, findImage } from '../app/images/identity.ts';
 import { loadLabCourse } from '../app/session/course-cache.ts';
-import { createCourseStubLab, readCourseTopology } from '../course/course-topology.ts';
-import { getCourseDir } from '../course/courses.ts';
-import { getLesson } from '../course/pick.ts';
-import { defaultTopology } from '../lab/topology.ts';
+import { createCourseStubLab, readCourseTopology } from '../course/load/course-topology.ts';
+import { getCourseDir } from '../course/model/courses.ts';
+import { getLesson } from '../course/progress/pick.ts';
+import { defaultTopology } from '../lab/state/topology.ts';
 import { HalabError, usageError } from '../util/errors.ts';
 import type { Emit } from '../util/events.ts';
 import { DEFAULT_LAB_NAME } from '../util/halab-command.ts';

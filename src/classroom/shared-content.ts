@@ -10,7 +10,7 @@ import {
   symlinkSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { getAddedCoursesDir } from '../course/courses.ts';
+import { getAddedCoursesDir } from '../course/model/courses.ts';
 import { MANIFEST_FILE } from '../lab/image/manifest.ts';
 import { linkOrCopy, listImages, listLabsUsingImage, removeImage } from '../lab/image/store.ts';
 import { getHalabHome, getImagesDir, makeDir } from '../util/paths.ts';

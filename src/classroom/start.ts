@@ -1,12 +1,12 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { assertLessonFitsLab, getLesson } from '../course/pick.ts';
-import { defaultCourse } from '../lab/layout.ts';
-import { withLock } from '../lab/lock.ts';
+import { assertLessonFitsLab, getLesson } from '../course/progress/pick.ts';
+import { defaultCourse } from '../lab/state/layout.ts';
 import { HalabError, usageError } from '../util/errors.ts';
 import type { Emit } from '../util/events.ts';
 import { halabCommand } from '../util/halab-command.ts';
+import { withLock } from '../util/lock.ts';
 import { distDir } from '../util/paths.ts';
 import { runStep } from '../util/step.ts';
 import { type AddressOptions, resolveHubAddress } from './address.ts';

@@ -2,9 +2,13 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Argument, Command, Option } from 'commander';
 import { loadLabCourse } from '../app/session/course-cache.ts';
-import { getCourseDir, listCourses } from '../course/courses.ts';
-import { EXAMS_DIR } from '../course/file-names.ts';
-import { createEmptyProgress, getCurrentLesson, type Progress } from '../course/progress.ts';
+import { getCourseDir, listCourses } from '../course/model/courses.ts';
+import { EXAMS_DIR } from '../course/model/file-names.ts';
+import {
+  createEmptyProgress,
+  getCurrentLesson,
+  type Progress,
+} from '../course/progress/progress.ts';
 import {
   defaultCourse,
   getLabDir,
@@ -12,9 +16,14 @@ import {
   labExists,
   labFiles,
   listLabNames,
-} from '../lab/layout.ts';
-import { defaultLayout, getMachines, type LabLayout, listMachineCounts } from '../lab/topology.ts';
-import { getLabVariables } from '../lab/variables.ts';
+} from '../lab/state/layout.ts';
+import {
+  defaultLayout,
+  getMachines,
+  type LabLayout,
+  listMachineCounts,
+} from '../lab/state/topology.ts';
+import { getLabVariables } from '../lab/state/variables.ts';
 import { DEFAULT_LAB_NAME } from '../util/halab-command.ts';
 import { decodeUtf8, readRegularFile } from '../util/read-file.ts';
 import { loadDefinitions } from './commands/define/index.ts';
@@ -84,7 +93,7 @@ export const completers: Readonly<Record<string, Completer>> = {
   machine: (line) =>
     readMachines(line).map(({ name, role }) => ({ value: name, description: role })),
   machines: async (line) => {
-    const { readCourseTopology } = await import('../course/course-topology.ts');
+    const { readCourseTopology } = await import('../course/load/course-topology.ts');
     const topology = readCourseTopology(getCourseDir(line.options.course ?? defaultCourse));
     return listMachineCounts(topology)
       .toReversed()
@@ -149,7 +158,7 @@ async function loadSelectedCourse(line: ParsedLine): ReturnType<typeof loadLabCo
   const labCourse = state.course ?? defaultCourse;
   const { course = labCourse } = line.options;
   if (course !== labCourse) {
-    const { createCourseStubLab } = await import('../course/course-topology.ts');
+    const { createCourseStubLab } = await import('../course/load/course-topology.ts');
     return loadLabCourse(createCourseStubLab(getSelectedLabName(line), course));
   }
   return loadLabCourse({
@@ -169,7 +178,7 @@ async function completeLessons(line: ParsedLine): Promise<Candidate[]> {
 }
 
 async function completeExams({ options }: ParsedLine): Promise<Candidate[]> {
-  const { listSeededFiles } = await import('../course/seeded-file.ts');
+  const { listSeededFiles } = await import('../course/load/seeded-file.ts');
   const names = (options.course === undefined ? listCourses() : [options.course]).flatMap(
     (course) => listSeededFiles(join(getCourseDir(course), EXAMS_DIR), []),
   );

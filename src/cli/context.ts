@@ -1,5 +1,5 @@
 import { describeActiveFaults } from '../app/session/active-faults.ts';
-import { assertValidLabName, type Lab } from '../lab/lab.ts';
+import { assertValidLabName, type Lab } from '../lab/state/lab.ts';
 import { detectStyle, wrap } from './terminal/style.ts';
 
 /** Options that every command accepts. */

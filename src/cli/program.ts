@@ -35,13 +35,13 @@ export async function runCommandLine(argv: readonly string[], version: string): 
   const dispatch: Dispatch = async (load, global, commandArgs, isCourseCommand) => {
     // Reject an invalid value before the command changes anything.
     getTimeoutScale();
-    const { listCorruptLabs } = await import('../lab/lab.ts');
+    const { listCorruptLabs } = await import('../lab/state/lab.ts');
     if (listCorruptLabs().length > 0) {
-      const { recoverCorruptStates } = await import('../lab/recover-state.ts');
+      const { recoverCorruptStates } = await import('../lab/lifecycle/recover-state.ts');
       for (const note of recoverCorruptStates()) process.stderr.write(`${note}\n`);
     }
     if (isCourseCommand) {
-      const { assertCourseLab } = await import('../app/incidents/incident-lab.ts');
+      const { assertCourseLab } = await import('../app/session/incident-lab.ts');
       assertCourseLab(global.lab);
     }
     const action = (await load()) as unknown as (...args: unknown[]) => Promise<ExitCode>;
@@ -78,7 +78,7 @@ export async function runCommandLine(argv: readonly string[], version: string): 
 async function needsNpmStart(): Promise<boolean> {
   const { npm_lifecycle_event: script, npm_package_name: packageName } = process.env;
   if (script !== 'start' || packageName !== 'halab') return false;
-  const { isHalabCommandAvailable } = await import('../app/cli-installation.ts');
+  const { isHalabCommandAvailable } = await import('../app/actions/cli-installation.ts');
   return !isHalabCommandAvailable();
 }
 
@@ -187,13 +187,13 @@ async function rejectExcessArguments(command: Command): Promise<void> {
   for (let current: Command | null = command; current !== null; current = current.parent)
     commandPath.unshift(current.name());
   if (commandPath.length === 1) {
-    const { appendSuggestion } = await import('../course/suggest.ts');
+    const { appendSuggestion } = await import('../course/model/suggest.ts');
     throw usageError(
       appendSuggestion(`There is no command "${extraArgument}"`, extraArgument, commandNames),
       `${halabCommand(null, '--help')} lists the commands`,
     );
   }
-  const { isLabName, labExists } = await import('../lab/lab.ts');
+  const { isLabName, labExists } = await import('../lab/state/lab.ts');
   throw usageError(
     `Unexpected argument "${extraArgument}" for "${commandPath.join(' ')}". Nothing was changed.`,
     isLabName(extraArgument) && labExists(extraArgument)

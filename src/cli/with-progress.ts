@@ -1,4 +1,4 @@
-import { withEventLog } from '../lab/event-log.ts';
+import { withEventLog } from '../lab/state/event-log.ts';
 import type { Emit } from '../util/events.ts';
 import { createProgressRenderer } from './terminal/progress.ts';
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import type { Machine, Shell } from '../lab/machine.ts';
 import type { FenceEvent } from '../lab/providers/provider.ts';
+import type { Machine, Shell } from '../lab/state/machine.ts';
 import { scaleTimeout } from '../util/timeouts.ts';
 import { buildCollectorScript, type CollectorLimits, STANDARD_UNITS } from './collector-script.ts';
 

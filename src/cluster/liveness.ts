@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Machine, Shell } from '../lab/machine.ts';
+import type { Machine, Shell } from '../lab/state/machine.ts';
 import { loadShellScript } from '../util/shell-script.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { Machine, Shell } from '../lab/machine.ts';
+import type { Machine, Shell } from '../lab/state/machine.ts';
 import { collect, type ObserveOptions } from './collect.ts';
 import { parseObservation } from './parse-observation.ts';
 import type { ClusterState } from './state.ts';

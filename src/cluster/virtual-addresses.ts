@@ -1,4 +1,4 @@
-import type { Link, Machine } from '../lab/machine.ts';
+import type { Link, Machine } from '../lab/state/machine.ts';
 import type { ClusterState } from './state.ts';
 
 /** Every network of a lab has a prefix length of 24. */

@@ -1,12 +1,12 @@
 import * as z from 'zod/mini';
-import { renderReportPage } from '../app/exams/report-page.ts';
-import type { IncidentActions } from '../app/incident-actions.ts';
-import { assertCourseLab } from '../app/incidents/incident-lab.ts';
-import type { LabActions } from '../app/lab-actions.ts';
+import type { IncidentActions } from '../app/actions/incident-actions.ts';
+import type { LabActions } from '../app/actions/lab-actions.ts';
 import { messages } from '../app/live/messages.ts';
-import { flavours } from '../course/flavours.ts';
-import { levels } from '../course/incidents/levels.ts';
-import type { Lesson, Task } from '../course/lesson.ts';
+import { renderReportPage } from '../app/live/report-page.ts';
+import { assertCourseLab } from '../app/session/incident-lab.ts';
+import { levels } from '../course/load/incidents/levels.ts';
+import { flavours } from '../course/model/flavours.ts';
+import type { Lesson, Task } from '../course/model/lesson.ts';
 import {
   assertLessonFitsLab,
   assertLessonStarted,
@@ -14,7 +14,7 @@ import {
   pickDrill,
   pickLesson,
   pickTask,
-} from '../course/pick.ts';
+} from '../course/progress/pick.ts';
 import { ExitCode, HalabError, usageError } from '../util/errors.ts';
 import type { Emit } from '../util/events.ts';
 import { halabCommand } from '../util/halab-command.ts';

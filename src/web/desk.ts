@@ -1,14 +1,14 @@
 import { upgradeWebSocket } from '@hono/node-server';
 import { Hono } from 'hono';
 import type { WebSocket } from 'ws';
-import type { IncidentActions } from '../app/incident-actions.ts';
-import type { LabActions } from '../app/lab-actions.ts';
+import type { IncidentActions } from '../app/actions/incident-actions.ts';
+import type { LabActions } from '../app/actions/lab-actions.ts';
 import type { LabView } from '../app/live/lab-view.ts';
 import type { Watcher } from '../app/live/leader-election.ts';
 import { messages } from '../app/live/messages.ts';
 import type { CourseState } from '../app/session/course-state.ts';
-import type { Lab } from '../lab/lab.ts';
-import type { Shell } from '../lab/machine.ts';
+import type { Lab } from '../lab/state/lab.ts';
+import type { Shell } from '../lab/state/machine.ts';
 import { HalabError } from '../util/errors.ts';
 import { wasStartedByNpm } from '../util/halab-command.ts';
 import { ActionRunner, isActionName, ServerBusyError } from './actions.ts';

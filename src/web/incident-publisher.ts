@@ -1,4 +1,4 @@
-import type { IncidentActions } from '../app/incident-actions.ts';
+import type { IncidentActions } from '../app/actions/incident-actions.ts';
 import type { Broadcaster } from './broadcaster.ts';
 import type { IncidentsView, ServerMessage } from './protocol.ts';
 import { buildErrorView } from './views.ts';

@@ -1,10 +1,10 @@
-import { createLabActions } from '../app/create-lab-actions.ts';
-import { createIncidentActions } from '../app/incident-actions.ts';
+import { createLabActions } from '../app/actions/create-lab-actions.ts';
+import { createIncidentActions } from '../app/actions/incident-actions.ts';
 import { createWatcher } from '../app/live/leader-election.ts';
 import { readOnlyDeps } from '../app/live/poller.ts';
 import { openCourseState } from '../app/session/course-state.ts';
 import { defaultSessionDeps, type SessionDeps } from '../app/session/session.ts';
-import { readLab } from '../lab/lab.ts';
+import { readLab } from '../lab/state/lab.ts';
 import type { DeskOptions } from './desk.ts';
 
 /** External dependencies of a desk. Tests replace them with an in-memory lab. */

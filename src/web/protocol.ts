@@ -1,12 +1,12 @@
+import type { RepairResult } from '../app/actions/incident-actions.ts';
 import type { DrillResult } from '../app/drills/run.ts';
 import type { ExamSummary, ExamView } from '../app/exams/views.ts';
-import type { RepairResult } from '../app/incident-actions.ts';
 import type { AttemptView, TicketSummary } from '../app/incidents/views.ts';
 import type { LabView } from '../app/live/lab-view.ts';
 import type { FormattedVerdict } from '../course/checks/verdict.ts';
-import type { Flavour } from '../course/flavours.ts';
-import type { Level } from '../course/incidents/levels.ts';
-import type { LessonStatus } from '../course/progress.ts';
+import type { Level } from '../course/load/incidents/levels.ts';
+import type { Flavour } from '../course/model/flavours.ts';
+import type { LessonStatus } from '../course/progress/progress.ts';
 
 // The API between the web UI's server and its page. This file contains only types, because the page
 // imports it too. All paths are relative to the secret base path (see auth.ts).

@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import type { Lab } from '../lab/lab.ts';
-import type { Shell } from '../lab/machine.ts';
-import { buildSshCommand, describeSshError, getInteractiveSshOptions } from '../lab/ssh.ts';
+import { buildSshCommand, describeSshError, getInteractiveSshOptions } from '../lab/ssh/ssh.ts';
+import type { Lab } from '../lab/state/lab.ts';
+import type { Shell } from '../lab/state/machine.ts';
 import { onAbort } from '../util/interruption.ts';
 import { shellQuote } from '../util/quote.ts';
 import { loadShellScript } from '../util/shell-script.ts';

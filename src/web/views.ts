@@ -1,15 +1,15 @@
 import { getPhaseSegments } from '../app/drills/timeline.ts';
 import { drawOutage, type MeasuredOutage } from '../app/live/drill-timeline.ts';
 import { messages } from '../app/live/messages.ts';
-import { flavours, hasCommonSolution } from '../course/flavours.ts';
-import type { Course, Lesson, Task } from '../course/lesson.ts';
+import { flavours, hasCommonSolution } from '../course/model/flavours.ts';
+import type { Course, Lesson, Task } from '../course/model/lesson.ts';
 import {
   countHintsShown,
   getCurrentLesson,
   getLessonStatus,
   isTaskDone,
   type Progress,
-} from '../course/progress.ts';
+} from '../course/progress/progress.ts';
 import { ExitCode, explainFileSystemError, HalabError } from '../util/errors.ts';
 import type { WorkEvent } from '../util/events.ts';
 import type {

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import type { BoardRow } from '../../src/classroom/protocol.ts';
-import { findFreePorts } from '../../src/lab/ports.ts';
+import { findFreePorts } from '../../src/lab/ssh/ports.ts';
 import { getProcessIdentity } from '../../src/util/process.ts';
 import { until } from '../support/wait.ts';
 import { EventSubscriber, TerminalClient } from '../web/client.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import Provider from 'oidc-provider';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { discoverProvider } from '../../src/classroom/hub/oidc.ts';
-import { findFreePorts } from '../../src/lab/ports.ts';
+import { findFreePorts } from '../../src/lab/ssh/ports.ts';
 import { HostileSeat } from './hostile-seat.ts';
 import { TestHub } from './test-hub.ts';
 

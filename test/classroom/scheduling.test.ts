@@ -26,7 +26,7 @@ import {
   UNFINISHED_EXAM,
   type Work,
 } from '../../src/classroom/seat/protocol.ts';
-import { defaultTopology } from '../../src/lab/topology.ts';
+import { defaultTopology } from '../../src/lab/state/topology.ts';
 
 const state = createClassroomState({
   id: 'test',

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { createLogger } from '../../src/classroom/log.ts';
 import { startSeatServer } from '../../src/classroom/seat/server.ts';
-import { labExists, writeLab } from '../../src/lab/lab.ts';
+import { labExists, writeLab } from '../../src/lab/state/lab.ts';
 import { getHalabHome } from '../../src/util/paths.ts';
 import { tryReadText } from '../../src/util/read-file.ts';
 import { createInMemoryLab } from '../support/in-memory-lab.ts';

@@ -14,7 +14,7 @@ import {
   getSharedDir,
 } from '../../src/classroom/spawners/local.ts';
 import type { Spawner } from '../../src/classroom/spawners/spawner.ts';
-import { findFreePorts } from '../../src/lab/ports.ts';
+import { findFreePorts } from '../../src/lab/ssh/ports.ts';
 import { buildPrograms } from '../support/build-programs.ts';
 import { shareCourseCache } from '../support/global-setup.ts';
 import { writeFakeSsh } from '../web/in-memory-server.ts';

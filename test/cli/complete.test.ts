@@ -7,8 +7,8 @@ import { openCourseState } from '../../src/app/session/course-state.ts';
 import { loadAllDefinitions } from '../../src/cli/commands/define/index.ts';
 import { complete, completers } from '../../src/cli/complete.ts';
 import { buildProgram } from '../../src/cli/program.ts';
-import { markLessonEntered } from '../../src/course/progress.ts';
-import { createLabState, getLabDir, writeLab } from '../../src/lab/lab.ts';
+import { markLessonEntered } from '../../src/course/progress/progress.ts';
+import { createLabState, getLabDir, writeLab } from '../../src/lab/state/lab.ts';
 import { shareCourseCache } from '../support/global-setup.ts';
 
 /** Returns the values that completion offers at the end of a command line. */

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createLabState, getLabDir, writeLab } from '../../src/lab/lab.ts';
+import { createLabState, getLabDir, writeLab } from '../../src/lab/state/lab.ts';
 import { buildPrograms } from '../support/build-programs.ts';
 import { createIsolatedHalab, type IsolatedHalab } from './isolated-halab.ts';
 

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createLabState, labFiles, readLab, writeLab } from '../../src/lab/lab.ts';
+import { createLabState, labFiles, readLab, writeLab } from '../../src/lab/state/lab.ts';
 import { writeFakeExecutable } from '../support/fake-executable.ts';
 import { createIsolatedHalab, type IsolatedHalab } from './isolated-halab.ts';
 

@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { loadAllDefinitions, loadDefinitions } from '../../src/cli/commands/define/index.ts';
 import { buildProgram, runCommandLine } from '../../src/cli/program.ts';
-import { createLabState, getLabDir, writeLab } from '../../src/lab/lab.ts';
+import { createLabState, getLabDir, writeLab } from '../../src/lab/state/lab.ts';
 import { HalabError } from '../../src/util/errors.ts';
 
 /** Lists the leaf commands below a command. */

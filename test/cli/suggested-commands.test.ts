@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { offerCliInstall } from '../../src/app/cli-installation.ts';
-import { createLabState, writeLab } from '../../src/lab/lab.ts';
+import { offerCliInstall } from '../../src/app/actions/cli-installation.ts';
+import { createLabState, writeLab } from '../../src/lab/state/lab.ts';
 import { setStartedByNpm } from '../../src/util/halab-command.ts';
 import { writeFakeExecutable } from '../support/fake-executable.ts';
 import { createIsolatedHalab, type IsolatedHalab } from './isolated-halab.ts';

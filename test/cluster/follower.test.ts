@@ -6,7 +6,7 @@ import { parseObservation } from '../../src/cluster/parse-observation.ts';
 import type { ClusterState } from '../../src/cluster/state.ts';
 import { findCommonMistakes } from '../../src/course/checks/common-mistakes.ts';
 import { evaluateCheck } from '../../src/course/checks/index.ts';
-import type { Shell } from '../../src/lab/machine.ts';
+import type { Shell } from '../../src/lab/state/machine.ts';
 import { courseChecks } from '../fixtures/course.ts';
 import { machines, recordedNames, recordedRaw, recordedState } from '../fixtures/load.ts';
 

@@ -5,7 +5,7 @@ import {
   parseLiveness,
   readLiveness,
 } from '../../src/cluster/liveness.ts';
-import type { Machine, Shell } from '../../src/lab/machine.ts';
+import type { Machine, Shell } from '../../src/lab/state/machine.ts';
 import { machines } from '../fixtures/load.ts';
 
 /** Output of corosync-cmapctl 3.1.9 on a node, without most of the unused statistics. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { observe } from '../../src/cluster/observe.ts';
 import { parseObservation } from '../../src/cluster/parse-observation.ts';
 import type { ReachableMachine } from '../../src/cluster/state.ts';
-import type { Machine, Shell, ShellResult } from '../../src/lab/machine.ts';
+import type { Machine, Shell, ShellResult } from '../../src/lab/state/machine.ts';
 import { machines, recordedRaw } from '../fixtures/load.ts';
 
 const shellResult = (overrides: Partial<ShellResult>): ShellResult => ({

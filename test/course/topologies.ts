@@ -1,4 +1,4 @@
-import type { Topology } from '../../src/lab/topology.ts';
+import type { Topology } from '../../src/lab/state/topology.ts';
 
 /** Three nodes, each with two interfaces on its second network, and a storage machine. */
 export const threeNodes: Topology = {

@@ -10,7 +10,7 @@ import {
   syllabi,
   syllabusTags,
   syllabusTagsSchema,
-} from '../../src/course/syllabus.ts';
+} from '../../src/course/model/syllabus.ts';
 
 const tasks = listTasks();
 const exams = listExams();

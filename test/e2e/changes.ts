@@ -17,8 +17,8 @@ import { runSteps } from '../../src/app/session/solve.ts';
 import { observe } from '../../src/cluster/observe.ts';
 import { buildWaitForJoinScript } from '../../src/cluster/stacks/pacemaker/wait-idle.ts';
 import type { ReachableMachine } from '../../src/cluster/state.ts';
-import { getLesson } from '../../src/course/pick.ts';
-import { getPrerequisites } from '../../src/course/progress.ts';
+import { getLesson } from '../../src/course/progress/pick.ts';
+import { getPrerequisites } from '../../src/course/progress/progress.ts';
 import { mainScript } from '../../src/util/paths.ts';
 
 const { values } = parseArgs({ options: { lab: { type: 'string' } } });

@@ -12,9 +12,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { $ } from 'zx';
-import type { Lesson, Task } from '../../src/course/lesson.ts';
-import { loadCourse } from '../../src/course/load.ts';
-import { createStubLab } from '../../src/lab/lab.ts';
+import { loadCourse } from '../../src/course/load/load.ts';
+import type { Lesson, Task } from '../../src/course/model/lesson.ts';
+import { createStubLab } from '../../src/lab/state/lab.ts';
 import { mainScript } from '../../src/util/paths.ts';
 import { log } from './log.ts';
 

@@ -21,7 +21,7 @@ import { openSession } from '../../src/app/session/open.ts';
 import { auditCluster } from '../../src/cluster/audit/audit.ts';
 import { listImageFiles, MANIFEST_FILE } from '../../src/lab/image/manifest.ts';
 import { listImages, readLabImage } from '../../src/lab/image/store.ts';
-import { labFiles, readLab } from '../../src/lab/lab.ts';
+import { labFiles, readLab } from '../../src/lab/state/lab.ts';
 import { readCommandLine } from '../../src/util/command-line.ts';
 import { hashFile } from '../../src/util/hash-file.ts';
 import { listUserPids, readProcessEnv } from '../../src/util/linux-processes.ts';

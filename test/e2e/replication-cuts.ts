@@ -10,7 +10,7 @@ import { parseArgs } from 'node:util';
 import { runDrill } from '../../src/app/drills/run.ts';
 import { openSession } from '../../src/app/session/open.ts';
 import { formatVerdictLines } from '../../src/app/smoke/expectations.ts';
-import { getLesson } from '../../src/course/pick.ts';
+import { getLesson } from '../../src/course/progress/pick.ts';
 
 /** DRBD notices the cut within about 10 seconds (ping-int). */
 const DELAYS_SECONDS = [2, 6, 8, 10, 11, 12, 14, 16, 20, 25];

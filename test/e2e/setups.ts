@@ -15,7 +15,7 @@ import { evaluateTask } from '../../src/app/session/check.ts';
 import { openSession } from '../../src/app/session/open.ts';
 import { runSteps } from '../../src/app/session/solve.ts';
 import { waitUntilTaskSolved } from '../../src/app/smoke/expectations.ts';
-import { getLesson } from '../../src/course/pick.ts';
+import { getLesson } from '../../src/course/progress/pick.ts';
 import { log } from './log.ts';
 
 const stepsSchema = z.array(z.strictObject({ on: z.array(z.string()), run: z.string() }));

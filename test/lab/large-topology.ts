@@ -1,4 +1,4 @@
-import type { Topology } from '../../src/lab/topology.ts';
+import type { Topology } from '../../src/lab/state/topology.ts';
 
 /** A topology that uses every feature: several networks, a second interface, disks and memory. */
 export const largeTopology: Topology = {

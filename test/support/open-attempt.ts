@@ -1,5 +1,5 @@
-import { updateAttemptFile } from '../../src/app/incidents/attempt-file.ts';
-import { readLab } from '../../src/lab/lab.ts';
+import { updateAttemptFile } from '../../src/app/attempts/attempt-file.ts';
+import { readLab } from '../../src/lab/state/lab.ts';
 
 /** Records an open attempt at a built-in incident, without planting its cause. */
 export function recordOpenAttempt(labName: string, incident = 'leftover-ban'): void {

@@ -20,7 +20,7 @@ vi.mock('node:timers/promises', () => ({
 vi.mock('../../src/app/images/context.ts', () => ({
   createImageContext: (options: object) => ({ ...world.context, ...options }),
 }));
-vi.mock('../../src/app/lifecycle/preflight.ts', () => ({ ensureHostReady: async () => {} }));
+vi.mock('../../src/app/session/preflight.ts', () => ({ ensureHostReady: async () => {} }));
 vi.mock('../../src/cluster/observe.ts', async (importOriginal) => {
   const original = await importOriginal<{ observe: typeof observe }>();
   return {

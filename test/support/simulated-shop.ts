@@ -4,7 +4,7 @@ import { afterEach, beforeEach, vi } from 'vitest';
 import { CLIENT_LOG } from '../../src/app/incidents/client.ts';
 import { defaultSessionDeps } from '../../src/app/session/session.ts';
 import type { ClusterState } from '../../src/cluster/state.ts';
-import { getAddedCoursesDir } from '../../src/course/courses.ts';
+import { getAddedCoursesDir } from '../../src/course/model/courses.ts';
 import type { Emit } from '../../src/util/events.ts';
 import { createImageLab, type ImageLab } from '../app/images/in-memory-images.ts';
 import { shopDir } from '../fixtures/shop.ts';

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { createLabActions } from '../../src/app/create-lab-actions.ts';
+import { createLabActions } from '../../src/app/actions/create-lab-actions.ts';
 import { openCourseState } from '../../src/app/session/course-state.ts';
-import { withLock } from '../../src/lab/lock.ts';
 import { HalabError } from '../../src/util/errors.ts';
+import { withLock } from '../../src/util/lock.ts';
 import { ActionRunner } from '../../src/web/actions.ts';
 import { until } from '../support/wait.ts';
 import { EventSubscriber, TestClient } from './client.ts';

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { renderLabView } from '../../src/cli/terminal/lab-view.ts';
 import { detectStyle } from '../../src/cli/terminal/style.ts';
-import { updateLab } from '../../src/lab/lab.ts';
-import { withLock } from '../../src/lab/lock.ts';
+import { updateLab } from '../../src/lab/state/lab.ts';
+import { withLock } from '../../src/util/lock.ts';
 import { recordOpenAttempt } from '../support/open-attempt.ts';
 import { until } from '../support/wait.ts';
 import { EventSubscriber, TestClient } from './client.ts';

@@ -1,6 +1,10 @@
 import { expect, it } from 'vitest';
-import type { Drill, Lesson } from '../../src/course/lesson.ts';
-import { createEmptyProgress, markDrillPassed, type Progress } from '../../src/course/progress.ts';
+import type { Drill, Lesson } from '../../src/course/model/lesson.ts';
+import {
+  createEmptyProgress,
+  markDrillPassed,
+  type Progress,
+} from '../../src/course/progress/progress.ts';
 import { buildLessonView, buildTimelineView } from '../../src/web/views.ts';
 import { heartbeatCourse } from '../app/live/view-builder.ts';
 import { recordedOutage } from '../fixtures/outage.ts';

@@ -1,10 +1,10 @@
 import type { ClusterState, ReachableMachine } from '../../cluster/state.ts';
 import type { Finding } from '../../lab/host/findings.ts';
-import type { Machine } from '../../lab/machine.ts';
 import type { PowerState } from '../../lab/providers/provider.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { incidentCommand } from '../incidents/incident-lab.ts';
 import { buildLinkViews } from '../live/links.ts';
+import { incidentCommand } from '../session/incident-lab.ts';
 import type { UnreadableVitals, Vitals } from './vitals.ts';
 
 /** The facts about a lab that `diagnoseLabFacts` examines. */

@@ -11,8 +11,8 @@ import {
 import { getReachableMachines } from '../../course/checks/machines.ts';
 import { formatVerdict } from '../../course/checks/verdict.ts';
 import type { Finding } from '../../lab/host/findings.ts';
-import type { Lab } from '../../lab/lab.ts';
-import type { Machine, Shell } from '../../lab/machine.ts';
+import type { Lab } from '../../lab/state/lab.ts';
+import type { Machine, Shell } from '../../lab/state/machine.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 
 const check = { failover: {} };

@@ -1,4 +1,4 @@
-import type { Machine, Shell } from '../../lab/machine.ts';
+import type { Machine, Shell } from '../../lab/state/machine.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 
 /** The basic resources that a machine needs for the course. */

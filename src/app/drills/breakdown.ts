@@ -1,6 +1,6 @@
 import { clusterUnits, stacks } from '../../cluster/stacks/index.ts';
 import type { LoggedPhase } from '../../cluster/stacks/stack.ts';
-import type { Shell } from '../../lab/machine.ts';
+import type { Shell } from '../../lab/state/machine.ts';
 import type { OutageBreakdown } from '../../util/events.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 

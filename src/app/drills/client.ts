@@ -1,8 +1,8 @@
 import { defineMessages, type Message } from '../../course/checks/messages.ts';
 import { failed, passed, type Verdict } from '../../course/checks/verdict.ts';
-import type { Drill, OutageSpec } from '../../course/lesson.ts';
-import type { Lab } from '../../lab/lab.ts';
-import type { Machine } from '../../lab/machine.ts';
+import type { Drill, OutageSpec } from '../../course/model/lesson.ts';
+import type { Lab } from '../../lab/state/lab.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import type { Emit, OutageBreakdown } from '../../util/events.ts';
 import type { ReportProgress } from '../../util/step.ts';
 import { waitFor } from '../../util/wait.ts';

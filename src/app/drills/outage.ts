@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import type { OutageSpec } from '../../course/lesson.ts';
-import type { Shell } from '../../lab/machine.ts';
+import type { OutageSpec } from '../../course/model/lesson.ts';
+import type { Shell } from '../../lab/state/machine.ts';
 import { HalabError } from '../../util/errors.ts';
 import type { SampleInterval } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';

@@ -1,6 +1,6 @@
-import type { Drill, Lesson } from '../../course/lesson.ts';
-import { markDrillPassed } from '../../course/progress.ts';
-import { withLock } from '../../lab/lock.ts';
+import type { Drill, Lesson } from '../../course/model/lesson.ts';
+import { markDrillPassed } from '../../course/progress/progress.ts';
+import { withLock } from '../../util/lock.ts';
 import type { Session } from '../session/session.ts';
 import { type DrillOptions, type DrillResult, runDrill } from './run.ts';
 

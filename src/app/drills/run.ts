@@ -5,9 +5,9 @@ import { defineMessages, formatMessage, type Message } from '../../course/checks
 import { type FormattedVerdict, formatVerdict, isPassed } from '../../course/checks/verdict.ts';
 import { getSupportedFault, injectFault } from '../../course/faults/inject.ts';
 import { revertDrillFaults } from '../../course/faults/revert.ts';
-import type { Drill } from '../../course/lesson.ts';
-import { logEvent } from '../../lab/event-log.ts';
-import type { Lab } from '../../lab/lab.ts';
+import type { Drill } from '../../course/model/lesson.ts';
+import { logEvent } from '../../lab/state/event-log.ts';
+import type { Lab } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit, OutageBreakdown } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';

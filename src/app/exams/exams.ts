@@ -1,19 +1,25 @@
 import { randomInt } from 'node:crypto';
-import { type Exam, listCriteria } from '../../course/exams/exam.ts';
-import type { Incident } from '../../course/incidents/incident.ts';
-import { appendSuggestion } from '../../course/suggest.ts';
-import { readLab, readLabOrStub } from '../../lab/lab.ts';
-import { withLock } from '../../lab/lock.ts';
-import { findClientMachine } from '../../lab/topology.ts';
+import { type Exam, listCriteria } from '../../course/load/exams/exam.ts';
+import type { Incident } from '../../course/load/incidents/incident.ts';
+import { appendSuggestion } from '../../course/model/suggest.ts';
+import { readLab, readLabOrStub } from '../../lab/state/lab.ts';
+import { findClientMachine } from '../../lab/state/topology.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
+import { withLock } from '../../util/lock.ts';
 import { runStep } from '../../util/step.ts';
-import { assertNoOpenExam, readAttemptFile, updateAttemptFile } from '../incidents/attempt-file.ts';
-import { loadCatalog, loadExamCatalog, planLabFor } from '../incidents/catalog.ts';
+import { assertNoOpenExam, readAttemptFile, updateAttemptFile } from '../attempts/attempt-file.ts';
+import { loadCatalog, loadExamCatalog, planLabFor } from '../attempts/catalog.ts';
+import {
+  createExamAttempt,
+  type ExamAttempt,
+  type ExamPart,
+  findCurrentPartIndex,
+  getRemainingSeconds,
+} from '../attempts/exam-attempt.ts';
 import { isClientRunning } from '../incidents/client.ts';
-import { examCommand } from '../incidents/incident-lab.ts';
 import {
   describeExamStart,
   ensureIncidentLab,
@@ -24,15 +30,9 @@ import {
 } from '../incidents/prepare.ts';
 import { assertDiskSpaceForCheckpoint } from '../session/checkpoint-file.ts';
 import { restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
+import { examCommand } from '../session/incident-lab.ts';
 import { openSession, openSessionWithoutRecovery } from '../session/open.ts';
 import type { Session } from '../session/session.ts';
-import {
-  createExamAttempt,
-  type ExamAttempt,
-  type ExamPart,
-  findCurrentPartIndex,
-  getRemainingSeconds,
-} from './exam-attempt.ts';
 import { gradeCluster, gradeIncident } from './grade.ts';
 
 // What a learner does with an exam: start it, submit each part, or give up. Each step is recorded

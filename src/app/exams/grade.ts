@@ -1,16 +1,16 @@
 import { isExpensiveCheck } from '../../course/checks/index.ts';
 import { type FormattedVerdict, findWorst, isPassed } from '../../course/checks/verdict.ts';
-import type { Criterion } from '../../course/exams/exam.ts';
-import type { Incident } from '../../course/incidents/incident.ts';
-import { waitUntilOff } from '../../lab/tear-down.ts';
+import type { Criterion } from '../../course/load/exams/exam.ts';
+import type { Incident } from '../../course/load/incidents/incident.ts';
+import { waitUntilOff } from '../../lab/lifecycle/tear-down.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
 import { waitFor } from '../../util/wait.ts';
+import type { CriterionResult } from '../attempts/exam-attempt.ts';
 import { inspectRepair, runTestsOrExplain } from '../incidents/grade.ts';
 import type { Grade } from '../incidents/requirements.ts';
 import { evaluateChecks, powerOff, waitWhileBusy } from '../incidents/steps.ts';
 import type { Session } from '../session/session.ts';
-import type { CriterionResult } from './exam-attempt.ts';
 
 // Grades the parts of an exam. The grading disturbs the cluster, and does not put it back.
 

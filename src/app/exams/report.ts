@@ -1,6 +1,6 @@
-import type { Lesson } from '../../course/lesson.ts';
+import type { Lesson } from '../../course/model/lesson.ts';
 import { formatDuration } from '../../util/time-format.ts';
-import { type ExamAttempt, type ExamPart, getRemainingSeconds } from './exam-attempt.ts';
+import { type ExamAttempt, type ExamPart, getRemainingSeconds } from '../attempts/exam-attempt.ts';
 
 /** The time after the deadline in which a submission still counts as punctual. */
 const GRACE_SECONDS = 120;

@@ -1,8 +1,12 @@
-import type { Exam } from '../../course/exams/exam.ts';
-import { readLab, readLabOrStub } from '../../lab/lab.ts';
-import { loadCourseFor, loadExamCatalog } from '../incidents/catalog.ts';
+import type { Exam } from '../../course/load/exams/exam.ts';
+import { readLab, readLabOrStub } from '../../lab/state/lab.ts';
+import { loadCourseFor, loadExamCatalog } from '../attempts/catalog.ts';
+import {
+  type ExamAttempt,
+  findCurrentPartIndex,
+  getRemainingSeconds,
+} from '../attempts/exam-attempt.ts';
 import { formatTicket } from '../incidents/views.ts';
-import { type ExamAttempt, findCurrentPartIndex, getRemainingSeconds } from './exam-attempt.ts';
 import { loadPartContent } from './exams.ts';
 import { buildExamReport, type ExamReport } from './report.ts';
 

@@ -1,13 +1,13 @@
 import { rmSync } from 'node:fs';
-import { prepareClone } from '../../lab/bring-up/bring-up.ts';
 import {
   assertImageIntact,
   createDamagedImageError,
   type Image,
   linkImage,
 } from '../../lab/image/store.ts';
-import { type Lab, labFiles, readLab } from '../../lab/lab.ts';
-import { removeMachines } from '../../lab/tear-down.ts';
+import { prepareClone } from '../../lab/lifecycle/bring-up.ts';
+import { removeMachines } from '../../lab/lifecycle/tear-down.ts';
+import { type Lab, labFiles, readLab } from '../../lab/state/lab.ts';
 import { runStep } from '../../util/step.ts';
 import { restoreSnapshots } from '../session/checkpoints.ts';
 import { readImageHealth } from '../session/image-health.ts';

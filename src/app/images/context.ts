@@ -1,7 +1,7 @@
-import { type BringUpOptions, defaultLabDeps, type LabDeps } from '../../lab/bring-up/step.ts';
+import { type BringUpOptions, defaultLabDeps, type LabDeps } from '../../lab/lifecycle/step.ts';
 import type { Emit } from '../../util/events.ts';
 import { runLocally } from '../../util/local-runner.ts';
-import { findAccelerator } from '../lifecycle/preflight.ts';
+import { findAccelerator } from '../session/preflight.ts';
 import { defaultSessionDeps, type SessionDeps } from '../session/session.ts';
 
 /** The options and external dependencies of building and cloning images. Tests pass fakes. */

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Flavour } from '../../course/flavours.ts';
-import type { Course, Lesson } from '../../course/lesson.ts';
-import { getPrerequisites } from '../../course/progress.ts';
+import type { Flavour } from '../../course/model/flavours.ts';
+import type { Course, Lesson } from '../../course/model/lesson.ts';
+import { getPrerequisites } from '../../course/progress/progress.ts';
 import { getCourseBox } from '../../lab/box/box.ts';
 import { IMAGE_FORMAT } from '../../lab/image/manifest.ts';
 import { type Image, listImages } from '../../lab/image/store.ts';
-import type { Lab } from '../../lab/lab.ts';
+import type { Lab } from '../../lab/state/lab.ts';
 import { vagrantDir } from '../../util/paths.ts';
 import { getLessonCheckpointName } from '../session/checkpoint-file.ts';
 import { findResetRoute } from '../session/reset-route.ts';

@@ -1,7 +1,7 @@
-import type { Flavour } from '../../course/flavours.ts';
-import type { Lesson } from '../../course/lesson.ts';
-import { ensureBox } from '../../lab/bring-up/box.ts';
-import { type Lab, readLab, updateLab } from '../../lab/lab.ts';
+import type { Flavour } from '../../course/model/flavours.ts';
+import type { Lesson } from '../../course/model/lesson.ts';
+import { ensureBox } from '../../lab/lifecycle/box.ts';
+import { type Lab, readLab, updateLab } from '../../lab/state/lab.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { getLessonCheckpointName, writeCheckpointFile } from '../session/checkpoint-file.ts';
 import { readImageHealth } from '../session/image-health.ts';

@@ -1,31 +1,31 @@
 import { randomInt } from 'node:crypto';
-import type { Incident } from '../../course/incidents/incident.ts';
+import type { Incident } from '../../course/load/incidents/incident.ts';
 import {
   filterIncidents,
   findUnsolvedSeed,
   getIncidentKey,
   type IncidentFilter,
   pickIncident,
-} from '../../course/incidents/select.ts';
-import type { Lab } from '../../lab/lab.ts';
-import { readLabOrStub } from '../../lab/lab.ts';
-import { defaultCourse } from '../../lab/layout.ts';
-import { withLock } from '../../lab/lock.ts';
+} from '../../course/progress/select-incident.ts';
+import type { Lab } from '../../lab/state/lab.ts';
+import { readLabOrStub } from '../../lab/state/lab.ts';
+import { defaultCourse } from '../../lab/state/layout.ts';
 import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
-import { openSession } from '../session/open.ts';
-import { defaultSessionDeps } from '../session/session.ts';
+import { withLock } from '../../util/lock.ts';
 import {
   type Attempt,
   assertNoOpenExam,
   readAttemptFile,
   updateAttemptFile,
-} from './attempt-file.ts';
-import { loadCatalog } from './catalog.ts';
+} from '../attempts/attempt-file.ts';
+import { loadCatalog } from '../attempts/catalog.ts';
+import { incidentCommand } from '../session/incident-lab.ts';
+import { openSession } from '../session/open.ts';
+import { defaultSessionDeps } from '../session/session.ts';
 import { type ClientReport, readClientReport } from './client.ts';
 import type { GradingOptions } from './failover-tests.ts';
 import { inspectRepair, testRepair } from './grade.ts';
-import { incidentCommand } from './incident-lab.ts';
 import { ensureIncidentLab, type PrepareOptions, prepareIncident } from './prepare.ts';
 import type { Grade } from './requirements.ts';
 

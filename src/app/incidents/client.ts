@@ -1,7 +1,7 @@
 import type { CheckSpec } from '../../course/checks/index.ts';
-import type { IncidentCluster } from '../../course/incidents/incident.ts';
-import type { SolutionStep } from '../../course/lesson.ts';
-import type { Shell } from '../../lab/machine.ts';
+import type { IncidentCluster } from '../../course/load/incidents/incident.ts';
+import type { SolutionStep } from '../../course/model/lesson.ts';
+import type { Shell } from '../../lab/state/machine.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 
 // A client outside the cluster writes a record to the service every two seconds. Its log shows whether

@@ -1,5 +1,5 @@
-import type { Incident } from '../../course/incidents/incident.ts';
-import { readLab, updateLab } from '../../lab/lab.ts';
+import type { Incident } from '../../course/load/incidents/incident.ts';
+import { readLab, updateLab } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
 import { runStep } from '../../util/step.ts';

@@ -1,17 +1,18 @@
 import { isDeepStrictEqual } from 'node:util';
 import { resolveMachineNames } from '../../course/checks/machines.ts';
 import { isPassed } from '../../course/checks/verdict.ts';
-import type { Exam } from '../../course/exams/exam.ts';
-import { EXAMS_DIR, INCIDENTS_DIR } from '../../course/file-names.ts';
-import type { Incident } from '../../course/incidents/incident.ts';
-import type { Course, Lesson } from '../../course/lesson.ts';
+import type { Exam } from '../../course/load/exams/exam.ts';
+import type { Incident } from '../../course/load/incidents/incident.ts';
+import { EXAMS_DIR, INCIDENTS_DIR } from '../../course/model/file-names.ts';
+import type { Course, Lesson } from '../../course/model/lesson.ts';
 import { readLabImage } from '../../lab/image/store.ts';
-import { type Lab, labExists, readLab, updateLab } from '../../lab/lab.ts';
+import { removeMachines } from '../../lab/lifecycle/tear-down.ts';
 import { getDefaultProvider, providers } from '../../lab/providers/index.ts';
-import { removeMachines } from '../../lab/tear-down.ts';
+import { type Lab, labExists, readLab, updateLab } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { runStep } from '../../util/step.ts';
+import { loadCatalog, loadCourseFor, loadExamCatalog, planLabFor } from '../attempts/catalog.ts';
 import { createImageContext, type ImageContext } from '../images/context.ts';
 import {
   defaultFlavour,
@@ -20,12 +21,11 @@ import {
   type LessonImageTarget,
 } from '../images/identity.ts';
 import { startFromImage } from '../images/start-from-image.ts';
-import { ensureHostReady } from '../lifecycle/preflight.ts';
 import { configureLab } from '../lifecycle/up.ts';
 import { getLessonCheckpointName, readCheckpointFile } from '../session/checkpoint-file.ts';
 import { deleteCheckpoints, restoreCheckpoint } from '../session/checkpoints.ts';
+import { ensureHostReady } from '../session/preflight.ts';
 import { createSession, type Session } from '../session/session.ts';
-import { loadCatalog, loadCourseFor, loadExamCatalog, planLabFor } from './catalog.ts';
 import { buildClientSetup } from './client.ts';
 import { ensureServiceOn } from './failover-tests.ts';
 import { listHealthChecks } from './requirements.ts';

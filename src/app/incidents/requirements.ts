@@ -4,7 +4,7 @@ import {
   CLIENT_STAGE,
   type Incident,
   type IncidentCluster,
-} from '../../course/incidents/incident.ts';
+} from '../../course/load/incidents/incident.ts';
 import { buildRecordsCheck, buildRunningCheck, buildServedCheck } from './client.ts';
 
 /** The result of grading a repair. `unknown` means that the repair could not be checked. */

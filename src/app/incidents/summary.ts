@@ -1,4 +1,4 @@
-import type { Attempt } from './attempt-file.ts';
+import type { Attempt } from '../attempts/attempt-file.ts';
 
 /** The figures of a finished attempt. A figure is null if it could not be measured. */
 export interface AttemptSummary {

@@ -1,12 +1,12 @@
-import { type Flavour, flavours } from '../../course/flavours.ts';
-import type { Incident, IncidentStep } from '../../course/incidents/incident.ts';
-import { type Level, levels } from '../../course/incidents/levels.ts';
-import { getIncidentKey } from '../../course/incidents/select.ts';
-import { readLabOrStub } from '../../lab/lab.ts';
+import type { Incident, IncidentStep } from '../../course/load/incidents/incident.ts';
+import { type Level, levels } from '../../course/load/incidents/levels.ts';
+import { type Flavour, flavours } from '../../course/model/flavours.ts';
+import { getIncidentKey } from '../../course/progress/select-incident.ts';
+import { readLabOrStub } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
-import { readAttemptFile } from './attempt-file.ts';
+import { readAttemptFile } from '../attempts/attempt-file.ts';
+import { loadCatalog } from '../attempts/catalog.ts';
 import type { IncidentAttempt } from './attempts.ts';
-import { loadCatalog } from './catalog.ts';
 import { CLIENT_LOG } from './client.ts';
 import { type AttemptSummary, summarizeAttempt } from './summary.ts';
 

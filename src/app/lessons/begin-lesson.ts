@@ -1,7 +1,7 @@
 import type { FormattedVerdict } from '../../course/checks/verdict.ts';
-import type { Lesson } from '../../course/lesson.ts';
-import { markLessonEntered, selectLesson } from '../../course/progress.ts';
-import { readLab } from '../../lab/lab.ts';
+import type { Lesson } from '../../course/model/lesson.ts';
+import { markLessonEntered, selectLesson } from '../../course/progress/progress.ts';
+import { readLab } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
 import { hasUnfinishedOperation } from '../session/active-faults.ts';
 import type { CourseState } from '../session/course-state.ts';

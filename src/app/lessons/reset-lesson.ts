@@ -1,22 +1,29 @@
-import type { Flavour } from '../../course/flavours.ts';
-import type { Lesson } from '../../course/lesson.ts';
-import { getStartedDependents, resetLessonProgress } from '../../course/progress.ts';
-import { ensureBox } from '../../lab/bring-up/box.ts';
-import { updateLab } from '../../lab/lab.ts';
-import { withLock } from '../../lab/lock.ts';
-import { removeMachines } from '../../lab/tear-down.ts';
+import type { Flavour } from '../../course/model/flavours.ts';
+import type { Lesson } from '../../course/model/lesson.ts';
+import { getStartedDependents, resetLessonProgress } from '../../course/progress/progress.ts';
+import { ensureBox } from '../../lab/lifecycle/box.ts';
+import { removeMachines } from '../../lab/lifecycle/tear-down.ts';
+import { updateLab } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
 import { runLocally } from '../../util/local-runner.ts';
+import { withLock } from '../../util/lock.ts';
 import { createImageContext } from '../images/context.ts';
 import { defaultFlavour, hasImage } from '../images/identity.ts';
 import { createImageSource } from '../images/start-from-image.ts';
-import type { ResetPlan } from '../lab-actions.ts';
 import { bringUpMachines } from '../lifecycle/up.ts';
 import { getLessonCheckpointName } from '../session/checkpoint-file.ts';
 import { openSession } from '../session/open.ts';
 import { resetToLessonStart } from '../session/reset.ts';
 import { findResetRoute, type ResetRoute, shouldCloneImage } from '../session/reset-route.ts';
 import type { Session } from '../session/session.ts';
+
+/** Preview of a lesson reset, which the learner confirms before anything changes. */
+export interface ResetPlan {
+  /** One or two sentences that say what happens to the machines and how long it takes. */
+  readonly summary: string;
+  /** Lessons that depend on the lesson being reset and in which the learner has made progress. */
+  readonly laterLessons: readonly Lesson[];
+}
 
 /**
  * Resets the VMs and the learner's progress to the start of a lesson, while holding the lab's lock.

@@ -1,6 +1,6 @@
-import { createCourseStubLab } from '../../course/course-topology.ts';
-import { listCourses } from '../../course/courses.ts';
-import type { Topology } from '../../lab/topology.ts';
+import { createCourseStubLab } from '../../course/load/course-topology.ts';
+import { listCourses } from '../../course/model/courses.ts';
+import type { Topology } from '../../lab/state/topology.ts';
 import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { loadLabCourse } from '../session/course-cache.ts';

@@ -1,15 +1,15 @@
 import type { FormattedVerdict } from '../../course/checks/verdict.ts';
-import type { Flavour } from '../../course/flavours.ts';
-import type { Task } from '../../course/lesson.ts';
-import { assertLessonStarted, pickLesson, pickTask } from '../../course/pick.ts';
-import { readLab } from '../../lab/lab.ts';
-import { withLock } from '../../lab/lock.ts';
+import type { Flavour } from '../../course/model/flavours.ts';
+import type { Task } from '../../course/model/lesson.ts';
+import { assertLessonStarted, pickLesson, pickTask } from '../../course/progress/pick.ts';
+import { readLab } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
 import { Interrupted } from '../../util/interruption.ts';
+import { withLock } from '../../util/lock.ts';
 import { runStep } from '../../util/step.ts';
-import { isLabUp } from '../lifecycle/status.ts';
 import { hasUnfinishedOperation } from '../session/active-faults.ts';
 import { checkTask, findFirstFailure } from '../session/check.ts';
+import { isLabUp } from '../session/is-lab-up.ts';
 import { openSession } from '../session/open.ts';
 import { runSolution } from '../session/solve.ts';
 

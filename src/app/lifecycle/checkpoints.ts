@@ -1,10 +1,10 @@
-import { withLock } from '../../lab/lock.ts';
 import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { incidentCommand, isIncidentLab } from '../incidents/incident-lab.ts';
+import { withLock } from '../../util/lock.ts';
 import { assertCheckpointName, getLessonCheckpointName } from '../session/checkpoint-file.ts';
 import { deleteCheckpoints, restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
+import { incidentCommand, isIncidentLab } from '../session/incident-lab.ts';
 import { openSession, openSessionWithoutRecovery } from '../session/open.ts';
 
 /**

@@ -1,10 +1,10 @@
-import { withEventLog } from '../../lab/event-log.ts';
-import { readLab } from '../../lab/lab.ts';
-import { withLock } from '../../lab/lock.ts';
-import { destroyLab, shutDownLab } from '../../lab/tear-down.ts';
+import { destroyLab, shutDownLab } from '../../lab/lifecycle/tear-down.ts';
+import { withEventLog } from '../../lab/state/event-log.ts';
+import { readLab } from '../../lab/state/lab.ts';
 import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { runLocally } from '../../util/local-runner.ts';
+import { withLock } from '../../util/lock.ts';
 
 /**
  * Shuts down a lab's VMs while holding its lock. Disks and progress are kept.

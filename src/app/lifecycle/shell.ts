@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { logCommand } from '../../lab/command-log.ts';
-import { assertMachineExists, type Lab, labFiles, readLab } from '../../lab/lab.ts';
-import { buildSshCommand, createSshShell, getInteractiveSshOptions } from '../../lab/ssh.ts';
+import { buildSshCommand, createSshShell, getInteractiveSshOptions } from '../../lab/ssh/ssh.ts';
+import { logCommand } from '../../lab/state/command-log.ts';
+import { assertMachineExists, type Lab, labFiles, readLab } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { runLocally } from '../../util/local-runner.ts';

@@ -1,7 +1,7 @@
-import { labExists, readLab, updateLab } from '../../lab/lab.ts';
-import { withLock } from '../../lab/lock.ts';
+import { labExists, readLab, updateLab } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
 import { forEachMachine } from '../../util/for-each-machine.ts';
+import { withLock } from '../../util/lock.ts';
 import { runStep } from '../../util/step.ts';
 import { deleteCheckpoints, restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
 import { openSession } from '../session/open.ts';

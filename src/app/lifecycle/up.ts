@@ -1,16 +1,19 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { createCourseStubLab, readCourseTopology } from '../../course/course-topology.ts';
-import { getCourseDir } from '../../course/courses.ts';
-import type { Lesson } from '../../course/lesson.ts';
-import { assertLessonFitsLab, getLesson } from '../../course/pick.ts';
-import { resetLessonProgress } from '../../course/progress.ts';
-import { accelerators } from '../../lab/accelerator.ts';
+import { createCourseStubLab, readCourseTopology } from '../../course/load/course-topology.ts';
+import { getCourseDir } from '../../course/model/courses.ts';
+import type { Lesson } from '../../course/model/lesson.ts';
+import { assertLessonFitsLab, getLesson } from '../../course/progress/pick.ts';
+import { resetLessonProgress } from '../../course/progress/progress.ts';
 import { assertBoxHasAddons, type Box } from '../../lab/box/box.ts';
 import { importBox, resolveBoxSource } from '../../lab/box/transfer.ts';
-import { bringUp } from '../../lab/bring-up/bring-up.ts';
 import { isClone } from '../../lab/image/link.ts';
 import { listImages } from '../../lab/image/store.ts';
+import { bringUp } from '../../lab/lifecycle/bring-up.ts';
+import { getDefaultProvider, getProviderDefinition, providers } from '../../lab/providers/index.ts';
+import { chooseNetwork } from '../../lab/providers/network.ts';
+import { assertProviderSupportsTopology } from '../../lab/providers/topology-support.ts';
+import { accelerators } from '../../lab/state/accelerator.ts';
 import {
   getReusableBox,
   type Lab,
@@ -21,28 +24,25 @@ import {
   readLabOrStub,
   updateLab,
   writeLab,
-} from '../../lab/lab.ts';
-import { defaultCourse } from '../../lab/layout.ts';
-import { withLock } from '../../lab/lock.ts';
-import { chooseNetwork } from '../../lab/network.ts';
-import { getDefaultProvider, getProviderDefinition, providers } from '../../lab/providers/index.ts';
-import { getDefaultArch, type ProviderName } from '../../lab/providers/names.ts';
-import { assertProviderSupportsTopology } from '../../lab/providers/topology-support.ts';
-import { listMachineCounts } from '../../lab/topology.ts';
+} from '../../lab/state/lab.ts';
+import { defaultCourse } from '../../lab/state/layout.ts';
+import { getDefaultArch, type ProviderName } from '../../lab/state/provider-names.ts';
+import { listMachineCounts } from '../../lab/state/topology.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
+import { withLock } from '../../util/lock.ts';
 import { createImageContext } from '../images/context.ts';
 import { defaultFlavour, findBuildRoute, hasImage, type ImageTarget } from '../images/identity.ts';
 import { startFromImage } from '../images/start-from-image.ts';
-import { assertCourseLab } from '../incidents/incident-lab.ts';
 import { loadLabCourse } from '../session/course-cache.ts';
 import { type CourseState, loadCourseState } from '../session/course-state.ts';
+import { assertCourseLab } from '../session/incident-lab.ts';
+import { isMeantForIncidents } from '../session/lab-purpose.ts';
+import { ensureHostReady } from '../session/preflight.ts';
 import { resetToLessonStart } from '../session/reset.ts';
 import { createSession, type Session } from '../session/session.ts';
 import { describeMissingIncident } from '../session/startup.ts';
-import { isMeantForIncidents } from './lab-purpose.ts';
-import { ensureHostReady } from './preflight.ts';
 
 /** Requested settings of a lab. An omitted setting keeps the lab's current or default value. */
 export interface LabSettings {

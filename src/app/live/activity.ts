@@ -1,4 +1,4 @@
-import type { LoggedEvent } from '../../lab/event-log.ts';
+import type { LoggedEvent } from '../../lab/state/event-log.ts';
 import type { OutageBreakdown } from '../../util/events.ts';
 
 // Derives the running steps and the last drill result from the lab's event log, which every halab

@@ -1,4 +1,4 @@
-import type { LessonStatus } from '../../course/progress.ts';
+import type { LessonStatus } from '../../course/progress/progress.ts';
 import type {
   AddressHolder,
   DrbdView,

@@ -18,7 +18,7 @@ import {
   getNodeNames,
   getReachableMachines,
 } from '../../course/checks/machines.ts';
-import type { Machine } from '../../lab/machine.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 
 // Converts the result of a poll into the cluster part of the lab view, grouped by node.
 

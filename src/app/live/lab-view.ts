@@ -2,17 +2,17 @@ import type { ClusterState } from '../../cluster/state.ts';
 import { evaluateCheck } from '../../course/checks/index.ts';
 import { type FormattedVerdict, formatVerdict } from '../../course/checks/verdict.ts';
 import { formatFaultTarget } from '../../course/faults/links.ts';
-import type { Course, Lesson, Task } from '../../course/lesson.ts';
+import type { Course, Lesson, Task } from '../../course/model/lesson.ts';
 import {
   getCurrentLesson,
   getCurrentTask,
   getLessonStatus,
   getPendingDrills,
   type Progress,
-} from '../../course/progress.ts';
-import type { Lab } from '../../lab/lab.ts';
-import type { Machine, MachineRole } from '../../lab/machine.ts';
+} from '../../course/progress/progress.ts';
 import type { FenceEvent, PowerState } from '../../lab/providers/provider.ts';
+import type { Lab } from '../../lab/state/lab.ts';
+import type { Machine, MachineRole } from '../../lab/state/machine.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import type { Activity, DrillSummary, RunningStep } from './activity.ts';
 import {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type Lab, readLab } from '../../lab/lab.ts';
+import { type Lab, readLab } from '../../lab/state/lab.ts';
 import { getPackageVersion } from '../../util/paths.ts';
 import { isOwnedDir } from '../../util/private-dir.ts';
 import { sleepUnlessAborted } from '../../util/wait.ts';

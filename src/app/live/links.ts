@@ -1,6 +1,6 @@
 import type { MachineState } from '../../cluster/state.ts';
-import type { ActiveFault } from '../../lab/lab.ts';
-import type { Link, Machine } from '../../lab/machine.ts';
+import type { ActiveFault } from '../../lab/state/lab.ts';
+import type { Link, Machine } from '../../lab/state/machine.ts';
 
 /** The state of a machine's connection to one of the lab's networks. */
 export interface LinkView extends Link {

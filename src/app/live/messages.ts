@@ -3,8 +3,8 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { formatDuration } from '../../util/time-format.ts';
 import { formatOutageDuration } from '../drills/format-outage.ts';
 import type { ExamPosition, ExamSummary } from '../exams/views.ts';
-import { DEFAULT_INCIDENT_LAB_NAME } from '../incident-lab-name.ts';
 import type { TicketSummary } from '../incidents/views.ts';
+import { DEFAULT_INCIDENT_LAB_NAME } from '../session/incident-lab-name.ts';
 import type { DrillSummary } from './activity.ts';
 import type { HeartbeatView, NodeStatus, ResourceProblem } from './cluster-view.ts';
 

@@ -1,6 +1,6 @@
 import type { ClusterState, MachineState } from '../../cluster/state.ts';
 import { evaluateCheck } from '../../course/checks/index.ts';
-import type { Machine } from '../../lab/machine.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import type { PollResult } from './lab-view.ts';
 
 /**

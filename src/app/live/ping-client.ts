@@ -1,9 +1,9 @@
 import { isFullyCollected } from '../../cluster/idle.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { type CheckContext, getReachableMachines } from '../../course/checks/machines.ts';
-import type { Lab } from '../../lab/lab.ts';
-import type { Shell } from '../../lab/machine.ts';
-import { findClientMachine } from '../../lab/topology.ts';
+import type { Lab } from '../../lab/state/lab.ts';
+import type { Shell } from '../../lab/state/machine.ts';
+import { findClientMachine } from '../../lab/state/topology.ts';
 import { buildPingCommand, parsePingSample } from '../drills/outage.ts';
 import { buildAddressHolders } from './cluster-view.ts';
 import type { LabView, LabViewInput } from './lab-view.ts';

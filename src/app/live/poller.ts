@@ -5,22 +5,22 @@ import { observe } from '../../cluster/observe.ts';
 import type { ClusterState, MachineState } from '../../cluster/state.ts';
 import { getRequiredCommands, needsFencingHistory } from '../../course/checks/index.ts';
 import { getReachableMachines } from '../../course/checks/machines.ts';
-import type { Task } from '../../course/lesson.ts';
-import { listCourseUnits } from '../../course/units.ts';
-import { accelerators } from '../../lab/accelerator.ts';
-import { followEvents, getEventLogFile } from '../../lab/event-log.ts';
-import { type Lab, readLab } from '../../lab/lab.ts';
-import { getLockHolder, type LockHolder } from '../../lab/lock.ts';
+import type { Task } from '../../course/model/lesson.ts';
+import { listCourseUnits } from '../../course/model/units.ts';
 import type { PowerState } from '../../lab/providers/provider.ts';
-import { createSshShell } from '../../lab/ssh.ts';
+import { createSshShell } from '../../lab/ssh/ssh.ts';
+import { accelerators } from '../../lab/state/accelerator.ts';
+import { followEvents, getEventLogFile } from '../../lab/state/event-log.ts';
+import { type Lab, readLab } from '../../lab/state/lab.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { runLocally } from '../../util/local-runner.ts';
+import { getLockHolder, type LockHolder } from '../../util/lock.ts';
 import { getProcessIdentity } from '../../util/process.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
 import { sleepUnlessAborted } from '../../util/wait.ts';
-import { incidentCommand } from '../incidents/incident-lab.ts';
 import { hasDrillFault } from '../session/active-faults.ts';
+import { incidentCommand } from '../session/incident-lab.ts';
 import {
   createSession,
   defaultSessionDeps,

@@ -1,7 +1,7 @@
 import { clusterUnits } from '../../cluster/stacks/index.ts';
 import type { MachineState } from '../../cluster/state.ts';
-import type { Course } from '../../course/lesson.ts';
-import { listCourseUnits } from '../../course/units.ts';
+import type { Course } from '../../course/model/lesson.ts';
+import { listCourseUnits } from '../../course/model/units.ts';
 
 /** A systemd unit on one machine. */
 export interface ServiceView {

@@ -1,5 +1,5 @@
 import { formatFaultTarget } from '../../course/faults/links.ts';
-import type { ActiveFault, LabState } from '../../lab/lab.ts';
+import type { ActiveFault, LabState } from '../../lab/state/lab.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
 

@@ -4,7 +4,7 @@ import type { ClusterState } from '../../cluster/state.ts';
 import { getVirtualAddresses, hasResourceManager } from '../../cluster/virtual-addresses.ts';
 import { isFenceAgent } from '../../course/agents/fencing.ts';
 import { getReachableMachines } from '../../course/checks/machines.ts';
-import type { Machine } from '../../lab/machine.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 
 /**
  * Tests for the resource that identifies the active node, in order of priority: the node with the

@@ -1,8 +1,8 @@
 import type { CheckSpec } from '../../course/checks/index.ts';
 import { type FormattedVerdict, isPassed } from '../../course/checks/verdict.ts';
-import type { Lesson, Task } from '../../course/lesson.ts';
-import { markTaskDone } from '../../course/progress.ts';
-import { logEvent } from '../../lab/event-log.ts';
+import type { Lesson, Task } from '../../course/model/lesson.ts';
+import { markTaskDone } from '../../course/progress/progress.ts';
+import { logEvent } from '../../lab/state/event-log.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import type { Session } from './session.ts';

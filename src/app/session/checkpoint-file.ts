@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { healthBaselineSchema } from '../../cluster/health-baseline.ts';
 import { livenessSchema } from '../../cluster/liveness.ts';
-import { type Lab, labFiles } from '../../lab/lab.ts';
 import type { Provider } from '../../lab/providers/provider.ts';
-import { sumMemoryMiB } from '../../lab/topology.ts';
+import { type Lab, labFiles } from '../../lab/state/lab.ts';
+import { sumMemoryMiB } from '../../lab/state/topology.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { getFreeBytes } from '../../util/free-space.ts';

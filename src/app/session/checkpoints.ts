@@ -5,8 +5,8 @@ import {
 } from '../../cluster/health-baseline.ts';
 import { hasResumedCleanly, type Liveness, readLiveness } from '../../cluster/liveness.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { readLab, updateLab } from '../../lab/lab.ts';
-import type { Machine } from '../../lab/machine.ts';
+import { readLab, updateLab } from '../../lab/state/lab.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';

@@ -4,13 +4,13 @@ import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import writeFileAtomic from 'write-file-atomic';
-import { getCourseDir } from '../../course/courses.ts';
-import { expandHalabInCourse } from '../../course/halab-placeholder.ts';
-import type { Course } from '../../course/lesson.ts';
-import type { CourseTarget } from '../../course/load.ts';
-import { readText } from '../../course/read-text.ts';
-import { providersWithFenceDevice } from '../../lab/providers/names.ts';
-import { normalizeTopology, type Topology } from '../../lab/topology.ts';
+import type { CourseTarget } from '../../course/load/load.ts';
+import { getCourseDir } from '../../course/model/courses.ts';
+import { expandHalabInCourse } from '../../course/model/halab-placeholder.ts';
+import type { Course } from '../../course/model/lesson.ts';
+import { readText } from '../../course/yaml/read-text.ts';
+import { providersWithFenceDevice } from '../../lab/state/provider-names.ts';
+import { normalizeTopology, type Topology } from '../../lab/state/topology.ts';
 import { usageError } from '../../util/errors.ts';
 import { getHalabHome, makeDir } from '../../util/paths.ts';
 import { decodeUtf8, readRegularFile } from '../../util/read-file.ts';
@@ -73,7 +73,7 @@ export async function loadCachedCourse(dir: string, lab: CourseLab): Promise<Cou
   const cached = readCacheEntry(file);
   if (cached !== null) return cached;
   await assertSameTopology(dir, lab);
-  const { loadCourse } = await import('../../course/load.ts');
+  const { loadCourse } = await import('../../course/load/load.ts');
   const fileHashes: Record<string, string> = {};
   const course = loadCourse(dir, lab, (path, report) => {
     const text = readText(path, report);
@@ -87,10 +87,10 @@ export async function loadCachedCourse(dir: string, lab: CourseLab): Promise<Cou
 
 /** Throws a HalabError (exit 2) if the course's topology has changed since the lab was created. */
 async function assertSameTopology(dir: string, { state }: CourseLab): Promise<void> {
-  const { readCourseTopology } = await import('../../course/course-topology.ts');
+  const { readCourseTopology } = await import('../../course/load/course-topology.ts');
   const declared = normalizeTopology(readCourseTopology(dir));
   if (isDeepStrictEqual(declared, normalizeTopology(state.topology))) return;
-  const { formatRecreateCommands } = await import('../../lab/lab.ts');
+  const { formatRecreateCommands } = await import('../../lab/state/lab.ts');
   throw usageError(
     `The course "${state.course}" now declares a different topology than the lab "${state.name}" has.`,
     `Recreate the lab (this deletes its progress): ${formatRecreateCommands(state)}`,

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import type { Course, Lesson, Task } from '../../course/lesson.ts';
-import { countHintsShown, markHintShown, type Progress } from '../../course/progress.ts';
-import { withFileLockSync } from '../../lab/flock.ts';
-import { type Lab, labFiles, readLabOrStub } from '../../lab/lab.ts';
+import type { Course, Lesson, Task } from '../../course/model/lesson.ts';
+import { countHintsShown, markHintShown, type Progress } from '../../course/progress/progress.ts';
+import { type Lab, labFiles, readLabOrStub } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
+import { withFileLockSync } from '../../util/flock.ts';
 import { getHalabHome } from '../../util/paths.ts';
 import { loadLabCourse } from './course-cache.ts';
 import { readProgress, writeProgress } from './progress-file.ts';

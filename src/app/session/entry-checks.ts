@@ -1,7 +1,7 @@
 import type { ClusterState } from '../../cluster/state.ts';
 import type { CheckSpec } from '../../course/checks/index.ts';
 import { type FormattedVerdict, isPassed } from '../../course/checks/verdict.ts';
-import type { Lesson } from '../../course/lesson.ts';
+import type { Lesson } from '../../course/model/lesson.ts';
 import type { Session } from './session.ts';
 import { pollChecksUntilStable } from './settle.ts';
 

@@ -1,7 +1,7 @@
 import { revertDrillFaults } from '../../course/faults/revert.ts';
-import { readLab } from '../../lab/lab.ts';
-import { LabBusyError, withLock } from '../../lab/lock.ts';
+import { readLab } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
+import { LabBusyError, withLock } from '../../util/lock.ts';
 import { hasDrillFault, hasUnfinishedOperation } from './active-faults.ts';
 import { recoverInterruptedCheckpoint } from './checkpoints.ts';
 import { printNotesToStderr } from './course-state.ts';

@@ -1,5 +1,5 @@
-import { createEmptyProgress } from '../../course/progress.ts';
-import { type Progress, progressFileSpec } from '../../course/progress-schema.ts';
+import { createEmptyProgress } from '../../course/progress/progress.ts';
+import { type Progress, progressFileSpec } from '../../course/progress/progress-schema.ts';
 import { readStateFile, writeStateFile } from '../../util/state-file.ts';
 
 /**

@@ -1,5 +1,5 @@
-import type { Course, Lesson } from '../../course/lesson.ts';
-import { getPrerequisites } from '../../course/progress.ts';
+import type { Course, Lesson } from '../../course/model/lesson.ts';
+import { getPrerequisites } from '../../course/progress/progress.ts';
 import { type Checkpoint, getLessonCheckpointName } from './checkpoint-file.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { appendFileSync } from 'node:fs';
 import { waitForRecovery } from '../../course/faults/wait-for-recovery.ts';
 import { assertImageIntact, readLabImage } from '../../lab/image/store.ts';
-import { formatRecreateCommands, labFiles } from '../../lab/lab.ts';
-import type { Shell } from '../../lab/machine.ts';
+import { formatRecreateCommands, labFiles } from '../../lab/state/lab.ts';
+import type { Shell } from '../../lab/state/machine.ts';
 import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { forEachMachine } from '../../util/for-each-machine.ts';

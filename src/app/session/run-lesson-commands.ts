@@ -1,14 +1,14 @@
 import { stripVTControlCharacters } from 'node:util';
+import type { Flavour } from '../../course/model/flavours.ts';
+import type { Task } from '../../course/model/lesson.ts';
 import {
   type CommandTarget,
   extractCommandsForFlavour,
   FIRST_NODE,
   type LessonCommand,
-} from '../../course/extract-commands.ts';
-import type { Flavour } from '../../course/flavours.ts';
-import type { Task } from '../../course/lesson.ts';
-import { findMissingOutput } from '../../course/match-output.ts';
-import type { ShellResult } from '../../lab/machine.ts';
+} from '../../course/text/extract-commands.ts';
+import { findMissingOutput } from '../../course/text/match-output.ts';
+import type { ShellResult } from '../../lab/state/machine.ts';
 import { HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { shellQuote } from '../../util/quote.ts';

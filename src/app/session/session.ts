@@ -11,14 +11,14 @@ import {
   needsFencingHistory,
   needsMembership,
 } from '../../course/checks/index.ts';
-import { listCheckUnits, listCourseUnits } from '../../course/units.ts';
-import { type Connections, createSshConnections } from '../../lab/connections.ts';
-import { logEvent } from '../../lab/event-log.ts';
-import type { Lab } from '../../lab/lab.ts';
-import type { Shell } from '../../lab/machine.ts';
+import { listCheckUnits, listCourseUnits } from '../../course/model/units.ts';
+import { type Connections, createSshConnections } from '../../lab/lifecycle/connections.ts';
 import { createProvider } from '../../lab/providers/index.ts';
 import type { Provider } from '../../lab/providers/provider.ts';
-import { createSshShell, ensureConnection } from '../../lab/ssh.ts';
+import { createSshShell, ensureConnection } from '../../lab/ssh/ssh.ts';
+import { logEvent } from '../../lab/state/event-log.ts';
+import type { Lab } from '../../lab/state/lab.ts';
+import type { Shell } from '../../lab/state/machine.ts';
 import type { Emit } from '../../util/events.ts';
 import { runLocally } from '../../util/local-runner.ts';
 import {

@@ -15,7 +15,7 @@ import {
   isPassed,
   type Verdict,
 } from '../../course/checks/verdict.ts';
-import type { Machine } from '../../lab/machine.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import { getRemainingTimeout, scaleTimeout } from '../../util/timeouts.ts';
 import type { Session } from './session.ts';
 

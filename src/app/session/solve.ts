@@ -1,6 +1,6 @@
-import type { Flavour } from '../../course/flavours.ts';
-import { hasCommonSolution } from '../../course/flavours.ts';
-import type { SolutionStep, Task } from '../../course/lesson.ts';
+import type { Flavour } from '../../course/model/flavours.ts';
+import { hasCommonSolution } from '../../course/model/flavours.ts';
+import type { SolutionStep, Task } from '../../course/model/lesson.ts';
 import { HalabError } from '../../util/errors.ts';
 import { forEachMachine } from '../../util/for-each-machine.ts';
 import { halabCommand } from '../../util/halab-command.ts';

@@ -1,9 +1,9 @@
-import type { Lab } from '../../lab/lab.ts';
-import { getLockHolder } from '../../lab/lock.ts';
+import type { Lab } from '../../lab/state/lab.ts';
 import { HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
+import { getLockHolder } from '../../util/lock.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
-import { incidentCommand } from '../incidents/incident-lab.ts';
+import { incidentCommand } from './incident-lab.ts';
 
 /** Explains why a lab's VMs cannot be used yet. */
 export interface PendingStartup {

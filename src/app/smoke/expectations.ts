@@ -2,7 +2,7 @@ import { isSettled } from '../../cluster/idle.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { type CheckSpec, evaluateCheck } from '../../course/checks/index.ts';
 import { type FormattedVerdict, formatVerdict, isPassed } from '../../course/checks/verdict.ts';
-import type { Task } from '../../course/lesson.ts';
+import type { Task } from '../../course/model/lesson.ts';
 import { evaluateTask } from '../session/check.ts';
 import type { Session } from '../session/session.ts';
 import type { Outcome } from './results.ts';

@@ -1,5 +1,5 @@
-import type { Flavour } from '../../course/flavours.ts';
-import type { Drill, OutageSpec } from '../../course/lesson.ts';
+import type { Flavour } from '../../course/model/flavours.ts';
+import type { Drill, OutageSpec } from '../../course/model/lesson.ts';
 import { drawTimeline, type TimelineRow } from '../drills/timeline.ts';
 import type { SmokeResult } from './results.ts';
 

@@ -1,5 +1,5 @@
-import { type Flavour, hasCommonSolution } from '../../course/flavours.ts';
-import type { Drill, Lesson, Task, UndoStep } from '../../course/lesson.ts';
+import { type Flavour, hasCommonSolution } from '../../course/model/flavours.ts';
+import type { Drill, Lesson, Task, UndoStep } from '../../course/model/lesson.ts';
 import type { SmokeResult } from './results.ts';
 
 /** Selects the commands that solve tasks: the solutions or the last hints, for one tool. */

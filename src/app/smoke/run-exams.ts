@@ -1,12 +1,12 @@
-import { type Exam, listCriteria } from '../../course/exams/exam.ts';
-import { readLabOrStub } from '../../lab/lab.ts';
-import { withLock } from '../../lab/lock.ts';
+import { type Exam, listCriteria } from '../../course/load/exams/exam.ts';
+import { readLabOrStub } from '../../lab/state/lab.ts';
 import { HalabError } from '../../util/errors.ts';
+import { withLock } from '../../util/lock.ts';
+import { readAttemptFile } from '../attempts/attempt-file.ts';
+import { loadExamCatalog } from '../attempts/catalog.ts';
 import { chooseExam, giveUpExam, resetToExam, startExam, submitPart } from '../exams/exams.ts';
 import { gradeCluster } from '../exams/grade.ts';
 import { buildExamReport } from '../exams/report.ts';
-import { readAttemptFile } from '../incidents/attempt-file.ts';
-import { loadExamCatalog } from '../incidents/catalog.ts';
 import { runIncidentSteps } from '../incidents/steps.ts';
 import { openSession } from '../session/open.ts';
 import { gradeFix } from './run-incidents.ts';

@@ -1,8 +1,8 @@
 import type { ClusterState } from '../../cluster/state.ts';
 import type { CheckSpec } from '../../course/checks/index.ts';
 import { isPassed } from '../../course/checks/verdict.ts';
-import type { Drill, Lesson, Task } from '../../course/lesson.ts';
-import { getPrerequisites } from '../../course/progress.ts';
+import type { Drill, Lesson, Task } from '../../course/model/lesson.ts';
+import { getPrerequisites } from '../../course/progress/progress.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { throwIfAborted } from '../../util/interruption.ts';

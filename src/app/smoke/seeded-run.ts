@@ -1,12 +1,12 @@
-import type { Flavour } from '../../course/flavours.ts';
-import { labExists } from '../../lab/lab.ts';
-import { withLock } from '../../lab/lock.ts';
-import { destroyLab } from '../../lab/tear-down.ts';
+import type { Flavour } from '../../course/model/flavours.ts';
+import { destroyLab } from '../../lab/lifecycle/tear-down.ts';
+import { labExists } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { runLocally } from '../../util/local-runner.ts';
-import { isIncidentLab } from '../incidents/incident-lab.ts';
+import { withLock } from '../../util/lock.ts';
 import { ensureIncidentLab, type PrepareOptions } from '../incidents/prepare.ts';
+import { isIncidentLab } from '../session/incident-lab.ts';
 import type { SmokeResult } from './results.ts';
 
 // What the smoke tests of incidents and of exams have in common.

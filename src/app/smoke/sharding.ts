@@ -1,10 +1,10 @@
-import type { Course, Drill, Lesson, Task } from '../../course/lesson.ts';
-import { getLesson } from '../../course/pick.ts';
+import type { Course, Drill, Lesson, Task } from '../../course/model/lesson.ts';
+import { getLesson } from '../../course/progress/pick.ts';
 import {
   getLessonsNeedingMoreMemory,
   getPrerequisites,
   hasEnoughMachines,
-} from '../../course/progress.ts';
+} from '../../course/progress/progress.ts';
 import { usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 

@@ -1,6 +1,11 @@
 import type { ClusterState } from '../../cluster/state.ts';
 import type { CheckSpec } from '../../course/checks/index.ts';
-import { type Lesson, REDO_CONFIGURATION, type Task, type UndoStep } from '../../course/lesson.ts';
+import {
+  type Lesson,
+  REDO_CONFIGURATION,
+  type Task,
+  type UndoStep,
+} from '../../course/model/lesson.ts';
 import type { Emit } from '../../util/events.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 import { deleteCheckpoints, restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';

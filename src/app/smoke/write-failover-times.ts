@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
 import { join, parse } from 'node:path';
-import { createCourseStubLab } from '../../course/course-topology.ts';
-import { listBuiltInCourses } from '../../course/courses.ts';
-import { type Flavour, hasCommonSolution } from '../../course/flavours.ts';
-import { accelerators } from '../../lab/accelerator.ts';
+import { createCourseStubLab } from '../../course/load/course-topology.ts';
+import { listBuiltInCourses } from '../../course/model/courses.ts';
+import { type Flavour, hasCommonSolution } from '../../course/model/flavours.ts';
+import { accelerators } from '../../lab/state/accelerator.ts';
 import { getPackageVersion } from '../../util/paths.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 import { loadLabCourse } from '../session/course-cache.ts';

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import type { IncidentActions } from '../../app/incident-actions.ts';
-import { readAttemptFile } from '../../app/incidents/attempt-file.ts';
+import type { IncidentActions } from '../../app/actions/incident-actions.ts';
+import { readAttemptFile } from '../../app/attempts/attempt-file.ts';
 import type { LabView } from '../../app/live/lab-view.ts';
-import { readLab } from '../../lab/lab.ts';
+import { readLab } from '../../lab/state/lab.ts';
 import { createDesk, type Desk } from '../../web/desk.ts';
 import { loadDeskOptions } from '../../web/open-desk.ts';
 import type { ServeTerminal } from '../../web/terminal.ts';

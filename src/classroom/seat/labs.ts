@@ -1,18 +1,18 @@
-import { createLabActions } from '../../app/create-lab-actions.ts';
-import { createIncidentActions } from '../../app/incident-actions.ts';
-import { DEFAULT_INCIDENT_LAB_NAME } from '../../app/incident-lab-name.ts';
+import { createLabActions } from '../../app/actions/create-lab-actions.ts';
+import { createIncidentActions } from '../../app/actions/incident-actions.ts';
 import { ensureIncidentLab } from '../../app/incidents/prepare.ts';
-import { isLabUp } from '../../app/lifecycle/status.ts';
 import { abandonLab, isLabSuspended, resumeLab, suspendLab } from '../../app/lifecycle/suspend.ts';
 import { configureLab, startMachines } from '../../app/lifecycle/up.ts';
 import { openCourseState } from '../../app/session/course-state.ts';
-import { getLesson } from '../../course/pick.ts';
-import { withEventLog } from '../../lab/event-log.ts';
-import { labExists, readLab } from '../../lab/lab.ts';
-import { withLock } from '../../lab/lock.ts';
+import { DEFAULT_INCIDENT_LAB_NAME } from '../../app/session/incident-lab-name.ts';
+import { isLabUp } from '../../app/session/is-lab-up.ts';
+import { getLesson } from '../../course/progress/pick.ts';
 import { stopRootlessDaemons } from '../../lab/providers/rootless/provider.ts';
+import { withEventLog } from '../../lab/state/event-log.ts';
+import { labExists, readLab } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
 import { DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
+import { withLock } from '../../util/lock.ts';
 import { type DeskDeps, defaultDeskDeps } from '../../web/open-desk.ts';
 import type { Work } from './protocol.ts';
 

@@ -1,4 +1,4 @@
-import { type ExamAttempt, findCurrentPartIndex } from '../../app/exams/exam-attempt.ts';
+import { type ExamAttempt, findCurrentPartIndex } from '../../app/attempts/exam-attempt.ts';
 import { buildExamReport, type ExamReport } from '../../app/exams/report.ts';
 import type { AttemptView } from '../../app/incidents/views.ts';
 import {
@@ -14,7 +14,7 @@ import {
 } from '../../app/live/cells.ts';
 import { getActiveTask, type LabView } from '../../app/live/lab-view.ts';
 import { findWorst } from '../../course/checks/verdict.ts';
-import type { Course } from '../../course/lesson.ts';
+import type { Course } from '../../course/model/lesson.ts';
 import {
   countHintsShown,
   getCurrentLesson,
@@ -22,7 +22,7 @@ import {
   getPendingDrills,
   isTaskDone,
   type Progress,
-} from '../../course/progress.ts';
+} from '../../course/progress/progress.ts';
 import {
   type Activity,
   limitText,

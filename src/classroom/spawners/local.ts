@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod/mini';
-import { findFreePorts } from '../../lab/ports.ts';
+import { findFreePorts } from '../../lab/ssh/ports.ts';
 import { makeDir } from '../../util/paths.ts';
 import { getProcessIdentity, isProcessAlive, sendSignal } from '../../util/process.ts';
 import { readStateFile, writeStateFile } from '../../util/state-file.ts';

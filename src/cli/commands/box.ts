@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { basename, resolve } from 'node:path';
-import { readCourseTopology } from '../../course/course-topology.ts';
-import { getCourseDir } from '../../course/courses.ts';
+import { readCourseTopology } from '../../course/load/course-topology.ts';
+import { getCourseDir } from '../../course/model/courses.ts';
 import { listAddonSets } from '../../lab/box/addons.ts';
 import { type BoxManifest, readBoxFile } from '../../lab/box/archive.ts';
 import {
@@ -20,26 +20,26 @@ import {
 } from '../../lab/box/box.ts';
 import { buildBox, removeBoxes } from '../../lab/box/build.ts';
 import { createSbom } from '../../lab/box/sbom.ts';
-import { createBoxServer } from '../../lab/box/serve.ts';
 import { exportBox, importBox, resolveBoxSource } from '../../lab/box/transfer.ts';
 import { listImages } from '../../lab/image/store.ts';
 import { ensureServedFile } from '../../lab/image/transfer.ts';
-import { listLabNames } from '../../lab/lab.ts';
-import { withLock } from '../../lab/lock.ts';
 import { getDefaultProvider } from '../../lab/providers/index.ts';
+import { listLabNames } from '../../lab/state/lab.ts';
 import {
   type Arch,
   getDefaultArch,
   getSupportedArches,
   type ProviderName,
   providerNames,
-} from '../../lab/providers/names.ts';
+} from '../../lab/state/provider-names.ts';
+import { createBoxServer } from '../../lab/transfer/serve.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { hashFile } from '../../util/hash-file.ts';
 import { Interrupted, onAbort } from '../../util/interruption.ts';
 import { listenOn } from '../../util/listen.ts';
 import { formatUrlHost, listExternalAddresses } from '../../util/local-addresses.ts';
+import { withLock } from '../../util/lock.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';

@@ -4,7 +4,7 @@ import {
   saveNamedCheckpoint,
 } from '../../app/lifecycle/checkpoints.ts';
 import { openReadOnlySession } from '../../app/session/open.ts';
-import { readLab } from '../../lab/lab.ts';
+import { readLab } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';

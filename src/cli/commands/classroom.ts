@@ -20,8 +20,8 @@ import {
   startClassroom,
   withClassroomLock,
 } from '../../classroom/start.ts';
-import { readCourseTopology } from '../../course/course-topology.ts';
-import { getCourseDir } from '../../course/courses.ts';
+import { readCourseTopology } from '../../course/load/course-topology.ts';
+import { getCourseDir } from '../../course/model/courses.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { waitForAbort } from '../../util/interruption.ts';

@@ -1,15 +1,19 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadLabCourse } from '../../app/session/course-cache.ts';
-import { addCourse, removeCourse } from '../../course/add-course.ts';
-import { packCourse, unpackCourse } from '../../course/archive.ts';
-import { createCourseStubLab } from '../../course/course-topology.ts';
-import { getCourseDir, isCourseName, listCourses } from '../../course/courses.ts';
-import { readAllVariants } from '../../course/exams/load.ts';
-import { LessonError } from '../../course/lint/diagnostic.ts';
-import { listExamScripts, listIncidentScripts, listScripts } from '../../course/list-scripts.ts';
-import { lintCourse } from '../../course/load.ts';
-import { createCourse } from '../../course/scaffold.ts';
+import { addCourse, removeCourse } from '../../course/authoring/add-course.ts';
+import { packCourse, unpackCourse } from '../../course/authoring/archive.ts';
+import {
+  listExamScripts,
+  listIncidentScripts,
+  listScripts,
+} from '../../course/authoring/list-scripts.ts';
+import { createCourse } from '../../course/authoring/scaffold.ts';
+import { createCourseStubLab } from '../../course/load/course-topology.ts';
+import { readAllVariants } from '../../course/load/exams/load.ts';
+import { lintCourse } from '../../course/load/load.ts';
+import { getCourseDir, isCourseName, listCourses } from '../../course/model/courses.ts';
+import { LessonError } from '../../course/yaml/diagnostic.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';

@@ -1,5 +1,5 @@
 import { summarizeCourses } from '../../app/lessons/summarize-courses.ts';
-import { labExists, readLab } from '../../lab/lab.ts';
+import { labExists, readLab } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { type GlobalOptions, getLabName, print, printJson, printNotice } from '../context.ts';
 import { renderCourses } from '../terminal/render.ts';

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureIncidentLab } from '../../app/incidents/prepare.ts';
-import { isMeantForIncidents } from '../../app/lifecycle/lab-purpose.ts';
-import { type Lab, readLab } from '../../lab/lab.ts';
+import { isMeantForIncidents } from '../../app/session/lab-purpose.ts';
 import { getProviderDefinition } from '../../lab/providers/index.ts';
+import { type Lab, readLab } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { runLocally } from '../../util/local-runner.ts';

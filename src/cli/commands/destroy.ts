@@ -1,7 +1,7 @@
 import { destroyLabs } from '../../app/lifecycle/down.ts';
 import { classroomExists } from '../../classroom/hub/state.ts';
 import { listImages } from '../../lab/image/store.ts';
-import { labExists, listLabNames } from '../../lab/lab.ts';
+import { labExists, listLabNames } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';

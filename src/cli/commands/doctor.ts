@@ -1,10 +1,10 @@
-import { diagnoseLab, selectLabToDiagnose } from '../../app/lifecycle/doctor.ts';
-import { assessHost, fixHost } from '../../app/lifecycle/preflight.ts';
+import { diagnoseLab, selectLabToDiagnose } from '../../app/diagnosis/doctor.ts';
+import { assessHost, fixHost } from '../../app/session/preflight.ts';
 import { findPendingStartup, formatPendingStartup } from '../../app/session/startup.ts';
 import { type Finding, isBlocking, needsFix } from '../../lab/host/findings.ts';
-import type { Lab } from '../../lab/lab.ts';
 import { getDefaultProvider } from '../../lab/providers/index.ts';
-import type { ProviderName } from '../../lab/providers/names.ts';
+import type { Lab } from '../../lab/state/lab.ts';
+import type { ProviderName } from '../../lab/state/provider-names.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';

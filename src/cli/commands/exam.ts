@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { ExamAttempt } from '../../app/exams/exam-attempt.ts';
+import { assertNoOpenExam, readAttemptFile } from '../../app/attempts/attempt-file.ts';
+import type { ExamAttempt } from '../../app/attempts/exam-attempt.ts';
 import {
   chooseExam,
   type ExamRequest,
@@ -10,18 +11,17 @@ import {
   startExam,
   submitPart,
 } from '../../app/exams/exams.ts';
-import { renderReportPage } from '../../app/exams/report-page.ts';
 import {
   buildExamView,
   buildOpenExamView,
   type ExamView,
   listExams,
 } from '../../app/exams/views.ts';
-import { assertNoOpenExam, readAttemptFile } from '../../app/incidents/attempt-file.ts';
-import { examCommand, getIncidentLabName } from '../../app/incidents/incident-lab.ts';
 import { messages } from '../../app/live/messages.ts';
+import { renderReportPage } from '../../app/live/report-page.ts';
 import { printNotesToStderr } from '../../app/session/course-state.ts';
-import { formatLoginCommand, readLabOrStub } from '../../lab/lab.ts';
+import { examCommand, getIncidentLabName } from '../../app/session/incident-lab.ts';
+import { formatLoginCommand, readLabOrStub } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';

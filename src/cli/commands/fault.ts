@@ -1,4 +1,4 @@
-import { injectManualFault, revertMatchingFaults } from '../../app/manual-faults.ts';
+import { injectManualFault, revertMatchingFaults } from '../../app/drills/manual-faults.ts';
 import type { FaultParameters } from '../../course/faults/kind.ts';
 import {
   type FaultName,
@@ -8,7 +8,7 @@ import {
 } from '../../course/faults/kinds/index.ts';
 import { formatFaultTarget } from '../../course/faults/links.ts';
 import { describeExpectation, watchForOutcome } from '../../course/faults/watch.ts';
-import { type ActiveFault, labExists, readLab } from '../../lab/lab.ts';
+import { type ActiveFault, labExists, readLab } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';

@@ -1,12 +1,12 @@
 import { openCourseState } from '../../app/session/course-state.ts';
-import { getCourseDir } from '../../course/courses.ts';
 import {
   findGlossaryEntry,
   formatGlossary,
   formatGlossaryEntry,
   loadGlossary,
-} from '../../course/glossary.ts';
-import { formatSuggestion } from '../../course/suggest.ts';
+} from '../../course/load/glossary.ts';
+import { getCourseDir } from '../../course/model/courses.ts';
+import { formatSuggestion } from '../../course/model/suggest.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';

@@ -1,7 +1,7 @@
-import { createLabActions } from '../../app/create-lab-actions.ts';
-import { getIncidentLabName } from '../../app/incidents/incident-lab.ts';
-import { isMeantForIncidents } from '../../app/lifecycle/lab-purpose.ts';
+import { createLabActions } from '../../app/actions/create-lab-actions.ts';
 import { openCourseState } from '../../app/session/course-state.ts';
+import { getIncidentLabName } from '../../app/session/incident-lab.ts';
+import { isMeantForIncidents } from '../../app/session/lab-purpose.ts';
 import type { ExitCode } from '../../util/errors.ts';
 import { DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName } from '../context.ts';
@@ -24,7 +24,7 @@ export async function runGuideCommand(global: GlobalOptions): Promise<ExitCode> 
 
 async function openIncidents(labName: string, options: GuideOptions): Promise<IncidentContext> {
   // The guided course must not wait for the incident loader to be imported.
-  const { createIncidentActions } = await import('../../app/incident-actions.ts');
+  const { createIncidentActions } = await import('../../app/actions/incident-actions.ts');
   return {
     incidents: createIncidentActions(labName, options.yes),
     lab: createLabActions(labName, await openCourseState(labName)),

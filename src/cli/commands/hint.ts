@@ -1,8 +1,8 @@
 import { openCourseState, revealNextHint } from '../../app/session/course-state.ts';
 import type { FormattedVerdict } from '../../course/checks/verdict.ts';
-import type { Task } from '../../course/lesson.ts';
-import { pickLesson, pickTask } from '../../course/pick.ts';
-import { labExists } from '../../lab/lab.ts';
+import type { Task } from '../../course/model/lesson.ts';
+import { pickLesson, pickTask } from '../../course/progress/pick.ts';
+import { labExists } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { type GlobalOptions, getLabName, print } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';

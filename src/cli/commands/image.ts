@@ -1,10 +1,10 @@
 import { basename } from 'node:path';
+import { buildCourseImages } from '../../app/actions/build-course-images.ts';
 import { describeImage, enforceImageBudget, getImageBudgetBytes } from '../../app/images/budget.ts';
-import { buildCourseImages } from '../../app/images/build-course.ts';
 import { selectImages } from '../../app/images/select.ts';
-import { readCourseTopology } from '../../course/course-topology.ts';
-import { getCourseDir, listCourses } from '../../course/courses.ts';
-import { explainReservedLessonId } from '../../course/file-names.ts';
+import { readCourseTopology } from '../../course/load/course-topology.ts';
+import { getCourseDir, listCourses } from '../../course/model/courses.ts';
+import { explainReservedLessonId } from '../../course/model/file-names.ts';
 import {
   type Image,
   listImages,
@@ -14,8 +14,8 @@ import {
   removeImage,
 } from '../../lab/image/store.ts';
 import { exportImages, importImages, removeTransferFiles } from '../../lab/image/transfer.ts';
-import { defaultCourse } from '../../lab/layout.ts';
-import { defaultTopology, machineMemoryMiB, sumMemoryMiB } from '../../lab/topology.ts';
+import { defaultCourse } from '../../lab/state/layout.ts';
+import { defaultTopology, machineMemoryMiB, sumMemoryMiB } from '../../lab/state/topology.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';

@@ -1,4 +1,4 @@
-import { readAttemptFile } from '../../app/incidents/attempt-file.ts';
+import { readAttemptFile } from '../../app/attempts/attempt-file.ts';
 import {
   checkRepair,
   chooseIncident,
@@ -11,10 +11,10 @@ import {
   revealHint,
   startIncident,
 } from '../../app/incidents/attempts.ts';
-import { getIncidentLabName, incidentCommand } from '../../app/incidents/incident-lab.ts';
 import { buildAttemptView, listTickets } from '../../app/incidents/views.ts';
 import { printNotesToStderr } from '../../app/session/course-state.ts';
-import { formatLoginCommand, readLabOrStub } from '../../lab/lab.ts';
+import { getIncidentLabName, incidentCommand } from '../../app/session/incident-lab.ts';
+import { formatLoginCommand, readLabOrStub } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson, printNotice } from '../context.ts';

@@ -1,4 +1,4 @@
-import { installHalabCommand, uninstallHalabCommand } from '../../app/cli-installation.ts';
+import { installHalabCommand, uninstallHalabCommand } from '../../app/actions/cli-installation.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { type GlobalOptions, print } from '../context.ts';
 import { renderText } from '../terminal/render.ts';

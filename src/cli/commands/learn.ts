@@ -1,14 +1,14 @@
 import { describeActiveFaults } from '../../app/session/active-faults.ts';
 import { type CourseState, openCourseState } from '../../app/session/course-state.ts';
-import type { Lesson } from '../../course/lesson.ts';
-import { pickLesson } from '../../course/pick.ts';
+import type { Lesson } from '../../course/model/lesson.ts';
+import { pickLesson } from '../../course/progress/pick.ts';
 import {
   getCurrentTask,
   getLessonStatus,
   getPendingDrills,
   type Progress,
-} from '../../course/progress.ts';
-import { formatLoginCommand, labExists, readLab, readLabOrStub } from '../../lab/lab.ts';
+} from '../../course/progress/progress.ts';
+import { formatLoginCommand, labExists, readLab, readLabOrStub } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print } from '../context.ts';

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { getCourseDir, listBuiltInCourses } from '../../course/courses.ts';
-import type { FileKind } from '../../course/file-names.ts';
-import { buildJsonSchema } from '../../course/json-schema.ts';
-import { formatDiagnostic } from '../../course/lint/diagnostic.ts';
-import { lintCourse } from '../../course/load.ts';
-import { createLesson } from '../../course/scaffold.ts';
+import { buildJsonSchema } from '../../course/authoring/json-schema.ts';
+import { createLesson } from '../../course/authoring/scaffold.ts';
+import { lintCourse } from '../../course/load/load.ts';
+import { getCourseDir, listBuiltInCourses } from '../../course/model/courses.ts';
+import type { FileKind } from '../../course/model/file-names.ts';
+import { formatDiagnostic } from '../../course/yaml/diagnostic.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { packageRoot } from '../../util/paths.ts';

@@ -1,5 +1,5 @@
 import { openCourseState } from '../../app/session/course-state.ts';
-import { getLessonStatus } from '../../course/progress.ts';
+import { getLessonStatus } from '../../course/progress/progress.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printActiveFaults, printJson } from '../context.ts';

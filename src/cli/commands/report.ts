@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
-import { writeReport } from '../../app/report/write-report.ts';
-import { readLab } from '../../lab/lab.ts';
+import { writeReport } from '../../app/diagnosis/write-report.ts';
+import { readLab } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';

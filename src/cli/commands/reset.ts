@@ -1,9 +1,9 @@
 import { previewReset, resetLesson } from '../../app/lessons/reset-lesson.ts';
 import { openCourseState } from '../../app/session/course-state.ts';
 import { openSessionWithoutRecovery } from '../../app/session/open.ts';
-import type { Flavour } from '../../course/flavours.ts';
-import { assertLessonFitsLab, getLessonOrCurrent } from '../../course/pick.ts';
-import { readLab } from '../../lab/lab.ts';
+import type { Flavour } from '../../course/model/flavours.ts';
+import { assertLessonFitsLab, getLessonOrCurrent } from '../../course/progress/pick.ts';
+import { readLab } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';

@@ -1,5 +1,5 @@
 import { openShell } from '../../app/lifecycle/shell.ts';
-import { readLab } from '../../lab/lab.ts';
+import { readLab } from '../../lab/state/lab.ts';
 import type { ExitCode } from '../../util/errors.ts';
 import { type GlobalOptions, getLabName, printActiveFaults } from '../context.ts';
 

@@ -1,6 +1,6 @@
 import { openCourseState } from '../../app/session/course-state.ts';
-import type { Flavour } from '../../course/flavours.ts';
-import { assertLessonStarted, pickLesson, pickTask } from '../../course/pick.ts';
+import type { Flavour } from '../../course/model/flavours.ts';
+import { assertLessonStarted, pickLesson, pickTask } from '../../course/progress/pick.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print } from '../context.ts';

@@ -1,10 +1,10 @@
-import { incidentCommand } from '../../app/incidents/incident-lab.ts';
 import { type LabSettings, startLab } from '../../app/lifecycle/up.ts';
+import { incidentCommand } from '../../app/session/incident-lab.ts';
 import { openSession } from '../../app/session/open.ts';
 import type { Session } from '../../app/session/session.ts';
-import { getLesson } from '../../course/pick.ts';
-import { getPrerequisites } from '../../course/progress.ts';
-import { formatLoginCommand } from '../../lab/lab.ts';
+import { getLesson } from '../../course/progress/pick.ts';
+import { getPrerequisites } from '../../course/progress/progress.ts';
+import { formatLoginCommand } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';

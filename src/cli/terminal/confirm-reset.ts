@@ -1,4 +1,4 @@
-import type { ResetPlan } from '../../app/lab-actions.ts';
+import type { ResetPlan } from '../../app/lessons/reset-lesson.ts';
 import { confirm } from './prompt.ts';
 import { renderText } from './render.ts';
 

@@ -3,18 +3,18 @@ import { formatBreakdown } from '../../app/drills/breakdown.ts';
 import { formatOutageDuration } from '../../app/drills/format-outage.ts';
 import type { DrillResult } from '../../app/drills/run.ts';
 import { lessonCells } from '../../app/live/cells.ts';
+import type { ScriptGroup } from '../../course/authoring/list-scripts.ts';
 import type { FormattedVerdict, VerdictStatus } from '../../course/checks/verdict.ts';
-import type { Flavour } from '../../course/flavours.ts';
-import { hasCommonSolution } from '../../course/flavours.ts';
-import type { Course, Drill, Lesson, Task } from '../../course/lesson.ts';
-import type { ScriptGroup } from '../../course/list-scripts.ts';
-import { suggestLargerLab } from '../../course/pick.ts';
+import type { Flavour } from '../../course/model/flavours.ts';
+import { hasCommonSolution } from '../../course/model/flavours.ts';
+import type { Course, Drill, Lesson, Task } from '../../course/model/lesson.ts';
+import { suggestLargerLab } from '../../course/progress/pick.ts';
 import {
   describeLabShortfall,
   getLessonStatus,
   type Progress,
   unlocksDependents,
-} from '../../course/progress.ts';
+} from '../../course/progress/progress.ts';
 import { type Finding, isBlocking } from '../../lab/host/findings.ts';
 import { HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { ClusterState } from '../../cluster/state.ts';
-import type { Machine } from '../../lab/machine.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import { getActiveNodes, getClusterView } from './cluster-view.ts';
 import { ipSchema } from './machine-selector.ts';
 import { type CheckContext, findAddressHolders } from './machines.ts';

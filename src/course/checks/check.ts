@@ -1,6 +1,6 @@
 import type * as z from 'zod';
 import type { GuestCommand } from '../../cluster/collect.ts';
-import type { Machine } from '../../lab/machine.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import type { CheckContext } from './machines.ts';
 import type { Message } from './messages.ts';
 import type { Finding } from './verdict.ts';

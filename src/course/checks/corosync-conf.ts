@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { CorosyncConf } from '../../cluster/stacks/pacemaker/state.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
 import { findLinkTo } from '../../cluster/virtual-addresses.ts';
-import type { Machine } from '../../lab/machine.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { nodesSchema } from './machine-selector.ts';

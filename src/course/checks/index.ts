@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { GuestCommand } from '../../cluster/collect.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import type { Machine } from '../../lab/machine.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import { absentCheck } from './absent.ts';
 import { addressCheck } from './address.ts';
 import { authkeysCheck } from './authkeys.ts';

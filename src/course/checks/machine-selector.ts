@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { MACHINE_COUNT, type MachineSpec } from '../../lab/topology.ts';
+import { MACHINE_COUNT, type MachineSpec } from '../../lab/state/topology.ts';
 
 /** The values that a key accepts: the names of some of the course's machines, and keywords. */
 interface NameRule {

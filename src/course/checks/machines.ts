@@ -1,6 +1,6 @@
 import type { ClusterState, ReachableMachine } from '../../cluster/state.ts';
 import { findLinkTo } from '../../cluster/virtual-addresses.ts';
-import type { Machine } from '../../lab/machine.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { type Finding, isFinding, unknown } from './verdict.ts';
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { CorosyncMember } from '../../cluster/stacks/pacemaker/state.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
-import type { Machine } from '../../lab/machine.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { nodesOrAllSchema } from './machine-selector.ts';

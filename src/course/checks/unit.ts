@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { ReachableMachine } from '../../cluster/state.ts';
-import type { Machine } from '../../lab/machine.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import { formatList } from '../../util/format-list.ts';
 import { normalizeUnitName } from '../agents/service.ts';
 import { defineCheck } from './check.ts';

@@ -1,4 +1,4 @@
-import type { ActiveFault } from '../../lab/lab.ts';
+import type { ActiveFault } from '../../lab/state/lab.ts';
 import type { FaultContext, FaultDeps } from './kind.ts';
 import { selectDevices } from './links.ts';
 import { waitForRecovery } from './wait-for-recovery.ts';

@@ -1,7 +1,7 @@
 import { getRunningClusterUnits } from '../../cluster/stacks/index.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { type ActiveFault, type Lab, readLab, updateLab } from '../../lab/lab.ts';
 import type { Provider } from '../../lab/providers/provider.ts';
+import { type ActiveFault, type Lab, readLab, updateLab } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';

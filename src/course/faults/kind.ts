@@ -1,7 +1,7 @@
 import type { ClusterState } from '../../cluster/state.ts';
-import type { Lab } from '../../lab/lab.ts';
-import type { Shell } from '../../lab/machine.ts';
 import type { Provider } from '../../lab/providers/provider.ts';
+import type { Lab } from '../../lab/state/lab.ts';
+import type { Shell } from '../../lab/state/machine.ts';
 import type { CheckSpec } from '../checks/index.ts';
 
 /** A fault's parameter values by name, such as a unit name, an agent name or a script. */

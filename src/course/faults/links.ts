@@ -1,4 +1,4 @@
-import type { Machine } from '../../lab/machine.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import type { FaultKind, FaultParameters } from './kind.ts';
 
 /** The parameters of every fault that acts on the network. */

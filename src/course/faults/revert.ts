@@ -1,4 +1,4 @@
-import { type ActiveFault, readLab, updateLab } from '../../lab/lab.ts';
+import { type ActiveFault, readLab, updateLab } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
 import { forEachMachine } from '../../util/for-each-machine.ts';
 import { halabCommand } from '../../util/halab-command.ts';

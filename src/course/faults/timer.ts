@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import type { ActiveFault } from '../../lab/lab.ts';
+import type { ActiveFault } from '../../lab/state/lab.ts';
 import { HalabError } from '../../util/errors.ts';
 import { mainScript } from '../../util/paths.ts';
 import { getProcessIdentity } from '../../util/process.ts';

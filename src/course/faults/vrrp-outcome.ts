@@ -1,6 +1,6 @@
 import type { ClusterState } from '../../cluster/state.ts';
 import { getVirtualAddresses, hasResourceManager } from '../../cluster/virtual-addresses.ts';
-import type { Machine } from '../../lab/machine.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import { formatList } from '../../util/format-list.ts';
 import {
   type FaultObservation,

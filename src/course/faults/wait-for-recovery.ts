@@ -1,5 +1,5 @@
 import { buildWaitForJoinScript } from '../../cluster/stacks/pacemaker/wait-idle.ts';
-import type { Shell } from '../../lab/machine.ts';
+import type { Shell } from '../../lab/state/machine.ts';
 import { HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { scaleTimeout } from '../../util/timeouts.ts';

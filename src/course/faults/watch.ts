@@ -1,4 +1,4 @@
-import type { Machine } from '../../lab/machine.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import type { Emit } from '../../util/events.ts';
 import { runStep } from '../../util/step.ts';
 import { scaleTimeout } from '../../util/timeouts.ts';

@@ -5,8 +5,8 @@ import { createGunzip } from 'node:zlib';
 import * as z from 'zod';
 import { onAbort } from '../../util/interruption.ts';
 import { tryParseJson } from '../../util/read-file.ts';
-import { archNames, providerNames } from '../providers/names.ts';
-import { topologyNameSchema } from '../topology-schema.ts';
+import { archNames, providerNames } from '../state/provider-names.ts';
+import { topologyNameSchema } from '../state/topology-schema.ts';
 
 /**
  * Reads box files: tar archives, optionally gzipped, that contain a manifest. This avoids tar(1)

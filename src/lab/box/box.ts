@@ -8,8 +8,13 @@ import {
   getUserVagrantHome,
   vagrantDir,
 } from '../../util/paths.ts';
-import type { LabState } from '../lab.ts';
-import { type Arch, getDefaultArch, getHostArch, type ProviderName } from '../providers/names.ts';
+import type { LabState } from '../state/lab.ts';
+import {
+  type Arch,
+  getDefaultArch,
+  getHostArch,
+  type ProviderName,
+} from '../state/provider-names.ts';
 import { getAddonDir, listAddons, normalizeAddons } from './addons.ts';
 import { InvalidBoxError, readBoxFile } from './archive.ts';
 import { type BoxInput, hashBaseBox, hashPackedBox, listInputs } from './inputs.ts';

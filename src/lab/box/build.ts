@@ -37,7 +37,7 @@ import {
 import { formatShellCommand } from '../../util/quote.ts';
 import { tryReadText } from '../../util/read-file.ts';
 import { type ReportProgress, runStep } from '../../util/step.ts';
-import { getHostArch } from '../providers/names.ts';
+import { getHostArch } from '../state/provider-names.ts';
 import { type Box, formatBuildCommand, getCurrentBox, isBoxBuilt, usesBaseBox } from './box.ts';
 
 /** Builds boxes. Building requires Linux; other hosts import a box that was built elsewhere. */

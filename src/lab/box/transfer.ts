@@ -16,12 +16,13 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { hashFile } from '../../util/hash-file.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { formatUrlHost } from '../../util/local-addresses.ts';
+import { withLock } from '../../util/lock.ts';
 import { getBoxesDir, makeDir } from '../../util/paths.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { type ReportProgress, runStep } from '../../util/step.ts';
-import { defaultBoxPort } from '../layout.ts';
-import { withLock } from '../lock.ts';
-import { getDefaultArch, getSupportedArches, type ProviderName } from '../providers/names.ts';
+import { defaultBoxPort } from '../state/layout.ts';
+import { getDefaultArch, getSupportedArches, type ProviderName } from '../state/provider-names.ts';
+import { downloadFile, hashUrl, isUrl } from '../transfer/download.ts';
 import { InvalidBoxError, readBoxFile } from './archive.ts';
 import {
   type Box,
@@ -32,7 +33,6 @@ import {
   isCurrentBox,
   verifyBox,
 } from './box.ts';
-import { downloadFile, hashUrl, isUrl } from './download.ts';
 
 /** Imports boxes from other hosts and exports them. */
 

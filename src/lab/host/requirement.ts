@@ -1,8 +1,8 @@
 import type { CommandResult, Runner } from '../../util/run.ts';
 import { providers } from '../providers/index.ts';
-import { type Arch, getDefaultArch, type ProviderName } from '../providers/names.ts';
 import type { ProviderRequirements } from '../providers/provider.ts';
-import type { Topology } from '../topology.ts';
+import { type Arch, getDefaultArch, type ProviderName } from '../state/provider-names.ts';
+import type { Topology } from '../state/topology.ts';
 import type { HostFacts } from './facts.ts';
 import type { Finding, Fix } from './findings.ts';
 import type { checkKvm, GuestKernel } from './kvm.ts';

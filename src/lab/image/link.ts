@@ -1,6 +1,6 @@
 import { lstatSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
-import { labFiles } from '../layout.ts';
+import { labFiles } from '../state/layout.ts';
 
 /**
  * Returns the id of the image that a lab's VMs are cloned from, or null if Vagrant creates them.

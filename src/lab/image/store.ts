@@ -16,13 +16,13 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { HalabError, usageError } from '../../util/errors.ts';
+import { withFileLockSync } from '../../util/flock.ts';
 import { formatList } from '../../util/format-list.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { getHalabHome, getImagesDir, makeDir } from '../../util/paths.ts';
 import { tryParseJson, tryReadText } from '../../util/read-file.ts';
-import { withFileLockSync } from '../flock.ts';
-import type { Lab } from '../lab.ts';
-import { getLabDir, labFiles, listLabNames } from '../layout.ts';
+import type { Lab } from '../state/lab.ts';
+import { getLabDir, labFiles, listLabNames } from '../state/layout.ts';
 import { getLinkedImageId } from './link.ts';
 import {
   getImageId,

@@ -6,11 +6,11 @@ import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { hashFile } from '../../util/hash-file.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
+import { withLock } from '../../util/lock.ts';
 import { getImagesDir, makeDir } from '../../util/paths.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { type ReportProgress, runStep } from '../../util/step.ts';
-import { downloadFile, hashUrl, isUrl } from '../box/download.ts';
-import { withLock } from '../lock.ts';
+import { downloadFile, hashUrl, isUrl } from '../transfer/download.ts';
 import { InvalidImageError, unpackImageFile, writeImageFile } from './archive.ts';
 import { assertImageIntact, type Image, listImages, storeImage } from './store.ts';
 

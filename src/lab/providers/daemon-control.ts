@@ -17,7 +17,7 @@ import {
 } from '../../util/process.ts';
 import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
-import type { Lab } from '../lab.ts';
+import type { Lab } from '../state/lab.ts';
 
 /**
  * A per-lab background process. It outlives the halab process that starts it, and only one instance

@@ -1,12 +1,17 @@
 import type { Runner } from '../../util/run.ts';
-import { withCommandLog } from '../command-log.ts';
-import type { Lab } from '../lab.ts';
-import { runVagrant } from '../vagrant.ts';
-import { getDefaultArch, getHostArch, type ProviderName, providerNames } from './names.ts';
+import { withCommandLog } from '../state/command-log.ts';
+import type { Lab } from '../state/lab.ts';
+import {
+  getDefaultArch,
+  getHostArch,
+  type ProviderName,
+  providerNames,
+} from '../state/provider-names.ts';
 import type { MachineProvider, ProviderDefinition } from './provider.ts';
 import { qemu } from './qemu/definition.ts';
 import { rootless } from './rootless/definition.ts';
 import { libvirt, virtualbox, vmware } from './vagrant/definition.ts';
+import { runVagrant } from './vagrant-cli.ts';
 
 /** All provider definitions, by name. */
 export const providers = { rootless, libvirt, virtualbox, vmware, qemu } as const satisfies Record<

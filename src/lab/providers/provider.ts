@@ -1,9 +1,9 @@
 import type { CommandResult, Runner } from '../../util/run.ts';
 import type { Image } from '../image/store.ts';
-import type { Lab, LabState } from '../lab.ts';
-import type { Shell } from '../machine.ts';
-import type { SshAddresses } from '../ssh.ts';
-import type { runVagrant, VagrantInvocation } from '../vagrant.ts';
+import type { SshAddresses } from '../ssh/ssh.ts';
+import type { Lab, LabState } from '../state/lab.ts';
+import type { Shell } from '../state/machine.ts';
+import type { runVagrant, VagrantInvocation } from './vagrant-cli.ts';
 
 /**
  * The state of a machine according to its hypervisor. `absent` means that it has not been created.

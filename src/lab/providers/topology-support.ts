@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import type { Lab } from '../lab.ts';
-import { defaultDisksMiB } from '../topology.ts';
+import type { Lab } from '../state/lab.ts';
+import { defaultDisksMiB } from '../state/topology.ts';
 import { getProviderDefinition } from './index.ts';
 
 /**

@@ -15,7 +15,7 @@ import {
 import type { DrbdView, NodeView } from '../../app/live/cluster-view.ts';
 import type { LabView, MachineView } from '../../app/live/lab-view.ts';
 import { messages } from '../../app/live/messages.ts';
-import { findClientMachine } from '../../lab/topology.ts';
+import { findClientMachine } from '../../lab/state/topology.ts';
 import {
   type Box,
   getNetworkOffset,

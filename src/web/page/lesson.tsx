@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { lessonCells } from '../../app/live/cells.ts';
 import type { LabView } from '../../app/live/lab-view.ts';
 import { messages } from '../../app/live/messages.ts';
-import { canBeEntered } from '../../course/progress.ts';
+import { canBeEntered } from '../../course/progress/progress.ts';
 import type { ActionView, CourseView, LessonView } from '../protocol.ts';
 import { ActionProgress } from './action-progress.tsx';
 import { BeginLesson } from './begin-lesson.tsx';

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { messages } from '../../app/live/messages.ts';
-import type { Flavour } from '../../course/flavours.ts';
+import type { Flavour } from '../../course/model/flavours.ts';
 import type { Actions, ErrorView, TaskView } from '../protocol.ts';
 import { ConfirmDialog } from './confirm-dialog.tsx';
 import { ErrorPanel } from './error-panel.tsx';

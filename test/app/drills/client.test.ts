@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { startMeasurement } from '../../../src/app/drills/client.ts';
 import type { Session } from '../../../src/app/session/session.ts';
 import type { FaultName } from '../../../src/course/faults/kinds/index.ts';
-import type { Drill } from '../../../src/course/lesson.ts';
-import { createStubLab } from '../../../src/lab/lab.ts';
-import type { Shell } from '../../../src/lab/machine.ts';
+import type { Drill } from '../../../src/course/model/lesson.ts';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
+import type { Shell } from '../../../src/lab/state/machine.ts';
 import { gateways } from '../../course/topologies.ts';
 import { machines } from '../../fixtures/load.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeFault, substituteActiveNode } from '../../../src/app/drills/describe-fault.ts';
-import type { Fault } from '../../../src/course/lesson.ts';
+import type { Fault } from '../../../src/course/model/lesson.ts';
 
 const scriptFault: Fault = {
   kind: 'script',

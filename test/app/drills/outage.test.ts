@@ -3,7 +3,7 @@ import { evaluateOutage } from '../../../src/app/drills/client.ts';
 import type { Outage } from '../../../src/app/drills/outage.ts';
 import { buildPingCommand, parseCommandLog, parsePingLog } from '../../../src/app/drills/outage.ts';
 import { formatVerdict } from '../../../src/course/checks/verdict.ts';
-import type { OutageSpec } from '../../../src/course/lesson.ts';
+import type { OutageSpec } from '../../../src/course/model/lesson.ts';
 import { recordedPings } from '../../fixtures/outage.ts';
 
 const evaluate = (outage: Outage, spec: OutageSpec) =>

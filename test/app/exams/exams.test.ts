@@ -2,7 +2,7 @@ import '../../support/shop-mocks.ts';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { findCurrentPartIndex } from '../../../src/app/exams/exam-attempt.ts';
+import { findCurrentPartIndex } from '../../../src/app/attempts/exam-attempt.ts';
 import {
   chooseExam,
   giveUpExam,
@@ -14,7 +14,7 @@ import { buildExamView } from '../../../src/app/exams/views.ts';
 import { chooseIncident, revealHint, startIncident } from '../../../src/app/incidents/attempts.ts';
 import { deleteCheckpoints } from '../../../src/app/session/checkpoints.ts';
 import { openSession } from '../../../src/app/session/open.ts';
-import { getAddedCoursesDir } from '../../../src/course/courses.ts';
+import { getAddedCoursesDir } from '../../../src/course/model/courses.ts';
 import { ExitCode } from '../../../src/util/errors.ts';
 import {
   emit,

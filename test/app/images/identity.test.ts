@@ -7,10 +7,10 @@ import {
   type ImageTarget,
 } from '../../../src/app/images/identity.ts';
 import { loadLabCourse } from '../../../src/app/session/course-cache.ts';
-import type { Lesson } from '../../../src/course/lesson.ts';
+import type { Lesson } from '../../../src/course/model/lesson.ts';
 import type { ImageManifest } from '../../../src/lab/image/manifest.ts';
 import type { Image } from '../../../src/lab/image/store.ts';
-import { createStubLab, type LabState } from '../../../src/lab/lab.ts';
+import { createStubLab, type LabState } from '../../../src/lab/state/lab.ts';
 import {
   createSmallImage,
   storeSmallImage,

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import type { ImageContext } from '../../../src/app/images/context.ts';
 import { getBootDirSegments, getCurrentBox } from '../../../src/lab/box/box.ts';
 import type { Image } from '../../../src/lab/image/store.ts';
-import { type Lab, type LabState, readLab } from '../../../src/lab/lab.ts';
-import type { Shell } from '../../../src/lab/machine.ts';
-import { toLoopbackAddresses } from '../../../src/lab/ports.ts';
 import type {
   CapturedMachines,
   ImageOperations,
   MachineProvider,
 } from '../../../src/lab/providers/provider.ts';
+import { toLoopbackAddresses } from '../../../src/lab/ssh/ports.ts';
+import { type Lab, type LabState, readLab } from '../../../src/lab/state/lab.ts';
+import type { Shell } from '../../../src/lab/state/machine.ts';
 import type { WorkEvent } from '../../../src/util/events.ts';
 import { getRootlessVagrantHome, makeDir } from '../../../src/util/paths.ts';
 import type { Runner } from '../../../src/util/run.ts';

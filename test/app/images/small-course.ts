@@ -1,5 +1,5 @@
 import { checkSchema } from '../../../src/course/checks/index.ts';
-import type { Course, Lesson, Task } from '../../../src/course/lesson.ts';
+import type { Course, Lesson, Task } from '../../../src/course/model/lesson.ts';
 
 /** Passes with the fixture "vip-started", and fails with "bare". */
 const addressCheck = checkSchema.parse({

@@ -2,7 +2,7 @@ import '../../support/shop-mocks.ts';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { readAttemptFile } from '../../../src/app/incidents/attempt-file.ts';
+import { readAttemptFile } from '../../../src/app/attempts/attempt-file.ts';
 import {
   checkRepair,
   chooseIncident,
@@ -11,10 +11,10 @@ import {
   revealHint,
   startIncident,
 } from '../../../src/app/incidents/attempts.ts';
-import { getIncidentLabName } from '../../../src/app/incidents/incident-lab.ts';
+import { getIncidentLabName } from '../../../src/app/session/incident-lab.ts';
 import { createSession } from '../../../src/app/session/session.ts';
-import { getAddedCoursesDir } from '../../../src/course/courses.ts';
-import { labFiles, readLab, updateLab } from '../../../src/lab/lab.ts';
+import { getAddedCoursesDir } from '../../../src/course/model/courses.ts';
+import { labFiles, readLab, updateLab } from '../../../src/lab/state/lab.ts';
 import { ExitCode } from '../../../src/util/errors.ts';
 import {
   emit,

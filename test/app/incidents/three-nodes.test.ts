@@ -3,11 +3,11 @@ import { createImageContext } from '../../../src/app/images/context.ts';
 import { ensureServiceOn, runFailoverTests } from '../../../src/app/incidents/failover-tests.ts';
 import { switchCourse } from '../../../src/app/incidents/prepare.ts';
 import { createSession, type Session } from '../../../src/app/session/session.ts';
-import { readCourseTopology } from '../../../src/course/course-topology.ts';
-import { getCourseDir } from '../../../src/course/courses.ts';
-import type { Incident } from '../../../src/course/incidents/incident.ts';
-import { removeMachines } from '../../../src/lab/tear-down.ts';
-import { defaultTopology } from '../../../src/lab/topology.ts';
+import { readCourseTopology } from '../../../src/course/load/course-topology.ts';
+import type { Incident } from '../../../src/course/load/incidents/incident.ts';
+import { getCourseDir } from '../../../src/course/model/courses.ts';
+import { removeMachines } from '../../../src/lab/lifecycle/tear-down.ts';
+import { defaultTopology } from '../../../src/lab/state/topology.ts';
 import { loadShopIncidents } from '../../fixtures/shop.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 
@@ -27,7 +27,7 @@ function placeService(): string | null {
   return holder;
 }
 
-vi.mock('../../../src/lab/tear-down.ts');
+vi.mock('../../../src/lab/lifecycle/tear-down.ts');
 vi.mock('../../../src/app/session/active-node.ts', () => ({
   findServiceNode: () => placeService(),
 }));

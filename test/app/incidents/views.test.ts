@@ -1,10 +1,10 @@
 import { assert, describe, expect, it } from 'vitest';
-import type { Attempt } from '../../../src/app/incidents/attempt-file.ts';
-import { loadCatalog } from '../../../src/app/incidents/catalog.ts';
+import type { Attempt } from '../../../src/app/attempts/attempt-file.ts';
+import { loadCatalog } from '../../../src/app/attempts/catalog.ts';
 import { summarizeAttempt } from '../../../src/app/incidents/summary.ts';
 import { buildAttemptView, listTickets } from '../../../src/app/incidents/views.ts';
-import type { Incident } from '../../../src/course/incidents/incident.ts';
-import { createStubLab } from '../../../src/lab/lab.ts';
+import type { Incident } from '../../../src/course/load/incidents/incident.ts';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
 import { loadShopIncidents, newAttempt } from '../../fixtures/shop.ts';
 
 const lab = createStubLab('incident');

@@ -2,13 +2,13 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { findAccelerator } from '../../../src/app/lifecycle/preflight.ts';
 import { configureLab } from '../../../src/app/lifecycle/up.ts';
+import { findAccelerator } from '../../../src/app/session/preflight.ts';
 import { memoryOption } from '../../../src/cli/commands/define/shared.ts';
 import { getBoxByHash } from '../../../src/lab/box/box.ts';
-import { labExists, labFiles, readLab, updateLab } from '../../../src/lab/lab.ts';
-import { recoverCorruptStates } from '../../../src/lab/recover-state.ts';
-import { writeVagrantConfig } from '../../../src/lab/vagrant-config.ts';
+import { recoverCorruptStates } from '../../../src/lab/lifecycle/recover-state.ts';
+import { writeVagrantConfig } from '../../../src/lab/providers/vagrant-config.ts';
+import { labExists, labFiles, readLab, updateLab } from '../../../src/lab/state/lab.ts';
 import { HalabError } from '../../../src/util/errors.ts';
 import { largeTopology } from '../../lab/large-topology.ts';
 

@@ -11,8 +11,8 @@ import {
   createEmptyProgress,
   markLessonEntered,
   type Progress,
-} from '../../../src/course/progress.ts';
-import type { LoggedEvent } from '../../../src/lab/event-log.ts';
+} from '../../../src/course/progress/progress.ts';
+import type { LoggedEvent } from '../../../src/lab/state/event-log.ts';
 import type { WorkEvent } from '../../../src/util/events.ts';
 import { ago, buildTestView, labWithFault } from './view-builder.ts';
 

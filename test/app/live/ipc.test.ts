@@ -7,7 +7,7 @@ import { publishViews } from '../../../src/app/live/ipc.ts';
 import type { LabView } from '../../../src/app/live/lab-view.ts';
 import { createWatcher, type Watcher } from '../../../src/app/live/leader-election.ts';
 import { diffViews } from '../../../src/app/live/view-updates.ts';
-import { getLabDir } from '../../../src/lab/lab.ts';
+import { getLabDir } from '../../../src/lab/state/lab.ts';
 import { makeRunDir, removeRunDir } from '../../../src/util/private-dir.ts';
 import { recordedState } from '../../fixtures/load.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';

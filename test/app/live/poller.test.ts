@@ -3,9 +3,9 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { LabView } from '../../../src/app/live/lab-view.ts';
 import { createWatcher, type Watcher } from '../../../src/app/live/leader-election.ts';
 import { openPollerSession, Poller } from '../../../src/app/live/poller.ts';
-import { logEvent } from '../../../src/lab/event-log.ts';
-import { getLabDir, updateLab } from '../../../src/lab/lab.ts';
-import { withLock } from '../../../src/lab/lock.ts';
+import { logEvent } from '../../../src/lab/state/event-log.ts';
+import { getLabDir, updateLab } from '../../../src/lab/state/lab.ts';
+import { withLock } from '../../../src/util/lock.ts';
 import { createInMemoryLab, type InMemoryLab, unreachable } from '../../support/in-memory-lab.ts';
 import { until } from '../../support/wait.ts';
 

@@ -1,8 +1,8 @@
 import type { LabView } from '../../../src/app/live/lab-view.ts';
 import type { ClusterState, ReachableMachine } from '../../../src/cluster/state.ts';
 import { checkSchema } from '../../../src/course/checks/index.ts';
-import { createStubLab, type Lab } from '../../../src/lab/lab.ts';
-import type { Topology } from '../../../src/lab/topology.ts';
+import { createStubLab, type Lab } from '../../../src/lab/state/lab.ts';
+import type { Topology } from '../../../src/lab/state/topology.ts';
 import {
   type Draft,
   editState,

@@ -7,14 +7,14 @@ import {
   type LabViewInput,
 } from '../../../src/app/live/lab-view.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
-import { loadCourse } from '../../../src/course/load.ts';
+import { loadCourse } from '../../../src/course/load/load.ts';
 import {
   createEmptyProgress,
   markTaskDone,
   type Progress,
   resetLessonProgress,
-} from '../../../src/course/progress.ts';
-import { createStubLab } from '../../../src/lab/lab.ts';
+} from '../../../src/course/progress/progress.ts';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
 
 export const lab = createStubLab('default', { complete: true });
 const loadTrack = (track: string) =>

@@ -4,7 +4,7 @@ import {
   findOverdueFaults,
   hasUnfinishedOperation,
 } from '../../../src/app/session/active-faults.ts';
-import { type ActiveFault, createLabState } from '../../../src/lab/lab.ts';
+import { type ActiveFault, createLabState } from '../../../src/lab/state/lab.ts';
 
 const now = new Date('2026-11-30T08:00:00.000Z');
 const minutesFromNow = (count: number): string =>

@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { checkTask, findFirstFailure } from '../../../src/app/session/check.ts';
 import type { Session } from '../../../src/app/session/session.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
-import type { Lesson, Task } from '../../../src/course/lesson.ts';
+import type { Lesson, Task } from '../../../src/course/model/lesson.ts';
 
 const lesson = { id: 'a-lesson' } as Lesson;
 const task = {

@@ -21,15 +21,15 @@ import {
   loadCachedCourse,
   loadLabCourse,
 } from '../../../src/app/session/course-cache.ts';
-import { createCourseStubLab } from '../../../src/course/course-topology.ts';
-import { loadCourse } from '../../../src/course/load.ts';
-import { createStubLab } from '../../../src/lab/lab.ts';
+import { createCourseStubLab } from '../../../src/course/load/course-topology.ts';
+import { loadCourse } from '../../../src/course/load/load.ts';
 import { providers } from '../../../src/lab/providers/index.ts';
-import { providerNames } from '../../../src/lab/providers/names.ts';
-import { defaultTopology, type Topology } from '../../../src/lab/topology.ts';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
+import { providerNames } from '../../../src/lab/state/provider-names.ts';
+import { defaultTopology, type Topology } from '../../../src/lab/state/topology.ts';
 import { largeTopology } from '../../lab/large-topology.ts';
 
-vi.mock('../../../src/course/load.ts', { spy: true });
+vi.mock('../../../src/course/load/load.ts', { spy: true });
 
 const valid = fileURLToPath(new URL('../../fixtures/lessons/valid', import.meta.url));
 const lab = createStubLab('test');
@@ -186,7 +186,7 @@ it('includes every source file that affects course loading in the loader hash', 
     for (const [, path = ''] of readFileSync(file, 'utf8').matchAll(imports))
       follow(join(dirname(file), path));
   };
-  follow(join(source, 'course/load.ts'));
+  follow(join(source, 'course/load/load.ts'));
   // cluster/ and util/ only affect how files are read and numbers are formatted. The machines and
   // variables that lab/ derives from a topology are already part of the cache key.
   const decisive = [...seen]

@@ -4,9 +4,13 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { openCourseState } from '../../../src/app/session/course-state.ts';
-import { countHintsShown, isTaskDone, markTaskDone } from '../../../src/course/progress.ts';
-import { withFileLockSync } from '../../../src/lab/flock.ts';
-import { withLock } from '../../../src/lab/lock.ts';
+import {
+  countHintsShown,
+  isTaskDone,
+  markTaskDone,
+} from '../../../src/course/progress/progress.ts';
+import { withFileLockSync } from '../../../src/util/flock.ts';
+import { withLock } from '../../../src/util/lock.ts';
 import { getHalabHome } from '../../../src/util/paths.ts';
 import { buildPrograms } from '../../support/build-programs.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';

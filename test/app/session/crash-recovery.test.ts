@@ -27,14 +27,14 @@ import type { RawObservation } from '../../../src/cluster/collect.ts';
 import { getHealthBaseline } from '../../../src/cluster/health-baseline.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
 import { checkSchema } from '../../../src/course/checks/index.ts';
-import type { Course, Lesson, Task } from '../../../src/course/lesson.ts';
+import type { Course, Lesson, Task } from '../../../src/course/model/lesson.ts';
 import {
   isTaskDone,
   markLessonEntered,
   markTaskDone,
   resetLessonProgress,
-} from '../../../src/course/progress.ts';
-import { labFiles, readLab, updateLab } from '../../../src/lab/lab.ts';
+} from '../../../src/course/progress/progress.ts';
+import { labFiles, readLab, updateLab } from '../../../src/lab/state/lab.ts';
 import { HalabError } from '../../../src/util/errors.ts';
 import type { Emit } from '../../../src/util/events.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
@@ -56,7 +56,7 @@ vi.mock('node:timers/promises', () => ({
 vi.mock('../../../src/app/session/course-cache.ts', () => ({
   loadLabCourse: async () => world.course,
 }));
-vi.mock('../../../src/lab/lock.ts', async (original) => ({
+vi.mock('../../../src/util/lock.ts', async (original) => ({
   ...(await original<object>()),
   withLock: (_lab: string, _purpose: string, work: () => Promise<unknown>) => work(),
 }));

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { openSession, openSessionWithoutRecovery } from '../../../src/app/session/open.ts';
-import { type LabState, readLab, updateLab } from '../../../src/lab/lab.ts';
+import { type LabState, readLab, updateLab } from '../../../src/lab/state/lab.ts';
 import type { Emit } from '../../../src/util/events.ts';
 import { getHalabHome } from '../../../src/util/paths.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';

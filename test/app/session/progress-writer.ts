@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { writeSync } from 'node:fs';
 import { openCourseState } from '../../../src/app/session/course-state.ts';
-import { markHintShown } from '../../../src/course/progress.ts';
+import { markHintShown } from '../../../src/course/progress/progress.ts';
 
 const [mode] = process.argv.slice(2);
 const courseState = await openCourseState('test');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { findResetRoute, shouldCloneImage } from '../../../src/app/session/reset-route.ts';
-import type { Lesson } from '../../../src/course/lesson.ts';
+import type { Lesson } from '../../../src/course/model/lesson.ts';
 import { course, first, third } from '../images/small-course.ts';
 
 it.each<[string, Lesson, string[], boolean, boolean]>([

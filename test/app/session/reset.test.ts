@@ -19,10 +19,10 @@ import {
 } from '../../../src/app/session/reset.ts';
 import { findResetRoute } from '../../../src/app/session/reset-route.ts';
 import type { Session } from '../../../src/app/session/session.ts';
-import type { Lesson } from '../../../src/course/lesson.ts';
-import { loadCourse } from '../../../src/course/load.ts';
-import { createStubLab, type Lab, labFiles } from '../../../src/lab/lab.ts';
+import { loadCourse } from '../../../src/course/load/load.ts';
+import type { Lesson } from '../../../src/course/model/lesson.ts';
 import type { Provider } from '../../../src/lab/providers/provider.ts';
+import { createStubLab, type Lab, labFiles } from '../../../src/lab/state/lab.ts';
 import type { Emit } from '../../../src/util/events.ts';
 import { machines as labMachines, recordedState } from '../../fixtures/load.ts';
 

@@ -6,8 +6,8 @@ import {
   runLessonCommands,
 } from '../../../src/app/session/run-lesson-commands.ts';
 import type { Session } from '../../../src/app/session/session.ts';
-import { extractCommands } from '../../../src/course/extract-commands.ts';
-import type { Task } from '../../../src/course/lesson.ts';
+import type { Task } from '../../../src/course/model/lesson.ts';
+import { extractCommands } from '../../../src/course/text/extract-commands.ts';
 import { recordedState } from '../../fixtures/load.ts';
 
 /**

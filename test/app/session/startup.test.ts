@@ -1,8 +1,14 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createLabState, labFiles, readLab, updateLab, writeLab } from '../../../src/lab/lab.ts';
-import { withLock } from '../../../src/lab/lock.ts';
+import {
+  createLabState,
+  labFiles,
+  readLab,
+  updateLab,
+  writeLab,
+} from '../../../src/lab/state/lab.ts';
+import { withLock } from '../../../src/util/lock.ts';
 import { removeRunDir } from '../../../src/util/private-dir.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../../cli/isolated-halab.ts';
 import { writeFakeExecutable } from '../../support/fake-executable.ts';

@@ -3,7 +3,7 @@ import type { Session } from '../../../src/app/session/session.ts';
 import { caseNames, listTestCases, type SolveMode } from '../../../src/app/smoke/plan.ts';
 import { haveAllPassed, type SmokeResult } from '../../../src/app/smoke/results.ts';
 import { runLessons } from '../../../src/app/smoke/run-lessons.ts';
-import type { Course, Lesson, Task } from '../../../src/course/lesson.ts';
+import type { Course, Lesson, Task } from '../../../src/course/model/lesson.ts';
 import { HalabError } from '../../../src/util/errors.ts';
 
 /** The operations performed on the VMs, in order. */

@@ -5,9 +5,9 @@ import {
   selectLessons,
   splitIntoShards,
 } from '../../../src/app/smoke/sharding.ts';
-import type { Lesson } from '../../../src/course/lesson.ts';
-import { loadCourse } from '../../../src/course/load.ts';
-import { createStubLab } from '../../../src/lab/lab.ts';
+import { loadCourse } from '../../../src/course/load/load.ts';
+import type { Lesson } from '../../../src/course/model/lesson.ts';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
 
 const course = loadCourse(
   fileURLToPath(new URL('../../../lessons/pacemaker', import.meta.url)),

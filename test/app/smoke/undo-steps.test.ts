@@ -3,7 +3,7 @@ import type { Session } from '../../../src/app/session/session.ts';
 import type { Outcome } from '../../../src/app/smoke/results.ts';
 import { runUndoSteps } from '../../../src/app/smoke/undo-steps.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
-import type { Lesson, UndoStep } from '../../../src/course/lesson.ts';
+import type { Lesson, UndoStep } from '../../../src/course/model/lesson.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 import { vipTask } from './vip-task.ts';
 

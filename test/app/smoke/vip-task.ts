@@ -1,5 +1,5 @@
 import { checkSchema } from '../../../src/course/checks/index.ts';
-import type { Task, UndoStep } from '../../../src/course/lesson.ts';
+import type { Task, UndoStep } from '../../../src/course/model/lesson.ts';
 
 /** Builds a task that requires a monitored virtual IP. The recorded state vip-started solves it. */
 export const vipTask = (undo: readonly UndoStep[] = []): Task => ({

@@ -5,7 +5,7 @@ import { delimiter, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { type IPty, spawn } from '@lydell/node-pty';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createLabState, getLabDir, writeLab } from '../../../src/lab/lab.ts';
+import { createLabState, getLabDir, writeLab } from '../../../src/lab/state/lab.ts';
 import { formatShellCommand } from '../../../src/util/quote.ts';
 import { buildPrograms } from '../../support/build-programs.ts';
 import { shareCourseCache } from '../../support/global-setup.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { createLabState, writeLab } from '../../../src/lab/lab.ts';
+import { createLabState, writeLab } from '../../../src/lab/state/lab.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 
 let halab: IsolatedHalab;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { formatRemoteAccessNotice } from '../../../src/cli/commands/desk.ts';
-import { createStubLab } from '../../../src/lab/lab.ts';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
 
 it.each([
   ['rootless', true],

@@ -4,7 +4,7 @@ import {
   getFaultKind,
   parameterNames,
 } from '../../../src/course/faults/kinds/index.ts';
-import { createLabState, readLab, writeLab } from '../../../src/lab/lab.ts';
+import { createLabState, readLab, writeLab } from '../../../src/lab/state/lab.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 
 let halab: IsolatedHalab;

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { linkImage, listImages } from '../../../src/lab/image/store.ts';
-import { createLabState, listLabNames, readLab, writeLab } from '../../../src/lab/lab.ts';
+import { createLabState, listLabNames, readLab, writeLab } from '../../../src/lab/state/lab.ts';
 import { storeSmallImage } from '../../lab/image/small-image.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 

@@ -6,7 +6,7 @@ import {
   type LabState,
   labExists,
   writeLab,
-} from '../../../src/lab/lab.ts';
+} from '../../../src/lab/state/lab.ts';
 import { removeRunDir } from '../../../src/util/private-dir.ts';
 import { recordOpenAttempt } from '../../support/open-attempt.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';

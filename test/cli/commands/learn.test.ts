@@ -4,8 +4,8 @@ import type * as open from '../../../src/app/session/open.ts';
 import { runLearnCommand } from '../../../src/cli/commands/learn.ts';
 import { runSolutionCommand } from '../../../src/cli/commands/solution.ts';
 import { checkSchema } from '../../../src/course/checks/index.ts';
-import type { Course, Lesson } from '../../../src/course/lesson.ts';
-import { assertLessonStarted } from '../../../src/course/pick.ts';
+import type { Course, Lesson } from '../../../src/course/model/lesson.ts';
+import { assertLessonStarted } from '../../../src/course/progress/pick.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 
 const mocks = vi.hoisted(() => ({ memory: null as unknown, course: null as unknown }));

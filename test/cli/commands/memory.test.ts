@@ -3,11 +3,16 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { selectLessons } from '../../../src/app/smoke/sharding.ts';
-import { addCourse } from '../../../src/course/add-course.ts';
-import { lintCourse, loadCourse } from '../../../src/course/load.ts';
-import { getLesson, pickLesson, suggestLargerLab } from '../../../src/course/pick.ts';
-import { createEmptyProgress } from '../../../src/course/progress.ts';
-import { createLabState, createStubLab, listLabNames, writeLab } from '../../../src/lab/lab.ts';
+import { addCourse } from '../../../src/course/authoring/add-course.ts';
+import { lintCourse, loadCourse } from '../../../src/course/load/load.ts';
+import { getLesson, pickLesson, suggestLargerLab } from '../../../src/course/progress/pick.ts';
+import { createEmptyProgress } from '../../../src/course/progress/progress.ts';
+import {
+  createLabState,
+  createStubLab,
+  listLabNames,
+  writeLab,
+} from '../../../src/lab/state/lab.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 
 const valid = fileURLToPath(new URL('../../fixtures/lessons/valid', import.meta.url));

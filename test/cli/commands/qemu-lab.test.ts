@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { createSwitchFinding } from '../../../src/app/lifecycle/doctor.ts';
-import { createLabState, writeLab } from '../../../src/lab/lab.ts';
+import { createSwitchFinding } from '../../../src/app/diagnosis/doctor.ts';
+import { createLabState, writeLab } from '../../../src/lab/state/lab.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 
 // A qemu lab stores its disks like a rootless lab, but has no fence device, like other providers.

@@ -1,19 +1,19 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createLabActions } from '../../../src/app/create-lab-actions.ts';
-import type { LabActions } from '../../../src/app/lab-actions.ts';
+import { createLabActions } from '../../../src/app/actions/create-lab-actions.ts';
+import type { LabActions } from '../../../src/app/actions/lab-actions.ts';
 import { openCourseState } from '../../../src/app/session/course-state.ts';
 import { defaultSessionDeps } from '../../../src/app/session/session.ts';
-import type { Lesson } from '../../../src/course/lesson.ts';
-import { type ActiveFault, readLab, updateLab } from '../../../src/lab/lab.ts';
-import { withLock } from '../../../src/lab/lock.ts';
+import type { Lesson } from '../../../src/course/model/lesson.ts';
+import { type ActiveFault, readLab, updateLab } from '../../../src/lab/state/lab.ts';
 import { HalabError } from '../../../src/util/errors.ts';
 import type { Emit } from '../../../src/util/events.ts';
+import { withLock } from '../../../src/util/lock.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 
 // Tests how commands behave in a lab with active faults or an interrupted drill.
 
-vi.mock('../../../src/lab/bring-up/bring-up.ts', () => ({ bringUp: async () => {} }));
+vi.mock('../../../src/lab/lifecycle/bring-up.ts', () => ({ bringUp: async () => {} }));
 vi.mock('../../../src/lab/host/check-host.ts', async (original) => ({
   ...(await original<object>()),
   checkHost: async () => [],

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { createLabState, type Lab, labFiles, writeLab } from '../../../src/lab/lab.ts';
+import { createLabState, type Lab, labFiles, writeLab } from '../../../src/lab/state/lab.ts';
 import { writeFakeExecutable } from '../../support/fake-executable.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { labExists } from '../../../src/lab/lab.ts';
+import { labExists } from '../../../src/lab/state/lab.ts';
 import { writeSmallBox } from '../../lab/box/small-box.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 

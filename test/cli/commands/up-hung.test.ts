@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type * as open from '../../../src/app/session/open.ts';
 import { runUpCommand } from '../../../src/cli/commands/up.ts';
-import type * as bringUp from '../../../src/lab/bring-up/bring-up.ts';
-import { createSshConnections } from '../../../src/lab/connections.ts';
-import { type ActiveFault, readLab, updateLab } from '../../../src/lab/lab.ts';
+import type * as bringUp from '../../../src/lab/lifecycle/bring-up.ts';
+import { createSshConnections } from '../../../src/lab/lifecycle/connections.ts';
+import { type ActiveFault, readLab, updateLab } from '../../../src/lab/state/lab.ts';
 import { createFakeHost, type FakeHost } from '../../lab/providers/rootless/fake-libvirt.ts';
 
 // Runs `halab up` from start to finish against an in-memory host.
@@ -12,11 +12,11 @@ const getHost = (): FakeHost => mocks.host as FakeHost;
 vi.mock('../../../src/app/session/course-cache.ts', () => ({
   loadLabCourse: async () => ({ lessons: [] }),
 }));
-vi.mock('../../../src/app/lifecycle/preflight.ts', () => ({
+vi.mock('../../../src/app/session/preflight.ts', () => ({
   ensureHostReady: async () => {},
   findAccelerator: async () => 'qemu',
 }));
-vi.mock('../../../src/lab/bring-up/bring-up.ts', async (original) => {
+vi.mock('../../../src/lab/lifecycle/bring-up.ts', async (original) => {
   const real = await original<typeof bringUp>();
   return {
     bringUp: ((lab, options) => {

@@ -2,11 +2,11 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import type { IncidentActions } from '../../../src/app/actions/incident-actions.ts';
+import type { LabActions } from '../../../src/app/actions/lab-actions.ts';
 import { evaluateOutage } from '../../../src/app/drills/client.ts';
 import { parsePingLog } from '../../../src/app/drills/outage.ts';
-import type { IncidentActions } from '../../../src/app/incident-actions.ts';
 import type { AttemptView } from '../../../src/app/incidents/views.ts';
-import type { LabActions } from '../../../src/app/lab-actions.ts';
 import { revealNextHint } from '../../../src/app/session/course-state.ts';
 import { readProgress, writeProgress } from '../../../src/app/session/progress-file.ts';
 import { runGuide, runIncidentGuide } from '../../../src/cli/terminal/guide/index.ts';
@@ -17,7 +17,7 @@ import {
   formatVerdict,
   isPassed,
 } from '../../../src/course/checks/verdict.ts';
-import { loadCourse } from '../../../src/course/load.ts';
+import { loadCourse } from '../../../src/course/load/load.ts';
 import {
   countHintsShown,
   getStartedDependents,
@@ -26,9 +26,9 @@ import {
   markTaskDone,
   type Progress,
   resetLessonProgress,
-} from '../../../src/course/progress.ts';
-import { defaultLayout, defaultTopology } from '../../../src/lab/topology.ts';
-import { getLabVariables } from '../../../src/lab/variables.ts';
+} from '../../../src/course/progress/progress.ts';
+import { defaultLayout, defaultTopology } from '../../../src/lab/state/topology.ts';
+import { getLabVariables } from '../../../src/lab/state/variables.ts';
 import { ExitCode, HalabError } from '../../../src/util/errors.ts';
 import { openAttempt, solvedAttempt } from '../../fixtures/attempt-views.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';

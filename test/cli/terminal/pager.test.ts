@@ -7,8 +7,8 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { paginate } from '../../../src/cli/terminal/pager.ts';
 import { renderLesson } from '../../../src/cli/terminal/render.ts';
 import { createStyle } from '../../../src/cli/terminal/style.ts';
-import { loadCourse } from '../../../src/course/load.ts';
-import { createStubLab } from '../../../src/lab/lab.ts';
+import { loadCourse } from '../../../src/course/load/load.ts';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
 import { buildPrograms } from '../../support/build-programs.ts';
 import type { Scenario } from './guide-runner.ts';
 import { TerminalProgram } from './terminal-program.ts';

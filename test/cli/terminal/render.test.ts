@@ -17,10 +17,10 @@ import {
 } from '../../../src/cli/terminal/render.ts';
 import { createStyle } from '../../../src/cli/terminal/style.ts';
 import type { FormattedVerdict } from '../../../src/course/checks/verdict.ts';
-import { loadCourse } from '../../../src/course/load.ts';
-import { createEmptyProgress, markTaskDone } from '../../../src/course/progress.ts';
-import { defaultLayout, getMachines } from '../../../src/lab/topology.ts';
-import { getLabVariables } from '../../../src/lab/variables.ts';
+import { loadCourse } from '../../../src/course/load/load.ts';
+import { createEmptyProgress, markTaskDone } from '../../../src/course/progress/progress.ts';
+import { defaultLayout, getMachines } from '../../../src/lab/state/topology.ts';
+import { getLabVariables } from '../../../src/lab/state/variables.ts';
 import { ExitCode, HalabError } from '../../../src/util/errors.ts';
 
 const style = createStyle();

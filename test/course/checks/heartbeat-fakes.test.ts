@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { evaluateCheck } from '../../../src/course/checks/index.ts';
 import { formatVerdict } from '../../../src/course/checks/verdict.ts';
-import { getCourseDir } from '../../../src/course/courses.ts';
-import { loadCourse } from '../../../src/course/load.ts';
-import { createStubLab } from '../../../src/lab/lab.ts';
+import { loadCourse } from '../../../src/course/load/load.ts';
+import { getCourseDir } from '../../../src/course/model/courses.ts';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 
 const { lessons } = loadCourse(getCourseDir('heartbeat'), createStubLab('test'));

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { findCommonMistakes } from '../../../src/course/checks/common-mistakes.ts';
 import { evaluateCheck } from '../../../src/course/checks/index.ts';
 import { formatVerdict } from '../../../src/course/checks/verdict.ts';
-import { loadCourse } from '../../../src/course/load.ts';
-import { createStubLab } from '../../../src/lab/lab.ts';
+import { loadCourse } from '../../../src/course/load/load.ts';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
 import { lessonsDir } from '../../../src/util/paths.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 

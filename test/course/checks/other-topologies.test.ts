@@ -7,7 +7,7 @@ import {
   getFollowUpCommands,
 } from '../../../src/course/checks/index.ts';
 import { evaluateVrrpOutcome } from '../../../src/course/faults/vrrp-outcome.ts';
-import { createLayout, getMachines } from '../../../src/lab/topology.ts';
+import { createLayout, getMachines } from '../../../src/lab/state/topology.ts';
 import { balancers, threeNodes } from '../topologies.ts';
 import { editBothViews, editState, getMachine } from './state-builder.ts';
 

@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { ReachableMachine } from '../../../src/cluster/state.ts';
 import { getRelevantMachines } from '../../../src/course/checks/index.ts';
-import { loadCourse } from '../../../src/course/load.ts';
-import { createStubLab } from '../../../src/lab/lab.ts';
+import { loadCourse } from '../../../src/course/load/load.ts';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
 import { lessonsDir } from '../../../src/util/paths.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 import {

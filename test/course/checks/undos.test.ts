@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { evaluateCheck } from '../../../src/course/checks/index.ts';
 import { formatVerdict } from '../../../src/course/checks/verdict.ts';
-import { getCourseDir } from '../../../src/course/courses.ts';
-import type { Lesson, Task } from '../../../src/course/lesson.ts';
-import { loadCourse } from '../../../src/course/load.ts';
-import { createStubLab } from '../../../src/lab/lab.ts';
-import type { Machine } from '../../../src/lab/machine.ts';
+import { loadCourse } from '../../../src/course/load/load.ts';
+import { getCourseDir } from '../../../src/course/model/courses.ts';
+import type { Lesson, Task } from '../../../src/course/model/lesson.ts';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
+import type { Machine } from '../../../src/lab/state/machine.ts';
 import { machines, recordedNames, recordedRaw, recordedState } from '../../fixtures/load.ts';
 
 // Recorded by `scripts/record-state.ts --undos --lesson ID`: a task solved on VMs, with one step

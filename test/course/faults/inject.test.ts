@@ -9,8 +9,8 @@ import { getSupportedFault, injectFault } from '../../../src/course/faults/injec
 import type { FaultParameters } from '../../../src/course/faults/kind.ts';
 import type { FaultName } from '../../../src/course/faults/kinds/index.ts';
 import { revertFault } from '../../../src/course/faults/revert.ts';
-import type { Drill, Lesson } from '../../../src/course/lesson.ts';
-import { readLab } from '../../../src/lab/lab.ts';
+import type { Drill, Lesson } from '../../../src/course/model/lesson.ts';
+import { readLab } from '../../../src/lab/state/lab.ts';
 import { readPressure } from '../../../src/util/pressure.ts';
 import { recordedState } from '../../fixtures/load.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';

@@ -5,7 +5,7 @@ import { pickDefaultTarget } from '../../../src/course/faults/inject.ts';
 import type { FaultContext } from '../../../src/course/faults/kind.ts';
 import { faultNames, getFaultKind } from '../../../src/course/faults/kinds/index.ts';
 import { isManagedUnit } from '../../../src/course/faults/kinds/stop-service.ts';
-import type { ShellResult } from '../../../src/lab/machine.ts';
+import type { ShellResult } from '../../../src/lab/state/machine.ts';
 import { recordedState } from '../../fixtures/load.ts';
 
 /** Injects or reverts a fault and returns its calls to the provider and the machine, in order. */

@@ -3,7 +3,7 @@ import { injectFault } from '../../../src/course/faults/inject.ts';
 import type { FaultDeps } from '../../../src/course/faults/kind.ts';
 import { revertFault } from '../../../src/course/faults/revert.ts';
 import { describeExpectation } from '../../../src/course/faults/watch.ts';
-import { readLab } from '../../../src/lab/lab.ts';
+import { readLab } from '../../../src/lab/state/lab.ts';
 import { recordedState } from '../../fixtures/load.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 import { threeNodes } from '../topologies.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { waitForRecovery } from '../../../src/course/faults/wait-for-recovery.ts';
-import type { Shell } from '../../../src/lab/machine.ts';
+import type { Shell } from '../../../src/lab/state/machine.ts';
 import { writeFakeExecutable } from '../../support/fake-executable.ts';
 
 /** A directory of fake guest commands. Each one logs its arguments to the file `calls`. */

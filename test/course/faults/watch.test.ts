@@ -3,7 +3,7 @@ import { createSession } from '../../../src/app/session/session.ts';
 import type { InjectedFault } from '../../../src/course/faults/inject.ts';
 import type { FaultDeps } from '../../../src/course/faults/kind.ts';
 import { watchForOutcome } from '../../../src/course/faults/watch.ts';
-import type { ActiveFault } from '../../../src/lab/lab.ts';
+import type { ActiveFault } from '../../../src/lab/state/lab.ts';
 import { recordedState } from '../../fixtures/load.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 

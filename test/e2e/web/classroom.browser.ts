@@ -12,7 +12,7 @@ import {
   getLinks,
   readClassroomState,
 } from '../../../src/classroom/hub/state.ts';
-import { findFreePorts } from '../../../src/lab/ports.ts';
+import { findFreePorts } from '../../../src/lab/ssh/ports.ts';
 import { startHubProcess } from '../../classroom/hub-process.ts';
 import { openBrowser } from './browser.ts';
 import {

@@ -2,7 +2,7 @@ import { appendFileSync, readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
-import { readLab } from '../../../src/lab/lab.ts';
+import { readLab } from '../../../src/lab/state/lab.ts';
 import { halabCommand } from '../../../src/util/halab-command.ts';
 import { openBrowser } from './browser.ts';
 import { listDescendants, listLabProcesses, listProcesses, sendSignal } from './processes.ts';

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { getAddedCoursesDir } from '../../../src/course/courses.ts';
+import { getAddedCoursesDir } from '../../../src/course/model/courses.ts';
 
 /**
  * Returns Markdown and HTML attack payloads. Scripts set `hasRun`, and fetches go to `elsewhere`.

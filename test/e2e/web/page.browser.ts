@@ -10,7 +10,11 @@ import type { DrillResult } from '../../../src/app/drills/run.ts';
 import type { LabView } from '../../../src/app/live/lab-view.ts';
 import { openCourseState } from '../../../src/app/session/course-state.ts';
 import type { FormattedVerdict, VerdictStatus } from '../../../src/course/checks/verdict.ts';
-import { markDrillPassed, markLessonEntered, markTaskDone } from '../../../src/course/progress.ts';
+import {
+  markDrillPassed,
+  markLessonEntered,
+  markTaskDone,
+} from '../../../src/course/progress/progress.ts';
 import { buildTimelineView } from '../../../src/web/views.ts';
 import { progressAt } from '../../app/live/view-builder.ts';
 import { recordedOutage } from '../../fixtures/outage.ts';

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { openCourseState } from '../../../src/app/session/course-state.ts';
-import { markDrillPassed, markTaskDone } from '../../../src/course/progress.ts';
-import { logEvent } from '../../../src/lab/event-log.ts';
+import { markDrillPassed, markTaskDone } from '../../../src/course/progress/progress.ts';
+import { logEvent } from '../../../src/lab/state/event-log.ts';
 import { progressAt } from '../../app/live/view-builder.ts';
 import { recordedOutage } from '../../fixtures/outage.ts';
 import { serveInMemory } from '../../web/in-memory-server.ts';

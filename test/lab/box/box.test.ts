@@ -21,7 +21,11 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Box, getCurrentBox, verifyBox } from '../../../src/lab/box/box.ts';
 import { cleanUpKilledBuilds, openBuildLog } from '../../../src/lab/box/build.ts';
 import { hashBaseBox } from '../../../src/lab/box/inputs.ts';
-import { archNames, getSupportedArches, providerNames } from '../../../src/lab/providers/names.ts';
+import {
+  archNames,
+  getSupportedArches,
+  providerNames,
+} from '../../../src/lab/state/provider-names.ts';
 import { vagrantDir } from '../../../src/util/paths.ts';
 import {
   formatProcessIdentity,

@@ -7,7 +7,7 @@ import type { Finding } from '../../../src/lab/host/findings.ts';
 import type { HostCheckOptions } from '../../../src/lab/host/requirement.ts';
 import { isVersionAtLeast } from '../../../src/lab/host/requirement.ts';
 import { describeLowMemory } from '../../../src/lab/host/requirements/system.ts';
-import { defaultTopology } from '../../../src/lab/topology.ts';
+import { defaultTopology } from '../../../src/lab/state/topology.ts';
 import { commandNotFound, commandOutput, overrideRecording } from './hosts.ts';
 import { createRecordedRunner, type Recording, readRecording } from './recording.ts';
 

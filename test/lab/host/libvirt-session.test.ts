@@ -11,9 +11,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { accelerators, formatLibvirtCpuXml } from '../../../src/lab/accelerator.ts';
 import { evaluateCpuComparison } from '../../../src/lab/host/kvm.ts';
 import { compareGuestCpu, querySessionDaemon } from '../../../src/lab/host/libvirt-session.ts';
+import { accelerators, formatLibvirtCpuXml } from '../../../src/lab/state/accelerator.ts';
 import { isRunningProgram } from '../../../src/util/command-line.ts';
 import { runLocally } from '../../../src/util/local-runner.ts';
 import type { Runner } from '../../../src/util/run.ts';

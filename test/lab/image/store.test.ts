@@ -24,7 +24,7 @@ import {
   removeImage,
   storeImage,
 } from '../../../src/lab/image/store.ts';
-import { createLabState, labFiles, writeLab } from '../../../src/lab/lab.ts';
+import { createLabState, labFiles, writeLab } from '../../../src/lab/state/lab.ts';
 import { getImagesDir } from '../../../src/util/paths.ts';
 import { createSmallImage, getRamPath, storeSmallImage, useTemporaryHome } from './small-image.ts';
 

@@ -14,7 +14,6 @@ import { basename, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { Header, type HeaderData, Pax } from 'tar';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { createBoxServer } from '../../../src/lab/box/serve.ts';
 import { IMAGE_FORMAT, listImageFiles } from '../../../src/lab/image/manifest.ts';
 import { listImages, removeImage } from '../../../src/lab/image/store.ts';
 import {
@@ -23,6 +22,7 @@ import {
   importImages,
   removeTransferFiles,
 } from '../../../src/lab/image/transfer.ts';
+import { createBoxServer } from '../../../src/lab/transfer/serve.ts';
 import { ExitCode, HalabError } from '../../../src/util/errors.ts';
 import type { Emit } from '../../../src/util/events.ts';
 import { getImagesDir } from '../../../src/util/paths.ts';

@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
-import { defaultBoxPort } from '../../../lab/layout.ts';
-import { archNames, providerNames } from '../../../lab/providers/names.ts';
+import { defaultBoxPort } from '../../../lab/state/layout.ts';
+import { archNames, providerNames } from '../../../lab/state/provider-names.ts';
 import { type Bind, jsonOption, parsePort } from './shared.ts';
 
 /**

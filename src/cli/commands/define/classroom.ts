@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { defaultCourse } from '../../../lab/layout.ts';
+import { defaultCourse } from '../../../lab/state/layout.ts';
 import { type Bind, jsonOption, parsePort, parsePositiveInteger } from './shared.ts';
 
 const DEFAULT_PORT = 8614;

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { providerNames } from '../../../lab/providers/names.ts';
+import { providerNames } from '../../../lab/state/provider-names.ts';
 import { type Bind, jsonOption } from './shared.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { levels } from '../../../course/incidents/levels.ts';
+import { levels } from '../../../course/load/incidents/levels.ts';
 import { type Bind, jsonOption, parsePositiveInteger } from './shared.ts';
 
 /** Adds `halab incident` to the command-line parser, with its subcommands, options and help. */

@@ -1,5 +1,5 @@
 import { Argument, type Command } from 'commander';
-import { fileKinds } from '../../../course/file-names.ts';
+import { fileKinds } from '../../../course/model/file-names.ts';
 import type { Bind } from './shared.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { flavours } from '../../../course/flavours.ts';
-import { providerNames } from '../../../lab/providers/names.ts';
-import { machineMemoryMiB } from '../../../lab/topology.ts';
+import { flavours } from '../../../course/model/flavours.ts';
+import { providerNames } from '../../../lab/state/provider-names.ts';
+import { machineMemoryMiB } from '../../../lab/state/topology.ts';
 import type { ExitCode } from '../../../util/errors.ts';
 
 /** A command's implementation. It receives the global options, then its arguments and options. */

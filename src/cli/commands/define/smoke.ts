@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { defaultCourse } from '../../../lab/layout.ts';
+import { defaultCourse } from '../../../lab/state/layout.ts';
 import type { ReportTarget } from '../../smoke-reports.ts';
 import {
   type Bind,

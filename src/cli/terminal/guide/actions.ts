@@ -1,7 +1,7 @@
-import type { LabActions } from '../../../app/lab-actions.ts';
-import type { Flavour } from '../../../course/flavours.ts';
-import { hasCommonSolution } from '../../../course/flavours.ts';
-import type { Course, Drill, Lesson, Task } from '../../../course/lesson.ts';
+import type { LabActions } from '../../../app/actions/lab-actions.ts';
+import type { Flavour } from '../../../course/model/flavours.ts';
+import { hasCommonSolution } from '../../../course/model/flavours.ts';
+import type { Course, Drill, Lesson, Task } from '../../../course/model/lesson.ts';
 import { HalabError } from '../../../util/errors.ts';
 import type { Emit } from '../../../util/events.ts';
 import { runStep } from '../../../util/step.ts';

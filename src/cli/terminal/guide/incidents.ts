@@ -1,6 +1,6 @@
-import type { IncidentActions } from '../../../app/incident-actions.ts';
+import type { IncidentActions } from '../../../app/actions/incident-actions.ts';
+import type { LabActions } from '../../../app/actions/lab-actions.ts';
 import type { AttemptView } from '../../../app/incidents/views.ts';
-import type { LabActions } from '../../../app/lab-actions.ts';
 import { messages } from '../../../app/live/messages.ts';
 import { HalabError } from '../../../util/errors.ts';
 import { runInterruptibly } from '../interruptible.ts';

@@ -1,12 +1,12 @@
-import { incidentCommand } from '../../../app/incidents/incident-lab.ts';
-import type { LabActions } from '../../../app/lab-actions.ts';
-import type { Course, Lesson } from '../../../course/lesson.ts';
+import type { LabActions } from '../../../app/actions/lab-actions.ts';
+import { incidentCommand } from '../../../app/session/incident-lab.ts';
+import type { Course, Lesson } from '../../../course/model/lesson.ts';
 import {
   getCurrentLesson,
   getCurrentTask,
   getLessonStatus,
   getLessonsNeedingMoreMemory,
-} from '../../../course/progress.ts';
+} from '../../../course/progress/progress.ts';
 import { ExitCode, usageError } from '../../../util/errors.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { Interrupted } from '../../../util/interruption.ts';

@@ -1,12 +1,12 @@
-import type { LabActions } from '../../../app/lab-actions.ts';
+import type { LabActions } from '../../../app/actions/lab-actions.ts';
 import { type FormattedVerdict, isPassed } from '../../../course/checks/verdict.ts';
-import type { Lesson, Task } from '../../../course/lesson.ts';
+import type { Lesson, Task } from '../../../course/model/lesson.ts';
 import {
   getCurrentLesson,
   getCurrentTask,
   getLessonStatus,
   getPendingDrills,
-} from '../../../course/progress.ts';
+} from '../../../course/progress/progress.ts';
 import { runInterruptibly } from '../interruptible.ts';
 import { printBlock, printParagraphs } from '../print.ts';
 import {

@@ -1,17 +1,17 @@
+import type { CourseChoice } from '../../../app/actions/lab-actions.ts';
 import type { AttemptView, TicketSummary } from '../../../app/incidents/views.ts';
-import type { CourseChoice } from '../../../app/lab-actions.ts';
-import { type Flavour, flavours } from '../../../course/flavours.ts';
-import { type Level, levels } from '../../../course/incidents/levels.ts';
-import type { Course, Drill, Lesson, Task } from '../../../course/lesson.ts';
-import { canBeEntered, getLessonStatus, type Progress } from '../../../course/progress.ts';
-import type { Machine } from '../../../lab/machine.ts';
+import { type Level, levels } from '../../../course/load/incidents/levels.ts';
+import { type Flavour, flavours } from '../../../course/model/flavours.ts';
+import type { Course, Drill, Lesson, Task } from '../../../course/model/lesson.ts';
+import { canBeEntered, getLessonStatus, type Progress } from '../../../course/progress/progress.ts';
+import type { Machine } from '../../../lab/state/machine.ts';
 import {
   createLayout,
   getMachines,
   listMachineCounts,
   sumMemoryMiB,
   type Topology,
-} from '../../../lab/topology.ts';
+} from '../../../lab/state/topology.ts';
 import { type Choice, choose } from '../prompt.ts';
 
 // The menus of the guided course. They only return the choice; the callers act on it.

@@ -1,7 +1,7 @@
-import type { CourseChoice, LabActions } from '../../../app/lab-actions.ts';
-import { getCurrentLesson, getLessonStatus } from '../../../course/progress.ts';
+import type { CourseChoice, LabActions } from '../../../app/actions/lab-actions.ts';
+import { getCurrentLesson, getLessonStatus } from '../../../course/progress/progress.ts';
 import { isBlocking } from '../../../lab/host/findings.ts';
-import type { Topology } from '../../../lab/topology.ts';
+import type { Topology } from '../../../lab/state/topology.ts';
 import { HalabError } from '../../../util/errors.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { runStep } from '../../../util/step.ts';

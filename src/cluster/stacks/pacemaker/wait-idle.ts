@@ -1,4 +1,4 @@
-import type { Machine, Shell } from '../../../lab/machine.ts';
+import type { Machine, Shell } from '../../../lab/state/machine.ts';
 import { loadShellScript } from '../../../util/shell-script.ts';
 import { scaleTimeout } from '../../../util/timeouts.ts';
 import { QUERY_TIMEOUT_SECONDS } from '../../collector-script.ts';

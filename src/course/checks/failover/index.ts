@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { ClusterState } from '../../../cluster/state.ts';
-import { findClientMachine } from '../../../lab/topology.ts';
+import { findClientMachine } from '../../../lab/state/topology.ts';
 import { formatList } from '../../../util/format-list.ts';
 import { defineCheck } from '../check.ts';
 import { isFencingEnabled } from '../cluster-options.ts';

@@ -1,4 +1,4 @@
-import type { Shell } from '../../../lab/machine.ts';
+import type { Shell } from '../../../lab/state/machine.ts';
 import { HalabError } from '../../../util/errors.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { findAgent } from '../../agents/index.ts';

@@ -1,5 +1,5 @@
 import type { ClusterState } from '../../../cluster/state.ts';
-import type { Shell } from '../../../lab/machine.ts';
+import type { Shell } from '../../../lab/state/machine.ts';
 import { usageError } from '../../../util/errors.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { shellQuote } from '../../../util/quote.ts';

@@ -7,7 +7,7 @@ import {
   machineMemoryMiB,
   sumMemoryMiB,
   type Topology,
-} from '../../topology.ts';
+} from '../../state/topology.ts';
 import type { Finding } from '../findings.ts';
 import type { Os } from '../os.ts';
 import { createInstallFix } from '../remedies.ts';

@@ -1,4 +1,4 @@
-import { getMachine, type Lab } from '../../lab.ts';
+import { getMachine, type Lab } from '../../state/lab.ts';
 
 /**
  * Returns the QEMU monitor commands that set a machine's links up or down. The links' netdevs have

@@ -1,4 +1,4 @@
-import { labFiles } from '../../lab.ts';
+import { labFiles } from '../../state/lab.ts';
 import { getSwitchSocketDir } from '../lan/switch-control.ts';
 import type { ProviderDefinition } from '../provider.ts';
 import { detectQemuVersion, getQemuHardware } from './hardware.ts';

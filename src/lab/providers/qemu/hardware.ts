@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Runner } from '../../../util/run.ts';
-import { accelerators } from '../../accelerator.ts';
-import type { LabState } from '../../lab.ts';
+import { accelerators } from '../../state/accelerator.ts';
+import type { LabState } from '../../state/lab.ts';
 
 /** QEMU's names for the CPU architectures. */
 export const qemuArch = { amd64: 'x86_64', arm64: 'aarch64' } as const;

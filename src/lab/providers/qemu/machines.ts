@@ -5,7 +5,7 @@ import { findProcesses } from '../../../util/command-line.ts';
 import { getUserVagrantHome } from '../../../util/paths.ts';
 import { terminateProcess } from '../../../util/process.ts';
 import { tryReadText } from '../../../util/read-file.ts';
-import { type Lab, labFiles } from '../../lab.ts';
+import { type Lab, labFiles } from '../../state/lab.ts';
 import type { PowerState } from '../provider.ts';
 import { createMonitorError, getQmpOption, getQmpSocket, sendQmpCommand } from './qmp.ts';
 

@@ -2,9 +2,8 @@ import { existsSync } from 'node:fs';
 import { forEachMachine } from '../../../util/for-each-machine.ts';
 import { makeDir } from '../../../util/paths.ts';
 import { makeRunDir, removeRunDir } from '../../../util/private-dir.ts';
-import type { Lab } from '../../lab.ts';
-import { toLoopbackAddresses } from '../../ports.ts';
-import type { VagrantInvocation } from '../../vagrant.ts';
+import { toLoopbackAddresses } from '../../ssh/ports.ts';
+import type { Lab } from '../../state/lab.ts';
 import type { DaemonControl } from '../daemon-control.ts';
 import { formatLinkCommands } from '../lan/link-commands.ts';
 import { getSwitchSocketDir, virtualSwitchControl } from '../lan/switch-control.ts';
@@ -14,6 +13,7 @@ import {
   createVagrantProvider,
   vagrantCapabilities,
 } from '../vagrant/provider.ts';
+import type { VagrantInvocation } from '../vagrant-cli.ts';
 import { createQemuMachines, type QemuMachines } from './machines.ts';
 import { createSnapshotOperations } from './snapshots.ts';
 import { createMachineStarter } from './start-machine.ts';

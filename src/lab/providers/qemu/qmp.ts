@@ -8,7 +8,7 @@ import { halabCommand } from '../../../util/halab-command.ts';
 import { tryParseJson } from '../../../util/read-file.ts';
 import { scaleTimeout } from '../../../util/timeouts.ts';
 import { waitFor } from '../../../util/wait.ts';
-import type { Lab } from '../../lab.ts';
+import type { Lab } from '../../state/lab.ts';
 
 // A client for the QEMU Machine Protocol (QEMU manual, interop/qmp-spec).
 

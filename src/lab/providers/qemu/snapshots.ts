@@ -4,7 +4,7 @@ import { forEachMachine } from '../../../util/for-each-machine.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { describeFailure } from '../../../util/local-runner.ts';
 import type { Runner } from '../../../util/run.ts';
-import type { Lab } from '../../lab.ts';
+import type { Lab } from '../../state/lab.ts';
 import type { Provider, Snapshots } from '../provider.ts';
 import {
   listDiskSnapshots,

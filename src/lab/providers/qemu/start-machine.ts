@@ -1,12 +1,12 @@
 import { createMutex } from '../../../util/mutex.ts';
-import type { Lab } from '../../lab.ts';
+import type { Lab } from '../../state/lab.ts';
+import type { MachineLifecycle } from '../provider.ts';
 import {
   createVagrantError,
   hasFailedOnLock,
   retryWhileLocked,
   waitForEarlierVagrant,
-} from '../../vagrant.ts';
-import type { MachineLifecycle } from '../provider.ts';
+} from '../vagrant-cli.ts';
 import type { QemuMachines } from './machines.ts';
 
 const log = 'vagrant-start.log';

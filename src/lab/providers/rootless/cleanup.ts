@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { forEachMachine } from '../../../util/for-each-machine.ts';
 import { removeRunDir } from '../../../util/private-dir.ts';
 import { sendSignal, terminateProcess } from '../../../util/process.ts';
-import { type Lab, labFiles } from '../../lab.ts';
+import { type Lab, labFiles } from '../../state/lab.ts';
 import type { DaemonControl } from '../daemon-control.ts';
 import { getPoolDir } from './dirs.ts';
 import { findLibvirtDaemons, findQemuProcesses, readLibvirtPidFiles } from './find-processes.ts';

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { vagrantDir } from '../../../util/paths.ts';
-import { accelerators, formatLibvirtCpuXml } from '../../accelerator.ts';
 import type { ImageFile, ImageMachine, ImageManifest } from '../../image/manifest.ts';
-import { getMachine, type Lab } from '../../lab.ts';
+import { accelerators, formatLibvirtCpuXml } from '../../state/accelerator.ts';
+import { getMachine, type Lab } from '../../state/lab.ts';
 import { getSwitchSocket } from '../lan/switch-control.ts';
 import { getXmlSafePath } from './dirs.ts';
 import { getDomainUuid, getSerialChannels } from './fence-device.ts';

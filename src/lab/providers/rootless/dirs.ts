@@ -16,7 +16,7 @@ import {
 } from '../../../util/paths.ts';
 import { makeRunDir } from '../../../util/private-dir.ts';
 import { tryReadText } from '../../../util/read-file.ts';
-import type { Lab } from '../../lab.ts';
+import type { Lab } from '../../state/lab.ts';
 import { getSwitchSocketDir } from '../lan/switch-control.ts';
 import { writeDaemonConfig } from './libvirt.ts';
 

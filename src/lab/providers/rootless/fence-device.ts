@@ -4,7 +4,7 @@ import { delimiter, join } from 'node:path';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { distDir } from '../../../util/paths.ts';
 import { tryParseJson, tryReadText } from '../../../util/read-file.ts';
-import { type Lab, labFiles } from '../../lab.ts';
+import { type Lab, labFiles } from '../../state/lab.ts';
 import {
   type Daemon,
   type DaemonControl,

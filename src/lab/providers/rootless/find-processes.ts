@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProcesses, isRunningProgram } from '../../../util/command-line.ts';
 import { listUserPids, readProcessEnv } from '../../../util/linux-processes.ts';
-import type { Lab } from '../../lab.ts';
+import type { Lab } from '../../state/lab.ts';
 import { readPid } from '../pid-file.ts';
 import { sessionDaemons, toDomainName } from './libvirt.ts';
 

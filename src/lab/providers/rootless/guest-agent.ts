@@ -5,8 +5,8 @@ import { tryParseJson } from '../../../util/read-file.ts';
 import type { Runner } from '../../../util/run.ts';
 import { getRemainingTimeout, scaleTimeout } from '../../../util/timeouts.ts';
 import { waitFor } from '../../../util/wait.ts';
-import type { Lab } from '../../lab.ts';
-import type { Shell, ShellResult } from '../../machine.ts';
+import type { Lab } from '../../state/lab.ts';
+import type { Shell, ShellResult } from '../../state/machine.ts';
 import { runVirsh, toDomainName } from './libvirt.ts';
 
 /**

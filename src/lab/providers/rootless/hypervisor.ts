@@ -4,7 +4,7 @@ import { halabCommand } from '../../../util/halab-command.ts';
 import { describeFailure } from '../../../util/local-runner.ts';
 import type { Runner } from '../../../util/run.ts';
 import { waitFor } from '../../../util/wait.ts';
-import { type Lab, labFiles } from '../../lab.ts';
+import { type Lab, labFiles } from '../../state/lab.ts';
 import type { HypervisorCommand, PowerState } from '../provider.ts';
 import { prepareDirs } from './dirs.ts';
 import { hasQemuDied } from './find-processes.ts';

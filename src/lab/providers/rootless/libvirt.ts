@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { makeDir } from '../../../util/paths.ts';
 import { tryReadText } from '../../../util/read-file.ts';
 import type { CommandResult, Runner } from '../../../util/run.ts';
-import type { Lab } from '../../lab.ts';
+import type { Lab } from '../../state/lab.ts';
 
 /** Access to the private libvirt session daemon of a rootless lab. */
 

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import writeFileAtomic from 'write-file-atomic';
 import * as z from 'zod';
 import { isDiskFull } from '../../../util/errors.ts';
+import { defaultLockers, tryLock } from '../../../util/flock.ts';
 import { getRootlessVagrantHome } from '../../../util/paths.ts';
 import { tryParseJson } from '../../../util/read-file.ts';
-import { defaultLockers, tryLock } from '../../flock.ts';
 
 /** The format of Vagrant's list of all machines (lib/vagrant/machine_index.rb). */
 const indexSchema = z.strictObject({

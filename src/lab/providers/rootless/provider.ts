@@ -1,5 +1,5 @@
-import { type Lab, labExists, readLab } from '../../lab.ts';
-import { toLoopbackAddresses } from '../../ports.ts';
+import { toLoopbackAddresses } from '../../ssh/ports.ts';
+import { type Lab, labExists, readLab } from '../../state/lab.ts';
 import type { DaemonControl } from '../daemon-control.ts';
 import { virtualSwitchControl } from '../lan/switch-control.ts';
 import type { Capabilities, MachineProvider, ProviderDeps } from '../provider.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { readCommandLine } from '../../../util/command-line.ts';
 import { forEachMachine } from '../../../util/for-each-machine.ts';
 import { waitFor } from '../../../util/wait.ts';
-import type { Lab } from '../../lab.ts';
+import type { Lab } from '../../state/lab.ts';
 import type { DaemonControl } from '../daemon-control.ts';
 import { readPid } from '../pid-file.ts';
 import { getNoFenceDeviceReason, getSerialChannels } from './fence-device.ts';

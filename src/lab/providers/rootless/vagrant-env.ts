@@ -1,6 +1,6 @@
 import { getRootlessVagrantHome } from '../../../util/paths.ts';
-import type { Lab } from '../../lab.ts';
-import type { VagrantInvocation } from '../../vagrant.ts';
+import type { Lab } from '../../state/lab.ts';
+import type { VagrantInvocation } from '../vagrant-cli.ts';
 import { getLibvirtEnvironment, wrapAsSessionUser } from './libvirt.ts';
 
 /**

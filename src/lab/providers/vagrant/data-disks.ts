@@ -3,7 +3,7 @@ import { HalabError } from '../../../util/errors.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { describeFailure } from '../../../util/local-runner.ts';
 import type { Runner } from '../../../util/run.ts';
-import { type Lab, labFiles } from '../../lab.ts';
+import { type Lab, labFiles } from '../../state/lab.ts';
 
 /** The default storage pool of vagrant-libvirt. */
 const pool = 'default';

@@ -1,5 +1,5 @@
-import type { VagrantInvocation } from '../../vagrant.ts';
 import type { ProviderDefinition } from '../provider.ts';
+import type { VagrantInvocation } from '../vagrant-cli.ts';
 import { removeDataDisks } from './data-disks.ts';
 import { createPlainInvocation, createVagrantProvider, vagrantCapabilities } from './provider.ts';
 

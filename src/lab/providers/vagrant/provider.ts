@@ -3,16 +3,8 @@ import { halabCommand } from '../../../util/halab-command.ts';
 import { describeFailure } from '../../../util/local-runner.ts';
 import { removeRunDir } from '../../../util/private-dir.ts';
 import type { CommandResult } from '../../../util/run.ts';
-import type { Lab } from '../../lab.ts';
-import type { SshAddress } from '../../ssh-banner.ts';
-import {
-  buildVagrantCommand,
-  getVagrantEnvironment,
-  isLockedMessage,
-  parseVagrantLine,
-  retryWhileLocked,
-  type VagrantInvocation,
-} from '../../vagrant.ts';
+import type { SshAddress } from '../../ssh/ssh-banner.ts';
+import type { Lab } from '../../state/lab.ts';
 import type {
   Capabilities,
   MachineProvider,
@@ -20,6 +12,14 @@ import type {
   ProviderDeps,
   Snapshots,
 } from '../provider.ts';
+import {
+  buildVagrantCommand,
+  getVagrantEnvironment,
+  isLockedMessage,
+  parseVagrantLine,
+  retryWhileLocked,
+  type VagrantInvocation,
+} from '../vagrant-cli.ts';
 
 export const vagrantCapabilities: Capabilities = {
   // Vagrant has no command to disconnect a network link.

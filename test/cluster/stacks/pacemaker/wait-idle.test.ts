@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { waitForIdle } from '../../../../src/cluster/stacks/pacemaker/wait-idle.ts';
-import type { Shell } from '../../../../src/lab/machine.ts';
+import type { Shell } from '../../../../src/lab/state/machine.ts';
 import { machines } from '../../../fixtures/load.ts';
 
 /** Returns a shell that responds with the given exit code per machine. Null means unreachable. */

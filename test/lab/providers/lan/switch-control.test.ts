@@ -14,7 +14,6 @@ import {
   onTestFinished,
   vi,
 } from 'vitest';
-import { createLabState, type Lab, writeLab } from '../../../../src/lab/lab.ts';
 import { wrapWithDirLock } from '../../../../src/lab/providers/daemon-control.ts';
 import {
   getSwitchSocket,
@@ -24,6 +23,7 @@ import {
   stopSwitchDaemon,
 } from '../../../../src/lab/providers/lan/switch-control.ts';
 import { prepareDirs } from '../../../../src/lab/providers/rootless/dirs.ts';
+import { createLabState, type Lab, writeLab } from '../../../../src/lab/state/lab.ts';
 import { isRunningProgram } from '../../../../src/util/command-line.ts';
 import { removeRunDir } from '../../../../src/util/private-dir.ts';
 import {

@@ -4,13 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import {
-  createLabState,
-  getLabDir,
-  type Lab,
-  labFiles,
-  writeLab,
-} from '../../../../src/lab/lab.ts';
+import { destroyLab } from '../../../../src/lab/lifecycle/tear-down.ts';
 import {
   getSwitchSocketDir,
   isSwitchRunning,
@@ -25,7 +19,13 @@ import {
   getQmpSocket,
   sendQmpCommand,
 } from '../../../../src/lab/providers/qemu/qmp.ts';
-import { destroyLab } from '../../../../src/lab/tear-down.ts';
+import {
+  createLabState,
+  getLabDir,
+  type Lab,
+  labFiles,
+  writeLab,
+} from '../../../../src/lab/state/lab.ts';
 import { runLocally } from '../../../../src/util/local-runner.ts';
 import { getUserVagrantHome } from '../../../../src/util/paths.ts';
 import { getProcessIdentity } from '../../../../src/util/process.ts';

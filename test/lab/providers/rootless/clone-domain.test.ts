@@ -2,9 +2,9 @@ import { join } from 'node:path';
 import { XMLValidator } from 'fast-xml-parser';
 import { beforeEach, expect, it, vi } from 'vitest';
 import type { ImageMachine } from '../../../../src/lab/image/manifest.ts';
-import { createStubLab, type Lab } from '../../../../src/lab/lab.ts';
 import { formatCloneDomain } from '../../../../src/lab/providers/rootless/clone-domain.ts';
 import { getSerialChannels } from '../../../../src/lab/providers/rootless/fence-device.ts';
+import { createStubLab, type Lab } from '../../../../src/lab/state/lab.ts';
 import { createSmallImage, useTemporaryHome } from '../../image/small-image.ts';
 
 const temporary = useTemporaryHome();

@@ -2,8 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getBootDirSegments, getCurrentBox } from '../../../../src/lab/box/box.ts';
-import type { LabDeps } from '../../../../src/lab/bring-up/step.ts';
-import { createLabState, type Lab, labFiles, writeLab } from '../../../../src/lab/lab.ts';
+import type { LabDeps } from '../../../../src/lab/lifecycle/step.ts';
 import type { DaemonControl } from '../../../../src/lab/providers/daemon-control.ts';
 import { getPoolDir } from '../../../../src/lab/providers/rootless/dirs.ts';
 import { toDomainName } from '../../../../src/lab/providers/rootless/libvirt.ts';
@@ -11,7 +10,8 @@ import {
   createRootlessProvider,
   type RootlessDaemons,
 } from '../../../../src/lab/providers/rootless/provider.ts';
-import type { runVagrant } from '../../../../src/lab/vagrant.ts';
+import type { runVagrant } from '../../../../src/lab/providers/vagrant-cli.ts';
+import { createLabState, type Lab, labFiles, writeLab } from '../../../../src/lab/state/lab.ts';
 import { getRootlessVagrantHome, makeDir } from '../../../../src/util/paths.ts';
 import { removeRunDir } from '../../../../src/util/private-dir.ts';
 import type { Runner } from '../../../../src/util/run.ts';

@@ -4,7 +4,6 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createLabState, createStubLab, labFiles, writeLab } from '../../../../src/lab/lab.ts';
 import {
   getSerialChannels,
   readFenceEvents,
@@ -15,6 +14,12 @@ import {
   formatFenceVirtdConfig,
   isConnectionLost,
 } from '../../../../src/lab/providers/rootless/fence-virtd.ts';
+import {
+  createLabState,
+  createStubLab,
+  labFiles,
+  writeLab,
+} from '../../../../src/lab/state/lab.ts';
 import { readCommandLine } from '../../../../src/util/command-line.ts';
 import { listUserPids } from '../../../../src/util/linux-processes.ts';
 import { readProcessIdentity } from '../../../../src/util/process.ts';

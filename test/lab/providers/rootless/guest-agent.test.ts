@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createStubLab } from '../../../../src/lab/lab.ts';
 import { createAgentShell } from '../../../../src/lab/providers/rootless/guest-agent.ts';
+import { createStubLab } from '../../../../src/lab/state/lab.ts';
 import type { Runner } from '../../../../src/util/run.ts';
 
 /** Creates a runner on which virsh succeeds with the given output. */

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { updateLab } from '../../../../src/lab/lab.ts';
 import type { ImageOperations } from '../../../../src/lab/providers/provider.ts';
+import { updateLab } from '../../../../src/lab/state/lab.ts';
 import type { Runner } from '../../../../src/util/run.ts';
 import { storeSmallImage } from '../../image/small-image.ts';
 import { createFakeHost, type FakeHost } from './fake-libvirt.ts';

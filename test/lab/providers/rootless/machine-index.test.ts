@@ -10,8 +10,8 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { defaultLockers, tryLock } from '../../../../src/lab/flock.ts';
 import { pruneMachineIndex } from '../../../../src/lab/providers/rootless/machine-index.ts';
+import { defaultLockers, tryLock } from '../../../../src/util/flock.ts';
 import { getRootlessVagrantHome } from '../../../../src/util/paths.ts';
 
 let home = '';

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { updateLab } from '../../../../src/lab/lab.ts';
 import { getFenceDeviceDir } from '../../../../src/lab/providers/rootless/dirs.ts';
+import { updateLab } from '../../../../src/lab/state/lab.ts';
 import { createFakeHost } from './fake-libvirt.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { createLabState, labFiles, writeLab } from '../../../../src/lab/lab.ts';
 import { libvirt } from '../../../../src/lab/providers/vagrant/definition.ts';
-import { runVagrant } from '../../../../src/lab/vagrant.ts';
+import { runVagrant } from '../../../../src/lab/providers/vagrant-cli.ts';
+import { createLabState, labFiles, writeLab } from '../../../../src/lab/state/lab.ts';
 
 // Recorded from Vagrant 2.3 with the system libvirt. Each of the three machines has one checkpoint.
 const snapshotList = readFileSync(

@@ -1,0 +1,99 @@
+import { assertLessonFitsLab, getLesson } from '../../course/progress/pick.ts';
+import { fitsLab } from '../../course/progress/progress.ts';
+import type { Image } from '../../lab/image/store.ts';
+import { destroyLab } from '../../lab/lifecycle/tear-down.ts';
+import { getProviderDefinition } from '../../lab/providers/index.ts';
+import { labExists, readLab } from '../../lab/state/lab.ts';
+import { usageError } from '../../util/errors.ts';
+import type { Emit } from '../../util/events.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
+import { runLocally } from '../../util/local-runner.ts';
+import { withLock } from '../../util/lock.ts';
+import { enforceImageBudget } from '../images/budget.ts';
+import { ensureImage } from '../images/build.ts';
+import { createImageContext } from '../images/context.ts';
+import { defaultFlavour, findBuildRoute } from '../images/identity.ts';
+import { markPendingClone } from '../images/start-from-image.ts';
+import { listAttemptImageTargets } from '../incidents/prepare.ts';
+import { configureLab, type LabSettings } from '../lifecycle/up.ts';
+import { loadLabCourse } from '../session/course-cache.ts';
+import { ensureHostReady } from '../session/preflight.ts';
+
+/** The temporary lab on which `halab image build` runs the VMs. */
+const BUILD_LAB = 'image-build';
+
+interface BuildContext {
+  /** Also builds the images of the course's incidents and exams. */
+  readonly withIncidents?: boolean;
+  readonly installMissing: boolean;
+  readonly emit: Emit;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Builds the images of a course's lessons on a temporary lab, unless they exist already.
+ * @param lessonNames Lesson ids or numbers. An empty list selects all lessons that fit the lab.
+ * @returns The images, in course order.
+ * @throws HalabError if a lesson is unknown (exit 2), or if a build fails (exit 3). Images that are
+ * finished by then are kept.
+ */
+export const buildCourseImages = (
+  lessonNames: readonly string[],
+  settings: Pick<LabSettings, 'course' | 'machines' | 'memory' | 'cpus' | 'accelerator'>,
+  context: BuildContext,
+): Promise<{ lesson: string; image: Image }[]> =>
+  withLock(BUILD_LAB, 'building lab images', async () => {
+    // The temporary lab never becomes complete, so a complete one belongs to the user.
+    if (labExists(BUILD_LAB) && readLab(BUILD_LAB).state.complete)
+      throw usageError(
+        `halab builds images on a temporary lab named "${BUILD_LAB}", but you have a lab with that name.`,
+        `Delete that lab first: ${halabCommand(BUILD_LAB, 'destroy')}`,
+      );
+    const removeLab = async (): Promise<void> => {
+      if (labExists(BUILD_LAB)) await destroyLab(BUILD_LAB, { run: runLocally, emit: () => {} });
+    };
+    await removeLab();
+    try {
+      configureLab(BUILD_LAB, settings);
+      return await buildOnLab(lessonNames, context);
+    } catch (error) {
+      // The error of an interrupted solution would give advice about the temporary lab.
+      throwIfAborted(context.signal);
+      throw error;
+    } finally {
+      await removeLab();
+    }
+  });
+
+async function buildOnLab(lessonNames: readonly string[], context: BuildContext) {
+  const lab = readLab(BUILD_LAB);
+  if (!getProviderDefinition(lab).supportsImages)
+    throw usageError(
+      `Lab images need the provider "rootless", but this host uses "${lab.state.provider}".`,
+      `To start a lab at a lesson without an image: ${halabCommand(null, 'up --at LESSON')}`,
+    );
+  const course = await loadLabCourse(lab);
+  const named = lessonNames.map((name) => getLesson(course, name));
+  for (const lesson of named) assertLessonFitsLab(course, lesson);
+  const targets = course.lessons
+    .filter((lesson) => (named.length === 0 ? fitsLab(course, lesson) : named.includes(lesson)))
+    .map((lesson) => ({ course, lesson, flavour: defaultFlavour }));
+  if (context.withIncidents) targets.push(...(await listAttemptImageTargets(lab, course)));
+  const needsBox = targets.some((target) => findBuildRoute(lab, target).parent === null);
+  await ensureHostReady(lab, { ...context, needsBox });
+  const imageContext = createImageContext(context);
+  await markPendingClone(lab, null, imageContext);
+  const built: { lesson: string; image: Image }[] = [];
+  for (const target of targets) {
+    built.push({
+      lesson: target.lesson.id,
+      image: await ensureImage(BUILD_LAB, target, imageContext),
+    });
+    enforceImageBudget(
+      built.map(({ image }) => image),
+      context.emit,
+    );
+  }
+  return built;
+}

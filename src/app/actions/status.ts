@@ -1,0 +1,103 @@
+import type { Lesson, Task } from '../../course/model/lesson.ts';
+import { getCurrentLesson, getCurrentTask } from '../../course/progress/progress.ts';
+import type { FenceEvent, PowerState } from '../../lab/providers/provider.ts';
+import type { Lab } from '../../lab/state/lab.ts';
+import type { Machine } from '../../lab/state/machine.ts';
+import { sumOverFiles } from '../../util/disk-usage.ts';
+import { warnOnFailure } from '../../util/errors.ts';
+import { buildLinkViews, type LinkView } from '../live/links.ts';
+import { openReadOnlySession } from '../session/open.ts';
+import { findPendingStartup, type PendingStartup } from '../session/startup.ts';
+
+export interface MachineStatus extends Machine {
+  readonly links: readonly LinkView[];
+  readonly power: PowerState | 'unknown';
+  /** Whether the VM responds over SSH. Null while the lab is starting, when no VM is contacted. */
+  readonly reachable: boolean | null;
+  /** Why a VM that may be running does not respond. Null if it responds or is not running. */
+  readonly unreachableReason: string | null;
+}
+
+/** Everything that `halab status` reports about an existing lab. */
+export interface StatusReport {
+  readonly lab: Lab;
+  readonly pendingStartup: PendingStartup | null;
+  readonly machines: readonly MachineStatus[];
+  /** The ticket of the latest incident, or null if the lab has none. */
+  readonly incident: { readonly title: string; readonly isOpen: boolean } | null;
+  /** The latest exam, or null if the lab has none or has an incident. */
+  readonly exam: StatusReport['incident'];
+  /** The current lesson, or null if no lesson is left or the lab is used for incidents. */
+  readonly lesson: Lesson | null;
+  readonly task: Task | null;
+  readonly checkpointNames: readonly string[];
+  /** Size of the saved memory in checkpoints, or null if it is unknown. */
+  readonly checkpointSizeBytes: number | null;
+  /** Disk space used by the lab's directory. */
+  readonly diskBytes: number;
+  /** Why the lab has no fence device, or null if it has one. */
+  readonly noFenceDeviceReason: string | null;
+  readonly fenceEvents: readonly FenceEvent[];
+  /** Errors of provider queries. A failed query does not prevent the rest of the report. */
+  readonly problems: readonly string[];
+}
+
+/**
+ * Collects the status of a lab without changing it, even while another process is working on it.
+ * @throws HalabError (exit 2) if the lab does not exist.
+ */
+export async function collectStatus(labName: string): Promise<StatusReport> {
+  const session = await openReadOnlySession(labName);
+  const { lab, provider } = session;
+  const pendingStartup = findPendingStartup(lab);
+  const problems: string[] = [];
+  const tryQuery = <T>(query: Promise<T>) => warnOnFailure(query, (text) => problems.push(text));
+  const [powerStates, cluster] = await Promise.all([
+    tryQuery(provider.getStates()),
+    pendingStartup === null ? session.observe() : null,
+  ]);
+  const machines = lab.machines.map((machine): MachineStatus => {
+    const observed = cluster?.machines[machine.name];
+    const power = powerStates === null ? 'unknown' : (powerStates[machine.name] ?? 'absent');
+    const mayBeRunning = power === 'running' || power === 'unknown';
+    return {
+      ...machine,
+      links: buildLinkViews(machine, observed, lab.state.activeFaults),
+      power,
+      reachable: cluster === null ? null : observed?.reachable === true,
+      unreachableReason: mayBeRunning && observed?.reachable === false ? observed.reason : null,
+    };
+  });
+  const progress = session.progress();
+  const { isForIncidents } = lab.state;
+  const lesson = isForIncidents ? null : getCurrentLesson(session.course, progress);
+  const checkpoints = (await tryQuery(session.checkpoints())) ?? session.registeredCheckpoints();
+  const exercises = isForIncidents ? await tryQuery(readExercises(labName)) : null;
+  return {
+    lab,
+    pendingStartup,
+    machines,
+    incident: exercises?.incident ?? null,
+    exam: exercises?.exam ?? null,
+    lesson,
+    task: lesson === null ? null : getCurrentTask(lesson, progress),
+    checkpointNames: checkpoints.map(({ name }) => name),
+    checkpointSizeBytes: await tryQuery(provider.getCheckpointBytes()),
+    // Count allocated blocks instead of file lengths, because disk images are sparse.
+    diskBytes: sumOverFiles(lab.dir, ({ blocks }) => blocks * 512),
+    noFenceDeviceReason: provider.noFenceDeviceReason,
+    fenceEvents: provider.getFenceEvents(),
+    problems,
+  };
+}
+
+async function readExercises(labName: string): Promise<Pick<StatusReport, 'incident' | 'exam'>> {
+  // The status of a course lab must not wait for the incident loader to be imported.
+  const { createIncidentActions } = await import('./incident-actions.ts');
+  const actions = createIncidentActions(labName, false);
+  const attempt = await actions.readAttempt();
+  if (attempt !== null)
+    return { incident: { title: attempt.title, isOpen: attempt.result === null }, exam: null };
+  const exam = await actions.exams.read();
+  return { incident: null, exam: exam && { title: exam.title, isOpen: exam.phase !== 'finished' } };
+}

@@ -1,0 +1,44 @@
+import { labExists, readLab } from '../../lab/state/lab.ts';
+import { usageError } from '../../util/errors.ts';
+import { DEFAULT_LAB_NAME, halabCommand } from '../../util/halab-command.ts';
+import { DEFAULT_INCIDENT_LAB_NAME } from './incident-lab-name.ts';
+
+// Incidents and exams run in a lab of their own, so the learner's course and cluster stay as they
+// are.
+
+/** Returns whether a lab exists and is used for incidents. */
+export const isIncidentLab = (labName: string): boolean =>
+  labExists(labName) && readLab(labName).state.isForIncidents === true;
+
+/**
+ * Returns the name of the lab for incidents, given the value of `--lab`.
+ * @throws HalabError (exit 2) if that lab is used for a course.
+ */
+export function getIncidentLabName(labOption: string): string {
+  const labName = labOption === DEFAULT_LAB_NAME ? DEFAULT_INCIDENT_LAB_NAME : labOption;
+  if (!labExists(labName) || isIncidentLab(labName)) return labName;
+  throw usageError(
+    `The lab "${labName}" is used for a course, and an incident or an exam would replace its VMs.`,
+    `Run the command again with another lab, such as --lab ${labName.slice(0, 21)}-incidents`,
+  );
+}
+
+/** Formats a `halab incident` command for a lab, with `--lab` only if it is needed. */
+export const incidentCommand = (labName: string, args: string): string =>
+  halabCommand(labName === DEFAULT_INCIDENT_LAB_NAME ? null : labName, `incident ${args}`);
+
+/** Formats a `halab exam` command for a lab, with `--lab` only if it is needed. */
+export const examCommand = (labName: string, args: string): string =>
+  halabCommand(labName === DEFAULT_INCIDENT_LAB_NAME ? null : labName, `exam ${args}`);
+
+/**
+ * Checks that a lab can be used for lessons, whose checks would reveal the cause of an incident.
+ * @throws HalabError (exit 2) if the lab is used for incidents.
+ */
+export function assertCourseLab(labName: string): void {
+  if (isIncidentLab(labName))
+    throw usageError(
+      `The lab "${labName}" is used for incidents and exams, so it has no lessons.`,
+      `Show the current incident: ${incidentCommand(labName, 'show')}`,
+    );
+}

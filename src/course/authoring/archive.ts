@@ -1,0 +1,172 @@
+import { realpathSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { create, Parser, type ReadEntry } from 'tar';
+import { usageError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { isCourseName } from '../model/courses.ts';
+import { EXAMS_DIR, INCIDENTS_DIR, isSeededFileName } from '../model/file-names.ts';
+
+// A course archive is a tar.gz with one directory that is named after the course. Archives are
+// untrusted, so they are unpacked in memory and only files with known names are returned. Nothing
+// else in an archive is ever written to disk.
+
+/** The contents of a course archive. */
+export interface CourseFiles {
+  readonly name: string;
+  /** File contents by path within the course, such as "course.yaml" or "virtual-ip/lesson.md". */
+  readonly files: ReadonlyMap<string, Buffer>;
+}
+
+/** The limit on the unpacked size: ten times the size of the largest course. */
+const MAX_UNPACKED_BYTES = 32 * 1024 * 1024;
+/** Allows for the maximum number of lessons and incidents, plus other files of the author. */
+const MAX_ENTRIES = 1000;
+
+/**
+ * Returns true if halab uses the given file of a course, such as "course.yaml" or a lesson's
+ * "lesson.md". The path is relative to the course directory.
+ */
+const isCourseFile = (path: string): boolean =>
+  /^((course|glossary)\.yaml|[a-z][a-z0-9-]*\/lesson\.(yaml|md))$/.test(path) ||
+  [INCIDENTS_DIR, EXAMS_DIR].some(
+    (dir) => dirname(path) === dir && isSeededFileName(path.slice(dir.length + 1)),
+  );
+
+/** Packs a course directory into a tar.gz that contains only the files that halab reads. */
+export async function packCourse(dir: string): Promise<Buffer> {
+  const realDir = realpathSync(dir);
+  const name = basename(realDir);
+  assertCourseName(name);
+  const stream = create(
+    {
+      cwd: dirname(realDir),
+      gzip: true,
+      portable: true,
+      // Lesson directories that are symlinks are included too, so that unpackCourse rejects them.
+      filter: (path, stats) => {
+        const relativePath = path.slice(name.length + 1);
+        return (
+          relativePath === '' ||
+          isCourseFile(relativePath) ||
+          (!('isFile' in stats && stats.isFile()) && /^[a-z][a-z0-9-]*$/.test(relativePath))
+        );
+      },
+    },
+    [name],
+  );
+  return stream.concat();
+}
+
+/**
+ * Unpacks a course archive in memory, without writing to disk.
+ * @throws HalabError (exit 2) if the archive is damaged, too large, or has an unsafe entry.
+ */
+export async function unpackCourse(archive: Buffer): Promise<CourseFiles> {
+  const entries = await parseTar(decompress(archive));
+  if (entries.length > MAX_ENTRIES)
+    throw createArchiveError(
+      `The archive has ${entries.length} files and directories; the limit is ${MAX_ENTRIES}.`,
+    );
+  const files = new Map<string, Buffer>();
+  for (const { path, type, chunks } of entries) {
+    const reason = explainUnsafeEntry(path, type);
+    if (reason !== null) throw createArchiveError(reason);
+    // `tar -czf FILE ./NAME` prefixes each path with "./".
+    const file = path.replace(/^(\.\/+)+/, '');
+    if (type === 'Directory') continue;
+    if (files.has(file))
+      throw createArchiveError(`The archive entry ${JSON.stringify(path)} occurs twice.`);
+    files.set(file, Buffer.concat(chunks));
+  }
+  const names = new Set([...files.keys()].map((file) => file.split('/')[0] ?? ''));
+  const [name = ''] = names;
+  if (names.size !== 1)
+    throw createArchiveError('The archive must contain exactly one top-level directory.');
+  assertCourseName(name);
+  const relativeFiles = [...files].map(
+    ([file, content]) => [file.slice(name.length + 1), content] as const,
+  );
+  return { name, files: new Map(relativeFiles.filter(([file]) => isCourseFile(file))) };
+}
+
+function assertCourseName(name: string): void {
+  if (isCourseName(name)) return;
+  throw usageError(
+    `The directory name ${JSON.stringify(name)} is not a valid course name.`,
+    'Use up to 31 lowercase letters, digits and hyphens, starting with a letter.',
+  );
+}
+
+const createArchiveError = (reason: string): Error =>
+  usageError(
+    `This is not a valid course archive. ${reason}`,
+    `Ask the course author to create the archive with: ${halabCommand(null, 'course pack DIR')}`,
+  );
+
+/** Decompresses a tar.gz, and aborts as soon as the output exceeds the size limit. */
+function decompress(archive: Buffer): Buffer {
+  try {
+    const tar = gunzipSync(archive, { maxOutputLength: MAX_UNPACKED_BYTES });
+    // If the output starts like gzip or zstd data, the tar library decompresses it again, with no
+    // size limit.
+    const isCompressedAgain = [0x1f, 0x28].includes(tar[0] ?? 0);
+    if (tar.toString('latin1', 257, 262) === 'ustar' && !isCompressedAgain) return tar;
+  } catch (error) {
+    const { code = '' } = error as NodeJS.ErrnoException;
+    if (code === 'ERR_BUFFER_TOO_LARGE')
+      throw createArchiveError(
+        `The archive is larger than ${MAX_UNPACKED_BYTES / 1024 / 1024} MiB when unpacked, which is the limit for a course.`,
+      );
+    if (!code.startsWith('Z_')) throw error;
+  }
+  throw createArchiveError('The file is damaged or not a tar.gz archive.');
+}
+
+interface Entry {
+  readonly path: string;
+  readonly type: ReadEntry['type'];
+  readonly chunks: readonly Buffer[];
+}
+
+function parseTar(tar: Buffer): Promise<Entry[]> {
+  return new Promise((resolve, reject) => {
+    const entries: Entry[] = [];
+    const parser = new Parser({
+      strict: true,
+      onReadEntry(entry) {
+        const chunks: Buffer[] = [];
+        entry.on('data', (chunk) => chunks.push(chunk));
+        entries.push({ path: entry.path, type: entry.type, chunks });
+      },
+    });
+    parser.on('error', ({ message }: Error) =>
+      reject(createArchiveError(`The archive is damaged: ${message}.`)),
+    );
+    parser.on('end', () => resolve(entries));
+    parser.end(tar);
+  });
+}
+
+const forbiddenTypes: Partial<Record<ReadEntry['type'], string>> = {
+  Link: 'a link',
+  SymbolicLink: 'a link',
+  CharacterDevice: 'a device',
+  BlockDevice: 'a device',
+  FIFO: 'a named pipe',
+};
+
+/**
+ * Returns a sentence that explains why a tar entry is unsafe to unpack, for example because the
+ * entry is a link. Returns null if the entry is safe.
+ */
+function explainUnsafeEntry(path: string, type: ReadEntry['type']): string | null {
+  const quotedPath = JSON.stringify(path);
+  if (path.startsWith('/') || path.split('/').includes('..'))
+    return `The archive entry ${quotedPath} points outside the course directory.`;
+  if (/\p{Cc}/u.test(path))
+    return `The archive entry ${quotedPath} has control characters in its name.`;
+  const forbiddenType = forbiddenTypes[type];
+  if (forbiddenType === undefined) return null;
+  return `The archive entry ${quotedPath} is ${forbiddenType}, but a course may contain only files and directories.`;
+}

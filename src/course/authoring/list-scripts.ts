@@ -1,0 +1,153 @@
+import { shellQuote } from '../../util/quote.ts';
+import type { CheckSpec } from '../checks/index.ts';
+import { type Exam, listCriteria } from '../load/exams/exam.ts';
+import type { Incident, IncidentCluster, IncidentStep } from '../load/incidents/incident.ts';
+import { flavours, hasCommonSolution } from '../model/flavours.ts';
+import type { Lesson, SolutionStep } from '../model/lesson.ts';
+import { extractCommands } from '../text/extract-commands.ts';
+
+/** A bash script from a course. It runs on the VMs as root, or as a user with sudo rights. */
+export interface Script {
+  /** Identifies where in the lesson or incident the script is used. */
+  readonly label: string;
+  readonly on: string;
+  readonly run: string;
+}
+
+/**
+ * Lists every shell script that a lesson can run on the VMs, so that a user can review the scripts.
+ */
+export function listScripts({ start, entry, tasks, drills }: Lesson): Script[] {
+  const allChecks = [
+    ...entry,
+    ...tasks.flatMap(({ checks }) => checks),
+    ...drills.flatMap(({ then, never = [], after }) => [...then, ...never, ...after]),
+  ];
+  return [
+    ...labelSteps('start', start?.steps ?? []),
+    ...tasks.flatMap(({ id, solution, hints, undo }) => [
+      ...(hasCommonSolution({ solution })
+        ? labelSteps(`${id}, solution`, solution.pcs)
+        : flavours.flatMap((flavour) => labelSteps(`${id}, ${flavour}`, solution[flavour]))),
+      // `halab smoke --by hints` runs the commands of the last hint.
+      ...extractCommands(hints.at(-1) ?? '').map(({ on, command, input }) => ({
+        label: `${id}, last hint`,
+        on,
+        run: input === null ? command : `printf %s ${shellQuote(input)} | ${command}`,
+      })),
+      ...undo.flatMap(({ description, on, run, redo }) => [
+        ...labelSteps(`${id}, undo ${description}`, [{ on, run }]),
+        ...(redo === undefined
+          ? []
+          : labelSteps(`${id}, redo ${description}`, [{ on, run: redo }])),
+      ]),
+    ]),
+    ...labelChecks(allChecks),
+    ...drills.flatMap(({ id, fault, outage, repair }) => [
+      ...labelSteps(`${id}, repair`, repair ?? []),
+      ...(['run', 'undo'] as const).flatMap((name) => {
+        const run = fault.parameters[name];
+        return run === undefined
+          ? []
+          : labelSteps(`${id}, ${name}`, [{ on: [fault.machine], run }]);
+      }),
+      ...(outage?.command === undefined
+        ? []
+        : labelSteps(`${id}, outage command`, [{ on: [outage.from], run: outage.command }])),
+    ]),
+  ];
+}
+
+const labelSteps = (label: string, steps: readonly SolutionStep[]): Script[] =>
+  steps.map(({ on, run }) => ({ label, on: on.join(' and '), run }));
+
+const labelChecks = (checks: readonly CheckSpec[]): Script[] =>
+  checks.flatMap(({ command }) =>
+    command === undefined
+      ? []
+      : labelSteps(command.description, [{ on: [command.on].flat(), run: command.run }]),
+  );
+
+/** The scripts of one lesson, incident, cluster or exam. */
+export interface ScriptGroup {
+  readonly title: string;
+  readonly scripts: readonly Script[];
+}
+
+/**
+ * Lists every shell script that incidents and their clusters can run on the VMs.
+ * @param variants May contain an incident several times, with different values of its variables.
+ */
+export function listIncidentScripts(variants: readonly Incident[]): ScriptGroup[] {
+  const clusters = new Map(variants.map(({ cluster }) => [cluster.id, cluster]));
+  return [
+    ...[...clusters.values()].map((cluster) => ({
+      title: `The cluster "${cluster.id}" of the incidents`,
+      scripts: listClusterScripts(cluster),
+    })),
+    ...[...new Set(variants.map(({ id }) => id))].map((id) => ({
+      title: `The incident "${id}"`,
+      scripts: variants.filter((variant) => variant.id === id).flatMap(listVariantScripts),
+    })),
+  ];
+}
+
+/**
+ * Lists every shell script that exams can run on the VMs, apart from those of their incidents.
+ * @param variants May contain an exam several times, with different values of its variables.
+ */
+export const listExamScripts = (variants: readonly Exam[]): ScriptGroup[] =>
+  [...new Set(variants.map(({ id }) => id))].map((id) => ({
+    title: `The exam "${id}"`,
+    scripts: variants
+      .filter((variant) => variant.id === id)
+      .flatMap((exam) => [
+        ...labelIncidentSteps('setup', exam.setup),
+        ...labelChecks(listCriteria(exam).flatMap(({ checks }) => checks)),
+        ...flavours.flatMap((flavour) => labelIncidentSteps('solution', exam.solution[flavour])),
+        ...exam.mistakes.flatMap(({ steps }) => labelIncidentSteps('mistake', steps)),
+      ]),
+  }));
+
+const listClusterScripts = ({
+  setup,
+  client,
+  clientMachine,
+  switchover,
+  requirements,
+}: IncidentCluster): Script[] => [
+  ...labelIncidentSteps('setup', setup),
+  ...Object.entries(client).map(([key, run]) => ({
+    label: `client, ${key}`,
+    on: clientMachine,
+    run,
+  })),
+  ...Object.entries(switchover).flatMap(([key, run]) =>
+    run === undefined ? [] : { label: `switchover, ${key}`, on: 'nodes', run },
+  ),
+  ...labelChecks(requirements.flatMap(({ checks }) => checks)),
+];
+
+const listVariantScripts = ({
+  plant,
+  ticket,
+  resolved,
+  repair,
+  otherRepairs,
+  wrongFixes,
+  debrief,
+}: Incident): Script[] => [
+  ...labelIncidentSteps('plant', plant),
+  ...labelChecks([...ticket.symptom, ...resolved]),
+  ...labelIncidentSteps('evidence', debrief.evidence),
+  ...flavours.flatMap((flavour) => labelIncidentSteps('repair', repair[flavour])),
+  ...otherRepairs.flatMap(({ steps }) => labelIncidentSteps('repair', steps)),
+  ...wrongFixes.flatMap(({ steps }) => labelIncidentSteps('wrong fix', steps)),
+];
+
+const labelIncidentSteps = (label: string, steps: readonly IncidentStep[]): Script[] =>
+  steps.flatMap(({ on, run, 'wait-for': checks = [] }) =>
+    on === undefined || run === undefined
+      ? labelChecks(checks)
+      : labelSteps(label, [{ on: [on].flat(), run }]),
+  );

@@ -1,0 +1,33 @@
+import { getAgentUnits } from '../agents/index.ts';
+import { normalizeUnitName } from '../agents/service.ts';
+import type { CheckSpec } from '../checks/index.ts';
+import type { Course } from './lesson.ts';
+
+/**
+ * Returns every check (a condition that halab verifies on the VMs) that a course defines. The
+ * result includes each lesson's preconditions, and the checks of all tasks and drills.
+ */
+export const listCourseChecks = (course: Course): CheckSpec[] =>
+  course.lessons.flatMap(({ entry, tasks, drills }) => [
+    ...entry,
+    ...tasks.flatMap((task) => task.checks),
+    ...drills.flatMap(({ then, never = [], after }) => [...then, ...never, ...after]),
+  ]);
+
+/**
+ * Lists the systemd units that a course's checks depend on, so that halab can read the state of
+ * those units from the VMs. A check may name a unit directly, or name a cluster resource that runs
+ * the unit. Each returned name includes its suffix, as in "apache2.service".
+ */
+export const listCourseUnits = (course: Course): string[] =>
+  listCheckUnits(listCourseChecks(course));
+
+/** Like `listCourseUnits`, for any checks. The checks of an incident belong to no lesson. */
+export const listCheckUnits = (checks: readonly CheckSpec[]): string[] => [
+  ...new Set(
+    checks.flatMap(({ unit, resource }) => [
+      ...(unit === undefined ? [] : [normalizeUnitName(unit.name)]),
+      ...(resource === undefined ? [] : getAgentUnits(resource.agent, resource.with)),
+    ]),
+  ),
+];

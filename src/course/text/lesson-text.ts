@@ -1,0 +1,143 @@
+import type { Topology } from '../../lab/state/topology.ts';
+import type { LabVariables } from '../../lab/state/variables.ts';
+import { validateMachineCount } from '../model/lab-sizes.ts';
+import type { LessonText } from '../model/lesson.ts';
+import { formatSuggestion } from '../model/suggest.ts';
+import { expandTemplate, HALAB_PLACEHOLDER } from '../model/template.ts';
+import type { ReportProblem } from '../yaml/diagnostic.ts';
+import { findMarkerErrors } from './code-blocks.ts';
+
+export interface TextOptions {
+  /** The number of VMs in the lab. */
+  readonly machines: number;
+  readonly topology: Topology;
+  readonly variables: LabVariables;
+  /** The task and drill ids in lesson.yaml, or null if that file could not be parsed. */
+  readonly ids: { readonly task: readonly string[]; readonly drill: readonly string[] } | null;
+  readonly report: ReportProblem;
+}
+
+/**
+ * The intro, the summary, or the text of one task or drill: its first line number and the lines for
+ * this lab.
+ */
+interface Part {
+  readonly line: number;
+  readonly lines: string[];
+}
+
+const markerKinds = ['task', 'drill', 'summary', 'machines', 'end'];
+
+/**
+ * Splits a lesson.md file into sections: the introduction, one section for each task and drill, and
+ * an optional summary. A section begins at a line of the form `<!-- task: ID -->`,
+ * `<!-- drill: ID -->` or `<!-- summary -->`. The function also expands `{{name}}` variables. Lines
+ * between `<!-- machines: N -->` and `<!-- end -->` are kept only if the lab has N VMs.
+ */
+export function splitLessonText(markdown: string, options: TextOptions): LessonText {
+  const { machines, topology, ids, report } = options;
+  const intro: Part = { line: 1, lines: [] };
+  const parts = { task: new Map<string, Part>(), drill: new Map<string, Part>() };
+  let summary: Part | undefined;
+  let part = intro;
+  let section: { line: number; isVisible: boolean } | null = null;
+
+  function startPart(kind: 'task' | 'drill', id: string, line: number): void {
+    const knownIds = ids?.[kind];
+    if (knownIds !== undefined && !knownIds.includes(id)) {
+      const expected =
+        knownIds.length === 0 ? 'the lesson has none' : `expected one of ${knownIds.join(', ')}`;
+      report(`unknown ${kind} "${id}"; ${expected}${formatSuggestion(id, knownIds)}`, line);
+    }
+    if (parts[kind].has(id))
+      report(`the marker <!-- ${kind}: ${id} --> appears more than once`, line);
+    reportOpenSection('the next task or drill', line);
+    part = { line, lines: [] };
+    parts[kind].set(id, part);
+  }
+
+  function startSummary(value: string, line: number): void {
+    if (value !== '') report(`found "summary: ${value}"; expected <!-- summary -->`, line);
+    if (summary !== undefined) report('the marker <!-- summary --> appears more than once', line);
+    reportOpenSection('the summary', line);
+    part = { line, lines: [] };
+    summary = part;
+  }
+
+  function reportOpenSection(nextPart: string, line: number): void {
+    if (section === null) return;
+    report(
+      `the "machines" section that starts on line ${section.line} needs an <!-- end --> before ${nextPart}`,
+      line,
+    );
+  }
+
+  for (const [index, content] of markdown.split(/\r?\n/).entries()) {
+    const line = index + 1;
+    const { kind, value } = parseMarker(content);
+    if (kind === 'task' || kind === 'drill') {
+      startPart(kind, value, line);
+    } else if (kind === 'summary') {
+      startSummary(value, line);
+    } else if (kind === 'machines') {
+      const error = validateMachineCount(value, topology);
+      if (error !== null) report(error, line);
+      reportOpenSection('the next section', line);
+      section = { line, isVisible: Number(value) === machines };
+    } else if (kind === 'end') {
+      if (section === null) report('found <!-- end --> without an open section', line);
+      section = null;
+    } else if (kind !== undefined) {
+      const expected = `expected one of ${markerKinds.join(', ')}`;
+      report(`unknown marker "${kind}"; ${expected}${formatSuggestion(kind, markerKinds)}`, line);
+    } else {
+      // Expand hidden lines too, so that their errors are reported.
+      const expanded = expandTemplate(
+        content,
+        options.variables,
+        [HALAB_PLACEHOLDER],
+        (message, offset) => report(message, line, offset + 1),
+      );
+      if (section === null || section.isVisible) part.lines.push(expanded);
+    }
+  }
+  for (const { line, column, message } of findMarkerErrors(markdown, topology))
+    report(message, line, column);
+  if (section !== null)
+    report('the section that starts here has no <!-- end --> line to close it', section.line);
+  if (joinLines(intro) === '')
+    report('the text before the first marker is empty; expected an introduction to the lesson', 1);
+  for (const id of ids?.task ?? []) {
+    const markedPart = parts.task.get(id);
+    if (markedPart === undefined)
+      report(`the task "${id}" has no text; expected a line <!-- task: ${id} -->`);
+    else if (joinLines(markedPart) === '')
+      report(`the text of the task "${id}" is empty`, markedPart.line);
+  }
+  const joinParts = (partsById: ReadonlyMap<string, Part>): Record<string, string> =>
+    Object.fromEntries([...partsById].map(([id, markedPart]) => [id, joinLines(markedPart)]));
+  return {
+    intro: joinLines(intro),
+    tasks: joinParts(parts.task),
+    drills: joinParts(parts.drill),
+    summary: summary === undefined ? '' : joinLines(summary),
+  };
+}
+
+/**
+ * Parses one of the HTML comments that divide lesson.md into sections. For example, the line `<!--
+ * task: first -->` has the kind "task" and the value "first". The value is optional, as in `<!--
+ * end -->`. If the line is not such a comment, the returned `kind` is undefined.
+ */
+function parseMarker(line: string): { kind?: string; value: string } {
+  const trimmed = line.trim();
+  if (trimmed.length < 7 || !trimmed.startsWith('<!--') || !trimmed.endsWith('-->'))
+    return { value: '' };
+  const inner = trimmed.slice(4, -3);
+  const colon = inner.indexOf(':');
+  const kind = (colon < 0 ? inner : inner.slice(0, colon)).trim();
+  const value = colon < 0 ? '' : inner.slice(colon + 1).trim();
+  return /^[a-z]+$/.test(kind) ? { kind, value } : { value: '' };
+}
+
+const joinLines = ({ lines }: Part): string => lines.join('\n').trim();

@@ -1,0 +1,112 @@
+import { throwIfAborted } from '../../util/interruption.ts';
+import { isClone } from '../image/link.ts';
+import { waitForEarlierVagrant } from '../providers/vagrant-cli.ts';
+import { writeVagrantConfig } from '../providers/vagrant-config.ts';
+import { type Lab, writeLab } from '../state/lab.ts';
+import { addBox, chooseAccelerator, ensureBox } from './box.ts';
+import { ensureSshKey } from './key.ts';
+import {
+  prepareProvider,
+  removeOrphans,
+  startClonedMachines,
+  startOrCreateMachines,
+  stopUntrackedMachines,
+} from './machines.ts';
+import { chooseSshPorts } from './ports.ts';
+import { type BringUpOptions, type BringUpStep, chooseErrorToReport } from './step.ts';
+import { provisionRemainingMachines, waitForMachines, writeSshAddresses } from './wait-for-ssh.ts';
+
+/**
+ * The steps of a bring-up, in order. Each step skips work that is already done, so the whole list
+ * can be run again.
+ */
+const vagrantSteps: readonly BringUpStep[] = [
+  waitForVagrant,
+  stopUntrackedMachines,
+  ensureBox,
+  chooseSshPorts,
+  writeConfig,
+  ensureSshKey,
+  addBox,
+  chooseAccelerator,
+  prepareProvider,
+  removeOrphans,
+  startOrCreateMachines,
+  writeSshAddresses,
+  waitForMachines,
+  provisionRemainingMachines,
+  markComplete,
+];
+
+/** The steps that start a lab whose machines were cloned from an image. They need no box. */
+const cloneSteps: readonly BringUpStep[] = [
+  stopUntrackedMachines,
+  chooseSshPorts,
+  writeConfig,
+  prepareProvider,
+  startClonedMachines,
+  writeSshAddresses,
+  waitForMachines,
+];
+
+/**
+ * Sets up the SSH key, ports and configuration of a lab whose machines are about to be cloned.
+ * @returns The lab with its updated state.
+ */
+export async function prepareClone(initialLab: Lab, options: BringUpOptions): Promise<Lab> {
+  let lab = initialLab;
+  for (const step of [chooseSshPorts, writeConfig, ensureSshKey, writeSshAddresses])
+    lab = await step(lab, options);
+  return lab;
+}
+
+/**
+ * Starts and provisions every machine of a lab. Each machine may be missing, partly created,
+ * powered off or already running. After an interruption, calling this function again resumes the
+ * work.
+ * @returns The lab with its updated state.
+ * @throws HalabError if a machine cannot be started.
+ * @throws HalabError (exit 130) if the signal aborts.
+ */
+export async function bringUp(initialLab: Lab, options: BringUpOptions): Promise<Lab> {
+  // A clone whose restore was interrupted may have no SSH keys, so waiting for SSH would never end.
+  // Opening a session repeats the restore, which also starts the machines.
+  if (isClone(initialLab) && initialLab.state.pendingCheckpoint?.operation === 'restoring')
+    return stopUntrackedMachines(initialLab, options);
+  const started = performance.now();
+  let lab = initialLab;
+  try {
+    for (const step of isClone(lab) ? cloneSteps : vagrantSteps) {
+      throwIfAborted(options.signal);
+      lab = await step(lab, options);
+    }
+  } catch (error) {
+    // Ctrl-C also kills child processes, so report the interruption instead of their failure.
+    throw chooseErrorToReport(options, error);
+  }
+  const seconds = Math.round((performance.now() - started) / 1000);
+  options.emit({
+    type: 'note',
+    code: 'machines-up',
+    text:
+      lab.machines.length === 2
+        ? `Both machines are up (${seconds} s).`
+        : `All ${lab.machines.length} machines are up (${seconds} s).`,
+  });
+  return lab;
+}
+
+async function waitForVagrant(lab: Lab, { emit, signal }: BringUpOptions): Promise<Lab> {
+  await waitForEarlierVagrant(lab, emit, signal);
+  return lab;
+}
+
+async function writeConfig(lab: Lab): Promise<Lab> {
+  writeVagrantConfig(lab);
+  return lab;
+}
+
+async function markComplete(lab: Lab): Promise<Lab> {
+  // Machines that are only created to build an image are not ready for the user.
+  return writeLab({ ...lab.state, complete: lab.state.pendingClone === undefined });
+}

@@ -1,0 +1,50 @@
+import type { Runner } from '../../util/run.ts';
+import { createProvider } from '../providers/index.ts';
+import type { MachineProvider } from '../providers/provider.ts';
+import { writeVagrantConfig } from '../providers/vagrant-config.ts';
+import { findFreePorts, isPortFree } from '../ssh/ports.ts';
+import { writeSshConfig } from '../ssh/ssh.ts';
+import { type Lab, writeLab } from '../state/lab.ts';
+import { type BringUpStep, getProvider } from './step.ts';
+
+/**
+ * Assigns a free SSH port on 127.0.0.1 to each machine that needs one. A machine needs a port if it
+ * has none yet, or if another program is now using its port.
+ */
+export const chooseSshPorts: BringUpStep = (lab, options) =>
+  assignPorts(lab, getProvider(lab, options));
+
+async function assignPorts(lab: Lab, provider: MachineProvider): Promise<Lab> {
+  if (provider.changePort === null) return lab;
+  const states = Object.keys(lab.state.ports).length === 0 ? {} : await provider.getStates();
+  const needingPort: string[] = [];
+  for (const { name } of lab.machines) {
+    const port = lab.state.ports[name];
+    const isUsedByMachine = states[name] === 'running' || states[name] === 'paused';
+    if (port === undefined || (!isUsedByMachine && !(await isPortFree(port))))
+      needingPort.push(name);
+  }
+  if (needingPort.length === 0) return lab;
+  const freePorts = await findFreePorts(needingPort.length);
+  const ports = {
+    ...lab.state.ports,
+    ...Object.fromEntries(needingPort.map((name, index) => [name, freePorts[index] ?? 0])),
+  };
+  for (const name of needingPort) {
+    const oldPort = lab.state.ports[name];
+    if (oldPort !== undefined && states[name] === 'off')
+      await provider.changePort(name, { from: oldPort, to: ports[name] ?? 0 });
+  }
+  return writeLab({ ...lab.state, ports });
+}
+
+/**
+ * Ensures that the SSH port of each stopped machine is still free. If another program is using the
+ * port, this function assigns a new port and updates the Vagrant and SSH configuration.
+ */
+export async function ensureFreePorts(lab: Lab, run: Runner): Promise<void> {
+  const updated = await assignPorts(lab, createProvider(lab, run));
+  if (updated === lab) return;
+  writeVagrantConfig(updated);
+  writeSshConfig(updated, await createProvider(updated, run).getAddresses());
+}

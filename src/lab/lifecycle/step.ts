@@ -1,0 +1,52 @@
+import { ExitCode, HalabError } from '../../util/errors.ts';
+import type { Emit } from '../../util/events.ts';
+import { interruptedError } from '../../util/interruption.ts';
+import type { Runner } from '../../util/run.ts';
+import { createProvider } from '../providers/index.ts';
+import type { MachineProvider } from '../providers/provider.ts';
+import { createSshShell } from '../ssh/ssh.ts';
+import type { Lab, LabState } from '../state/lab.ts';
+import type { Shell } from '../state/machine.ts';
+
+/** Factories for a lab's provider and shell. Tests replace them with fakes. */
+export interface LabDeps {
+  createProvider(lab: Lab, run: Runner): MachineProvider;
+  createShell(lab: Lab, run: Runner): Shell;
+}
+
+export const defaultLabDeps: LabDeps = { createProvider, createShell: createSshShell };
+
+/** The options and dependencies of a bring-up. */
+export interface BringUpOptions {
+  readonly run: Runner;
+  readonly emit: Emit;
+  readonly signal?: AbortSignal | undefined;
+  /**
+   * Detects which accelerator QEMU can use. It is called after the box has been added to Vagrant.
+   */
+  readonly findAccelerator: (lab: Lab, options: BringUpOptions) => Promise<LabState['accelerator']>;
+  readonly deps?: LabDeps;
+  /** How long a running machine may take to accept SSH. */
+  readonly sshTimeoutMs?: number;
+}
+
+/** One idempotent step of a bring-up. It returns the lab with its updated state. */
+export type BringUpStep = (lab: Lab, options: BringUpOptions) => Promise<Lab>;
+
+export const getProvider = (
+  lab: Lab,
+  { run, deps = defaultLabDeps }: BringUpOptions,
+): MachineProvider => deps.createProvider(lab, run);
+
+export const getShell = (lab: Lab, { run, deps = defaultLabDeps }: BringUpOptions): Shell =>
+  deps.createShell(lab, run);
+
+/**
+ * Chooses which error to report when a step of starting the lab fails. If the user has pressed
+ * Ctrl-C (`signal` is aborted), that probably caused the failure, so this function returns an
+ * "Interrupted" error. Otherwise it returns `error`.
+ */
+export function chooseErrorToReport({ signal }: BringUpOptions, error: unknown): unknown {
+  const isInterruption = error instanceof HalabError && error.exitCode === ExitCode.interrupted;
+  return signal?.aborted === true && !isInterruption ? interruptedError(error) : error;
+}

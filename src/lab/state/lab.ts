@@ -1,0 +1,363 @@
+import { createHash } from 'node:crypto';
+import { existsSync, realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import writeFileAtomic from 'write-file-atomic';
+import * as z from 'zod/mini';
+import { HalabError, usageError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { makeDir } from '../../util/paths.ts';
+import { formatShellCommand } from '../../util/quote.ts';
+import { decodeUtf8, readRegularFile } from '../../util/read-file.ts';
+import { getFormatVersion } from '../../util/state-file.ts';
+import {
+  defaultCourse,
+  getLabDir,
+  isLabName,
+  labExists,
+  labFiles,
+  listLabNames,
+} from './layout.ts';
+import type { Machine } from './machine.ts';
+import { archNames, getDefaultArch, providerNames } from './provider-names.ts';
+import { createLayout, defaultTopology, getMachines, type Topology } from './topology.ts';
+import { topologySchema } from './topology-schema.ts';
+import type { LabVariables } from './variables.ts';
+import { getLabVariables } from './variables.ts';
+
+export { getLabDir, isLabName, labExists, labFiles, listLabNames } from './layout.ts';
+
+/** The version of the lab.json format. Increase it with every incompatible change. */
+const STATE_FORMAT = 4;
+
+// zod/mini ships without error messages, so load the English ones.
+z.config({ ...z.locales.en(), jitless: true });
+
+const activeFaultSchema = z.object({
+  kind: z.string(),
+  machine: z.string(),
+  since: z.iso.datetime(),
+  /** When the fault expires, or null if it stays until it is reverted. */
+  until: z.nullable(z.iso.datetime()),
+  /** The cluster's systemd units that were active on the machine before the fault. */
+  units: z.array(z.string()),
+  /**
+   * The active cluster units of every machine that had any. Fencing may reboot other machines too.
+   */
+  unitsByMachine: z.optional(z.record(z.string(), z.array(z.string()))),
+  /** The fault's parameters, by name. */
+  parameters: z.record(z.string(), z.string()),
+  /**
+   * The pid of the host process that reverts the fault on expiry, or null if the machine reverts
+   * the fault itself.
+   */
+  timer: z.nullable(z.int()),
+  /**
+   * The start time of the timer process, which guards against pid reuse. If it is null, no process
+   * is treated as the timer.
+   */
+  timerStarted: z.nullable(z.string()),
+  /** The drill that injected the fault and will revert it, or null if the learner injected it. */
+  drill: z.nullable(z.string()),
+  /** Commands that the drill runs after it has reverted the fault. */
+  repair: z.optional(z.array(z.object({ on: z.array(z.string()), run: z.string() }))),
+});
+
+const labStateSchema = z.object({
+  format: z.literal(STATE_FORMAT),
+  name: z.string(),
+  /**
+   * The directory in which this state was written. If the file is now elsewhere, the lab was moved
+   * or copied.
+   */
+  dir: z.string(),
+  createdAt: z.iso.datetime(),
+  /** The lab's course. The progress and the checkpoints belong to this course. */
+  course: z.string(),
+  provider: z.enum(providerNames),
+  /** The CPU architecture of the machines. */
+  arch: z.enum(archNames),
+  /** The topology that the course declared when the lab was created. */
+  topology: topologySchema,
+  /** The lab has this many of the topology's machines, counted from the first. */
+  machineCount: z.int().check(z.positive()),
+  /** The first three octets of the cluster network. */
+  network: z.string().check(z.regex(/^\d+\.\d+\.\d+$/)),
+  /** The memory in MiB of each machine that declares none. */
+  memory: z.int().check(z.positive()),
+  cpus: z.int().check(z.positive()),
+  accelerator: z.enum(['kvm', 'hvf', 'qemu']),
+  /** The accelerator that the user asked for. If it is absent, halab detects the accelerator. */
+  requestedAccelerator: z.optional(z.enum(['kvm', 'tcg'])),
+  /**
+   * The QEMU version, such as "7.2", that pins the machine type when there is no libvirt to do so.
+   * An empty string selects the newest machine type.
+   */
+  qemuVersion: z.string().check(z.regex(/^(\d+\.\d+)?$/)),
+  box: z.string(),
+  /** Loopback ports for SSH, by machine name. Empty if Vagrant chooses the ports. */
+  ports: z.record(z.string(), z.int()),
+  /** Present if the lab is used for incidents and exams instead of lessons. */
+  isForIncidents: z.optional(z.literal(true)),
+  /** Whether the machines have been created and set up completely. */
+  complete: z.boolean(),
+  /**
+   * Present until the machines have been cloned from the image of this lesson, which may have to be
+   * built first. The lesson is null for the image of newly provisioned machines.
+   */
+  pendingClone: z.optional(z.object({ lesson: z.nullable(z.string()) })),
+  /**
+   * Faults injected by `halab fault` or by a drill. A fault is saved here before it is injected and
+   * removed after it is reverted.
+   */
+  activeFaults: z.array(activeFaultSchema),
+  /** The checkpoint operation in progress. If it is interrupted, the next command finishes it. */
+  pendingCheckpoint: z.nullable(
+    z.object({ operation: z.enum(['saving', 'restoring']), name: z.string() }),
+  ),
+});
+
+/** Returns whether parsed JSON is a valid lab state in the current format. */
+const isLabState = (data: unknown): boolean => labStateSchema.safeParse(data).success;
+
+/**
+ * Returns true if the parsed content of lab.json has a format version that this halab version
+ * cannot read.
+ */
+function hasOtherFormat(data: unknown): boolean {
+  const format = getFormatVersion(data);
+  return format > 0 && format !== STATE_FORMAT;
+}
+
+/** The persistent state of a lab (lab.json). */
+export type LabState = z.infer<typeof labStateSchema>;
+export type ActiveFault = LabState['activeFaults'][number];
+
+/** A lab: its saved state, its directories and its machines. */
+export interface Lab {
+  readonly state: LabState;
+  readonly dir: string;
+  /**
+   * The directory for sockets. It is outside `dir` because a socket path is limited to 107 bytes
+   * (unix(7)).
+   */
+  readonly runDir: string;
+  readonly machines: readonly Machine[];
+  readonly variables: LabVariables;
+}
+
+/**
+ * Checks that a lab name is usable as a directory name and as a host name.
+ * @throws HalabError (exit 2) if the name is invalid.
+ */
+export function assertValidLabName(name: string): void {
+  if (!isLabName(name)) {
+    throw usageError(
+      `"${name}" is not a valid lab name.`,
+      'Use a lab name of up to 31 lowercase letters, digits and hyphens, starting with a letter.',
+    );
+  }
+}
+
+/**
+ * Returns the lab's machine with the given name.
+ * @throws HalabError (exit 2) if there is no such machine. The error lists the lab's machines.
+ */
+export function getMachine({ machines }: Lab, machine: string): Machine {
+  const found = machines.find(({ name }) => name === machine);
+  if (found !== undefined) return found;
+  throw usageError(
+    `There is no machine "${machine}" in this lab.`,
+    `Use one of these machine names: ${machines.map(({ name }) => name).join(', ')}.`,
+  );
+}
+
+/** Throws a HalabError (exit 2) if the lab has no machine with the given name. */
+export function assertMachineExists(lab: Lab, machine: string): void {
+  getMachine(lab, machine);
+}
+
+/** Returns the box that a lab has after it adopts a topology, or '' if it needs another box. */
+export const getReusableBox = ({ state }: Lab, { addons }: Topology): string =>
+  isDeepStrictEqual(addons, state.topology.addons) ? state.box : '';
+
+/** Returns the commands that delete a lab and create it again with the same course. */
+export const formatRecreateCommands = ({
+  name,
+  course,
+}: Pick<LabState, 'name' | 'course'>): string =>
+  `${halabCommand(name, 'destroy')}, then ${halabCommand(name, course === defaultCourse ? 'up' : `up --course ${course}`)}`;
+
+/** Returns the `halab shell` command that logs in to a lab's first node. */
+export function formatLoginCommand({ state, machines }: Lab): string {
+  const node = machines.find(({ role }) => role === 'node');
+  return halabCommand(state.name, `shell ${node?.name ?? 'MACHINE'}`);
+}
+
+function createLabFromState(state: LabState): Lab {
+  const dir = getLabDir(state.name);
+  const id = createHash('sha256').update(dir).digest('hex').slice(0, 8);
+  return {
+    state,
+    dir,
+    // $XDG_RUNTIME_DIR is unsuitable: it differs between desktop, SSH and cron sessions, and this
+    // path is stored in the machine definitions.
+    runDir: `/tmp/halab-${process.getuid?.() ?? 0}/${id}`,
+    machines: getMachines(state),
+    variables: getLabVariables(state),
+  };
+}
+
+/** Returns the state of a new lab, with defaults for every field that `overrides` omits. */
+export function createLabState(name: string, overrides: Partial<LabState> = {}): LabState {
+  return {
+    format: STATE_FORMAT,
+    name,
+    dir: getLabDir(name),
+    createdAt: new Date().toISOString(),
+    course: defaultCourse,
+    provider: providerNames[0],
+    arch: getDefaultArch(overrides.provider ?? providerNames[0]),
+    ...createLayout(overrides.topology ?? defaultTopology),
+    cpus: 1,
+    accelerator: 'qemu',
+    qemuVersion: '',
+    box: '',
+    ports: {},
+    complete: false,
+    activeFaults: [],
+    pendingCheckpoint: null,
+    ...overrides,
+  };
+}
+
+/**
+ * Creates a `Lab` object without writing files or creating VMs. halab uses such an object, for
+ * example, to load lessons before the user has created a lab.
+ */
+export const createStubLab = (name: string, overrides: Partial<LabState> = {}): Lab =>
+  createLabFromState(createLabState(name, overrides));
+
+/** Returns a lab, or a placeholder with the default settings if it does not exist yet. */
+export const readLabOrStub = (labName: string): Lab =>
+  labExists(labName) ? readLab(labName) : createStubLab(labName);
+
+/**
+ * Reads and validates a lab's lab.json.
+ * @throws HalabError if the lab does not exist (exit 2), or if its state file is invalid, has
+ * another format or belongs to another lab (exit 3).
+ */
+export function readLab(name: string): Lab {
+  assertValidLabName(name);
+  const file = join(getLabDir(name), 'lab.json');
+  if (!existsSync(file)) {
+    throw usageError(
+      `There is no lab named "${name}" yet.`,
+      `Create the lab: ${halabCommand(name, 'up')}`,
+    );
+  }
+  let data: unknown;
+  try {
+    data = JSON.parse(decodeUtf8(readRegularFile(file)));
+  } catch (cause) {
+    throw createUnreadableStateError(file, name, cause);
+  }
+  if (hasOtherFormat(data)) throw createFormatError(file, name, getFormatVersion(data));
+  const state = labStateSchema.safeParse(data);
+  if (!state.success) throw createUnreadableStateError(file, name, z.prettifyError(state.error));
+  assertNotCopied(name, state.data);
+  return createLabFromState(state.data);
+}
+
+/**
+ * Throws if a lab directory was copied or renamed by hand. The files in such a directory still
+ * point to the original lab's machines and disks, so every operation would affect the original lab.
+ * @param stored The lab name and directory that are stored in the lab's files.
+ * @throws HalabError (exit 3) if the files belong to another lab.
+ */
+export function assertNotCopied(name: string, stored: { name: string; dir?: string }): void {
+  const dir = getLabDir(name);
+  const isRenamed = stored.name !== name;
+  const source = isRenamed ? join(dirname(dir), stored.name) : (stored.dir ?? dir);
+  const sourceExists = existsSync(join(source, 'lab.json'));
+  // A lab that was moved, or is now reached through another path, is not a copy.
+  const isCopied = sourceExists && realpathSync(source) !== realpathSync(dir);
+  if (!isRenamed && !isCopied) return;
+  throw new HalabError(`The directory of lab "${name}" contains the files of another lab.`, {
+    reason: `The files in ${dir} belong to the original lab in ${source}. halab stopped, because continuing would change the original lab's machines.`,
+    next: sourceExists
+      ? `Remove the copied lab directory: ${formatShellCommand(['rm', '-r', dir])}. To create a second lab, run: ${halabCommand('NAME', 'up')}`
+      : `Restore the directory's original name: ${formatShellCommand(['mv', dir, source])}`,
+  });
+}
+
+function createFormatError(file: string, name: string, format: number): HalabError {
+  const isNewer = format > STATE_FORMAT;
+  const destroyCommand = halabCommand(name, 'destroy');
+  const upCommand = halabCommand(name, 'up');
+  return new HalabError(
+    isNewer
+      ? `The lab "${name}" was created by a newer halab version.`
+      : `The lab "${name}" was created by an older halab version.`,
+    {
+      reason: `${file} uses format version ${format}, but this halab version reads only format version ${STATE_FORMAT}.`,
+      next: isNewer
+        ? `Use the newer halab version, or recreate this lab (this deletes its progress): ${destroyCommand}, then ${upCommand}`
+        : `Recreate this lab (this deletes its progress): ${destroyCommand}, then ${upCommand}`,
+    },
+  );
+}
+
+function createUnreadableStateError(file: string, name: string, cause: unknown): HalabError {
+  return new HalabError(`Cannot read the state file of lab "${name}".`, {
+    reason: `${file}: ${cause instanceof Error ? cause.message : String(cause)}`,
+    next: `Fix the state file, or remove the lab and start again: ${halabCommand(name, 'destroy')}`,
+    cause,
+  });
+}
+
+/** Writes lab.json atomically and returns the lab with the new state. */
+export function writeLab(state: LabState): Lab {
+  const lab = createLabFromState({ ...state, dir: getLabDir(state.name) });
+  makeDir(labFiles.logs(lab));
+  writeFileAtomic.sync(labFiles.state(lab), `${JSON.stringify(lab.state, null, 2)}\n`);
+  return lab;
+}
+
+/**
+ * Rereads a lab's state from disk, applies `changes` and saves the result. Returns the updated lab.
+ * The state is reread because the copy in memory may be out of date.
+ */
+export const updateLab = ({ state }: Lab, changes: Partial<LabState>): Lab =>
+  writeLab({ ...readLab(state.name).state, ...changes });
+
+/**
+ * Reads and parses a file. Returns undefined if the file is missing or cannot be parsed.
+ * @throws The file system error if the file exists but cannot be read.
+ */
+export function parseFileIfValid(file: string, parse: (text: string) => unknown): unknown {
+  if (!existsSync(file)) return undefined;
+  try {
+    return parse(decodeUtf8(readRegularFile(file)));
+  } catch (error) {
+    // An I/O error does not mean that the content is corrupt.
+    if ((error as NodeJS.ErrnoException).syscall !== undefined) throw error;
+    return undefined;
+  }
+}
+
+/** Returns true if a lab's state file (lab.json) exists, is valid and uses the current format. */
+export const hasValidState = (name: string): boolean =>
+  isLabState(parseFileIfValid(join(getLabDir(name), 'lab.json'), JSON.parse));
+
+/**
+ * Returns the names of the labs whose lab.json is corrupt. A file that uses the format of another
+ * halab version does not count as corrupt.
+ */
+export const listCorruptLabs = (): string[] =>
+  listLabNames().filter((name) => {
+    const file = join(getLabDir(name), 'lab.json');
+    if (!existsSync(file)) return false;
+    const data = parseFileIfValid(file, JSON.parse);
+    return !isLabState(data) && !hasOtherFormat(data);
+  });

@@ -1,0 +1,52 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { getLabsDir } from '../../util/paths.ts';
+
+// File paths and defaults of a lab. They are separate from lab.ts because shell completion
+// needs them on every Tab, and loading the state schema would take longer than the rest of the
+// completion.
+
+/** The default port of `halab box serve`. */
+export const defaultBoxPort = 8613;
+
+/** The course of a lab that is created without `--course`. */
+export const defaultCourse = 'pacemaker';
+
+interface HasDir {
+  readonly dir: string;
+}
+
+export const getLabDir = (name: string): string => join(getLabsDir(), name);
+
+/** Functions that return the paths of a lab's files. */
+export const labFiles = {
+  state: (lab: HasDir) => join(lab.dir, 'lab.json'),
+  vagrantConfig: (lab: HasDir) => join(lab.dir, 'lab.yaml'),
+  vagrantState: (lab: HasDir) => join(lab.dir, 'vagrant'),
+  checkpoints: (lab: HasDir) => join(lab.dir, 'checkpoints.json'),
+  progress: (lab: HasDir) => join(lab.dir, 'progress.json'),
+  incidents: (lab: HasDir) => join(lab.dir, 'incidents.json'),
+  key: (lab: HasDir) => join(lab.dir, 'ssh-key'),
+  knownHosts: (lab: HasDir) => join(lab.dir, 'known-hosts'),
+  sshConfig: (lab: HasDir) => join(lab.dir, 'ssh-config'),
+  /** A symlink to the image that the lab's VMs are cloned from, if there is one. */
+  image: (lab: HasDir) => join(lab.dir, 'image'),
+  /** The directory for temporary files while the lab's VMs are saved as an image. */
+  newImage: (lab: HasDir) => join(lab.dir, 'new-image'),
+  /** The directory for logs, including Vagrant's output and the machines' serial consoles. */
+  logs: (lab: HasDir) => join(lab.dir, 'log'),
+} as const;
+
+/** Returns whether a lab name is usable as a directory name and as a host name. */
+export const isLabName = (name: string): boolean => /^[a-z][a-z0-9-]{0,30}$/.test(name);
+
+export const labExists = (name: string): boolean => existsSync(join(getLabDir(name), 'lab.json'));
+
+/** Returns the sorted names of all lab directories, including labs whose state is unreadable. */
+export function listLabNames(): string[] {
+  if (!existsSync(getLabsDir())) return [];
+  return readdirSync(getLabsDir(), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map((entry) => entry.name)
+    .sort();
+}

@@ -1,0 +1,85 @@
+import { spawnSync } from 'node:child_process';
+import { describe, expect, it } from 'vitest';
+import {
+  listExamScripts,
+  listIncidentScripts,
+  listScripts,
+} from '../../../src/course/authoring/list-scripts.ts';
+import { createCourseStubLab } from '../../../src/course/load/course-topology.ts';
+import { readAllVariants } from '../../../src/course/load/exams/load.ts';
+import { loadCourse } from '../../../src/course/load/load.ts';
+import { getCourseDir, listBuiltInCourses } from '../../../src/course/model/courses.ts';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
+
+/**
+ * Parses each argument as a script without running it (set -n). One process handles all of them,
+ * because starting a thousand takes seconds. Reported line numbers start at 2.
+ */
+const syntaxChecker = `for script; do output=$(eval "set -n
+$script" 2>&1); printf '%s\\0%s\\0' "$?" "$output"; done`;
+
+/** Returns the exit code and messages of a bash syntax check for each script. */
+function checkSyntax(scripts: readonly string[]): { status: number; output: string }[] {
+  const { stdout, error } = spawnSync('bash', ['-c', syntaxChecker, 'bash', ...scripts], {
+    encoding: 'utf8',
+  });
+  if (error !== undefined) throw error;
+  const results = stdout.split('\0');
+  return scripts.map((_, index) => ({
+    status: Number(results[2 * index]),
+    output: results[2 * index + 1] ?? 'bash did not reach this script',
+  }));
+}
+
+it('the syntax check reports invalid scripts and runs nothing', () => {
+  expect(checkSyntax(['echo ran', 'if true; then', 'cat << end', 'exit 3'])).toEqual([
+    { status: 0, output: '' },
+    { status: 2, output: expect.stringContaining('syntax error') },
+    { status: 0, output: expect.stringContaining('here-document') },
+    { status: 0, output: '' },
+  ]);
+});
+
+it('lists the commands of the last hint, with their input', () => {
+  const { lessons } = loadCourse(getCourseDir('heartbeat'), createStubLab('test'));
+  const hinted = lessons.flatMap(listScripts).filter(({ label }) => label.endsWith('last hint'));
+  expect(hinted).toContainEqual({
+    label: 'fetch, last hint',
+    on: 'node1',
+    run: 'sudo /usr/share/heartbeat/hb_takeover local',
+  });
+  expect(hinted.map(({ run }) => run)).toContainEqual(
+    expect.stringMatching(/^sudo tee \S+stuck .*touch \/run\/stuck/s),
+  );
+});
+
+describe.each(
+  listBuiltInCourses()
+    .flatMap((name) => loadCourse(getCourseDir(name), createCourseStubLab('test', name)).lessons)
+    .map((lesson) => [lesson.id, lesson] as const),
+)('the scripts of %s', (_, lesson) => {
+  const scripts = listScripts(lesson);
+  const results = checkSyntax(scripts.map(({ run }) => run));
+  it.each(scripts.map(({ label }, index) => ({ label, result: results[index] })))(
+    '$label has valid syntax',
+    ({ result }) => {
+      expect(result).toEqual({ status: 0, output: '' });
+    },
+  );
+});
+
+it.each(listBuiltInCourses())('the incidents and exams of %s have valid scripts', (name) => {
+  const lab = createCourseStubLab('test', name);
+  const courseDir = getCourseDir(name);
+  const lessonIds = loadCourse(courseDir, lab).lessons.map(({ id }) => id);
+  const { incidents, exams } = readAllVariants({
+    courseDir,
+    topology: lab.state.topology,
+    lessonIds,
+    variables: lab.variables,
+  });
+  const groups = [...listIncidentScripts(incidents), ...listExamScripts(exams)];
+  const scripts = [...new Set(groups.flatMap((group) => group.scripts.map(({ run }) => run)))];
+  const results = checkSyntax(scripts).map((result, index) => ({ ...result, run: scripts[index] }));
+  expect(results.filter(({ status, output }) => status !== 0 || output !== '')).toEqual([]);
+});

@@ -1,0 +1,133 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { recoverCorruptStates } from '../../../src/lab/lifecycle/recover-state.ts';
+import { writeVagrantConfig } from '../../../src/lab/providers/vagrant-config.ts';
+import { findFreePorts, isPortFree } from '../../../src/lab/ssh/ports.ts';
+import {
+  assertValidLabName,
+  createLabState,
+  getLabDir,
+  labFiles,
+  listLabNames,
+  readLab,
+  writeLab,
+} from '../../../src/lab/state/lab.ts';
+import { HalabError } from '../../../src/util/errors.ts';
+
+let home: string;
+beforeEach(() => {
+  home = mkdtempSync(join(tmpdir(), 'halab-test-'));
+  process.env.HALAB_HOME = home;
+});
+afterEach(() => rmSync(home, { recursive: true, force: true }));
+
+const catchHalabError = (work: () => unknown): HalabError => {
+  try {
+    work();
+  } catch (error) {
+    if (error instanceof HalabError) return error;
+    throw error;
+  }
+  throw new Error('it did not fail');
+};
+
+describe('the lab state', () => {
+  it('is read back as it was written', () => {
+    const state = createLabState('one', { machineCount: 2, ports: { node1: 2201, node2: 2202 } });
+    writeLab(state);
+    const lab = readLab('one');
+    expect(lab.state).toEqual(state);
+    expect(lab.machines.map(({ name }) => name)).toEqual(['node1', 'node2']);
+    expect(lab.variables.storage_ip).toBe('');
+    expect(listLabNames()).toEqual(['one']);
+  });
+
+  it("has a run directory that is short enough for libvirt's longest socket path", () => {
+    const lab = writeLab(createLabState('a-name-as-long-as-they-may-be-x'));
+    const longest = `${lab.runDir}/c/libvirt/qemu/channel/target/domain-9999-halab_storage/org.qemu.guest_agent.0`;
+    expect(longest.length).toBeLessThan(108);
+  });
+
+  it('suggests a command if the lab does not exist', () => {
+    expect(catchHalabError(() => readLab('none'))).toMatchObject({
+      exitCode: 2,
+      next: 'Create the lab: halab --lab none up',
+    });
+  });
+
+  it.each([
+    ['{', 'JSON'],
+    ['{"format":4,"name":7}', 'name'],
+  ])('explains what is wrong with %s', (text, reason) => {
+    mkdirSync(getLabDir('bad'), { recursive: true });
+    writeFileSync(join(getLabDir('bad'), 'lab.json'), text);
+    const error = catchHalabError(() => readLab('bad'));
+    expect(error.exitCode).toBe(3);
+    expect(error.reason).toContain(reason);
+    expect(error.next).toContain('halab --lab bad destroy');
+  });
+
+  it.each(['{', '{"format":4,"name":7}', ''])(
+    'is rebuilt from the Vagrant configuration if lab.json is "%s"',
+    (text) => {
+      const state = createLabState('bad', {
+        machineCount: 2,
+        memory: 1024,
+        ports: { node1: 2201, node2: 2202 },
+        complete: true,
+      });
+      const lab = writeLab(state);
+      writeVagrantConfig(lab);
+      writeFileSync(labFiles.state(lab), text);
+      const [note = '', ...others] = recoverCorruptStates();
+      expect(others).toEqual([]);
+      expect(note).toContain('was corrupt and has been rebuilt');
+      const { createdAt: _, ...rest } = state;
+      expect(readLab('bad').state).toMatchObject(rest);
+      expect(readdirSync(lab.dir).some((file) => file.startsWith('lab.json.corrupt-'))).toBe(true);
+      expect(recoverCorruptStates()).toEqual([]);
+    },
+  );
+
+  it('is rebuilt for the qemu provider, including the architecture', () => {
+    const overrides = {
+      provider: 'qemu',
+      arch: 'arm64',
+      accelerator: 'hvf',
+      ports: { node1: 2201, node2: 2202, storage: 2203 },
+    } as const;
+    const lab = writeLab(createLabState('mac', overrides));
+    writeVagrantConfig(lab);
+    writeFileSync(labFiles.state(lab), '{');
+    expect(recoverCorruptStates()).toHaveLength(1);
+    expect(readLab('mac').state).toMatchObject(overrides);
+  });
+
+  it('is not rebuilt if it has another format or there is no usable configuration', () => {
+    const lab = writeLab(createLabState('new'));
+    writeFileSync(labFiles.state(lab), '{"format":99}');
+    writeFileSync(labFiles.vagrantConfig(lab), 'machines: 2\n');
+    writeFileSync(labFiles.state(writeLab(createLabState('bare'))), '{');
+    expect(recoverCorruptStates()).toEqual([]);
+  });
+
+  it('is rejected if a newer halab version wrote it', () => {
+    mkdirSync(getLabDir('new'), { recursive: true });
+    writeFileSync(join(getLabDir('new'), 'lab.json'), '{"format":99}');
+    expect(catchHalabError(() => readLab('new')).message).toContain('newer halab');
+  });
+
+  it.each(['', '../x', 'UPPER', 'a b', '-x'])('rejects the lab name "%s"', (name) => {
+    expect(catchHalabError(() => assertValidLabName(name)).exitCode).toBe(2);
+  });
+});
+
+describe('ports', () => {
+  it('are free and distinct', async () => {
+    const ports = await findFreePorts(3);
+    expect(new Set(ports).size).toBe(3);
+    for (const port of ports) expect(await isPortFree(port)).toBe(true);
+  });
+});

@@ -2,8 +2,8 @@ import { resolve } from 'node:path';
 import { Command, CommanderError, Help } from 'commander';
 import { ExitCode, explainFileSystemError, HalabError, usageError } from '../util/errors.ts';
 import { DEFAULT_LAB_NAME, halabCommand, setStartedByNpm } from '../util/halab-command.ts';
+import { readConfiguredScale } from '../util/host-speed.ts';
 import { Interrupted } from '../util/interruption.ts';
-import { getTimeoutScale } from '../util/timeouts.ts';
 import {
   commandNames,
   type Definition,
@@ -34,7 +34,7 @@ export async function runCommandLine(argv: readonly string[], version: string): 
   const definitions = await loadDefinitions(argv.slice(2));
   const dispatch: Dispatch = async (load, global, commandArgs, isCourseCommand) => {
     // Reject an invalid value before the command changes anything.
-    getTimeoutScale();
+    readConfiguredScale();
     const { listCorruptLabs } = await import('../lab/state/lab.ts');
     if (listCorruptLabs().length > 0) {
       const { recoverCorruptStates } = await import('../lab/lifecycle/recover-state.ts');

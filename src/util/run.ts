@@ -18,7 +18,7 @@ export interface RunOptions {
    */
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly input?: string;
-  /** The command is killed after this time, multiplied by HALAB_TIMEOUT_SCALE. */
+  /** The command is killed after this time, which grows on a slow or busy host. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
   /** Receives each line of standard output as it arrives. The result's `stdout` is then empty. */

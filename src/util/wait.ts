@@ -11,7 +11,7 @@ export interface WaitOptions {
   /** Time after which no further attempt starts. The first attempt always runs. */
   readonly timeoutMs: number;
   /**
-   * Whether HALAB_TIMEOUT_SCALE multiplies `timeoutMs`. The default is true. Pass false if the time
+   * Whether `timeoutMs` grows on a slow or busy host. The default is true. Pass false if the time
    * is a duration or a threshold that must be the same on every host.
    */
   readonly scale?: boolean;
@@ -32,13 +32,13 @@ export async function waitFor<T>(
   poll: () => Promise<T | null> | T | null,
   { timeoutMs, scale = true, intervalMs, signal }: WaitOptions,
 ): Promise<T | null> {
-  const limitMs = scale ? scaleTimeout(timeoutMs) : timeoutMs;
   const started = performance.now();
   for (;;) {
     const attemptStarted = performance.now();
     const result = await poll();
     if (result !== null) return result;
     const now = performance.now();
+    const limitMs = scale ? scaleTimeout(timeoutMs) : timeoutMs;
     if (now - started >= limitMs || signal?.aborted === true) return null;
     const delayMs = typeof intervalMs === 'number' ? intervalMs : intervalMs(now - attemptStarted);
     try {

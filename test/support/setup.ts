@@ -25,6 +25,8 @@ const defaultEnv = {
   LANG: 'C.UTF-8',
   TERM: 'xterm-256color',
   TZ: 'UTC',
+  // Timeouts and estimates must not depend on the load that the tests cause.
+  HALAB_TIMEOUT_SCALE: '1',
 };
 Object.assign(process.env, defaultEnv);
 

@@ -6,6 +6,7 @@ import writeFileAtomic from 'write-file-atomic';
 import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
+import { getTimeoutScale } from '../../util/host-speed.ts';
 import { interruptedError, onAbort, throwIfAborted } from '../../util/interruption.ts';
 import { englishLocaleEnv } from '../../util/locale.ts';
 import { openLogFile } from '../../util/log-file.ts';
@@ -130,6 +131,7 @@ export const getVagrantEnvironment = (
   VAGRANT_DEFAULT_PROVIDER: provider,
   VAGRANT_CHECKPOINT_DISABLE: '1',
   HALAB_CONFIG: labFiles.vagrantConfig(lab),
+  HALAB_TIMEOUT_SCALE: String(getTimeoutScale()),
   ...environment,
 });
 

@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { getTimeoutScale } from '../../util/host-speed.ts';
 import { makeRunDir } from '../../util/private-dir.ts';
 import { tryReadText } from '../../util/read-file.ts';
 import type { CommandResult, Runner } from '../../util/run.ts';
-import { getRemainingTimeout, getTimeoutScale, scaleTimeout } from '../../util/timeouts.ts';
+import { getRemainingTimeout, scaleTimeout } from '../../util/timeouts.ts';
 import { withCommandLog } from '../state/command-log.ts';
 import { type Lab, labFiles } from '../state/lab.ts';
 import type { Shell, ShellResult } from '../state/machine.ts';
@@ -87,8 +88,7 @@ export const getInteractiveSshOptions = (): string[] => [
 
 /**
  * Returns the ssh options that override the timeouts in the lab's ssh_config file according to
- * HALAB_TIMEOUT_SCALE. The file holds unscaled values, because it outlives the command that wrote
- * it.
+ * the host's speed. The file holds unscaled values, because it outlives the command that wrote it.
  */
 const getScaledSshOptions = (): string[] =>
   getTimeoutScale() === 1

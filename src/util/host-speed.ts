@@ -1,0 +1,74 @@
+import { pbkdf2Sync } from 'node:crypto';
+import { cpus, loadavg } from 'node:os';
+import { usageError } from './errors.ts';
+
+/** What halab measures to tell how fast a host runs VMs at the moment. */
+export interface HostSpeed {
+  /** How long one core takes for a fixed computation. */
+  readonly benchmarkMs: number;
+  readonly cores: number;
+  /** The average number of threads that run, or that wait for a core or a disk (getloadavg(3)). */
+  readonly load: number;
+}
+
+/** `HostSpeed.benchmarkMs` of the slowest host for which the unscaled durations hold. */
+const REFERENCE_BENCHMARK_MS = 0.5;
+const MAX_CONFIGURED_SCALE = 100;
+/** Limits how long a user waits to learn that a VM hangs. */
+const MAX_MEASURED_SCALE = 10;
+
+let hardware: Omit<HostSpeed, 'load'> | undefined;
+
+/** Returns the shortest of several runs, which another process is unlikely to have interrupted. */
+function runBenchmarkMs(): number {
+  const runOnce = (): number => {
+    const startedNs = process.hrtime.bigint();
+    pbkdf2Sync('halab benchmark input', 'halab benchmark salt', 500, 64, 'sha512');
+    return Number(process.hrtime.bigint() - startedNs) / 1e6;
+  };
+  return Math.min(runOnce(), runOnce(), runOnce());
+}
+
+function measureHostSpeed(): HostSpeed {
+  // The load average covers the whole host, also in a container that may use only some cores.
+  hardware ??= { benchmarkMs: runBenchmarkMs(), cores: Math.max(1, cpus().length) };
+  // The one-minute average follows a rising load. The five-minute average keeps a short pause in
+  // the load from shortening the timeout of work that has already been delayed.
+  const [oneMinute = 0, fiveMinutes = 0] = loadavg();
+  return { ...hardware, load: Math.max(oneMinute, fiveMinutes) };
+}
+
+/** Returns how many times longer one more thread takes than on an idle reference host. */
+export const computeSlowdown = ({ benchmarkMs, cores, load }: HostSpeed): number =>
+  Math.max(1, benchmarkMs / REFERENCE_BENCHMARK_MS) * Math.max(1, (load + 1) / cores);
+
+/**
+ * Returns the factor for timeouts, an integer from 1 to 10. It allows for twice the expected delay,
+ * because a guest's periodic monitors take a growing share of the CPU time that it still gets.
+ */
+export const computeTimeoutScale = (speed: HostSpeed): number =>
+  Math.min(Math.round(2 * computeSlowdown(speed) - 1), MAX_MEASURED_SCALE);
+
+/**
+ * Returns the factor in the environment variable HALAB_TIMEOUT_SCALE, which replaces the
+ * measurement, or null if the variable is unset or empty.
+ * @throws HalabError (exit code 2) if the value is not a decimal number from 1 to 100.
+ */
+export function readConfiguredScale(): number | null {
+  const text = process.env.HALAB_TIMEOUT_SCALE;
+  if (!text) return null;
+  const scale = Number(text);
+  if (/^\d+(\.\d+)?$/.test(text) && scale >= 1 && scale <= MAX_CONFIGURED_SCALE) return scale;
+  throw usageError(
+    `HALAB_TIMEOUT_SCALE must be a number from 1 to ${MAX_CONFIGURED_SCALE}, not ${JSON.stringify(text)}.`,
+    'Unset the variable, so that halab measures the factor itself: unset HALAB_TIMEOUT_SCALE',
+  );
+}
+
+/** Returns the current factor for estimated durations. It does not include the cost of emulation. */
+export const getHostSlowdown = (): number =>
+  readConfiguredScale() ?? computeSlowdown(measureHostSpeed());
+
+/** Returns the current factor for timeouts. It changes with the host's load. */
+export const getTimeoutScale = (): number =>
+  readConfiguredScale() ?? computeTimeoutScale(measureHostSpeed());

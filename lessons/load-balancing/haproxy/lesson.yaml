@@ -209,12 +209,27 @@ tasks:
           description: Both balancers retry a failed connection on another back end
           on: nodes
           run: |
-            # The runtime API does not report these settings. The last value in the file counts.
-            awk 'BEGIN { retries = 3 }
-                $1 == "retries" { retries = $2 }
-                $1 == "option" && $2 == "redispatch" { isOn = $3 != "0" }
-                $1 == "no" && $3 == "redispatch" { isOn = 0 }
-                END { print "redispatch:", (isOn ? "on," : "off,"), "retries:", retries }' /etc/haproxy/haproxy.cfg
+            # The runtime API does not report these settings. A section inherits them from the
+            # latest defaults section, or from the one that it names after "from".
+            awk 'BEGIN { latest = 0; retries[0] = 3 }
+                { sub(/#.*/, "") }
+                $1 ~ /^(defaults|frontend|backend|listen)$/ {
+                    parent = $1 == "defaults" ? 0 : latest
+                    if (NF > 2 && $(NF - 1) == "from") parent = named[$NF]
+                    name[++n] = $1 " " $2; retries[n] = retries[parent]; isOn[n] = isOn[parent]
+                    if ($1 == "defaults") latest = named[$2] = n
+                }
+                $1 == "retries" { retries[n] = $2 }
+                $1 == "option" && $2 == "redispatch" { isOn[n] = $3 != "0" }
+                $1 == "no" && $3 == "redispatch" { isOn[n] = 0 }
+                $1 == "server" && $3 ~ /web[12]|({{web1_back_ip}}|{{web1_ip}}|{{web2_back_ip}}|{{web2_ip}})(:|$)/ { servers[n]++ }
+                END {
+                    # Of the sections with both web servers, report the first that does not retry.
+                    for (i = 1; i <= n; i++)
+                        if (servers[i] > 1) { web = i; if (!isOn[i] || retries[i] < 1) break }
+                    if (!web) print "No backend or listen section has both web1 and web2."
+                    else print name[web] ": redispatch:", (isOn[web] ? "on," : "off,"), "retries:", retries[web]
+                }' /etc/haproxy/haproxy.cfg
           matches: "on, retries: [1-9]"
       - command: *haproxy-loaded
     hints:

@@ -167,6 +167,7 @@ tasks:
           on: nodes
           run: |
             for handler in fence-peer after-resync-target; do
+                # shellcheck disable=SC2046 # Word splitting puts the output on one line.
                 echo $handler $(drbdadm --dry-run $handler r0 2> /dev/null | grep -oP '^/bin/sh -c \K[^\\ ]+')
             done
           matches: '^(?=[^]*fence-peer /usr/lib/drbd/crm-fence-peer\.sh)(?=[^]*after-resync-target /usr/lib/drbd/crm-unfence-peer\.sh)'

@@ -43,7 +43,7 @@ start:
       run: |
         echo ok > /var/www/html/alive
         mkdir -p /usr/local/lib/halab /etc/systemd/system/keepalived.service.d
-        cat > /usr/local/sbin/vrrp-status <<'END'
+        cat > /usr/local/sbin/vrrp-status <<'EOF'
         #!/bin/bash
         # Summarises the VRRP instance of an address. SIGUSR1 makes keepalived dump its state.
         address=${1:-{{vip}}} dump=/tmp/keepalived.data
@@ -87,7 +87,7 @@ start:
                     print "  " (isScript[i] ? value[block, "Command"] : "pidof " value[block, "Process"])
                 }
             }' $dump
-        END
+        EOF
         cat > /usr/local/lib/halab/check-tracking <<'END'
         #!/bin/bash
         # Succeeds if the VRRP instance of the address $1 would notice a failure of the local service.

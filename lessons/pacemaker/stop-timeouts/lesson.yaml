@@ -308,7 +308,7 @@ tasks:
         - on: node1
           run: &until-blocked |
             # Do not use crm_resource --wait: the transition never ends while a resource is blocked.
-            for second in $(seq 120); do
+            for _ in $(seq 120); do
                 ! crm_mon -1 | grep -q '(blocked)' || break
                 sleep 1
             done
@@ -411,7 +411,8 @@ tasks:
           on: nodes
           run: |
             seconds() {
-                local micro=$(systemd-analyze timespan "$1" 2> /dev/null | sed -n 's/^ *[^ :]*s: \([0-9][0-9]*\)$/\1/p')
+                local micro
+                micro=$(systemd-analyze timespan "$1" 2> /dev/null | sed -n 's/^ *[^ :]*s: \([0-9][0-9]*\)$/\1/p')
                 echo $((${micro:-0} / 1000000))
             }
             span=$(systemctl show ledger.service --property TimeoutStopUSec --value)

@@ -56,7 +56,7 @@ objectives:
               on: nodes
               run: |
                 log=/var/log/corosync/{{log}}.log
-                for descriptor in /proc/$(pidof -s corosync)/fd/*; do [[ $descriptor -ef $log ]] && open=yes; done
+                for descriptor in /proc/"$(pidof -s corosync)"/fd/*; do [[ $descriptor -ef $log ]] && open=yes; done
                 [[ -n $open && -s $log ]] || { echo "Corosync does not write to $log."; exit 1; }
                 ! corosync-cmapctl logging.to_syslog | grep '= no'
   - title: Configure monitoring

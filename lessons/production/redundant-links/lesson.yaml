@@ -21,7 +21,7 @@ tasks:
           run: |
             fail() { echo "$1"; exit 1; }
             cd /sys/class/net/bond0/bonding 2> /dev/null || fail "There is no bond named bond0."
-            read -r mode _ < mode
+            read -r mode _ < ./mode
             [ "$mode" = active-backup ] || fail "The mode of bond0 is $mode."
             (( $(< miimon) + $(< arp_interval) > 0 )) || fail "bond0 does not monitor its ports."
             for port in eth2 eth3; do

@@ -33,7 +33,7 @@ tasks:
             count=$(sg_persist --no-inquiry --read-keys /dev/mapper/reserved | grep -cix " *0x$key")
             [ "$count" = 2 ] || fail "The key 0x$key has $count registrations instead of 2."
             map=$(cibadmin --query --xpath "//primitive[@type='fence_mpath']//nvpair[@name='pcmk_host_map']")
-            [[ $map =~ $HOSTNAME[:=](0x)?0*$key[^0-9a-f] ]] || fail "pcmk_host_map does not map $HOSTNAME to $key."
+            [[ $map =~ ${HOSTNAME}[:=](0x)?0*${key}[^0-9a-f] ]] || fail "pcmk_host_map does not map $HOSTNAME to $key."
             echo "The key 0x$key is registered twice."
       - command: &reservation
           description: Only registered nodes may write to /dev/mapper/reserved
@@ -367,7 +367,7 @@ tasks:
             fail() { echo "$1"; exit 1; }
             pair="//primitive[@type='fence_sbd']/instance_attributes/nvpair"
             IFS='|' read -r device timeout default < <(cibadmin --query --scope configuration | xmllint --xpath "concat(
-                $pair[@name='devices']/@value, '|', $pair[@name='pcmk_reboot_timeout']/@value, '|',
+                ${pair}[@name='devices']/@value, '|', ${pair}[@name='pcmk_reboot_timeout']/@value, '|',
                 //crm_config//nvpair[@name='stonith-timeout']/@value)" -)
             [ "$device" -ef /dev/mapper/sbd ] || fail "No fence_sbd resource has that device."
             [[ $device != /dev/dm-* ]] || fail "The name $device can differ between nodes."

@@ -142,10 +142,9 @@ export class ActionRunner {
     },
     hint: async (request, actions) => {
       const { lesson, task } = findTask(actions, request);
-      const firstFailure = await this.pollFirstFailure(task, actions);
       const index = actions.revealNextHint(lesson, task);
       const hint = task.hints[index] ?? '';
-      return { hint, number: index + 1, total: task.hints.length, ...firstFailure };
+      return { hint, number: index + 1, total: task.hints.length };
     },
     solution: async (request, actions) => ({
       solution: findTask(actions, request).task.solution[request.flavour],
@@ -262,31 +261,6 @@ export class ActionRunner {
     const { incidents } = this.options;
     if (incidents !== undefined) return incidents;
     throw usageError('This lab is used for a course, so it has no incidents.', 'Reload the page.');
-  }
-
-  /**
-   * Finds the first failing check of a lesson task. When the learner asks for a hint, the page
-   * shows this check next to the hint. Returns an empty object if another action is running or the
-   * VMs cannot be queried. The page then shows only the hint.
-   * @throws HalabError (exit code 130) if the user stops the action.
-   */
-  private async pollFirstFailure(
-    task: Task,
-    actions: LabActions,
-  ): Promise<Pick<Actions['hint']['response'], 'firstFailure'>> {
-    if (this.running !== null) return {};
-    return this.runExclusive('hint', messages.actions.hint(task.title), async (emit, signal) => {
-      try {
-        const firstFailure = await runPollStep(emit, () =>
-          actions.findFirstFailure(task, signal, emit),
-        );
-        return { firstFailure };
-      } catch (error) {
-        // If the user stopped the action, runExclusive throws after this returns.
-        if (error instanceof HalabError) return {};
-        throw error;
-      }
-    });
   }
 
   private async runExclusive<T>(name: ActionName, title: string, work: ActionBody<T>): Promise<T> {

@@ -152,7 +152,7 @@ export interface Actions {
       readonly commonMistakes: readonly string[];
     };
   };
-  /** Reveals the next hint, or repeats the last one. A stopped request reveals nothing. */
+  /** Reveals the next hint, or repeats the last one. This works during any other action. */
   hint: {
     request: { readonly lesson: string; readonly task: string };
     response: {
@@ -161,11 +161,6 @@ export interface Actions {
       /** The hint's position among `total` hints, starting at 1. */
       readonly number: number;
       readonly total: number;
-      /**
-       * The task's first check that does not pass. Null if all pass, and absent if the VMs could
-       * not be polled.
-       */
-      readonly firstFailure?: FormattedVerdict | null;
     };
   };
   solution: {

@@ -1,8 +1,6 @@
-import { once } from 'node:events';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { createLabActions } from '../../src/app/actions/create-lab-actions.ts';
 import { openCourseState } from '../../src/app/session/course-state.ts';
-import { HalabError } from '../../src/util/errors.ts';
 import { withLock } from '../../src/util/lock.ts';
 import { ActionRunner } from '../../src/web/actions.ts';
 import { until } from '../support/wait.ts';
@@ -54,7 +52,7 @@ it('runs a task from begin through a failed check, hints and solution to a passe
     await client.runAction('hint', names),
     await client.runAction('hint', names),
   ];
-  expect(first).toMatchObject({ number: 1, total: 3, firstFailure: refused.verdicts?.[0] });
+  expect(first).toMatchObject({ number: 1, total: 3 });
   expect(second).toMatchObject({ number: 2 });
   await until(() =>
     expect(page.lessons[lesson]?.tasks[0]).toMatchObject({
@@ -93,26 +91,16 @@ it('runs one action at a time, publishes its progress and stops it on request', 
   expect(await client.runAction('stop', {})).toEqual({ stopped: false });
 });
 
-it.each(['finishes', 'fails'])(
-  'does not use up a hint that is stopped before its poll %s',
-  async (outcome) => {
-    const actions = createLabActions('test', await openCourseState('test'), served.memory.deps);
-    const findFirstFailure = vi.fn<typeof actions.findFirstFailure>(async (_task, signal) => {
-      await once(signal, 'abort');
-      if (outcome === 'fails') throw new HalabError('node1 is unreachable.');
-      return null;
-    });
-    const runner = new ActionRunner({
-      getActions: async () => ({ ...actions, findFirstFailure }),
-      onProgress: () => {},
-    });
-    const stopped = expect(runner.run('hint', names)).rejects.toMatchObject({ exitCode: 130 });
-    await until(() => expect(findFirstFailure).toHaveBeenCalled());
-    expect(await runner.stop()).toBe(true);
-    await stopped;
-    expect(await client.runAction('hint', names)).toMatchObject({ number: 1 });
-  },
-);
+it('reveals hints while the VMs do not respond, also during a check', async () => {
+  await client.runAction('begin', { lesson });
+  const release = blockCommands();
+  expect(await client.runAction('hint', names)).toMatchObject({ number: 1 });
+  const checking = client.runAction('check', names);
+  await until(() => expect(page.received.action?.action).toMatchObject({ name: 'check' }));
+  expect(await client.runAction('hint', names)).toMatchObject({ number: 2 });
+  release();
+  await checking;
+});
 
 it('reveals a hint even if the lab cannot be polled', async () => {
   served.memory.isPrepared = false;

@@ -16,7 +16,7 @@ import { summarizeCourses } from '../lessons/summarize-courses.ts';
 import { stopLab } from '../lifecycle/down.ts';
 import { openShell } from '../lifecycle/shell.ts';
 import { configureLab, planLab, startMachines } from '../lifecycle/up.ts';
-import { checkTask, findFirstFailure } from '../session/check.ts';
+import { checkTask } from '../session/check.ts';
 import {
   type CourseState,
   openCourseState,
@@ -186,8 +186,6 @@ function createLessonActions(context: ActionContext) {
     async checkTask(lesson, task, onWait, signal, emit) {
       return checkTask(await open(emit), lesson, task, { onWait, signal });
     },
-    findFirstFailure: async (task, signal, emit) =>
-      findFirstFailure(await open(emit), task, signal),
     countHintsShown: (lesson, task) =>
       countHintsShown(context.courseState.progress(), lesson.id, task.id),
     revealNextHint: (lesson, task) => revealNextHint(context.courseState, lesson, task),

@@ -131,11 +131,6 @@ export interface LabActions {
     /** Common mistakes that were detected in addition to the verdicts. */
     readonly commonMistakes: readonly string[];
   }>;
-  /**
-   * Evaluates a task's checks once. Returns the verdict of the first check that did not pass, or
-   * null if all passed.
-   */
-  findFirstFailure(task: Task, signal: AbortSignal, emit: Emit): Promise<FormattedVerdict | null>;
   /** Returns how many of the task's hints the learner has seen. */
   countHintsShown(lesson: Lesson, task: Task): number;
   /**

@@ -1,15 +1,10 @@
-import type { FormattedVerdict } from '../../course/checks/verdict.ts';
 import type { Flavour } from '../../course/model/flavours.ts';
 import type { Task } from '../../course/model/lesson.ts';
 import { assertLessonStarted, pickLesson, pickTask } from '../../course/progress/pick.ts';
-import { readLab } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
 import { Interrupted } from '../../util/interruption.ts';
 import { withLock } from '../../util/lock.ts';
-import { runStep } from '../../util/step.ts';
-import { hasUnfinishedOperation } from '../session/active-faults.ts';
-import { checkTask, findFirstFailure } from '../session/check.ts';
-import { isLabUp } from '../session/is-lab-up.ts';
+import { checkTask } from '../session/check.ts';
 import { openSession } from '../session/open.ts';
 import { runSolution } from '../session/solve.ts';
 
@@ -37,30 +32,6 @@ export async function checkSelectedTask(
   if (signal.aborted && !result.passed) throw new Interrupted();
   return { lesson, task, result };
 }
-
-/**
- * Returns true if a task's checks can be evaluated right away. The VMs must be running. Every
- * drill, checkpoint save and checkpoint restore must have finished.
- */
-export const canInspectTask = async (labName: string): Promise<boolean> =>
-  (await isLabUp(labName)) && !hasUnfinishedOperation(readLab(labName).state);
-
-/**
- * Evaluates a task's checks on the VMs once, without waiting. Returns the verdict of the first
- * check that did not pass, or null if all passed.
- * @throws Interrupted if the signal aborts.
- */
-export const inspectTask = (
-  labName: string,
-  task: Task,
-  emit: Emit,
-  signal: AbortSignal,
-): Promise<FormattedVerdict | null> =>
-  runStep(emit, { step: 'inspect', title: 'Checking the VMs' }, async () => {
-    const failure = await findFirstFailure(await openSession(labName, emit), task, signal);
-    if (signal.aborted) throw new Interrupted();
-    return failure;
-  });
 
 /**
  * Runs a task's solution scripts for the given tool (pcs or crmsh) on the VMs, while holding the

@@ -383,7 +383,6 @@ export const messages = {
   },
   actions: {
     check: (task: string): string => `Checking "${task}"`,
-    hint: (task: string): string => `Getting a hint for "${task}"`,
     drill: (title: string): string => `Running the drill "${title}"`,
     begin: (lesson: string): string => `Starting "${lesson}"`,
     reset: (lesson: string): string => `Resetting to the start of "${lesson}"`,

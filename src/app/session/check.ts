@@ -1,5 +1,4 @@
 import type { CheckSpec } from '../../course/checks/index.ts';
-import { type FormattedVerdict, isPassed } from '../../course/checks/verdict.ts';
 import type { Lesson, Task } from '../../course/model/lesson.ts';
 import { markTaskDone } from '../../course/progress/progress.ts';
 import { logEvent } from '../../lab/state/event-log.ts';
@@ -59,21 +58,6 @@ export async function evaluateTask(
   const checks = [...task.checks, ...task.expensiveChecks];
   const final = await pollExpensiveChecks({ ...options, checks });
   return { ...final, waitedSeconds: result.waitedSeconds + final.waitedSeconds };
-}
-
-/**
- * Returns the verdict of the task's first check that does not pass, or null if all checks pass.
- * Does not wait for the cluster and does not update progress.
- * @throws HalabError (exit code 130) if the signal aborts before there is a result.
- */
-export async function findFirstFailure(
-  session: Session,
-  task: Task,
-  signal?: AbortSignal,
-): Promise<FormattedVerdict | null> {
-  const { passed, verdicts } = await evaluateTask(session, task, { noWait: true, signal });
-  if (!passed) assertNotInterrupted(session, signal);
-  return verdicts.find((verdict) => !isPassed(verdict)) ?? null;
 }
 
 /**

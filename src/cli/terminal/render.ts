@@ -272,36 +272,11 @@ export function renderTask(lesson: Lesson, task: Task, style: Style = getStdoutS
 }
 
 /**
- * Renders one of the hints that help the learner solve a task. The task's first failing check is
- * shown above the hint.
+ * Renders one of the hints that help the learner solve a task.
  * @param index The zero-based index of the hint.
- * @param firstFailure The result of the first check that does not pass. It is null if all checks
- * pass, and undefined if the checks could not be run.
  */
-export function renderHint(
-  task: Task,
-  index: number,
-  firstFailure: FormattedVerdict | null | undefined,
-  labName: string,
-  style: Style = getStdoutStyle(),
-): string {
-  const statusLines: string[] = [];
-  if (firstFailure === null)
-    statusLines.push(
-      wrap(
-        `All checks of this task pass now. To mark the task as done, choose "check my work" in the guided course, or run: ${halabCommand(labName, `check ${task.id}`)}`,
-        style.width,
-      ),
-      '',
-    );
-  else if (firstFailure !== undefined)
-    statusLines.push(
-      'The first check that does not pass yet:',
-      renderVerdict(firstFailure, style),
-      '',
-    );
+export function renderHint(task: Task, index: number, style: Style = getStdoutStyle()): string {
   return [
-    ...statusLines,
     style.bold(`Hint ${index + 1} of ${task.hints.length}`),
     '',
     renderMarkdown(task.hints[index] ?? '', style),

@@ -69,7 +69,7 @@ export function OpenIncident({ attempt, isHidden, isBusy, onNeedsAttention }: Op
         </button>
         <button
           type="button"
-          disabled={isBusy || hintsLeft === 0}
+          disabled={hintsLeft === 0}
           onClick={() => hint.isBusy || hint.run({})}
         >
           {messages.hint(hintsLeft)}

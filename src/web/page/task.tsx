@@ -123,8 +123,8 @@ function CurrentTask({ lesson, task, checks, isBusy }: CurrentTaskProps) {
         </button>
         <button
           type="button"
-          disabled={isBusy || task.hintsLeft === 0}
-          onClick={() => hint.run(request)}
+          disabled={task.hintsLeft === 0}
+          onClick={() => hint.isBusy || hint.run(request)}
         >
           {messages.hint(task.hintsLeft)}
         </button>

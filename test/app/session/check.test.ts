@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { checkTask, findFirstFailure } from '../../../src/app/session/check.ts';
+import { checkTask } from '../../../src/app/session/check.ts';
 import type { Session } from '../../../src/app/session/session.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
 import type { Lesson, Task } from '../../../src/course/model/lesson.ts';
@@ -26,19 +26,12 @@ const createFakeSession = (onPoll: () => void): Session =>
   }) as unknown as Session;
 
 describe('an interrupted check', () => {
-  it.each([
-    [
-      'checkTask',
-      (session: Session, signal: AbortSignal) => checkTask(session, lesson, task, { signal }),
-    ],
-    [
-      'findFirstFailure',
-      (session: Session, signal: AbortSignal) => findFirstFailure(session, task, signal),
-    ],
-  ])('throws with exit code 130 and records nothing (%s)', async (_, run) => {
+  it('throws with exit code 130 and records nothing', async () => {
     const controller = new AbortController();
     const session = createFakeSession(() => controller.abort());
-    await expect(run(session, controller.signal)).rejects.toMatchObject({
+    await expect(
+      checkTask(session, lesson, task, { signal: controller.signal }),
+    ).rejects.toMatchObject({
       exitCode: 130,
       next: 'Run the check again: halab --lab b check',
     });

@@ -206,8 +206,6 @@ function createRecordedActions(scenario: Scenario): LabActions {
         update((progress) => markTaskDone(progress, lesson.id, task.id, 'seen', new Date()));
       return { passed, verdicts, commonMistakes: [] };
     },
-    findFirstFailure: async (task) =>
-      poll(task.checks).find((verdict) => !isPassed(verdict)) ?? null,
     countHintsShown: (lesson, task) => countHintsShown(progress(), lesson.id, task.id),
     revealNextHint: (lesson, task) => revealNextHint({ update }, lesson, task),
     async openShell(machine) {

@@ -143,7 +143,6 @@ describe('the guide in a terminal', () => {
     await user.waitForPrompt('What next?');
     expect(user.screen()).toContain('hint (2 left)');
     await user.answer('What next?', 'h');
-    await user.waitForText('The first check that does not pass yet');
     await user.waitForText('Hint 1 of 2');
     await user.answer('What next?', 'h');
     await user.waitForText('Hint 2 of 2');

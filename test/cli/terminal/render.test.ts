@@ -205,32 +205,13 @@ describe('output at 80 columns', () => {
       [
         renderLesson(course, names, 'default', style),
         renderTask(names, hosts, style),
-        renderHint(hosts, 1, undefined, 'default', style),
+        renderHint(hosts, 1, style),
         renderSolution(hosts, 'pcs', style),
         renderSolution(free, 'crmsh', style),
         renderLessonEnd(names, style),
       ].join('\n\n'),
       'lesson',
     ));
-});
-
-describe('renderHint', () => {
-  it('starts with the first failing check', () => {
-    const failure = verdictWith({
-      status: 'failed',
-      expectation: 'node1 knows node2',
-      evidence: 'It does not.',
-    });
-    expect(renderHint(hosts, 0, failure, 'default', style)).toMatch(
-      /^The first check that does not pass yet:\n✗ node1 knows node2\n {4}It does not\.\n\nHint 1 of 2\n/,
-    );
-  });
-
-  it('says so if all checks pass', () => {
-    expect(renderHint(hosts, 0, null, 'default', style)).toMatch(
-      /^All checks of this task pass now\..*"check my\swork".*halab\scheck\s/s,
-    );
-  });
 });
 
 describe('renderError', () => {

@@ -99,20 +99,9 @@ export async function checkTask(context: LessonContext, task: Task): Promise<boo
   return result.passed;
 }
 
-/**
- * Prints the first of the task's checks that fails, and then the next hint for the task. If the
- * learner has already seen every hint, the last hint is repeated.
- */
-export async function showHint(context: LessonContext, task: Task): Promise<void> {
-  const { actions, lesson } = context;
-  const result = await tryMenuAction(context, async () => ({
-    firstFailure: await runWithCheckingProgress((_onWait, signal, emit) =>
-      actions.findFirstFailure(task, signal, emit),
-    ),
-  }));
-  printBlock(
-    renderHint(task, actions.revealNextHint(lesson, task), result?.firstFailure, actions.labName),
-  );
+/** Prints the next hint for a task, or repeats the last one. This contacts no VM. */
+export function showHint({ actions, lesson }: LessonContext, task: Task): void {
+  printBlock(renderHint(task, actions.revealNextHint(lesson, task)));
 }
 
 /**

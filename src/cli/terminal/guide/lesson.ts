@@ -168,7 +168,7 @@ async function runTask(context: LessonContext, task: Task): Promise<'done' | Des
     if (selected === 'check') {
       if (await checkTask(context, task)) return runTaskPassedMenu(context, task);
     } else if (selected === 'hint') {
-      await showHint(context, task);
+      showHint(context, task);
     } else if (selected === 'solution') {
       await showSolution(context, task);
     } else if (selected === 'read') {

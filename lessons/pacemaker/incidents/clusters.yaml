@@ -5,6 +5,7 @@ clusters:
       node1 and node2 run a web shop at `http://{{vname}}/` under Pacemaker. The group `web` has a
       file system on the DRBD resource `r0`, the virtual IP address and Apache. The nodes fence each
       other with the device `fence`, whose plugs are called `halab_node1` and `halab_node2`.
+      storage ({{storage_ip}}) is on the same network as the nodes, and is always on.
     requires: [drbd-fencing]
     setup:
       - &remove-customers

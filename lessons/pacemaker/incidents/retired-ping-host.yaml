@@ -8,7 +8,6 @@ plant:
     run: |
       crm configure load update - <<END
       primitive gateway ocf:pacemaker:ping \
-          description="The router. The storage server would do as well." \
           params host_list={{vip2}} attempts=2 dampen=1s \
           op monitor interval=15s timeout=60s op start timeout=60s op stop timeout=20s
       clone gateway-clone gateway

@@ -19,8 +19,8 @@ export interface ObjectiveReport {
   readonly title: string;
   readonly points: number;
   readonly maxPoints: number;
-  /** The id of the lesson that teaches the objective. */
-  readonly lesson: string;
+  /** The id of the lesson that teaches the objective. Null if its part never began. */
+  readonly lesson: string | null;
   readonly criteria: readonly CriterionReport[];
 }
 
@@ -85,7 +85,10 @@ export function buildExamReport(
   };
 }
 
-const scoreObjectives = ({ objectives, results }: ExamPart): ObjectiveReport[] =>
+const scoreObjectives = (
+  { objectives, results, startedAt }: ExamPart,
+  index: number,
+): ObjectiveReport[] =>
   objectives.map(({ title, lesson, criteria }) => {
     const scored = criteria.map(({ id, description, points }): CriterionReport => {
       const result = results !== null && Object.hasOwn(results, id) ? results[id] : undefined;
@@ -99,7 +102,12 @@ const scoreObjectives = ({ objectives, results }: ExamPart): ObjectiveReport[] =
       const earned = status === 'passed' ? points : 0;
       return { description, points: earned, maxPoints: points, status, explanation };
     });
-    return { title, ...sumPoints(scored), lesson, criteria: scored };
+    // An incident's title and lesson reveal its cause, and the learner may repeat the exam.
+    const subject =
+      startedAt === null
+        ? { title: `Part ${index + 1}: an incident that you did not reach`, lesson: null }
+        : { title, lesson };
+    return { ...subject, ...sumPoints(scored), criteria: scored };
   });
 
 const sumPoints = (items: readonly Pick<CriterionReport, 'points' | 'maxPoints'>[]) => ({

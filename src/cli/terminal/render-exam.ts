@@ -59,6 +59,8 @@ function renderMissedObjective(
         wrap(`0/${maxPoints} ${description}`, style.width, '  '),
         wrap(explanation, style.width, '    '),
       ]),
-    `  ${messages.exams.review(lessonTitle)}: ${halabCommand(null, `learn ${lesson}`)}`,
+    ...(lessonTitle === null
+      ? []
+      : [`  ${messages.exams.review(lessonTitle)}: ${halabCommand(null, `learn ${lesson}`)}`]),
   ].join('\n');
 }

@@ -45,7 +45,9 @@ function Scores({
         <tr>
           <th scope="col">
             {title}
-            {points < maxPoints && <small>{messages.exams.review(lessonTitle)}</small>}
+            {points < maxPoints && lessonTitle !== null && (
+              <small>{messages.exams.review(lessonTitle)}</small>
+            )}
           </th>
           <th scope="col">{`${points} / ${maxPoints}`}</th>
         </tr>

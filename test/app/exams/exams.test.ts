@@ -71,6 +71,14 @@ describe('taking an exam', () => {
     await expect(submitPart('test', 3, getOptions())).rejects.toThrow('The last exam is over');
   });
 
+  it('names neither the cause nor the lesson of an incident that the learner never saw', async () => {
+    await start();
+    await gradeFirstPart();
+    const report = await readReport();
+    expect(report.objectives.map(({ lesson }) => lesson)).toEqual(['base', 'base', null]);
+    expect(JSON.stringify(report)).not.toContain('typo');
+  });
+
   it('runs the setup steps before the exam starts', async () => {
     await start();
     expect(listScripts()).toContain('empty-cluster');

@@ -80,12 +80,17 @@ export function assertSeatsFit(seats: number, host: Resources, seatLimits: Resou
   const fitting = countFittingSeats(host, seatLimits);
   if (seats <= fitting) return;
   const needed = planResources(seats, seatLimits);
-  throw new HalabError(`This host has room for ${fitting} of the ${seats} seats.`, {
-    exitCode: ExitCode.usage,
-    reason: `The seats need ${formatGiB(needed.memoryMiB)} of memory and ${formatGiB(needed.diskMiB)} of disk space. The host has ${formatGiB(host.memoryMiB)} and ${formatGiB(host.diskMiB)}.`,
-    next:
-      fitting === 0
-        ? 'Use a larger host.'
-        : `Use a larger host or Kubernetes, or run: ${halabCommand(null, `classroom start --seats ${fitting}`)}`,
-  });
+  throw new HalabError(
+    seats === 1
+      ? 'This host has no room for a seat.'
+      : `This host has room for ${fitting} of the ${seats} seats.`,
+    {
+      exitCode: ExitCode.usage,
+      reason: `The seats need ${formatGiB(needed.memoryMiB)} of memory and ${formatGiB(needed.diskMiB)} of disk space. The host has ${formatGiB(host.memoryMiB)} and ${formatGiB(host.diskMiB)}.`,
+      next:
+        fitting === 0
+          ? 'Use a larger host.'
+          : `Use a larger host or Kubernetes, or run: ${halabCommand(null, `classroom start --seats ${fitting}`)}`,
+    },
+  );
 }

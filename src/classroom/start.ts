@@ -121,7 +121,7 @@ async function loadOrCreateState(request: ClassroomRequest): Promise<ClassroomSt
     assertSameSettings(saved, settings);
     if (saved.seats.filter(({ learner }) => learner !== null).length > request.seats)
       throw usageError(
-        `The classroom has more learners than ${request.seats} seats.`,
+        `The classroom has more learners than the requested number of seats (${request.seats}).`,
         halabCommand(null, `classroom start --seats ${saved.seats.length}`),
       );
     return { ...saved, firstLesson: lesson.id };

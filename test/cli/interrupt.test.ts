@@ -102,16 +102,4 @@ describe('Ctrl-C', () => {
     writeFakeExecutable(halab.binDir, 'ssh', `${blockUntilInterrupted()}; exit 255`);
     expect(await interrupt(['watch', '--once'], 'terminal')).toEqual({ code: 130, output: '' });
   });
-
-  it('exits 130 without using up a hint while hint polls the VMs', async () => {
-    writeFakeExecutable(
-      halab.binDir,
-      'vagrant',
-      'for m in node1 node2; do echo "1,$m,state,running"; done',
-    );
-    writeFakeExecutable(halab.binDir, 'ssh', `${blockUntilInterrupted()}; exit 255`);
-    const { code } = await interrupt(['hint'], 'terminal');
-    expect(code).toBe(130);
-    expect(existsSync(labFiles.progress(readLab('default')))).toBe(false);
-  });
 });

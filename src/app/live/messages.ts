@@ -338,8 +338,8 @@ export const messages = {
     confirmGiveUpButton: 'Show the cause',
     givenUp: 'You gave up. The cluster stays as you left it.',
     figures: {
-      timeToRepair: 'Time to repair',
-      timeSpent: 'Time spent',
+      timeToRepair: 'Time to repair (without checks)',
+      timeSpent: 'Time spent (without checks)',
       downtime: 'Client downtime',
       lostRecords: 'Records lost',
       hintsUsed: 'Hints used',

@@ -125,11 +125,13 @@ export async function runClassroomPlanCommand(
     formatRow('CPUs', 'cpus', String),
     formatRow('Free disk space', 'diskMiB', formatGiB),
   ];
-  print(renderTable(['Resource', `For ${seats} seats`, 'This host'], rows, getStdoutStyle()));
+  print(
+    renderTable(['Resource', `For ${formatSeats(seats)}`, 'This host'], rows, getStdoutStyle()),
+  );
   printParagraphs(
     '',
     `Each seat may use ${formatGiB(seatLimits.memoryMiB)} of memory and ${formatGiB(seatLimits.diskMiB)} of disk space. The lab images take further disk space.`,
-    `This host has the memory and disk space for ${fittingSeats} seats.${host.cpus < needed.cpus ? ' With fewer CPUs than planned, the seats are slower, and drills may fail.' : ''}`,
+    `This host has the memory and disk space for ${formatSeats(fittingSeats)}.${host.cpus < needed.cpus ? ' With fewer CPUs than planned, the seats are slower, and drills may fail.' : ''}`,
   );
   return ExitCode.success;
 }
@@ -149,3 +151,5 @@ export async function runClassroomDestroyCommand(global: GlobalOptions): Promise
   print('Deleted the classroom. halab kept the lab images for future classes.');
   return ExitCode.success;
 }
+
+const formatSeats = (count: number): string => (count === 1 ? '1 seat' : `${count} seats`);

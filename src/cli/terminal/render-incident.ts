@@ -42,6 +42,10 @@ export function renderIncidentResult(
   return [
     renderMarkdown(result.debrief, style),
     renderTable(['Time', 'Event'], events, style),
-    renderTable([timeTitle, 'Client downtime', 'Records lost', 'Hints used'], [figures], style),
+    renderTable(
+      [`${timeTitle} (without checks)`, 'Client downtime', 'Records lost', 'Hints used'],
+      [figures],
+      style,
+    ),
   ].join('\n\n');
 }

@@ -11,7 +11,7 @@ export function recordOpenAttempt(labName: string, incident = 'leftover-ban'): v
     startedAt: new Date().toISOString(),
     hintsShownAt: [],
     refusals: [],
-    gradingSeconds: 0,
+    gradingPeriods: [],
     end: null,
   };
   updateAttemptFile(

@@ -23,8 +23,8 @@ const attemptSchema = z.object({
   hintsShownAt: z.array(time),
   /** The checks that refused the repair. */
   refusals: z.array(z.object({ at: time, message: z.string() })),
-  /** The time that halab spent on grading, which does not count as time to repair. */
-  gradingSeconds: z.number(),
+  /** When halab was grading. These periods count neither as time to repair nor as downtime. */
+  gradingPeriods: z.array(z.object({ from: time, until: time })),
   /** Null while the attempt is open. */
   end: z.nullable(
     z.object({

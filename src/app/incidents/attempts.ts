@@ -102,7 +102,7 @@ export const startIncident = (
       startedAt: new Date().toISOString(),
       hintsShownAt: [],
       refusals: [],
-      gradingSeconds: 0,
+      gradingPeriods: [],
       end: null,
     };
     updateAttemptFile(lab, emit, (file) => ({ ...file, attempt }));
@@ -188,14 +188,14 @@ export async function checkRepair(
   await loadOpenAttempt(labName, emit);
   return withLock(labName, 'checking the repair', async () => {
     const current = await loadOpenAttempt(labName, emit);
-    const submittedAt = new Date();
+    const submittedAt = new Date().toISOString();
     try {
-      return await gradeAttempt(current, submittedAt.toISOString(), options);
+      return await gradeAttempt(current, submittedAt, options);
     } finally {
       // An interrupted check is not repair time either. A solved attempt ends at `submittedAt`.
-      const seconds = (Date.now() - submittedAt.getTime()) / 1000;
-      updateAttempt(current, emit, ({ end, gradingSeconds }) =>
-        end === null ? { gradingSeconds: gradingSeconds + seconds } : {},
+      const period = { from: submittedAt, until: new Date().toISOString() };
+      updateAttempt(current, emit, ({ end, gradingPeriods }) =>
+        end === null ? { gradingPeriods: [...gradingPeriods, period] } : {},
       );
     }
   });
@@ -212,11 +212,10 @@ async function gradeAttempt(
   let grade = await inspectRepair(session, incident, options);
   if (grade.status === 'passed') {
     // Read the report now, because the failover tests cause downtime of their own.
-    const report = await readClientReport(
-      session.shell,
-      incident.cluster.clientMachine,
-      attempt.startedAt,
-    );
+    const report = await readClientReport(session.shell, incident.cluster.clientMachine, {
+      ...attempt,
+      endedAt: at,
+    });
     await options.confirmTests();
     grade = await testRepair(session, incident, options);
     if (grade.status === 'passed')
@@ -240,13 +239,13 @@ export async function giveUp(labName: string, emit: Emit): Promise<IncidentAttem
     // A killed check leaves the VMs in the middle of a test, whose downtime must not count.
     if (current.lab.state.pendingCheckpoint !== null)
       await openSession(labName, emit, { isLocked: true });
+    const at = new Date().toISOString();
     const shell = defaultSessionDeps.createShell(current.lab);
-    const report = await readClientReport(
-      shell,
-      current.incident.cluster.clientMachine,
-      current.attempt.startedAt,
-    );
-    return endAttempt(current, { outcome: 'given-up', at: new Date().toISOString() }, report, emit);
+    const report = await readClientReport(shell, current.incident.cluster.clientMachine, {
+      ...current.attempt,
+      endedAt: at,
+    });
+    return endAttempt(current, { outcome: 'given-up', at }, report, emit);
   });
 }
 

@@ -3,6 +3,7 @@ import type { IncidentCluster } from '../../course/load/incidents/incident.ts';
 import type { SolutionStep } from '../../course/model/lesson.ts';
 import type { Shell } from '../../lab/state/machine.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
+import type { Attempt } from '../attempts/attempt-file.ts';
 
 // A client outside the cluster writes a record to the service every two seconds. Its log shows whether
 // the service works, how long it was down, and which records it must still have.
@@ -70,11 +71,14 @@ export interface ClientReport {
   readonly lostRecords: number | null;
 }
 
-/** Reads the client's outages since a point in time, and counts its lost records. */
+/** The time for which the learner is responsible. All values are ISO 8601 timestamps. */
+type RepairTime = Pick<Attempt, 'startedAt' | 'gradingPeriods'> & { readonly endedAt: string };
+
+/** Reads the client's outages during a repair, and counts its lost records. */
 export async function readClientReport(
   shell: Shell,
   machine: string,
-  since: string,
+  repairTime: RepairTime,
 ): Promise<ClientReport> {
   const [log, count] = await Promise.all([
     shell.runAsRoot(machine, `cat ${CLIENT_LOG}`),
@@ -82,20 +86,33 @@ export async function readClientReport(
   ]);
   const lost = /^lost (\d+)$/m.exec(count.stdout)?.[1];
   return {
-    outages: log.exitCode === 0 ? parseOutages(log.stdout, since) : null,
+    outages: log.exitCode === 0 ? parseOutages(log.stdout, repairTime) : null,
     lostRecords: lost === undefined ? null : Number(lost),
   };
 }
 
-/** Merges the failed and slow requests in the client's log into outages that end after `since`. */
-export function parseOutages(log: string, since: string): ClientOutage[] {
+/**
+ * Merges the failed and slow requests in the client's log into outages. Time that halab spent on
+ * grading is left out, because its checks can slow the service down.
+ */
+export function parseOutages(
+  log: string,
+  { startedAt, endedAt, gradingPeriods }: RepairTime,
+): ClientOutage[] {
   const outages: ClientOutage[] = [];
   let wasDown = false;
   for (const [, time = '', result, , duration] of log.matchAll(/^(\S+) (\w+) (\d+) (\d+)$/gm)) {
-    const untilMs = Date.parse(time);
-    const seconds = Math.min(Number(duration), (untilMs - Date.parse(since)) / 1000);
-    if (!(seconds > 0)) continue;
-    const isDown = result !== 'ok' || Number(duration) > MAX_REQUEST_SECONDS;
+    const fromMs = Math.max(Date.parse(time) - Number(duration) * 1000, Date.parse(startedAt));
+    const untilMs = Math.min(Date.parse(time), Date.parse(endedAt));
+    if (!(untilMs > fromMs)) continue;
+    const gradingMs = gradingPeriods
+      .map(
+        ({ from, until }) =>
+          Math.min(untilMs, Date.parse(until)) - Math.max(fromMs, Date.parse(from)),
+      )
+      .reduce((sum, overlapMs) => sum + Math.max(0, overlapMs), 0);
+    const seconds = (untilMs - fromMs - gradingMs) / 1000;
+    const isDown = seconds > 0 && (result !== 'ok' || Number(duration) > MAX_REQUEST_SECONDS);
     const previous = isDown && wasDown ? outages.pop() : undefined;
     if (isDown)
       outages.push({

@@ -14,9 +14,13 @@ export interface AttemptSummary {
 
 /** Summarises an attempt. Returns null while the attempt is open. */
 export function summarizeAttempt(attempt: Attempt): AttemptSummary | null {
-  const { startedAt, hintsShownAt, refusals, gradingSeconds, end } = attempt;
+  const { startedAt, hintsShownAt, refusals, gradingPeriods, end } = attempt;
   if (end === null) return null;
   const { outcome, outages, lostRecords } = end;
+  const gradingSeconds = gradingPeriods.reduce(
+    (sum, { from, until }) => sum + (Date.parse(until) - Date.parse(from)) / 1000,
+    0,
+  );
   const events = [
     { at: startedAt, text: 'The ticket arrived.' },
     ...(outages ?? []).map(({ from, seconds }) => ({

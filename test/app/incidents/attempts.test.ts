@@ -167,7 +167,7 @@ describe('checking a repair', () => {
     await expect(check()).rejects.toMatchObject({ exitCode: ExitCode.interrupted });
     expectRestored(scripts);
     expect(readFile().attempt).toMatchObject({ end: null, refusals: [] });
-    expect(readFile().attempt?.gradingSeconds).toBeGreaterThan(0);
+    expect(readFile().attempt?.gradingPeriods).toHaveLength(1);
   });
 
   it.each<[string, () => Promise<unknown>]>([

@@ -9,7 +9,11 @@ import { loadShellScript } from '../../../src/util/shell-script.ts';
 describe('parseOutages', () => {
   const at = (time: string): string => `2026-01-01T10:${time}.000Z`;
   const parse = (...lines: string[]) =>
-    parseOutages(lines.map((line) => `2026-01-01T10:${line}\n`).join(''), at('01:00'));
+    parseOutages(lines.map((line) => `2026-01-01T10:${line}\n`).join(''), {
+      startedAt: at('01:00'),
+      endedAt: at('30:00'),
+      gradingPeriods: [{ from: at('20:00'), until: at('21:00') }],
+    });
 
   it('merges consecutive failed and slow requests, and ends an outage at a success', () => {
     expect(
@@ -27,6 +31,18 @@ describe('parseOutages', () => {
     expect(parse('00:56Z failed 1 7', '01:03Z failed 2 7')).toEqual([
       { from: at('01:00'), until: at('01:03'), seconds: 3 },
     ]);
+  });
+
+  it('leaves out the time of a check, and the time after the submission', () => {
+    const outages = parse(
+      '20:03Z failed 1 7',
+      '20:40Z failed 2 37',
+      '21:02Z failed 3 22',
+      '21:04Z ok 4 2',
+      '30:01Z failed 5 7',
+      '30:08Z failed 6 7',
+    );
+    expect(outages.map(({ seconds }) => seconds)).toEqual([4, 2, 6]);
   });
 
   it('ignores damaged lines, and the time that the VM spent in a snapshot', () => {

@@ -59,7 +59,7 @@ describe('the summary', () => {
       ...newAttempt,
       hintsShownAt: [at(2)],
       refusals: [{ at: at(1), message: 'Fencing is off.' }],
-      gradingSeconds: 45,
+      gradingPeriods: [{ from: at(1), until: new Date(Date.parse(at(1)) + 45_000).toISOString() }],
       end: { outcome: 'solved', at: at(5), outages, lostRecords: 0 },
     });
     expect(summary).toMatchObject({ repairSeconds: 255, downtimeSeconds: 40, hintsUsed: 1 });

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { scaleTimeout } from './timeouts.ts';
 
 /** Sleeps for the given time. Returns early, without throwing, when the signal aborts. */
-export async function sleepUnlessAborted(durationMs: number, signal: AbortSignal): Promise<void> {
+export async function sleepUnlessAborted(durationMs: number, signal?: AbortSignal): Promise<void> {
   // The caller can tell from the signal that the sleep was aborted.
   await sleep(durationMs, undefined, { signal }).catch(() => {});
 }

@@ -8,6 +8,14 @@ clusters:
       storage ({{storage_ip}}) is on the same network as the nodes, and is always on.
     requires: [drbd-fencing]
     setup:
+      - &extend-timeouts
+        on: node1
+        # On a busy host, the lessons' timeouts of 20 to 40 s cause failures that nobody planted.
+        run: |
+          crm_attribute --type op_defaults --name timeout --update 90s
+          cibadmin --query --scope resources |
+              sed -E '/<op /s/timeout="[2-4]0s?"/timeout="90s"/' |
+              cibadmin --replace --scope resources --xml-pipe
       - &remove-customers
         on: all
         run: |
@@ -123,6 +131,7 @@ clusters:
       storage mounts the export at /mnt/share, and stands for two hundred clients like it.
     requires: [nfs-on-drbd]
     setup:
+      - *extend-timeouts
       - on: storage
         run: |
           systemctl stop 'clerk@*'
@@ -183,6 +192,7 @@ clusters:
       iSCSI target. It also mounts the export at /mnt/share.
     requires: [shared-disk]
     setup:
+      - *extend-timeouts
       - on: nodes
         run: |
           mkdir -p /etc/nfs.conf.d
@@ -196,10 +206,10 @@ clusters:
           crm configure load update - <<END
           primitive nfsd ocf:heartbeat:nfsserver \
               params nfsv4_only=true nfs_shared_infodir=/srv/shared/nfs nfs_server_scope={{vname}} \
-              op start timeout=120s op stop timeout=120s op monitor interval=10s timeout=30s
+              op start timeout=120s op stop timeout=120s op monitor interval=10s timeout=90s
           primitive share ocf:heartbeat:exportfs \
               params directory=/srv/shared/share clientspec={{network}}/{{prefix}} options=rw,sync,no_subtree_check fsid=1 \
-              op start timeout=120s op stop timeout=120s op monitor interval=10s timeout=30s
+              op start timeout=120s op stop timeout=120s op monitor interval=10s timeout=90s
           group files shared nfsd share vip
           END
           crm_resource --wait

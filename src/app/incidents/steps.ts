@@ -95,7 +95,11 @@ export async function waitWhileBusy(
     if (getBusyReason(state) !== null) idleSince = performance.now();
     return performance.now() - idleSince > scaleTimeout(MAX_IDLE_MS) ? false : null;
   };
-  const result = await waitFor(poll, { timeoutMs: BUSY_TIMEOUT_MS, intervalMs: 3000, signal });
+  const result = await waitFor(poll, {
+    timeoutMs: BUSY_TIMEOUT_MS,
+    intervalMs: () => scaleTimeout(3000),
+    signal,
+  });
   throwIfAborted(signal);
   return { hasReached: result === true, verdicts };
 }

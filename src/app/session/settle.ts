@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   getBusyReason,
   hasTimedOutCommand,
@@ -17,6 +16,7 @@ import {
 } from '../../course/checks/verdict.ts';
 import type { Machine } from '../../lab/state/machine.ts';
 import { getRemainingTimeout, scaleTimeout } from '../../util/timeouts.ts';
+import { sleepUnlessAborted } from '../../util/wait.ts';
 import type { Session } from './session.ts';
 
 export interface SettleOptions {
@@ -45,7 +45,10 @@ export interface SettleOptions {
   readonly onWait?: ((reason: string) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
   /** The time source, in milliseconds. Tests replace it with a fake. */
-  readonly clock?: { now(): number; sleep(milliseconds: number): Promise<void> };
+  readonly clock?: {
+    now(): number;
+    sleep(milliseconds: number, signal?: AbortSignal): Promise<void>;
+  };
 }
 
 export interface SettleResult {
@@ -60,7 +63,7 @@ export interface SettleResult {
 
 const systemClock = {
   now: () => performance.now(),
-  sleep: (milliseconds: number) => sleep(milliseconds),
+  sleep: sleepUnlessAborted,
 };
 
 const MIN_POLL_DELAY_MS = 500;
@@ -71,13 +74,13 @@ const MAX_POLL_DELAY_MS = 5000;
  *
  * Polling takes CPU time away from the cluster, so halab waits for as long as the last poll took.
  * If no user is waiting (`unattended` is true), halab waits twice as long. The delay is at least
- * 0.5 s and at most 5 s. A longer delay is unnecessary, because a very slow poll is mostly idle and
- * uses little CPU time.
+ * 0.5 s. On an idle host it is at most 5 s, because a very slow poll there mostly waits for a daemon
+ * or a VM. That limit grows with the host's load.
  */
 export const getPollDelayMs = (pollDurationMs: number, { unattended = false } = {}): number =>
   Math.min(
     Math.max(MIN_POLL_DELAY_MS, unattended ? 2 * pollDurationMs : pollDurationMs),
-    MAX_POLL_DELAY_MS,
+    scaleTimeout(MAX_POLL_DELAY_MS),
   );
 
 /**
@@ -138,7 +141,9 @@ export async function pollChecksUntilStable(options: SettleOptions): Promise<Set
     const pollStartedAt = clock.now();
     const state = await options.observe({
       checks: [...checks, ...extraChecks],
-      extendedTimeout: waitUntilDeadline,
+      // The host may be slower than halab has measured, for example under a CPU quota.
+      extendedTimeout:
+        waitUntilDeadline || (previous ?? []).some(({ status }) => status === 'unknown'),
       brief: expected !== undefined,
     });
     const pollDurationMs = clock.now() - pollStartedAt;
@@ -168,7 +173,7 @@ export async function pollChecksUntilStable(options: SettleOptions): Promise<Set
     }
     previous = verdicts;
     await Promise.all([
-      clock.sleep(getPollDelayMs(pollDurationMs, { unattended: waitUntilDeadline })),
+      clock.sleep(getPollDelayMs(pollDurationMs, { unattended: waitUntilDeadline }), signal),
       waitUntilIdle(),
     ]);
   }
@@ -202,7 +207,7 @@ export async function pollExpensiveChecks(options: SettleOptions): Promise<Settl
       const formatted = verdicts.map((verdict) => formatVerdict(verdict, labName));
       return { passed, verdicts: formatted, commonMistakes: [], state, waitedSeconds };
     }
-    await clock.sleep(MAX_POLL_DELAY_MS);
+    await clock.sleep(scaleTimeout(MAX_POLL_DELAY_MS), signal);
   }
 }
 

@@ -34,6 +34,10 @@ collect_state() {
   local -A enabled_units
   # Set the clock before anything reads it.
   [ -z "$4" ] || date --set="@$4" > /dev/null
+  # Let the cluster's own operations run first: against one busy service, this leaves the collector
+  # a quarter of the CPU. The kernel divides the CPU between sessions, so nice(1) would have no
+  # effect (sched(7), "The autogroup feature"). Tests run this script outside a lab's VM too.
+  [ ! -e /etc/halab/provisioned ] || echo 5 > /proc/self/autogroup
   units=("${@:10:$9}")
   commands=("${@:10+$9}")
   SECONDS=0

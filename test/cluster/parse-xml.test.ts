@@ -95,6 +95,7 @@ describe('parseCrmMon', () => {
         node: 'node2',
         exitStatus: 'not running',
         exitReason: 'gone',
+        timedOut: false,
         when: '2026-11-22 23:55:01Z',
       },
     ]);

@@ -35,7 +35,7 @@ export async function cloneImage(
     const lab = await prepareClone(readLab(labName), context);
     rmSync(labFiles.knownHosts(lab), { force: true });
     const session = await createSession(lab, emit, sessionDeps);
-    const checkpoint = { ...health, name: `image-${image.id}`, isImage: true };
+    const checkpoint = { ...health, name: `image-${image.id}`, lesson: null, isImage: true };
     await restoreSnapshots(session, checkpoint, reportProgress, emit);
     return session;
   });

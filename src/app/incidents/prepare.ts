@@ -25,6 +25,7 @@ import { configureLab } from '../lifecycle/up.ts';
 import { getLessonCheckpointName, readCheckpointFile } from '../session/checkpoint-file.ts';
 import { deleteCheckpoints, restoreCheckpoint } from '../session/checkpoints.ts';
 import { ensureHostReady } from '../session/preflight.ts';
+import { clearAllFailures, clearFailures, isTimeout } from '../session/resource-failures.ts';
 import { createSession, type Session } from '../session/session.ts';
 import { buildClientSetup } from './client.ts';
 import { ensureServiceOn } from './failover-tests.ts';
@@ -90,8 +91,16 @@ export async function prepareIncident(
 
 async function plantCause(session: Session, incident: Incident, signal: AbortSignal) {
   await ensureServiceOn(session, incident.cluster, incident.primary, signal);
+  await clearAllFailures(session);
   await runIncidentSteps(session, incident.plant, 'The planting', signal);
-  const { passed, verdicts } = await waitForChecks(session, incident.ticket.symptom, signal);
+  const { passed, verdicts } = await clearFailures(session, {
+    poll: async () => ({
+      ...(await waitForChecks(session, incident.ticket.symptom, signal)),
+      // The checks of a symptom may read only the client.
+      state: await session.observe({ extendedTimeout: true }),
+    }),
+    isUnwanted: isTimeout,
+  });
   if (!passed)
     throw new HalabError("The ticket's symptom did not appear.", {
       reason: verdicts.find((verdict) => !isPassed(verdict))?.evidence ?? '',

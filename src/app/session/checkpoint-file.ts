@@ -14,6 +14,8 @@ const resourceFailureSchema = z.object({
   resource: z.string(),
   node: z.string(),
   count: z.number(),
+  /** Set if every failed action is a timeout that a slow host can explain. */
+  timedOut: z.literal(true).optional(),
 });
 
 /** How often a resource has failed on a node, according to Pacemaker. */

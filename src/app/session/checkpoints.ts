@@ -22,10 +22,11 @@ import {
 } from './checkpoint-file.ts';
 import {
   clearNewFailures,
+  isTimeout,
   listPacemakerNodes,
   listResourceFailures,
   waitForRunningOperations,
-} from './restore-failures.ts';
+} from './resource-failures.ts';
 import { openLabImage, restoreImage } from './restore-image.ts';
 import type { Session } from './session.ts';
 
@@ -209,10 +210,14 @@ export async function restoreCheckpoint(session: Session, name: string, emit: Em
  */
 const QUICK_RESTORE_MS = 10_000;
 
-/** Restores a checkpoint or the lab's image, and waits until the cluster has its saved health. */
+/**
+ * Restores a checkpoint or the lab's image, and waits until the cluster has its saved health.
+ * @throws HalabError (exit 3) if the VMs do not recover, or if the start of a lesson has new
+ * resource failures that cannot be cleared. For other checkpoints, such failures cause only a note.
+ */
 export async function restoreSnapshots(
   session: Session,
-  checkpoint: SavedHealth & Pick<Checkpoint, 'name' | 'isImage' | 'mayBeUnstable'>,
+  checkpoint: SavedHealth & Pick<Checkpoint, 'name' | 'lesson' | 'isImage' | 'mayBeUnstable'>,
   reportProgress: ReportProgress,
   emit: Emit,
 ): Promise<void> {
@@ -233,19 +238,23 @@ export async function restoreSnapshots(
   const pollWhenHealthy = () => waitForBaseline(session, { baseline, isRequired }, reportProgress);
   const isConfirmed = resumedAt !== null && (await confirmLiveness(session, liveness, resumedAt));
   if (!isConfirmed) await pollWhenHealthy();
+  const isLessonStart = isImage === true || checkpoint.lesson !== null;
+  const kept = isLessonStart ? failures.filter((failure) => !isTimeout(failure)) : failures;
+  let failuresError: HalabError | null = null;
   if (pacemakerNodes.length > 0) {
     const areFinished = await waitForRunningOperations(session, pacemakerNodes);
     const wasQuick = resumedAt !== null && performance.now() - resumedAt < QUICK_RESTORE_MS;
-    if (!(isConfirmed && areFinished && wasQuick))
-      await clearNewFailures(
-        session,
-        { pacemakerNodes, failures },
-        { poll: pollWhenHealthy, reportProgress, emit },
-      );
+    if (!(isConfirmed && areFinished && wasQuick) || kept.length < failures.length)
+      failuresError = await clearNewFailures(session, kept, pollWhenHealthy, reportProgress);
   }
   // The restore has removed all active faults, so their timers must not fire.
   for (const fault of readLab(lab.state.name).state.activeFaults) await terminateFaultTimer(fault);
   updateLab(lab, { activeFaults: [], pendingCheckpoint: null });
+  // Report only now. The next command would repeat an unfinished restore and discard new work.
+  if (failuresError === null) return;
+  if (isLessonStart) throw failuresError;
+  const { message, reason, next } = failuresError;
+  emit({ type: 'note', code: 'restore-left-failures', text: `${message} ${reason} ${next}` });
 }
 
 /**

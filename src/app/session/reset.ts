@@ -20,6 +20,7 @@ import {
 } from './checkpoints.ts';
 import { evaluateEntryChecks } from './entry-checks.ts';
 import { findResetRoute, shouldCloneImage } from './reset-route.ts';
+import { clearAllFailures, clearFailures, isTimeout } from './resource-failures.ts';
 import type { Session } from './session.ts';
 import { runSolution, runSteps } from './solve.ts';
 
@@ -125,8 +126,10 @@ export async function resetToLessonStart(
 }
 
 /**
- * Waits until the VMs pass the entry checks of a lesson that halab has set them up for.
- * @throws HalabError if the checks do not pass in time (exit 3), or if the signal aborts.
+ * Waits until the VMs pass the entry checks of a lesson that halab has set them up for, and
+ * clears the operations that timed out meanwhile.
+ * @throws HalabError if the checks do not pass in time or operations keep timing out (exit 3), or
+ * if the signal aborts.
  */
 export async function assertEntryChecksPass(
   session: Session,
@@ -134,9 +137,12 @@ export async function assertEntryChecksPass(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const labName = session.lab.state.name;
-  const { verdicts } = await evaluateEntryChecks(session, lesson, {
-    waitUntilDeadline: true,
-    signal,
+  const { verdicts } = await clearFailures(session, {
+    async poll() {
+      const entry = await evaluateEntryChecks(session, lesson, { waitUntilDeadline: true, signal });
+      return { ...entry, state: entry.state ?? (await session.observe()) };
+    },
+    isUnwanted: (failure) => isTimeout(failure) && signal?.aborted !== true,
   });
   const failed = verdicts.find((verdict) => !isPassed(verdict));
   if (failed === undefined) return;
@@ -232,6 +238,7 @@ async function trySaveCheckpoint(
 /**
  * Completes the given lessons in order. For each lesson, this runs the setup scripts and then the
  * solutions. The setup scripts are needed because they may install software that later lessons use.
+ * The cluster has no resource failure afterwards.
  */
 export async function solveLessons(
   session: Session,
@@ -243,6 +250,7 @@ export async function solveLessons(
     await runLessonStart(session, lesson, options.emit);
     await solveLesson(session, lesson, options);
   }
+  if (lessons.length > 0) await clearAllFailures(session);
 }
 
 /**
@@ -262,11 +270,18 @@ export async function solveLesson(
       await runSolution(session, task, flavour);
       // The smoke test runs the expensive checks on the same solution, so a reset can skip them.
       const cheapTask = { ...task, expensiveChecks: [] };
-      const { passed, verdicts } = await evaluateTask(session, cheapTask, {
-        waitUntilDeadline: true,
-        expected: 'pass',
-        onWait: reportProgress,
-        signal,
+      const { passed, verdicts } = await clearFailures(session, {
+        poll: () =>
+          evaluateTask(session, cheapTask, {
+            waitUntilDeadline: true,
+            expected: 'pass',
+            onWait: reportProgress,
+            signal,
+          }),
+        // If the task passes, a timeout may be part of the lesson.
+        isUnwanted: (failure, result) =>
+          !result.passed && isTimeout(failure) && signal?.aborted !== true,
+        reportProgress,
       });
       if (passed) return;
       throwIfAborted(signal, () => createInterruptedError(session.lab.state.name));

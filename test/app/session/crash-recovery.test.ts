@@ -20,7 +20,7 @@ import {
   resetToLessonStart,
   solveLesson,
 } from '../../../src/app/session/reset.ts';
-import { listPacemakerNodes } from '../../../src/app/session/restore-failures.ts';
+import { listPacemakerNodes } from '../../../src/app/session/resource-failures.ts';
 import type { Session } from '../../../src/app/session/session.ts';
 import { runSolution } from '../../../src/app/session/solve.ts';
 import type { RawObservation } from '../../../src/cluster/collect.ts';

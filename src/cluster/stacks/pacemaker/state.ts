@@ -145,6 +145,8 @@ export interface Failure {
   readonly node: string;
   readonly exitStatus: string;
   readonly exitReason: string;
+  /** True if Pacemaker killed the agent because the operation exceeded its timeout. */
+  readonly timedOut: boolean;
   /** The time of the failure as the node formatted it, or "" if unknown. */
   readonly when: string;
 }

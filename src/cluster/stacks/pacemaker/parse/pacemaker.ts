@@ -133,6 +133,7 @@ function parseFailure(failure: XmlElement): Failure {
     node,
     exitStatus: failure.attributes.exitstatus ?? '',
     exitReason: failure.attributes.exitreason ?? '',
+    timedOut: failure.attributes.status?.toLowerCase() === 'timed out',
     when: failure.attributes['last-rc-change'] ?? '',
   };
 }

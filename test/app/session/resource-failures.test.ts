@@ -9,9 +9,12 @@ import {
   saveCurrentWork,
 } from '../../../src/app/session/checkpoints.ts';
 import { openSession } from '../../../src/app/session/open.ts';
+import { assertEntryChecksPass, solveLessons } from '../../../src/app/session/reset.ts';
+import { listResourceFailures } from '../../../src/app/session/resource-failures.ts';
 import type { Session } from '../../../src/app/session/session.ts';
-import type { FailCount } from '../../../src/cluster/stacks/pacemaker/state.ts';
+import type { FailCount, Failure } from '../../../src/cluster/stacks/pacemaker/state.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
+import type { Lesson } from '../../../src/course/model/lesson.ts';
 import { readLab } from '../../../src/lab/state/lab.ts';
 import type { Shell } from '../../../src/lab/state/machine.ts';
 import type { Emit } from '../../../src/util/events.ts';
@@ -32,6 +35,8 @@ describe('restoring a Pacemaker cluster', () => {
   const apache = { resource: 'apache', node: 'node1', count: 1 };
   let session: Session;
   let failCounts: FailCount[];
+  /** The exit reason of each resource whose monitor has timed out. */
+  let timeouts: Record<string, string>;
   let notes: string[];
   let pollCount: number;
   let elapsedMs: number;
@@ -43,9 +48,20 @@ describe('restoring a Pacemaker cluster', () => {
   const listCleanups = () => memory.calls.filter((call) => call.includes('crm_resource --cleanup'));
 
   function addFailCounts(state: ClusterState): ClusterState {
+    const failures = failCounts.map(
+      ({ resource, node }): Failure => ({
+        resource,
+        node,
+        operation: 'monitor',
+        exitStatus: 'Error occurred',
+        exitReason: timeouts[resource] ?? '',
+        timedOut: resource in timeouts,
+        when: '',
+      }),
+    );
     const machines = Object.entries(state.machines).map(([name, machine]) =>
       machine.reachable && machine.pacemaker !== null
-        ? [name, { ...machine, pacemaker: { ...machine.pacemaker, failCounts } }]
+        ? [name, { ...machine, pacemaker: { ...machine.pacemaker, failCounts, failures } }]
         : [name, machine],
     );
     return { ...state, machines: Object.fromEntries(machines) };
@@ -53,6 +69,7 @@ describe('restoring a Pacemaker cluster', () => {
 
   beforeEach(async () => {
     failCounts = [];
+    timeouts = {};
     notes = [];
     elapsedMs = 0;
     onOperationsEnd = () => {};
@@ -155,7 +172,7 @@ describe('restoring a Pacemaker cluster', () => {
     await save();
     await restoreSlowly({ ...apache, count: 2 });
     expect(listCleanups()).toEqual([]);
-    expect(notes).toEqual([expect.stringContaining('during the restore: apache on node1.')]);
+    expect(notes).toEqual([expect.stringContaining('could not clear: apache on node1.')]);
   });
 
   it('gives up and reports a failure that returns after every cleanup', async () => {
@@ -163,8 +180,53 @@ describe('restoring a Pacemaker cluster', () => {
     memory.beforeCall = () => {};
     await restoreSlowly(vip);
     expect(listCleanups()).toHaveLength(3);
-    expect(notes).toEqual([expect.stringContaining('during the restore: vip on node1.')]);
+    expect(notes).toEqual([expect.stringContaining('could not clear: vip on node1.')]);
   });
+
+  const TIMEOUT_REASON = 'Resource agent did not complete within 20s';
+  const getEmptyLesson = () => ({ ...session.course.lessons[0], tasks: [] }) as Lesson;
+  const saveLessonStart = () =>
+    saveCheckpoint(session, { name: 'mine', lesson: getEmptyLesson().id, builtFrom: null }, emit);
+
+  it('recognises a timeout in a recorded status', async () => {
+    memory.fixture = () => 'vip-on-both-nodes';
+    const state = await (await openSession('test', emit, { deps: memory.deps })).observe();
+    expect(listResourceFailures(state)).toMatchObject([
+      { node: 'node1', timedOut: true },
+      { node: 'node2', timedOut: true },
+    ]);
+  });
+
+  it('fails a reset whose failures return, and does not repeat the restore later', async () => {
+    await saveLessonStart();
+    memory.beforeCall = () => {};
+    await expect(restoreSlowly(vip)).rejects.toThrow('could not clear: vip on node1.');
+    expect(readLab('test').state.pendingCheckpoint).toBeNull();
+  });
+
+  it('clears a timeout that was saved with the start of a lesson', async () => {
+    failCounts = [vip, apache];
+    timeouts = { vip: TIMEOUT_REASON };
+    await saveLessonStart();
+    await restoreCheckpoint(session, 'mine', emit);
+    expect(failCounts).toEqual([apache]);
+  });
+
+  it('clears every failure after it has solved lessons', async () => {
+    failCounts = [vip, apache];
+    await solveLessons(session, [getEmptyLesson()], { emit, flavour: 'pcs' });
+    expect(failCounts).toEqual([]);
+  });
+
+  it.each([{}, { apache: 'Resource agent did not complete within 60ms' }])(
+    'hands over a planted failure, but no slow operation (%j)',
+    async (planted) => {
+      failCounts = [vip, apache];
+      timeouts = { vip: TIMEOUT_REASON, ...planted } as typeof timeouts;
+      await assertEntryChecksPass(session, getEmptyLesson(), undefined);
+      expect(failCounts).toEqual([apache]);
+    },
+  );
 
   it('completes the restore and reports the error if the cleanup command fails', async () => {
     await save();

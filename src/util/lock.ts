@@ -45,7 +45,7 @@ interface LockOptions {
    * other processes wait for it instead of failing.
    */
   readonly isTimer?: boolean;
-  /** How long to wait for another holder. The default is 0. */
+  /** How long to wait for another holder, before `scaleTimeout` is applied. The default is 0. */
   readonly timeoutMs?: number;
   /** Cancels the wait. */
   readonly signal?: AbortSignal | undefined;
@@ -64,19 +64,21 @@ const TIMER_WAIT_MS = 300_000;
 const getLockFile = (labName: string): string => join(getHalabHome(), 'locks', `${labName}.held`);
 
 /**
- * Acquires a lab's exclusive lock, calls the `work` function, and then releases the lock.
+ * Acquires an exclusive lock, calls the `work` function, and then releases the lock.
+ * @param name The name of a lab, or of a task that is not tied to the option `--lab`. A task's name
+ * contains a dot, as in "box.import", which a lab's name cannot.
  * @param purpose Describes the work, such as "building the base box". Another halab process shows
  * this text to the user when it cannot get the lock.
  * @throws LabBusyError if another process still holds the lock after the timeout.
  * @throws HalabError (exit 130) if the signal aborts during the wait.
  */
 export async function withLock<T>(
-  labName: string,
+  name: string,
   purpose: string,
   work: () => Promise<T>,
   { isTimer = false, timeoutMs = 0, signal, lockers = defaultLockers }: LockOptions = {},
 ): Promise<T> {
-  const path = getLockFile(labName);
+  const path = getLockFile(name);
   makeDir(dirname(path));
   // On NFS, an exclusive lock requires a file that is open for writing (flock(2), NFS details).
   const fd = openSync(path, 'a+', 0o600);
@@ -90,7 +92,7 @@ export async function withLock<T>(
       throwIfAborted(signal);
       const holder = readLockHolder(path);
       const limitMs = holder?.isTimer === true ? Math.max(timeoutMs, TIMER_WAIT_MS) : timeoutMs;
-      if (performance.now() - started >= scaleTimeout(limitMs)) throw createBusyError(holder);
+      if (performance.now() - started >= scaleTimeout(limitMs)) throw createBusyError(name, holder);
     }
     const identity = getProcessIdentity(process.pid);
     const holder: LockHolder = {
@@ -125,16 +127,21 @@ function writeLockHolder(fd: number, holder: LockHolder): void {
   }
 }
 
-function createBusyError(holder: LockHolder | null): LabBusyError {
+function createBusyError(name: string, holder: LockHolder | null): LabBusyError {
   const stopped = holder !== null && isStopped(holder.pid);
-  return new LabBusyError('Another halab process is using this lab.', {
+  const isLabLock = !name.includes('.');
+  const activity = isLabLock ? 'using this lab' : (holder?.purpose ?? 'doing the same work');
+  const advice = isLabLock
+    ? 'or select another lab with the option "--lab NAME"'
+    : 'then run the command again';
+  return new LabBusyError(`Another halab process is ${activity}.`, {
     reason:
       holder === null
-        ? "Only one halab process can change a lab at a time, and another process holds the lab's lock."
+        ? `Only one halab process at a time can hold the lock "${name}".`
         : `Process ${holder.pid} has held the lock since ${formatTimeOfDay(holder.since)} for this task: ${holder.purpose}.${stopped ? ' The process is suspended, for example by Ctrl-Z.' : ''}`,
     next: stopped
       ? 'Resume the other halab process by typing "fg" in its terminal.'
-      : 'Wait for the other halab process to finish, or select another lab with the option "--lab NAME".',
+      : `Wait for the other halab process to finish, ${advice}.`,
   });
 }
 

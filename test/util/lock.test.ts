@@ -319,3 +319,12 @@ describe('lock command failures', () => {
     expect(await withLock('one', 'a test', async () => 'in', { lockers: [once] })).toBe('in');
   });
 });
+
+it('names the task and does not suggest --lab when a host-wide lock is held', async () => {
+  await withLock('box.import', 'importing a box', async () => {
+    await expect(withLock('box.import', 'another', async () => {})).rejects.toMatchObject({
+      message: 'Another halab process is importing a box.',
+      next: expect.not.stringContaining('--lab'),
+    });
+  });
+});

@@ -1,6 +1,9 @@
 /** The lab that a command uses when it has no `--lab` option. */
 export const DEFAULT_LAB_NAME = 'default';
 
+/** The lab in which incidents and exams run unless `--lab` names another. */
+export const DEFAULT_INCIDENT_LAB_NAME = 'incident';
+
 let isStartedByNpm = false;
 
 /**

@@ -4,7 +4,7 @@ import { createWatcher } from '../app/live/leader-election.ts';
 import { readOnlyDeps } from '../app/live/poller.ts';
 import { openCourseState } from '../app/session/course-state.ts';
 import { defaultSessionDeps, type SessionDeps } from '../app/session/session.ts';
-import { readLab } from '../lab/state/lab.ts';
+import { readLab, runsIncidents } from '../lab/state/lab.ts';
 import type { DeskOptions } from './desk.ts';
 
 /** External dependencies of a desk. Tests replace them with an in-memory lab. */
@@ -29,7 +29,7 @@ export async function loadDeskOptions(
   onlyCourse?: string,
 ): Promise<DeskOptions> {
   const lab = readLab(labName);
-  const { isForIncidents } = lab.state;
+  const isForIncidents = runsIncidents(lab.state);
   return {
     lab,
     courseState: await openCourseState(labName),

@@ -51,7 +51,7 @@ function getOutput(script: string): string {
 }
 
 beforeEach(() => {
-  imageLab = createImageLab({ machineCount: 3, isForIncidents: true });
+  imageLab = createImageLab({ machineCount: 3, purpose: 'incidents' });
   ({ memory } = imageLab);
   failing.length = 0;
   cpSync(shopDir, join(getAddedCoursesDir(), 'shop'), { recursive: true });

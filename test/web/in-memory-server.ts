@@ -71,7 +71,7 @@ export async function serveInMemory(options: InMemoryServerOptions = {}): Promis
     ...{ lab: memory.lab, courseState: await openCourseState('test'), watcher, listenAddress },
     pageDir: options.pageDir ?? page,
     clock: options.clock,
-    incidents: labState?.isForIncidents ? createIncidentActions('test', false) : undefined,
+    incidents: labState?.purpose === 'incidents' ? createIncidentActions('test', false) : undefined,
     shell: memory.deps.createShell(memory.lab),
     getActions: async () => createLabActions('test', await openCourseState('test'), memory.deps),
   });

@@ -12,7 +12,7 @@ let served: InMemoryServer;
 let client: TestClient;
 let page: EventSubscriber;
 beforeEach(async () => {
-  served = await serveInMemory({ labState: { isForIncidents: true } });
+  served = await serveInMemory({ labState: { purpose: 'incidents' } });
   client = new TestClient(served.server);
   page = new EventSubscriber(client.socket('/api/events'));
   await until(() => expect(getIncidents()?.tickets[0]).toHaveProperty('title'));

@@ -1,7 +1,7 @@
 import type { Lesson, Task } from '../../course/model/lesson.ts';
 import { getCurrentLesson, getCurrentTask } from '../../course/progress/progress.ts';
 import type { FenceEvent, PowerState } from '../../lab/providers/provider.ts';
-import type { Lab } from '../../lab/state/lab.ts';
+import { type Lab, runsIncidents } from '../../lab/state/lab.ts';
 import type { Machine } from '../../lab/state/machine.ts';
 import { sumOverFiles } from '../../util/disk-usage.ts';
 import { warnOnFailure } from '../../util/errors.ts';
@@ -69,7 +69,7 @@ export async function collectStatus(labName: string): Promise<StatusReport> {
     };
   });
   const progress = session.progress();
-  const { isForIncidents } = lab.state;
+  const isForIncidents = runsIncidents(lab.state);
   const lesson = isForIncidents ? null : getCurrentLesson(session.course, progress);
   const checkpoints = (await tryQuery(session.checkpoints())) ?? session.registeredCheckpoints();
   const exercises = isForIncidents ? await tryQuery(readExercises(labName)) : null;

@@ -3,7 +3,7 @@ import type { Finding } from '../../lab/host/findings.ts';
 import { createProvider, getDefaultProvider } from '../../lab/providers/index.ts';
 import type { Provider } from '../../lab/providers/provider.ts';
 import { createSshShell } from '../../lab/ssh/ssh.ts';
-import { createStubLab, type Lab, labExists, readLab } from '../../lab/state/lab.ts';
+import { createStubLab, type Lab, labExists, readLab, runsIncidents } from '../../lab/state/lab.ts';
 import type { ProviderName } from '../../lab/state/provider-names.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { runLocally } from '../../util/local-runner.ts';
@@ -93,7 +93,7 @@ async function diagnoseMachines(lab: Lab): Promise<Finding[]> {
   const switchFindings = provider.isPrepared()
     ? []
     : [createSwitchFinding(lab.state.name, provider)];
-  if (lab.state.isForIncidents) {
+  if (runsIncidents(lab.state)) {
     const facts = { labName: lab.state.name, machines: lab.machines };
     return [
       ...switchFindings,

@@ -24,6 +24,7 @@ import { startFromImage } from '../images/start-from-image.ts';
 import { configureLab } from '../lifecycle/up.ts';
 import { getLessonCheckpointName, readCheckpointFile } from '../session/checkpoint-file.ts';
 import { deleteCheckpoints, restoreCheckpoint } from '../session/checkpoints.ts';
+import { assertNotCourseLab } from '../session/incident-lab.ts';
 import { ensureHostReady } from '../session/preflight.ts';
 import { clearAllFailures, clearFailures, isTimeout } from '../session/resource-failures.ts';
 import { createSession, type Session } from '../session/session.ts';
@@ -44,9 +45,14 @@ export class PlantingError extends HalabError {}
 
 /**
  * Creates the state file of a lab for incidents, unless the lab exists.
- * @throws HalabError (exit 2) if this host's provider cannot run incidents.
+ * @throws HalabError (exit 2) if the lab is used for a course, or if this host's provider cannot
+ * run incidents.
  */
-export function ensureIncidentLab(labName: string): Lab {
+export function ensureIncidentLab(
+  labName: string,
+  purpose: 'incidents' | 'incident-smoke' = 'incidents',
+): Lab {
+  assertNotCourseLab(labName);
   if (labExists(labName)) return readLab(labName);
   const provider = getDefaultProvider();
   if (!providers[provider].supportsImages)
@@ -54,7 +60,7 @@ export function ensureIncidentLab(labName: string): Lab {
       `Incidents and exams need lab images and a fence device, which the provider "${provider}" lacks.`,
       'Run halab on a Linux host.',
     );
-  return updateLab(configureLab(labName, { provider }), { isForIncidents: true });
+  return configureLab(labName, { provider, purpose });
 }
 
 /**

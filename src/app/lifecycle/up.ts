@@ -17,6 +17,7 @@ import { accelerators } from '../../lab/state/accelerator.ts';
 import {
   getReusableBox,
   type Lab,
+  type LabPurpose,
   type LabState,
   labExists,
   labFiles,
@@ -37,8 +38,7 @@ import { defaultFlavour, findBuildRoute, hasImage, type ImageTarget } from '../i
 import { startFromImage } from '../images/start-from-image.ts';
 import { loadLabCourse } from '../session/course-cache.ts';
 import { type CourseState, loadCourseState } from '../session/course-state.ts';
-import { assertCourseLab } from '../session/incident-lab.ts';
-import { isMeantForIncidents } from '../session/lab-purpose.ts';
+import { assertCourseLab, isMeantForIncidents } from '../session/incident-lab.ts';
 import { ensureHostReady } from '../session/preflight.ts';
 import { resetToLessonStart } from '../session/reset.ts';
 import { createSession, type Session } from '../session/session.ts';
@@ -46,6 +46,8 @@ import { describeMissingIncident } from '../session/startup.ts';
 
 /** Requested settings of a lab. An omitted setting keeps the lab's current or default value. */
 export interface LabSettings {
+  /** Applies only to a new lab. The default is "course". */
+  readonly purpose?: LabPurpose;
   /** Name of a course that is built in or has been added. */
   readonly course?: string;
   readonly machines?: number | undefined;
@@ -222,7 +224,8 @@ export function configureLab(labName: string, settings: LabSettings, box: Box | 
   }
   const { provider } = planned.state;
   assertAcceleratorApplies(provider, settings);
-  const state = { ...planned.state, network: chooseNetwork(labName, provider) };
+  const { purpose = 'course' } = settings;
+  const state = { ...planned.state, purpose, network: chooseNetwork(labName, provider) };
   return applyAccelerator(applyBox(writeLab(state), box), settings);
 }
 

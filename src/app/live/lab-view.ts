@@ -11,7 +11,7 @@ import {
   type Progress,
 } from '../../course/progress/progress.ts';
 import type { FenceEvent, PowerState } from '../../lab/providers/provider.ts';
-import type { Lab } from '../../lab/state/lab.ts';
+import { type Lab, runsIncidents } from '../../lab/state/lab.ts';
 import type { Machine, MachineRole } from '../../lab/state/machine.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import type { Activity, DrillSummary, RunningStep } from './activity.ts';
@@ -163,7 +163,7 @@ export function buildLabView(input: LabViewInput, now: Date): LabView {
       from: client.from,
       results: client.samples.map(({ result }) => result),
     },
-    position: labState.isForIncidents ? null : buildCoursePosition(input),
+    position: runsIncidents(labState) ? null : buildCoursePosition(input),
     drill:
       labState.activeFaults.flatMap(({ drill, since }) =>
         drill === null ? [] : [{ title: findDrillTitle(drill, since, input), since }],

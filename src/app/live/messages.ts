@@ -1,10 +1,9 @@
 import type { FenceEvent } from '../../lab/providers/provider.ts';
-import { halabCommand } from '../../util/halab-command.ts';
+import { DEFAULT_INCIDENT_LAB_NAME, halabCommand } from '../../util/halab-command.ts';
 import { formatDuration } from '../../util/time-format.ts';
 import { formatOutageDuration } from '../drills/format-outage.ts';
 import type { ExamPosition, ExamSummary } from '../exams/views.ts';
 import type { TicketSummary } from '../incidents/views.ts';
-import { DEFAULT_INCIDENT_LAB_NAME } from '../session/incident-lab-name.ts';
 import type { DrillSummary } from './activity.ts';
 import type { HeartbeatView, NodeStatus, ResourceProblem } from './cluster-view.ts';
 

@@ -11,7 +11,7 @@ import type { PowerState } from '../../lab/providers/provider.ts';
 import { createSshShell } from '../../lab/ssh/ssh.ts';
 import { accelerators } from '../../lab/state/accelerator.ts';
 import { followEvents, getEventLogFile } from '../../lab/state/event-log.ts';
-import { type Lab, readLab } from '../../lab/state/lab.ts';
+import { type Lab, readLab, runsIncidents } from '../../lab/state/lab.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { runLocally } from '../../util/local-runner.ts';
@@ -173,7 +173,8 @@ export class Poller {
    */
   private getPausedReason(): string | null {
     const { lockHolder } = this;
-    const { name: labName, pendingCheckpoint, complete, isForIncidents } = this.lab.state;
+    const { name: labName, pendingCheckpoint, complete } = this.lab.state;
+    const isForIncidents = runsIncidents(this.lab.state);
     const isReady = pendingCheckpoint === null && complete;
     // In a lab for incidents, the lock holder may be planting the cause, which nobody may watch.
     const canPollUnderLock =
@@ -189,7 +190,7 @@ export class Poller {
   /** Returns the task whose checks each poll collects data for. A lab for incidents has none. */
   private getTask(): Task | null {
     const { course, progress } = this.session;
-    return this.lab.state.isForIncidents ? null : getActiveTask(course, progress());
+    return runsIncidents(this.lab.state) ? null : getActiveTask(course, progress());
   }
 
   /**

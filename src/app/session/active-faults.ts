@@ -1,5 +1,5 @@
 import { formatFaultTarget } from '../../course/faults/links.ts';
-import type { ActiveFault, LabState } from '../../lab/state/lab.ts';
+import { type ActiveFault, type LabState, runsIncidents } from '../../lab/state/lab.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
 
@@ -39,12 +39,12 @@ export function describeActiveFaults(
     name,
     activeFaults,
     pendingCheckpoint,
-    isForIncidents,
-  }: Pick<LabState, 'name' | 'activeFaults' | 'pendingCheckpoint' | 'isForIncidents'>,
+    purpose,
+  }: Pick<LabState, 'name' | 'activeFaults' | 'pendingCheckpoint' | 'purpose'>,
   now: Date,
 ): string[] {
   const undoCommand = halabCommand(name, 'fault --undo');
-  const recoverCommand = halabCommand(name, isForIncidents ? 'up' : 'check');
+  const recoverCommand = halabCommand(name, runsIncidents({ purpose }) ? 'up' : 'check');
   const messages: string[] = [];
   if (pendingCheckpoint !== null)
     messages.push(

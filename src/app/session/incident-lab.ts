@@ -1,14 +1,21 @@
-import { labExists, readLab } from '../../lab/state/lab.ts';
+import { labExists, readLab, runsIncidents } from '../../lab/state/lab.ts';
 import { usageError } from '../../util/errors.ts';
-import { DEFAULT_LAB_NAME, halabCommand } from '../../util/halab-command.ts';
-import { DEFAULT_INCIDENT_LAB_NAME } from './incident-lab-name.ts';
+import {
+  DEFAULT_INCIDENT_LAB_NAME,
+  DEFAULT_LAB_NAME,
+  halabCommand,
+} from '../../util/halab-command.ts';
 
 // Incidents and exams run in a lab of their own, so the learner's course and cluster stay as they
 // are.
 
 /** Returns whether a lab exists and is used for incidents. */
 export const isIncidentLab = (labName: string): boolean =>
-  labExists(labName) && readLab(labName).state.isForIncidents === true;
+  labExists(labName) && runsIncidents(readLab(labName).state);
+
+/** Returns whether a lab is used for incidents, or will be once the first incident creates it. */
+export const isMeantForIncidents = (labName: string): boolean =>
+  labExists(labName) ? isIncidentLab(labName) : labName === DEFAULT_INCIDENT_LAB_NAME;
 
 /**
  * Returns the name of the lab for incidents, given the value of `--lab`.
@@ -16,7 +23,16 @@ export const isIncidentLab = (labName: string): boolean =>
  */
 export function getIncidentLabName(labOption: string): string {
   const labName = labOption === DEFAULT_LAB_NAME ? DEFAULT_INCIDENT_LAB_NAME : labOption;
-  if (!labExists(labName) || isIncidentLab(labName)) return labName;
+  assertNotCourseLab(labName);
+  return labName;
+}
+
+/**
+ * Checks that an incident or an exam may replace a lab's VMs.
+ * @throws HalabError (exit 2) if the lab is used for a course.
+ */
+export function assertNotCourseLab(labName: string): void {
+  if (!labExists(labName) || isIncidentLab(labName)) return;
   throw usageError(
     `The lab "${labName}" is used for a course, and an incident or an exam would replace its VMs.`,
     `Run the command again with another lab, such as --lab ${labName.slice(0, 21)}-incidents`,

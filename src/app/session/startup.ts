@@ -1,4 +1,4 @@
-import type { Lab } from '../../lab/state/lab.ts';
+import { type Lab, runsIncidents } from '../../lab/state/lab.ts';
 import { HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { getLockHolder } from '../../util/lock.ts';
@@ -25,7 +25,7 @@ export interface PendingStartup {
 export function findPendingStartup({ state }: Lab): PendingStartup | null {
   if (state.complete) return null;
   const holder = getLockHolder(state.name);
-  if (holder === null && state.isForIncidents) return describeMissingIncident(state.name);
+  if (holder === null && runsIncidents(state)) return describeMissingIncident(state.name);
   if (holder === null)
     return {
       phase: 'incomplete',

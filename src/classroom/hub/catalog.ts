@@ -1,11 +1,10 @@
 import { listExams } from '../../app/exams/views.ts';
 import { listTickets } from '../../app/incidents/views.ts';
 import { loadLabCourse } from '../../app/session/course-cache.ts';
-import { DEFAULT_INCIDENT_LAB_NAME } from '../../app/session/incident-lab-name.ts';
 import { createCourseStubLab } from '../../course/load/course-topology.ts';
 import type { Course } from '../../course/model/lesson.ts';
 import { usageError } from '../../util/errors.ts';
-import { DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
+import { DEFAULT_INCIDENT_LAB_NAME, DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
 import type { Catalog } from '../protocol.ts';
 import type { Work } from '../seat/protocol.ts';
 

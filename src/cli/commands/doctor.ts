@@ -3,7 +3,7 @@ import { assessHost, fixHost } from '../../app/session/preflight.ts';
 import { findPendingStartup, formatPendingStartup } from '../../app/session/startup.ts';
 import { type Finding, isBlocking, needsFix } from '../../lab/host/findings.ts';
 import { getDefaultProvider } from '../../lab/providers/index.ts';
-import type { Lab } from '../../lab/state/lab.ts';
+import { type Lab, runsIncidents } from '../../lab/state/lab.ts';
 import type { ProviderName } from '../../lab/state/provider-names.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -51,7 +51,7 @@ export async function runDoctorCommand(
     print('\nNo problems were found on this host, but some requirements could not be checked.');
   } else if (
     pendingStartup !== null &&
-    (pendingStartup.phase === 'starting' || lab.state.isForIncidents)
+    (pendingStartup.phase === 'starting' || runsIncidents(lab.state))
   ) {
     print(`\nThis host can run a lab. ${formatPendingStartup(pendingStartup)}`);
   } else {

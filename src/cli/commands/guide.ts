@@ -1,7 +1,6 @@
 import { createLabActions } from '../../app/actions/create-lab-actions.ts';
 import { openCourseState } from '../../app/session/course-state.ts';
-import { getIncidentLabName } from '../../app/session/incident-lab.ts';
-import { isMeantForIncidents } from '../../app/session/lab-purpose.ts';
+import { getIncidentLabName, isMeantForIncidents } from '../../app/session/incident-lab.ts';
 import type { ExitCode } from '../../util/errors.ts';
 import { DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName } from '../context.ts';

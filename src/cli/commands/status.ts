@@ -2,13 +2,12 @@ import { collectStatus, type StatusReport } from '../../app/actions/status.ts';
 import { getLinkCell } from '../../app/live/cells.ts';
 import { hasSeveralLinks, type LinkView } from '../../app/live/links.ts';
 import { describeActiveFaults } from '../../app/session/active-faults.ts';
-import { incidentCommand } from '../../app/session/incident-lab.ts';
-import { isMeantForIncidents } from '../../app/session/lab-purpose.ts';
+import { incidentCommand, isMeantForIncidents } from '../../app/session/incident-lab.ts';
 import { formatPendingStartup } from '../../app/session/startup.ts';
 import { getProviderDefinition } from '../../lab/providers/index.ts';
 import { formatFenceEvent } from '../../lab/providers/provider.ts';
 import { accelerators } from '../../lab/state/accelerator.ts';
-import { labExists } from '../../lab/state/lab.ts';
+import { labExists, runsIncidents } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
@@ -49,7 +48,7 @@ function toJson(report: StatusReport): object {
     machines: report.machines,
     lesson: report.lesson?.id ?? null,
     task: report.task?.id ?? null,
-    ...(state.isForIncidents ? { incident: report.incident, exam: report.exam } : {}),
+    ...(runsIncidents(state) ? { incident: report.incident, exam: report.exam } : {}),
     activeFaults: state.activeFaults,
     pendingCheckpoint: state.pendingCheckpoint,
     checkpoints: report.checkpointNames,
@@ -86,7 +85,7 @@ function formatStatus(report: StatusReport): string {
       ...(pendingStartup === null
         ? []
         : [['State', formatPendingStartup(pendingStartup)] as const]),
-      lab.state.isForIncidents
+      runsIncidents(lab.state)
         ? [report.exam ? 'Exam' : 'Incident', formatExercise(report.exam ?? report.incident)]
         : ['Lesson', formatLesson(report)],
       ['Disk', `${formatMegabytes(report.diskBytes)} in ${lab.dir}${diskNote}`],

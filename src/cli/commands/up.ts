@@ -4,7 +4,7 @@ import { openSession } from '../../app/session/open.ts';
 import type { Session } from '../../app/session/session.ts';
 import { getLesson } from '../../course/progress/pick.ts';
 import { getPrerequisites } from '../../course/progress/progress.ts';
-import { formatLoginCommand } from '../../lab/state/lab.ts';
+import { formatLoginCommand, runsIncidents } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
@@ -41,7 +41,7 @@ export async function runUpCommand(
     if (settings.at !== undefined) print(describeStart(session, settings.at));
     print(`Log in to a VM: ${formatLoginCommand(lab)}`);
     print(
-      lab.state.isForIncidents
+      runsIncidents(lab.state)
         ? `Show the current incident: ${incidentCommand(labName, 'show')}`
         : `Start the guided course: ${halabCommand(labName)}`,
     );

@@ -15,6 +15,7 @@ import {
   labFiles,
   listCorruptLabs,
   parseFileIfValid,
+  purposeSchema,
   readLab,
   writeLab,
 } from '../state/lab.ts';
@@ -26,6 +27,7 @@ const portsSchema = z.record(z.string(), z.number().int());
 
 /** The part of the lab state that is also stored in the Vagrant configuration (lab.yaml). */
 const configSchema = z.object({
+  purpose: purposeSchema,
   course: z.string(),
   topology: topologySchema,
   machines: z.number().int().positive(),
@@ -68,6 +70,7 @@ export function recoverCorruptStates(): string[] {
       createLabState(name, {
         provider: qemu === undefined ? 'rootless' : 'qemu',
         arch: qemu?.arch === qemuArch.arm64 ? 'arm64' : 'amd64',
+        purpose: parsedConfig.data.purpose,
         course,
         topology,
         machineCount: machines,

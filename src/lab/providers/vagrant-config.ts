@@ -9,7 +9,8 @@ type VagrantConfig = Readonly<Record<string, unknown>>;
 function buildVagrantConfig(lab: Lab): VagrantConfig {
   const { state } = lab;
   return {
-    // The Vagrantfile ignores the course. halab reads it when it rebuilds a corrupt lab.json.
+    // The Vagrantfile ignores the purpose and the course. halab needs them to rebuild lab.json.
+    purpose: state.purpose,
     course: state.course,
     topology: state.topology,
     machines: state.machineCount,

@@ -63,6 +63,20 @@ const activeFaultSchema = z.object({
   repair: z.optional(z.array(z.object({ on: z.array(z.string()), run: z.string() }))),
 });
 
+/**
+ * What a lab was created for. The purpose never changes, and decides which commands may replace the
+ * lab's VMs. The default is "course", because no command deletes such a lab without confirmation.
+ */
+export const purposeSchema = z._default(
+  z.enum(['course', 'incidents', 'lesson-smoke', 'incident-smoke', 'image-build']),
+  'course',
+);
+export type LabPurpose = z.infer<typeof purposeSchema>;
+
+/** Returns whether a lab runs incidents and exams instead of lessons. */
+export const runsIncidents = ({ purpose }: Pick<LabState, 'purpose'>): boolean =>
+  purpose === 'incidents' || purpose === 'incident-smoke';
+
 const labStateSchema = z.object({
   format: z.literal(STATE_FORMAT),
   name: z.string(),
@@ -97,8 +111,7 @@ const labStateSchema = z.object({
   box: z.string(),
   /** Loopback ports for SSH, by machine name. Empty if Vagrant chooses the ports. */
   ports: z.record(z.string(), z.int()),
-  /** Present if the lab is used for incidents and exams instead of lessons. */
-  isForIncidents: z.optional(z.literal(true)),
+  purpose: purposeSchema,
   /** Whether the machines have been created and set up completely. */
   complete: z.boolean(),
   /**
@@ -224,6 +237,7 @@ export function createLabState(name: string, overrides: Partial<LabState> = {}):
     qemuVersion: '',
     box: '',
     ports: {},
+    purpose: 'course',
     complete: false,
     activeFaults: [],
     pendingCheckpoint: null,

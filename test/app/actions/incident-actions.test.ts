@@ -9,7 +9,7 @@ type Checked = Awaited<ReturnType<typeof checkRepair>>;
 
 let memory: InMemoryLab;
 beforeEach(() => {
-  memory = createInMemoryLab({ isForIncidents: true });
+  memory = createInMemoryLab({ purpose: 'incidents' });
 });
 afterEach(() => memory.remove());
 

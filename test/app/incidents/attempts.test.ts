@@ -96,7 +96,7 @@ describe('starting an incident', () => {
 
   it('refuses a lab that is used for a course', () => {
     expect(getIncidentLabName('test')).toBe('test');
-    updateLab(memory.lab, { isForIncidents: undefined });
+    updateLab(memory.lab, { purpose: 'course' });
     expect(() => getIncidentLabName('test')).toThrow('is used for a course');
   });
 });

@@ -23,7 +23,7 @@ afterEach(() => {
 });
 
 const createLab = (state: Partial<LabState> = {}) =>
-  writeLab(createLabState('incident', { isForIncidents: true, ...state }));
+  writeLab(createLabState('incident', { purpose: 'incidents', ...state }));
 const run = (line: string) => halab.run('--lab', 'incident', ...line.split(' '));
 
 it.each(['learn', 'lessons', 'check', 'hint', 'solution', 'drill', 'reset', 'up --at 1'])(

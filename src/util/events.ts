@@ -3,6 +3,8 @@
  * plain text, JSON) display the events. Events carry no timestamp; the logger adds one.
  */
 export type WorkEvent =
+  | PlanEvent
+  | StageEvent
   | {
       readonly type: 'step-started';
       readonly step: string;
@@ -60,6 +62,24 @@ export type WorkEvent =
       /** The phases of the longest gap, or null if the nodes' logs do not show them. */
       readonly parts: OutageBreakdown | null;
     };
+
+/** Announces long work. `text` is a sentence that gives the total duration. */
+export interface PlanEvent {
+  readonly type: 'plan';
+  readonly text: string;
+  readonly stages: readonly { readonly title: string; readonly estimateSeconds: number }[];
+}
+
+/** A stage of the announced work has begun. */
+export interface StageEvent {
+  readonly type: 'stage-started';
+  /** The position among `count` stages, from 1. */
+  readonly number: number;
+  readonly count: number;
+  readonly title: string;
+  /** The estimate for this stage and all later ones. */
+  readonly remainingSeconds: number;
+}
 
 /**
  * A run of consecutive client samples with the same result. Times are in seconds from the start of

@@ -1,11 +1,12 @@
 import { ExitCode, HalabError } from './errors.ts';
 import type { Emit } from './events.ts';
+import { getHostSlowdown } from './host-speed.ts';
 
 export interface Step<Value> {
   /** The identifier that all events of this step share. */
   readonly step: string;
   readonly title: string;
-  /** The typical duration of the step. */
+  /** The typical duration of the step on an idle reference host. */
   readonly estimateSeconds?: number;
   /** Summarizes the step's result for the `step-done` event. */
   readonly outcome?: (value: Value) => string;
@@ -15,6 +16,9 @@ export interface Step<Value> {
    */
   readonly failure?: (value: Value) => string | null;
 }
+
+/** Converts a duration on an idle reference host into whole seconds on this host as it is now. */
+export const scaleEstimate = (seconds: number): number => Math.round(seconds * getHostSlowdown());
 
 /** Reports a step's progress. `fraction` is the completed share, from 0 to 1. */
 export type ReportProgress = (text: string, fraction?: number) => void;
@@ -34,7 +38,7 @@ export async function runStep<Value>(
     type: 'step-started',
     step,
     title,
-    ...(estimateSeconds === undefined ? {} : { estimateSeconds }),
+    ...(estimateSeconds === undefined ? {} : { estimateSeconds: scaleEstimate(estimateSeconds) }),
   });
   try {
     const value = await work((text, fraction) =>

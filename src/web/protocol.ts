@@ -7,6 +7,7 @@ import type { FormattedVerdict } from '../course/checks/verdict.ts';
 import type { Level } from '../course/load/incidents/levels.ts';
 import type { Flavour } from '../course/model/flavours.ts';
 import type { LessonStatus } from '../course/progress/progress.ts';
+import type { PlanEvent, StageEvent } from '../util/events.ts';
 
 // The API between the web UI's server and its page. This file contains only types, because the page
 // imports it too. All paths are relative to the secret base path (see auth.ts).
@@ -122,6 +123,9 @@ export interface ActionView {
   /** A heading for the action, such as `Running the drill "Power cut"`. */
   readonly title: string;
   readonly startedAt: string;
+  /** What a long action has announced, and the stage that it has reached. */
+  readonly plan?: PlanEvent;
+  readonly stage?: StageEvent;
   /** The steps started so far, oldest first. */
   readonly steps: readonly {
     /** The step's id. An action may run the same step twice. */

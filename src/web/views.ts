@@ -130,6 +130,10 @@ export function applyActionEvent(action: ActionView, event: WorkEvent): ActionVi
       : { ...action, steps: steps.with(index, { ...step, ...part }) };
   };
   switch (event.type) {
+    case 'plan':
+      return { ...action, plan: event };
+    case 'stage-started':
+      return { ...action, stage: event };
     case 'step-started': {
       const step = { step: event.step, title: event.title, text: '' };
       return { ...action, steps: [...steps, { ...step, state: 'running' }] };

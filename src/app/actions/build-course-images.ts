@@ -10,15 +10,18 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { runLocally } from '../../util/local-runner.ts';
 import { withLock } from '../../util/lock.ts';
+import { announcePlan } from '../../util/plan.ts';
 import { enforceImageBudget } from '../images/budget.ts';
 import { ensureImage } from '../images/build.ts';
 import { createImageContext } from '../images/context.ts';
 import { defaultFlavour, findBuildRoute } from '../images/identity.ts';
+import { listBuildStages } from '../images/stages.ts';
 import { markPendingClone } from '../images/start-from-image.ts';
 import { listAttemptImageTargets } from '../incidents/prepare.ts';
 import { configureLab, type LabSettings } from '../lifecycle/up.ts';
 import { loadLabCourse } from '../session/course-cache.ts';
 import { ensureHostReady } from '../session/preflight.ts';
+import { createPlan } from '../session/stages.ts';
 
 /** The temporary lab on which `halab image build` runs the VMs. */
 const BUILD_LAB = 'image-build';
@@ -82,7 +85,8 @@ async function buildOnLab(lessonNames: readonly string[], context: BuildContext)
   if (context.withIncidents) targets.push(...(await listAttemptImageTargets(lab, course)));
   const needsBox = targets.some((target) => findBuildRoute(lab, target).parent === null);
   await ensureHostReady(lab, { ...context, needsBox });
-  const imageContext = createImageContext(context);
+  const plan = createPlan(lab, listBuildStages(lab, targets));
+  const imageContext = createImageContext(announcePlan(plan, context));
   await markPendingClone(lab, null, imageContext);
   const built: { lesson: string; image: Image }[] = [];
   for (const target of targets) {

@@ -9,13 +9,14 @@ import { warnOnFailure } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';
 import { getHalabHome } from '../../util/paths.ts';
+import { describeTotal } from '../../util/plan.ts';
 import { selectLabToDiagnose } from '../diagnosis/doctor.ts';
 import { runAndRecordDrill } from '../drills/run-and-record.ts';
 import { previewReset, resetLesson } from '../lessons/reset-lesson.ts';
 import { summarizeCourses } from '../lessons/summarize-courses.ts';
 import { stopLab } from '../lifecycle/down.ts';
 import { openShell } from '../lifecycle/shell.ts';
-import { configureLab, planLab, startMachines } from '../lifecycle/up.ts';
+import { configureLab, planLab, planStart, startMachines } from '../lifecycle/up.ts';
 import { checkTask } from '../session/check.ts';
 import {
   type CourseState,
@@ -124,6 +125,7 @@ function createMachineActions(context: ActionContext) {
       };
     },
     listCourses: () => summarizeCourses(labName, printNotesToStderr),
+    estimateCreation: async (choice) => describeTotal(await planStart(planLab(labName, choice))),
     async createLab({ machines, course }) {
       configureLab(labName, { machines, course });
       context.courseState = await openCourseState(labName);

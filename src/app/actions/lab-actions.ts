@@ -84,6 +84,8 @@ export interface LabActions {
   getLabStatus(): Promise<LabStatus>;
   /** Lists the courses that a new lab can use, with the default course first. */
   listCourses(): Promise<readonly CourseChoice[]>;
+  /** Says how long a new lab takes to create, such as "about 5 minutes on this host". */
+  estimateCreation(choice: { readonly machines: number; readonly course: string }): Promise<string>;
   /** Writes the state file of a new lab without creating any machines. */
   createLab(choice: { readonly machines: number; readonly course: string }): Promise<void>;
   /**

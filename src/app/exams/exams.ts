@@ -2,14 +2,15 @@ import { randomInt } from 'node:crypto';
 import { type Exam, listCriteria } from '../../course/load/exams/exam.ts';
 import type { Incident } from '../../course/load/incidents/incident.ts';
 import { appendSuggestion } from '../../course/model/suggest.ts';
+import { releaseImages } from '../../lab/image/store.ts';
 import { readLab, readLabOrStub } from '../../lab/state/lab.ts';
 import { findClientMachine } from '../../lab/state/topology.ts';
-import { HalabError, usageError } from '../../util/errors.ts';
+import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { withLock } from '../../util/lock.ts';
-import { runStep } from '../../util/step.ts';
+import { announcePlan, type Plan } from '../../util/plan.ts';
 import { assertNoOpenExam, readAttemptFile, updateAttemptFile } from '../attempts/attempt-file.ts';
 import { loadCatalog, loadExamCatalog, planLabFor } from '../attempts/catalog.ts';
 import {
@@ -19,10 +20,12 @@ import {
   findCurrentPartIndex,
   getRemainingSeconds,
 } from '../attempts/exam-attempt.ts';
+import { listStartStages } from '../images/stages.ts';
 import { isClientRunning } from '../incidents/client.ts';
 import {
   describeExamStart,
   ensureIncidentLab,
+  PLANTING_SECONDS,
   PlantingError,
   type PrepareOptions,
   prepareIncident,
@@ -33,7 +36,9 @@ import { restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
 import { examCommand } from '../session/incident-lab.ts';
 import { openSession, openSessionWithoutRecovery } from '../session/open.ts';
 import type { Session } from '../session/session.ts';
-import { gradeCluster, gradeIncident } from './grade.ts';
+import { createPlan, describeRestoreStage } from '../session/stages.ts';
+import { gradeCluster, gradeIncident, listGradingStages } from './grade.ts';
+import { buildAndReserveImages, listExamTargets } from './images.ts';
 
 // What a learner does with an exam: start it, submit each part, or give up. Each step is recorded
 // before the next one begins, so a repeated submission continues where a killed one stopped.
@@ -76,7 +81,8 @@ export async function chooseExam(
 }
 
 /**
- * Prepares the VMs for an exam, and starts its clock. Any incident in the lab is discarded.
+ * Builds the lab images of all parts of an exam, prepares the VMs, and then starts the clock.
+ * Any incident in the lab is discarded.
  * @throws HalabError if the lab is busy or has an open exam, or the VMs cannot be prepared.
  */
 export const startExam = (
@@ -88,11 +94,20 @@ export const startExam = (
     const { emit, signal } = options;
     assertNoOpenExam(labName, emit);
     updateAttemptFile(ensureIncidentLab(labName), emit, (file) => ({ ...file, attempt: null }));
-    const { lab } = await resetToExam(labName, exam, options);
-    // A submission needs this space, and the learner must not have to free it against the clock.
-    assertDiskSpaceForCheckpoint(lab);
-    throwIfAborted(signal);
-    return saveExam(labName, createExamAttempt(exam, seed, new Date().toISOString()), emit);
+    const planned = planLabFor(readLab(labName), exam.course);
+    const targets = await listExamTargets(planned, exam);
+    const announced = announcePlan(createPlan(planned, listStartStages(planned, targets)), options);
+    try {
+      await buildAndReserveImages(planned, targets, announced);
+      const { lab } = await resetToExam(labName, exam, announced);
+      // A submission needs this space, and the learner must not have to free it against the clock.
+      assertDiskSpaceForCheckpoint(lab);
+      throwIfAborted(signal);
+      return saveExam(labName, createExamAttempt(exam, seed, new Date().toISOString()), emit);
+    } catch (error) {
+      releaseImages(planned);
+      throw error;
+    }
   });
 
 /** Puts the VMs into the state in which an exam begins. The caller must hold the lab's lock. */
@@ -107,6 +122,7 @@ export function resetToExam(
 
 function saveExam(labName: string, exam: ExamAttempt, emit: Emit): ExamAttempt {
   updateAttemptFile(readLab(labName), emit, (file) => ({ ...file, exam }));
+  if (exam.endedAt !== null) releaseImages(readLab(labName));
   return exam;
 }
 
@@ -171,6 +187,7 @@ export async function submitPart(
     const updatePart = (change: Partial<ExamPart>): void => {
       attempt = saveExam(labName, changeCurrentPart(attempt, change), emit);
     };
+    let announced = options;
     const submitted = getCurrentPart(attempt);
     if (submitted?.startedAt != null) {
       if (submitted !== attempt.parts[partNumber - 1])
@@ -181,16 +198,34 @@ export async function submitPart(
       const content = await loadPartContent(labName, attempt, submitted);
       const session = await saveOrRestoreWork(labName, submitted, emit);
       updatePart({ stoppedAt: submitted.stoppedAt ?? submittedAt });
-      updatePart({ results: await gradePart(session, content, options) });
+      announced = announcePlan(planSubmission(session, attempt, content), options);
+      updatePart({ results: await gradePart(session, content, announced) });
     }
     const next = getCurrentPart(attempt);
     if (next === undefined || getRemainingSeconds(attempt) <= 0)
       return saveExam(labName, { ...attempt, endedAt: new Date().toISOString() }, emit);
     const content = await loadPartContent(labName, attempt, next);
-    if ('ticket' in content) await prepareExamIncident(labName, content, options);
+    if ('ticket' in content) await prepareExamIncident(labName, content, announced);
     updatePart({ startedAt: new Date().toISOString() });
     return attempt;
+  }).catch((error: unknown) => {
+    if (!(error instanceof HalabError) || error.exitCode !== ExitCode.interrupted) throw error;
+    throw new HalabError('The submission was interrupted. Your work and your points are safe.', {
+      next: `Continue the exam: ${examCommand(labName, 'submit')}`,
+      exitCode: ExitCode.interrupted,
+      cause: error,
+    });
   });
+}
+
+/** Describes the grading of the current part, and the preparation of the next part if one follows. */
+function planSubmission({ lab }: Session, attempt: ExamAttempt, content: Exam | Incident): Plan {
+  const stages = listGradingStages(lab, content);
+  if (getCurrentPart(attempt) !== attempt.parts.at(-1) && getRemainingSeconds(attempt) > 0) {
+    const { seconds, stepIds } = describeRestoreStage();
+    stages.push({ title: 'Prepare the next part', seconds: seconds + PLANTING_SECONDS, stepIds });
+  }
+  return createPlan(lab, stages);
 }
 
 const getCurrentPart = (attempt: ExamAttempt): ExamPart | undefined =>
@@ -203,21 +238,20 @@ function changeCurrentPart(attempt: ExamAttempt, change: Partial<ExamPart>): Exa
 }
 
 /**
- * Grades a part in one step, because a list of steps would reveal results. If a criterion could
- * not be checked, the host may have been busy, so the part is graded a second time.
+ * Grades a part. If a criterion could not be checked, the host may have been busy, so the part is
+ * graded a second time.
  */
-function gradePart(session: Session, content: Exam | Incident, { emit, signal }: PrepareOptions) {
+async function gradePart(session: Session, content: Exam | Incident, options: PrepareOptions) {
   const grade = () =>
     'ticket' in content
-      ? gradeIncident(session, content, signal)
-      : gradeCluster(session, listCriteria(content), signal);
-  const step = { step: 'grade', title: 'Grading your work', estimateSeconds: 240 };
-  return runStep(emit, step, async () => {
-    const results = await grade();
-    if (Object.values(results).every(({ status }) => status !== 'unknown')) return results;
-    await restoreCheckpoint(session, SUBMITTED_CHECKPOINT, () => {});
-    return grade();
-  });
+      ? gradeIncident(session, content, options)
+      : gradeCluster(session, listCriteria(content), options);
+  const results = await grade();
+  if (Object.values(results).every(({ status }) => status !== 'unknown')) return results;
+  const text = 'halab could not read everything from the VMs, so it repeats the grading once.';
+  options.emit({ type: 'note', code: 'grading-repeated', text });
+  await restoreCheckpoint(session, SUBMITTED_CHECKPOINT, () => {});
+  return grade();
 }
 
 /**

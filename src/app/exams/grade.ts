@@ -1,18 +1,24 @@
 import { isExpensiveCheck } from '../../course/checks/index.ts';
+import { getNodeNames } from '../../course/checks/machines.ts';
 import { type FormattedVerdict, findWorst, isPassed } from '../../course/checks/verdict.ts';
-import type { Criterion } from '../../course/load/exams/exam.ts';
+import type { Criterion, Exam } from '../../course/load/exams/exam.ts';
 import type { Incident } from '../../course/load/incidents/incident.ts';
 import { waitUntilOff } from '../../lab/lifecycle/tear-down.ts';
+import type { Lab } from '../../lab/state/lab.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
+import { runStep } from '../../util/step.ts';
 import { waitFor } from '../../util/wait.ts';
 import type { CriterionResult } from '../attempts/exam-attempt.ts';
+import type { GradingOptions } from '../incidents/failover-tests.ts';
 import { inspectRepair, runTestsOrExplain } from '../incidents/grade.ts';
 import type { Grade } from '../incidents/requirements.ts';
 import { evaluateChecks, powerOff, waitWhileBusy } from '../incidents/steps.ts';
 import type { Session } from '../session/session.ts';
+import type { LabStage } from '../session/stages.ts';
 
-// Grades the parts of an exam. The grading disturbs the cluster, and does not put it back.
+// Grades the parts of an exam. The grading disturbs the cluster, and does not put it back. It
+// reports the same steps whatever the results are, because those stay hidden until the exam ends.
 
 /** The results of a part, by criterion id. */
 type Results = Record<string, CriterionResult>;
@@ -24,6 +30,23 @@ const SHUTDOWN_TIMEOUT_MS = 120_000;
 /** How long a node may take to boot. The learner may have made it unbootable. */
 const BOOT_TIMEOUT_MS = 300_000;
 
+/** Lists the stages of `gradeCluster` or `gradeIncident`, with the durations for correct work. */
+export const listGradingStages = ({ machines }: Lab, content: Exam | Incident): LabStage[] =>
+  'ticket' in content
+    ? [
+        { title: 'Inspect the cluster', seconds: 25, stepIds: ['grade-repair'] },
+        { title: 'Grade the failover', seconds: 120, stepIds: ['grade-failover'] },
+      ]
+    : [
+        { title: 'Reboot the nodes', seconds: 60, stepIds: ['grade-reboot'] },
+        { title: 'Grade the cluster', seconds: 70, stepIds: ['grade-criteria'] },
+        ...getNodeNames(machines).map((node) => ({
+          title: `Grade a power cut of ${node}`,
+          seconds: 75,
+          stepIds: ['grade-crash'],
+        })),
+      ];
+
 /**
  * Grades the cluster that the learner has built. Reboots all nodes and evaluates every criterion.
  * Then cuts the power to each node whose crash a criterion must survive, and evaluates it again.
@@ -32,27 +55,35 @@ const BOOT_TIMEOUT_MS = 300_000;
 export async function gradeCluster(
   session: Session,
   criteria: readonly Criterion[],
-  signal: AbortSignal | undefined,
+  { emit, signal }: GradingOptions,
 ): Promise<Results> {
-  const nodes = session.lab.machines.filter(({ role }) => role === 'node').map(({ name }) => name);
-  await shutDown(session, nodes, signal);
-  await boot(session, nodes, signal);
+  const nodes = getNodeNames(session.lab.machines);
+  await runStep(emit, { step: 'grade-reboot', title: 'Rebooting the nodes' }, async () => {
+    await shutDown(session, nodes, signal);
+    await boot(session, nodes, signal);
+  });
   const afterReboot = 'After the reboot';
-  const results = await evaluateCriteria(session, criteria, afterReboot, signal);
+  const results = await runStep(
+    emit,
+    { step: 'grade-criteria', title: 'Reading the state of the cluster' },
+    () => evaluateCriteria(session, criteria, afterReboot, signal),
+  );
   const listPassing = (): Criterion[] =>
     criteria.filter(({ id }) => results[id]?.status === 'passed');
   const healthy = listPassing();
-  for (const { id, checks } of healthy) {
-    if (!checks.some(isExpensiveCheck)) continue;
-    const { verdicts } = await evaluateChecks(session, checks, signal);
-    results[id] = summarizeVerdicts(verdicts, afterReboot);
-  }
+  await runStep(emit, { step: 'grade-slow', title: 'Running the slower checks' }, async () => {
+    for (const { id, checks } of healthy) {
+      if (!checks.some(isExpensiveCheck)) continue;
+      const { verdicts } = await evaluateChecks(session, checks, signal);
+      results[id] = summarizeVerdicts(verdicts, afterReboot);
+    }
+  });
   let hasCrashed = false;
-  for (const node of nodes) {
+  const gradeCrash = async (node: string): Promise<void> => {
     const tested = listPassing().filter(({ survivesCrash }) =>
       Array.isArray(survivesCrash) ? survivesCrash.includes(node) : survivesCrash,
     );
-    if (tested.length === 0) continue;
+    if (tested.length === 0) return;
     if (hasCrashed) {
       // The previous node must rejoin first. If it does not, this crash shows the consequence.
       await boot(session, nodes, signal);
@@ -62,6 +93,10 @@ export async function gradeCluster(
     hasCrashed = true;
     const afterCrash = `After ${node} lost power`;
     Object.assign(results, await evaluateCriteria(session, tested, afterCrash, signal));
+  };
+  for (const node of nodes) {
+    const step = { step: 'grade-crash', title: `Grading a power cut of ${node}` };
+    await runStep(emit, step, () => gradeCrash(node));
   }
   return results;
 }
@@ -126,13 +161,22 @@ function summarizeVerdicts(
 export async function gradeIncident(
   session: Session,
   incident: Incident,
-  signal: AbortSignal | undefined,
+  { emit, signal }: GradingOptions,
 ): Promise<Results> {
-  // The steps of the grading would show the learner which of them failed.
+  // The steps of an incident's own grading would show the learner which of them failed.
   const options = { emit: () => {}, signal };
-  const repair = toResult(await inspectRepair(session, incident, options));
-  if (repair.status !== 'passed') return { repair };
-  return { repair, failover: toResult(await runTestsOrExplain(session, incident, options)) };
+  const inspection = { step: 'grade-repair', title: 'Inspecting the cluster' };
+  const repair = toResult(
+    await runStep(emit, inspection, () => inspectRepair(session, incident, options)),
+  );
+  return runStep<Results>(
+    emit,
+    { step: 'grade-failover', title: 'Grading the failover' },
+    async () => {
+      if (repair.status !== 'passed') return { repair };
+      return { repair, failover: toResult(await runTestsOrExplain(session, incident, options)) };
+    },
+  );
 }
 
 const toResult = (grade: Grade): CriterionResult =>

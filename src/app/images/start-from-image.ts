@@ -40,7 +40,7 @@ export async function startFromImage(
   const lab = await markPendingClone(current, lesson, context);
   let image = findImage(lab, target);
   if (image?.manifest.hardware == null) {
-    const text = `This host has no lab image for ${lesson === null ? 'new VMs' : `"${lesson.title}"`} yet. halab builds one now, which takes several minutes. Later labs start from it in seconds.`;
+    const text = `This host has no lab image for ${lesson === null ? 'new VMs' : `"${lesson.title}"`} yet. halab builds one now. Later labs start from it in seconds.`;
     emit({ type: 'note', code: 'image-missing', text });
     image = await ensureImage(labName, target, context);
     enforceImageBudget([image], emit);

@@ -7,12 +7,14 @@ import {
   type IncidentFilter,
   pickIncident,
 } from '../../course/progress/select-incident.ts';
+import { releaseImages } from '../../lab/image/store.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import { readLabOrStub } from '../../lab/state/lab.ts';
 import { defaultCourse } from '../../lab/state/layout.ts';
 import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';
+import { announcePlan } from '../../util/plan.ts';
 import {
   type Attempt,
   assertNoOpenExam,
@@ -25,8 +27,13 @@ import { openSession } from '../session/open.ts';
 import { defaultSessionDeps } from '../session/session.ts';
 import { type ClientReport, readClientReport } from './client.ts';
 import type { GradingOptions } from './failover-tests.ts';
-import { inspectRepair, testRepair } from './grade.ts';
-import { ensureIncidentLab, type PrepareOptions, prepareIncident } from './prepare.ts';
+import { inspectRepair, planRepairTests, testRepair } from './grade.ts';
+import {
+  ensureIncidentLab,
+  type PrepareOptions,
+  planIncident,
+  prepareIncident,
+} from './prepare.ts';
 import type { Grade } from './requirements.ts';
 
 // What a learner does with an incident: start it, read hints, have the repair checked, or give up.
@@ -93,7 +100,10 @@ export const startIncident = (
     const { emit } = options;
     assertNoOpenExam(labName, emit);
     updateAttemptFile(ensureIncidentLab(labName), emit, (file) => ({ ...file, attempt: null }));
-    const { lab } = await prepareIncident(labName, incident, options);
+    // A killed start of an exam leaves its images reserved.
+    releaseImages(readLabOrStub(labName));
+    const plan = await planIncident(labName, incident);
+    const { lab } = await prepareIncident(labName, incident, announcePlan(plan, options));
     const attempt: Attempt = {
       course: incident.course,
       incident: incident.id,
@@ -168,7 +178,7 @@ export async function revealHint(labName: string, emit: Emit): Promise<IncidentA
 
 /** Describes the failover tests without revealing which of them the incident needs. */
 export const FAILOVER_TEST_WARNING =
-  'halab now tests the repair. It moves the service to another node twice, and it may cut the power to a node. This takes a few minutes. If a test fails, halab restores the VMs to how you left them.';
+  'halab now tests the repair. It moves the service to another node twice, and it may cut the power to a node. If a test fails, halab restores the VMs to how you left them.';
 
 export interface CheckOptions extends GradingOptions {
   /** Called before the cluster is disturbed. If it throws, the check ends without a result. */
@@ -217,7 +227,8 @@ async function gradeAttempt(
       endedAt: at,
     });
     await options.confirmTests();
-    grade = await testRepair(session, incident, options);
+    const plan = planRepairTests(lab, incident);
+    grade = await testRepair(session, incident, announcePlan(plan, options));
     if (grade.status === 'passed')
       return { ...endAttempt(current, { outcome: 'solved', at }, report, emit), grade };
   }

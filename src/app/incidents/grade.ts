@@ -1,10 +1,12 @@
 import type { Incident } from '../../course/load/incidents/incident.ts';
-import { readLab, updateLab } from '../../lab/state/lab.ts';
+import { type Lab, readLab, updateLab } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
+import type { Plan } from '../../util/plan.ts';
 import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
 import { runStep } from '../../util/step.ts';
 import { deleteCheckpoints, restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
 import type { Session } from '../session/session.ts';
+import { createPlan } from '../session/stages.ts';
 import { type GradingOptions, runFailoverTests } from './failover-tests.ts';
 import { type Grade, gradeVerdicts, listRequirements } from './requirements.ts';
 import { evaluateChecks } from './steps.ts';
@@ -24,13 +26,27 @@ export function inspectRepair(
   const requirements = listRequirements(incident);
   const checks = requirements.map(({ check }) => check);
   const failure = ({ status }: Grade) => (status === 'passed' ? null : 'not passed');
-  return runStep(emit, { step: 'inspect', title: 'Inspecting the cluster', failure }, async () => {
+  const step = { step: 'inspect', title: 'Inspecting the cluster', estimateSeconds: 25, failure };
+  return runStep(emit, step, async () => {
     const { passed, verdicts } = await evaluateChecks(session, checks, signal);
     const grade = gradeVerdicts(requirements, verdicts);
     if (passed || grade.status !== 'passed') return grade;
     return { status: 'unknown', stage: 'service', message: 'The cluster is still changing.' };
   });
 }
+
+/** Describes the work of `testRepair`. */
+export const planRepairTests = (lab: Lab, { crash }: Incident): Plan =>
+  createPlan(lab, [
+    { title: 'Save your work', seconds: 10, stepIds: ['checkpoint'], runsOnHost: true },
+    ...crash.map((node) => ({
+      title: `Cut the power to ${node}`,
+      seconds: 120,
+      stepIds: ['crash'],
+    })),
+    { title: 'Move the service', seconds: 40, stepIds: ['switchover'] },
+    { title: 'Move the service again', seconds: 40, stepIds: ['switchover'] },
+  ]);
 
 /**
  * Grades a repair by crashes and switchovers. Unless the repair passes, the VMs are then restored

@@ -11,6 +11,7 @@ import { getDefaultProvider, providers } from '../../lab/providers/index.ts';
 import { type Lab, labExists, readLab, updateLab } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
+import type { Plan } from '../../util/plan.ts';
 import { runStep } from '../../util/step.ts';
 import { loadCatalog, loadCourseFor, loadExamCatalog, planLabFor } from '../attempts/catalog.ts';
 import { createImageContext, type ImageContext } from '../images/context.ts';
@@ -20,6 +21,7 @@ import {
   findImage,
   type LessonImageTarget,
 } from '../images/identity.ts';
+import { listStartStages } from '../images/stages.ts';
 import { startFromImage } from '../images/start-from-image.ts';
 import { configureLab } from '../lifecycle/up.ts';
 import { getLessonCheckpointName, readCheckpointFile } from '../session/checkpoint-file.ts';
@@ -28,6 +30,7 @@ import { assertNotCourseLab } from '../session/incident-lab.ts';
 import { ensureHostReady } from '../session/preflight.ts';
 import { clearAllFailures, clearFailures, isTimeout } from '../session/resource-failures.ts';
 import { createSession, type Session } from '../session/session.ts';
+import { createPlan } from '../session/stages.ts';
 import { buildClientSetup } from './client.ts';
 import { ensureServiceOn } from './failover-tests.ts';
 import { listHealthChecks } from './requirements.ts';
@@ -63,6 +66,19 @@ export function ensureIncidentLab(
   return configureLab(labName, { provider, purpose });
 }
 
+/** The same for all incidents, because a duration could reveal the cause. */
+export const PLANTING_SECONDS = 75;
+
+/** Describes the work of `prepareIncident`. */
+export async function planIncident(labName: string, incident: Incident): Promise<Plan> {
+  const lab = planLabFor(readLab(labName), incident.course);
+  const course = await loadCourseFor(lab, incident.course);
+  return createPlan(lab, [
+    ...listStartStages(lab, [buildImageTarget(course, describeStart(lab, incident))]),
+    { title: 'Prepare the incident', seconds: PLANTING_SECONDS, stepIds: ['plant'] },
+  ]);
+}
+
 /**
  * Replaces a lab's VMs with an incident's cluster, plants the cause and waits for the symptom. The
  * caller must hold the lab's lock.
@@ -78,7 +94,11 @@ export async function prepareIncident(
   const start = describeStart(planLabFor(readLab(labName), incident.course), incident);
   const session = await resetCluster(labName, incident.course, start, options);
   try {
-    const step = { step: 'plant', title: 'Preparing the incident', estimateSeconds: 45 };
+    const step = {
+      step: 'plant',
+      title: 'Preparing the incident',
+      estimateSeconds: PLANTING_SECONDS,
+    };
     await runStep(emit, step, () => plantCause(session, incident, signal));
   } catch (error) {
     if (!(error instanceof HalabError) || error.exitCode === ExitCode.interrupted) throw error;
@@ -119,7 +139,7 @@ type StartingPoint = Pick<Lesson, 'id' | 'title' | 'requires' | 'start' | 'entry
 const resolveSetup = (lab: Lab, setup: Exam['setup']) =>
   setup.map(({ on, run }) => ({ on: resolveMachineNames(on, lab.machines), run }));
 
-function describeStart(lab: Lab, { cluster }: Incident): StartingPoint {
+export function describeStart(lab: Lab, { cluster }: Incident): StartingPoint {
   const setup = resolveSetup(lab, cluster.setup);
   return {
     id: `${INCIDENTS_DIR}-${cluster.id}`,
@@ -162,7 +182,7 @@ export async function listAttemptImageTargets(
  * Describes a starting point as one more lesson at the end of its course. The start of that lesson
  * is then built, saved and shared like any other lab image.
  */
-function buildImageTarget(course: Course, startingPoint: StartingPoint): LessonImageTarget {
+export function buildImageTarget(course: Course, startingPoint: StartingPoint): LessonImageTarget {
   const lesson: Lesson = {
     ...startingPoint,
     minutes: 0,

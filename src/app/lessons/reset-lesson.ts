@@ -7,8 +7,10 @@ import { updateLab } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
 import { runLocally } from '../../util/local-runner.ts';
 import { withLock } from '../../util/lock.ts';
+import { announcePlan, describeTotal, type Plan } from '../../util/plan.ts';
 import { createImageContext } from '../images/context.ts';
 import { defaultFlavour, hasImage } from '../images/identity.ts';
+import { listStartStages } from '../images/stages.ts';
 import { createImageSource } from '../images/start-from-image.ts';
 import { bringUpMachines } from '../lifecycle/up.ts';
 import { getLessonCheckpointName } from '../session/checkpoint-file.ts';
@@ -16,6 +18,12 @@ import { openSession } from '../session/open.ts';
 import { resetToLessonStart } from '../session/reset.ts';
 import { findResetRoute, type ResetRoute, shouldCloneImage } from '../session/reset-route.ts';
 import type { Session } from '../session/session.ts';
+import {
+  createPlan,
+  describeRestoreStage,
+  listCreationStages,
+  listReplayStages,
+} from '../session/stages.ts';
 
 /** Preview of a lesson reset, which the learner confirms before anything changes. */
 export interface ResetPlan {
@@ -34,17 +42,18 @@ export async function resetLesson(
   lesson: Lesson,
   options: { emit: Emit; signal: AbortSignal; flavour: Flavour; forget: boolean },
 ): Promise<void> {
-  const { emit, signal, flavour, forget } = options;
+  const { signal, flavour, forget } = options;
   const labName = session.lab.state.name;
-  const imageContext = createImageContext({ emit, signal });
-  const rebuild = async (): Promise<Session> => {
-    // A clone may have no box. Build it while the lab still works, because that can fail offline.
-    await ensureBox(session.lab, imageContext);
-    await removeMachines(session.lab, runLocally);
-    await bringUpMachines(updateLab(session.lab, { pendingClone: undefined }), { emit, signal });
-    return openSession(labName, emit, { isLocked: true });
-  };
   await withLock(labName, `resetting the VMs to the start of "${lesson.title}"`, async () => {
+    const { emit } = announcePlan((await planReset(session, lesson, flavour)).plan, options);
+    const imageContext = createImageContext({ emit, signal });
+    const rebuild = async (): Promise<Session> => {
+      // A clone may have no box. Build it while the lab still works, because that can fail offline.
+      await ensureBox(session.lab, imageContext);
+      await removeMachines(session.lab, runLocally);
+      await bringUpMachines(updateLab(session.lab, { pendingClone: undefined }), { emit, signal });
+      return openSession(labName, emit, { isLocked: true });
+    };
     const images = createImageSource(session, flavour, imageContext);
     const resetOptions = { emit, signal, flavour, rebuild, images };
     const restored = await resetToLessonStart(session, lesson, resetOptions);
@@ -63,6 +72,18 @@ export async function previewReset(
   lesson: Lesson,
   flavour = defaultFlavour,
 ): Promise<ResetPlan> {
+  const { summary, plan } = await planReset(session, lesson, flavour);
+  return {
+    summary: `${summary} This takes ${describeTotal(plan)}.`,
+    laterLessons: getStartedDependents(session.course, session.progress(), lesson),
+  };
+}
+
+async function planReset(
+  session: Session,
+  lesson: Lesson,
+  flavour: Flavour,
+): Promise<{ summary: string; plan: Plan }> {
   const { lab, course, provider } = session;
   const checkpoints = await session.checkpoints();
   const route = findResetRoute(
@@ -73,16 +94,19 @@ export async function previewReset(
   const isImageBuilt = hasImage(lab, { course, lesson, flavour });
   const isCloned =
     provider.images !== null && shouldCloneImage(lesson, route, checkpoints, isImageBuilt);
-  return {
-    summary: isCloned
-      ? formatCloneSummary(
-          lesson,
-          isImageBuilt,
-          checkpoints.map(({ name }) => name),
-        )
-      : formatResetSummary(lesson, route),
-    laterLessons: getStartedDependents(course, session.progress(), lesson),
-  };
+  if (isCloned)
+    return {
+      summary: formatCloneSummary(
+        lesson,
+        isImageBuilt,
+        checkpoints.map(({ name }) => name),
+      ),
+      plan: createPlan(lab, listStartStages(lab, [{ course, lesson, flavour }])),
+    };
+  const stages = route.checkpoint === null ? listCreationStages(lab) : [describeRestoreStage()];
+  if (route.checkpoint !== getLessonCheckpointName(lesson.id))
+    stages.push(...listReplayStages(route.lessonsToSolve, lesson, flavour));
+  return { summary: formatResetSummary(lesson, route), plan: createPlan(lab, stages) };
 }
 
 function formatCloneSummary(
@@ -92,9 +116,7 @@ function formatCloneSummary(
 ): string {
   return [
     `All VMs will be replaced with clones of the lab image for the lesson "${lesson.title}".`,
-    isImageBuilt
-      ? 'This takes about half a minute.'
-      : 'halab first builds that image by solving the earlier lessons, which takes several minutes.',
+    ...(isImageBuilt ? [] : ['halab first builds that image by solving the earlier lessons.']),
     ...(checkpoints.length === 0
       ? []
       : [`These checkpoints will be deleted: ${checkpoints.join(', ')}.`]),
@@ -103,8 +125,7 @@ function formatCloneSummary(
 
 function formatResetSummary(lesson: Lesson, { checkpoint, lessonsToSolve }: ResetRoute): string {
   if (checkpoint === getLessonCheckpointName(lesson.id))
-    return `All VMs will be restored to their state at the start of the lesson "${lesson.title}". This takes about ten seconds.`;
-  const minutes = lessonsToSolve.length * 3 + (checkpoint === null ? 3 : 1);
+    return `All VMs will be restored to their state at the start of the lesson "${lesson.title}".`;
   const firstStepSentence =
     checkpoint === null
       ? 'There is no checkpoint for this lesson or an earlier one, so all VMs will be recreated.'
@@ -114,5 +135,5 @@ function formatResetSummary(lesson: Lesson, { checkpoint, lessonsToSolve }: Rese
     lessonTitles === ''
       ? ''
       : ` Then halab will solve these earlier lessons for you: ${lessonTitles}.`;
-  return `${firstStepSentence}${solutionsSentence} With software emulation, the reset takes about ${minutes} minutes.`;
+  return `${firstStepSentence}${solutionsSentence}`;
 }

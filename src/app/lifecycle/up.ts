@@ -4,7 +4,7 @@ import { createCourseStubLab, readCourseTopology } from '../../course/load/cours
 import { getCourseDir } from '../../course/model/courses.ts';
 import type { Lesson } from '../../course/model/lesson.ts';
 import { assertLessonFitsLab, getLesson } from '../../course/progress/pick.ts';
-import { resetLessonProgress } from '../../course/progress/progress.ts';
+import { getPrerequisites, resetLessonProgress } from '../../course/progress/progress.ts';
 import { assertBoxHasAddons, type Box } from '../../lab/box/box.ts';
 import { importBox, resolveBoxSource } from '../../lab/box/transfer.ts';
 import { isClone } from '../../lab/image/link.ts';
@@ -33,8 +33,10 @@ import { HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { withLock } from '../../util/lock.ts';
+import { announcePlan, type Plan } from '../../util/plan.ts';
 import { createImageContext } from '../images/context.ts';
 import { defaultFlavour, findBuildRoute, hasImage, type ImageTarget } from '../images/identity.ts';
+import { listStartStages } from '../images/stages.ts';
 import { startFromImage } from '../images/start-from-image.ts';
 import { loadLabCourse } from '../session/course-cache.ts';
 import { type CourseState, loadCourseState } from '../session/course-state.ts';
@@ -42,6 +44,7 @@ import { assertCourseLab, isMeantForIncidents } from '../session/incident-lab.ts
 import { ensureHostReady } from '../session/preflight.ts';
 import { resetToLessonStart } from '../session/reset.ts';
 import { createSession, type Session } from '../session/session.ts';
+import { createPlan, listCreationStages, listReplayStages } from '../session/stages.ts';
 import { describeMissingIncident } from '../session/startup.ts';
 
 /** Requested settings of a lab. An omitted setting keeps the lab's current or default value. */
@@ -139,17 +142,31 @@ async function findImageTarget(lab: Lab, at: string | undefined): Promise<ImageT
   return isRequested || hasImage(lab, target) ? target : null;
 }
 
+/** Describes the work of `startMachines`. The plan is empty if the VMs only have to boot. */
+export async function planStart(lab: Lab, at?: string): Promise<Plan> {
+  const target = await findImageTarget(lab, at);
+  if (target !== null) return createPlan(lab, listStartStages(lab, [target]));
+  const stages = lab.state.complete ? [] : listCreationStages(lab);
+  if (at !== undefined) {
+    const course = await loadLabCourse(lab);
+    const lesson = getLesson(course, at);
+    stages.push(...listReplayStages(getPrerequisites(course, lesson), lesson, defaultFlavour));
+  }
+  return createPlan(lab, stages);
+}
+
 /**
  * Creates or starts the VMs of a configured lab. The caller must hold the lab's lock.
  * @param at The lesson at whose start to create a new lab. Its prerequisites are marked as skipped.
  */
 export async function startMachines(
   lab: Lab,
-  context: OperationContext,
+  options: OperationContext,
   at?: string,
 ): Promise<Lab> {
   assertNoIncidentMissing(lab.state.name);
   const target = await findImageTarget(lab, at);
+  const context = announcePlan(await planStart(lab, at), options);
   // Select the lesson first, so that `halab reset` leads there too if this is interrupted.
   if (at !== undefined) {
     const courseState = await loadCourseState(lab, context.emit);
@@ -164,8 +181,8 @@ export async function startMachines(
   // The provider has no images, so solve the earlier lessons on these VMs.
   const session = await createSession(started, context.emit);
   const lesson = getLesson(session.course, at);
-  const options = { ...context, flavour: defaultFlavour, rebuild: async () => session };
-  await resetToLessonStart(session, lesson, options);
+  const resetOptions = { ...context, flavour: defaultFlavour, rebuild: async () => session };
+  await resetToLessonStart(session, lesson, resetOptions);
   return started;
 }
 

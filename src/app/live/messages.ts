@@ -321,7 +321,7 @@ export const messages = {
     confirmDiscardDetail: 'The new incident replaces the machines, with all your changes on them.',
     confirmDiscardButton: 'Discard and start',
     preparing:
-      'The ticket appears when the cluster is ready. The first incident on a cluster takes several minutes, because halab builds that cluster.',
+      'The ticket appears when the cluster is ready. The first incident on a cluster takes longer, because halab builds that cluster.',
     elapsed: 'Open for',
     someOff: 'At least one machine is off.',
     confirmTests: 'Run the failover tests?',

@@ -23,6 +23,7 @@ import { findResetRoute, shouldCloneImage } from './reset-route.ts';
 import { clearAllFailures, clearFailures, isTimeout } from './resource-failures.ts';
 import type { Session } from './session.ts';
 import { runSolution, runSteps } from './solve.ts';
+import { estimateSolveSeconds } from './stages.ts';
 
 /**
  * Returns a hash of everything that determines the VMs' state when a lesson begins. The inputs are
@@ -115,7 +116,7 @@ export async function resetToLessonStart(
   else await restoreCheckpoint(session, route.checkpoint, emit);
   if (route.checkpoint === getLessonCheckpointName(lesson.id)) return currentSession;
   await solveLessons(currentSession, route.lessonsToSolve, options);
-  throwIfAborted(signal, () => createInterruptedError(session.lab.state.name));
+  throwIfAborted(signal, () => createInterruptedError(session));
   await runLessonStart(currentSession, lesson, emit);
   await assertEntryChecksPass(currentSession, lesson, signal);
   if (options.saveCheckpoint !== false)
@@ -136,7 +137,6 @@ export async function assertEntryChecksPass(
   lesson: Lesson,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const labName = session.lab.state.name;
   const { verdicts } = await clearFailures(session, {
     async poll() {
       const entry = await evaluateEntryChecks(session, lesson, { waitUntilDeadline: true, signal });
@@ -146,10 +146,10 @@ export async function assertEntryChecksPass(
   });
   const failed = verdicts.find((verdict) => !isPassed(verdict));
   if (failed === undefined) return;
-  throwIfAborted(signal, () => createInterruptedError(labName));
+  throwIfAborted(signal, () => createInterruptedError(session));
   throw new HalabError(`The VMs could not be reset to the start of "${lesson.title}".`, {
     reason: failed.evidence,
-    next: `Try again with "${halabCommand(labName, 'reset')}", or recreate the lab: ${formatRecreateCommands(session.lab.state)}`,
+    next: `${formatRetryAdvice(session)}\nIf that fails too, recreate the lab: ${formatRecreateCommands(session.lab.state)}`,
   });
 }
 
@@ -246,7 +246,7 @@ export async function solveLessons(
   options: Pick<ResetOptions, 'emit' | 'flavour' | 'signal'>,
 ): Promise<void> {
   for (const lesson of lessons) {
-    throwIfAborted(options.signal, () => createInterruptedError(session.lab.state.name));
+    throwIfAborted(options.signal, () => createInterruptedError(session));
     await runLessonStart(session, lesson, options.emit);
     await solveLesson(session, lesson, options);
   }
@@ -264,8 +264,12 @@ export async function solveLesson(
   { emit, flavour, signal }: Pick<ResetOptions, 'emit' | 'flavour' | 'signal'>,
 ): Promise<void> {
   for (const task of lesson.tasks.filter(({ exercise }) => !exercise)) {
-    throwIfAborted(signal, () => createInterruptedError(session.lab.state.name));
-    const step = { step: `solve-${lesson.id}-${task.id}`, title: `Solving "${task.title}"` };
+    throwIfAborted(signal, () => createInterruptedError(session));
+    const step = {
+      step: `solve-${lesson.id}-${task.id}`,
+      title: `Solving "${task.title}"`,
+      estimateSeconds: estimateSolveSeconds(task, flavour),
+    };
     await runStep(emit, step, async (reportProgress) => {
       await runSolution(session, task, flavour);
       // The smoke test runs the expensive checks on the same solution, so a reset can skip them.
@@ -284,10 +288,10 @@ export async function solveLesson(
         reportProgress,
       });
       if (passed) return;
-      throwIfAborted(signal, () => createInterruptedError(session.lab.state.name));
+      throwIfAborted(signal, () => createInterruptedError(session));
       throw new HalabError(`The checks of "${task.title}" did not pass after its solution ran.`, {
         reason: verdicts.find((verdict) => !isPassed(verdict))?.evidence ?? '',
-        next: `Try again: ${halabCommand(session.lab.state.name, 'reset')}`,
+        next: formatRetryAdvice(session),
       });
     });
   }
@@ -299,8 +303,14 @@ const createNotStartedError = (labName: string): HalabError =>
     exitCode: ExitCode.interrupted,
   });
 
-const createInterruptedError = (labName: string): HalabError =>
-  new HalabError('The reset was interrupted. The VMs are not yet set up for the lesson.', {
-    next: `Run it again: ${halabCommand(labName, 'reset')}`,
+/** Commands other than `reset` build and clone images too, also in labs that cannot be reset. */
+const formatRetryAdvice = ({ lab: { state } }: Session): string =>
+  state.pendingClone === undefined
+    ? `Try again: ${halabCommand(state.name, 'reset')}`
+    : 'Run the same command again.';
+
+const createInterruptedError = (session: Session): HalabError =>
+  new HalabError('halab was interrupted before it had finished setting up the VMs.', {
+    next: formatRetryAdvice(session),
     exitCode: ExitCode.interrupted,
   });

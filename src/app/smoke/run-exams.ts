@@ -105,7 +105,7 @@ const testMistake = (
     const session = await resetToExam(labName, exam, options);
     const allSteps = [...exam.solution[options.flavour], ...steps];
     await runIncidentSteps(session, allSteps, 'The solution', options.signal);
-    const results = await gradeCluster(session, listCriteria(exam), options.signal);
+    const results = await gradeCluster(session, listCriteria(exam), options);
     const lost = Object.entries(results).filter(([, { status }]) => status !== 'passed');
     const lines = lost.map(([id, { status, evidence }]) => `${id} ${status}: ${evidence}`);
     const lostIds = lost.map(([id]) => id);

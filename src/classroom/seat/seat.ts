@@ -136,8 +136,10 @@ export class Seat {
 
   private createProgressEmitter(id: string): Emit {
     let title = '';
+    let position = '';
     return (event) => {
-      if (event.type === 'step-started') title = event.title;
+      if (event.type === 'stage-started') position = `Step ${event.number} of ${event.count}: `;
+      if (event.type === 'step-started') title = position + event.title;
       else if (event.type !== 'step-progress') return;
       const text = event.type === 'step-progress' ? `${title}: ${event.text}` : title;
       this.setJob({ id, state: 'running', text: limitText(text) });

@@ -1,24 +1,36 @@
 import { createLabActions } from '../../app/actions/create-lab-actions.ts';
 import { openCourseState } from '../../app/session/course-state.ts';
 import { getIncidentLabName, isMeantForIncidents } from '../../app/session/incident-lab.ts';
-import type { ExitCode } from '../../util/errors.ts';
+import { ExitCode } from '../../util/errors.ts';
 import { DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
+import { isInteractive } from '../../util/tty.ts';
 import { type GlobalOptions, getLabName } from '../context.ts';
 import type { IncidentContext } from '../terminal/guide/incidents.ts';
 import { runGuide, runIncidentGuide } from '../terminal/guide/index.ts';
 import type { GuideOptions } from '../terminal/guide/options.ts';
+import { ensureLabRunning, printSetupPreview } from '../terminal/guide/setup.ts';
+import { runLearnCommand } from './learn.ts';
 
 /**
  * Starts or resumes the guided course in the terminal, or shows the incident menu in a lab for
  * incidents. This function is called when the user runs `halab` without a subcommand.
+ * Without a terminal, it starts the lab and prints the current task, but only with `--yes`.
  */
 export async function runGuideCommand(global: GlobalOptions): Promise<ExitCode> {
   const labName = getLabName(global);
   const options = { yes: global.yes };
   if (isMeantForIncidents(labName)) return runIncidentGuide(await openIncidents(labName, options));
-  return runGuide(createLabActions(labName, await openCourseState(labName)), options, () =>
-    openIncidents(getIncidentLabName(DEFAULT_LAB_NAME), options),
-  );
+  const actions = createLabActions(labName, await openCourseState(labName));
+  if (isInteractive())
+    return runGuide(actions, options, () =>
+      openIncidents(getIncidentLabName(DEFAULT_LAB_NAME), options),
+    );
+  if (!options.yes) {
+    await printSetupPreview(actions);
+    return ExitCode.success;
+  }
+  await ensureLabRunning(actions, options);
+  return runLearnCommand(global, undefined);
 }
 
 async function openIncidents(labName: string, options: GuideOptions): Promise<IncidentContext> {

@@ -93,6 +93,7 @@ function printNextStep(labName: string, lesson: Lesson, progress: Progress): voi
     print(`${renderTask(lesson, task)}\n`);
     print(`Log in to a VM: ${formatLoginCommand(readLabOrStub(labName))}`);
     print(`Check your work: ${halabCommand(labName, 'check')}`);
+    print(`Get a hint: ${halabCommand(labName, 'hint')}`);
   } else if (drill !== undefined) {
     print(`${renderDrillIntroduction(lesson, drill)}\n`);
     print(`Run the drill: ${halabCommand(labName, 'drill')}`);

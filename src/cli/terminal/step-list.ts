@@ -1,6 +1,6 @@
 import type { WorkEvent } from '../../util/events.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
-import { formatDuration } from '../../util/time-format.ts';
+import { formatDuration, formatEstimate, formatStage } from '../../util/time-format.ts';
 import { type Style, truncate, wrap } from './style.ts';
 
 export interface ActiveStep {
@@ -16,6 +16,8 @@ export class StepList {
   readonly style: Style;
   readonly now: () => number;
   readonly steps = new Map<string, ActiveStep>();
+  /** The position in the announced work, such as "Step 2 of 5: ", or "" if there is no plan. */
+  private position = '';
 
   constructor(style: Style, now: () => number) {
     this.style = style;
@@ -31,6 +33,21 @@ export class StepList {
   applyEvent(event: WorkEvent): string | null {
     const { symbols } = this.style;
     switch (event.type) {
+      case 'plan':
+        return [
+          this.formatLine(this.style.accent(symbols.bullet), event.text),
+          ...event.stages.map(({ title, estimateSeconds }, index) =>
+            wrap(
+              `${stripControlChars(title)} (${formatEstimate(estimateSeconds)})`,
+              this.style.width,
+              `${index + 1}. `.padStart(6),
+              ' '.repeat(6),
+            ),
+          ),
+        ].join('\n');
+      case 'stage-started':
+        this.position = `Step ${event.number} of ${event.count}: `;
+        return this.style.bold(wrap(stripControlChars(formatStage(event)), this.style.width));
       case 'step-started':
         this.steps.set(event.step, {
           title: stripControlChars(event.title),
@@ -93,7 +110,11 @@ export class StepList {
   /** Summarizes all running steps on one line. Returns an empty string if there are none. */
   formatSummary(width: number): string {
     const [first, ...others] = this.steps.values();
-    return first === undefined ? '' : this.formatStep(first, { width, others: others.length });
+    if (first === undefined) return '';
+    return this.formatStep(
+      { ...first, title: this.position + first.title },
+      { width, others: others.length },
+    );
   }
 
   formatLine(symbol: string, text: string): string {

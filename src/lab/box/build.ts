@@ -58,8 +58,8 @@ interface BuildPlan {
   readonly title: string;
   readonly script: string;
   readonly args: readonly string[];
-  /** The estimated duration if this host has not built such a box before. */
-  readonly defaultEstimateSeconds: number;
+  /** The typical duration, including the downloads. */
+  readonly estimateSeconds: number;
 }
 
 const getBaseBox = (box: Box): Box => ({
@@ -76,24 +76,17 @@ const planBuild = (box: Box): BuildPlan =>
         title: `Building the base box${describeAddons(box)}${box.arch === 'amd64' ? '' : ` for ${box.arch}`} from Debian packages (first time only)`,
         script: buildScript,
         args: ['--arch', box.arch, ...box.addons.flatMap((name) => ['--addon', name])],
-        defaultEstimateSeconds: box.arch === getHostArch() ? 300 : 900,
+        estimateSeconds: box.arch === getHostArch() ? 180 : 900,
       }
     : {
         title: `Converting the base box into a box for ${providerTitles[box.for]} (first time only)`,
         script: packScript,
         args: ['--for', box.for, '--base', getBaseBox(box).file, '--hash', box.hash],
-        defaultEstimateSeconds: 120,
+        estimateSeconds: 120,
       };
 
-/**
- * Returns the path of the file that stores the duration, in seconds, of the previous Vagrant box
- * build. Each combination of VM provider and CPU architecture has its own file.
- */
-const getLastDurationFile = ({ for: provider, arch }: Box): string =>
-  join(
-    getBoxesDir(),
-    `last-build-seconds${usesBaseBox(provider) ? '' : `-${provider}`}${arch === 'amd64' ? '' : `-${arch}`}`,
-  );
+/** Returns how long the build of a box typically takes on an idle reference host. */
+export const estimateBuildSeconds = (box: Box): number => planBuild(box).estimateSeconds;
 
 /**
  * Builds a Vagrant box. An existing box is rebuilt only if the `force` option is set. halab first
@@ -123,15 +116,13 @@ export async function buildBox(
     rmSync(join(outputDir, leftover), { recursive: true });
   }
   const plan = planBuild(box);
-  const lastSeconds = tryReadText(getLastDurationFile(box));
   const stepOptions = {
     step: 'box',
     title: plan.title,
-    estimateSeconds: lastSeconds === null ? plan.defaultEstimateSeconds : Number(lastSeconds),
+    estimateSeconds: plan.estimateSeconds,
     outcome: () => `${Math.round(statSync(box.file).size / 1e6)} MB`,
   };
   await runStep(emit, stepOptions, async (reportProgress) => {
-    const started = performance.now();
     const log = join(outputDir, 'build-output.log');
     const { exitCode, logError } = await runBuild(
       plan,
@@ -149,8 +140,6 @@ export async function buildBox(
         next: `Check the host with "${halabCommand(null, 'doctor')}", then build the box again: ${formatBuildCommand(box)}`,
       });
     }
-    const seconds = Math.round((performance.now() - started) / 1000);
-    writeFileSync(getLastDurationFile(box), String(seconds));
   });
 }
 

@@ -70,9 +70,22 @@ export const listImages = (): Image[] =>
     .flatMap((id) => readImage(id) ?? [])
     .sort((a, b) => a.manifest.createdAt.localeCompare(b.manifest.createdAt));
 
-/** Returns the names of the labs that are cloned from an image. */
+/** Returns the names of the labs that are cloned from an image, or have reserved it. */
 export const listLabsUsingImage = (id: string): string[] =>
-  listLabNames().filter((name) => getLinkedImageId({ dir: getLabDir(name) }) === id);
+  listLabNames().filter((name) => {
+    const lab = { dir: getLabDir(name) };
+    return getLinkedImageId(lab) === id || existsSync(join(labFiles.reservedImages(lab), id));
+  });
+
+/** Keeps every process from removing an image, until the lab releases it or is destroyed. */
+export function reserveImage(lab: Lab, { id }: Image): void {
+  makeDir(labFiles.reservedImages(lab));
+  closeSync(openSync(join(labFiles.reservedImages(lab), id), 'w'));
+}
+
+/** Ends all reservations of a lab. */
+export const releaseImages = (lab: Lab): void =>
+  rmSync(labFiles.reservedImages(lab), { recursive: true, force: true });
 
 /** Returns the image that a lab is cloned from, or null if there is none or it is unreadable. */
 export function readLabImage(lab: Lab): Image | null {

@@ -27,6 +27,13 @@ const getLabVagrantHome = (lab: Lab): string =>
     ? getRootlessVagrantHome()
     : getUserVagrantHome();
 
+/** Returns the box that must be built before a lab's VMs can be created, or null if none must. */
+export function findBoxToBuild(lab: Lab): Box | null {
+  const box = getCourseBox(lab.state);
+  const isUsed = lab.state.box === '' || lab.state.box === box.name;
+  return isUsed && !isBoxAdded(box, getLabVagrantHome(lab)) && !isBoxBuilt(box) ? box : null;
+}
+
 /**
  * Builds the lab's Vagrant box if the box is missing. For a new lab, this function also saves the
  * box name in the lab's state file.
@@ -40,9 +47,7 @@ export const ensureBox: BringUpStep = async (lab, options) => {
   const currentBox = getCourseBox(lab.state);
   const { box: labBoxName } = lab.state;
   if (labBoxName === '' || labBoxName === currentBox.name) {
-    // A box that is already built or added needs no build, and therefore no internet access.
-    if (!isBoxAdded(currentBox, getLabVagrantHome(lab)) && !isBoxBuilt(currentBox))
-      await buildBoxWithLock(currentBox, options);
+    if (findBoxToBuild(lab) !== null) await buildBoxWithLock(currentBox, options);
   } else if (
     !isBoxAdded({ name: labBoxName }, getLabVagrantHome(lab)) &&
     findBuiltBox(labBoxName, lab.state.provider, lab.state.arch) === null

@@ -5,7 +5,7 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import type { Runner } from '../../util/run.ts';
-import { runStep } from '../../util/step.ts';
+import { runStep, scaleEstimate } from '../../util/step.ts';
 import { waitFor } from '../../util/wait.ts';
 import type { PowerState } from '../providers/provider.ts';
 import {
@@ -151,7 +151,7 @@ async function createMachines(
   const getElapsedSeconds = (): number => (performance.now() - started) / 1000;
   /** The elapsed seconds at which Vagrant reported each machine as finished. */
   const finishedAtSeconds = new Map<string, number>();
-  const estimateSeconds = accelerators[lab.state.accelerator].createSeconds;
+  const estimateSeconds = scaleEstimate(accelerators[lab.state.accelerator].createSeconds);
   for (const name of names)
     emit({ type: 'step-started', step: name, title: `Creating ${name}`, estimateSeconds });
   const outcome = await runVagrantUp(lab, names, options, ({ target, type, data }) => {

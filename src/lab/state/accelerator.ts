@@ -29,7 +29,7 @@ export const accelerators = {
   qemu: {
     title: 'software emulation',
     cpuModel: 'qemu64',
-    createSeconds: 110,
+    createSeconds: 90,
     pollBudgetPercent: 10,
     note: 'No hardware acceleration (such as KVM) is available, so the machines are emulated. Everything works, but 3 to 5 times slower.',
   },

@@ -31,6 +31,8 @@ export const labFiles = {
   sshConfig: (lab: HasDir) => join(lab.dir, 'ssh-config'),
   /** A symlink to the image that the lab's VMs are cloned from, if there is one. */
   image: (lab: HasDir) => join(lab.dir, 'image'),
+  /** Holds an empty file for each image that the lab needs later, named after the image's id. */
+  reservedImages: (lab: HasDir) => join(lab.dir, 'reserved-images'),
   /** The directory for temporary files while the lab's VMs are saved as an image. */
   newImage: (lab: HasDir) => join(lab.dir, 'new-image'),
   /** The directory for logs, including Vagrant's output and the machines' serial consoles. */

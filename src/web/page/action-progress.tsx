@@ -1,5 +1,5 @@
 import { messages } from '../../app/live/messages.ts';
-import { formatDuration } from '../../util/time-format.ts';
+import { formatDuration, formatEstimate, formatStage } from '../../util/time-format.ts';
 import type { ActionView } from '../protocol.ts';
 import { requestAction } from './actions.ts';
 import { StatusIcon } from './status-icon.tsx';
@@ -20,6 +20,16 @@ export function ActionProgress({ action, nowMs }: { action: ActionView; nowMs: n
           </button>
         )}
       </header>
+      {action.plan && (
+        <details>
+          <summary>{action.stage ? formatStage(action.stage) : action.plan.text}</summary>
+          <ol>
+            {action.plan.stages.map(({ title, estimateSeconds }, index) => (
+              <li key={`${index}-${title}`}>{`${title} (${formatEstimate(estimateSeconds)})`}</li>
+            ))}
+          </ol>
+        </details>
+      )}
       <ul>
         {action.steps.slice(-5).map(({ step, title, text, state }, index) => (
           <li key={`${index}-${step}`}>

@@ -15,7 +15,9 @@ import { chooseIncident, revealHint, startIncident } from '../../../src/app/inci
 import { deleteCheckpoints } from '../../../src/app/session/checkpoints.ts';
 import { openSession } from '../../../src/app/session/open.ts';
 import { getAddedCoursesDir } from '../../../src/course/model/courses.ts';
+import { pruneImages } from '../../../src/lab/image/store.ts';
 import { ExitCode } from '../../../src/util/errors.ts';
+import { expectPlanFollowed } from '../../support/plan.ts';
 import {
   emit,
   failing,
@@ -77,6 +79,33 @@ describe('taking an exam', () => {
     const report = await readReport();
     expect(report.objectives.map(({ lesson }) => lesson)).toEqual(['base', 'base', null]);
     expect(JSON.stringify(report)).not.toContain('typo');
+  });
+
+  it('builds every image before the clock starts, and keeps them until the exam ends', async () => {
+    await start();
+    pruneImages(0);
+    imageLab.events.length = 0;
+    await submit();
+    expect(imageLab.events).not.toContainEqual(expect.objectContaining({ step: 'image-save' }));
+    await giveUpExam('test', emit);
+    expect(pruneImages(0)).toHaveLength(1);
+  });
+
+  it('follows its announced stages for right and wrong work', async () => {
+    for (const operation of [start, submit, submit, submit]) {
+      imageLab.events.length = 0;
+      await operation();
+      expect(expectPlanFollowed(imageLab.events).length).toBeGreaterThan(1);
+    }
+  });
+
+  it('advises another submission after an interruption', async () => {
+    await start();
+    memory.beforeCall = (call) => call.startsWith('power off') && controller.abort();
+    await expect(submit()).rejects.toMatchObject({
+      exitCode: ExitCode.interrupted,
+      next: expect.stringMatching(/exam submit$/),
+    });
   });
 
   it('runs the setup steps before the exam starts', async () => {

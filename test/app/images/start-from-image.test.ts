@@ -18,6 +18,7 @@ import { labFiles, readLab, updateLab } from '../../../src/lab/state/lab.ts';
 import { ExitCode } from '../../../src/util/errors.ts';
 import { withLock } from '../../../src/util/lock.ts';
 import { getRamPath } from '../../lab/image/small-image.ts';
+import { expectPlanFollowed } from '../../support/plan.ts';
 import { until } from '../../support/wait.ts';
 import { createImageLab, type ImageLab, readImageScripts } from './in-memory-images.ts';
 import { course, first, second, third } from './small-course.ts';
@@ -121,6 +122,30 @@ describe('a new lab', () => {
     expect(findLessonImage(third).manifest.machines[0]?.disks[0]).toHaveLength(3);
     expect(listNotes()).toContain('image-missing');
     expect(listNotes()).not.toContain('image-memory-unusable');
+  });
+
+  it.each([
+    [undefined, 1],
+    ['first', 3],
+    ['third', 6],
+  ])('announces and counts the stages that lead to the lesson %s', async (at, count) => {
+    await up(at);
+    expect(expectPlanFollowed(fake.events)).toHaveLength(count);
+  });
+
+  it('announces only the lessons that a reset has to solve', async () => {
+    await up('second');
+    clearLogs();
+    await reset(third);
+    expect(expectPlanFollowed(fake.events).slice(1, -1)).toEqual(['Solve "second"']);
+  });
+
+  it('advises the same command, and not a reset, after an interrupted build', async () => {
+    const controller = new AbortController();
+    fake.memory.beforeCall = (call) => call.includes('solve first') && controller.abort();
+    await expect(up('third', controller.signal)).rejects.toMatchObject({
+      next: 'Run the same command again.',
+    });
   });
 
   it('only clones an existing image, and pins a new host key for each VM', async () => {

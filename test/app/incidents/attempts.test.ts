@@ -16,6 +16,7 @@ import { createSession } from '../../../src/app/session/session.ts';
 import { getAddedCoursesDir } from '../../../src/course/model/courses.ts';
 import { labFiles, readLab, updateLab } from '../../../src/lab/state/lab.ts';
 import { ExitCode } from '../../../src/util/errors.ts';
+import { expectPlanFollowed } from '../../support/plan.ts';
 import {
   emit,
   failing,
@@ -52,6 +53,14 @@ function expectRestored(scripts: readonly string[]): void {
   expect(memory.power).toEqual({ node1: 'running', node2: 'running', storage: 'running' });
   expect(readLab('test').state.pendingCheckpoint).toBeNull();
 }
+
+it('announces the stages of a start and of the failover tests, and follows them', async () => {
+  await startAndRepair();
+  await check();
+  expect(expectPlanFollowed(imageLab.events)).toEqual(
+    expect.arrayContaining(['Prepare the incident', 'Move the service again']),
+  );
+});
 
 describe('starting an incident', () => {
   it('plants the cause on the working cluster, and replaces it at the next start', async () => {

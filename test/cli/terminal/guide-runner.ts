@@ -152,6 +152,7 @@ function createRecordedActions(scenario: Scenario): LabActions {
         title,
         topology: defaultTopology,
       })),
+    estimateCreation: async () => 'about 5 minutes on this host',
     async createLab(choice) {
       writeFileSync(join(scenario.dir, 'course'), choice.course);
       writeFileSync(labFile, `down, ${choice.machines}`);

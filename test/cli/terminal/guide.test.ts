@@ -1,4 +1,3 @@
-import { execFile } from 'node:child_process';
 import {
   appendFileSync,
   cpSync,
@@ -11,7 +10,6 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { buildPrograms } from '../../support/build-programs.ts';
 import type { Scenario } from './guide-runner.ts';
@@ -378,25 +376,6 @@ describe('the guide in a terminal', () => {
     await user.waitForPrompt('What next?');
     // biome-ignore lint/suspicious/noControlCharactersInRegex: ASCII includes them.
     expect(user.written()).toMatch(/^[\u0000-\u007f]*$/);
-  });
-});
-
-describe('without a terminal', () => {
-  it('exits with code 2 and names the commands to use instead', async () => {
-    const run = promisify(execFile)(process.execPath, [getRunnerPath()], {
-      env: {
-        PATH: process.env.PATH,
-        LANG: 'C.UTF-8',
-        GUIDE: JSON.stringify({ dir, states: learnerStates }),
-      },
-    });
-    run.child.stdin?.end('y\ny\n');
-    await expect(run).rejects.toMatchObject({
-      code: 2,
-      stdout: '',
-      stderr: expect.stringContaining('halab up --yes'),
-    });
-    expect(existsSync(join(dir, 'lab'))).toBe(false);
   });
 });
 

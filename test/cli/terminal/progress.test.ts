@@ -207,3 +207,17 @@ describe('without a terminal', () => {
     ).toEqual([started, { type: 'note', code: 'a-test', text: 'two\nlines' }]);
   });
 });
+
+it.each(['live', 'lines'] as const)('prints a plan and its stages in the mode %s', async (mode) => {
+  const { stream, lines } = createScreen();
+  const progress = createProgressRenderer({ stream, mode });
+  const title = 'Create 3 VMs';
+  progress.emit({ type: 'plan', text: 'The total.', stages: [{ title, estimateSeconds: 88 }] });
+  progress.emit({ type: 'stage-started', number: 1, count: 4, title, remainingSeconds: 1990 });
+  progress.finish();
+  expect(await lines()).toEqual([
+    expect.stringContaining('The total.'),
+    '   1. Create 3 VMs (about 90 seconds)',
+    'Step 1 of 4: Create 3 VMs (about 35 minutes left)',
+  ]);
+});

@@ -27,19 +27,13 @@ import { ensureLabRunning, offerCliInstall } from './setup.ts';
  * after the learner has answered them.
  * @param openIncidents Called when the learner chooses to practise on incidents.
  * @returns The exit code: 0 if the learner quit from a menu, 130 after Ctrl-C.
- * @throws HalabError with exit code 2 if there is no terminal, or 3 if the lab cannot run.
+ * @throws HalabError (exit 3) if the lab cannot run.
  */
 export async function runGuide(
   actions: LabActions,
   options: GuideOptions,
   openIncidents: () => Promise<IncidentContext>,
 ): Promise<ExitCode> {
-  if (process.stdin.isTTY !== true || process.stdout.isTTY !== true) {
-    throw usageError(
-      'The guided course needs an interactive terminal.',
-      `If no terminal is available, use the individual commands instead. Start the lab with "${halabCommand(actions.labName, 'up --yes')}". Then work through the course with "${halabCommand(actions.labName, 'learn')}", "${halabCommand(actions.labName, 'check')}" and "${halabCommand(actions.labName, 'drill')}".`,
-    );
-  }
   return runUntilInterrupted(actions.labName, async () => {
     if (!(await ensureLabRunning(actions, options))) return;
     if (!options.yes) await offerCliInstall(actions);

@@ -5,12 +5,14 @@ import type { Topology } from '../../../lab/state/topology.ts';
 import { HalabError } from '../../../util/errors.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { runStep } from '../../../util/step.ts';
+import { isInteractive } from '../../../util/tty.ts';
 import { canUseFullScreen } from '../full-screen.ts';
 import { runInterruptibly } from '../interruptible.ts';
 import { type PagerContent, showPagerDuring } from '../pager.ts';
 import { printBlock, printParagraphs } from '../print.ts';
 import { confirm } from '../prompt.ts';
 import { renderFindings, renderHeading, renderLesson, renderText } from '../render.ts';
+import { detectStyle, wrap } from '../style.ts';
 import { promptCourse, promptMachineCount, spellCount } from './menus.ts';
 import type { GuideOptions } from './options.ts';
 
@@ -25,19 +27,23 @@ export async function ensureLabRunning(
   options: GuideOptions,
 ): Promise<boolean> {
   const lab = await actions.getLabStatus();
-  if (lab.state !== 'none')
-    return (
-      lab.state === 'up' ||
-      offerToStartMachines(actions, options, "The lab's machines are not running. Start them now?")
+  if (lab.state === 'up') return true;
+  if (lab.state === 'down') {
+    printParagraphs(INTRODUCTION, '', 'Your course continues when its machines are running.');
+    return offerToStartMachines(
+      actions,
+      options,
+      "The lab's machines are not running. Start them now?",
     );
-  printWelcome(actions);
+  }
+  printWelcome(actions, options);
   const { name: course, topology } = await pickCourse(actions, options);
   if (!(await prepareHost(actions, course, options))) return false;
   const machines = options.yes ? topology.machines.length : await pickMachineCount(topology);
   if (!options.yes) {
     printParagraphs(
       '',
-      'Creating the machines takes several minutes, especially the first time. You can start reading the lesson while you wait.',
+      `Creating the machines takes ${await actions.estimateCreation({ machines, course })}. You can start reading the lesson while you wait.`,
     );
     const question = `Create and start ${spellCount(machines)} machines?`;
     if (!(await confirm(question))) {
@@ -53,16 +59,60 @@ export async function ensureLabRunning(
   return true;
 }
 
-function printWelcome(actions: LabActions): void {
-  const { dataDir, memoryMiB, diskMiB } = actions.getLabPlan();
+const INTRODUCTION =
+  'halab is a hands-on course in Linux high availability. You build a cluster on virtual machines, halab checks your work, and then it injects faults to test the cluster.';
+
+function printWelcome(actions: LabActions, { yes }: GuideOptions): void {
   printBlock(renderHeading('Welcome to halab'));
   printParagraphs(
     '',
-    'halab is a hands-on course in Linux high availability. You build a cluster on virtual machines, halab checks your work, and then it injects faults to test the cluster.',
+    INTRODUCTION,
     '',
-    `halab will create two to five VMs on this host, depending on the course. They need about ${memoryMiB} MiB of memory each and ${formatGiB(diskMiB)} of disk space in total, and are stored in ${dataDir}. Nothing is installed without your confirmation. To remove the VMs and their data, run "${halabCommand(actions.labName, 'destroy')}". To remove the base box (the VM image), run "${halabCommand(null, 'box remove')}".`,
+    yes
+      ? 'halab now checks this host, installs the missing packages, creates the VMs and shows your first task.'
+      : 'First you choose a course. Then halab checks this host, creates two to five VMs and shows your first task. Nothing is installed without your confirmation.',
     '',
-    'You can leave at any time with Ctrl-C or "quit" in a menu. Your progress is saved, and you will resume where you left off. In a menu, type the letter or use the arrow keys, then press Enter.',
+    describeResources(actions),
+  );
+  if (isInteractive())
+    printParagraphs(
+      '',
+      'In a menu, type the letter or use the arrow keys, then press Enter. You can leave at any time with Ctrl-C, and your progress is saved.',
+    );
+}
+
+function describeResources(actions: LabActions): string {
+  const { dataDir, memoryMiB, diskMiB } = actions.getLabPlan();
+  return `The VMs need about ${memoryMiB} MiB of memory each, and ${formatGiB(diskMiB)} in ${dataDir}. To remove them, run "${halabCommand(actions.labName, 'destroy')}".`;
+}
+
+/** Prints what halab would do with `--yes`, for a user whom it cannot ask. Changes nothing. */
+export async function printSetupPreview(actions: LabActions): Promise<void> {
+  const { state } = await actions.getLabStatus();
+  printParagraphs(
+    INTRODUCTION,
+    '',
+    'There is no terminal to ask in, so nothing was changed. With --yes, halab would:',
+    '',
+  );
+  const printItem = (text: string): void =>
+    printParagraphs(wrap(text, detectStyle(process.stdout).width, '- ', '  '));
+  if (state === 'none') {
+    const { name: course, title, topology } = await pickCourse(actions, { yes: true });
+    const machines = topology.machines.length;
+    printItem('Check this host, and install missing packages, such as Vagrant and QEMU, as root.');
+    printItem(
+      `Create ${spellCount(machines)} VMs for the course "${title}". This takes ${await actions.estimateCreation({ machines, course })}. ${describeResources(actions)}`,
+    );
+  }
+  if (state === 'down') printItem("Start the lab's VMs.");
+  printItem('Print your current task, and the commands to work on it.');
+  // This is no consent, because people also set the variable for npx, or "yes" in their .npmrc.
+  if (process.env.npm_config_yes === 'true')
+    printParagraphs('', 'npm passes --yes on to halab only if it follows "--".');
+  printParagraphs(`\nTo go ahead: ${halabCommand(actions.labName, '--yes')}`);
+  printParagraphs(
+    `For the guided course, run this in a terminal: ${halabCommand(actions.labName)}`,
   );
 }
 
@@ -80,7 +130,7 @@ async function pickCourse(actions: LabActions, { yes }: GuideOptions): Promise<C
   if (yes || courses.length === 1) return first;
   printParagraphs(
     '',
-    'Each lab runs one course. To take another course later, create a second lab. The first course in the list is recommended, because it teaches the cluster software that is in use today.',
+    'The first course is recommended. You can take another one later in a second lab.',
   );
   return promptCourse(courses);
 }

@@ -2,6 +2,7 @@ import { shellQuote } from '../util/quote.ts';
 import { loadShellScript } from '../util/shell-script.ts';
 import { scaleTimeout } from '../util/timeouts.ts';
 import { clusterUnits, stacks } from './stacks/index.ts';
+import { QUERY_TIMEOUT_SECONDS } from './stacks/stack.ts';
 
 /**
  * The cluster's systemd units, which every observation includes. A course adds the units of its
@@ -17,9 +18,6 @@ export const STANDARD_UNITS: readonly string[] = [
   'nfs-server.service',
   'rpcbind.service',
 ];
-
-/** How long a script on a guest waits for one answer from a cluster daemon. */
-export const QUERY_TIMEOUT_SECONDS = 2;
 
 /** Time limits for the commands that the collector runs on a guest. */
 export interface CollectorLimits {

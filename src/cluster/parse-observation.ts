@@ -1,6 +1,7 @@
 import { quoteFirstLine } from '../util/excerpt.ts';
 import type { RawObservation, RawResponse } from './collect.ts';
 import { parseSections, type Section } from './collector-script.ts';
+import type { PacemakerStatus } from './pacemaker-state.ts';
 import { parseDrbdJson, parseDrbdText } from './parse/drbd.ts';
 import { parseDevices, parseExports, parseHosts, parseMounts } from './parse/system.ts';
 import { parseUnits } from './parse/units.ts';
@@ -10,7 +11,6 @@ import { parseQuorum } from './stacks/pacemaker/parse/corosync.ts';
 import { parseCorosyncConf } from './stacks/pacemaker/parse/corosync-conf.ts';
 import { parseFencings } from './stacks/pacemaker/parse/fencing.ts';
 import { parseControllerState, parseCrmMon } from './stacks/pacemaker/parse/pacemaker.ts';
-import type { PacemakerStatus } from './stacks/pacemaker/state.ts';
 import type {
   ClusterState,
   CommandOutput,

@@ -1,5 +1,6 @@
 import type { FenceEvent } from '../lab/providers/provider.ts';
-import type { StackNode } from './stacks/stack.ts';
+import type { Heartbeat } from './heartbeat-state.ts';
+import type { Cib, CorosyncConf, CorosyncState, PacemakerStatus } from './pacemaker-state.ts';
 
 /**
  * A snapshot of all machines in a lab. It is plain, immutable data with facts only: `observe`
@@ -24,6 +25,32 @@ export interface UnreachableMachine {
   readonly reachable: false;
   /** A short reason for the user, such as "connection refused" or "no response within 5 s". */
   readonly reason: string;
+}
+
+/** The part of a reachable machine's state that the cluster stacks use. */
+export interface StackNode {
+  readonly name: string;
+  readonly units: Readonly<Record<string, { readonly active: string }>>;
+  readonly problems: readonly { readonly part: string }[];
+  /**
+   * Null if Corosync is not running, did not respond or was not queried
+   * (`ObserveOptions.membership`).
+   */
+  readonly corosync: CorosyncState | null;
+  /**
+   * The parsed /etc/corosync/corosync.conf, whether or not Corosync runs. Null if the file is
+   * missing or cannot be parsed.
+   */
+  readonly corosyncConf: CorosyncConf | null;
+  /**
+   * The status from crm_mon. A follower node has the DC's status (`ObserveOptions.dc`). Null if
+   * Pacemaker is not running or did not respond.
+   */
+  readonly pacemaker: PacemakerStatus | null;
+  /** The CIB. It comes from the same node as `pacemaker` and is null in the same cases. */
+  readonly cib: Cib | null;
+  /** Null if Heartbeat is not running and has no configuration files on this machine. */
+  readonly heartbeat: Heartbeat | null;
 }
 
 export interface ReachableMachine extends StackNode {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { RunningResource } from '../../src/cluster/stacks/pacemaker/state.ts';
+import type { RunningResource } from '../../src/cluster/pacemaker-state.ts';
 import type { ReachableMachine } from '../../src/cluster/state.ts';
 import { recordedNames, recordedState } from '../fixtures/load.ts';
 import { readAll, serializeStates } from '../fixtures/recorded.ts';

@@ -1,10 +1,10 @@
-import type { HeldResources } from '../../cluster/stacks/heartbeat/state.ts';
-import { getActiveNodes } from '../../cluster/stacks/heartbeat/status.ts';
+import type { HeldResources } from '../../cluster/heartbeat-state.ts';
 import type {
   PacemakerNode,
   PacemakerStatus,
   RunningResource,
-} from '../../cluster/stacks/pacemaker/state.ts';
+} from '../../cluster/pacemaker-state.ts';
+import { getActiveNodes } from '../../cluster/stacks/heartbeat/status.ts';
 import type {
   ClusterState,
   DrbdResource,

@@ -1,5 +1,5 @@
+import type { RunningResource } from '../../cluster/pacemaker-state.ts';
 import { findGroupHolders } from '../../cluster/stacks/heartbeat/status.ts';
-import type { RunningResource } from '../../cluster/stacks/pacemaker/state.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { getVirtualAddresses, hasResourceManager } from '../../cluster/virtual-addresses.ts';
 import { isFenceAgent } from '../../course/agents/fencing.ts';

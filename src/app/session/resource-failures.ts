@@ -1,4 +1,4 @@
-import type { Failure } from '../../cluster/stacks/pacemaker/state.ts';
+import type { Failure } from '../../cluster/pacemaker-state.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';

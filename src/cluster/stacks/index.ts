@@ -1,7 +1,7 @@
-import type { ClusterState } from '../state.ts';
+import type { ClusterState, StackNode } from '../state.ts';
 import { heartbeat } from './heartbeat/index.ts';
 import { pacemaker } from './pacemaker/index.ts';
-import type { Stack, StackNode } from './stack.ts';
+import type { Stack } from './stack.ts';
 
 /**
  * All supported cluster stacks. Every course collects all of them, because the classic course ends

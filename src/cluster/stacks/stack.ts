@@ -1,31 +1,7 @@
-import type { Heartbeat } from './heartbeat/state.ts';
-import type { Cib, CorosyncConf, CorosyncState, PacemakerStatus } from './pacemaker/state.ts';
+import type { StackNode } from '../state.ts';
 
-/** The part of a reachable machine's state that the cluster stacks use. */
-export interface StackNode {
-  readonly name: string;
-  readonly units: Readonly<Record<string, { readonly active: string }>>;
-  readonly problems: readonly { readonly part: string }[];
-  /**
-   * Null if Corosync is not running, did not respond or was not queried
-   * (`ObserveOptions.membership`).
-   */
-  readonly corosync: CorosyncState | null;
-  /**
-   * The parsed /etc/corosync/corosync.conf, whether or not Corosync runs. Null if the file is
-   * missing or cannot be parsed.
-   */
-  readonly corosyncConf: CorosyncConf | null;
-  /**
-   * The status from crm_mon. A follower node has the DC's status (`ObserveOptions.dc`). Null if
-   * Pacemaker is not running or did not respond.
-   */
-  readonly pacemaker: PacemakerStatus | null;
-  /** The CIB. It comes from the same node as `pacemaker` and is null in the same cases. */
-  readonly cib: Cib | null;
-  /** Null if Heartbeat is not running and has no configuration files on this machine. */
-  readonly heartbeat: Heartbeat | null;
-}
+/** How long a script on a guest waits for one answer from a cluster daemon. */
+export const QUERY_TIMEOUT_SECONDS = 2;
 
 /**
  * A cluster stack, such as Pacemaker with Corosync. Its methods return empty results for a node

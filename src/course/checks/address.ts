@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { CibResource } from '../../cluster/stacks/pacemaker/state.ts';
+import type { CibResource } from '../../cluster/pacemaker-state.ts';
 import { formatList } from '../../util/format-list.ts';
 import { findAgent } from '../agents/index.ts';
 import { defineCheck } from './check.ts';

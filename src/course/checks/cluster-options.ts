@@ -1,4 +1,4 @@
-import type { Cib, PacemakerStatus } from '../../cluster/stacks/pacemaker/state.ts';
+import type { Cib, PacemakerStatus } from '../../cluster/pacemaker-state.ts';
 import { parseBoolean } from './settings.ts';
 
 /**

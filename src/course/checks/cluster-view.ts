@@ -3,7 +3,7 @@ import type {
   CibResource,
   PacemakerStatus,
   RunningResource,
-} from '../../cluster/stacks/pacemaker/state.ts';
+} from '../../cluster/pacemaker-state.ts';
 import { formatList } from '../../util/format-list.ts';
 import { normalizeProperties } from './cluster-options.ts';
 import { buildHostMap, type HostMap } from './host-names.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Cib } from '../../cluster/stacks/pacemaker/state.ts';
+import type { Cib } from '../../cluster/pacemaker-state.ts';
 import { defineCheck } from './check.ts';
 import { type ClusterView, getActiveNodes, getClusterView } from './cluster-view.ts';
 import { hasSameNames } from './machines.ts';

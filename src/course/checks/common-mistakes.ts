@@ -1,4 +1,4 @@
-import type { Cib } from '../../cluster/stacks/pacemaker/state.ts';
+import type { Cib } from '../../cluster/pacemaker-state.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
 import { formatList } from '../../util/format-list.ts';
 import { isFenceAgent } from '../agents/fencing.ts';

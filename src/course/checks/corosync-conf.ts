@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { CorosyncConf } from '../../cluster/stacks/pacemaker/state.ts';
+import type { CorosyncConf } from '../../cluster/pacemaker-state.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
 import { findLinkTo } from '../../cluster/virtual-addresses.ts';
 import type { Machine } from '../../lab/state/machine.ts';

@@ -1,6 +1,6 @@
 // Works out how Pacemaker interprets a resource's configured operations.
 
-import type { Cib, CibOperation } from '../../cluster/stacks/pacemaker/state.ts';
+import type { Cib, CibOperation } from '../../cluster/pacemaker-state.ts';
 import { parseBoolean } from './settings.ts';
 
 /** The valid values of an operation's on-fail attribute. */

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { CibResource, Fencing } from '../../cluster/stacks/pacemaker/state.ts';
+import type { CibResource, Fencing } from '../../cluster/pacemaker-state.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { formatList } from '../../util/format-list.ts';
 import {

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { HaCf } from '../../cluster/stacks/heartbeat/state.ts';
+import type { HaCf } from '../../cluster/heartbeat-state.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
 import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';

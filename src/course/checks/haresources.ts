@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import type { ResourceGroup, ResourceScript } from '../../cluster/heartbeat-state.ts';
 import { parseHaresources } from '../../cluster/stacks/heartbeat/parse.ts';
-import type { ResourceGroup, ResourceScript } from '../../cluster/stacks/heartbeat/state.ts';
 import {
   findGroupHolders,
   getGroupAddresses,

@@ -6,7 +6,7 @@ import type {
   Failure,
   PacemakerNode,
   PacemakerStatus,
-} from '../../cluster/stacks/pacemaker/state.ts';
+} from '../../cluster/pacemaker-state.ts';
 import { formatList } from '../../util/format-list.ts';
 import { isFenceAgent } from '../agents/fencing.ts';
 import { isFencingEnabled, isInMaintenanceMode } from './cluster-options.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { CorosyncMember } from '../../cluster/stacks/pacemaker/state.ts';
+import type { CorosyncMember } from '../../cluster/pacemaker-state.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
 import type { Machine } from '../../lab/state/machine.ts';
 import { formatList } from '../../util/format-list.ts';

@@ -1,4 +1,4 @@
-import type { Cib, CibResource } from '../../cluster/stacks/pacemaker/state.ts';
+import type { Cib, CibResource } from '../../cluster/pacemaker-state.ts';
 import { getEffectiveOnFail, getRecurringOperations } from './effective-operations.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { isPromotable } from './relations.ts';

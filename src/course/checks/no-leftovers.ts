@@ -1,4 +1,4 @@
-import type { CibResource } from '../../cluster/stacks/pacemaker/state.ts';
+import type { CibResource } from '../../cluster/pacemaker-state.ts';
 import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import {

@@ -1,9 +1,9 @@
 import * as z from 'zod';
+import type { Cib, CibOperation } from '../../cluster/pacemaker-state.ts';
 import {
   DEFAULT_OPERATION_TIMEOUT_SECONDS,
   parseDurationSeconds,
 } from '../../cluster/stacks/pacemaker/parse/duration.ts';
-import type { Cib, CibOperation } from '../../cluster/stacks/pacemaker/state.ts';
 import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { getClusterView } from './cluster-view.ts';

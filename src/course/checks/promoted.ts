@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Cib, CibResource } from '../../cluster/stacks/pacemaker/state.ts';
+import type { Cib, CibResource } from '../../cluster/pacemaker-state.ts';
 import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import {

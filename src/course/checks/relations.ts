@@ -2,9 +2,9 @@
 // Sources: Pacemaker Explained, "Resource Constraints"; Pacemaker 3.0.0,
 // lib/pacemaker/pcmk_sched_colocation.c, pcmk_sched_ordering.c and pcmk_sched_group.c.
 
+import type { Cib, CibConstraint, CibResource } from '../../cluster/pacemaker-state.ts';
 import { normalizeRole } from '../../cluster/stacks/pacemaker/parse/role.ts';
 import { parseScore } from '../../cluster/stacks/pacemaker/parse/score.ts';
-import type { Cib, CibConstraint, CibResource } from '../../cluster/stacks/pacemaker/state.ts';
 import { getAncestors } from './cluster-view.ts';
 import { defineMessages, type Message, type Strings } from './messages.ts';
 import { getMetaAttribute } from './meta.ts';

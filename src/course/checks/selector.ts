@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { CibResource } from '../../cluster/stacks/pacemaker/state.ts';
+import type { CibResource } from '../../cluster/pacemaker-state.ts';
 import { formatList } from '../../util/format-list.ts';
 import { findAgent, isSameAgent } from '../agents/index.ts';
 import type { ClusterView } from './cluster-view.ts';

@@ -1,10 +1,10 @@
 import * as z from 'zod';
+import type { Cib } from '../../cluster/pacemaker-state.ts';
 import { parseDurationSeconds } from '../../cluster/stacks/pacemaker/parse/duration.ts';
 import {
   parseSelfFencing,
   type SelfFencing,
 } from '../../cluster/stacks/pacemaker/parse/watchdog.ts';
-import type { Cib } from '../../cluster/stacks/pacemaker/state.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
 import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';

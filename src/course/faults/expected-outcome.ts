@@ -1,10 +1,6 @@
-import type { ResourceGroup } from '../../cluster/stacks/heartbeat/state.ts';
+import type { ResourceGroup } from '../../cluster/heartbeat-state.ts';
+import type { Fencing, PacemakerStatus, RunningResource } from '../../cluster/pacemaker-state.ts';
 import { findGroupHolders, getGroupAddresses } from '../../cluster/stacks/heartbeat/status.ts';
-import type {
-  Fencing,
-  PacemakerStatus,
-  RunningResource,
-} from '../../cluster/stacks/pacemaker/state.ts';
 import type { ClusterState, ReachableMachine } from '../../cluster/state.ts';
 import { formatList } from '../../util/format-list.ts';
 import { isAgentForUnit } from '../agents/index.ts';

@@ -12,7 +12,7 @@ import { openSession } from '../../../src/app/session/open.ts';
 import { assertEntryChecksPass, solveLessons } from '../../../src/app/session/reset.ts';
 import { listResourceFailures } from '../../../src/app/session/resource-failures.ts';
 import type { Session } from '../../../src/app/session/session.ts';
-import type { FailCount, Failure } from '../../../src/cluster/stacks/pacemaker/state.ts';
+import type { FailCount, Failure } from '../../../src/cluster/pacemaker-state.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
 import type { Lesson } from '../../../src/course/model/lesson.ts';
 import { readLab } from '../../../src/lab/state/lab.ts';

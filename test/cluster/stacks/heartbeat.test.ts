@@ -1,4 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import type {
+  Heartbeat,
+  HeldResources,
+  ResourceGroup,
+} from '../../../src/cluster/heartbeat-state.ts';
 import {
   parseAuthkeys,
   parseHaCf,
@@ -6,11 +11,6 @@ import {
   parseHeartbeat,
   parseStatus,
 } from '../../../src/cluster/stacks/heartbeat/parse.ts';
-import type {
-  Heartbeat,
-  HeldResources,
-  ResourceGroup,
-} from '../../../src/cluster/stacks/heartbeat/state.ts';
 import {
   findGroupHolders,
   getHeartbeatBusyReason,

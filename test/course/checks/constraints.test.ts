@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noThenProperty: a CIB attribute name; never awaited
 
 import { describe, expect, it } from 'vitest';
-import type { Cib, CibConstraint } from '../../../src/cluster/stacks/pacemaker/state.ts';
+import type { Cib, CibConstraint } from '../../../src/cluster/pacemaker-state.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
 import type { VerdictStatus } from '../../../src/course/checks/verdict.ts';
 import { type Draft, editBothViews, editState, evaluate } from './state-builder.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { CibResource, Fencing } from '../../../src/cluster/stacks/pacemaker/state.ts';
+import type { CibResource, Fencing } from '../../../src/cluster/pacemaker-state.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
 import { needsFencingHistory } from '../../../src/course/checks/index.ts';
 import type { FenceEvent } from '../../../src/lab/providers/provider.ts';

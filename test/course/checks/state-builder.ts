@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { Cib, PacemakerStatus } from '../../../src/cluster/stacks/pacemaker/state.ts';
+import type { Cib, PacemakerStatus } from '../../../src/cluster/pacemaker-state.ts';
 import type { ClusterState, ReachableMachine } from '../../../src/cluster/state.ts';
 import { checkSchema, evaluateCheck } from '../../../src/course/checks/index.ts';
 import { type FormattedVerdict, formatVerdict } from '../../../src/course/checks/verdict.ts';

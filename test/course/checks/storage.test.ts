@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { CibConstraint } from '../../../src/cluster/stacks/pacemaker/state.ts';
+import type { CibConstraint } from '../../../src/cluster/pacemaker-state.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
 import { findCommonMistakes } from '../../../src/course/checks/common-mistakes.ts';
 import { checkSchema, getRequiredCommands } from '../../../src/course/checks/index.ts';

@@ -8,7 +8,7 @@ import type {
   HeartbeatStatus,
   HeldResources,
   ResourceScript,
-} from './state.ts';
+} from '../../heartbeat-state.ts';
 
 /**
  * Parses Heartbeat's status and configuration files, as collected from one machine. Returns null if

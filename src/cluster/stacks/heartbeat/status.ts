@@ -1,4 +1,4 @@
-import type { Heartbeat, ResourceGroup, ResourceScript } from './state.ts';
+import type { Heartbeat, ResourceGroup, ResourceScript } from '../../heartbeat-state.ts';
 
 /** A node's name and its Heartbeat state. */
 export interface NodeWithHeartbeat {

@@ -1,5 +1,5 @@
-import type { StackNode } from '../stack.ts';
-import type { PacemakerStatus } from './state.ts';
+import type { PacemakerStatus } from '../../pacemaker-state.ts';
+import type { StackNode } from '../../state.ts';
 
 /**
  * Returns a sentence that explains why Corosync or Pacemaker is busy on a node, or null if both are

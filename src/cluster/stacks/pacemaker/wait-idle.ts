@@ -1,7 +1,7 @@
 import type { Machine, Shell } from '../../../lab/state/machine.ts';
 import { loadShellScript } from '../../../util/shell-script.ts';
 import { scaleTimeout } from '../../../util/timeouts.ts';
-import { QUERY_TIMEOUT_SECONDS } from '../../collector-script.ts';
+import { QUERY_TIMEOUT_SECONDS } from '../stack.ts';
 
 /** The exit code of `wait-idle.sh` on a node where Pacemaker is not running. */
 const NOT_RUNNING_EXIT_CODE = 33;

@@ -1,5 +1,5 @@
 import { isIPv4 } from 'node:net';
-import type { CibResource } from '../../../cluster/stacks/pacemaker/state.ts';
+import type { CibResource } from '../../../cluster/pacemaker-state.ts';
 import type { ReachableMachine } from '../../../cluster/state.ts';
 import { formatList } from '../../../util/format-list.ts';
 import { findAgent, getAgentUnits } from '../../agents/index.ts';

@@ -1,6 +1,6 @@
+import type { Cib, CibResource } from '../../../cluster/pacemaker-state.ts';
 import { parseDurationSeconds } from '../../../cluster/stacks/pacemaker/parse/duration.ts';
 import { findChildren, parseXml } from '../../../cluster/stacks/pacemaker/parse/xml.ts';
-import type { Cib, CibResource } from '../../../cluster/stacks/pacemaker/state.ts';
 import { formatList } from '../../../util/format-list.ts';
 import { shellQuote } from '../../../util/quote.ts';
 import {

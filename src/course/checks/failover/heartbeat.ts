@@ -1,4 +1,4 @@
-import type { ResourceScript } from '../../../cluster/stacks/heartbeat/state.ts';
+import type { ResourceScript } from '../../../cluster/heartbeat-state.ts';
 import { authkeysCheck } from '../authkeys.ts';
 import { heartbeatMembersCheck } from '../heartbeat-members.ts';
 import type { CheckContext } from '../machines.ts';

@@ -1,14 +1,14 @@
+import type {
+  CibResource,
+  CorosyncState,
+  RunningResource,
+} from '../../../cluster/pacemaker-state.ts';
 import { parseCrmMon } from '../../../cluster/stacks/pacemaker/parse/pacemaker.ts';
 import {
   listActionsNotWaitingFor,
   type PlannedAction,
   parseTransitionGraph,
 } from '../../../cluster/stacks/pacemaker/parse/transition-graph.ts';
-import type {
-  CibResource,
-  CorosyncState,
-  RunningResource,
-} from '../../../cluster/stacks/pacemaker/state.ts';
 import { formatList } from '../../../util/format-list.ts';
 import { isFenceAgent } from '../../agents/fencing.ts';
 import { isFencingEnabled } from '../cluster-options.ts';

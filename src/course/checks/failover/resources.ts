@@ -1,4 +1,4 @@
-import type { CibResource } from '../../../cluster/stacks/pacemaker/state.ts';
+import type { CibResource } from '../../../cluster/pacemaker-state.ts';
 import { isFenceAgent } from '../../agents/fencing.ts';
 import { type ClusterView, getActiveNodes, getAncestors } from '../cluster-view.ts';
 

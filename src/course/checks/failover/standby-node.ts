@@ -1,4 +1,4 @@
-import type { CibResource } from '../../../cluster/stacks/pacemaker/state.ts';
+import type { CibResource } from '../../../cluster/pacemaker-state.ts';
 import type { ReachableMachine } from '../../../cluster/state.ts';
 import { shellQuote } from '../../../util/quote.ts';
 import { findAgent, getAgentUnits } from '../../agents/index.ts';

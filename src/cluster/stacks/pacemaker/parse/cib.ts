@@ -1,4 +1,4 @@
-import type { Cib, CibConstraint, CibOperation, CibResource } from '../state.ts';
+import type { Cib, CibConstraint, CibOperation, CibResource } from '../../../pacemaker-state.ts';
 import {
   createReferenceResolver,
   mergeAttributeSets,

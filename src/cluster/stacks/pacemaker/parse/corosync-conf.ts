@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { CorosyncConf, QuorumDevice } from '../state.ts';
+import type { CorosyncConf, QuorumDevice } from '../../../pacemaker-state.ts';
 import { type ConfValues, findQuorumDefect, findStartupError } from './corosync-validation.ts';
 import { escapeInvisible } from './escape-invisible.ts';
 

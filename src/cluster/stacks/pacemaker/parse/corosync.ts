@@ -1,5 +1,5 @@
 import { quoteFirstLine } from '../../../../util/excerpt.ts';
-import type { CorosyncMember, CorosyncState } from '../state.ts';
+import type { CorosyncMember, CorosyncState } from '../../../pacemaker-state.ts';
 
 /**
  * Parses the output of `corosync-quorumtool -s`. With a quorum device, the member table has an

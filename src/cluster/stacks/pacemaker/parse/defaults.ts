@@ -1,4 +1,4 @@
-import type { Cib, CibOperation, CibResource } from '../state.ts';
+import type { Cib, CibOperation, CibResource } from '../../../pacemaker-state.ts';
 import { mergeAttributeSets, type ResolveReference } from './attribute-sets.ts';
 import { parseTimeoutSeconds } from './duration.ts';
 import type { RuleSubject } from './rules.ts';

@@ -1,4 +1,4 @@
-import type { Fencing } from '../state.ts';
+import type { Fencing } from '../../../pacemaker-state.ts';
 import { parseResult } from './pacemaker.ts';
 import { flattenElements, type XmlElement } from './xml.ts';
 

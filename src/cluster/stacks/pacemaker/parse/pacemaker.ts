@@ -5,7 +5,7 @@ import type {
   PacemakerNode,
   PacemakerStatus,
   RunningResource,
-} from '../state.ts';
+} from '../../../pacemaker-state.ts';
 import { normalizeRole } from './role.ts';
 import { parseScore } from './score.ts';
 import { findChild, findChildren, parseXml, readBoolean, type XmlElement } from './xml.ts';

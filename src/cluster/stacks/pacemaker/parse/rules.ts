@@ -1,4 +1,4 @@
-import type { CibOperation } from '../state.ts';
+import type { CibOperation } from '../../../pacemaker-state.ts';
 import { parseIntervalSeconds } from './duration.ts';
 import { findChildren, type XmlElement } from './xml.ts';
 

@@ -36,7 +36,7 @@ export default defineConfig({
   logLevel: 'error',
   resolve: { alias: stubAliases },
   test: {
-    globalSetup: ['test/support/global-setup.ts'],
+    globalSetup: ['test/support/global-setup.ts', 'test/support/process-guard.ts'],
     setupFiles: ['test/support/setup.ts'],
     // The timeouts should catch a test that hangs, not a slow or busy host. Some tests evaluate
     // every lesson, and others wait for many conditions in turn (see test/support/wait.ts).

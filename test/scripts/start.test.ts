@@ -9,7 +9,11 @@ import { packageRoot } from '../../src/util/paths.ts';
 let clone = '';
 beforeEach(() => {
   clone = mkdtempSync(join(tmpdir(), 'halab-start-'));
-  cpSync(join(packageRoot, 'scripts', 'start.mjs'), join(clone, 'scripts', 'start.mjs'));
+  for (const file of ['scripts/start.mjs', 'scripts/install.mjs'])
+    cpSync(join(packageRoot, file), join(clone, file));
+  mkdirSync(join(clone, 'node_modules'));
+  for (const file of ['package-lock.json', 'node_modules/.package-lock.json'])
+    writeFileSync(join(clone, file), '{ "packages": {} }');
   mkdirSync(join(clone, 'dist'));
 });
 afterEach(() => rmSync(clone, { recursive: true }));

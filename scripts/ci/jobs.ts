@@ -1,0 +1,97 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { parse } from 'yaml';
+
+/** A lesson or an incident that CI can test. */
+interface Subject {
+  readonly kind: 'lesson' | 'incident';
+  /** COURSE/ID */
+  readonly name: string;
+  /** The prefixes of the paths that define the subject, relative to the repository. */
+  readonly paths: readonly string[];
+}
+
+/** What CI tests on VMs after the first three lessons. .ci/run lists the formats of a job. */
+interface Selection {
+  readonly flavour: 'pcs' | 'crmsh';
+  /** The job for the latest change, or undefined if the history of the clone shows no change. */
+  readonly changed: string | undefined;
+  /** Another job, which the commit hash selects. */
+  readonly sampled: string | undefined;
+}
+
+const git = (root: string, ...args: string[]): string =>
+  execFileSync('git', args, { cwd: root, encoding: 'utf8', maxBuffer: Infinity });
+
+const formatJob = ({ kind, name }: Subject): string => `${kind}:${name}`;
+
+/** Returns a number that depends only on the hash of the repository's current commit. */
+export const readSeed = (root: string): number =>
+  Number.parseInt(git(root, 'rev-parse', 'HEAD').slice(0, 8), 16);
+
+/** Selects the tool and the jobs. If a commit changed several subjects, the seed selects one. */
+export function selectJobs(root: string, seed: number): Selection {
+  const pick = (jobs: string[]) => jobs[Math.floor(seed / 2) % jobs.length];
+  const subjects = readdirSync(join(root, 'lessons'))
+    .filter((course) => existsSync(join(root, 'lessons', course, 'course.yaml')))
+    .flatMap((course) => [...listLessons(root, course), ...listIncidents(root, course)]);
+  const changed = pick(findLastChanged(root, subjects).map(formatJob));
+  const others = ['host:debian13', ...subjects.flatMap(listSampledJobs)];
+  return {
+    flavour: seed % 2 === 0 ? 'pcs' : 'crmsh',
+    changed,
+    sampled: pick(others.filter((job) => job !== changed)),
+  };
+}
+
+/** Lists a course's own lessons, except the three that CI always runs. */
+function listLessons(root: string, course: string): Subject[] {
+  const text = readFileSync(join(root, 'lessons', course, 'course.yaml'), 'utf8');
+  const ids: string[] = parse(text).lessons;
+  return ids
+    .slice(course === 'pacemaker' ? 3 : 0)
+    .filter((id) => !id.includes('/'))
+    .map((id) => ({
+      kind: 'lesson',
+      name: `${course}/${id}`,
+      paths: [`lessons/${course}/${id}/`],
+    }));
+}
+
+function listIncidents(root: string, course: string): Subject[] {
+  const dir = `lessons/${course}/incidents`;
+  const shared = ['clusters.yaml', 'tickets.yaml'];
+  return (existsSync(join(root, dir)) ? readdirSync(join(root, dir)) : [])
+    .filter((file) => file.endsWith('.yaml') && !shared.includes(file))
+    .map((file) => ({
+      kind: 'incident',
+      name: `${course}/${basename(file, '.yaml')}`,
+      paths: [file, ...shared].map((name) => `${dir}/${name}`),
+    }));
+}
+
+/** Finds the latest commit that changed any of the subjects, and returns those that it changed. */
+function findLastChanged(root: string, subjects: readonly Subject[]): Subject[] {
+  // Without this setting, the oldest commit of a shallow clone would seem to add every file.
+  const setting = ['-c', 'log.showRoot=false'];
+  const log = git(root, ...setting, 'log', '--format=%x00', '--name-only', '--', 'lessons');
+  for (const files of log.split('\0')) {
+    const changed = subjects.filter(({ paths }) =>
+      paths.some((path) => files.includes(`\n${path}`)),
+    );
+    if (changed.length > 0) return changed;
+  }
+  return [];
+}
+
+/** Lists the jobs of a subject that are short enough to follow the job for the latest change. */
+function listSampledJobs(subject: Subject): string[] {
+  const { kind, name } = subject;
+  const job = formatJob(subject);
+  // The solutions are listed twice, because only that job includes the undo steps and the drills.
+  if (name.startsWith('pacemaker/'))
+    return kind === 'lesson' ? [job, job, `hints:${name}`, `as-printed:${name}`] : [job];
+  const isSlow = name.startsWith('production/') || name === 'load-balancing/choosing-a-design';
+  return kind === 'lesson' && !isSlow ? [job] : [];
+}

@@ -286,7 +286,7 @@ tasks:
                     exit !(watchdog >= 20 && msgwait >= 2 * watchdog)
                 }'
       - command: &watching
-          description: SBD watches /dev/mapper/sbd and uses the hardware watchdog with the disk's timeout
+          description: SBD watches /dev/mapper/sbd and uses the watchdog device with the disk's timeout
           on: nodes
           run: |
             fail() { echo "$1"; exit 1; }

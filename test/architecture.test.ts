@@ -58,7 +58,8 @@ describe('layers', () => {
   });
 
   it('keeps terminal input and output in the CLI layer', () => {
-    const terminalUse = /process\.std(?:in|out)\b|from '(?:commander|inquirer|marked-terminal)'/g;
+    const terminalUse =
+      /process\.std(?:in|out)\b|from '(?:@commander-js\/[^']+|inquirer|marked-terminal)'/g;
     expect(findMatches(terminalUse, ['cli/', 'main.ts', 'util/tty.ts'])).toEqual([]);
     expect(findMatches(terminalUse, []).length).toBeGreaterThan(10);
   });

@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import type { CommandUnknownOpts as Command } from '@commander-js/extra-typings';
 
 /** The help of one command, as the manual page and the command reference show it. */
 export interface CommandHelp {

@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import type { CommandUnknownOpts as Command } from '@commander-js/extra-typings';
 import { type CommandHelp, describeCommand, describeSubcommands } from './command-help.ts';
 
 /** Renders the help of all commands as the Markdown page docs/reference/commands.md. */

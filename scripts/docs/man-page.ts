@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import type { CommandUnknownOpts as Command } from '@commander-js/extra-typings';
 import { Lexer, type Token, type Tokens } from 'marked';
 import { type CommandHelp, describeCommand, describeSubcommands } from './command-help.ts';
 

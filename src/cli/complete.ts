@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Argument, Command, Option } from 'commander';
+import type { Argument, CommandUnknownOpts as Command, Option } from '@commander-js/extra-typings';
 import { loadLabCourse } from '../app/session/course-cache.ts';
 import { getCourseDir, listCourses } from '../course/model/courses.ts';
 import { EXAMS_DIR } from '../course/model/file-names.ts';
@@ -26,8 +26,7 @@ import {
 import { getLabVariables } from '../lab/state/variables.ts';
 import { DEFAULT_LAB_NAME } from '../util/halab-command.ts';
 import { decodeUtf8, readRegularFile } from '../util/read-file.ts';
-import { loadDefinitions } from './commands/define/index.ts';
-import { findSubcommand } from './commands/define/shared.ts';
+import { findSubcommand } from './find-subcommand.ts';
 import { helpTopics } from './help-topics.ts';
 import { buildProgram } from './program.ts';
 
@@ -306,7 +305,7 @@ export async function complete(argv: readonly string[]): Promise<string> {
   try {
     // Bash splits `--lab=NAME` into three words.
     const precedingArgs = argv.slice(0, -1).filter((word) => word !== '=');
-    const program = buildProgram('', await loadDefinitions(precedingArgs), async () => undefined);
+    const program = buildProgram('', async () => undefined);
     const line = parseLine(program, precedingArgs);
     const candidates = line === null ? [] : await listCandidates(line, argv.at(-1) ?? '');
     return candidates

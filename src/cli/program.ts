@@ -1,22 +1,26 @@
 import { resolve } from 'node:path';
-import { Command, CommanderError, Help } from 'commander';
+import {
+  Command,
+  CommanderError,
+  type CommandUnknownOpts,
+  Help,
+} from '@commander-js/extra-typings';
 import { ExitCode, explainFileSystemError, HalabError, usageError } from '../util/errors.ts';
 import { DEFAULT_LAB_NAME, halabCommand, setStartedByNpm } from '../util/halab-command.ts';
 import { readConfiguredScale } from '../util/host-speed.ts';
 import { Interrupted } from '../util/interruption.ts';
-import {
-  commandNames,
-  type Definition,
-  getHelpGroup,
-  loadDefinitions,
-} from './commands/define/index.ts';
-import type { Action } from './commands/define/shared.ts';
+import { defineAuthoringCommands } from './commands/define/authoring.ts';
+import type { Bind, Handler } from './commands/define/bind.ts';
+import { defineClassroomCommands } from './commands/define/classroom.ts';
+import { defineHostCommands } from './commands/define/host.ts';
+import { defineFaultCommands, defineLabCommands } from './commands/define/lab.ts';
+import { defineSkillCommands, defineStudyCommands } from './commands/define/study.ts';
 import type { GlobalOptions } from './context.ts';
 import { wasInterrupted } from './interrupt.ts';
 
 /** Imports a command's implementation and calls it with the global options and its arguments. */
 type Dispatch = (
-  load: () => Promise<Action>,
+  load: () => Promise<Handler>,
   global: GlobalOptions,
   commandArgs: readonly unknown[],
   isCourseCommand: boolean,
@@ -31,7 +35,6 @@ const COURSE_COMMANDS = ['learn', 'lessons', 'check', 'hint', 'solution', 'drill
  */
 export async function runCommandLine(argv: readonly string[], version: string): Promise<ExitCode> {
   let exitCode: ExitCode = ExitCode.success;
-  const definitions = await loadDefinitions(argv.slice(2));
   const dispatch: Dispatch = async (load, global, commandArgs, isCourseCommand) => {
     // Reject an invalid value before the command changes anything.
     readConfiguredScale();
@@ -44,10 +47,10 @@ export async function runCommandLine(argv: readonly string[], version: string): 
       const { assertCourseLab } = await import('../app/session/incident-lab.ts');
       assertCourseLab(global.lab);
     }
-    const action = (await load()) as unknown as (...args: unknown[]) => Promise<ExitCode>;
-    exitCode = await action(global, ...commandArgs);
+    const handler = await load();
+    exitCode = await handler(global, ...commandArgs);
   };
-  const program = buildProgram(version, definitions, dispatch);
+  const program = buildProgram(version, dispatch);
   try {
     // Make the path absolute now, because child halab processes run in other directories.
     if (process.env.HALAB_HOME) process.env.HALAB_HOME = resolve(process.env.HALAB_HOME);
@@ -60,12 +63,10 @@ export async function runCommandLine(argv: readonly string[], version: string): 
       return thrown.exitCode === 0 ? ExitCode.success : ExitCode.usage;
     }
     if (thrown instanceof Interrupted) return ExitCode.interrupted;
-    const { renderError } = await import('./terminal/render.ts');
+    const { renderError } = await import('./terminal/render/error.ts');
     const error = explainFileSystemError(thrown) ?? thrown;
     const isHalabError = error instanceof HalabError;
-    process.stderr.write(
-      `${renderError(error, { verbose: program.opts<{ verbose: boolean }>().verbose })}\n`,
-    );
+    process.stderr.write(`${renderError(error, { verbose: program.opts().verbose === true })}\n`);
     if (wasInterrupted()) return ExitCode.interrupted;
     return isHalabError ? error.exitCode : ExitCode.error;
   }
@@ -86,11 +87,7 @@ async function needsNpmStart(): Promise<boolean> {
  * Builds halab's command-line parser (a commander program) from the command definitions. The parser
  * calls `dispatch` to run the command that the user selected.
  */
-export function buildProgram(
-  version: string,
-  definitions: readonly Definition[],
-  dispatch: Dispatch,
-): Command {
+export function buildProgram(version: string, dispatch: Dispatch): CommandUnknownOpts {
   const program = new Command('halab')
     .description(
       'A hands-on course in Linux high availability, on local virtual machines.\nRun halab without a command to start or resume the guided course.',
@@ -111,13 +108,18 @@ export function buildProgram(
         new Help().optionDescription(option).replace(' (default: false)', ''),
     });
 
-  const bind =
-    (load: () => Promise<Action>) =>
+  const getGlobalOptions = (): GlobalOptions => ({
+    ...program.opts(),
+    isLabExplicit: program.getOptionValueSource('lab') === 'cli',
+  });
+  const bind: Bind =
+    (load) =>
     // Commander passes the arguments, then the options, then the command itself.
     (...args: unknown[]): Promise<void> =>
       dispatch(
-        load,
-        { ...program.opts(), isLabExplicit: program.getOptionValueSource('lab') === 'cli' },
+        // The type Bind has already compared the handler's parameters with the definition.
+        load as () => Promise<Handler>,
+        getGlobalOptions(),
         args.slice(0, -1),
         program.commands.some(
           (command) => command === args.at(-1) && COURSE_COMMANDS.includes(command.name()),
@@ -127,11 +129,24 @@ export function buildProgram(
   program.hook('preAction', (_, command) => rejectExcessArguments(command));
   // All commands inherit this setting. rejectExcessArguments gives a better error than commander,
   // because it recognises lab names.
-  program.allowExcessArguments().action(async () => {
-    await bind(async () => (await import('./commands/guide.ts')).runGuideCommand)(null);
-  });
-  for (const { defineCommand } of definitions) defineCommand(program, bind);
-  for (const command of program.commands) command.helpGroup(getHelpGroup(command.name()));
+  program
+    .allowExcessArguments()
+    .action(() =>
+      dispatch(
+        async () => (await import('./commands/guide.ts')).runGuideCommand,
+        getGlobalOptions(),
+        [],
+        false,
+      ),
+    );
+  // The help lists the commands in this order.
+  defineLabCommands(program, bind);
+  defineStudyCommands(program, bind);
+  defineSkillCommands(program, bind);
+  defineClassroomCommands(program, bind);
+  defineFaultCommands(program, bind);
+  defineHostCommands(program, bind);
+  defineAuthoringCommands(program, bind);
   convertUsageErrors(program);
   return program;
 }
@@ -140,7 +155,7 @@ export function buildProgram(
  * Configures a command and its subcommands to throw a HalabError when the command line is invalid.
  * The error tells the user to run the command with `--help`.
  */
-function convertUsageErrors(command: Command, path: readonly string[] = []): void {
+function convertUsageErrors(command: CommandUnknownOpts, path: readonly string[] = []): void {
   command.exitOverride((error) => {
     // Commander has printed the help, either on request or because a subcommand is missing.
     if (error.exitCode === 0 || error.code === 'commander.help') throw error;
@@ -178,18 +193,22 @@ function createLabOptionParser(): (name: string) => string {
  * argument would be dangerous. For example, a user might type `halab destroy mylab` and forget
  * `--lab`. halab would then delete the default lab instead of "mylab".
  */
-async function rejectExcessArguments(command: Command): Promise<void> {
+async function rejectExcessArguments(command: CommandUnknownOpts): Promise<void> {
   const { registeredArguments: declaredArgs, args } = command;
   const [extraArgument] =
     declaredArgs.at(-1)?.variadic === true ? [] : args.slice(declaredArgs.length);
   if (extraArgument === undefined) return;
   const commandPath = [];
-  for (let current: Command | null = command; current !== null; current = current.parent)
+  for (let current: CommandUnknownOpts | null = command; current !== null; current = current.parent)
     commandPath.unshift(current.name());
   if (commandPath.length === 1) {
     const { appendSuggestion } = await import('../course/model/suggest.ts');
     throw usageError(
-      appendSuggestion(`There is no command "${extraArgument}"`, extraArgument, commandNames),
+      appendSuggestion(
+        `There is no command "${extraArgument}"`,
+        extraArgument,
+        command.commands.map((child) => child.name()),
+      ),
       `${halabCommand(null, '--help')} lists the commands`,
     );
   }

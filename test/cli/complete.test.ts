@@ -1,10 +1,9 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Command } from 'commander';
+import type { CommandUnknownOpts as Command } from '@commander-js/extra-typings';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { openCourseState } from '../../src/app/session/course-state.ts';
-import { loadAllDefinitions } from '../../src/cli/commands/define/index.ts';
 import { complete, completers } from '../../src/cli/complete.ts';
 import { buildProgram } from '../../src/cli/program.ts';
 import { markLessonEntered } from '../../src/course/progress/progress.ts';
@@ -183,7 +182,7 @@ const skipped = {
 
 it('classifies every argument and option value as completed or free-form', async () => {
   const items = (command: Command): Command[] => [command, ...command.commands.flatMap(items)];
-  const commands = items(buildProgram('', await loadAllDefinitions(), async () => undefined));
+  const commands = items(buildProgram('', async () => undefined));
   const names = commands.flatMap(({ registeredArguments, options }) => [
     ...registeredArguments
       .filter((entry) => entry.argChoices === undefined)

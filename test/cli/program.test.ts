@@ -1,9 +1,8 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Command } from 'commander';
+import type { CommandUnknownOpts as Command } from '@commander-js/extra-typings';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { loadAllDefinitions, loadDefinitions } from '../../src/cli/commands/define/index.ts';
 import { buildProgram, runCommandLine } from '../../src/cli/program.ts';
 import { createLabState, getLabDir, writeLab } from '../../src/lab/state/lab.ts';
 import { HalabError } from '../../src/util/errors.ts';
@@ -18,13 +17,12 @@ const listLeafCommands = (command: Command): Command[] =>
 const getCommandPath = (command: Command): string[] =>
   command.parent === null ? [] : [...getCommandPath(command.parent), command.name()];
 
-const definitions = await loadAllDefinitions();
-const allCommands = listLeafCommands(buildProgram('0', definitions, async () => {}));
+const allCommands = listLeafCommands(buildProgram('0', async () => {}));
 
 /** Parses a command line and returns whether its command would have run, and any error. */
 async function parse(args: readonly string[]): Promise<{ ran: boolean; refused: unknown }> {
   let ran = false;
-  const program = buildProgram('0', definitions, async () => {
+  const program = buildProgram('0', async () => {
     ran = true;
   });
   try {
@@ -38,21 +36,6 @@ async function parse(args: readonly string[]): Promise<{ ran: boolean; refused: 
 const fixedArityCommands = allCommands.filter(
   ({ registeredArguments }) => registeredArguments.at(-1)?.variadic !== true,
 );
-
-describe('definitions', () => {
-  it.each([
-    [['lessons', '--json'], ['lessons']],
-    [['--lab', 'up', 'status'], ['status']],
-    [['--lab=up', '--yes', 'box', 'build'], ['box']],
-  ])('loads only the named command for "halab %j"', async (args, names) => {
-    const program = buildProgram('0', await loadDefinitions(args), async () => {});
-    expect(program.commands.map((command) => command.name())).toEqual(names);
-  });
-
-  it.each([[[]], [['--help']], [['constructor']]])('loads all commands for %j', async (args) => {
-    expect(await loadDefinitions(args)).toEqual(definitions);
-  });
-});
 
 describe('an extra argument', () => {
   it.each(

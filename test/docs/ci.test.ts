@@ -6,7 +6,6 @@ import { NoOperationTraceWriter, parseWorkflow } from '@actions/workflow-parser'
 import { parseAction } from '@actions/workflow-parser/actions/action-parser';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { loadDefinitions } from '../../src/cli/commands/define/index.ts';
 import { buildProgram } from '../../src/cli/program.ts';
 import { getCurrentBox } from '../../src/lab/box/box.ts';
 import { packageRoot } from '../../src/util/paths.ts';
@@ -40,7 +39,7 @@ function runScript(script: string, env: Record<string, string> = {}): string[] {
 /** Parses a halab command line, and returns the command's arguments followed by its options. */
 async function parseCommand(args: readonly string[]): Promise<readonly unknown[]> {
   let parsed: readonly unknown[] = [];
-  const program = buildProgram('0', await loadDefinitions(args), async (_, __, overrides) => {
+  const program = buildProgram('0', async (_, __, overrides) => {
     parsed = overrides;
   });
   await program.parseAsync(['node', 'halab', ...args]);

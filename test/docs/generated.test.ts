@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { renderCommandReference } from '../../scripts/docs/command-reference.ts';
 import { renderManPage } from '../../scripts/docs/man-page.ts';
-import { loadAllDefinitions } from '../../src/cli/commands/define/index.ts';
 import { helpTopics, readHelpTopic } from '../../src/cli/help-topics.ts';
 import { buildProgram } from '../../src/cli/program.ts';
 import { getPackageVersion } from '../../src/util/paths.ts';
@@ -9,7 +8,7 @@ import { getPackageVersion } from '../../src/util/paths.ts';
 it('keeps the manual page in step with the commands and the help topics', async () => {
   const program = buildProgram(
     getPackageVersion(),
-    await loadAllDefinitions(),
+
     async () => undefined,
   );
   const page = renderManPage(program, getPackageVersion(), helpTopics.map(readHelpTopic));
@@ -17,7 +16,7 @@ it('keeps the manual page in step with the commands and the help topics', async 
 });
 
 it('keeps the command reference in step with the commands', async () => {
-  const program = buildProgram(getPackageVersion(), await loadAllDefinitions(), async () => {});
+  const program = buildProgram(getPackageVersion(), async () => {});
   await expect(renderCommandReference(program)).toMatchFileSnapshot(
     '../../docs/reference/commands.md',
   );

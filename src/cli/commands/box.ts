@@ -43,7 +43,7 @@ import { withLock } from '../../util/lock.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
-import { renderVagrantBoxInfo } from '../terminal/render.ts';
+import { renderVagrantBoxInfo } from '../terminal/render/lab.ts';
 import { withProgress } from '../with-progress.ts';
 
 interface BoxSelection {

@@ -3,7 +3,7 @@ import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
-import { renderCommonMistakes, renderVerdicts } from '../terminal/render.ts';
+import { renderCommonMistakes, renderVerdicts } from '../terminal/render/verdicts.ts';
 import { withProgress } from '../with-progress.ts';
 
 /**

@@ -10,7 +10,8 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
 import { confirm } from '../terminal/prompt.ts';
-import { renderCheckpoints, renderText } from '../terminal/render.ts';
+import { renderCheckpoints } from '../terminal/render/lab.ts';
+import { renderText } from '../terminal/render/text.ts';
 import { withProgress } from '../with-progress.ts';
 
 /**

@@ -32,7 +32,7 @@ import { type GlobalOptions, print, printJson, printNotice } from '../context.ts
 import { createInterruptSignal } from '../interrupt.ts';
 import { requireConsent } from '../require-consent.ts';
 import { printParagraphs } from '../terminal/print.ts';
-import { getStdoutStyle } from '../terminal/render.ts';
+import { getStdoutStyle } from '../terminal/render/text.ts';
 import { renderTable } from '../terminal/style.ts';
 import { withProgress } from '../with-progress.ts';
 

@@ -18,7 +18,7 @@ import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { type GlobalOptions, print, printNotice } from '../context.ts';
-import { renderScripts } from '../terminal/render.ts';
+import { renderScripts } from '../terminal/render/course.ts';
 
 /**
  * Converts the value of `--course` to a course name.

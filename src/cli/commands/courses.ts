@@ -2,7 +2,7 @@ import { summarizeCourses } from '../../app/lessons/summarize-courses.ts';
 import { labExists, readLab } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { type GlobalOptions, getLabName, print, printJson, printNotice } from '../context.ts';
-import { renderCourses } from '../terminal/render.ts';
+import { renderCourses } from '../terminal/render/course.ts';
 
 /** Lists the available courses and marks the one that the lab uses. */
 export async function runCoursesCommand(

@@ -11,7 +11,7 @@ import { isInteractive } from '../../util/tty.ts';
 import { type GlobalOptions, getLabName, print, printActiveFaults, printJson } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
 import { confirm } from '../terminal/prompt.ts';
-import { renderFindings } from '../terminal/render.ts';
+import { renderFindings } from '../terminal/render/findings.ts';
 import { withProgress } from '../with-progress.ts';
 
 interface DoctorOptions {

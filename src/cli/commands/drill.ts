@@ -9,7 +9,7 @@ import { assertLessonStarted, pickDrill, pickLesson } from '../../course/progres
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
-import { renderDrill } from '../terminal/render.ts';
+import { renderDrill } from '../terminal/render/drill.ts';
 import { withProgress } from '../with-progress.ts';
 
 /**

@@ -28,7 +28,7 @@ import { type GlobalOptions, getLabName, print, printJson } from '../context.ts'
 import { createInterruptSignal } from '../interrupt.ts';
 import { requireConsent } from '../require-consent.ts';
 import { printParagraphs } from '../terminal/print.ts';
-import { renderExamReport, renderExams, renderOpenExam } from '../terminal/render-exam.ts';
+import { renderExamReport, renderExams, renderOpenExam } from '../terminal/render/exam.ts';
 import { detectStyle } from '../terminal/style.ts';
 import { withProgress } from '../with-progress.ts';
 

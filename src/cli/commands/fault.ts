@@ -14,7 +14,8 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
 import { createInterruptSignal, wasInterrupted } from '../interrupt.ts';
-import { renderFaults, renderText } from '../terminal/render.ts';
+import { renderFaults } from '../terminal/render/lab.ts';
+import { renderText } from '../terminal/render/text.ts';
 import { withProgress } from '../with-progress.ts';
 
 interface FaultOptions {
@@ -28,8 +29,8 @@ interface FaultOptions {
   readonly json: boolean;
   /** The interface or network of a network fault. */
   readonly link?: string;
-  /** Parameters of a fault kind, such as `unit`. */
-  readonly [parameter: string]: unknown;
+  /** The systemd unit of the fault "stop-service". */
+  readonly unit?: string;
 }
 
 /**
@@ -119,11 +120,7 @@ function formatActiveFaultMessage(
  * names the systemd unit for the fault "stop-service".
  */
 const pickParameters = (options: FaultOptions): FaultParameters =>
-  Object.fromEntries(
-    parameterNames
-      .filter((name) => options[name] !== undefined)
-      .map((name) => [name, String(options[name])]),
-  );
+  Object.fromEntries(Object.entries(options).filter(([name]) => parameterNames.includes(name)));
 
 /**
  * Throws a usage error for an option of `halab fault` that would have no effect, such as `--for`

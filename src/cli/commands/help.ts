@@ -1,11 +1,11 @@
-import type { Command } from 'commander';
+import type { CommandUnknownOpts as Command } from '@commander-js/extra-typings';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, print } from '../context.ts';
+import { findSubcommand } from '../find-subcommand.ts';
 import { helpTopics, readHelpTopic } from '../help-topics.ts';
 import { renderMarkdown } from '../terminal/markdown.ts';
 import { detectStyle } from '../terminal/style.ts';
-import { findSubcommand } from './define/shared.ts';
 
 /**
  * Creates the handler for `halab help`. The handler prints a help topic or the usage of a command.

@@ -2,7 +2,7 @@ import { openCourseState, revealNextHint } from '../../app/session/course-state.
 import { pickLesson, pickTask } from '../../course/progress/pick.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { type GlobalOptions, getLabName, print } from '../context.ts';
-import { renderHint } from '../terminal/render.ts';
+import { renderHint } from '../terminal/render/lesson.ts';
 
 /**
  * Prints the next hint for a task. If the learner has already seen every hint, the last hint is

@@ -21,7 +21,7 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
-import { getStdoutStyle, renderText } from '../terminal/render.ts';
+import { getStdoutStyle, renderText } from '../terminal/render/text.ts';
 import { renderTable } from '../terminal/style.ts';
 import { withProgress } from '../with-progress.ts';
 

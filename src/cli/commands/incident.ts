@@ -26,7 +26,7 @@ import {
   renderIncidentResult,
   renderTicket,
   renderTickets,
-} from '../terminal/render-incident.ts';
+} from '../terminal/render/incident.ts';
 import { detectStyle } from '../terminal/style.ts';
 import { withProgress } from '../with-progress.ts';
 

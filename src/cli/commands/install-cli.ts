@@ -1,7 +1,7 @@
 import { installHalabCommand, uninstallHalabCommand } from '../../app/actions/cli-installation.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { type GlobalOptions, print } from '../context.ts';
-import { renderText } from '../terminal/render.ts';
+import { renderText } from '../terminal/render/text.ts';
 
 /** Installs the `halab` command on the user's PATH, or uninstalls it with `--remove`. */
 export async function runInstallCliCommand(

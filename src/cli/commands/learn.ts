@@ -17,9 +17,9 @@ import {
   renderLesson,
   renderLessonEnd,
   renderTask,
-  renderText,
-  renderVerdicts,
-} from '../terminal/render.ts';
+} from '../terminal/render/lesson.ts';
+import { renderText } from '../terminal/render/text.ts';
+import { renderVerdicts } from '../terminal/render/verdicts.ts';
 
 /**
  * Prints a lesson's introduction. If the lab exists, the command also prepares the VMs for the

@@ -3,7 +3,7 @@ import { getLessonStatus } from '../../course/progress/progress.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printActiveFaults, printJson } from '../context.ts';
-import { renderLessons } from '../terminal/render.ts';
+import { renderLessons } from '../terminal/render/course.ts';
 
 /** Lists the lessons of the lab's course with the status of each. */
 export async function runLessonsCommand(

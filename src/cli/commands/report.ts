@@ -5,7 +5,7 @@ import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { type GlobalOptions, getLabName, print, printActiveFaults } from '../context.ts';
-import { renderText } from '../terminal/render.ts';
+import { renderText } from '../terminal/render/text.ts';
 import { withProgress } from '../with-progress.ts';
 
 /**

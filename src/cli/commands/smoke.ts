@@ -9,7 +9,7 @@ import { Interrupted } from '../../util/interruption.ts';
 import type { GlobalOptions } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
 import { openReports, type ReportTarget } from '../smoke-reports.ts';
-import { renderError } from '../terminal/render.ts';
+import { renderError } from '../terminal/render/error.ts';
 import { withProgress } from '../with-progress.ts';
 import { resolveCourseOption } from './course.ts';
 

@@ -4,7 +4,7 @@ import { assertLessonStarted, pickLesson, pickTask } from '../../course/progress
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print } from '../context.ts';
-import { renderSolution } from '../terminal/render.ts';
+import { renderSolution } from '../terminal/render/lesson.ts';
 
 /** Prints the solution of a task. With `--run`, runs the solution on the VMs instead. */
 export async function runSolutionCommand(

@@ -12,7 +12,7 @@ import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
-import { renderStatus } from '../terminal/render.ts';
+import { renderStatus } from '../terminal/render/lab.ts';
 
 /**
  * Prints the state of the lab's VMs, the current lesson and the disk usage. It does not modify the

@@ -9,7 +9,7 @@ import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
-import { renderText } from '../terminal/render.ts';
+import { renderText } from '../terminal/render/text.ts';
 import { withProgress } from '../with-progress.ts';
 
 /**
@@ -18,7 +18,7 @@ import { withProgress } from '../with-progress.ts';
  */
 export async function runUpCommand(
   global: GlobalOptions,
-  { json, ...settings }: LabSettings & { json: boolean },
+  { json, ...settings }: Omit<LabSettings, 'purpose'> & { json: boolean },
 ): Promise<ExitCode> {
   const labName = getLabName(global);
   if (settings.sha256 !== undefined && settings.box === undefined)

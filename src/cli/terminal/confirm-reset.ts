@@ -1,6 +1,6 @@
 import type { ResetPlan } from '../../app/lessons/reset-lesson.ts';
 import { confirm } from './prompt.ts';
-import { renderText } from './render.ts';
+import { renderText } from './render/text.ts';
 
 /**
  * Asks the user to confirm resetting the VMs to the start of a lesson. If later lessons depend on

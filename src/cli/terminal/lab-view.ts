@@ -13,7 +13,7 @@ import { isPassed } from '../../course/checks/verdict.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
 import { formatDuration, formatTimeOfDay } from '../../util/time-format.ts';
 import { buildMachineRows, buildServiceRows, LABEL_COLUMNS, renderGrid } from './lab-grid.ts';
-import { renderStatusSymbol } from './render.ts';
+import { renderStatusSymbol } from './render/verdicts.ts';
 import { pad, type Style, truncate, wrap } from './style.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { renderText } from './render.ts';
+import { renderText } from './render/text.ts';
 
 /**
  * Prints each argument to stdout as a paragraph, wrapped to the terminal's width. An argument that

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { configureLab } from '../../../src/app/lifecycle/up.ts';
 import { findAccelerator } from '../../../src/app/session/preflight.ts';
-import { memoryOption } from '../../../src/cli/commands/define/shared.ts';
+import { memoryOption } from '../../../src/cli/commands/define/options.ts';
 import { getBoxByHash } from '../../../src/lab/box/box.ts';
 import { recoverCorruptStates } from '../../../src/lab/lifecycle/recover-state.ts';
 import { writeVagrantConfig } from '../../../src/lab/providers/vagrant-config.ts';

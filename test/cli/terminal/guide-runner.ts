@@ -10,7 +10,7 @@ import type { AttemptView } from '../../../src/app/incidents/views.ts';
 import { revealNextHint } from '../../../src/app/session/course-state.ts';
 import { readProgress, writeProgress } from '../../../src/app/session/progress-file.ts';
 import { runGuide, runIncidentGuide } from '../../../src/cli/terminal/guide/index.ts';
-import { renderError } from '../../../src/cli/terminal/render.ts';
+import { renderError } from '../../../src/cli/terminal/render/error.ts';
 import { type CheckSpec, evaluateCheck } from '../../../src/course/checks/index.ts';
 import {
   type FormattedVerdict,

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { paginate } from '../../../src/cli/terminal/pager.ts';
-import { renderLesson } from '../../../src/cli/terminal/render.ts';
+import { renderLesson } from '../../../src/cli/terminal/render/lesson.ts';
 import { createStyle } from '../../../src/cli/terminal/style.ts';
 import { loadCourse } from '../../../src/course/load/load.ts';
 import { createStubLab } from '../../../src/lab/state/lab.ts';

@@ -1,20 +1,20 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import type { DrillResult } from '../../../src/app/drills/run.ts';
+import { renderLessons } from '../../../src/cli/terminal/render/course.ts';
+import { renderDrill } from '../../../src/cli/terminal/render/drill.ts';
+import { renderError } from '../../../src/cli/terminal/render/error.ts';
+import { renderFindings } from '../../../src/cli/terminal/render/findings.ts';
+import { renderStatus } from '../../../src/cli/terminal/render/lab.ts';
 import {
-  renderDrill,
   renderDrillIntroduction,
-  renderError,
-  renderFindings,
   renderHint,
   renderLesson,
   renderLessonEnd,
-  renderLessons,
   renderSolution,
-  renderStatus,
   renderTask,
-  renderVerdicts,
-} from '../../../src/cli/terminal/render.ts';
+} from '../../../src/cli/terminal/render/lesson.ts';
+import { renderVerdicts } from '../../../src/cli/terminal/render/verdicts.ts';
 import { createStyle } from '../../../src/cli/terminal/style.ts';
 import type { FormattedVerdict } from '../../../src/course/checks/verdict.ts';
 import { loadCourse } from '../../../src/course/load/load.ts';

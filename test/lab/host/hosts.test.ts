@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { renderFindings } from '../../../src/cli/terminal/render.ts';
+import { renderFindings } from '../../../src/cli/terminal/render/findings.ts';
 import { createStyle } from '../../../src/cli/terminal/style.ts';
 import { checkHost } from '../../../src/lab/host/check-host.ts';
 import type { HostEnvironment } from '../../../src/lab/host/environment.ts';

@@ -1,7 +1,8 @@
 import { availableParallelism } from 'node:os';
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { defaultCourse } from '../../../lab/state/layout.ts';
-import { type Bind, jsonOption, parsePort, parsePositiveInteger } from './shared.ts';
+import type { Bind } from './bind.ts';
+import { jsonOption, parsePort, parsePositiveInteger } from './options.ts';
 
 const DEFAULT_PORT = 8614;
 
@@ -10,13 +11,14 @@ const parseCount = (text: string): number => {
   throw new InvalidArgumentError('The value must be 0 or a positive integer.');
 };
 
-const seatsOption = (): Option =>
+const seatsOption = () =>
   new Option('--seats <count>', 'the largest number of learners')
     .argParser(parsePositiveInteger)
     .makeOptionMandatory();
 
-/** Adds `halab classroom` to the command-line parser, with its subcommands, options and help. */
-export function defineCommand(program: Command, bind: Bind): void {
+/** Adds the commands that run a classroom. */
+export function defineClassroomCommands(program: Command, bind: Bind): void {
+  program.commandsGroup('Teach a class:');
   const load = () => import('../classroom.ts');
   const classroom = program
     .command('classroom')

@@ -9,14 +9,10 @@ import { confirmReset } from '../confirm-reset.ts';
 import { runInterruptibly } from '../interruptible.ts';
 import { printBlock, printParagraphs } from '../print.ts';
 import { confirm } from '../prompt.ts';
-import {
-  renderCommonMistakes,
-  renderDrill,
-  renderError,
-  renderHint,
-  renderSolution,
-  renderVerdicts,
-} from '../render.ts';
+import { renderDrill } from '../render/drill.ts';
+import { renderError } from '../render/error.ts';
+import { renderHint, renderSolution } from '../render/lesson.ts';
+import { renderCommonMistakes, renderVerdicts } from '../render/verdicts.ts';
 import { detectStyle } from '../style.ts';
 import { promptFlavour, promptMachine } from './menus.ts';
 import type { GuideOptions } from './options.ts';

@@ -6,8 +6,8 @@ import { HalabError } from '../../../util/errors.ts';
 import { runInterruptibly } from '../interruptible.ts';
 import { printBlock, printParagraphs } from '../print.ts';
 import { confirm } from '../prompt.ts';
-import { renderError } from '../render.ts';
-import { renderIncidentHints, renderIncidentResult, renderTicket } from '../render-incident.ts';
+import { renderError } from '../render/error.ts';
+import { renderIncidentHints, renderIncidentResult, renderTicket } from '../render/incident.ts';
 import { detectStyle } from '../style.ts';
 import {
   type IncidentChoice,

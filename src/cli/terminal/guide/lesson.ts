@@ -9,14 +9,14 @@ import {
 } from '../../../course/progress/progress.ts';
 import { runInterruptibly } from '../interruptible.ts';
 import { printBlock, printParagraphs } from '../print.ts';
+import { renderLessons } from '../render/course.ts';
 import {
   renderDrillIntroduction,
   renderLesson,
   renderLessonEnd,
-  renderLessons,
   renderTask,
-  renderVerdicts,
-} from '../render.ts';
+} from '../render/lesson.ts';
+import { renderVerdicts } from '../render/verdicts.ts';
 import {
   checkTask,
   type LessonContext,

@@ -1,16 +1,18 @@
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { Argument, type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import { fileKinds } from '../../../course/model/file-names.ts';
 import { defaultCourse } from '../../../lab/state/layout.ts';
 import type { ReportTarget } from '../../smoke-reports.ts';
+import type { Bind } from './bind.ts';
 import {
-  type Bind,
   boxOption,
   flavourOption,
+  jsonOption,
   machinesOption,
   memoryOption,
   parsePositiveInteger,
   parseShard,
   providerOption,
-} from './shared.ts';
+} from './options.ts';
 
 const formats = ['tap', 'junit', 'json'] as const;
 const defaultReporters: readonly ReportTarget[] = [{ format: 'tap', file: null }];
@@ -41,12 +43,72 @@ export function parseReporter(
   return [...others, { format, file }];
 }
 
-/**
- * Adds `halab smoke` to the command-line parser, with its arguments, options and help.
- * @param bind A function that creates the command's handler. The handler imports the command's
- * implementation only when the command runs.
- */
-export function defineCommand(program: Command, bind: Bind): void {
+/** Adds the commands that add, write and test courses. */
+export function defineAuthoringCommands(program: Command, bind: Bind): void {
+  program.commandsGroup('Add, write and test courses:');
+  defineCourseCommand(program, bind);
+  defineLessonCommand(program, bind);
+  defineSmokeCommand(program, bind);
+}
+
+function defineCourseCommand(program: Command, bind: Bind): void {
+  const course = program.command('course').description('add, create and package courses');
+  course
+    .command('list')
+    .description('list the available courses (same as "halab courses")')
+    .addOption(jsonOption())
+    .action(bind(async () => (await import('../courses.ts')).runCoursesCommand));
+  course
+    .command('add')
+    .argument('<source>', 'course directory, or NAME.tar.gz archive')
+    .description('add a course; replaces a previously added course that has the same name')
+    .action(bind(async () => (await import('../course.ts')).runCourseAddCommand));
+  course
+    .command('show')
+    .argument('<course>', 'name of the course')
+    .description('show every script that a course can run as root on the VMs, by lesson')
+    .action(bind(async () => (await import('../course.ts')).runCourseShowCommand));
+  course
+    .command('remove')
+    .argument('<course>', 'name of the course')
+    .description('remove an added course')
+    .action(bind(async () => (await import('../course.ts')).runCourseRemoveCommand));
+  course
+    .command('new')
+    .argument('<directory>', 'directory to create; its base name becomes the course name')
+    .description('create the skeleton of a new course')
+    .action(bind(async () => (await import('../course.ts')).runCourseNewCommand));
+  course
+    .command('pack')
+    .argument('[directory]', 'course directory (default: the current directory)')
+    .description('pack a course into NAME.tar.gz in the current directory, for distribution')
+    .action(bind(async () => (await import('../course.ts')).runCoursePackCommand));
+}
+
+function defineLessonCommand(program: Command, bind: Bind): void {
+  const lesson = program.command('lesson').description('create and lint lessons');
+  lesson
+    .command('new')
+    .argument('<id>', 'name of the lesson: lowercase letters, digits and hyphens')
+    .argument('[directory]', 'course directory (default: the current directory)')
+    .description('create the skeleton of a new lesson')
+    .action(bind(async () => (await import('../lesson.ts')).runLessonNewCommand));
+  lesson
+    .command('lint')
+    .argument(
+      '[directory]',
+      'course directory (default: the course in the current directory, or else all built-in courses)',
+    )
+    .description('report errors in lessons, with line and column numbers')
+    .action(bind(async () => (await import('../lesson.ts')).runLessonLintCommand));
+  lesson
+    .command('schema')
+    .addArgument(new Argument('[kind]', 'kind of file').choices(fileKinds).default('lesson'))
+    .description('print the JSON Schema of a lesson, incident or exam file')
+    .action(bind(async () => (await import('../lesson.ts')).runLessonSchemaCommand));
+}
+
+function defineSmokeCommand(program: Command, bind: Bind): void {
   program
     .command('smoke')
     .argument('[lessons...]', 'lessons to test (default: all); their prerequisites run first')

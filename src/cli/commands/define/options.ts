@@ -1,22 +1,14 @@
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { flavours } from '../../../course/model/flavours.ts';
 import { providerNames } from '../../../lab/state/provider-names.ts';
 import { machineMemoryMiB } from '../../../lab/state/topology.ts';
-import type { ExitCode } from '../../../util/errors.ts';
 
-/** A command's implementation. It receives the global options, then its arguments and options. */
-export type Action = (...args: never[]) => Promise<ExitCode>;
+export const jsonOption = () => new Option('--json', 'print the result as JSON').default(false);
 
-/** Wraps a loader in a commander action, so that a command is imported only when it runs. */
-export type Bind = (load: () => Promise<Action>) => (...args: unknown[]) => Promise<void>;
-
-export const jsonOption = (): Option =>
-  new Option('--json', 'print the result as JSON').default(false);
-
-export const flavourOption = (description: string): Option =>
+export const flavourOption = (description: string) =>
   new Option('--flavour <tool>', description).choices(flavours);
 
-export const machinesOption = (): Option =>
+export const machinesOption = () =>
   new Option(
     '--machines <count>',
     'number of VMs, if the course has optional ones (default: all)',
@@ -44,7 +36,7 @@ function parseMemoryMiB(text: string): number {
   return value;
 }
 
-export const memoryOption = (): Option =>
+export const memoryOption = () =>
   new Option(
     '--memory <MiB>',
     `memory of each VM in MiB, or "small" (${machineMemoryMiB.small} MiB) for a host with little memory`,
@@ -69,25 +61,18 @@ export function parseShard(text: string): { readonly index: number; readonly cou
   return { index, count };
 }
 
-/** Finds a nested command by its path, such as `['box', 'build']`. Returns undefined if unknown. */
-export const findSubcommand = (program: Command, path: readonly string[]): Command | undefined =>
-  path.reduce<Command | undefined>(
-    (parent, name) => parent?.commands.find((child) => child.name() === name),
-    program,
-  );
-
-export const providerOption = (): Option =>
+export const providerOption = () =>
   new Option('--provider <name>', 'virtualization provider that runs the VMs').choices(
     providerNames,
   );
 
-export const boxOption = (): Option =>
+export const boxOption = () =>
   new Option(
     '--box <source>',
     'create the VMs from a prebuilt box: a file, a URL, or the address of a "halab box serve" server (an IP address or HOST:PORT)',
   );
 
-export const acceleratorOption = (): Option =>
+export const acceleratorOption = () =>
   new Option(
     '--accelerator <name>',
     'how QEMU runs the VMs: with KVM, in software emulation (tcg), or with KVM if it works (auto, the default)',

@@ -1,7 +1,7 @@
-import type { AttemptView, TicketSummary } from '../../app/incidents/views.ts';
-import { formatDuration, formatTimeOfDay } from '../../util/time-format.ts';
-import { renderMarkdown } from './markdown.ts';
-import { renderTable, type Style } from './style.ts';
+import type { AttemptView, TicketSummary } from '../../../app/incidents/views.ts';
+import { formatDuration, formatTimeOfDay } from '../../../util/time-format.ts';
+import { renderMarkdown } from '../markdown.ts';
+import { renderTable, type Style } from '../style.ts';
 
 export const renderTickets = (tickets: readonly TicketSummary[], style: Style): string =>
   renderTable(

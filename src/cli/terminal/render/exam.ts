@@ -1,10 +1,10 @@
-import type { ExamReport, ObjectiveReport } from '../../app/exams/report.ts';
-import type { ExamSummary, OpenExamView } from '../../app/exams/views.ts';
-import { messages } from '../../app/live/messages.ts';
-import { halabCommand } from '../../util/halab-command.ts';
-import { formatDuration, formatTimeOfDay } from '../../util/time-format.ts';
-import { renderMarkdown } from './markdown.ts';
-import { renderTable, type Style, wrap } from './style.ts';
+import type { ExamReport, ObjectiveReport } from '../../../app/exams/report.ts';
+import type { ExamSummary, OpenExamView } from '../../../app/exams/views.ts';
+import { messages } from '../../../app/live/messages.ts';
+import { halabCommand } from '../../../util/halab-command.ts';
+import { formatDuration, formatTimeOfDay } from '../../../util/time-format.ts';
+import { renderMarkdown } from '../markdown.ts';
+import { renderTable, type Style, wrap } from '../style.ts';
 
 export const renderExams = (exams: readonly ExamSummary[], style: Style): string =>
   renderTable(

@@ -1,0 +1,49 @@
+import { formatBreakdown } from '../../../app/drills/breakdown.ts';
+import { formatOutageDuration } from '../../../app/drills/format-outage.ts';
+import type { DrillResult } from '../../../app/drills/run.ts';
+import { stripControlChars } from '../../../util/sanitize.ts';
+import { type Style, wrap } from '../style.ts';
+import { getStdoutStyle } from './text.ts';
+import { renderVerdict, renderVerdicts } from './verdicts.ts';
+
+/**
+ * Renders a drill's result: the injected fault, the measured outage and the result of each check.
+ */
+export function renderDrill(result: DrillResult, style: Style = getStdoutStyle()): string {
+  const { symbols } = style;
+  const symbol = result.passed ? style.good(symbols.good) : style.bad(symbols.bad);
+  const head = style.bold(
+    `${result.passed ? 'Drill passed' : 'Drill failed'}: ${stripControlChars(result.title)}`,
+  );
+  const parts = [
+    wrap(head, style.width, `${symbol} `, '  '),
+    wrap(stripControlChars(`Fault: ${result.fault}`), style.width, '  '),
+  ];
+  const { outage } = result;
+  if (outage !== null) {
+    const duration = formatOutageDuration(outage);
+    const limitDescription =
+      outage.limitSeconds === null
+        ? 'in this drill, the service is not expected to recover'
+        : `the longest allowed outage is ${outage.limitSeconds} s`;
+    const outageLine = outage.recovered
+      ? `Outage: ${duration}; ${limitDescription}.`
+      : `Outage: still ongoing after ${duration}; ${limitDescription}.`;
+    // The verdict's evidence explains how the outage was measured.
+    parts.push(wrap(style.bold(outageLine), style.width, '  '));
+    if (outage.recovered && outage.parts !== null)
+      parts.push(
+        wrap(
+          `Phases of the ${outage.longestSeconds === outage.seconds ? 'outage' : 'longest interruption'}: ${formatBreakdown(outage.parts)}.`,
+          style.width,
+          '  ',
+        ),
+      );
+    parts.push('', renderVerdict(outage.verdict, style));
+  } else {
+    parts.push('');
+  }
+  if (result.verdicts.length > 0) parts.push(renderVerdicts(result.verdicts, style));
+  if (result.overload !== null) parts.push('', wrap(result.overload, style.width, '  '));
+  return parts.join('\n').trimEnd();
+}

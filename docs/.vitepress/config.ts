@@ -38,6 +38,7 @@ export default defineConfig({
     sidebar: [
       createSection('Learners', [
         'learners/getting-started',
+        'learners/lessons',
         'help/lab',
         'help/incidents',
         'help/exams',

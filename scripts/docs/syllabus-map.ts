@@ -1,9 +1,9 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { parse } from 'yaml';
 import { listBuiltInCourses } from '../../src/course/model/courses.ts';
 import { type Syllabus, type SyllabusSection, syllabi } from '../../src/course/model/syllabus.ts';
 import { lessonsDir } from '../../src/util/paths.ts';
+import { readYaml } from './read-yaml.ts';
 
 /** A task or an exam, with its name in Markdown and its syllabus tags. */
 export interface Tagged {
@@ -12,9 +12,6 @@ export interface Tagged {
 }
 
 type Items = readonly { title: string; syllabus?: string[] }[];
-
-const readYaml = <T>(...path: string[]): T =>
-  parse(readFileSync(join(lessonsDir, ...path), 'utf8'), { maxAliasCount: -1 });
 
 /** Lists the tasks of the built-in courses. A lesson that two courses share is listed once. */
 export const listTasks = (): Tagged[] =>

@@ -23,7 +23,7 @@ it('keeps the syllabus map in step with the lessons', async () => {
 });
 
 it.each([
-  ['Red Hat EX436', 100],
+  ['Red Hat EX436 (RHEL 7 edition)', 100],
   ['Clusters from Scratch', 100],
   ['LPIC-3 306', 50],
 ])('covers %s to at least %i percent', (title, percent) => {
@@ -31,7 +31,7 @@ it.each([
 });
 
 it('has one exam that tests all objectives of EX436', () => {
-  const ex436 = getSyllabus('Red Hat EX436');
+  const ex436 = getSyllabus('Red Hat EX436 (RHEL 7 edition)');
   expect(exams.map((exam) => getCoveragePercent(ex436, [exam]))).toContain(100);
 });
 

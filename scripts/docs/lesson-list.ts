@@ -1,0 +1,56 @@
+import { listBuiltInCourses } from '../../src/course/model/courses.ts';
+import { defaultCourse } from '../../src/lab/state/layout.ts';
+import { readYaml } from './read-yaml.ts';
+
+interface LessonOutline {
+  readonly id: string;
+  readonly title: string;
+  readonly minutes: number;
+  readonly tasks: readonly { readonly title: string }[];
+  readonly drills?: readonly { readonly id: string; readonly title: string }[];
+}
+
+/** Reads the title and the lessons of a built-in course, including those it shares with another. */
+export function readCourseOutline(name: string) {
+  const { title, lessons } = readYaml<{ title: string; lessons: string[] }>(name, 'course.yaml');
+  return {
+    title,
+    lessons: lessons.map((path) =>
+      readYaml<LessonOutline>(path.includes('/') ? path : `${name}/${path}`, 'lesson.yaml'),
+    ),
+  };
+}
+
+function renderCourse(name: string): string {
+  const { title, lessons } = readCourseOutline(name);
+  const rows = lessons.map(
+    (lesson, index) => `| ${index + 1} | \`${lesson.id}\` | ${lesson.title} | ${lesson.minutes} |`,
+  );
+  return `\
+## ${title} (\`${name}\`)
+
+| # | Lesson | Title | Minutes |
+|--:|---|---|--:|
+${rows.join('\n')}
+`;
+}
+
+/** Returns the Markdown of docs/learners/lessons.md. */
+export const renderLessonList = (): string => `\
+# Courses and lessons
+
+<!-- Generated from the lessons by: npx vitest run test/docs -u -->
+
+Each course needs its own lab (set of VMs). To take a second course, create a lab with a new name:
+
+\`\`\`sh
+halab --lab lb up --course load-balancing   # create the lab "lb"
+halab --lab lb                              # start or resume its course
+\`\`\`
+
+To skip ahead, add \`--at LESSON\` to the first command. halab then clones the lab from a
+[lab image](../help/images.md), which it builds the first time.
+
+![The web UI with the five machines and two networks of the load-balancing course](../pictures/five-machines.png)
+
+${[...new Set([defaultCourse, ...listBuiltInCourses()])].map(renderCourse).join('\n')}`;

@@ -28,7 +28,7 @@ const skippedFiles =
     : [
         'test/lab/providers/rootless/**',
         'test/lab/host/libvirt-session.test.ts',
-        'test/util/build-location.test.ts',
+        'test/lab/box/build-location.test.ts',
       ];
 
 export default defineConfig({

@@ -18,10 +18,41 @@ const sources = new Map(
 /** Returns the index in LAYERS. main.ts, which is above all layers, gets -1. */
 const getLayerIndex = (file: string): number => LAYERS.indexOf(file.split('/')[0] ?? '');
 
-/** Lists the imports of a file that point to a higher layer, including type and lazy imports. */
+/** Lists the files that a file imports, including type and lazy imports. */
+const listImports = (file: string, text: string): string[] =>
+  [...text.matchAll(/(?:\bfrom|\bimport)\s*\(?\s*'(\.[^']+)'/g)].map(([, path = '']) =>
+    posix.join(posix.dirname(file), path),
+  );
+
+/**
+ * Lists the imports that form a cycle among the entries (files and subfolders) of any folder.
+ * @returns Lines such as "app/a -> app/b: app/a/x.ts imports app/b/y.ts".
+ */
+function findCyclicImports(files: ReadonlyMap<string, string>): string[] {
+  const edges = [...files].flatMap(([file, text]) =>
+    listImports(file, text).map((target) => {
+      // An import connects two entries of the deepest folder that contains both files.
+      const depth = file.split('/').findIndex((part, index) => part !== target.split('/')[index]);
+      const getEntry = (path: string) => path.split('/', depth + 1).join('/');
+      return { file, target, from: getEntry(file), to: getEntry(target) };
+    }),
+  );
+  const successors = new Map<string, Set<string>>();
+  for (const { from, to } of edges) successors.set(from, new Set(successors.get(from)).add(to));
+  const canReach = (start: string, goal: string): boolean => {
+    const reached = new Set([start]);
+    for (const entry of reached) for (const next of successors.get(entry) ?? []) reached.add(next);
+    return reached.has(goal);
+  };
+  return edges
+    .filter(({ from, to }) => canReach(to, from))
+    .map(({ file, target, from, to }) => `${from} -> ${to}: ${file} imports ${target}`)
+    .toSorted();
+}
+
+/** Lists the imports of a file that point to a higher layer. */
 function findUpwardImports(file: string, text: string): string[] {
-  return [...text.matchAll(/(?:\bfrom|\bimport)\s*\(?\s*'(\.[^']+)'/g)]
-    .map(([, path = '']) => posix.join(posix.dirname(file), path))
+  return listImports(file, text)
     .filter((target) => !target.endsWith('.json') && getLayerIndex(target) < getLayerIndex(file))
     .map((target) => `${file} -> ${target}`);
 }
@@ -62,6 +93,40 @@ describe('layers', () => {
       /process\.std(?:in|out)\b|from '(?:@commander-js\/[^']+|inquirer|marked-terminal)'/g;
     expect(findMatches(terminalUse, ['cli/', 'main.ts', 'util/tty.ts'])).toEqual([]);
     expect(findMatches(terminalUse, []).length).toBeGreaterThan(10);
+  });
+});
+
+describe('import cycles', () => {
+  const findIn = (files: Record<string, string>) =>
+    findCyclicImports(new Map(Object.entries(files)));
+
+  it('has none among the entries of any folder', () => {
+    const advice = 'These imports form a cycle. Move the shared code to an entry below both sides';
+    expect(findCyclicImports(sources), advice).toEqual([]);
+  });
+
+  it('names the static, type and lazy imports of a cycle, and no other import', () => {
+    expect(
+      findIn({
+        'app/x/a/one.ts': "import { b } from '../b/one.ts'; import { d } from '../d.ts';",
+        'app/x/b/deep/two.ts': "import type { C } from '../../c.ts';",
+        'app/x/c.ts': "await import('./a/two.ts');",
+        'app/x/e.ts': "import './c.ts';",
+      }),
+    ).toEqual([
+      'app/x/a -> app/x/b: app/x/a/one.ts imports app/x/b/one.ts',
+      'app/x/b -> app/x/c.ts: app/x/b/deep/two.ts imports app/x/c.ts',
+      'app/x/c.ts -> app/x/a: app/x/c.ts imports app/x/a/two.ts',
+    ]);
+  });
+
+  it('accepts a subfolder that lies between two files of its parent', () => {
+    expect(
+      findIn({
+        'app/top.ts': "import './middle/a.ts'; import './bottom.ts';",
+        'app/middle/a.ts': "import '../bottom.ts';",
+      }),
+    ).toEqual([]);
   });
 });
 

@@ -9,7 +9,7 @@ import {
   type Script,
 } from '../../src/course/authoring/list-scripts.ts';
 import { createCourseStubLab } from '../../src/course/load/course-topology.ts';
-import { readAllVariants } from '../../src/course/load/exams/load.ts';
+import { readAllVariants } from '../../src/course/load/exams.ts';
 import { loadCourse } from '../../src/course/load/load.ts';
 import { getCourseDir } from '../../src/course/model/courses.ts';
 import { ACTIVE_NODE } from '../../src/course/model/template.ts';

@@ -1,4 +1,4 @@
-import type { Command } from './hub/commands.ts';
+import type { Command } from './commands.ts';
 import type { Activity, Report, Role } from './seat/protocol.ts';
 
 // The API between the hub and its page. This file contains only types, because the page imports it.

@@ -4,9 +4,9 @@ import type { LabActions } from '../app/actions/lab-actions.ts';
 import { messages } from '../app/live/messages.ts';
 import { renderReportPage } from '../app/live/report-page.ts';
 import { assertCourseLab } from '../app/session/incident-lab.ts';
-import { levels } from '../course/load/incidents/levels.ts';
 import { flavours } from '../course/model/flavours.ts';
 import type { Lesson, Task } from '../course/model/lesson.ts';
+import { levels } from '../course/model/levels.ts';
 import {
   assertLessonFitsLab,
   assertLessonStarted,

@@ -4,8 +4,8 @@ import type { ExamSummary, ExamView } from '../app/exams/views.ts';
 import type { AttemptView, TicketSummary } from '../app/incidents/views.ts';
 import type { LabView } from '../app/live/lab-view.ts';
 import type { FormattedVerdict } from '../course/checks/verdict.ts';
-import type { Level } from '../course/load/incidents/levels.ts';
 import type { Flavour } from '../course/model/flavours.ts';
+import type { Level } from '../course/model/levels.ts';
 import type { LessonStatus } from '../course/progress/progress.ts';
 import type { PlanEvent, StageEvent } from '../util/events.ts';
 

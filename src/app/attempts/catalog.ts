@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createCourseStubLab } from '../../course/load/course-topology.ts';
-import type { Exam } from '../../course/load/exams/exam.ts';
-import { loadExams } from '../../course/load/exams/load.ts';
-import type { Incident } from '../../course/load/incidents/incident.ts';
-import { loadIncidents } from '../../course/load/incidents/load.ts';
+import { loadExams } from '../../course/load/exams.ts';
+import { loadIncidents } from '../../course/load/incidents.ts';
 import type { SeededSource } from '../../course/load/seeded-file.ts';
 import { getCourseDir, listCourses } from '../../course/model/courses.ts';
+import type { Exam } from '../../course/model/exam.ts';
 import { EXAMS_DIR, INCIDENTS_DIR } from '../../course/model/file-names.ts';
+import type { Incident } from '../../course/model/incident.ts';
 import type { Course } from '../../course/model/lesson.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import { getReusableBox } from '../../lab/state/lab.ts';

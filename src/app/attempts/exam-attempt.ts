@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import type { Exam } from '../../course/load/exams/exam.ts';
+import type { Exam } from '../../course/model/exam.ts';
 
 // The record of an exam. It holds the whole score sheet, so a report stays the same when the course
 // changes. The clock is a set of timestamps, so no process has to keep running.

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
-import { type Exam, listCriteria } from '../../course/load/exams/exam.ts';
-import type { Incident } from '../../course/load/incidents/incident.ts';
+import { type Exam, listCriteria } from '../../course/model/exam.ts';
+import type { Incident } from '../../course/model/incident.ts';
 import { appendSuggestion } from '../../course/model/suggest.ts';
 import { releaseImages } from '../../lab/image/store.ts';
 import { readLab, readLabOrStub } from '../../lab/state/lab.ts';

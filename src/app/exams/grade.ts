@@ -1,8 +1,8 @@
 import { isExpensiveCheck } from '../../course/checks/index.ts';
 import { getNodeNames } from '../../course/checks/machines.ts';
 import { type FormattedVerdict, findWorst, isPassed } from '../../course/checks/verdict.ts';
-import type { Criterion, Exam } from '../../course/load/exams/exam.ts';
-import type { Incident } from '../../course/load/incidents/incident.ts';
+import type { Criterion, Exam } from '../../course/model/exam.ts';
+import type { Incident } from '../../course/model/incident.ts';
 import { waitUntilOff } from '../../lab/lifecycle/tear-down.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import { throwIfAborted } from '../../util/interruption.ts';

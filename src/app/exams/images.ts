@@ -1,4 +1,4 @@
-import type { Exam } from '../../course/load/exams/exam.ts';
+import type { Exam } from '../../course/model/exam.ts';
 import { reserveImage } from '../../lab/image/store.ts';
 import { type Lab, readLab } from '../../lab/state/lab.ts';
 import { loadCourseFor } from '../attempts/catalog.ts';

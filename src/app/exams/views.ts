@@ -1,4 +1,4 @@
-import type { Exam } from '../../course/load/exams/exam.ts';
+import type { Exam } from '../../course/model/exam.ts';
 import { readLab, readLabOrStub } from '../../lab/state/lab.ts';
 import { loadCourseFor, loadExamCatalog } from '../attempts/catalog.ts';
 import {

@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import type { Incident } from '../../course/load/incidents/incident.ts';
+import type { Incident } from '../../course/model/incident.ts';
 import {
   filterIncidents,
   findUnsolvedSeed,

@@ -1,5 +1,5 @@
 import type { CheckSpec } from '../../course/checks/index.ts';
-import type { IncidentCluster } from '../../course/load/incidents/incident.ts';
+import type { IncidentCluster } from '../../course/model/incident.ts';
 import type { SolutionStep } from '../../course/model/lesson.ts';
 import type { Shell } from '../../lab/state/machine.ts';
 import { loadShellScript } from '../../util/shell-script.ts';

@@ -2,7 +2,7 @@ import type { ClusterState } from '../../cluster/state.ts';
 import { findActiveNode, isExpensiveCheck } from '../../course/checks/index.ts';
 import { getNodeNames } from '../../course/checks/machines.ts';
 import { type FormattedVerdict, isPassed } from '../../course/checks/verdict.ts';
-import type { Incident, IncidentCluster } from '../../course/load/incidents/incident.ts';
+import type { Incident, IncidentCluster } from '../../course/model/incident.ts';
 import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { formatList } from '../../util/format-list.ts';

@@ -1,4 +1,4 @@
-import type { Incident } from '../../course/load/incidents/incident.ts';
+import type { Incident } from '../../course/model/incident.ts';
 import { type Lab, readLab, updateLab } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Plan } from '../../util/plan.ts';

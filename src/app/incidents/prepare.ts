@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { resolveMachineNames } from '../../course/checks/machines.ts';
 import { isPassed } from '../../course/checks/verdict.ts';
-import type { Exam } from '../../course/load/exams/exam.ts';
-import type { Incident } from '../../course/load/incidents/incident.ts';
+import type { Exam } from '../../course/model/exam.ts';
 import { EXAMS_DIR, INCIDENTS_DIR } from '../../course/model/file-names.ts';
+import type { Incident } from '../../course/model/incident.ts';
 import type { Course, Lesson } from '../../course/model/lesson.ts';
 import { readLabImage } from '../../lab/image/store.ts';
 import { removeMachines } from '../../lab/lifecycle/tear-down.ts';

@@ -1,10 +1,6 @@
 import { type CheckSpec, isExpensiveCheck } from '../../course/checks/index.ts';
 import { type FormattedVerdict, findWorst } from '../../course/checks/verdict.ts';
-import {
-  CLIENT_STAGE,
-  type Incident,
-  type IncidentCluster,
-} from '../../course/load/incidents/incident.ts';
+import { CLIENT_STAGE, type Incident, type IncidentCluster } from '../../course/model/incident.ts';
 import { buildRecordsCheck, buildRunningCheck, buildServedCheck } from './client.ts';
 
 /** The result of grading a repair. `unknown` means that the repair could not be checked. */

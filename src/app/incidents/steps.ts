@@ -4,7 +4,7 @@ import { type CheckSpec, evaluateCheck, isExpensiveCheck } from '../../course/ch
 import { resolveMachineNames } from '../../course/checks/machines.ts';
 import { type FormattedVerdict, formatVerdict, isPassed } from '../../course/checks/verdict.ts';
 import { waitForRecovery } from '../../course/faults/wait-for-recovery.ts';
-import type { IncidentStep } from '../../course/load/incidents/incident.ts';
+import type { IncidentStep } from '../../course/model/incident.ts';
 import { HalabError } from '../../util/errors.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { scaleTimeout } from '../../util/timeouts.ts';

@@ -1,6 +1,6 @@
-import type { Incident, IncidentStep } from '../../course/load/incidents/incident.ts';
-import { type Level, levels } from '../../course/load/incidents/levels.ts';
 import { type Flavour, flavours } from '../../course/model/flavours.ts';
+import type { Incident, IncidentStep } from '../../course/model/incident.ts';
+import { type Level, levels } from '../../course/model/levels.ts';
 import { getIncidentKey } from '../../course/progress/select-incident.ts';
 import { readLabOrStub } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';

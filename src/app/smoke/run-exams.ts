@@ -1,4 +1,4 @@
-import { type Exam, listCriteria } from '../../course/load/exams/exam.ts';
+import { type Exam, listCriteria } from '../../course/model/exam.ts';
 import { readLabOrStub } from '../../lab/state/lab.ts';
 import { HalabError } from '../../util/errors.ts';
 import { withLock } from '../../util/lock.ts';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Incident, IncidentStep } from '../../course/load/incidents/incident.ts';
 import { type Flavour, flavours } from '../../course/model/flavours.ts';
+import type { Incident, IncidentStep } from '../../course/model/incident.ts';
 import { filterIncidents } from '../../course/progress/select-incident.ts';
 import { findMissingOutput } from '../../course/text/match-output.ts';
 import { readLabOrStub } from '../../lab/state/lab.ts';

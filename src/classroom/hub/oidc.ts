@@ -3,8 +3,8 @@ import { deleteCookie, getCookie, setCookie } from 'hono/cookie';
 import * as oidc from 'openid-client';
 import type { Logger } from 'pino';
 import { ExitCode, HalabError } from '../../util/errors.ts';
+import { createTextSchema } from '../commands.ts';
 import type { Classroom } from './classroom.ts';
-import { createTextSchema } from './commands.ts';
 import { startSession } from './sessions.ts';
 import { MAX_NAME_CHARS } from './sign-in.ts';
 

@@ -14,9 +14,9 @@ import {
   servePageFiles,
 } from '../../web/middleware.ts';
 import { buildErrorView } from '../../web/views.ts';
+import { commandSchema, createTextSchema } from '../commands.ts';
 import type { Role } from '../seat/protocol.ts';
 import type { Classroom, TakenSeat } from './classroom.ts';
-import { commandSchema, createTextSchema } from './commands.ts';
 import { formatResultsCsv, listResults } from './export.ts';
 import { createGateway, type DeskEnv, keepAlive } from './gateway.ts';
 import { readBody, sendError } from './http.ts';

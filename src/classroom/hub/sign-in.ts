@@ -4,10 +4,10 @@ import * as z from 'zod/mini';
 import { isEqualConstantTime } from '../../web/auth.ts';
 import { limitBodySize } from '../../web/middleware.ts';
 import { type RateLimit, TokenBucket } from '../../web/rate-limit.ts';
+import { createTextSchema } from '../commands.ts';
 import type { SignInOptions, SignInResponse } from '../protocol.ts';
 import type { Classroom } from './classroom.ts';
 import { normalizeCode } from './codes.ts';
-import { createTextSchema } from './commands.ts';
 import { readBody, sendError } from './http.ts';
 import { type Area, startSession } from './sessions.ts';
 

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { levels } from '../../course/load/incidents/levels.ts';
+import { levels } from '../../course/model/levels.ts';
 import { ConfirmDialog } from '../../web/page/confirm-dialog.tsx';
 import type { BoardRow, Catalog, Command } from '../protocol.ts';
 import type { Work } from '../seat/protocol.ts';

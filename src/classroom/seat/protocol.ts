@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { levels } from '../../course/load/incidents/levels.ts';
+import { levels } from '../../course/model/levels.ts';
 
 // The messages between the hub and a seat, on the seat's WebSocket `/control`. The hub sends a job,
 // and the seat sends its status whenever that changes. A learner may have taken over the seat, so

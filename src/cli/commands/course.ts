@@ -10,7 +10,7 @@ import {
 } from '../../course/authoring/list-scripts.ts';
 import { createCourse } from '../../course/authoring/scaffold.ts';
 import { createCourseStubLab } from '../../course/load/course-topology.ts';
-import { readAllVariants } from '../../course/load/exams/load.ts';
+import { readAllVariants } from '../../course/load/exams.ts';
 import { lintCourse } from '../../course/load/load.ts';
 import { getCourseDir, isCourseName, listCourses } from '../../course/model/courses.ts';
 import { LessonError } from '../../course/yaml/diagnostic.ts';

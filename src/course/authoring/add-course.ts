@@ -15,7 +15,7 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { makeDir } from '../../util/paths.ts';
 import { readRegularFile } from '../../util/read-file.ts';
 import { readCourseTopology } from '../load/course-topology.ts';
-import { readAllVariants } from '../load/exams/load.ts';
+import { readAllVariants } from '../load/exams.ts';
 import { loadGlossary } from '../load/glossary.ts';
 import { loadCourse } from '../load/load.ts';
 import { getAddedCoursesDir, getCourseDir, listBuiltInCourses } from '../model/courses.ts';

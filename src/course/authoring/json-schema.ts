@@ -1,13 +1,9 @@
 import * as z from 'zod';
 import { checkSchema, selectorSchema } from '../checks/index.ts';
 import { machineSelectorSchema } from '../checks/machine-selector.ts';
-import { examFileSchema } from '../load/exams/exam.ts';
-import {
-  clustersFileSchema,
-  incidentFileSchema,
-  ticketsFileSchema,
-} from '../load/incidents/incident.ts';
+import { examFileSchema } from '../model/exam.ts';
 import type { FileKind } from '../model/file-names.ts';
+import { clustersFileSchema, incidentFileSchema, ticketsFileSchema } from '../model/incident.ts';
 import { lessonSchema } from '../model/lesson.ts';
 
 const fileSchemas = {

@@ -1,8 +1,8 @@
 import { shellQuote } from '../../util/quote.ts';
 import type { CheckSpec } from '../checks/index.ts';
-import { type Exam, listCriteria } from '../load/exams/exam.ts';
-import type { Incident, IncidentCluster, IncidentStep } from '../load/incidents/incident.ts';
+import { type Exam, listCriteria } from '../model/exam.ts';
 import { flavours, hasCommonSolution } from '../model/flavours.ts';
+import type { Incident, IncidentCluster, IncidentStep } from '../model/incident.ts';
 import type { Lesson, SolutionStep } from '../model/lesson.ts';
 import { extractCommands } from '../text/extract-commands.ts';
 

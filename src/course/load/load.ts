@@ -34,7 +34,7 @@ import {
 import { type ReadText, readText } from '../yaml/read-text.ts';
 import { createCachingParser, type ParseYaml, YamlFile } from '../yaml/yaml-file.ts';
 import { readCourseTopology } from './course-topology.ts';
-import { readAllVariants } from './exams/load.ts';
+import { readAllVariants } from './exams.ts';
 import { lintGlossary } from './glossary.ts';
 import {
   reportInvalidSizes,

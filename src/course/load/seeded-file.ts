@@ -1,12 +1,11 @@
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import * as z from 'zod';
 import type { Topology } from '../../lab/state/topology.ts';
 import type { LabVariables } from '../../lab/state/variables.ts';
 import { isSeededFileName } from '../model/file-names.ts';
-import { textSchema } from '../model/lesson.ts';
 import { pickBySeed } from '../model/seed.ts';
 import { ACTIVE_NODE, expandTemplate, HALAB_PLACEHOLDER } from '../model/template.ts';
+import { valueLimits } from '../model/values-schema.ts';
 import { createReporter, type Diagnostic, LessonError } from '../yaml/diagnostic.ts';
 import { readText } from '../yaml/read-text.ts';
 import { createCachingParser, type ParseYaml, YamlFile } from '../yaml/yaml-file.ts';
@@ -14,28 +13,6 @@ import { getField, getStrings } from './lint/rules.ts';
 
 // Incident and exam files declare template variables under the key `values`. A seed selects one
 // value for each variable.
-
-/** The limits on a file's variables. Lint reads all files once for each value. */
-const valueLimits = { variables: 10, values: 10, chars: 200 } as const;
-
-/** The schema of the key `values`: template variables, each with its possible values. */
-export const valuesSchema = z
-  .record(
-    z
-      .string()
-      .regex(
-        /^[a-z][a-z0-9_]{0,30}$/,
-        'expected lowercase letters, digits and underscores, starting with a letter; at most 31 characters',
-      ),
-    z
-      .array(textSchema.max(valueLimits.chars, `expected at most ${valueLimits.chars} characters`))
-      .min(1)
-      .max(valueLimits.values, `expected at most ${valueLimits.values} values`),
-  )
-  .refine(
-    (values) => Object.keys(values).length <= valueLimits.variables,
-    `expected at most ${valueLimits.variables} variables`,
-  );
 
 /** A course whose incidents or exams are loaded for a lab. */
 export interface SeededSource {

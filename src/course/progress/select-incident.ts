@@ -1,7 +1,7 @@
 import { usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import type { Incident } from '../load/incidents/incident.ts';
-import type { Level } from '../load/incidents/levels.ts';
+import type { Incident } from '../model/incident.ts';
+import type { Level } from '../model/levels.ts';
 import { pickBySeed } from '../model/seed.ts';
 import { appendSuggestion } from '../model/suggest.ts';
 

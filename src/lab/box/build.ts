@@ -12,7 +12,6 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { type BuildLocation, getBuildDir, listBuildLocations } from '../../util/build-location.ts';
 import { sumOverFiles } from '../../util/disk-usage.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
@@ -39,6 +38,7 @@ import { tryReadText } from '../../util/read-file.ts';
 import { type ReportProgress, runStep } from '../../util/step.ts';
 import { getHostArch } from '../state/provider-names.ts';
 import { type Box, formatBuildCommand, getCurrentBox, isBoxBuilt, usesBaseBox } from './box.ts';
+import { type BuildLocation, getBuildDir, listBuildLocations } from './build-location.ts';
 
 /** Builds boxes. Building requires Linux; other hosts import a box that was built elsewhere. */
 

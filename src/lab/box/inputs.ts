@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { isExecutable } from '../../util/build-location.ts';
+import { isExecutable } from './build-location.ts';
 
 /**
  * Returns whether a source file of the Vagrant box is ignored when halab computes the hash of the

@@ -1,8 +1,8 @@
 import { constants, existsSync, statfsSync } from 'node:fs';
 import { release, totalmem, userInfo } from 'node:os';
 import { dirname, resolve } from 'node:path';
-import { type BuildLocation, listBuildLocations } from '../../util/build-location.ts';
 import { hasAccess, tryReadText } from '../../util/read-file.ts';
+import { type BuildLocation, listBuildLocations } from '../box/build-location.ts';
 import { type HostEnvironment, readHostEnvironment } from './environment.ts';
 
 /**

@@ -9,10 +9,10 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { isExecutable } from '../../util/build-location.ts';
 import { packageRoot } from '../../util/paths.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { tryReadText } from '../../util/read-file.ts';
+import { isExecutable } from '../box/build-location.ts';
 
 // After `npm start` in a clone, the shell has no `halab` command, although the lessons use it. This
 // module installs a small launcher script on the PATH that runs halab from the clone.

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { TicketSummary } from '../../app/incidents/views.ts';
 import { messages } from '../../app/live/messages.ts';
-import { type Level, levels } from '../../course/load/incidents/levels.ts';
+import { type Level, levels } from '../../course/model/levels.ts';
 import type { Actions } from '../protocol.ts';
 import { ConfirmDialog } from './confirm-dialog.tsx';
 import { StatusIcon } from './status-icon.tsx';

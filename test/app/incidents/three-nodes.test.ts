@@ -4,8 +4,8 @@ import { ensureServiceOn, runFailoverTests } from '../../../src/app/incidents/fa
 import { switchCourse } from '../../../src/app/incidents/prepare.ts';
 import { createSession, type Session } from '../../../src/app/session/session.ts';
 import { readCourseTopology } from '../../../src/course/load/course-topology.ts';
-import type { Incident } from '../../../src/course/load/incidents/incident.ts';
 import { getCourseDir } from '../../../src/course/model/courses.ts';
+import type { Incident } from '../../../src/course/model/incident.ts';
 import { removeMachines } from '../../../src/lab/lifecycle/tear-down.ts';
 import { defaultTopology } from '../../../src/lab/state/topology.ts';
 import { loadShopIncidents } from '../../fixtures/shop.ts';

@@ -3,7 +3,7 @@ import type { Attempt } from '../../../src/app/attempts/attempt-file.ts';
 import { loadCatalog } from '../../../src/app/attempts/catalog.ts';
 import { summarizeAttempt } from '../../../src/app/incidents/summary.ts';
 import { buildAttemptView, listTickets } from '../../../src/app/incidents/views.ts';
-import type { Incident } from '../../../src/course/load/incidents/incident.ts';
+import type { Incident } from '../../../src/course/model/incident.ts';
 import { createStubLab } from '../../../src/lab/state/lab.ts';
 import { loadShopIncidents, newAttempt } from '../../fixtures/shop.ts';
 

@@ -6,7 +6,7 @@ import {
   listScripts,
 } from '../../../src/course/authoring/list-scripts.ts';
 import { createCourseStubLab } from '../../../src/course/load/course-topology.ts';
-import { readAllVariants } from '../../../src/course/load/exams/load.ts';
+import { readAllVariants } from '../../../src/course/load/exams.ts';
 import { loadCourse } from '../../../src/course/load/load.ts';
 import { getCourseDir, listBuiltInCourses } from '../../../src/course/model/courses.ts';
 import { createStubLab } from '../../../src/lab/state/lab.ts';

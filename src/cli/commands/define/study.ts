@@ -1,5 +1,5 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import { levels } from '../../../course/load/incidents/levels.ts';
+import { levels } from '../../../course/model/levels.ts';
 import type { Bind } from './bind.ts';
 import { flavourOption, jsonOption, parsePositiveInteger } from './options.ts';
 

@@ -1,8 +1,8 @@
 import type { CourseChoice } from '../../../app/actions/lab-actions.ts';
 import type { AttemptView, TicketSummary } from '../../../app/incidents/views.ts';
-import { type Level, levels } from '../../../course/load/incidents/levels.ts';
 import { type Flavour, flavours } from '../../../course/model/flavours.ts';
 import type { Course, Drill, Lesson, Task } from '../../../course/model/lesson.ts';
+import { type Level, levels } from '../../../course/model/levels.ts';
 import { canBeEntered, getLessonStatus, type Progress } from '../../../course/progress/progress.ts';
 import type { Machine } from '../../../lab/state/machine.ts';
 import {

@@ -10,7 +10,7 @@ import {
 } from '../../../lab/state/topology.ts';
 import { topologySchema } from '../../../lab/state/topology-schema.ts';
 import type { YamlFile } from '../../yaml/yaml-file.ts';
-import { reportUnknown } from '../incidents/rules.ts';
+import { reportUnknown } from './incidents.ts';
 import { getField } from './rules.ts';
 
 /**

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { getBuildDir } from '../../../util/build-location.ts';
 import { formatList } from '../../../util/format-list.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { vagrantDir } from '../../../util/paths.ts';
 import { formatShellCommand } from '../../../util/quote.ts';
 import { formatBuildCommand } from '../../box/box.ts';
+import { getBuildDir } from '../../box/build-location.ts';
 import type { Arch } from '../../state/provider-names.ts';
 import { REQUIRED_SUBORDINATE_IDS } from '../facts.ts';
 import type { Component } from '../packages.ts';

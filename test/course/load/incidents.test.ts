@@ -3,11 +3,11 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { createLesson } from '../../../../src/course/authoring/scaffold.ts';
-import { lintCourse } from '../../../../src/course/load/load.ts';
-import { formatDiagnostic, LessonError } from '../../../../src/course/yaml/diagnostic.ts';
-import { packageRoot } from '../../../../src/util/paths.ts';
-import { loadShopIncidents, shopDir } from '../../../fixtures/shop.ts';
+import { createLesson } from '../../../src/course/authoring/scaffold.ts';
+import { lintCourse } from '../../../src/course/load/load.ts';
+import { formatDiagnostic, LessonError } from '../../../src/course/yaml/diagnostic.ts';
+import { packageRoot } from '../../../src/util/paths.ts';
+import { loadShopIncidents, shopDir } from '../../fixtures/shop.ts';
 
 let course = '';
 beforeEach(() => {

@@ -2,14 +2,23 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { runCommandLine } from '../../src/cli/program.ts';
-import { bringUp } from '../../src/lab/lifecycle/bring-up.ts';
-import { loadLabForRemoval, recoverCorruptStates } from '../../src/lab/lifecycle/recover-state.ts';
-import { destroyLab } from '../../src/lab/lifecycle/tear-down.ts';
-import { writeVagrantConfig } from '../../src/lab/providers/vagrant-config.ts';
-import { createLabState, type Lab, labFiles, readLab, writeLab } from '../../src/lab/state/lab.ts';
-import { writeFakeExecutable } from '../support/fake-executable.ts';
-import { createFakeHost } from './providers/rootless/fake-libvirt.ts';
+import { runCommandLine } from '../../../src/cli/program.ts';
+import { bringUp } from '../../../src/lab/lifecycle/bring-up.ts';
+import {
+  loadLabForRemoval,
+  recoverCorruptStates,
+} from '../../../src/lab/lifecycle/recover-state.ts';
+import { destroyLab } from '../../../src/lab/lifecycle/tear-down.ts';
+import { writeVagrantConfig } from '../../../src/lab/providers/vagrant-config.ts';
+import {
+  createLabState,
+  type Lab,
+  labFiles,
+  readLab,
+  writeLab,
+} from '../../../src/lab/state/lab.ts';
+import { writeFakeExecutable } from '../../support/fake-executable.ts';
+import { createFakeHost } from '../providers/rootless/fake-libvirt.ts';
 
 let dir = '';
 beforeEach(() => {

@@ -1,11 +1,11 @@
 import { type CheckSpec, getCheckKind, isExpensiveCheck } from '../../checks/index.ts';
-import type { YamlFile } from '../../yaml/yaml-file.ts';
 import {
   builtInStages,
   type IncidentCluster,
   type IncidentFile,
   type IncidentStep,
-} from './incident.ts';
+} from '../../model/incident.ts';
+import type { YamlFile } from '../../yaml/yaml-file.ts';
 
 // Lint rules for incident and exam files that the schemas cannot express.
 

@@ -1,17 +1,7 @@
 import { basename, join, resolve } from 'node:path';
-import { createLayout, findClientMachine, getMachines } from '../../../lab/state/topology.ts';
-import type { LabVariables } from '../../../lab/state/variables.ts';
-import { INCIDENTS_DIR } from '../../model/file-names.ts';
-import { createReporter } from '../../yaml/diagnostic.ts';
-import { readText } from '../../yaml/read-text.ts';
-import { YamlFile } from '../../yaml/yaml-file.ts';
-import {
-  type LoadContext,
-  listSeededFiles,
-  openSeededFile,
-  readWithSeed,
-  type SeededSource,
-} from '../seeded-file.ts';
+import { createLayout, findClientMachine, getMachines } from '../../lab/state/topology.ts';
+import type { LabVariables } from '../../lab/state/variables.ts';
+import { INCIDENTS_DIR } from '../model/file-names.ts';
 import {
   builtInStages,
   CLIENT_STAGE,
@@ -22,13 +12,23 @@ import {
   incidentFileSchema,
   resolveReferenceSteps,
   ticketsFileSchema,
-} from './incident.ts';
+} from '../model/incident.ts';
+import { createReporter } from '../yaml/diagnostic.ts';
+import { readText } from '../yaml/read-text.ts';
+import { YamlFile } from '../yaml/yaml-file.ts';
 import {
   reportExpensiveChecks,
   reportInvalidStages,
   reportInvalidWaits,
   reportUnknown,
-} from './rules.ts';
+} from './lint/incidents.ts';
+import {
+  type LoadContext,
+  listSeededFiles,
+  openSeededFile,
+  readWithSeed,
+  type SeededSource,
+} from './seeded-file.ts';
 
 /**
  * Loads all incidents of a course, with the node and the values that a seed selects. Returns an

@@ -2,16 +2,16 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { createLesson } from '../../src/course/authoring/scaffold.ts';
-import { readCourseTopology } from '../../src/course/load/course-topology.ts';
-import { readAllVariants } from '../../src/course/load/exams/load.ts';
-import { lintCourse, loadCourse } from '../../src/course/load/load.ts';
-import { formatDiagnostic, LessonError } from '../../src/course/yaml/diagnostic.ts';
-import { createStubLab } from '../../src/lab/state/lab.ts';
-import { defaultTopology, type Topology } from '../../src/lab/state/topology.ts';
-import { packageRoot } from '../../src/util/paths.ts';
-import { shopDir } from '../fixtures/shop.ts';
-import { threeNodes } from './topologies.ts';
+import { createLesson } from '../../../../src/course/authoring/scaffold.ts';
+import { readCourseTopology } from '../../../../src/course/load/course-topology.ts';
+import { readAllVariants } from '../../../../src/course/load/exams.ts';
+import { lintCourse, loadCourse } from '../../../../src/course/load/load.ts';
+import { formatDiagnostic, LessonError } from '../../../../src/course/yaml/diagnostic.ts';
+import { createStubLab } from '../../../../src/lab/state/lab.ts';
+import { defaultTopology, type Topology } from '../../../../src/lab/state/topology.ts';
+import { packageRoot } from '../../../../src/util/paths.ts';
+import { shopDir } from '../../../fixtures/shop.ts';
+import { threeNodes } from '../../topologies.ts';
 
 let dir = '';
 beforeEach(() => {

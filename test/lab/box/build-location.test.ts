@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { getBuildDir, listBuildLocations } from '../../src/util/build-location.ts';
+import { getBuildDir, listBuildLocations } from '../../../src/lab/box/build-location.ts';
 
 const originalEnv = { TMPDIR: process.env.TMPDIR, HALAB_HOME: process.env.HALAB_HOME };
 let dir: string;

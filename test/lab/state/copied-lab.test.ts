@@ -11,9 +11,15 @@ import {
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { runCommandLine } from '../../src/cli/program.ts';
-import { createLabState, getLabDir, labFiles, readLab, writeLab } from '../../src/lab/state/lab.ts';
-import { writeFakeExecutable } from '../support/fake-executable.ts';
+import { runCommandLine } from '../../../src/cli/program.ts';
+import {
+  createLabState,
+  getLabDir,
+  labFiles,
+  readLab,
+  writeLab,
+} from '../../../src/lab/state/lab.ts';
+import { writeFakeExecutable } from '../../support/fake-executable.ts';
 
 let home = '';
 let output = '';

@@ -2,13 +2,13 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { listExamScripts } from '../../../../src/course/authoring/list-scripts.ts';
-import { loadExams } from '../../../../src/course/load/exams/load.ts';
-import { lintCourse } from '../../../../src/course/load/load.ts';
-import { formatDiagnostic } from '../../../../src/course/yaml/diagnostic.ts';
-import { createStubLab } from '../../../../src/lab/state/lab.ts';
-import { defaultTopology } from '../../../../src/lab/state/topology.ts';
-import { shopDir } from '../../../fixtures/shop.ts';
+import { listExamScripts } from '../../../src/course/authoring/list-scripts.ts';
+import { loadExams } from '../../../src/course/load/exams.ts';
+import { lintCourse } from '../../../src/course/load/load.ts';
+import { formatDiagnostic } from '../../../src/course/yaml/diagnostic.ts';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
+import { defaultTopology } from '../../../src/lab/state/topology.ts';
+import { shopDir } from '../../fixtures/shop.ts';
 
 let courseDir = '';
 beforeEach(() => {

@@ -3,20 +3,20 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { bringUp } from '../../src/lab/lifecycle/bring-up.ts';
-import { removeMachines, shutDownLab } from '../../src/lab/lifecycle/tear-down.ts';
-import { createProvider, getProviderDefinition } from '../../src/lab/providers/index.ts';
+import { bringUp } from '../../../src/lab/lifecycle/bring-up.ts';
+import { removeMachines, shutDownLab } from '../../../src/lab/lifecycle/tear-down.ts';
+import { createProvider, getProviderDefinition } from '../../../src/lab/providers/index.ts';
 import {
   findRunningVagrant,
   runVagrant,
   waitForEarlierVagrant,
-} from '../../src/lab/providers/vagrant-cli.ts';
-import { createLabState, type Lab, labFiles, writeLab } from '../../src/lab/state/lab.ts';
-import type { WorkEvent } from '../../src/util/events.ts';
-import { runLocally } from '../../src/util/local-runner.ts';
-import { formatProcessIdentity, getProcessIdentity } from '../../src/util/process.ts';
-import type { Runner } from '../../src/util/run.ts';
-import { writeFakeExecutable } from '../support/fake-executable.ts';
+} from '../../../src/lab/providers/vagrant-cli.ts';
+import { createLabState, type Lab, labFiles, writeLab } from '../../../src/lab/state/lab.ts';
+import type { WorkEvent } from '../../../src/util/events.ts';
+import { runLocally } from '../../../src/util/local-runner.ts';
+import { formatProcessIdentity, getProcessIdentity } from '../../../src/util/process.ts';
+import type { Runner } from '../../../src/util/run.ts';
+import { writeFakeExecutable } from '../../support/fake-executable.ts';
 
 /** Runs a fake vagrant script on a lab without machines. */
 

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { workSchema } from '../seat/protocol.ts';
+import { workSchema } from './seat/protocol.ts';
 
 /** Text that a person has typed. Control and formatting characters could disguise it. */
 export const createTextSchema = (minChars: number, maxChars: number) =>

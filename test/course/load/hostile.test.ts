@@ -13,13 +13,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { runCommandLine } from '../../src/cli/program.ts';
-import { createLesson } from '../../src/course/authoring/scaffold.ts';
-import { lintCourse, loadCourse } from '../../src/course/load/load.ts';
-import { formatDiagnostic, LessonError } from '../../src/course/yaml/diagnostic.ts';
-import { createStubLab } from '../../src/lab/state/lab.ts';
+import { runCommandLine } from '../../../src/cli/program.ts';
+import { createLesson } from '../../../src/course/authoring/scaffold.ts';
+import { lintCourse, loadCourse } from '../../../src/course/load/load.ts';
+import { formatDiagnostic, LessonError } from '../../../src/course/yaml/diagnostic.ts';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
 
-const validCourse = fileURLToPath(new URL('../fixtures/lessons/valid', import.meta.url));
+const validCourse = fileURLToPath(new URL('../../fixtures/lessons/valid', import.meta.url));
 let course = '';
 beforeEach(() => {
   course = mkdtempSync(join(tmpdir(), 'halab-hostile-'));

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
-import { bringUp } from '../../src/lab/lifecycle/bring-up.ts';
-import { destroyLab, shutDownLab } from '../../src/lab/lifecycle/tear-down.ts';
-import { readLab } from '../../src/lab/state/lab.ts';
-import { createFakeHost, type FakeHost } from './providers/rootless/fake-libvirt.ts';
+import { bringUp } from '../../../src/lab/lifecycle/bring-up.ts';
+import { destroyLab, shutDownLab } from '../../../src/lab/lifecycle/tear-down.ts';
+import { readLab } from '../../../src/lab/state/lab.ts';
+import { createFakeHost, type FakeHost } from '../providers/rootless/fake-libvirt.ts';
 
 let host: FakeHost;
 afterEach(() => host.remove());

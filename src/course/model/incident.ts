@@ -1,14 +1,14 @@
 import * as z from 'zod';
-import { activeNodeSchema, type CheckSpec, checkSchema } from '../../checks/index.ts';
+import { activeNodeSchema, type CheckSpec, checkSchema } from '../checks/index.ts';
 import {
   createMachineSchema,
   machineSelectorSchema,
   nodesSchema,
-} from '../../checks/machine-selector.ts';
-import type { Flavour } from '../../model/flavours.ts';
-import { idSchema, LESSON_FORMAT, stepSchema, textSchema } from '../../model/lesson.ts';
-import { valuesSchema } from '../seeded-file.ts';
+} from '../checks/machine-selector.ts';
+import type { Flavour } from './flavours.ts';
+import { idSchema, LESSON_FORMAT, stepSchema, textSchema } from './lesson.ts';
 import { levels } from './levels.ts';
+import { valuesSchema } from './values-schema.ts';
 
 // The schemas of the files in a course's `incidents` directory. See docs/authors/incidents.md.
 

@@ -8,8 +8,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { getHalabHome } from './paths.ts';
-import { isOwnedDir } from './private-dir.ts';
+import { getHalabHome } from '../../util/paths.ts';
+import { isOwnedDir } from '../../util/private-dir.ts';
 
 /**
  * A candidate directory for the box build. The halab home is not always suitable: an unprivileged

@@ -1,10 +1,11 @@
 import { basename, join, resolve } from 'node:path';
-import { EXAMS_DIR } from '../../model/file-names.ts';
-import { createReporter, type Diagnostic } from '../../yaml/diagnostic.ts';
-import type { YamlFile } from '../../yaml/yaml-file.ts';
-import { type Incident, resolveReferenceSteps } from '../incidents/incident.ts';
-import { readIncidents } from '../incidents/load.ts';
-import { reportExpensiveChecks, reportInvalidWaits, reportUnknown } from '../incidents/rules.ts';
+import { type Exam, type ExamFile, examFileSchema, listCriteria } from '../model/exam.ts';
+import { EXAMS_DIR } from '../model/file-names.ts';
+import { type Incident, resolveReferenceSteps } from '../model/incident.ts';
+import { createReporter, type Diagnostic } from '../yaml/diagnostic.ts';
+import type { YamlFile } from '../yaml/yaml-file.ts';
+import { readIncidents } from './incidents.ts';
+import { reportExpensiveChecks, reportInvalidWaits, reportUnknown } from './lint/incidents.ts';
 import {
   type LoadContext,
   listSeededFiles,
@@ -12,8 +13,7 @@ import {
   readWithEachValue,
   readWithSeed,
   type SeededSource,
-} from '../seeded-file.ts';
-import { type Exam, type ExamFile, examFileSchema, listCriteria } from './exam.ts';
+} from './seeded-file.ts';
 
 /**
  * Loads all exams of a course, with the values and the incidents that a seed selects. Returns an

@@ -4,10 +4,10 @@ import {
   isLabSuspended,
   resumeLab,
   suspendLab,
-} from '../../src/app/lifecycle/suspend.ts';
-import { openSession } from '../../src/app/session/open.ts';
-import { HalabError } from '../../src/util/errors.ts';
-import { createInMemoryLab, type InMemoryLab } from '../support/in-memory-lab.ts';
+} from '../../../src/app/lifecycle/suspend.ts';
+import { openSession } from '../../../src/app/session/open.ts';
+import { HalabError } from '../../../src/util/errors.ts';
+import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 
 const emit = (): void => {};
 let memory: InMemoryLab;

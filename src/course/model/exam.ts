@@ -1,16 +1,16 @@
 import * as z from 'zod';
-import { checkSchema } from '../../checks/index.ts';
-import { nodesSchema } from '../../checks/machine-selector.ts';
-import { idSchema, LESSON_FORMAT, stepSchema, textSchema } from '../../model/lesson.ts';
-import { syllabusTagsSchema } from '../../model/syllabus.ts';
+import { checkSchema } from '../checks/index.ts';
+import { nodesSchema } from '../checks/machine-selector.ts';
 import {
   type Incident,
   type ReferenceSteps,
   referenceStepsSchema,
   stepsSchema,
-} from '../incidents/incident.ts';
-import { levels } from '../incidents/levels.ts';
-import { valuesSchema } from '../seeded-file.ts';
+} from './incident.ts';
+import { idSchema, LESSON_FORMAT, stepSchema, textSchema } from './lesson.ts';
+import { levels } from './levels.ts';
+import { syllabusTagsSchema } from './syllabus.ts';
+import { valuesSchema } from './values-schema.ts';
 
 // The schema of the files in a course's `exams` directory. See docs/authors/exams.md.
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { parseCib } from '../../src/cluster/stacks/pacemaker/parse/cib.ts';
+import { parseCib } from '../../../../../src/cluster/stacks/pacemaker/parse/cib.ts';
 import {
   parseControllerState,
   parseCrmMon,
-} from '../../src/cluster/stacks/pacemaker/parse/pacemaker.ts';
-import { parseXml } from '../../src/cluster/stacks/pacemaker/parse/xml.ts';
+} from '../../../../../src/cluster/stacks/pacemaker/parse/pacemaker.ts';
+import { parseXml } from '../../../../../src/cluster/stacks/pacemaker/parse/xml.ts';
 
 describe('parseXml', () => {
   it('skips text before the document and decodes entities', () => {

@@ -1,14 +1,12 @@
 import { assertLessonFitsLab, getLesson } from '../../course/progress/pick.ts';
 import { fitsLab } from '../../course/progress/progress.ts';
 import type { Image } from '../../lab/image/store.ts';
-import { destroyLab } from '../../lab/lifecycle/tear-down.ts';
 import { getProviderDefinition } from '../../lab/providers/index.ts';
-import { labExists, readLab } from '../../lab/state/lab.ts';
+import { readLab } from '../../lab/state/lab.ts';
 import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
-import { runLocally } from '../../util/local-runner.ts';
 import { withLock } from '../../util/lock.ts';
 import { announcePlan } from '../../util/plan.ts';
 import { enforceImageBudget } from '../images/budget.ts';
@@ -18,6 +16,7 @@ import { defaultFlavour, findBuildRoute } from '../images/identity.ts';
 import { listBuildStages } from '../images/stages.ts';
 import { markPendingClone } from '../images/start-from-image.ts';
 import { listAttemptImageTargets } from '../incidents/prepare.ts';
+import { withTemporaryLab } from '../lifecycle/temporary-lab.ts';
 import { configureLab, type LabSettings } from '../lifecycle/up.ts';
 import { loadLabCourse } from '../session/course-cache.ts';
 import { ensureHostReady } from '../session/preflight.ts';
@@ -46,28 +45,25 @@ export const buildCourseImages = (
   settings: Pick<LabSettings, 'course' | 'machines' | 'memory' | 'cpus' | 'accelerator'>,
   context: BuildContext,
 ): Promise<{ lesson: string; image: Image }[]> =>
-  withLock(BUILD_LAB, 'building lab images', async () => {
-    // The temporary lab never becomes complete, so a complete one belongs to the user.
-    if (labExists(BUILD_LAB) && readLab(BUILD_LAB).state.complete)
-      throw usageError(
-        `halab builds images on a temporary lab named "${BUILD_LAB}", but you have a lab with that name.`,
-        `Delete that lab first: ${halabCommand(BUILD_LAB, 'destroy')}`,
-      );
-    const removeLab = async (): Promise<void> => {
-      if (labExists(BUILD_LAB)) await destroyLab(BUILD_LAB, { run: runLocally, emit: () => {} });
-    };
-    await removeLab();
-    try {
-      configureLab(BUILD_LAB, settings);
-      return await buildOnLab(lessonNames, context);
-    } catch (error) {
-      // The error of an interrupted solution would give advice about the temporary lab.
-      throwIfAborted(context.signal);
-      throw error;
-    } finally {
-      await removeLab();
-    }
-  });
+  withTemporaryLab(
+    { labName: BUILD_LAB, purpose: 'image-build' },
+    {
+      keep: false,
+      emit: () => {},
+      create: () => configureLab(BUILD_LAB, { ...settings, purpose: 'image-build' }),
+    },
+    async () => {
+      try {
+        return await withLock(BUILD_LAB, 'building lab images', () =>
+          buildOnLab(lessonNames, context),
+        );
+      } catch (error) {
+        // The error of an interrupted solution would give advice about the temporary lab.
+        throwIfAborted(context.signal);
+        throw error;
+      }
+    },
+  );
 
 async function buildOnLab(lessonNames: readonly string[], context: BuildContext) {
   const lab = readLab(BUILD_LAB);

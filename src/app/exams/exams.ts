@@ -31,7 +31,7 @@ import {
   prepareIncident,
   resetCluster,
 } from '../incidents/prepare.ts';
-import { assertDiskSpaceForCheckpoint } from '../session/checkpoint-file.ts';
+import { assertDiskSpaceForCheckpoint, internalCheckpoints } from '../session/checkpoint-file.ts';
 import { restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
 import { examCommand } from '../session/incident-lab.ts';
 import { openSession, openSessionWithoutRecovery } from '../session/open.ts';
@@ -165,7 +165,7 @@ export async function loadPartContent(
   );
 }
 
-const SUBMITTED_CHECKPOINT = 'submitted';
+const SUBMITTED_CHECKPOINT = internalCheckpoints.submitted;
 
 /**
  * Grades the current part of the open exam. Then starts the next part, or ends the exam if no part

@@ -4,6 +4,7 @@ import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Plan } from '../../util/plan.ts';
 import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
 import { runStep } from '../../util/step.ts';
+import { internalCheckpoints } from '../session/checkpoint-file.ts';
 import { deleteCheckpoints, restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
 import type { Session } from '../session/session.ts';
 import { createPlan } from '../session/stages.ts';
@@ -11,7 +12,7 @@ import { type GradingOptions, runFailoverTests } from './failover-tests.ts';
 import { type Grade, gradeVerdicts, listRequirements } from './requirements.ts';
 import { evaluateChecks } from './steps.ts';
 
-const GRADING_CHECKPOINT = 'before-grading';
+const GRADING_CHECKPOINT = internalCheckpoints.grading;
 
 /**
  * Grades what can be seen without disturbing the cluster: the service, its records and the

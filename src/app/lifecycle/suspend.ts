@@ -3,6 +3,7 @@ import type { Emit } from '../../util/events.ts';
 import { forEachMachine } from '../../util/for-each-machine.ts';
 import { withLock } from '../../util/lock.ts';
 import { runStep } from '../../util/step.ts';
+import { internalCheckpoints } from '../session/checkpoint-file.ts';
 import { deleteCheckpoints, restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
 import { openSession } from '../session/open.ts';
 import { createSession, type Session, type SessionDeps } from '../session/session.ts';
@@ -10,7 +11,7 @@ import { createSession, type Session, type SessionDeps } from '../session/sessio
 // A suspended lab is a checkpoint whose restore is recorded as pending. If halab is killed at any
 // point, the ordinary crash recovery therefore brings the learner's work back.
 
-const SUSPEND_CHECKPOINT = 'suspended';
+const SUSPEND_CHECKPOINT = internalCheckpoints.suspended;
 
 /** Returns whether a lab's VMs are saved to disk and wait to be resumed. */
 export function isLabSuspended(labName: string): boolean {

@@ -15,6 +15,7 @@ import { chooseNetwork } from '../../lab/providers/network.ts';
 import { assertProviderSupportsTopology } from '../../lab/providers/topology-support.ts';
 import { accelerators } from '../../lab/state/accelerator.ts';
 import {
+  assertStateNotLost,
   getReusableBox,
   type Lab,
   type LabPurpose,
@@ -42,6 +43,7 @@ import { loadLabCourse } from '../session/course-cache.ts';
 import { type CourseState, loadCourseState } from '../session/course-state.ts';
 import { assertCourseLab, isMeantForIncidents } from '../session/incident-lab.ts';
 import { ensureHostReady } from '../session/preflight.ts';
+import { readProgress } from '../session/progress-file.ts';
 import { resetToLessonStart } from '../session/reset.ts';
 import { createSession, type Session } from '../session/session.ts';
 import { createPlan, listCreationStages, listReplayStages } from '../session/stages.ts';
@@ -110,14 +112,14 @@ function assertNoIncidentMissing(labName: string): void {
 
 /**
  * Checks the option `--at` before anything is written, so that a mistake leaves no lab behind.
- * @throws HalabError (exit 2) if the lab has VMs already, or cannot run the lesson.
+ * @throws HalabError (exit 2) if the lab has VMs or solved tasks, or cannot run the lesson.
  */
 async function assertCanStartAt(labName: string, at: string, settings: LabSettings): Promise<void> {
-  const { state } = readLabOrStub(labName);
+  const lab = readLabOrStub(labName);
   const course = await loadLabCourse(planLab(labName, settings));
   const lesson = getLesson(course, at);
   assertLessonFitsLab(course, lesson);
-  if (state.complete)
+  if (lab.state.complete || hasSolvedTasks(lab))
     throw usageError(
       `The lab "${labName}" exists already, and --at applies only to a new lab.`,
       `Reset this lab with "${halabCommand(labName, `reset ${lesson.id}`)}", or create another one: ${halabCommand('NAME', `up --at ${lesson.id}`)}`,
@@ -225,6 +227,7 @@ export async function importRequestedBox(
  * @throws HalabError if the course does not exist, or the settings conflict with the lab's VMs.
  */
 export function configureLab(labName: string, settings: LabSettings, box: Box | null = null): Lab {
+  assertStateNotLost(labName);
   const requestedProvider = settings.provider ?? box?.for;
   // Check this before writing anything, or a lab with the wrong provider would be left behind.
   if (box !== null && requestedProvider !== box.for)
@@ -296,6 +299,12 @@ const pickSize = ({ machines, memory, cpus }: LabSettings): LabSize => ({
 const hasMachines = (lab: Lab): boolean =>
   lab.state.complete || isClone(lab) || existsSync(labFiles.vagrantState(lab));
 
+/** After an interrupted reset, a lab can have solved tasks although it has no VMs. */
+const hasSolvedTasks = (lab: Lab): boolean =>
+  Object.values(readProgress(labFiles.progress(lab)).progress.lessons).some(
+    ({ tasks }) => Object.keys(tasks).length > 0,
+  );
+
 const formatRecreateHint = ({ state }: Lab): string =>
   `To start over with other settings, delete the lab first: ${halabCommand(state.name, 'destroy')}`;
 
@@ -354,13 +363,13 @@ function applyBox(lab: Lab, box: Box | null): Lab {
 }
 
 /**
- * Changes a lab's course and topology. Throws a HalabError if the lab already has VMs, because the
- * learner may then have progress in the current course.
+ * Changes a lab's course and topology. Throws a HalabError if the lab already has VMs, or
+ * solved tasks of another course.
  */
 function applyCourse(lab: Lab, { course, topology, machineCount }: LabState): Lab {
   const { state } = lab;
   if (course === state.course && isDeepStrictEqual(topology, state.topology)) return lab;
-  if (!hasMachines(lab)) {
+  if (!hasMachines(lab) && (course === state.course || !hasSolvedTasks(lab))) {
     const box = getReusableBox(lab, topology);
     return updateLab(lab, { course, topology, machineCount, box, pendingClone: undefined });
   }

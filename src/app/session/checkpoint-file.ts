@@ -64,6 +64,13 @@ const checkpointFileKind = {
  */
 export const getLessonCheckpointName = (lesson: string): string => `lesson-${lesson}`;
 
+/** The checkpoints that halab replaces and deletes without asking. */
+export const internalCheckpoints = {
+  grading: 'before-grading',
+  submitted: 'submitted',
+  suspended: 'suspended',
+} as const;
+
 /**
  * Validates a checkpoint name chosen by the user.
  * @throws HalabError (exit 2) if the name is malformed or reserved.
@@ -75,6 +82,11 @@ export function assertCheckpointName(name: string): void {
       'Use up to 41 lowercase letters, digits and hyphens, starting with a letter or digit.',
     );
   }
+  if (Object.values<string>(internalCheckpoints).includes(name))
+    throw usageError(
+      `The name "${name}" is reserved for a checkpoint that halab saves and deletes itself.`,
+      'Choose another name.',
+    );
   if (name.startsWith('lesson-')) {
     throw usageError(
       `The name "${name}" is reserved for lesson checkpoints.`,

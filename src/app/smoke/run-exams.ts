@@ -9,14 +9,20 @@ import { gradeCluster } from '../exams/grade.ts';
 import { buildExamReport } from '../exams/report.ts';
 import { runIncidentSteps } from '../incidents/steps.ts';
 import { openSession } from '../session/open.ts';
+import type { SmokeLab } from './orchestrate.ts';
 import { gradeFix } from './run-incidents.ts';
-import { createCaseRunner, type SeededSmokeOptions, withIncidentLab } from './seeded-run.ts';
+import {
+  createCaseRunner,
+  planSeededLab,
+  type SeededSmokeOptions,
+  type SeededSmokeSettings,
+} from './seeded-run.ts';
 
 /**
  * Returns the exams of a course that the names select, or all of them if there is no name.
  * @throws HalabError (exit 2) if a name is unknown, or the course has no exams.
  */
-export async function selectSmokeExams(
+async function selectSmokeExams(
   labName: string,
   names: readonly string[],
   { course, seed }: Pick<SeededSmokeOptions, 'course' | 'seed'>,
@@ -29,33 +35,37 @@ export async function selectSmokeExams(
 }
 
 /**
- * Proves exams on VMs: the reference solution scores 100%, an untouched lab scores 0%, and each
- * mistake loses exactly the criteria that it lists.
- * @throws HalabError (exit 130) if the signal aborts.
+ * Plans the test of exams on VMs: the reference solution scores 100%, an untouched lab scores 0%,
+ * and each mistake loses exactly the criteria that it lists.
+ * @throws HalabError (exit 2) if a name is unknown, or the course has no exams.
  */
-export const runExamSmoke = (
+export async function planExamSmoke(
   labName: string,
-  exams: readonly Exam[],
-  options: SeededSmokeOptions,
-): Promise<void> =>
-  withIncidentLab(labName, options, async () => {
-    for (const exam of exams) {
-      const runCase = createCaseRunner(exam.id, options);
-      await runCase('the reference solution scores 100%', async () => [
-        true,
-        await takeExam(labName, exam, 'solved', options),
-      ]);
-      for (const mistake of exam.mistakes)
-        await runCase(`a mistake loses its points: ${mistake.description}`, async () => [
-          true,
-          await testMistake(labName, exam, mistake, options),
-        ]);
-      await runCase('an untouched lab scores 0%', async () => [
-        true,
-        await takeExam(labName, exam, 'untouched', options),
-      ]);
-    }
-  });
+  names: readonly string[],
+  settings: SeededSmokeSettings,
+): Promise<SmokeLab[]> {
+  const exams = await selectSmokeExams(labName, names, settings);
+  return [
+    planSeededLab(labName, exams, settings, (exam, options) => testExam(labName, exam, options)),
+  ];
+}
+
+async function testExam(labName: string, exam: Exam, options: SeededSmokeOptions): Promise<void> {
+  const runCase = createCaseRunner(exam.id, options);
+  await runCase('the reference solution scores 100%', async () => [
+    true,
+    await takeExam(labName, exam, 'solved', options),
+  ]);
+  for (const mistake of exam.mistakes)
+    await runCase(`a mistake loses its points: ${mistake.description}`, async () => [
+      true,
+      await testMistake(labName, exam, mistake, options),
+    ]);
+  await runCase('an untouched lab scores 0%', async () => [
+    true,
+    await takeExam(labName, exam, 'untouched', options),
+  ]);
+}
 
 /**
  * Takes an exam as a learner does, and returns one line for each criterion.

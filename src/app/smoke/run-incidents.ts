@@ -15,13 +15,19 @@ import type { Grade } from '../incidents/requirements.ts';
 import { runIncidentSteps } from '../incidents/steps.ts';
 import { restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
 import type { Session } from '../session/session.ts';
-import { createCaseRunner, type SeededSmokeOptions, withIncidentLab } from './seeded-run.ts';
+import type { SmokeLab } from './orchestrate.ts';
+import {
+  createCaseRunner,
+  planSeededLab,
+  type SeededSmokeOptions,
+  type SeededSmokeSettings,
+} from './seeded-run.ts';
 
 /**
  * Returns the incidents of a course that the names select, or all of them if there is no name.
  * @throws HalabError (exit 2) if a name is unknown, or the course has no incidents.
  */
-export async function selectSmokeIncidents(
+async function selectSmokeIncidents(
   labName: string,
   names: readonly string[],
   options: Pick<SeededSmokeOptions, 'course' | 'seed'>,
@@ -32,20 +38,22 @@ export async function selectSmokeIncidents(
 }
 
 /**
- * Proves incidents on VMs: the symptom appears, the grading refuses the broken cluster and each
- * wrong fix, and it accepts each repair. The lab is deleted afterwards unless `keep` is set.
- * @throws HalabError (exit 130) if the signal aborts.
+ * Plans the test of incidents on VMs: the symptom appears, the grading refuses the broken cluster
+ * and each wrong fix, and it accepts each repair.
+ * @throws HalabError (exit 2) if a name is unknown, or the course has no incidents.
  */
-export const runIncidentSmoke = (
+export async function planIncidentSmoke(
   labName: string,
-  incidents: readonly Incident[],
-  options: SeededSmokeOptions,
-): Promise<void> =>
-  withIncidentLab(labName, options, () =>
-    withLock(labName, 'running the smoke test', async () => {
-      for (const incident of incidents) await testIncident(labName, incident, options);
-    }),
-  );
+  names: readonly string[],
+  settings: SeededSmokeSettings,
+): Promise<SmokeLab[]> {
+  const incidents = await selectSmokeIncidents(labName, names, settings);
+  return [
+    planSeededLab(labName, incidents, settings, (incident, options) =>
+      withLock(labName, 'running the smoke test', () => testIncident(labName, incident, options)),
+    ),
+  ];
+}
 
 const PLANTED_CHECKPOINT = 'planted';
 

@@ -1,41 +1,44 @@
 import type { Flavour } from '../../course/model/flavours.ts';
-import { destroyLab } from '../../lab/lifecycle/tear-down.ts';
-import { labExists } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
-import { runLocally } from '../../util/local-runner.ts';
-import { withLock } from '../../util/lock.ts';
-import { ensureIncidentLab, type PrepareOptions } from '../incidents/prepare.ts';
-import { isIncidentLab } from '../session/incident-lab.ts';
-import type { SmokeResult } from './results.ts';
+import { ensureIncidentLab } from '../incidents/prepare.ts';
+import type { SmokeContext, SmokeLab } from './orchestrate.ts';
 
 // What the smoke tests of incidents and of exams have in common.
 
-export interface SeededSmokeOptions extends PrepareOptions {
+export interface SeededSmokeSettings {
   readonly course: string;
   readonly flavour: Flavour;
   readonly seed: number;
-  /** Keeps the lab afterwards, in the state that the last test case left. */
-  readonly keep: boolean;
-  readonly onResult: (result: SmokeResult) => void;
 }
 
-/** Runs tests in a lab for incidents. The lab is deleted afterwards unless `keep` is set. */
-export async function withIncidentLab(
+export type SeededSmokeOptions = SeededSmokeSettings & SmokeContext;
+
+/** Plans a lab that tests incidents or exams one after another. */
+export const planSeededLab = <Subject extends { readonly id: string }>(
   labName: string,
-  { keep, emit }: SeededSmokeOptions,
-  runTests: () => Promise<void>,
-): Promise<void> {
-  const removeLab = () =>
-    withLock(labName, 'deleting the lab', () => destroyLab(labName, { run: runLocally, emit }));
-  if (labExists(labName) && !isIncidentLab(labName)) await removeLab();
-  ensureIncidentLab(labName);
-  try {
-    await runTests();
-  } finally {
-    if (!keep) await removeLab();
-  }
-}
+  subjects: readonly Subject[],
+  settings: SeededSmokeSettings,
+  test: (subject: Subject, options: SeededSmokeOptions) => Promise<void>,
+): SmokeLab => ({
+  labName,
+  purpose: 'incident-smoke',
+  create: () => ensureIncidentLab(labName, 'incident-smoke'),
+  async runTests(context) {
+    for (const subject of subjects) await test(subject, { ...settings, ...context });
+  },
+  listSkipped: (results) =>
+    subjects
+      .filter(({ id }) => !results.some(({ lesson }) => lesson === id))
+      .map(({ id }) => ({
+        lesson: id,
+        name: 'all test cases',
+        passed: false,
+        isSkipped: true,
+        detail: 'skipped because its lab stopped early',
+        seconds: 0,
+      })),
+});
 
 /**
  * Returns a function that runs one test case and reports its result. A case returns a value and its

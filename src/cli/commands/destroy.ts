@@ -1,7 +1,8 @@
 import { destroyLabs } from '../../app/lifecycle/down.ts';
 import { classroomExists } from '../../classroom/hub/state.ts';
 import { listImages } from '../../lab/image/store.ts';
-import { labExists, listLabNames } from '../../lab/state/lab.ts';
+import { listLabNames } from '../../lab/state/lab.ts';
+import { hasLabData } from '../../lab/state/layout.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';
@@ -24,7 +25,7 @@ export async function runDestroyCommand(
       `This host also has a classroom. To delete it: ${halabCommand(null, 'classroom destroy')}`,
     );
   const labNames = options.all ? listLabNames() : [getLabName(global)];
-  if (!options.all && !labExists(global.lab)) {
+  if (!options.all && !hasLabData(global.lab)) {
     print(`There is no lab named "${global.lab}", so there is nothing to delete.`);
     return ExitCode.success;
   }

@@ -1,8 +1,10 @@
+import { assertCanReplaceLab } from '../../app/lifecycle/temporary-lab.ts';
 import { formatOutageTable } from '../../app/smoke/failover-times.ts';
-import { executeSmokeRun, planSmokeRun, type SmokeSettings } from '../../app/smoke/orchestrate.ts';
-import { haveAllPassed, type SmokeResult } from '../../app/smoke/results.ts';
-import { runExamSmoke, selectSmokeExams } from '../../app/smoke/run-exams.ts';
-import { runIncidentSmoke, selectSmokeIncidents } from '../../app/smoke/run-incidents.ts';
+import { planLessonSmoke, type SmokeSettings } from '../../app/smoke/lesson-labs.ts';
+import { executeSmokeRun } from '../../app/smoke/orchestrate.ts';
+import { haveAllPassed } from '../../app/smoke/results.ts';
+import { planExamSmoke } from '../../app/smoke/run-exams.ts';
+import { planIncidentSmoke } from '../../app/smoke/run-incidents.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
 import { Interrupted } from '../../util/interruption.ts';
@@ -21,7 +23,7 @@ interface SmokeOptions extends SmokeSettings {
 }
 
 /**
- * Tests lessons by running their solutions on a dedicated lab, named "smoke" by default. The lab is
+ * Tests lessons, incidents or exams on a dedicated lab, named "smoke" by default. The lab is
  * created for the run, and deleted afterwards unless `--keep` is given. Results go to stdout and
  * progress events to stderr. Returns exit code 1 if any test failed.
  */
@@ -30,16 +32,21 @@ export async function runSmokeCommand(
   lessonIds: readonly string[],
   options: SmokeOptions,
 ): Promise<ExitCode> {
-  const { reporter, incidents, exams, seed: _, ...settings } = options;
+  const { reporter, incidents, exams, ...settings } = options;
   const course = await resolveCourseOption(settings.course);
   const signal = createInterruptSignal();
   const labName = global.lab === DEFAULT_LAB_NAME ? 'smoke' : global.lab;
-  if (incidents || exams)
-    return testIncidentsOrExams(labName, lessonIds, { ...options, course }, global, signal);
-  const plan = await planSmokeRun(labName, lessonIds, { ...settings, course });
+  const planSeededSmoke = exams ? planExamSmoke : planIncidentSmoke;
+  const planSmoke = incidents || exams ? planSeededSmoke : planLessonSmoke;
+  const labs = await withProgress({ labName: null, json: true }, (emit) =>
+    planSmoke(labName, lessonIds, { ...settings, course }, { emit, signal }),
+  );
+  // Check all labs before the first one starts.
+  for (const lab of labs) assertCanReplaceLab(lab);
   const reports = openReports(reporter);
   const { results, errors } = await withProgress({ labName: null, json: true }, (emit) =>
-    executeSmokeRun(plan, {
+    executeSmokeRun(labs, {
+      keep: settings.keep,
       installMissing: global.yes,
       signal,
       emit,
@@ -52,29 +59,6 @@ export async function runSmokeCommand(
   for (const error of errors.slice(1)) process.stderr.write(`${formatError(error)}\n`);
   if (errors.length > 0) throw errors[0];
   process.stderr.write(formatOutageTable(results));
-  return haveAllPassed(results) ? ExitCode.success : ExitCode.failed;
-}
-
-async function testIncidentsOrExams(
-  labName: string,
-  names: readonly string[],
-  options: SmokeOptions,
-  { yes }: GlobalOptions,
-  signal: AbortSignal,
-): Promise<ExitCode> {
-  const runTests = options.exams
-    ? runExamSmoke.bind(null, labName, await selectSmokeExams(labName, names, options))
-    : runIncidentSmoke.bind(null, labName, await selectSmokeIncidents(labName, names, options));
-  const reports = openReports(options.reporter);
-  const results: SmokeResult[] = [];
-  const onResult = (result: SmokeResult): void => {
-    results.push(result);
-    reports.result(result);
-  };
-  await withProgress({ labName, json: true }, (emit) =>
-    runTests({ ...options, installMissing: yes, emit, signal, onResult }),
-  );
-  reports.end(results);
   return haveAllPassed(results) ? ExitCode.success : ExitCode.failed;
 }
 

@@ -13,6 +13,7 @@ import { getFormatVersion } from '../../util/state-file.ts';
 import {
   defaultCourse,
   getLabDir,
+  hasLabData,
   isLabName,
   labExists,
   labFiles,
@@ -251,6 +252,18 @@ export function createLabState(name: string, overrides: Partial<LabState> = {}):
  */
 export const createStubLab = (name: string, overrides: Partial<LabState> = {}): Lab =>
   createLabFromState(createLabState(name, overrides));
+
+/**
+ * Checks that a new lab would not take over the VMs or progress of a lab without a state file.
+ * @throws HalabError (exit 3) if it would.
+ */
+export function assertStateNotLost(name: string): void {
+  if (labExists(name) || !hasLabData(name)) return;
+  throw new HalabError(`The state file of lab "${name}" is missing.`, {
+    reason: `${getLabDir(name)} still holds VMs or progress, which a new lab would overwrite.`,
+    next: `Restore lab.json from a backup, or delete the lab with its progress: ${halabCommand(name, 'destroy')}`,
+  });
+}
 
 /** Returns a lab, or a placeholder with the default settings if it does not exist yet. */
 export const readLabOrStub = (labName: string): Lab =>

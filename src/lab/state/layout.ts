@@ -44,6 +44,15 @@ export const isLabName = (name: string): boolean => /^[a-z][a-z0-9-]{0,30}$/.tes
 
 export const labExists = (name: string): boolean => existsSync(join(getLabDir(name), 'lab.json'));
 
+/** Returns whether a lab has a state file, or has lost that file but still has VMs or progress. */
+export function hasLabData(name: string): boolean {
+  const lab = { dir: getLabDir(name) };
+  const { state, vagrantState, image, checkpoints, progress, incidents } = labFiles;
+  return [state, vagrantState, image, checkpoints, progress, incidents].some((getPath) =>
+    existsSync(getPath(lab)),
+  );
+}
+
 /** Returns the sorted names of all lab directories, including labs whose state is unreadable. */
 export function listLabNames(): string[] {
   if (!existsSync(getLabsDir())) return [];

@@ -55,7 +55,7 @@ describe('an existing lab', () => {
 
   it('is not replaced by the temporary lab of a build', async () => {
     writeLab(createLabState('image-build', state));
-    await expectFailure('image build fencing', 2, 'you have a lab with that name');
+    await expectFailure('image build fencing', 2, 'which it did not create');
     expect(listLabNames()).toEqual(['image-build']);
   });
 });

@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { listLabNames } from '../../../src/lab/state/lab.ts';
+import { withLock } from '../../../src/util/lock.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 
 let halab: IsolatedHalab;
@@ -31,3 +33,22 @@ it.each([
     output: expect.stringContaining(message),
   });
 });
+
+it.each(['--incidents', '--exams'])(
+  'completes the report of %s if the lab is busy',
+  async (mode) => {
+    const { code, output } = await withLock('smoke', 'a test', () => halab.run('smoke', mode));
+    expect(code).toBe(3);
+    expect(output).toMatch(/not ok 1 - smoke: runs to completion.*SKIP.* 1\.\.\d+/);
+  },
+);
+
+it.each(['node-setup', '--exams'])(
+  'deletes the lab that "smoke %s --keep" left',
+  async (subject) => {
+    await halab.run('smoke', subject, '--keep');
+    expect(listLabNames()).toEqual(['smoke']);
+    await halab.run('smoke', 'node-setup');
+    expect(listLabNames()).toEqual([]);
+  },
+);

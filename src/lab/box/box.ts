@@ -15,8 +15,9 @@ import {
   getHostArch,
   type ProviderName,
 } from '../state/provider-names.ts';
+import { InvalidArchiveError } from '../transfer/read-tar.ts';
 import { getAddonDir, listAddons, normalizeAddons } from './addons.ts';
-import { InvalidBoxError, readBoxFile } from './archive.ts';
+import { readBoxFile } from './archive.ts';
 import { type BoxInput, hashBaseBox, hashPackedBox, listInputs } from './inputs.ts';
 
 /**
@@ -235,7 +236,7 @@ export async function verifyBox(box: Box, signal?: AbortSignal): Promise<void> {
     });
   const manifest = await readBoxFile(box.file, { signal }).catch((error: Error) => {
     throw createError(
-      error instanceof InvalidBoxError
+      error instanceof InvalidArchiveError
         ? error.message
         : `the box file cannot be read: ${error.message}`,
     );

@@ -3,13 +3,19 @@ import { createReadStream, createWriteStream, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip, createGzip } from 'node:zlib';
-import { Header, Parser, type ReadEntry } from 'tar';
+import { createGzip } from 'node:zlib';
+import { Header, type ReadEntry } from 'tar';
 import * as z from 'zod';
 import { assertFreeSpace } from '../../util/free-space.ts';
 import { tryParseJson } from '../../util/read-file.ts';
-import { stripControlChars } from '../../util/sanitize.ts';
 import { getFormatVersion } from '../../util/state-file.ts';
+import {
+  type ArchiveOptions,
+  CHUNK_BYTES,
+  formatEntryPath,
+  InvalidArchiveError,
+  readTarFile,
+} from '../transfer/read-tar.ts';
 import {
   IMAGE_FORMAT,
   type ImageFile,
@@ -31,21 +37,11 @@ const MAX_INDEX_BYTES = 4 * 1024 * 1024;
 /** QEMU's device state takes about 1 MB. halab reads it into memory. */
 const MAX_DEVICE_STATE_BYTES = 64 * 1024 * 1024;
 const TAR_BLOCK_BYTES = 512;
-const CHUNK_BYTES = 1024 * 1024;
 
 const indexSchema = z.object({
   format: z.literal(IMAGE_FORMAT),
   images: z.array(manifestSchema).min(1),
 });
-
-/** Thrown for a file that is not a valid image file. The message follows "FILE: ". */
-export class InvalidImageError extends Error {}
-
-interface TransferOptions {
-  readonly signal?: AbortSignal | undefined;
-  /** Receives the completed share of the work, from 0 to 1. */
-  readonly onProgress?: (fraction: number) => void;
-}
 
 const sumBytes = (files: Iterable<ImageFile>): number =>
   [...files].reduce((sum, { bytes }) => sum + bytes, 0);
@@ -57,7 +53,7 @@ const sumBytes = (files: Iterable<ImageFile>): number =>
 export async function writeImageFile(
   images: readonly Image[],
   file: string,
-  { signal, onProgress = () => {} }: TransferOptions = {},
+  { signal, onProgress = () => {} }: ArchiveOptions = {},
 ): Promise<void> {
   const entries = new Map(
     images.flatMap((image) =>
@@ -108,84 +104,51 @@ const createPadding = (bytes: number): Buffer =>
  * Unpacks and verifies an image file.
  * @param dir An empty directory. It receives the images' files, each named by its SHA-256.
  * @returns The manifests of the images in the file.
- * @throws InvalidImageError if the file is damaged, truncated or unsafe.
+ * @throws InvalidArchiveError if the file is damaged, truncated or unsafe.
  * @throws HalabError if the disk has too little space.
  */
 export async function unpackImageFile(
   file: string,
   dir: string,
-  { signal, onProgress = () => {} }: TransferOptions = {},
+  options: ArchiveOptions = {},
 ): Promise<ImageManifest[]> {
-  const unpacker = new Unpacker(dir, onProgress);
+  const unpacker = new Unpacker(dir);
   try {
-    await pipeline(
-      createReadStream(file, { highWaterMark: CHUNK_BYTES }),
-      createGunzip({ chunkSize: CHUNK_BYTES }),
-      async (chunks: AsyncIterable<Buffer>) => {
-        for await (const chunk of chunks) unpacker.write(chunk);
-      },
-      { signal },
-    );
+    await readTarFile(file, unpacker, options);
     const manifests = unpacker.finish();
     for (const manifest of manifests) assertFilesSafe(manifest, dir);
     return manifests;
-  } catch (error) {
-    // pipeline() may report only that a stream was aborted, and not the reason.
-    if (unpacker.error !== null) throw unpacker.error;
-    if ((error as NodeJS.ErrnoException).code?.startsWith('Z_'))
-      throw new InvalidImageError('the file is damaged, truncated or not a tar.gz archive.');
-    throw error;
   } finally {
     unpacker.close();
   }
 }
 
-/** Parses an uncompressed image file, and writes the files that its index lists. */
+/** Receives the entries of an image file, and writes the files that its index lists. */
 class Unpacker {
-  /** The first error that occurred in `write`. */
-  error: unknown = null;
   private readonly dir: string;
-  private readonly onProgress: (fraction: number) => void;
-  private readonly parser = new Parser({ strict: true });
   private manifests: ImageManifest[] | null = null;
   /** The files that the index lists and that have not been unpacked yet, by SHA-256. */
   private readonly missing = new Map<string, ImageFile>();
   private writer: SparseFileWriter | null = null;
-  private readBytes = 0;
   /** The size that the tar archive has according to the index, with room for headers. */
   private maxBytes = MAX_INDEX_BYTES + 2 * CHUNK_BYTES;
 
-  constructor(dir: string, onProgress: (fraction: number) => void) {
+  constructor(dir: string) {
     this.dir = dir;
-    this.onProgress = onProgress;
-    this.parser.on('entry', (entry: ReadEntry) => this.readEntry(entry));
-    // The parser holds all data after the end of the archive in memory, so fail before it does.
-    this.parser.on('eof', () => this.finish());
-    this.parser.on('error', ({ message }: Error) => {
-      throw new InvalidImageError(`the archive is damaged (${stripControlChars(message)}).`);
-    });
   }
 
-  write(chunk: Buffer): void {
-    try {
-      // The tar library would decompress data that starts like gzip or zstd, without a size limit.
-      if (this.readBytes === 0 && chunk[0] !== INDEX_FILE.charCodeAt(0)) throw createNoIndexError();
-      this.readBytes += chunk.length;
-      if (this.readBytes > this.maxBytes)
-        throw new InvalidImageError('the archive is larger than its index says.');
-      this.parser.write(chunk);
-      if (this.manifests !== null) this.onProgress(this.readBytes / this.maxBytes);
-    } catch (error) {
-      this.error = error;
-      throw error;
-    }
-  }
+  readonly onEntry = (entry: ReadEntry): void => this.readEntry(entry);
+  readonly onEnd = (): void => void this.finish();
+  readonly onBytes = (bytes: number): void => {
+    if (bytes > this.maxBytes)
+      throw new InvalidArchiveError('the archive is larger than its index says.');
+  };
 
   /** Returns the manifests. Throws unless all their files have been unpacked. */
   finish(): ImageManifest[] {
     if (this.manifests === null) throw createNoIndexError();
     if (this.missing.size > 0)
-      throw new InvalidImageError(
+      throw new InvalidArchiveError(
         `the archive is incomplete: it lacks ${this.missing.size} of its files.`,
       );
     return this.manifests;
@@ -206,15 +169,17 @@ class Unpacker {
     }
     const file = this.missing.get(entry.path);
     if (file === undefined || entry.type !== 'File' || entry.size !== file.bytes)
-      throw new InvalidImageError(
-        `the archive has an entry that its index does not list: ${JSON.stringify(stripControlChars(entry.path).slice(0, 80))}.`,
+      throw new InvalidArchiveError(
+        `the archive has an entry that its index does not list: ${formatEntryPath(entry)}.`,
       );
     this.assertFileFits(file.bytes);
     const writer = createSparseFile(join(this.dir, file.sha256));
     this.writer = writer;
     entry.on('end', () => {
       if (writer.finish() !== file.sha256)
-        throw new InvalidImageError('the archive is damaged: a file does not match its checksum.');
+        throw new InvalidArchiveError(
+          'the archive is damaged: a file does not match its checksum.',
+        );
       writer.close();
       this.missing.delete(file.sha256);
     });
@@ -230,11 +195,11 @@ class Unpacker {
     const json = tryParseJson(text);
     const format = getFormatVersion(json);
     if (format > 0 && format !== IMAGE_FORMAT)
-      throw new InvalidImageError(
+      throw new InvalidArchiveError(
         `the images have format version ${format}, but this halab version uses ${IMAGE_FORMAT}.`,
       );
     const index = indexSchema.safeParse(json);
-    if (!index.success) throw new InvalidImageError(`${INDEX_FILE} in the archive is invalid.`);
+    if (!index.success) throw new InvalidArchiveError(`${INDEX_FILE} in the archive is invalid.`);
     this.manifests = index.data.images;
     for (const file of this.manifests.flatMap(listImageFiles)) this.missing.set(file.sha256, file);
     const totalBytes = sumBytes(this.missing.values());
@@ -244,8 +209,8 @@ class Unpacker {
   }
 }
 
-const createNoIndexError = (): InvalidImageError =>
-  new InvalidImageError(
+const createNoIndexError = (): InvalidArchiveError =>
+  new InvalidArchiveError(
     `the file is not a halab image file, because it does not start with ${INDEX_FILE}.`,
   );
 
@@ -253,15 +218,15 @@ const createNoIndexError = (): InvalidImageError =>
 function assertFilesSafe(manifest: ImageManifest, dir: string): void {
   const getSize = ({ sha256 }: ImageFile): number => statSync(join(dir, sha256)).size;
   if (listImageFiles(manifest).some((file) => getSize(file) !== file.bytes))
-    throw new InvalidImageError('the manifests give different sizes for the same file.');
+    throw new InvalidArchiveError('the manifests give different sizes for the same file.');
   for (const { sha256 } of listDiskLayers(manifest)) {
     const problem = findQcow2Problem(join(dir, sha256));
-    if (problem !== null) throw new InvalidImageError(`a disk in the archive ${problem}.`);
+    if (problem !== null) throw new InvalidArchiveError(`a disk in the archive ${problem}.`);
   }
   for (const { name, memoryMiB, memory } of manifest.machines) {
     if (memory === null) continue;
     const hasRamSize = getSize(memory.ram) === memoryMiB * 1024 * 1024;
     if (!hasRamSize || getSize(memory.devices) > MAX_DEVICE_STATE_BYTES)
-      throw new InvalidImageError(`the saved memory of ${name} has the wrong size.`);
+      throw new InvalidArchiveError(`the saved memory of ${name} has the wrong size.`);
   }
 }

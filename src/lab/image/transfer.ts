@@ -1,17 +1,18 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
-import { HalabError, isDiskFull } from '../../util/errors.ts';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { Emit } from '../../util/events.ts';
-import { halabCommand } from '../../util/halab-command.ts';
 import { hashFile } from '../../util/hash-file.ts';
-import { throwIfAborted } from '../../util/interruption.ts';
 import { withLock } from '../../util/lock.ts';
 import { getImagesDir, makeDir } from '../../util/paths.ts';
-import { formatShellCommand } from '../../util/quote.ts';
 import { type ReportProgress, runStep } from '../../util/step.ts';
-import { downloadFile, hashUrl, isUrl } from '../transfer/download.ts';
-import { InvalidImageError, unpackImageFile, writeImageFile } from './archive.ts';
+import {
+  exportFile,
+  type ImportOptions,
+  importFile,
+  toPercentSteps,
+} from '../transfer/transfer.ts';
+import { unpackImageFile, writeImageFile } from './archive.ts';
 import { assertImageIntact, type Image, listImages, storeImage } from './store.ts';
 
 /** The name of an image file if the user gives only a directory. */
@@ -30,29 +31,15 @@ export function exportImages(
   emit: Emit,
   signal?: AbortSignal,
 ): Promise<{ file: string; sha256: string }> {
-  const isDir = statSync(to, { throwIfNoEntry: false })?.isDirectory() === true;
-  const file = resolve(isDir ? join(to, DEFAULT_FILE_NAME) : to);
-  const partialFile = `${file}.part`;
   const title = `Exporting ${images.length === 1 ? 'the lab image' : `${images.length} lab images`}`;
-  return runStep(emit, { step: 'image-export', title }, async (reportProgress) => {
-    try {
+  return runStep(emit, { step: 'image-export', title }, (reportProgress) =>
+    exportFile(to, DEFAULT_FILE_NAME, signal, async (partialFile) => {
       for (const image of images) assertImageIntact(image);
       const onProgress = toPercentSteps(reportProgress, 'compressing');
       await writeImageFile(images, partialFile, { signal, onProgress });
-      const sha256 = await hashFile(partialFile, signal);
-      renameSync(partialFile, file);
-      return { file, sha256 };
-    } catch (error) {
-      if (existsSync(partialFile)) rmSync(partialFile);
-      throwIfAborted(signal);
-      if (error instanceof HalabError) throw error;
-      throw new HalabError(`Cannot write ${file}.`, {
-        reason: (error as Error).message,
-        next: `Check that the directory exists and has free space: ${formatShellCommand(['df', '-h', dirname(file)])}`,
-        cause: error,
-      });
-    }
-  });
+      return hashFile(partialFile, signal);
+    }),
+  );
 }
 
 /**
@@ -82,25 +69,9 @@ export function ensureServedFile(emit: Emit, signal?: AbortSignal): Promise<stri
 export const removeTransferFiles = (): Promise<void> =>
   withLock('image.import', 'removing lab images', async () => {
     const names = existsSync(getImagesDir()) ? readdirSync(getImagesDir()) : [];
-    for (const name of names.filter((name) => /^\.(served|import|download-.*)$/.test(name)))
+    for (const name of names.filter((name) => /^\.(served|import|copying|download-.*)$/.test(name)))
       rmSync(join(getImagesDir(), name), { recursive: true, force: true });
   });
-
-/** Returns a progress callback that reports each whole percent only once. */
-function toPercentSteps(reportProgress: ReportProgress, text: string): (fraction: number) => void {
-  let lastPercent = -1;
-  return (fraction) => {
-    const percent = Math.floor(fraction * 100);
-    if (percent !== lastPercent) reportProgress(text, percent / 100);
-    lastPercent = percent;
-  };
-}
-
-interface ImportOptions {
-  readonly signal?: AbortSignal | undefined;
-  /** The hex SHA-256 that the file must have. */
-  readonly sha256?: string | undefined;
-}
 
 /**
  * Adds the images in a file to this host. No image is added unless the whole file is valid. An
@@ -115,53 +86,34 @@ export const importImages = (
 ): Promise<Image[]> =>
   withLock('image.import', 'importing lab images', () =>
     runStep(emit, { step: 'image-import', title: 'Importing the lab images' }, (reportProgress) =>
-      fetchAndStore(source, reportProgress, options).catch((error: unknown) => {
-        throwIfAborted(options.signal);
-        throw error instanceof HalabError ? error : createImportError(source, error as Error);
-      }),
+      importFile(
+        source,
+        {
+          name: 'image',
+          storeDir: getImagesDir(),
+          recreateArgs: 'image export FILE',
+          risk: 'The VMs run the software in the images',
+          movesFile: false,
+          store: (file) => unpackAndStore(file, reportProgress, options.signal),
+        },
+        { ...options, emit, reportProgress },
+      ),
     ),
   );
 
-async function fetchAndStore(
-  source: string,
+async function unpackAndStore(
+  file: string,
   reportProgress: ReportProgress,
-  { signal, sha256 }: ImportOptions,
+  signal: AbortSignal | undefined,
 ): Promise<Image[]> {
   const unpackDir = join(getImagesDir(), '.import');
-  const downloadDir = join(getImagesDir(), `.download-${hashUrl(source)}`);
-  const file = isUrl(source) ? join(downloadDir, DEFAULT_FILE_NAME) : source;
-  if (isUrl(source)) {
-    makeDir(downloadDir);
-    await downloadFile({ url: source, file, reportProgress, signal });
-  }
   try {
-    if (!statSync(file).isFile()) throw new InvalidImageError('this is not a regular file.');
-    const actualSha256 = sha256 === undefined ? undefined : await hashFile(file, signal);
-    if (actualSha256 !== sha256?.toLowerCase())
-      throw new InvalidImageError(
-        `the file's SHA-256 is ${actualSha256}, but ${sha256} was expected.`,
-      );
     rmSync(unpackDir, { recursive: true, force: true });
     makeDir(unpackDir);
     const onProgress = toPercentSteps(reportProgress, 'unpacking and verifying');
     const manifests = await unpackImageFile(file, unpackDir, { signal, onProgress });
     return manifests.map((manifest) => storeImage(manifest, unpackDir));
   } finally {
-    for (const dir of [unpackDir, downloadDir]) rmSync(dir, { recursive: true, force: true });
+    rmSync(unpackDir, { recursive: true, force: true });
   }
-}
-
-function createImportError(source: string, error: Error): HalabError {
-  if (error instanceof InvalidImageError)
-    return new HalabError('halab cannot use this image file.', {
-      reason: `${source}: ${error.message}`,
-      next: `Copy the file again, or create a new one on the host that it came from: ${halabCommand(null, 'image export FILE')}`,
-    });
-  return new HalabError('Cannot import the lab images.', {
-    reason: error.message,
-    next: isDiskFull(error)
-      ? `Free some space on the disk that holds ${getImagesDir()}, then run the same command again.`
-      : `Check that the path exists and is accessible: ${formatShellCommand(['ls', '-l', isUrl(source) ? getImagesDir() : source])}`,
-    cause: error,
-  });
 }

@@ -48,13 +48,15 @@ export async function downloadFile(options: DownloadOptions): Promise<void> {
 
 async function downloadWithRetries(client: HttpClient, options: DownloadOptions): Promise<void> {
   const { url, file, signal, retryDelayMs = 2000 } = options;
+  // Without range support, every attempt starts at byte 0, so only a new maximum is progress.
+  let largestBytes = 0;
   for (let attempt = 1; ; ) {
-    const existingBytes = getFileSize(file);
     try {
-      return await downloadRemainder(client, options, existingBytes);
+      return await downloadRemainder(client, options, getFileSize(file));
     } catch (error) {
       if (!(error instanceof TransferError) || signal?.aborted === true) throw error;
-      attempt = getFileSize(file) > existingBytes ? 1 : attempt + 1;
+      attempt = getFileSize(file) > largestBytes ? 1 : attempt + 1;
+      largestBytes = Math.max(largestBytes, getFileSize(file));
       if (attempt > MAX_ATTEMPTS)
         throw new HalabError('The download failed.', {
           reason: `${url}: ${error.message}`,

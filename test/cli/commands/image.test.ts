@@ -128,5 +128,5 @@ describe('halab image export and import', () => {
   });
 
   it('reports a file that does not exist', () =>
-    expectFailure('image import missing.tar.gz', 3, 'Cannot import the lab images.'));
+    expectFailure('image import missing.tar.gz', 3, 'Cannot import the image file.'));
 });

@@ -239,7 +239,7 @@ describe('verifyBox', () => {
   it('rejects an empty file, a text file and a missing file', async () => {
     const box = writeBox();
     writeFileSync(box.file, '');
-    expect(await verify(box)).toContain('the box file is empty');
+    expect(await verify(box)).toContain('the file is empty');
     writeFileSync(box.file, 'no box at all\n'.repeat(100));
     expect(await verify(box)).toContain('not a tar archive');
     expect(await verify({ ...box, file: join(dir, 'none.box') })).toContain('cannot be read');

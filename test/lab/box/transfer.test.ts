@@ -1,6 +1,15 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Header, type HeaderData, Pax } from 'tar';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { findBuiltBox, getCurrentBox, isBoxBuilt } from '../../../src/lab/box/box.ts';
 import { importBox, resolveBoxSource } from '../../../src/lab/box/transfer.ts';
@@ -76,7 +85,7 @@ describe('importing a box file', () => {
 
   it.each([
     ['is truncated', () => truncateSync(file, 700), 'the box file is truncated'],
-    ['is empty', () => writeFileSync(file, ''), 'the box file is empty'],
+    ['is empty', () => writeFileSync(file, ''), 'the file is empty'],
     ['is missing', () => rmSync(file), 'ENOENT'],
     [
       'was modified',
@@ -89,4 +98,38 @@ describe('importing a box file', () => {
     await expect(importFile()).rejects.toMatchObject({ reason: expect.stringContaining(reason) });
     expect(readdirSync(getBoxesDir())).toEqual([]);
   });
+});
+
+describe('a box with an additional entry', () => {
+  function encodeHeader(data: HeaderData): Buffer {
+    const block = Buffer.alloc(512);
+    new Header({ path: 'extra', type: 'File', size: 0, ...data }).encode(block);
+    return block;
+  }
+  function importWith(...blocks: Buffer[]) {
+    writeSmallBox(file);
+    writeFileSync(file, Buffer.concat([...blocks, readFileSync(file)]));
+    return importFile();
+  }
+  const symlink = encodeHeader({ type: 'SymbolicLink', linkpath: '/etc' });
+
+  it('is accepted if the entry is an empty file', async () => {
+    expect(isBoxBuilt(await importWith(encodeHeader({})))).toBe(true);
+  });
+
+  it.each([
+    [0, 512, false],
+    [512, 0, true],
+  ])(
+    'is rejected if the pax size %i hides a symlink from some readers',
+    (paxSize, size, isGlobal) =>
+      expect(
+        importWith(new Pax({ size: paxSize }, isGlobal).encode(), encodeHeader({ size }), symlink),
+      ).rejects.toMatchObject({ reason: expect.stringContaining('overrides the size') }),
+  );
+
+  it('is rejected if the tar library would skip the entry', () =>
+    expect(importWith(encodeHeader({ type: 'SparseFile' }))).rejects.toMatchObject({
+      reason: expect.stringContaining('not a regular file'),
+    }));
 });

@@ -23,6 +23,7 @@ import {
   removeTransferFiles,
 } from '../../../src/lab/image/transfer.ts';
 import { createBoxServer } from '../../../src/lab/transfer/serve.ts';
+import { importFile } from '../../../src/lab/transfer/transfer.ts';
 import { ExitCode, HalabError } from '../../../src/util/errors.ts';
 import type { Emit } from '../../../src/util/events.ts';
 import { getImagesDir } from '../../../src/util/paths.ts';
@@ -72,7 +73,7 @@ describe('export and import', () => {
     }
   });
 
-  it('imports from a URL, and removes the download', async () => {
+  it('keeps a download until it is imported, and warns about plain HTTP', async () => {
     const image = storeSmallImage('one');
     const served = await exportImages([image], temporary.dir, emit);
     const server = createBoxServer([{ ...served, name: basename(served.file) }]).listen(
@@ -83,8 +84,32 @@ describe('export and import', () => {
     await once(server, 'listening');
     switchHost();
     const { port } = server.address() as AddressInfo;
-    await importImages(`http://127.0.0.1:${port}/${basename(served.file)}`, emit);
+    const url = `http://127.0.0.1:${port}/${basename(served.file)}`;
+    const controller = new AbortController();
+    const abort: Emit = (event) =>
+      event.type === 'step-progress' && event.text.startsWith('unpacking') && controller.abort();
+    await expect(importImages(url, abort, { signal: controller.signal })).rejects.toThrow(
+      'Interrupted',
+    );
+    expect(listStore()).toEqual([expect.stringContaining('.download-')]);
+    const record = vi.fn();
+    await importImages(url, record);
+    expect(record).toHaveBeenCalledWith(expect.objectContaining({ code: 'download-unverified' }));
     expect(listStore()).toEqual([image.id]);
+  });
+
+  it('stores the content that it verified, even if the source changes afterwards', async () => {
+    const source = join(temporary.dir, 'file');
+    writeFileSync(source, 'verified');
+    const store = async (file: string): Promise<string> => {
+      writeFileSync(source, 'changed');
+      return readFileSync(file, 'utf8');
+    };
+    const kind = { name: 'image', storeDir: getImagesDir(), recreateArgs: '', risk: '' } as const;
+    const options = { sha256: hashContent('verified'), emit, reportProgress: emit };
+    expect(await importFile(source, { ...kind, movesFile: false, store }, options)).toBe(
+      'verified',
+    );
   });
 
   it('imports after a killed import', async () => {
@@ -225,7 +250,7 @@ describe('a damaged image file', () => {
     expectRejected(content, `SHA-256 is ${hashContent(content)}`, 'ab'.repeat(32)));
 
   it.each([
-    ['is not compressed', gunzipSync(content), 'not a tar.gz'],
+    ['is not an archive', Buffer.alloc(2000, 'x'), 'not a tar archive'],
     ['has a wrong CRC', Buffer.concat([content.subarray(0, -8), Buffer.alloc(8)]), 'damaged'],
     ['has a changed file', pack(index, encodeEntry(kernelName, 'KERNEL')), 'checksum'],
     ['has a damaged tar header', pack(index, Buffer.alloc(512, 'x')), 'damaged'],
@@ -264,7 +289,7 @@ describe('a hostile image file', () => {
   );
 
   it('is rejected if it is compressed twice', () =>
-    expectRejected(gzipSync(packImages(valid)), 'does not start with images.json'));
+    expectRejected(gzipSync(packImages(valid)), 'compressed twice'));
 
   it('is rejected if its index is oversized', () => {
     const text = formatIndex(valid.manifest).padEnd(5 * MIB);

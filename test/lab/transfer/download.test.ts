@@ -182,7 +182,7 @@ describe('downloading a box', () => {
     truncateSync(file, 600_000);
     await expectRejected('the box file is truncated');
     truncateSync(file, 0);
-    await expectRejected('the box file is empty');
+    await expectRejected('the file is empty');
     rmSync(file);
     await expectRejected('responded with 404');
     expect(isBoxBuilt(getCurrentBox('virtualbox'))).toBe(false);
@@ -387,10 +387,23 @@ describe('exporting a box', () => {
     const to = join(dir, 'a.box');
     await expect(exportBox(box, to, quiet)).rejects.toThrow('The box failed verification.');
     writeSmallBox(box.file, { inputHash: box.hash, provider: 'vmware' });
-    await expect(exportBox(box, join(dir, 'none', 'a.box'), quiet)).rejects.toThrow(
-      'Cannot copy the box.',
-    );
+    await expect(exportBox(box, join(dir, 'none', 'a.box'), quiet)).rejects.toThrow('Cannot write');
     expect(existsSync(to)).toBe(false);
     expect(existsSync(`${to}.part`)).toBe(false);
   });
+});
+
+it('gives up on a server that cannot resume and fails at alternating sizes', async () => {
+  let requests = 0;
+  const url = await listen(
+    createServer((_, response) => {
+      requests += 1;
+      if (requests > 20) return void response.writeHead(404).end();
+      response.writeHead(206, { 'content-range': 'bytes 0-999/1000' });
+      response.end(Buffer.alloc(requests % 2 === 0 ? 200 : 100));
+    }),
+  );
+  const options = { url, file: join(dir, 'file'), reportProgress: () => {}, retryDelayMs: 0 };
+  await expect(downloadFile(options)).rejects.toThrow('The download failed.');
+  expect(requests).toBe(7);
 });

@@ -1,0 +1,175 @@
+import {
+  createReadStream,
+  createWriteStream,
+  existsSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { ExitCode, HalabError, isDiskFull } from '../../util/errors.ts';
+import type { Emit } from '../../util/events.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { hashFile } from '../../util/hash-file.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
+import { makeDir } from '../../util/paths.ts';
+import { formatShellCommand } from '../../util/quote.ts';
+import type { ReportProgress } from '../../util/step.ts';
+import { downloadFile, hashUrl, isUrl } from './download.ts';
+import { CHUNK_BYTES, InvalidArchiveError } from './read-tar.ts';
+
+// Imports and exports box files and image files.
+
+/** Returns a progress callback that reports each whole percent only once. */
+export function toPercentSteps(
+  reportProgress: ReportProgress,
+  text: string,
+): (fraction: number) => void {
+  let lastPercent = -1;
+  return (fraction) => {
+    const percent = Math.floor(fraction * 100);
+    if (percent !== lastPercent) reportProgress(text, percent / 100);
+    lastPercent = percent;
+  };
+}
+
+export interface ImportOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** The hex SHA-256 that the file must have. */
+  readonly sha256?: string | undefined;
+}
+
+interface FileKind<Stored> {
+  readonly name: 'box' | 'image';
+  /** The directory that holds the temporary files and the result. */
+  readonly storeDir: string;
+  /** The arguments of the halab command that creates such a file. */
+  readonly recreateArgs: string;
+  /** A clause that says why an altered file is dangerous. */
+  readonly risk: string;
+  /** Whether `store` moves the file. Otherwise `store` must read the file only once. */
+  readonly movesFile: boolean;
+  /** Verifies and stores the file. Throws InvalidArchiveError if the file is invalid. */
+  readonly store: (file: string) => Promise<Stored>;
+}
+
+/**
+ * Fetches a file from a path or a URL, verifies its checksum and stores it. The caller must hold the
+ * import lock for this kind of file.
+ * @throws HalabError if the file is invalid, or cannot be fetched or stored. A download is then kept
+ * for the next attempt, unless it is invalid.
+ */
+export async function importFile<Stored>(
+  source: string,
+  kind: FileKind<Stored>,
+  {
+    sha256,
+    signal,
+    emit,
+    reportProgress,
+  }: ImportOptions & { emit: Emit; reportProgress: ReportProgress },
+): Promise<Stored> {
+  const dir = join(kind.storeDir, isUrl(source) ? `.download-${hashUrl(source)}` : '.copying');
+  // A source that is read twice could change after its verification.
+  const needsCopy = isUrl(source) || kind.movesFile || sha256 !== undefined;
+  const file = needsCopy ? join(dir, kind.name) : source;
+  let isResumable = false;
+  try {
+    makeDir(dir);
+    if (isUrl(source)) await downloadFile({ url: source, file, reportProgress, signal });
+    else if (!statSync(source).isFile())
+      throw new InvalidArchiveError('this is not a regular file.');
+    else if (needsCopy) {
+      reportProgress('copying');
+      await copyAndFlush(source, file, signal);
+    }
+    const actual = sha256 === undefined ? undefined : await hashFile(file, signal);
+    if (actual !== sha256?.toLowerCase())
+      throw new InvalidArchiveError(`the file's SHA-256 is ${actual}, but ${sha256} was expected.`);
+    const stored = await kind.store(file);
+    if (/^http:/i.test(source) && sha256 === undefined)
+      emit({
+        type: 'note',
+        code: 'download-unverified',
+        text: `halab cannot tell whether the ${kind.name} file was altered during the download, because the download used plain HTTP and you did not pass --sha256. ${kind.risk}, so use the file only if you trust the network. To get the checksum for --sha256, run "${halabCommand(null, 'box serve')}" on the host that serves the file.`,
+      });
+    return stored;
+  } catch (error) {
+    isResumable = isUrl(source) && existsSync(file) && !(error instanceof InvalidArchiveError);
+    throwIfAborted(signal, () => createInterruptedError(isResumable));
+    throw error instanceof HalabError ? error : createImportError(source, kind, error as Error);
+  } finally {
+    if (!isResumable) rmSync(dir, { recursive: true, force: true });
+  }
+}
+
+const createInterruptedError = (isResumable: boolean): HalabError =>
+  new HalabError('Interrupted.', {
+    reason: isResumable
+      ? 'halab kept what it has downloaded.'
+      : 'halab removed the incomplete copy.',
+    next: `Run the same command again${isResumable ? ' to resume' : ''}.`,
+    exitCode: ExitCode.interrupted,
+  });
+
+function createImportError(
+  source: string,
+  { name, storeDir, recreateArgs }: FileKind<unknown>,
+  error: Error,
+): HalabError {
+  if (error instanceof InvalidArchiveError)
+    return new HalabError(`halab cannot use this ${name} file.`, {
+      reason: `${source}: ${error.message}`,
+      next: `Copy the file again, or create a new one on the host that it came from: ${halabCommand(null, recreateArgs)}`,
+    });
+  return new HalabError(`Cannot import the ${name} file.`, {
+    reason: error.message,
+    next: isDiskFull(error)
+      ? `Free some space on the disk that holds ${storeDir}, then run the same command again.`
+      : `Check that the path exists and is accessible: ${formatShellCommand(['ls', '-l', isUrl(source) ? storeDir : source])}`,
+    cause: error,
+  });
+}
+
+/**
+ * Creates a file completely or not at all, and returns its absolute path and its SHA-256.
+ * @param to A file, or an existing directory in which the file gets the name `defaultName`.
+ * @param write Writes the content to a temporary file, and returns that file's SHA-256.
+ * @throws HalabError if `write` fails or the signal aborts.
+ */
+export async function exportFile(
+  to: string,
+  defaultName: string,
+  signal: AbortSignal | undefined,
+  write: (partialFile: string) => Promise<string>,
+): Promise<{ file: string; sha256: string }> {
+  const isDir = statSync(to, { throwIfNoEntry: false })?.isDirectory() === true;
+  const file = resolve(isDir ? join(to, defaultName) : to);
+  const partialFile = `${file}.part`;
+  try {
+    const sha256 = await write(partialFile);
+    renameSync(partialFile, file);
+    return { file, sha256 };
+  } catch (error) {
+    if (existsSync(partialFile)) rmSync(partialFile);
+    throwIfAborted(signal, () => createInterruptedError(false));
+    if (error instanceof HalabError) throw error;
+    throw new HalabError(`Cannot write ${file}.`, {
+      reason: (error as Error).message,
+      next: `Check that the directory exists and has free space: ${formatShellCommand(['df', '-h', dirname(file)])}`,
+      cause: error,
+    });
+  }
+}
+
+/**
+ * Copies a file and flushes the copy to disk. If the destination is a USB drive, the flush reveals
+ * a full or faulty drive immediately. After the flush, the user can safely unplug the drive.
+ */
+export const copyAndFlush = (from: string, to: string, signal?: AbortSignal): Promise<void> =>
+  pipeline(
+    createReadStream(from, { highWaterMark: CHUNK_BYTES }),
+    createWriteStream(to, { flush: true }),
+    { signal },
+  );

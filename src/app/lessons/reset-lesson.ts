@@ -94,32 +94,24 @@ async function planReset(
   const isImageBuilt = hasImage(lab, { course, lesson, flavour });
   const isCloned =
     provider.images !== null && shouldCloneImage(lesson, route, checkpoints, isImageBuilt);
+  const deleted = isCloned || route.checkpoint === null ? checkpoints.map(({ name }) => name) : [];
+  const warning =
+    deleted.length === 0 ? '' : ` These checkpoints will be deleted: ${deleted.join(', ')}.`;
   if (isCloned)
     return {
-      summary: formatCloneSummary(
-        lesson,
-        isImageBuilt,
-        checkpoints.map(({ name }) => name),
-      ),
+      summary: formatCloneSummary(lesson, isImageBuilt) + warning,
       plan: createPlan(lab, listStartStages(lab, [{ course, lesson, flavour }])),
     };
   const stages = route.checkpoint === null ? listCreationStages(lab) : [describeRestoreStage()];
   if (route.checkpoint !== getLessonCheckpointName(lesson.id))
     stages.push(...listReplayStages(route.lessonsToSolve, lesson, flavour));
-  return { summary: formatResetSummary(lesson, route), plan: createPlan(lab, stages) };
+  return { summary: formatResetSummary(lesson, route) + warning, plan: createPlan(lab, stages) };
 }
 
-function formatCloneSummary(
-  lesson: Lesson,
-  isImageBuilt: boolean,
-  checkpoints: readonly string[],
-): string {
+function formatCloneSummary(lesson: Lesson, isImageBuilt: boolean): string {
   return [
     `All VMs will be replaced with clones of the lab image for the lesson "${lesson.title}".`,
     ...(isImageBuilt ? [] : ['halab first builds that image by solving the earlier lessons.']),
-    ...(checkpoints.length === 0
-      ? []
-      : [`These checkpoints will be deleted: ${checkpoints.join(', ')}.`]),
   ].join(' ');
 }
 

@@ -1,5 +1,6 @@
 import { openCourseState, revealNextHint } from '../../app/session/course-state.ts';
 import { pickLesson, pickTask } from '../../course/progress/pick.ts';
+import { readLab } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { type GlobalOptions, getLabName, print } from '../context.ts';
 import { renderHint } from '../terminal/render/lesson.ts';
@@ -13,6 +14,8 @@ export async function runHintCommand(
   taskId: string | undefined,
 ): Promise<ExitCode> {
   const labName = getLabName(global);
+  // A hint is recorded in the progress, which must not exist without a lab.
+  readLab(labName);
   const courseState = await openCourseState(labName);
   const progress = courseState.progress();
   const lesson = pickLesson(labName, courseState.course, progress, undefined);

@@ -28,16 +28,16 @@ export async function runResetCommand(
   const { course, progress } = await openCourseState(labName);
   const lesson = getLessonOrCurrent(labName, course, progress(), lessonArg);
   assertLessonFitsLab(course, lesson);
+  if (!global.yes && !isInteractive())
+    throw usageError(
+      'A reset discards the current state of the VMs and needs confirmation, but there is no terminal to prompt in.',
+      halabCommand(labName, lessonArg === undefined ? '--yes reset' : `--yes reset ${lesson.id}`),
+    );
   const session = await withProgress({ labName }, (emit) =>
     openSessionWithoutRecovery(labName, emit),
   );
   let forget = options.forgetLater;
   if (!global.yes) {
-    if (!isInteractive())
-      throw usageError(
-        'A reset discards the current state of the VMs and needs confirmation, but there is no terminal to prompt in.',
-        halabCommand(labName, lessonArg === undefined ? '--yes reset' : `--yes reset ${lesson.id}`),
-      );
     const choice = await confirmReset(await previewReset(session, lesson, options.flavour));
     if (choice === null) throw usageError('Nothing was changed.');
     forget ||= choice.forget;

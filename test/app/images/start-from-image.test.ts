@@ -341,6 +341,15 @@ describe('a reset', () => {
     expect(await listCheckpoints()).toEqual(['lesson-second', 'mine', 'lesson-third']);
   });
 
+  it('announces which checkpoints are deleted when the VMs are recreated', async () => {
+    await up('third');
+    await save('mine');
+    for (const { id } of listImages()) if (id !== findLessonImage(third).id) removeImage(id);
+    expect((await previewReset(await openLab(), first)).summary).toMatch(
+      /recreated.*will be deleted: lesson-third, mine/,
+    );
+  });
+
   it('announces which checkpoints a clone deletes, and deletes them', async () => {
     await up('third');
     await save('mine');

@@ -74,7 +74,7 @@ describe.each([
     removeState(lab);
     await expectRefused(lab, line, 'is missing');
     writeFileSync(labFiles.state(lab), '{');
-    await expectRefused(lab, line, 'Cannot read the state file');
+    await expectRefused(lab, line, labFiles.state(lab));
   });
 });
 
@@ -122,11 +122,20 @@ it('lets only "destroy" replace a lab whose state is missing', async () => {
   expect(listLabNames()).toEqual([]);
 });
 
-it('keeps the purpose when it rebuilds a damaged state', async () => {
+it('keeps the purpose when it recovers a damaged state', async () => {
   const lab = createLearnerLab('mine', { purpose: 'incidents' });
   writeVagrantConfig(lab);
-  removeState(lab);
   writeFileSync(labFiles.state(lab), '{');
   await halab.run('image', 'list');
   expect(readLab('mine').state.purpose).toBe('incidents');
 });
+
+it.each(['hint', 'learn', 'learn 1', 'solution --yes'])(
+  'saves no progress for "%s" without a lab',
+  async (line) => {
+    const lab = createStubLab('default');
+    mkdirSync(lab.dir, { recursive: true });
+    await halab.run(...line.split(' '));
+    expect(existsSync(labFiles.progress(lab))).toBe(false);
+  },
+);

@@ -1,6 +1,6 @@
 // Types the commands from the text of lessons on the VMs of a running lab, exactly as printed.
 //
-//   npx tsx scripts/as-printed.ts [LESSON ...] [--lab LAB] [--flavour pcs|crmsh|both] [--shard 1/4]
+//   npx tsx scripts/as-printed.ts [LESSON ...] --lab LAB [--flavour pcs|crmsh|both] [--shard 1/4]
 //
 // It goes through the lessons in order, and resets the lab only if a lesson's prerequisites are not
 // in place. For each task it prints every command with its output, and the lesson's sample output
@@ -35,6 +35,7 @@ import {
   findAssumedActiveNode,
 } from '../src/course/text/extract-commands.ts';
 import { mainScript } from '../src/util/paths.ts';
+import { assertLabNamed } from './protect-labs.ts';
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,
@@ -44,6 +45,7 @@ const { positionals, values } = parseArgs({
     shard: { type: 'string' },
   },
 });
+assertLabNamed();
 const flavours = allFlavours.filter((name) => [name, 'both'].includes(values.flavour));
 const [, index, count] = /^(\d+)\/(\d+)$/.exec(values.shard ?? '1/1') ?? [];
 if (flavours.length === 0 || count === undefined) {

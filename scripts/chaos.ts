@@ -10,7 +10,7 @@
 //   race     20 unplugged links, ten with a fencing delay; reports which node was fenced
 //
 // --fencing configures the fence device as in the fencing lesson; `race` needs it. --keep keeps the
-// lab afterwards, and reuses the lab of an earlier run. --clone clones the lab from an image, and adds
+// lab afterwards, and reuses a lab that --lab names. --clone clones the lab from an image, and adds
 // resets to that image. A second clone idles next to it, and must be unchanged at the end.
 
 import { spawn } from 'node:child_process';
@@ -39,6 +39,7 @@ import { runLocally } from '../src/util/local-runner.ts';
 import { mainScript } from '../src/util/paths.ts';
 import { waitFor } from '../src/util/wait.ts';
 import { log } from '../test/e2e/log.ts';
+import { assertLabNamed, assertLabNamesFree } from './protect-labs.ts';
 
 const { values } = parseArgs({
   options: {
@@ -552,17 +553,16 @@ if (values.plan === 'race' && !values.fencing) {
   process.exit(2);
 }
 const reproduceCommand = `npx tsx scripts/chaos.ts ${values.fencing ? '--fencing ' : ''}${values.clone ? '--clone ' : ''}--seed ${seed} ${values.plan === 'random' ? `--minutes ${values.minutes}` : `--plan ${values.plan}`}`;
+if (!values.keep) assertLabNamesFree(values.lab);
+else if (labExists(values.lab)) assertLabNamed();
+if (values.clone) assertLabNamesFree(bystanderLab);
 let done = 0;
 let failed = 0;
 let title = 'setting up';
 try {
   log(reproduceCommand);
-  if (labExists(values.lab) && !values.keep) await halab(['destroy']);
   await buildBase();
-  if (values.clone) {
-    await halab(['destroy'], { lab: bystanderLab });
-    await halab(['up', '--at', 'virtual-ip'], { lab: bystanderLab });
-  }
+  if (values.clone) await halab(['up', '--at', 'virtual-ip'], { lab: bystanderLab });
   const bystanderBefore = values.clone ? await describeBystander() : null;
   log('the lab is up and passes all audits');
   for (const step of plan()) {

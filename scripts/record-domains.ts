@@ -17,12 +17,14 @@ import { accelerators } from '../src/lab/state/accelerator.ts';
 import { createLabState, writeLab } from '../src/lab/state/lab.ts';
 import { runLocally as run } from '../src/util/local-runner.ts';
 import { getRootlessVagrantHome, packageRoot } from '../src/util/paths.ts';
+import { assertLabNamesFree } from './protect-labs.ts';
 
 const fixtureDir = fileURLToPath(new URL('../test/fixtures/vagrant/', import.meta.url));
 const emit = () => {};
 
 /** Returns the domain XML of node1 after Vagrant has started that VM, or has failed to. */
 async function recordDomainXml(accelerator: keyof typeof accelerators) {
+  assertLabNamesFree(`domains-${accelerator}`);
   const lab = writeLab(createLabState(`domains-${accelerator}`, { machineCount: 2 }));
   const controller = new AbortController();
   let outcome: unknown;

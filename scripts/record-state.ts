@@ -3,7 +3,7 @@
 //   npx tsx scripts/record-state.ts NAME [--lesson ID] [--lab LAB] [--note TEXT]
 //   npx tsx scripts/record-state.ts NAME --ssh node1='ssh -p 2201 …' --ssh node2=…
 //       [--course COURSE]
-//   npx tsx scripts/record-state.ts --undos --lesson ID ... [--lab LAB] [--flavour pcs]
+//   npx tsx scripts/record-state.ts --undos --lesson ID ... --lab LAB [--flavour pcs]
 //       [--times FILE]
 //
 // The fixture is test/fixtures/cluster/COURSE-VERSION/LESSON/NAME.txt, in the format that
@@ -37,6 +37,7 @@ import type { Machine, Shell } from '../src/lab/state/machine.ts';
 import { runLocally } from '../src/util/local-runner.ts';
 import { withLock } from '../src/util/lock.ts';
 import { storeRecorded } from '../test/fixtures/recorded.ts';
+import { assertLabNamed } from './protect-labs.ts';
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,
@@ -51,6 +52,7 @@ const { positionals, values } = parseArgs({
     times: { type: 'string' },
   },
 });
+if (values.undos) assertLabNamed();
 const [fixtureName, ...rest] = positionals;
 if (
   values.undos

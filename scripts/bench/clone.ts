@@ -14,13 +14,14 @@ import { createSession } from '../../src/app/session/session.ts';
 import { getLesson } from '../../src/course/progress/pick.ts';
 import { measureImageBytes, readLabImage } from '../../src/lab/image/store.ts';
 import { createProvider } from '../../src/lab/providers/index.ts';
-import { labExists, readLab } from '../../src/lab/state/lab.ts';
+import { readLab } from '../../src/lab/state/lab.ts';
 import { readCommandLine } from '../../src/util/command-line.ts';
 import { sumOverFiles } from '../../src/util/disk-usage.ts';
 import { listUserPids, readProcessEnv } from '../../src/util/linux-processes.ts';
 import { runLocally } from '../../src/util/local-runner.ts';
 import { mainScript } from '../../src/util/paths.ts';
 import { tryReadText } from '../../src/util/read-file.ts';
+import { assertLabNamesFree } from '../protect-labs.ts';
 import { type BenchOptions, measureMs, median } from './measure.ts';
 
 const LESSON = 'fencing';
@@ -91,8 +92,7 @@ async function measureClones(labNames: readonly string[]) {
 export async function benchClone({ lab, print }: BenchOptions): Promise<number> {
   const builtName = `${lab}-built`;
   const cloneNames = Array.from({ length: CLONE_COUNT }, (_, index) => `${lab}-clone-${index + 1}`);
-  const existing = [builtName, ...cloneNames].find(labExists);
-  if (existing !== undefined) throw new Error(`Destroy the lab "${existing}" first.`);
+  assertLabNamesFree(builtName, ...cloneNames);
   try {
     await halab(lab, 'image', 'build', LESSON);
     const built = await measureBuiltLab(builtName);

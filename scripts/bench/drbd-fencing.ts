@@ -3,6 +3,7 @@ import { runDrill } from '../../src/app/drills/run.ts';
 import { openSession } from '../../src/app/session/open.ts';
 import { runSteps } from '../../src/app/session/solve.ts';
 import { getLesson } from '../../src/course/progress/pick.ts';
+import { assertLabNamed } from '../protect-labs.ts';
 import { type BenchOptions, measureAlternately, median } from './measure.ts';
 
 /**
@@ -10,6 +11,7 @@ import { type BenchOptions, measureAlternately, median } from './measure.ts';
  * without it. The lab must have the cluster that the lesson drbd-fencing builds.
  */
 export async function benchDrbdFencing({ lab, print }: BenchOptions): Promise<number> {
+  assertLabNamed();
   const session = await openSession(lab, () => {});
   const drill = getLesson(session.course, 'drbd-fencing').drills.find(
     ({ id }) => id === 'power-cut',

@@ -1,6 +1,7 @@
 import { $ } from 'zx';
 import { readLab } from '../../src/lab/state/lab.ts';
 import { mainScript } from '../../src/util/paths.ts';
+import { assertLabNamed } from '../protect-labs.ts';
 import {
   type BenchOptions,
   createVagrantRunner,
@@ -16,6 +17,7 @@ const formatSeconds = (all: readonly number[]) =>
  * Returns how many times faster `halab reset` is than `vagrant snapshot restore` on the same VMs.
  */
 export async function benchReset({ lab, print }: BenchOptions): Promise<number> {
+  assertLabNamed();
   const vagrant = createVagrantRunner(readLab(lab));
   const resetLab = () => $`${process.execPath} ${mainScript} --lab ${lab} --yes reset`;
   await resetLab(); // Creates the checkpoint that the measured resets restore.

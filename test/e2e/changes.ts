@@ -10,6 +10,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
+import { assertLabNamesFree } from '../../scripts/protect-labs.ts';
 import { openSession } from '../../src/app/session/open.ts';
 import { solveLessons } from '../../src/app/session/reset.ts';
 import type { Session } from '../../src/app/session/session.ts';
@@ -23,6 +24,7 @@ import { mainScript } from '../../src/util/paths.ts';
 
 const { values } = parseArgs({ options: { lab: { type: 'string' } } });
 const lab = values.lab ?? 'changes';
+if (values.lab === undefined) assertLabNamesFree(lab);
 const halab = (...args: string[]) =>
   execa(process.execPath, [mainScript, '--lab', lab, '--yes', ...args], { stdio: 'inherit' });
 

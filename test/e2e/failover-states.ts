@@ -6,6 +6,7 @@
 
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
+import { assertLabNamed } from '../../scripts/protect-labs.ts';
 import { collectForFailoverCheck } from '../../src/app/diagnosis/failover.ts';
 import { openSession } from '../../src/app/session/open.ts';
 import { runSteps } from '../../src/app/session/solve.ts';
@@ -17,6 +18,7 @@ import { loadShellScript } from '../../src/util/shell-script.ts';
 import { FAILOVER_FIXTURES, loadFailoverStates } from '../fixtures/failover-states.ts';
 import { storeRecorded } from '../fixtures/recorded.ts';
 
+assertLabNamed();
 const { positionals, values } = parseArgs({
   allowPositionals: true,
   options: { lab: { type: 'string', default: 'default' } },

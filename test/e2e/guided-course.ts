@@ -12,6 +12,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { $ } from 'zx';
+import { assertLabNamesFree } from '../../scripts/protect-labs.ts';
 import { loadCourse } from '../../src/course/load/load.ts';
 import type { Lesson, Task } from '../../src/course/model/lesson.ts';
 import { createStubLab } from '../../src/lab/state/lab.ts';
@@ -20,6 +21,7 @@ import { log } from './log.ts';
 
 $.verbose = false;
 const lab = process.env.HALAB_E2E_LAB ?? 'e2e';
+assertLabNamesFree(lab);
 const flavour = process.env.HALAB_E2E_FLAVOUR === 'crmsh' ? 'crmsh' : 'pcs';
 const courseName = process.env.HALAB_E2E_COURSE ?? 'pacemaker';
 // A separate tmux server keeps the user's sessions and settings out of the test.

@@ -17,6 +17,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { $ } from 'zx';
+import { assertLabNamesFree } from '../../scripts/protect-labs.ts';
 import { openSession } from '../../src/app/session/open.ts';
 import { auditCluster } from '../../src/cluster/audit/audit.ts';
 import { listImageFiles, MANIFEST_FILE } from '../../src/lab/image/manifest.ts';
@@ -298,6 +299,7 @@ if (!selected.every((name) => Object.hasOwn(parts, name))) {
   console.error(`Usage: npx tsx test/e2e/images.ts [${Object.keys(parts).join(' | ')}] ...`);
   process.exit(2);
 }
+assertLabNamesFree(FIRST, SECOND);
 for (const name of selected) {
   try {
     await parts[name]?.();

@@ -7,6 +7,7 @@
 
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
+import { assertLabNamed } from '../../scripts/protect-labs.ts';
 import { runDrill } from '../../src/app/drills/run.ts';
 import { openSession } from '../../src/app/session/open.ts';
 import { formatVerdictLines } from '../../src/app/smoke/expectations.ts';
@@ -15,6 +16,7 @@ import { getLesson } from '../../src/course/progress/pick.ts';
 /** DRBD notices the cut within about 10 seconds (ping-int). */
 const DELAYS_SECONDS = [2, 6, 8, 10, 11, 12, 14, 16, 20, 25];
 
+assertLabNamed();
 const { values } = parseArgs({ options: { lab: { type: 'string', default: 'default' } } });
 const session = await openSession(values.lab, () => {});
 const drill = getLesson(session.course, 'drbd-fencing').drills.find(

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { inject } from 'vitest';
+import { assertLabNamesFree } from '../../../scripts/protect-labs.ts';
 import { mainScript } from '../../../src/util/paths.ts';
 
 declare module 'vitest' {
@@ -19,6 +20,7 @@ const reusedLab = process.env.WEB_LAB;
 
 /** Set WEB_LAB=NAME to use that lab and leave it running, which saves minutes on the next run. */
 export const lab = reusedLab ?? 'e2e-desk';
+if (reusedLab === undefined) assertLabNamesFree(lab, `${lab}-incidents`);
 
 export const runInLab = (labName: string, ...args: string[]) =>
   promisify(execFile)(process.execPath, [mainScript, '--lab', labName, '--yes', ...args]);

@@ -1,5 +1,14 @@
-import { chmodSync, existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readlinkSync,
+  rmdirSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { buildCourseImages } from '../app/actions/build-course-images.ts';
 import { defaultFlavour, findImage } from '../app/images/identity.ts';
 import { loadLabCourse } from '../app/session/course-cache.ts';
@@ -7,6 +16,7 @@ import { createCourseStubLab, readCourseTopology } from '../course/load/course-t
 import { getCourseDir } from '../course/model/courses.ts';
 import { getLesson } from '../course/progress/pick.ts';
 import { defaultTopology } from '../lab/state/topology.ts';
+import { flushToDisk } from '../util/durable-file.ts';
 import { HalabError, usageError } from '../util/errors.ts';
 import type { Emit } from '../util/events.ts';
 import { DEFAULT_LAB_NAME } from '../util/halab-command.ts';
@@ -17,6 +27,7 @@ import { type ClassroomState, getClassroomDir, type Placement } from './hub/stat
 import { publishSharedContent } from './shared-content.ts';
 import { confineToOwnAccount, shareHubAccount } from './spawners/accounts.ts';
 import { createLocalSpawner, getSeatDir, getSharedDir } from './spawners/local.ts';
+import type { SeatIdentity } from './spawners/spawner.ts';
 
 // Decides where a classroom's seats run, and prepares that place.
 
@@ -65,6 +76,7 @@ export async function prepareSpawner(state: ClassroomState, context: PrepareCont
     if (state.seats.length === 0) await assertHasFirstImage(state, config.hasKvm);
     return createKubernetesSpawner(config, buildSeatArgs(course, config.hasKvm));
   }
+  linkSeatDir(placement);
   mkdirSync(placement.dir, { recursive: true });
   const host = readHostResources(placement.dir);
   const limits = getSeatLimits(readCourseTopology(getCourseDir(course)));
@@ -118,7 +130,11 @@ function confine(id: string, placement: LocalPlacement, number: number, access: 
   return confineToOwnAccount({ account, dir, ...access });
 }
 
-function createHostSpawner(state: ClassroomState, placement: LocalPlacement, access: SeatAccess) {
+function createHostSpawner(
+  state: Pick<ClassroomState, 'id' | 'course'>,
+  placement: LocalPlacement,
+  access: SeatAccess,
+) {
   return createLocalSpawner({
     dir: placement.dir,
     command: [process.execPath, mainScript, ...buildSeatArgs(state.course, access.usesKvm)],
@@ -149,17 +165,43 @@ async function assertAccountsWork(id: string, placement: LocalPlacement): Promis
   }
 }
 
+const getSeatLink = (kind: LocalPlacement['kind']): string => join(getClassroomDir(), kind);
+
+/** Records where the seats are in a symbolic link, so that removing them needs no state file. */
+export function linkSeatDir({ kind, dir }: LocalPlacement): void {
+  rmSync(getSeatLink(kind), { force: true });
+  symlinkSync(dir, getSeatLink(kind));
+  flushToDisk(getClassroomDir());
+}
+
+type SeatInventory = Pick<ClassroomState, 'id' | 'course' | 'placement'> & {
+  readonly seats: readonly SeatIdentity[];
+};
+
+/** Finds the seats on this host by their directories. The course and the keys are left empty. */
+export const findLinkedSeats = (): SeatInventory[] =>
+  (['own-accounts', 'shared-account'] as const).flatMap((kind) => {
+    const dir = existsSync(getSeatLink(kind)) ? readlinkSync(getSeatLink(kind)) : '';
+    const id = /\/seats-(\w+)$/.exec(dir)?.[1];
+    if (id === undefined) return [];
+    const seats = readdirSync(dir)
+      .filter((name) => /^\d+$/.test(name))
+      .map((name) => ({ number: Number(name), key: '' }));
+    return { id, course: '', placement: { kind, dir }, seats };
+  });
+
 /**
  * Deletes all seats of a classroom that runs on this host, with their accounts and files.
  * @throws HalabError if a seat cannot be removed. Repeating the call is safe.
  */
-export async function removeLocalSeats(state: ClassroomState): Promise<void> {
+export async function removeLocalSeats(state: SeatInventory): Promise<void> {
   const { placement } = state;
   if (placement.kind === 'kubernetes') return;
   const spawner = createHostSpawner(state, placement, defaultAccess);
   // A killed start may have left the trial seat behind.
   for (const seat of [{ number: 0, key: '' }, ...state.seats]) await spawner.remove(seat);
   rmSync(placement.dir, { recursive: true, force: true });
+  rmSync(getSeatLink(placement.kind), { force: true });
   if (dirname(placement.dir) === SYSTEM_SEAT_DIR && isEmptyDir(SYSTEM_SEAT_DIR))
     rmdirSync(SYSTEM_SEAT_DIR);
 }

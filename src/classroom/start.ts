@@ -24,6 +24,7 @@ import {
 import { createLogger } from './log.ts';
 import {
   choosePlacement,
+  findLinkedSeats,
   type PlacementOptions,
   prepareSpawner,
   removeLocalSeats,
@@ -168,8 +169,19 @@ function stopSeats(state: ClassroomState, spawner: Spawner, parallel: number, em
 export const destroyClassroom = (emit: Emit): Promise<void> =>
   withClassroomLock('deleting the classroom', () =>
     runStep(emit, { step: 'destroy-classroom', title: 'Deleting the classroom' }, async () => {
-      const state = readClassroomState();
-      if (state !== null) await removeLocalSeats(state);
+      for (const seats of findSeatsToRemove(emit)) await removeLocalSeats(seats);
       rmSync(getClassroomDir(), { recursive: true, force: true });
     }),
   );
+
+function findSeatsToRemove(emit: Emit) {
+  try {
+    const state = readClassroomState();
+    if (state !== null) return [state];
+  } catch (error) {
+    if (!(error instanceof HalabError)) throw error;
+    const text = `${error.message} halab finds the seats by their directories instead.`;
+    emit({ type: 'note', code: 'state-lost', text });
+  }
+  return findLinkedSeats();
+}

@@ -38,11 +38,6 @@ export async function runCommandLine(argv: readonly string[], version: string): 
   const dispatch: Dispatch = async (load, global, commandArgs, isCourseCommand) => {
     // Reject an invalid value before the command changes anything.
     readConfiguredScale();
-    const { listCorruptLabs } = await import('../lab/state/lab.ts');
-    if (listCorruptLabs().length > 0) {
-      const { recoverCorruptStates } = await import('../lab/lifecycle/recover-state.ts');
-      for (const note of recoverCorruptStates()) process.stderr.write(`${note}\n`);
-    }
     if (isCourseCommand) {
       const { assertCourseLab } = await import('../app/session/incident-lab.ts');
       assertCourseLab(global.lab);

@@ -110,3 +110,8 @@ export interface OutageBreakdown {
 }
 
 export type Emit = (event: WorkEvent) => void;
+
+/** Prints each "note" event (a message for the user) to stderr. Ignores all other events. */
+export const printNotesToStderr: Emit = (event) => {
+  if (event.type === 'note') process.stderr.write(`${event.text}\n`);
+};

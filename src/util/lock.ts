@@ -1,11 +1,11 @@
 import {
+  appendFileSync,
   closeSync,
   existsSync,
   fstatSync,
   ftruncateSync,
   openSync,
   readFileSync,
-  writeSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -120,7 +120,7 @@ export async function withLock<T>(
 function writeLockHolder(fd: number, holder: LockHolder): void {
   try {
     ftruncateSync(fd);
-    writeSync(fd, JSON.stringify(holder));
+    appendFileSync(fd, JSON.stringify(holder));
   } catch (error) {
     // The lock works without this information, and removing a lab must work on a full disk.
     if (!isDiskFull(error)) throw error;

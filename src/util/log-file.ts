@@ -1,4 +1,4 @@
-import { closeSync, constants, openSync, renameSync, statSync, writeSync } from 'node:fs';
+import { appendFileSync, closeSync, constants, openSync, renameSync, statSync } from 'node:fs';
 import { parse } from 'node:path';
 import { isDiskFull } from './errors.ts';
 
@@ -29,7 +29,7 @@ export function appendToLog(file: string, text: string, maxBytes: number): void 
     if (size > maxBytes) renameSync(file, `${dir}/${name}-before${ext}`);
     const log = openLogFile(file, 'append');
     try {
-      writeSync(log, text);
+      appendFileSync(log, text);
     } finally {
       closeSync(log);
     }

@@ -1,68 +1,104 @@
-import { existsSync, renameSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import writeFileAtomic from 'write-file-atomic';
 import * as z from 'zod/mini';
-import { ExitCode, HalabError } from './errors.ts';
+import { writeFileDurably } from './durable-file.ts';
+import { ExitCode, HalabError, isDiskFull } from './errors.ts';
+import type { Emit } from './events.ts';
 import { makeDir } from './paths.ts';
+import { formatShellCommand } from './quote.ts';
 import { decodeUtf8, InvalidUtf8Error, readRegularFile } from './read-file.ts';
 
-/** Describes one type of JSON state file in a lab directory. */
+// Every save also writes FILE.backup. docs/design/crash-recovery.md explains the rules.
+
+/** Describes one type of JSON state file. */
 export interface StateFileSpec<Schema extends z.core.$ZodType> {
   /** A noun phrase for error messages, such as "your progress". */
   readonly description: string;
   readonly schema: Schema;
-  /** The newest format version that this halab version can read. */
+  /** The format version that this halab version reads and writes. */
   readonly format: number;
+  /** Replaces the default error for a file with another format version. */
+  readonly createFormatError?: (format: number) => HalabError;
+  /** If halab cannot continue without the content, says what to do when both copies are corrupt. */
+  readonly nextIfLost?: string;
 }
 
 const withFormat = z.looseObject({ format: z.number() });
 
-/**
- * Returns the file format version of a parsed state file (its `format` field), or 0 if it has none.
- */
+/** Returns the `format` field of a parsed file, or 0 if it has none. */
 export const getFormatVersion = (json: unknown): number =>
   withFormat.safeParse(json).data?.format ?? 0;
 
+const getBackupPath = (file: string): string => `${file}.backup`;
+
 /**
- * Reads and validates a state file. The returned `data` is null if the file is missing or invalid.
- * An invalid file may still be useful, so it is renamed rather than deleted. The returned
- * `backupPath` is then the file's new path.
- * @throws HalabError if a newer halab version wrote the file (exit code 2) or the file cannot be
- * read (exit code 3).
+ * Reads and validates a state file, or its backup if the file is corrupt. Corruption is reported to
+ * `emit`. Nothing is written, so a reader needs neither a lock nor free disk space.
+ * @returns Null if the file does not exist, or if the backup is unusable too.
+ * @throws HalabError if the file is unreadable or has another format version, or if both copies are
+ * corrupt and the spec has `nextIfLost`.
  */
 export function readStateFile<Schema extends z.core.$ZodType>(
   file: string,
   spec: StateFileSpec<Schema>,
-): { data: z.infer<Schema> | null; backupPath: string | null } {
-  const { description: contentDescription, schema, format: maxFormat } = spec;
-  if (!existsSync(file)) return { data: null, backupPath: null };
-  const json = wrapFileErrors(file, contentDescription, 'read', () => readJson(file));
-  const fileFormat = getFormatVersion(json);
-  if (fileFormat > maxFormat) {
-    throw new HalabError(
-      `A newer halab version wrote the file that stores ${contentDescription}.`,
-      {
-        reason: `${file} has format version ${fileFormat}, but this halab supports only versions up to ${maxFormat}.`,
-        next: 'Upgrade halab, or select another lab with the option "--lab NAME".',
-        exitCode: ExitCode.usage,
-      },
-    );
+  emit: Emit,
+): z.infer<Schema> | null {
+  const { data, problem } = readCopy(file, spec);
+  if (problem === null) return data;
+  const backupPath = getBackupPath(file);
+  const backup = readCopy(backupPath, spec).data;
+  const summary = `The file that stores ${spec.description} is corrupt`;
+  if (backup !== null) {
+    const repair = formatShellCommand(['cp', backupPath, file]);
+    const text = `${summary}, so halab uses the backup from the last save. The next save repairs the file. To repair it now: ${repair}`;
+    emitNoteOnce(emit, 'state-recovered', text);
+    return backup;
   }
-  const result = z.safeParse(schema, json);
-  if (result.success) return { data: result.data, backupPath: null };
-  const backupPath = `${file}.corrupt-${new Date().toISOString().replaceAll(/[:.]/g, '-')}`;
-  wrapFileErrors(file, contentDescription, 'rename', () => renameSync(file, backupPath));
-  return { data: null, backupPath };
+  const message = `${summary}, and has no usable backup.`;
+  if (spec.nextIfLost !== undefined)
+    throw new HalabError(message, { reason: `${file}: ${problem}`, next: spec.nextIfLost });
+  const text = `${message} halab continues without its content. The next save keeps that content as ${file}.corrupt-*.`;
+  emitNoteOnce(emit, 'state-lost', text);
+  return null;
 }
 
-/** Parses a file as JSON. Returns undefined if it is not valid UTF-8 or not valid JSON. */
-function readJson(file: string): unknown {
-  const bytes = readRegularFile(file);
+/** The notes that each listener has received. One command may read a file many times. */
+const sentNotes = new WeakMap<Emit, Set<string>>();
+
+function emitNoteOnce(emit: Emit, code: string, text: string): void {
+  const sent = sentNotes.get(emit) ?? new Set();
+  if (sent.has(text)) return;
+  sentNotes.set(emit, sent.add(text));
+  emit({ type: 'note', code, text });
+}
+
+/** Reads one copy of a state file. If it does not exist, `data` and `problem` are both null. */
+function readCopy<Schema extends z.core.$ZodType>(file: string, spec: StateFileSpec<Schema>) {
+  if (!existsSync(file)) return { data: null, problem: null };
+  const bytes = wrapFileErrors(file, spec.description, 'read', () => readRegularFile(file));
+  const { format, ...content } = parseContent(bytes, spec.schema);
+  if (format <= 0 || format === spec.format) return content;
+  if (spec.createFormatError !== undefined) throw spec.createFormatError(format);
+  if (format < spec.format) return content;
+  throw new HalabError(`A newer halab version wrote the file that stores ${spec.description}.`, {
+    reason: `${file} has format version ${format}, but this halab supports only versions up to ${spec.format}.`,
+    next: 'Upgrade halab, or select another lab with the option "--lab NAME".',
+    exitCode: ExitCode.usage,
+  });
+}
+
+/** Returns the data or the reason why it is invalid, and the format version (0 if there is none). */
+function parseContent<Schema extends z.core.$ZodType>(bytes: Buffer, schema: Schema) {
   try {
-    return JSON.parse(decodeUtf8(bytes));
+    const json: unknown = JSON.parse(decodeUtf8(bytes));
+    const { data = null, error } = z.safeParse(schema, json);
+    const format = getFormatVersion(json);
+    return { data, problem: error === undefined ? null : z.prettifyError(error), format };
   } catch (error) {
-    if (error instanceof SyntaxError || error instanceof InvalidUtf8Error) return undefined;
-    throw error;
+    if (!(error instanceof SyntaxError || error instanceof InvalidUtf8Error)) throw error;
+    // The parser's message quotes the content, which may hold secrets.
+    return { data: null, problem: 'the content is not valid JSON', format: 0 };
   }
 }
 
@@ -81,23 +117,40 @@ function wrapFileErrors<Value>(
   } catch (cause) {
     throw new HalabError(`Cannot ${verb} the file that stores ${contentDescription}.`, {
       reason: `${file}: ${(cause as Error).message}`,
-      next: 'Check the owner and permissions of the file and its directory, and the free disk space.',
+      next: isDiskFull(cause)
+        ? 'Free some disk space, then try again. The file is unchanged.'
+        : 'Check the owner and permissions of the file and its directory.',
       cause,
     });
   }
 }
 
 /**
- * Writes a state file atomically with mode 0600, creating its directory if necessary.
+ * Writes a state file and its backup with mode 0600, creating the directory if necessary. Corrupt
+ * content may still be useful, so it is first copied to FILE.corrupt-HASH.
  * @throws HalabError (exit code 3) if the file cannot be written.
  */
 export function writeStateFile<Schema extends z.core.$ZodType>(
   file: string,
-  { description }: StateFileSpec<Schema>,
+  { description, schema }: StateFileSpec<Schema>,
   data: z.infer<Schema>,
 ): void {
+  const isValid = (bytes: Buffer): boolean => parseContent(bytes, schema).problem === null;
   wrapFileErrors(file, description, 'write', () => {
     makeDir(dirname(file));
-    writeFileAtomic.sync(file, `${JSON.stringify(data, null, 2)}\n`, { mode: 0o600 });
+    const old = existsSync(file) ? readRegularFile(file) : null;
+    if (old !== null && !isValid(old)) {
+      const hash = createHash('sha256').update(old).digest('hex').slice(0, 8);
+      writeFileDurably(`${file}.corrupt-${hash}`, old);
+    }
+    const content = Buffer.from(`${JSON.stringify(data, null, 2)}\n`);
+    // Content that no reader accepts must not replace the last good version.
+    const paths = isValid(content) ? [getBackupPath(file), file] : [file];
+    writeFileDurably(paths, content, { mode: 0o600 });
   });
+}
+
+/** Deletes a state file and its backup, if they exist. */
+export function removeStateFile(file: string): void {
+  for (const path of [file, getBackupPath(file)]) rmSync(path, { recursive: true, force: true });
 }

@@ -2,7 +2,7 @@ import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import writeFileAtomic from 'write-file-atomic';
+import { writeFileDurably } from '../util/durable-file.ts';
 import { HalabError } from '../util/errors.ts';
 import { describeFailure } from '../util/local-runner.ts';
 import { getHalabHome, makeDir } from '../util/paths.ts';
@@ -34,7 +34,7 @@ export async function ensureCertificate(address: string, run: Runner): Promise<s
   if (stored !== null && isCertificateUsable(stored)) return stored;
   makeDir(dir);
   const pem = await createCertificate(address, dir, run);
-  writeFileAtomic.sync(file, pem, { mode: 0o600 });
+  writeFileDurably(file, pem, { mode: 0o600 });
   return pem;
 }
 

@@ -37,8 +37,7 @@ export async function buildPrograms(modules: Readonly<Record<string, string>>): 
       alias: stubAliases,
     },
     // Bundle the dependencies, because Node takes a third of a second to resolve hundreds of files.
-    // write-file-atomic stays external because it uses `__filename`.
-    ssr: { noExternal: true, external: ['write-file-atomic'] },
+    ssr: { noExternal: true },
     build: {
       ssr: true,
       target: 'node20',

@@ -32,11 +32,12 @@ vi.mock('../../src/cluster/observe.ts', async (importOriginal) => {
   };
 });
 // The real module flushes every file to disk, which would take most of the time.
-vi.mock('write-file-atomic', () => ({
-  default: {
-    sync(file: string, text: string) {
+vi.mock('../../src/util/durable-file.ts', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  writeFileDurably(paths: string | string[], text: string) {
+    for (const file of [paths].flat()) {
       rmSync(file, { force: true });
       writeFileSync(file, text);
-    },
+    }
   },
 }));

@@ -7,6 +7,7 @@ import { withEventLog } from '../../lab/state/event-log.ts';
 import { type Lab, labExists, readLab } from '../../lab/state/lab.ts';
 import { warnOnFailure } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
+import { printNotesToStderr } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';
 import { getHalabHome } from '../../util/paths.ts';
 import { describeTotal } from '../../util/plan.ts';
@@ -18,12 +19,7 @@ import { stopLab } from '../lifecycle/down.ts';
 import { openShell } from '../lifecycle/shell.ts';
 import { configureLab, planLab, planStart, startMachines } from '../lifecycle/up.ts';
 import { checkTask } from '../session/check.ts';
-import {
-  type CourseState,
-  openCourseState,
-  printNotesToStderr,
-  revealNextHint,
-} from '../session/course-state.ts';
+import { type CourseState, openCourseState, revealNextHint } from '../session/course-state.ts';
 import { findUnmetEntryChecks } from '../session/entry-checks.ts';
 import { isLabUp } from '../session/is-lab-up.ts';
 import {

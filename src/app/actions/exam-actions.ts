@@ -1,10 +1,10 @@
 import { withEventLog } from '../../lab/state/event-log.ts';
 import { readLabOrStub } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
+import { printNotesToStderr } from '../../util/events.ts';
 import { readAttemptFile } from '../attempts/attempt-file.ts';
 import { chooseExam, type ExamRequest, giveUpExam, startExam, submitPart } from '../exams/exams.ts';
 import { buildExamView, type ExamSummary, type ExamView, listExams } from '../exams/views.ts';
-import { printNotesToStderr } from '../session/course-state.ts';
 
 /** The operations on exams that the web UI offers. */
 export interface ExamActions {

@@ -1,6 +1,7 @@
 import { withEventLog } from '../../lab/state/event-log.ts';
 import { readLabOrStub } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
+import { printNotesToStderr } from '../../util/events.ts';
 import { readAttemptFile } from '../attempts/attempt-file.ts';
 import {
   checkRepair,
@@ -18,7 +19,6 @@ import {
   listTickets,
   type TicketSummary,
 } from '../incidents/views.ts';
-import { printNotesToStderr } from '../session/course-state.ts';
 import { createExamActions, type ExamActions } from './exam-actions.ts';
 
 /**

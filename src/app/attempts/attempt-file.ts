@@ -57,15 +57,11 @@ const fileSpec = {
 export type AttemptFile = z.infer<typeof fileSpec.schema>;
 
 /**
- * Reads a lab's record of incidents. A corrupt file is renamed, and a note is sent to `emit`.
+ * Reads a lab's record of incidents. Corruption is reported to `emit`.
  * @throws HalabError if the file cannot be read.
  */
 export function readAttemptFile(lab: Lab, emit: Emit): AttemptFile {
-  const { data, backupPath } = readStateFile(labFiles.incidents(lab), fileSpec);
-  if (backupPath !== null) {
-    const text = `The record of your incidents and exams is corrupt and was moved to ${backupPath}.`;
-    emit({ type: 'note', code: 'incidents-corrupt', text });
-  }
+  const data = readStateFile(labFiles.incidents(lab), fileSpec, emit);
   return data ?? { format: 1, solved: [], attempt: null };
 }
 

@@ -113,20 +113,12 @@ export const selectCheckpointsToPrune = (checkpoints: readonly Checkpoint[]): st
 
 /**
  * Returns all checkpoints listed in the lab's checkpoint file, even those whose VM snapshots no
- * longer exist. If the file is corrupt, this renames the file, emits a note and returns an empty
+ * longer exist. If the file and its backup are corrupt, this emits a note and returns an empty
  * list. The VM snapshots then stay on disk until a new checkpoint with the same name replaces them.
  * @throws HalabError if a newer halab version wrote the file (exit 2) or it is unreadable (exit 3).
  */
 export function readCheckpointFile(lab: Lab, emit: Emit): Checkpoint[] {
-  const { data, backupPath } = readStateFile(labFiles.checkpoints(lab), checkpointFileKind);
-  if (backupPath !== null) {
-    emit({
-      type: 'note',
-      code: 'checkpoints-corrupt',
-      text: `The lab's checkpoint list is corrupt and was moved to ${backupPath}. The checkpoints in it can no longer be restored.`,
-    });
-  }
-  return data?.checkpoints ?? [];
+  return readStateFile(labFiles.checkpoints(lab), checkpointFileKind, emit)?.checkpoints ?? [];
 }
 
 /**

@@ -3,7 +3,6 @@ import { lstatSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
-import writeFileAtomic from 'write-file-atomic';
 import type { CourseTarget } from '../../course/load/load.ts';
 import { getCourseDir } from '../../course/model/courses.ts';
 import { expandHalabInCourse } from '../../course/model/halab-placeholder.ts';
@@ -11,6 +10,7 @@ import type { Course } from '../../course/model/lesson.ts';
 import { readText } from '../../course/yaml/read-text.ts';
 import { providersWithFenceDevice } from '../../lab/state/provider-names.ts';
 import { normalizeTopology, type Topology } from '../../lab/state/topology.ts';
+import { writeFileDurably } from '../../util/durable-file.ts';
 import { usageError } from '../../util/errors.ts';
 import { getHalabHome, makeDir } from '../../util/paths.ts';
 import { decodeUtf8, readRegularFile } from '../../util/read-file.ts';
@@ -195,7 +195,7 @@ function writeCacheEntry(file: string, course: Course, fileHashes: Record<string
     if (!isPrivate(dir)) return;
     const content = JSON.stringify(course);
     const header = JSON.stringify({ fileHashes, contentHash: sha256(content) });
-    writeFileAtomic.sync(file, `${header}\n${content}`, { mode: 0o600 });
+    writeFileDurably(file, `${header}\n${content}`, { mode: 0o600 });
     evictOldEntries(dir);
   } catch {
     // The disk is full or read-only.

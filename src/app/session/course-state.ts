@@ -3,6 +3,7 @@ import type { Course, Lesson, Task } from '../../course/model/lesson.ts';
 import { countHintsShown, markHintShown, type Progress } from '../../course/progress/progress.ts';
 import { type Lab, labFiles, readLabOrStub } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
+import { printNotesToStderr } from '../../util/events.ts';
 import { withFileLockSync } from '../../util/flock.ts';
 import { getHalabHome } from '../../util/paths.ts';
 import { loadLabCourse } from './course-cache.ts';
@@ -22,16 +23,16 @@ export interface CourseState {
 
 /**
  * Loads a lab's course, and returns it with functions that read and update the learner's progress.
- * If the progress file is corrupt, the file is renamed and a note is sent to `emit`.
+ * If the progress file is corrupt, a note is sent to `emit`.
  */
 export async function loadCourseState(lab: Lab, emit: Emit): Promise<CourseState> {
   return {
     lab,
     course: await loadLabCourse(lab),
-    progress: () => loadProgress(lab, emit),
+    progress: () => readProgress(labFiles.progress(lab), emit),
     update: (change) =>
       withFileLockSync(getProgressLockFile(lab), () => {
-        const previous = loadProgress(lab, emit);
+        const previous = readProgress(labFiles.progress(lab), emit);
         const progress = change(previous);
         if (progress !== previous) writeProgress(labFiles.progress(lab), progress);
         return progress;
@@ -66,26 +67,9 @@ export function revealNextHint(
   return Math.min(shown, task.hints.length - 1);
 }
 
-/** Prints each "note" event (a message for the user) to stderr. Ignores all other events. */
-export const printNotesToStderr: Emit = (event) => {
-  if (event.type === 'note') process.stderr.write(`${event.text}\n`);
-};
-
 /**
  * Returns the path of the lock file that protects the learner's progress file. Progress updates do
  * not use the lab's main lock, because a drill or a reset can hold that lock for minutes.
  */
 const getProgressLockFile = (lab: Lab): string =>
   join(getHalabHome(), 'locks', `${lab.state.name}.progress`);
-
-function loadProgress(lab: Lab, emit: Emit): Progress {
-  const { progress, backupPath } = readProgress(labFiles.progress(lab));
-  if (backupPath !== null) {
-    emit({
-      type: 'note',
-      code: 'progress-corrupt',
-      text: `Your progress file is corrupt and was moved to ${backupPath}. To get credit for tasks that you have completed, check them again.`,
-    });
-  }
-  return progress;
-}

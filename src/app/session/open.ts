@@ -1,10 +1,10 @@
 import { revertDrillFaults } from '../../course/faults/revert.ts';
 import { readLab } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
+import { printNotesToStderr } from '../../util/events.ts';
 import { LabBusyError, withLock } from '../../util/lock.ts';
 import { hasDrillFault, hasUnfinishedOperation } from './active-faults.ts';
 import { recoverInterruptedCheckpoint } from './checkpoints.ts';
-import { printNotesToStderr } from './course-state.ts';
 import { createSession, type Session, type SessionDeps } from './session.ts';
 import { assertStartupComplete } from './startup.ts';
 

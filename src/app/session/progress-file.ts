@@ -1,16 +1,15 @@
 import { createEmptyProgress } from '../../course/progress/progress.ts';
 import { type Progress, progressFileSpec } from '../../course/progress/progress-schema.ts';
+import type { Emit } from '../../util/events.ts';
 import { readStateFile, writeStateFile } from '../../util/state-file.ts';
 
 /**
- * Reads a progress file, or returns empty progress if it does not exist. A corrupt file is renamed,
- * and its new path is returned in `backupPath`.
+ * Reads a progress file, or returns empty progress if it does not exist. Corruption is reported to
+ * `emit`.
  * @throws HalabError if a newer halab version wrote the file (exit 2) or it is unreadable (exit 3).
  */
-export function readProgress(file: string): { progress: Progress; backupPath: string | null } {
-  const { data, backupPath } = readStateFile(file, progressFileSpec);
-  return { progress: data ?? createEmptyProgress(), backupPath };
-}
+export const readProgress = (file: string, emit: Emit): Progress =>
+  readStateFile(file, progressFileSpec, emit) ?? createEmptyProgress();
 
 /**
  * Writes a progress file atomically.

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, renameSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod/mini';
-import { HalabError } from '../../util/errors.ts';
+import { printNotesToStderr } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { getHalabHome } from '../../util/paths.ts';
 import { readStateFile, writeStateFile } from '../../util/state-file.ts';
@@ -108,17 +108,12 @@ export const createClassroomState = (
 
 /**
  * Reads the classroom's state. Returns null if there is no classroom.
- * @throws HalabError if the file is unreadable or corrupt.
+ * @throws HalabError if the file is unreadable, or if it and its backup are corrupt.
  */
 export function readClassroomState(): ClassroomState | null {
-  const { data, backupPath } = readStateFile(getStateFile(), fileSpec);
-  if (backupPath === null) return data;
-  // Without the file, the next start would create a new classroom on top of the old seats.
-  renameSync(backupPath, getStateFile());
-  throw new HalabError('The file that stores the classroom is corrupt.', {
-    reason: `${getStateFile()} is not valid JSON, or lacks some of its fields.`,
-    next: `Repair the file or restore it from a backup, then run: ${halabCommand(null, 'classroom start')}`,
-  });
+  // Without the content, the next start would create a new classroom on top of the old seats.
+  const nextIfLost = `Repair the file, or delete the classroom: ${halabCommand(null, 'classroom destroy')}`;
+  return readStateFile(getStateFile(), { ...fileSpec, nextIfLost }, printNotesToStderr);
 }
 
 /** @throws HalabError if the file cannot be written. It then keeps its previous content. */

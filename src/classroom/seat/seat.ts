@@ -49,7 +49,7 @@ export class Seat {
   constructor(settings: SeatSettings, log: Logger) {
     this.settings = settings;
     this.log = log;
-    const { data } = readStateFile(getSeatFile(), fileSpec);
+    const data = readStateFile(getSeatFile(), fileSpec, (note) => log.warn(note));
     this.file = data ?? { format: 1, mode: 'course', job: null };
     this.job = this.file.job;
   }

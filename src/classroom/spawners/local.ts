@@ -4,6 +4,7 @@ import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod/mini';
 import { findFreePorts } from '../../lab/ssh/ports.ts';
+import { printNotesToStderr } from '../../util/events.ts';
 import { makeDir } from '../../util/paths.ts';
 import { getProcessIdentity, isProcessAlive, sendSignal } from '../../util/process.ts';
 import { readStateFile, writeStateFile } from '../../util/state-file.ts';
@@ -40,7 +41,8 @@ export function createLocalSpawner(options: LocalSpawnerOptions): Spawner {
   const getDir = ({ number }: SeatIdentity): string => getSeatDir(options.dir, number);
   const confine = (seat: SeatIdentity) => options.confine(seat.number);
   const getProcessFile = (seat: SeatIdentity): string => join(getDir(seat), 'process.json');
-  const readProcess = (seat: SeatIdentity) => readStateFile(getProcessFile(seat), processFile).data;
+  const readProcess = (seat: SeatIdentity) =>
+    readStateFile(getProcessFile(seat), processFile, printNotesToStderr);
   const endProcess = async (seat: SeatIdentity, signal: NodeJS.Signals): Promise<void> => {
     const known = readProcess(seat);
     if (known === null || !isProcessAlive(known)) return;

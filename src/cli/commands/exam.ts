@@ -19,10 +19,10 @@ import {
 } from '../../app/exams/views.ts';
 import { messages } from '../../app/live/messages.ts';
 import { renderReportPage } from '../../app/live/report-page.ts';
-import { printNotesToStderr } from '../../app/session/course-state.ts';
 import { examCommand, getIncidentLabName } from '../../app/session/incident-lab.ts';
 import { formatLoginCommand, readLabOrStub } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
+import { printNotesToStderr } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';

@@ -12,10 +12,10 @@ import {
   startIncident,
 } from '../../app/incidents/attempts.ts';
 import { buildAttemptView, listTickets } from '../../app/incidents/views.ts';
-import { printNotesToStderr } from '../../app/session/course-state.ts';
 import { getIncidentLabName, incidentCommand } from '../../app/session/incident-lab.ts';
 import { formatLoginCommand, readLabOrStub } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
+import { printNotesToStderr } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson, printNotice } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';

@@ -49,7 +49,7 @@ export async function addCourse(source: string): Promise<string> {
     mkdirSync(dir);
     for (const [path, content] of files) {
       makeDir(dirname(join(dir, path)));
-      writeFileSync(join(dir, path), content, { mode: 0o600 });
+      writeFileSync(join(dir, path), content, { mode: 0o600, flush: true });
     }
     assertValidCourse(dir);
     const destination = join(getAddedCoursesDir(), name);

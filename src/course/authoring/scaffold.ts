@@ -1,6 +1,7 @@
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { isSeq, parseDocument } from 'yaml';
+import { writeFileDurably } from '../../util/durable-file.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { getPackageVersion, lessonsDir, makeDir, packageRoot } from '../../util/paths.ts';
@@ -93,7 +94,7 @@ export function createLesson(courseDir: string, id: string): string {
   writeFileSync(join(dir, 'lesson.yaml'), buildLessonYaml(template));
   writeFileSync(join(dir, 'lesson.md'), lessonTextTemplate);
   lessons.add(id);
-  writeFileSync(courseFile, course.toString({ lineWidth: 0 }));
+  writeFileDurably(courseFile, course.toString({ lineWidth: 0 }));
   return dir;
 }
 

@@ -1,6 +1,6 @@
 import { accessSync, constants } from 'node:fs';
 import { join } from 'node:path';
-import writeFileAtomic from 'write-file-atomic';
+import { writeFileDurably } from '../../util/durable-file.ts';
 import { makeDir } from '../../util/paths.ts';
 import { tryReadText } from '../../util/read-file.ts';
 
@@ -36,6 +36,6 @@ export async function runUnlessCachedSuccess<T>(
   const file = dir === null ? null : join(dir, name);
   if (file !== null && tryReadText(file) === key) return null;
   const problem = await test();
-  if (problem === null && file !== null) await writeFileAtomic(file, key);
+  if (problem === null && file !== null) writeFileDurably(file, key);
   return problem;
 }

@@ -6,9 +6,9 @@ import {
   readFileSync,
   rmSync,
   statSync,
-  writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { writeFileDurably } from '../../util/durable-file.ts';
 import { packageRoot } from '../../util/paths.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { tryReadText } from '../../util/read-file.ts';
@@ -163,13 +163,13 @@ export function installLauncher(paths: InstallPaths, node: string, program: stri
       `halab will not overwrite ${paths.file}, because that file was not created by halab.`,
     );
   mkdirSync(dirname(paths.file), { recursive: true });
-  writeFileSync(paths.file, formatLauncher(node, program), { mode: 0o755 });
+  writeFileDurably(paths.file, formatLauncher(node, program), { mode: 0o755 });
   if (paths.completion !== null) installCompletion(paths.completion);
   if (paths.startupFile === null || addsToPath(paths.startupFile)) return;
   const before = existsSync(paths.startupFile) ? readFileSync(paths.startupFile, 'utf8') : '';
   const gap = before === '' || before.endsWith('\n') ? '' : '\n';
   const dir = formatShellCommand([dirname(paths.file)]);
-  writeFileSync(paths.startupFile, `${before}${gap}${MARKER_LINE}\nPATH=${dir}:"$PATH"\n`);
+  writeFileDurably(paths.startupFile, `${before}${gap}${MARKER_LINE}\nPATH=${dir}:"$PATH"\n`);
 }
 
 /**
@@ -184,7 +184,7 @@ function installCompletion(file: string): void {
   const script = formatShellCommand([
     join(packageRoot, 'completion', `halab.${getCompletionShell(file)}`),
   ]);
-  writeFileSync(file, `${MARKER_LINE}\ntest -r ${script} && source ${script}\n`);
+  writeFileDurably(file, `${MARKER_LINE}\ntest -r ${script} && source ${script}\n`);
 }
 
 const getCompletionShell = (file: string): string => (file.endsWith('.fish') ? 'fish' : 'bash');
@@ -217,7 +217,7 @@ export function removeLauncher(environment: Pick<ShellEnvironment, 'home'>): str
     const remaining = lines.filter(
       (line, index) => line !== MARKER_LINE && lines[index - 1] !== MARKER_LINE,
     );
-    writeFileSync(startupFile, remaining.join('\n'));
+    writeFileDurably(startupFile, remaining.join('\n'));
     changed.push(startupFile);
   }
   return changed;

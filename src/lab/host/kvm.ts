@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import writeFileAtomic from 'write-file-atomic';
 import * as z from 'zod';
+import { writeFileDurably } from '../../util/durable-file.ts';
 import { onAbort } from '../../util/interruption.ts';
 import { englishLocaleEnv } from '../../util/locale.ts';
 import { tryParseJson, tryReadText } from '../../util/read-file.ts';
@@ -307,7 +307,7 @@ export async function checkKvm(options: {
   const result = await (options.runGuest ?? runTestGuest)(options);
   const isConclusive = comparison.exitCode === 0 && result.transient === undefined;
   if (file !== null && isConclusive)
-    await writeFileAtomic(file, `${JSON.stringify({ key, result }, null, 2)}\n`);
+    writeFileDurably(file, `${JSON.stringify({ key, result }, null, 2)}\n`);
   return result;
 }
 

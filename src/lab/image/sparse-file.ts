@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { closeSync, fsyncSync, ftruncateSync, openSync, writeSync } from 'node:fs';
+import { closeSync, fsyncSync, ftruncateSync, openSync } from 'node:fs';
+import { writeAllAt } from '../../util/durable-file.ts';
 
 const BLOCK_BYTES = 4096;
 const zeroBlock = Buffer.alloc(BLOCK_BYTES);
@@ -20,8 +21,7 @@ export function createSparseFile(path: string): SparseFileWriter {
   let sizeBytes = 0;
   let isClosed = false;
   const writeRange = (chunk: Buffer, from: number, to: number): void => {
-    for (let offset = from; offset < to; )
-      offset += writeSync(fd, chunk, offset, to - offset, sizeBytes + offset);
+    writeAllAt(fd, chunk.subarray(from, to), sizeBytes + from);
   };
   return {
     write(chunk) {

@@ -2,12 +2,10 @@ import {
   closeSync,
   copyFileSync,
   existsSync,
-  fsyncSync,
   linkSync,
   lstatSync,
   openSync,
   readdirSync,
-  renameSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -15,6 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { renameDurably } from '../../util/durable-file.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import { withFileLockSync } from '../../util/flock.ts';
 import { formatList } from '../../util/format-list.ts';
@@ -154,16 +153,6 @@ export function linkOrCopy(from: string, to: string): void {
   }
 }
 
-/** Writes a file's cached contents to disk. */
-export function flushFile(file: string): void {
-  const fd = openSync(file, 'r');
-  try {
-    fsyncSync(fd);
-  } finally {
-    closeSync(fd);
-  }
-}
-
 /** Returns the path of an intact copy of a file in any image on this host, or null. */
 const findStoredFile = ({ sha256, bytes }: ImageFile): string | null =>
   listImageIds()
@@ -193,7 +182,7 @@ export const storeImage = (manifest: ImageManifest, filesDir: string): Image =>
       writeFileSync(join(newDir, MANIFEST_FILE), `${JSON.stringify(manifest, null, 2)}\n`, {
         flush: true,
       });
-      renameSync(newDir, dir);
+      renameDurably(newDir, dir);
     } finally {
       rmSync(newDir, { recursive: true, force: true });
     }

@@ -1,44 +1,24 @@
-import { existsSync, renameSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parse } from 'yaml';
 import * as z from 'zod';
-import { HalabError } from '../../util/errors.ts';
+import { decodeUtf8, readRegularFile } from '../../util/read-file.ts';
 import { providers } from '../providers/index.ts';
-import { qemuArch } from '../providers/qemu/hardware.ts';
 import {
   assertNotCopied,
-  createLabState,
   createStubLab,
   getLabDir,
   hasValidState,
   type Lab,
   labFiles,
-  listCorruptLabs,
-  parseFileIfValid,
-  purposeSchema,
   readLab,
-  writeLab,
 } from '../state/lab.ts';
 import { type ProviderName, providerNames } from '../state/provider-names.ts';
 import { defaultTopology } from '../state/topology.ts';
 import { topologySchema } from '../state/topology-schema.ts';
 
-const portsSchema = z.record(z.string(), z.number().int());
-
-/** The part of the lab state that is also stored in the Vagrant configuration (lab.yaml). */
-const configSchema = z.object({
-  purpose: purposeSchema,
-  course: z.string(),
-  topology: topologySchema,
-  machines: z.number().int().positive(),
-  memory: z.number().int().positive(),
-  cpus: z.number().int().positive(),
-  network: z.string(),
-  box: z.string(),
-  accelerator: z.enum(['kvm', 'hvf', 'qemu']),
-  rootless: z.object({ ports: portsSchema }).optional(),
-  qemu: z.object({ ports: portsSchema, arch: z.enum(qemuArch), machine: z.string() }).optional(),
-});
+/** The part of the Vagrant configuration (lab.yaml) that names the machines. */
+const configSchema = z.object({ topology: topologySchema });
 
 /** The fields of lab.json that are needed to remove a lab's machines, whatever its format. */
 const removalSchema = z.object({
@@ -47,48 +27,6 @@ const removalSchema = z.object({
   machineCount: z.number().int().positive(),
   box: z.string().catch(''),
 });
-
-/**
- * Repairs every lab whose state file (lab.json) is corrupt. The file is rebuilt from the lab's
- * Vagrant configuration, and the corrupt file is kept as a backup. A lab is skipped if its Vagrant
- * configuration is unusable too.
- * @returns One message for each repaired lab.
- */
-export function recoverCorruptStates(): string[] {
-  return listCorruptLabs().flatMap((name) => {
-    const file = join(getLabDir(name), 'lab.json');
-    const config = join(getLabDir(name), 'lab.yaml');
-    const parsedConfig = configSchema.safeParse(parseFileIfValid(config, parse));
-    const providerConfig = parsedConfig.data?.rootless ?? parsedConfig.data?.qemu;
-    // The configuration does not distinguish the other providers.
-    if (!parsedConfig.success || providerConfig === undefined || isCopiedLab(name)) return [];
-    const backupFile = `${file}.corrupt-${new Date().toISOString().replaceAll(/[:.]/g, '-')}`;
-    renameSync(file, backupFile);
-    const { course, topology, machines, memory, cpus, network, box, accelerator, qemu } =
-      parsedConfig.data;
-    writeLab(
-      createLabState(name, {
-        provider: qemu === undefined ? 'rootless' : 'qemu',
-        arch: qemu?.arch === qemuArch.arm64 ? 'arm64' : 'amd64',
-        purpose: parsedConfig.data.purpose,
-        course,
-        topology,
-        machineCount: machines,
-        memory,
-        cpus,
-        network,
-        box,
-        qemuVersion: /-(\d+\.\d+),/.exec(qemu?.machine ?? '')?.[1] ?? '',
-        accelerator,
-        ports: providerConfig.ports,
-        complete: true,
-      }),
-    );
-    return [
-      `The state file of lab "${name}" was corrupt and has been rebuilt from the Vagrant configuration. The corrupt file was saved as ${backupFile}.`,
-    ];
-  });
-}
 
 /**
  * Loads a lab in order to destroy it. If the state file is corrupt or comes from another
@@ -145,12 +83,17 @@ function assertFilesNotCopied(name: string, rawState: unknown): void {
   assertNotCopied(name, { name: basename(dir), dir });
 }
 
-function isCopiedLab(name: string): boolean {
+/**
+ * Reads and parses a file. Returns undefined if the file is missing or cannot be parsed.
+ * @throws The file system error if the file exists but cannot be read.
+ */
+function parseFileIfValid(file: string, parse: (text: string) => unknown): unknown {
+  if (!existsSync(file)) return undefined;
   try {
-    assertFilesNotCopied(name, parseFileIfValid(join(getLabDir(name), 'lab.json'), JSON.parse));
-    return false;
+    return parse(decodeUtf8(readRegularFile(file)));
   } catch (error) {
-    if (error instanceof HalabError) return true;
-    throw error;
+    // An I/O error does not mean that the content is corrupt.
+    if ((error as NodeJS.ErrnoException).syscall !== undefined) throw error;
+    return undefined;
   }
 }

@@ -1,9 +1,14 @@
+import { randomBytes } from 'node:crypto';
 import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { writeFileDurably } from '../../util/durable-file.ts';
+import { isDiskFull } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { forEachMachine } from '../../util/for-each-machine.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { terminateByIdentity, terminateFaultTimer } from '../../util/process.ts';
 import type { Runner } from '../../util/run.ts';
+import { removeStateFile } from '../../util/state-file.ts';
 import { runStep } from '../../util/step.ts';
 import { waitFor } from '../../util/wait.ts';
 import { getProviderDefinition } from '../providers/index.ts';
@@ -84,7 +89,8 @@ export async function destroyLab(
   const lab = loadLabForRemoval(name);
   const title = `Removing lab "${name}"`;
   await runStep(emit, { step: `destroy-${name}`, title, estimateSeconds: 10 }, async () => {
-    await removeMachines(lab, run, deps);
+    // Save no state here, because the disk may be full.
+    for (const step of removalSteps) await step(lab, run, deps);
     rmSync(getLabDir(name), { recursive: true, force: true });
   });
 }
@@ -96,7 +102,6 @@ const removalSteps: readonly ((lab: Lab, run: Runner, deps: LabDeps) => Promise<
   closeConnections,
   destroyMachines,
   disposeProvider,
-  clearMachineState,
 ];
 
 /**
@@ -109,6 +114,7 @@ export async function removeMachines(
   deps: LabDeps = defaultLabDeps,
 ): Promise<void> {
   for (const step of removalSteps) await step(lab, run, deps);
+  clearMachineState(lab);
 }
 
 async function stopFaultTimers(lab: Lab): Promise<void> {
@@ -132,8 +138,9 @@ async function closeConnections(lab: Lab, run: Runner): Promise<void> {
 async function destroyMachines(lab: Lab, run: Runner, deps: LabDeps): Promise<void> {
   if (!existsSync(labFiles.vagrantState(lab)) || !existsSync(labFiles.vagrantConfig(lab))) return;
   const { canRemoveWithoutVagrant } = getProviderDefinition(lab);
-  // Without valid state the lab's daemons cannot be prepared for Vagrant. dispose() needs neither.
-  if (canRemoveWithoutVagrant && !hasValidState(lab.state.name)) return;
+  // Vagrant and the lab's daemons need valid state and disk space. dispose() needs neither.
+  if (canRemoveWithoutVagrant && !(hasValidState(lab.state.name) && hasSpaceForVagrant(lab)))
+    return;
   const provider = deps.createProvider(lab, run);
   await provider.prepare();
   writeVagrantConfig(lab);
@@ -145,12 +152,26 @@ async function destroyMachines(lab: Lab, run: Runner, deps: LabDeps): Promise<vo
   throw createVagrantError(lab, message, args, log, outcome);
 }
 
+/** Tries to write 1 MiB, because the file system's free space does not reflect a quota. */
+function hasSpaceForVagrant(lab: Lab): boolean {
+  const file = join(lab.dir, 'space-test');
+  try {
+    writeFileDurably(file, randomBytes(1024 * 1024));
+  } catch (error) {
+    if (isDiskFull(error)) return false;
+    throw error;
+  }
+  rmSync(file);
+  return true;
+}
+
 async function disposeProvider(lab: Lab, run: Runner, deps: LabDeps): Promise<void> {
   await deps.createProvider(lab, run).dispose();
 }
 
-async function clearMachineState(lab: Lab): Promise<void> {
-  for (const path of [labFiles.checkpoints(lab), labFiles.image(lab), labFiles.newImage(lab)])
+function clearMachineState(lab: Lab): void {
+  removeStateFile(labFiles.checkpoints(lab));
+  for (const path of [labFiles.image(lab), labFiles.newImage(lab)])
     rmSync(path, { recursive: true, force: true });
   if (existsSync(labFiles.state(lab)))
     writeLab({ ...lab.state, activeFaults: [], pendingCheckpoint: null });

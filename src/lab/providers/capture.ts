@@ -1,8 +1,9 @@
 import { chmodSync, existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { flushToDisk } from '../../util/durable-file.ts';
 import { hashFile } from '../../util/hash-file.ts';
 import type { ImageFile, ImageMachine, ImageManifest } from '../image/manifest.ts';
-import { flushFile, type Image, linkOrCopy, storeImage } from '../image/store.ts';
+import { type Image, linkOrCopy, storeImage } from '../image/store.ts';
 import type { CapturedMachines } from './provider.ts';
 
 /** The parts of a manifest that do not describe the VMs' files. */
@@ -60,6 +61,6 @@ async function linkByChecksum(path: string, dir: string): Promise<ImageFile> {
   const sha256 = await hashFile(path);
   const target = join(dir, sha256);
   if (!existsSync(target)) linkOrCopy(path, target);
-  flushFile(target);
+  flushToDisk(target);
   return { sha256, bytes: statSync(target).size };
 }

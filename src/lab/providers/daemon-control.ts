@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { closeSync, rmSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import writeFileAtomic from 'write-file-atomic';
 import { findProcesses, isRunningProgram, readCommandLine } from '../../util/command-line.ts';
+import { writeFileDurably } from '../../util/durable-file.ts';
 import { HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { openLogFile } from '../../util/log-file.ts';
@@ -144,7 +144,7 @@ const PID_FILE_GRACE_MS = 2000;
 function restorePidFile({ pidFile }: Daemon, pid: number): true | null {
   const identity = getProcessIdentity(pid);
   if (identity === null || isStopped(pid)) return null;
-  writeFileAtomic.sync(pidFile, `${formatProcessIdentity(identity)}\n`, { mode: 0o600 });
+  writeFileDurably(pidFile, `${formatProcessIdentity(identity)}\n`, { mode: 0o600 });
   return true;
 }
 

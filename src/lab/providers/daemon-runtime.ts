@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import writeFileAtomic from 'write-file-atomic';
+import { writeFileDurably } from '../../util/durable-file.ts';
 import { formatProcessIdentity, getProcessIdentity } from '../../util/process.ts';
 
 // Helpers that run inside a lab's daemons. daemon-control.ts starts and stops them.
@@ -30,5 +30,5 @@ export function writePidFile(pidFile: string): void {
     throw new Error(
       'The daemon cannot start, because it cannot read the process start time that its pid file must contain.',
     );
-  writeFileAtomic.sync(pidFile, `${formatProcessIdentity(identity)}\n`, { mode: 0o600 });
+  writeFileDurably(pidFile, `${formatProcessIdentity(identity)}\n`, { mode: 0o600 });
 }

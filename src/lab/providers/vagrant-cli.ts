@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import writeFileAtomic from 'write-file-atomic';
+import { writeFileDurably } from '../../util/durable-file.ts';
 import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -223,7 +223,7 @@ export async function runVagrant(
   const identity = child.pid === undefined ? null : getProcessIdentity(child.pid);
   try {
     if (identity !== null)
-      writeFileAtomic.sync(getPidFile(lab), `${formatProcessIdentity(identity)}\n`);
+      writeFileDurably(getPidFile(lab), `${formatProcessIdentity(identity)}\n`);
   } catch (error) {
     // Without a pid file, no later halab process could find this Vagrant process.
     if (identity !== null) await terminateByIdentity(identity);

@@ -1,5 +1,5 @@
-import writeFileAtomic from 'write-file-atomic';
 import { stringify } from 'yaml';
+import { writeFileDurably } from '../../util/durable-file.ts';
 import { type Lab, labFiles } from '../state/lab.ts';
 import { getProviderDefinition } from './index.ts';
 
@@ -9,9 +9,6 @@ type VagrantConfig = Readonly<Record<string, unknown>>;
 function buildVagrantConfig(lab: Lab): VagrantConfig {
   const { state } = lab;
   return {
-    // The Vagrantfile ignores the purpose and the course. halab needs them to rebuild lab.json.
-    purpose: state.purpose,
-    course: state.course,
     topology: state.topology,
     machines: state.machineCount,
     memory: state.memory,
@@ -28,5 +25,5 @@ function buildVagrantConfig(lab: Lab): VagrantConfig {
 export function writeVagrantConfig(lab: Lab): void {
   // Ruby reads YAML 1.1, in which a name such as "no" must be quoted.
   const yaml = stringify(buildVagrantConfig(lab), { version: '1.1' });
-  writeFileAtomic.sync(labFiles.vagrantConfig(lab), yaml, { mode: 0o600 });
+  writeFileDurably(labFiles.vagrantConfig(lab), yaml, { mode: 0o600 });
 }

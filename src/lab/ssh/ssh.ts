@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeFileDurably } from '../../util/durable-file.ts';
 import { getTimeoutScale } from '../../util/host-speed.ts';
 import { makeRunDir } from '../../util/private-dir.ts';
 import { tryReadText } from '../../util/read-file.ts';
@@ -70,7 +71,7 @@ export function writeSshConfig(lab: Lab, addresses: SshAddresses): void {
     '  LogLevel ERROR',
     '',
   ];
-  writeFileSync(labFiles.sshConfig(lab), [...blocks, common.join('\n')].join('\n'), {
+  writeFileDurably(labFiles.sshConfig(lab), [...blocks, common.join('\n')].join('\n'), {
     mode: 0o600,
   });
 }

@@ -2,23 +2,14 @@ import { createHash } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import writeFileAtomic from 'write-file-atomic';
 import * as z from 'zod/mini';
 import { HalabError, usageError } from '../../util/errors.ts';
+import { printNotesToStderr } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { makeDir } from '../../util/paths.ts';
 import { formatShellCommand } from '../../util/quote.ts';
-import { decodeUtf8, readRegularFile } from '../../util/read-file.ts';
-import { getFormatVersion } from '../../util/state-file.ts';
-import {
-  defaultCourse,
-  getLabDir,
-  hasLabData,
-  isLabName,
-  labExists,
-  labFiles,
-  listLabNames,
-} from './layout.ts';
+import { readStateFile, writeStateFile } from '../../util/state-file.ts';
+import { defaultCourse, getLabDir, hasLabData, isLabName, labExists, labFiles } from './layout.ts';
 import type { Machine } from './machine.ts';
 import { archNames, getDefaultArch, providerNames } from './provider-names.ts';
 import { createLayout, defaultTopology, getMachines, type Topology } from './topology.ts';
@@ -68,7 +59,7 @@ const activeFaultSchema = z.object({
  * What a lab was created for. The purpose never changes, and decides which commands may replace the
  * lab's VMs. The default is "course", because no command deletes such a lab without confirmation.
  */
-export const purposeSchema = z._default(
+const purposeSchema = z._default(
   z.enum(['course', 'incidents', 'lesson-smoke', 'incident-smoke', 'image-build']),
   'course',
 );
@@ -131,17 +122,18 @@ const labStateSchema = z.object({
   ),
 });
 
-/** Returns whether parsed JSON is a valid lab state in the current format. */
-const isLabState = (data: unknown): boolean => labStateSchema.safeParse(data).success;
+const getStateFile = (name: string): string => labFiles.state({ dir: getLabDir(name) });
 
-/**
- * Returns true if the parsed content of lab.json has a format version that this halab version
- * cannot read.
- */
-function hasOtherFormat(data: unknown): boolean {
-  const format = getFormatVersion(data);
-  return format > 0 && format !== STATE_FORMAT;
-}
+const getFileSpec = (name: string) => ({
+  description: `the state of lab "${name}"`,
+  schema: labStateSchema,
+  format: STATE_FORMAT,
+  createFormatError: (format: number) => createFormatError(getStateFile(name), name, format),
+  nextIfLost: `Fix the state file, or remove the lab and start again: ${halabCommand(name, 'destroy')}`,
+});
+
+const readState = (name: string): LabState | null =>
+  readStateFile(getStateFile(name), getFileSpec(name), printNotesToStderr);
 
 /** The persistent state of a lab (lab.json). */
 export type LabState = z.infer<typeof labStateSchema>;
@@ -270,30 +262,21 @@ export const readLabOrStub = (labName: string): Lab =>
   labExists(labName) ? readLab(labName) : createStubLab(labName);
 
 /**
- * Reads and validates a lab's lab.json.
+ * Reads and validates a lab's lab.json. If it is corrupt, uses its backup and says so on stderr.
  * @throws HalabError if the lab does not exist (exit 2), or if its state file is invalid, has
  * another format or belongs to another lab (exit 3).
  */
 export function readLab(name: string): Lab {
   assertValidLabName(name);
-  const file = join(getLabDir(name), 'lab.json');
-  if (!existsSync(file)) {
+  const state = readState(name);
+  if (state === null) {
     throw usageError(
       `There is no lab named "${name}" yet.`,
       `Create the lab: ${halabCommand(name, 'up')}`,
     );
   }
-  let data: unknown;
-  try {
-    data = JSON.parse(decodeUtf8(readRegularFile(file)));
-  } catch (cause) {
-    throw createUnreadableStateError(file, name, cause);
-  }
-  if (hasOtherFormat(data)) throw createFormatError(file, name, getFormatVersion(data));
-  const state = labStateSchema.safeParse(data);
-  if (!state.success) throw createUnreadableStateError(file, name, z.prettifyError(state.error));
-  assertNotCopied(name, state.data);
-  return createLabFromState(state.data);
+  assertNotCopied(name, state);
+  return createLabFromState(state);
 }
 
 /**
@@ -335,19 +318,11 @@ function createFormatError(file: string, name: string, format: number): HalabErr
   );
 }
 
-function createUnreadableStateError(file: string, name: string, cause: unknown): HalabError {
-  return new HalabError(`Cannot read the state file of lab "${name}".`, {
-    reason: `${file}: ${cause instanceof Error ? cause.message : String(cause)}`,
-    next: `Fix the state file, or remove the lab and start again: ${halabCommand(name, 'destroy')}`,
-    cause,
-  });
-}
-
 /** Writes lab.json atomically and returns the lab with the new state. */
 export function writeLab(state: LabState): Lab {
   const lab = createLabFromState({ ...state, dir: getLabDir(state.name) });
   makeDir(labFiles.logs(lab));
-  writeFileAtomic.sync(labFiles.state(lab), `${JSON.stringify(lab.state, null, 2)}\n`);
+  writeStateFile(labFiles.state(lab), getFileSpec(state.name), lab.state);
   return lab;
 }
 
@@ -358,33 +333,12 @@ export function writeLab(state: LabState): Lab {
 export const updateLab = ({ state }: Lab, changes: Partial<LabState>): Lab =>
   writeLab({ ...readLab(state.name).state, ...changes });
 
-/**
- * Reads and parses a file. Returns undefined if the file is missing or cannot be parsed.
- * @throws The file system error if the file exists but cannot be read.
- */
-export function parseFileIfValid(file: string, parse: (text: string) => unknown): unknown {
-  if (!existsSync(file)) return undefined;
+/** Returns true if a lab's state can be read from lab.json or its backup. */
+export function hasValidState(name: string): boolean {
   try {
-    return parse(decodeUtf8(readRegularFile(file)));
+    return readState(name) !== null;
   } catch (error) {
-    // An I/O error does not mean that the content is corrupt.
-    if ((error as NodeJS.ErrnoException).syscall !== undefined) throw error;
-    return undefined;
+    if (error instanceof HalabError) return false;
+    throw error;
   }
 }
-
-/** Returns true if a lab's state file (lab.json) exists, is valid and uses the current format. */
-export const hasValidState = (name: string): boolean =>
-  isLabState(parseFileIfValid(join(getLabDir(name), 'lab.json'), JSON.parse));
-
-/**
- * Returns the names of the labs whose lab.json is corrupt. A file that uses the format of another
- * halab version does not count as corrupt.
- */
-export const listCorruptLabs = (): string[] =>
-  listLabNames().filter((name) => {
-    const file = join(getLabDir(name), 'lab.json');
-    if (!existsSync(file)) return false;
-    const data = parseFileIfValid(file, JSON.parse);
-    return !isLabState(data) && !hasOtherFormat(data);
-  });

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, rmSync, statSync, writeFileSync, writeSync } from 'node:fs';
+import { closeSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Response } from 'undici';
 import { HalabError, usageError } from '../../util/errors.ts';
@@ -192,8 +192,7 @@ async function writeBody(
     for (;;) {
       const next = await chunks.next().catch(throwTransferError);
       if (next.done === true) return sizeBytes;
-      for (let written = 0; written < next.value.length; )
-        written += writeSync(fd, next.value, written);
+      writeFileSync(fd, next.value);
       sizeBytes += next.value.length;
       onProgress(sizeBytes);
     }

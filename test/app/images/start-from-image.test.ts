@@ -40,12 +40,13 @@ vi.mock('../../../src/app/images/context.ts', () => ({
   createImageContext: (options: object) => ({ ...world.context, ...options }),
 }));
 // The real module flushes every file to disk, which would take most of the time.
-vi.mock('write-file-atomic', () => ({
-  default: {
-    sync(file: string, text: string) {
+vi.mock('../../../src/util/durable-file.ts', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  writeFileDurably(paths: string | string[], text: string) {
+    for (const file of [paths].flat()) {
       rmSync(file, { force: true });
       writeFileSync(file, text);
-    },
+    }
   },
 }));
 

@@ -219,7 +219,7 @@ it('moves a corrupt incidents.json aside, and starts the next incident', async (
   const file = labFiles.incidents(memory.lab);
   writeFileSync(file, '{"format":1,"solved":["shop/b');
   await expect(loadAttempt('test', emit)).rejects.toMatchObject({ exitCode: ExitCode.usage });
-  expect(imageLab.events).toMatchObject([{ code: 'incidents-corrupt' }]);
+  expect(imageLab.events).toMatchObject([{ code: 'state-lost' }]);
   expect(existsSync(file)).toBe(false);
   await start();
   expect(JSON.parse(readFileSync(file, 'utf8')).attempt.incident).toBe('ban');

@@ -6,8 +6,6 @@ import { configureLab } from '../../../src/app/lifecycle/up.ts';
 import { findAccelerator } from '../../../src/app/session/preflight.ts';
 import { memoryOption } from '../../../src/cli/commands/define/options.ts';
 import { getBoxByHash } from '../../../src/lab/box/box.ts';
-import { recoverCorruptStates } from '../../../src/lab/lifecycle/recover-state.ts';
-import { writeVagrantConfig } from '../../../src/lab/providers/vagrant-config.ts';
 import { labExists, labFiles, readLab, updateLab } from '../../../src/lab/state/lab.ts';
 import { HalabError } from '../../../src/util/errors.ts';
 import { largeTopology } from '../../lab/large-topology.ts';
@@ -213,9 +211,7 @@ describe('the topology of a lab', () => {
 
   test('is recovered with the course when lab.json is corrupt', () => {
     const lab = configureLab('one', { course, provider: 'rootless' });
-    writeVagrantConfig(lab);
     writeFileSync(labFiles.state(lab), '{');
-    expect(recoverCorruptStates()).toHaveLength(1);
     expect(readLab('one').state).toMatchObject({ course, topology: largeTopology });
   });
 });

@@ -75,15 +75,17 @@ vi.mock('../../../src/cluster/parse-observation.ts', async (original) => {
   };
   return { ...read, parseObservation };
 });
-vi.mock('write-file-atomic', () => ({
-  default: {
-    sync: (file: string, text: string) => {
-      world.write(`before ${basename(file)} is written`);
+vi.mock('../../../src/util/durable-file.ts', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  writeFileDurably(paths: string | string[], text: string) {
+    const name = basename([paths].flat().at(-1) ?? '');
+    world.write(`before ${name} is written`);
+    for (const file of [paths].flat()) {
       // Replace the file instead of truncating it, which makes some file systems flush to disk.
       rmSync(file, { force: true });
       writeFileSync(file, text);
-      world.write(`after ${basename(file)} was written`);
-    },
+    }
+    world.write(`after ${name} was written`);
   },
 }));
 

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -226,17 +226,11 @@ describe('the checkpoint file', () => {
   });
 
   it.each(['{', '{"format":1}', '[]', '', '{"format":1,"checkpoints":[{"name":"x"}]}'])(
-    'is moved aside with a note when it contains %s',
+    'counts as empty, with a note, when it contains %s',
     async (text) => {
       writeFileSync(labFiles.checkpoints(lab), text);
       expect(await listRestorableCheckpoints(lab, providerWith('mine'), emit)).toEqual([]);
-      const [backup = '', ...others] = readdirSync(lab.dir);
-      expect(backup).toMatch(/^checkpoints.json.corrupt-/);
-      expect(others).toEqual([]);
-      expect(readFileSync(join(lab.dir, backup), 'utf8')).toBe(text);
-      expect(notes).toEqual([
-        `The lab's checkpoint list is corrupt and was moved to ${join(lab.dir, backup)}. The checkpoints in it can no longer be restored.`,
-      ]);
+      expect(notes).toEqual([expect.stringContaining('has no usable backup')]);
     },
   );
 

@@ -74,7 +74,7 @@ function createRecordedActions(scenario: Scenario): LabActions {
   const course = { ...loaded, memory: scenario.memory };
   let pollCount = 0;
   let isVagrantMissing = scenario.missingVagrant === true;
-  const progress = (): Progress => readProgress(progressFile).progress;
+  const progress = (): Progress => readProgress(progressFile, () => {});
   const update = (change: (progress: Progress) => Progress): Progress => {
     const changed = change(progress());
     writeProgress(progressFile, changed);
@@ -188,7 +188,7 @@ function createRecordedActions(scenario: Scenario): LabActions {
       update((progress) => markLessonEntered(progress, lesson.id, new Date()));
     },
     async planReset(lesson) {
-      const { progress } = readProgress(progressFile);
+      const progress = readProgress(progressFile, () => {});
       return {
         summary: `All machines will be reset to the start of "${lesson.title}".`,
         laterLessons: getStartedDependents(course, progress, lesson),

@@ -288,8 +288,8 @@ describe('the progress file', () => {
       'known',
     );
     writeProgress(file, progress);
-    expect(readProgress(file)).toEqual({ progress, backupPath: null });
-    expect(readdirSync(dir)).toEqual(['progress.json']);
+    expect(readProgress(file, () => {})).toEqual(progress);
+    expect(readdirSync(dir)).toEqual(['progress.json', 'progress.json.backup']);
   });
 
   it.each([
@@ -301,31 +301,27 @@ describe('the progress file', () => {
     const progress = { format: 1, chosen: null, lessons };
     const names = { ...lessons.names, drills: { cut: { ...drills.cut, timeline } } };
     writeFileSync(file, JSON.stringify({ ...progress, lessons: { names } }));
-    expect(readProgress(file)).toEqual({ progress, backupPath: null });
+    expect(readProgress(file, () => {})).toEqual(progress);
   });
 
   it('is empty if it does not exist, and its directory is created on write', () => {
     const deep = join(dir, 'lab', 'progress.json');
-    expect(readProgress(deep)).toEqual({ progress: createEmptyProgress(), backupPath: null });
+    expect(readProgress(deep, () => {})).toEqual(createEmptyProgress());
     writeProgress(deep, createEmptyProgress());
     expect(existsSync(deep)).toBe(true);
   });
 
   it.each(['', '{', '{"format":1,"lessons":7}', '[]', 'null', '{"format":0}'])(
-    'is moved aside if it is corrupt: %j',
+    'is empty if it is corrupt and has no backup: %j',
     (text) => {
       writeFileSync(file, text);
-      const { progress, backupPath } = readProgress(file);
-      expect(progress).toEqual(createEmptyProgress());
-      expect(existsSync(file)).toBe(false);
-      expect(backupPath).toMatch(/progress\.json\.corrupt-\d{4}-\d\d-\d\dT[\d-]+Z$/);
-      expect(readFileSync(backupPath ?? '', 'utf8')).toBe(text);
+      expect(readProgress(file, () => {})).toEqual(createEmptyProgress());
     },
   );
 
   it('is rejected and left untouched if it has a newer format', () => {
     writeFileSync(file, '{"format":9,"anything":true}');
-    expect(() => readProgress(file)).toThrow(
+    expect(() => readProgress(file, () => {})).toThrow(
       'A newer halab version wrote the file that stores your progress.',
     );
     expect(readFileSync(file, 'utf8')).toBe('{"format":9,"anything":true}');
@@ -333,8 +329,10 @@ describe('the progress file', () => {
 
   it('causes a readable error if it cannot be read or written', () => {
     mkdirSync(file);
-    expect(() => readProgress(file)).toThrow(HalabError);
-    expect(() => readProgress(file)).toThrow('Cannot read the file that stores your progress.');
+    expect(() => readProgress(file, () => {})).toThrow(HalabError);
+    expect(() => readProgress(file, () => {})).toThrow(
+      'Cannot read the file that stores your progress.',
+    );
     expect(() => writeProgress(file, createEmptyProgress())).toThrow(HalabError);
   });
 });

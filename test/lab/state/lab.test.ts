@@ -1,9 +1,7 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { recoverCorruptStates } from '../../../src/lab/lifecycle/recover-state.ts';
-import { writeVagrantConfig } from '../../../src/lab/providers/vagrant-config.ts';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { findFreePorts, isPortFree } from '../../../src/lab/ssh/ports.ts';
 import {
   assertValidLabName,
@@ -70,7 +68,7 @@ describe('the lab state', () => {
   });
 
   it.each(['{', '{"format":4,"name":7}', ''])(
-    'is rebuilt from the Vagrant configuration if lab.json is "%s"',
+    'is read from the backup, with one message, if lab.json is "%s"',
     (text) => {
       const state = createLabState('bad', {
         machineCount: 2,
@@ -79,39 +77,13 @@ describe('the lab state', () => {
         complete: true,
       });
       const lab = writeLab(state);
-      writeVagrantConfig(lab);
       writeFileSync(labFiles.state(lab), text);
-      const [note = '', ...others] = recoverCorruptStates();
-      expect(others).toEqual([]);
-      expect(note).toContain('was corrupt and has been rebuilt');
-      const { createdAt: _, ...rest } = state;
-      expect(readLab('bad').state).toMatchObject(rest);
-      expect(readdirSync(lab.dir).some((file) => file.startsWith('lab.json.corrupt-'))).toBe(true);
-      expect(recoverCorruptStates()).toEqual([]);
+      const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+      onTestFinished(() => write.mockRestore());
+      expect([readLab('bad').state, readLab('bad').state]).toEqual([state, state]);
+      expect(write.mock.calls).toEqual([[expect.stringContaining('uses the backup')]]);
     },
   );
-
-  it('is rebuilt for the qemu provider, including the architecture', () => {
-    const overrides = {
-      provider: 'qemu',
-      arch: 'arm64',
-      accelerator: 'hvf',
-      ports: { node1: 2201, node2: 2202, storage: 2203 },
-    } as const;
-    const lab = writeLab(createLabState('mac', overrides));
-    writeVagrantConfig(lab);
-    writeFileSync(labFiles.state(lab), '{');
-    expect(recoverCorruptStates()).toHaveLength(1);
-    expect(readLab('mac').state).toMatchObject(overrides);
-  });
-
-  it('is not rebuilt if it has another format or there is no usable configuration', () => {
-    const lab = writeLab(createLabState('new'));
-    writeFileSync(labFiles.state(lab), '{"format":99}');
-    writeFileSync(labFiles.vagrantConfig(lab), 'machines: 2\n');
-    writeFileSync(labFiles.state(writeLab(createLabState('bare'))), '{');
-    expect(recoverCorruptStates()).toEqual([]);
-  });
 
   it('is rejected if a newer halab version wrote it', () => {
     mkdirSync(getLabDir('new'), { recursive: true });

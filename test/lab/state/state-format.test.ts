@@ -4,10 +4,7 @@ import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runCommandLine } from '../../../src/cli/program.ts';
 import { bringUp } from '../../../src/lab/lifecycle/bring-up.ts';
-import {
-  loadLabForRemoval,
-  recoverCorruptStates,
-} from '../../../src/lab/lifecycle/recover-state.ts';
+import { loadLabForRemoval } from '../../../src/lab/lifecycle/recover-state.ts';
 import { destroyLab } from '../../../src/lab/lifecycle/tear-down.ts';
 import { writeVagrantConfig } from '../../../src/lab/providers/vagrant-config.ts';
 import {
@@ -41,11 +38,10 @@ describe.each([
   [2, 'an older'],
   [99, 'a newer'],
 ])('a lab with state format %i', (format, age) => {
-  it('is rejected with the commands to recreate it, and is not rebuilt', () => {
+  it('is rejected with the commands to recreate it, although it has a backup', () => {
     const lab = writeLab(createLabState('old'));
     writeVagrantConfig(lab);
     changeFormat(lab, format);
-    expect(recoverCorruptStates()).toEqual([]);
     expect(() => readLab('old')).toThrow(
       expect.objectContaining({
         message: `The lab "old" was created by ${age} halab version.`,
@@ -92,6 +88,6 @@ it.each([
 ])('removes a lab with unreadable state as %s if it contains %j', (provider, paths) => {
   const lab = writeLab(createLabState('broken'));
   for (const path of paths) mkdirSync(join(lab.dir, path), { recursive: true });
-  writeFileSync(labFiles.state(lab), '{');
+  for (const suffix of ['', '.backup']) writeFileSync(labFiles.state(lab) + suffix, '{');
   expect(loadLabForRemoval('broken').state.provider).toBe(provider);
 });

@@ -1,13 +1,6 @@
-import {
-  existsSync,
-  lstatSync,
-  readdirSync,
-  readlinkSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, lstatSync, readdirSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeFileDurably } from '../../../util/durable-file.ts';
 import {
   getHalabHome,
   getLibvirtCacheDir,
@@ -66,7 +59,7 @@ function copyCapabilityCache(lab: Lab): void {
   for (const name of readdirSync(source)) {
     // Another process may be replacing the file.
     const content = tryReadText(join(source, name));
-    if (content !== null) writeFileSync(join(target, name), content, { mode: 0o600 });
+    if (content !== null) writeFileDurably(join(target, name), content, { mode: 0o600 });
   }
 }
 

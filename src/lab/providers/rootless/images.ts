@@ -1,5 +1,6 @@
-import { constants, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { constants, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { renameDurably, writeFileDurably } from '../../../util/durable-file.ts';
 import { HalabError, warnOnFailure } from '../../../util/errors.ts';
 import { forEachMachine } from '../../../util/for-each-machine.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
@@ -108,7 +109,7 @@ async function resetDisks(hypervisor: Hypervisor, image: Image, machine: ImageMa
     const bytes = readVirtualSizeBytes(join(image.dir, layers[0]?.sha256 ?? ''));
     await runQemuImg(hypervisor, 'create', '-f', 'qcow2', `${disk}.new`, String(bytes));
     await runQemuImg(hypervisor, 'snapshot', '-c', EMPTY_SNAPSHOT, `${disk}.new`);
-    renameSync(`${disk}.new`, disk);
+    renameDurably(`${disk}.new`, disk);
   }
 }
 
@@ -121,7 +122,7 @@ async function runVirshWithFile(
 ): Promise<void> {
   const file = join(lab.runDir, `${machine}.clone`);
   try {
-    writeFileSync(file, content, { mode: 0o600 });
+    writeFileDurably(file, content, { mode: 0o600 });
     await virshOrThrow(errorMessage, ...args, file);
   } finally {
     rmSync(file, { force: true });
@@ -183,7 +184,7 @@ async function prepareRamFile(hypervisor: Hypervisor, image: Image, ram: ImageFi
   const copy = join(getPoolDir(lab), ram.sha256);
   if (!existsSync(copy)) {
     await runQemuImg(hypervisor, 'convert', '-f', 'raw', '-O', 'raw', original, `${copy}.new`);
-    renameSync(`${copy}.new`, copy);
+    renameDurably(`${copy}.new`, copy);
   }
   return getXmlSafePath(lab, 'lab', 'images', ram.sha256);
 }

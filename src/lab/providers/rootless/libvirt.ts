@@ -1,5 +1,5 @@
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeFileDurably } from '../../../util/durable-file.ts';
 import { makeDir } from '../../../util/paths.ts';
 import { tryReadText } from '../../../util/read-file.ts';
 import type { CommandResult, Runner } from '../../../util/run.ts';
@@ -75,7 +75,7 @@ export function writeDaemonConfig(configHome: string): void {
   const file = join(dir, 'qemu.conf');
   if (tryReadText(file) === daemonConfig) return;
   makeDir(dir);
-  writeFileSync(file, daemonConfig, { mode: 0o600 });
+  writeFileDurably(file, daemonConfig, { mode: 0o600 });
 }
 
 /** Runs virsh against the lab's own libvirt daemon, with a timeout of five minutes. */

@@ -1,7 +1,7 @@
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import writeFileAtomic from 'write-file-atomic';
 import * as z from 'zod';
+import { writeFileDurably } from '../../../util/durable-file.ts';
 import { isDiskFull } from '../../../util/errors.ts';
 import { defaultLockers, tryLock } from '../../../util/flock.ts';
 import { getRootlessVagrantHome } from '../../../util/paths.ts';
@@ -33,7 +33,7 @@ export function pruneMachineIndex(): void {
     const kept = Object.entries(index.machines).filter(([, machine]) =>
       existsSync(machine.local_data_path),
     );
-    writeFileAtomic.sync(path, JSON.stringify({ ...index, machines: Object.fromEntries(kept) }));
+    writeFileDurably(path, JSON.stringify({ ...index, machines: Object.fromEntries(kept) }));
   } catch (error) {
     if (!isDiskFull(error)) throw error;
   } finally {

@@ -1,5 +1,6 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeFileDurably } from '../../../util/durable-file.ts';
 import { HalabError } from '../../../util/errors.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { describeFailure } from '../../../util/local-runner.ts';
@@ -32,7 +33,7 @@ export async function changePort(
   // Use a file, because Node's pipes are sockets and virsh cannot open those as /dev/stdin.
   const file = join(lab.runDir, `${machine}.xml`);
   const redefine = async (definition: string, ...args: readonly string[]): Promise<void> => {
-    writeFileSync(file, replacePort(definition), { mode: 0o600 });
+    writeFileDurably(file, replacePort(definition), { mode: 0o600 });
     await virshOrThrow(args);
     rmSync(file);
   };

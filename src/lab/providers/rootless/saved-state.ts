@@ -1,4 +1,5 @@
-import { closeSync, ftruncateSync, openSync, readSync, writeFileSync, writeSync } from 'node:fs';
+import { closeSync, ftruncateSync, openSync, readSync, writeFileSync } from 'node:fs';
+import { writeAllAt } from '../../../util/durable-file.ts';
 
 // `virsh save` writes a header, the domain XML and a QEMU migration stream to one file. This module
 // moves the guest's RAM out of that stream into a raw file, which many clones can map into memory.
@@ -186,8 +187,7 @@ class StreamSplitter {
   }
 
   private writePage(data: Buffer, address: number): void {
-    for (let offset = 0; offset < PAGE_BYTES; )
-      offset += writeSync(this.ram, data, offset, PAGE_BYTES - offset, address + offset);
+    writeAllAt(this.ram, data.subarray(0, PAGE_BYTES), address);
     this.writtenPages.add(address);
   }
 

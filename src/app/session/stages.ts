@@ -28,7 +28,7 @@ export function listCreationStages(lab: Lab): LabStage[] {
   const names = lab.machines.map(({ name }) => name);
   const creation = {
     title: `Create ${names.length} VMs`,
-    seconds: accelerators.qemu.createSeconds * Math.max(1, names.length / 3),
+    seconds: accelerators.qemu.createSeconds,
     stepIds: ['box-add', ...names],
   };
   const box = findBoxToBuild(lab);
@@ -54,7 +54,7 @@ export const describeRestoreStage = (): LabStage => ({
 export function estimateScriptSeconds(steps: readonly SolutionStep[]): number {
   const text = steps.map(({ run }) => run).join('\n');
   const count = (pattern: RegExp): number => text.match(pattern)?.length ?? 0;
-  return 4 * steps.length + 12 * count(/\bpcs /g) + 6 * count(/\bcrm /g);
+  return 4 * steps.length + 20 * count(/\bpcs /g) + 6 * count(/\bcrm /g);
 }
 
 /** Estimates how long a solution runs and its checks take to pass. */

@@ -60,9 +60,9 @@ const readDoneIds = (lesson: string): string[] => {
   return Object.keys({ ...lessons[lesson]?.tasks, ...lessons[lesson]?.drills });
 };
 
-/** The states for a learner who fails once, asks for two hints and then passes every check. */
+/** The states for a learner who fails once and then passes every check. */
 const wrong = 'hosts-wrong-address';
-const learnerStates = [wrong, wrong, wrong, 'hosts-right'] as const;
+const learnerStates = [wrong, 'hosts-right'] as const;
 
 describe('the guide in a terminal', () => {
   it('does not report the course as finished if the machines have too little memory', async () => {

@@ -231,10 +231,12 @@ it('accepts at most 20 of 1,000 authenticated sockets', async () => {
   await until(async () => expect((await new TestClient(server).request('/')).status).toBe(200));
 });
 
-it('stays usable while a terminal prints 1 GB', {
+const floodMB = Number(process.env.WEB_FLOOD_MB ?? 1000);
+
+it(`stays usable while a terminal prints ${floodMB} MB`, {
   timeout: 3_600_000,
 }, async () => {
-  const flood = `yes $(seq -s '' 500) | head -c 1000000000; echo; echo "$mine at the end"`;
+  const flood = `yes $(seq -s '' 500) | head -c ${floodMB * 1e6}; echo; echo "$mine at the end"`;
   await runInTerminal(page, flood, '498499500');
   await page.getByRole('button', { name: 'Check' }).click();
   await page.getByText('The task is not done yet. The checks found:').waitFor();

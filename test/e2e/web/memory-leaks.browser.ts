@@ -9,7 +9,7 @@ import { getTerminalRows, runInTerminal, tapSockets } from './terminal.ts';
 
 const hours = Number(process.env.WEB_HOURS ?? 10);
 
-it('does not leak memory in ten simulated hours', { timeout: 3_600_000 }, async (context) => {
+it(`does not leak memory in ${hours} simulated hours`, { timeout: 3_600_000 }, async (context) => {
   const server = await startServerProcess();
   context.onTestFinished(() => server.close());
   const browser = await openBrowser();

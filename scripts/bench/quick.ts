@@ -11,7 +11,6 @@ interface Cost {
 }
 
 const RUNS = 15;
-const MAX_RATIO = 2.5;
 
 /**
  * Compares each command that needs no VM with `node -e 0`, by CPU time and by wall-clock time.
@@ -47,9 +46,7 @@ export async function benchQuickCommands({ print }: BenchOptions): Promise<numbe
         `halab ${args.join(' ')}: ${formatCost(halabCost)}; ratio ${(halabCost.cpuMs / node.cpuMs).toFixed(2)} (CPU), ${(halabCost.wallMs / node.wallMs).toFixed(2)} (wall clock)`,
       );
     }
-    const slowest = Math.max(...halabCosts.map(({ cpuMs }) => cpuMs / node.cpuMs));
-    print(`${slowest <= MAX_RATIO ? 'Within' : 'Above'} the target ratio of ${MAX_RATIO}`);
-    return slowest;
+    return Math.max(...halabCosts.map(({ cpuMs }) => cpuMs / node.cpuMs));
   } finally {
     rmSync(home, { recursive: true, force: true });
   }

@@ -14,8 +14,8 @@ const omitKubernetesSourceMap: Plugin = {
 };
 
 /**
- * Bundles halab and its dependencies into a few files in dist/. Node needs about half a millisecond
- * for each file that it imports, and there are hundreds. Lazy imports stay in separate files.
+ * Bundles halab and its dependencies into dist/, so that a command loads few files. Node needs
+ * about half a millisecond for each file that it imports. Lazy imports stay in separate files.
  */
 export async function bundleCli(): Promise<void> {
   await build({
@@ -51,7 +51,7 @@ export async function bundleCli(): Promise<void> {
       // no VM, so that each of them loads as few files as possible.
       codeSplitting: {
         groups: [
-          { name: 'command-line', test: /cli\/(program|commands\/define\/.*)\.ts$/, priority: 3 },
+          { name: 'command-line', test: /cli\/program\.ts$/, priority: 3 },
           { name: 'course', test: /cli\/complete\.ts$/, priority: 2 },
           { name: 'study', test: /cli\/commands\/(lessons|learn|hint|solution)\.ts$/, priority: 1 },
         ],

@@ -1,7 +1,6 @@
-import { Marked, type RendererObject, type Token, type Tokens } from 'marked';
+import { Lexer, Marked, type RendererObject, type Token, type Tokens } from 'marked';
 import { markedTerminal } from 'marked-terminal';
 import { stripControlChars } from '../../util/sanitize.ts';
-import { lexMarkdown } from './lex-markdown.ts';
 import { createStyle, renderTable, type Style, wrap } from './style.ts';
 
 /**
@@ -10,7 +9,7 @@ import { createStyle, renderTable, type Style, wrap } from './style.ts';
  * dropped.
  */
 export function renderMarkdown(markdown: string, style: Style = createStyle()): string {
-  return renderTokens(lexMarkdown(stripControlChars(markdown)), style);
+  return renderTokens(Lexer.lex(stripControlChars(markdown)), style);
 }
 
 function renderTokens(tokens: Token[], style: Style): string {

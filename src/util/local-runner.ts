@@ -16,14 +16,15 @@ export const runLocally: Runner = async (command, options = {}) => {
   const [program, ...args] = command;
   if (program === undefined) throw new Error('The command is empty.');
   const started = performance.now();
-  const { onLine } = options;
+  const { onLine, terminal = false } = options;
   const subprocess = execa(program, args, {
     reject: false,
     ...(onLine === undefined ? {} : { stdout: forwardLines(onLine) }),
     stdin: options.input === undefined ? 'ignore' : 'pipe',
+    ...(terminal ? ({ stdin: 'inherit', stdout: 'inherit', stderr: 'inherit' } as const) : {}),
     ...(options.input === undefined ? {} : { input: options.input }),
     ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
-    env: { ...englishLocaleEnv, ...options.env },
+    env: { ...(terminal ? {} : englishLocaleEnv), ...options.env },
     ...(options.timeoutMs === undefined ? {} : { timeout: scaleTimeout(options.timeoutMs) }),
     ...(options.signal === undefined ? {} : { cancelSignal: options.signal }),
     forceKillAfterDelay: 2000,
@@ -40,8 +41,8 @@ export const runLocally: Runner = async (command, options = {}) => {
   return {
     command,
     exitCode: result.exitCode ?? null,
-    stdout: result.stdout,
-    stderr: couldNotStart ? `${program}: command not found` : result.stderr,
+    stdout: result.stdout ?? '',
+    stderr: couldNotStart ? `${program}: command not found` : (result.stderr ?? ''),
     timedOut: result.timedOut,
     ...(couldNotStart ? { notFound: true as const } : {}),
     durationMs: performance.now() - started,

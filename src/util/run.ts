@@ -23,6 +23,11 @@ export interface RunOptions {
   readonly signal?: AbortSignal;
   /** Receives each line of standard output as it arrives. The result's `stdout` is then empty. */
   readonly onLine?: (line: string) => void;
+  /**
+   * Connects the command to the user's terminal, as sudo needs to prompt for a password. The command
+   * keeps the user's locale, and its output is not captured.
+   */
+  readonly terminal?: boolean;
 }
 
 /**

@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { streamLocally } from '../../src/lab/host/stream.ts';
 import { runLocally } from '../../src/util/local-runner.ts';
 
 /** Selects German through every locale variable. */
@@ -24,16 +23,10 @@ describe.skipIf(process.platform !== 'linux')('the locale of commands', () => {
     );
   });
 
-  test('is English with streamLocally', async () => {
-    const lines: string[] = [];
-    await streamLocally(printLocale, { onLine: (line) => lines.push(line) });
-    expect(lines).toEqual(['LC_ALL=C.UTF-8']);
-  });
-
   test("stays the user's for a command that uses the terminal", async () => {
     const expectGerman = ['sh', '-c', 'test "$LC_ALL $LANGUAGE" = "de_DE.UTF-8 de:en"'];
-    expect((await streamLocally(expectGerman, { terminal: true })).exitCode).toBe(0);
-    expect((await streamLocally(expectGerman)).exitCode).toBe(1);
+    expect((await runLocally(expectGerman, { terminal: true })).exitCode).toBe(0);
+    expect((await runLocally(expectGerman)).exitCode).toBe(1);
   });
 });
 

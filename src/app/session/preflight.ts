@@ -16,7 +16,6 @@ import { identifyOs } from '../../lab/host/os.ts';
 import type { HostCheckOptions } from '../../lab/host/requirement.ts';
 import { canTestKvm, queryAccelerator } from '../../lab/host/requirements/acceleration.ts';
 import { describeLowMemory } from '../../lab/host/requirements/system.ts';
-import { streamLocally } from '../../lab/host/stream.ts';
 import { isClone } from '../../lab/image/link.ts';
 import { listImages } from '../../lab/image/store.ts';
 import { getProviderDefinition } from '../../lab/providers/index.ts';
@@ -134,7 +133,7 @@ export const fixHost = (
   emit: Emit,
   signal: AbortSignal,
 ): Promise<readonly Finding[]> =>
-  applyFix(streamLocally, plan, emit, {
+  applyFix(runLocally, plan, emit, {
     labName: lab.state.name,
     uid: process.getuid?.() ?? null,
     terminal: isInteractive(),

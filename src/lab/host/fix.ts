@@ -7,7 +7,7 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { describeFailure } from '../../util/local-runner.ts';
 import { formatShellCommand } from '../../util/quote.ts';
-import type { CommandResult } from '../../util/run.ts';
+import type { CommandResult, Runner } from '../../util/run.ts';
 import { runStep, type Step } from '../../util/step.ts';
 import {
   buildDisableFenceServiceCommands,
@@ -19,7 +19,6 @@ import { type Finding, isBlocking } from './findings.ts';
 import type { Os } from './os.ts';
 import { formatInstallCommand, REBOOT_NOTE } from './remedies.ts';
 import { PACKAGE_CONFLICT_ID } from './requirements/package-conflicts.ts';
-import type { StreamRunner } from './stream.ts';
 
 /** The steps that fix a host's findings. */
 export interface FixPlan {
@@ -157,7 +156,7 @@ export interface ApplyOptions {
  * end of its output.
  */
 export async function applyFix(
-  stream: StreamRunner,
+  run: Runner,
   plan: FixPlan,
   emit: Emit,
   options: ApplyOptions,
@@ -168,10 +167,10 @@ export async function applyFix(
     NEEDRESTART_SUSPEND: '1',
     LC_ALL: 'C.UTF-8',
   };
-  const prefix = await getRootPrefix(stream, plan, options);
+  const prefix = await getRootPrefix(run, plan, options);
   const runAsRoot = (command: readonly string[], onLine: (line: string) => void = () => {}) =>
     // sudo resets the environment, so env(1) sets the variables after it.
-    stream(
+    run(
       [
         ...prefix,
         'env',
@@ -204,9 +203,11 @@ export async function applyFix(
           title: `Installing ${plan.packages.length === 1 ? plan.packages[0] : `${plan.packages.length} packages`}`,
           failure,
         };
+    const stdoutLines: string[] = [];
     const result = await runStep(emit, step, (reportProgress) => {
       const progress = createAptProgressParser();
       return runAsRoot(command, (line) => {
+        stdoutLines.push(line);
         const update = progress(line);
         if (update !== null) reportProgress(update.text, update.fraction);
       });
@@ -215,8 +216,10 @@ export async function applyFix(
     throwIfAborted(options.signal, () => interruptedFixError(options.labName));
     // One unreachable repository must not prevent installing from the others.
     if (isUpdate) continue;
+    // apt relays the errors of dpkg on stdout, and prints its own on stderr.
+    const stderr = [...stdoutLines, result.stderr].join('\n');
     throw new HalabError('apt could not install the packages.', {
-      reason: describeFailure({ ...result, command }),
+      reason: describeFailure({ ...result, command, stderr }),
       next: `sudo apt-get update && sudo apt-get install --no-install-recommends --no-remove ${plan.packages.join(' ')}`,
     });
   }
@@ -281,16 +284,12 @@ const interruptedFixError = (labName: string): HalabError =>
  * function prompts for the password first.
  * @throws HalabError if sudo is not installed, cannot prompt for a password, or denies access.
  */
-async function getRootPrefix(
-  stream: StreamRunner,
-  plan: FixPlan,
-  options: ApplyOptions,
-): Promise<string[]> {
+async function getRootPrefix(run: Runner, plan: FixPlan, options: ApplyOptions): Promise<string[]> {
   if (options.uid === 0) return [];
   const next = plan.commands
     .map((command) => formatShellCommand(['sudo', ...command]))
     .join(' && ');
-  const passwordless = await stream(['sudo', '-n', 'true']);
+  const passwordless = await run(['sudo', '-n', 'true']);
   if (passwordless.exitCode === 0) return ['sudo', '-n'];
   if (passwordless.exitCode === null) {
     throw new HalabError('Installing packages requires root, but sudo is not available.', {
@@ -304,7 +303,7 @@ async function getRootPrefix(
       { next },
     );
   }
-  const prompted = await stream(['sudo', '-v'], { terminal: true });
+  const prompted = await run(['sudo', '-v'], { terminal: true });
   if (prompted.exitCode !== 0) throw new HalabError('sudo did not grant root access.', { next });
   return ['sudo', '-n'];
 }

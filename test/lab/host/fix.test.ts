@@ -13,9 +13,9 @@ import {
   planFix,
 } from '../../../src/lab/host/fix.ts';
 import { identifyOs, type Os } from '../../../src/lab/host/os.ts';
-import { type StreamRunner, streamLocally } from '../../../src/lab/host/stream.ts';
 import { HalabError } from '../../../src/util/errors.ts';
 import type { WorkEvent } from '../../../src/util/events.ts';
+import type { Runner } from '../../../src/util/run.ts';
 import { commandOutput, overrideRecording, releases } from './hosts.ts';
 import {
   createRecordedRunner,
@@ -248,12 +248,12 @@ describe('applyFix', () => {
    * Creates a fake runner. `getExitCode` decides each command's result, and `apt-get install`
    * prints recorded output.
    */
-  function createFakeStream(getExitCode: (line: string) => number | null = () => 0): {
-    stream: StreamRunner;
+  function createFakeRunner(getExitCode: (line: string) => number | null = () => 0): {
+    run: Runner;
     commands: string[];
   } {
     const commands: string[] = [];
-    const stream: StreamRunner = async (command, options) => {
+    const run: Runner = async (command, options) => {
       const line = command.join(' ');
       commands.push(line);
       if (line.includes('apt-get install'))
@@ -267,7 +267,7 @@ describe('applyFix', () => {
         durationMs: 1000,
       };
     };
-    return { stream, commands };
+    return { run, commands };
   }
   const options = {
     labName: 'default',
@@ -278,9 +278,9 @@ describe('applyFix', () => {
   };
 
   test('updates, installs and checks again as root', async () => {
-    const { stream, commands } = createFakeStream();
+    const { run, commands } = createFakeRunner();
     const events: WorkEvent[] = [];
-    expect(await applyFix(stream, plan, (event) => events.push(event), options)).toEqual([fixed]);
+    expect(await applyFix(run, plan, (event) => events.push(event), options)).toEqual([fixed]);
     expect(commands).toHaveLength(2);
     expect(commands[0]).toMatch(/^env DEBIAN_FRONTEND=noninteractive .* apt-get update/);
     expect(commands[1]).toMatch(
@@ -313,13 +313,13 @@ describe('applyFix', () => {
       const exists = (path: string): boolean => paths.includes(path);
       const fencePlan = planFix([finding], os, exists);
       paths.push(...atPrompt);
-      const { stream, commands } = createFakeStream((line) => {
+      const { run, commands } = createFakeRunner((line) => {
         if (line.includes('apt-get install')) paths.push(...inPackage);
         return line.includes('fence_virtd') ? exitCode : 0;
       });
       const events: WorkEvent[] = [];
       const userOptions = { ...options, uid: 1000, exists };
-      await applyFix(stream, fencePlan, (event) => events.push(event), userOptions);
+      await applyFix(run, fencePlan, (event) => events.push(event), userOptions);
       const afterApt = commands.slice(3).map((line) => line.replace(/ env( \w+=\S+)+/, ''));
       return { prompt: describePlan(fencePlan), events, afterApt };
     }
@@ -364,7 +364,7 @@ describe('applyFix', () => {
   test('does not repeat the package list in progress events', async () => {
     const events: WorkEvent[] = [];
     const largePlan = await getPlan('bookworm');
-    await applyFix(createFakeStream().stream, largePlan, (event) => events.push(event), options);
+    await applyFix(createFakeRunner().run, largePlan, (event) => events.push(event), options);
     // Without a terminal, each progress line starts with the step's title.
     expect(events).toContainEqual({
       type: 'step-started',
@@ -375,20 +375,20 @@ describe('applyFix', () => {
   });
 
   test('skips the update for fresh lists, and continues if the update fails', async () => {
-    const fresh = createFakeStream();
-    await applyFix(fresh.stream, plan, () => {}, { ...options, listsAreStale: false });
+    const fresh = createFakeRunner();
+    await applyFix(fresh.run, plan, () => {}, { ...options, listsAreStale: false });
     expect(fresh.commands).toHaveLength(1);
-    const broken = createFakeStream((line) => (line.includes('apt-get update') ? 100 : 0));
-    expect(await applyFix(broken.stream, plan, () => {}, options)).toEqual([fixed]);
+    const broken = createFakeRunner((line) => (line.includes('apt-get update') ? 100 : 0));
+    expect(await applyFix(broken.run, plan, () => {}, options)).toEqual([fixed]);
   });
 
   test("reports apt's output and the command to retry if the installation fails", async () => {
-    const { stream } = createFakeStream((line) => (line.includes('apt-get install') ? 100 : 0));
-    const error = await applyFix(stream, plan, () => {}, options).catch(
-      (thrown: unknown) => thrown,
-    );
+    const { run } = createFakeRunner((line) => (line.includes('apt-get install') ? 100 : 0));
+    const error = await applyFix(run, plan, () => {}, options).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(HalabError);
-    expect((error as HalabError).reason).toContain('E: something');
+    expect((error as HalabError).reason).toContain(
+      [...aptOutput.slice(-3), 'E: something'].join('\n'),
+    );
     expect((error as HalabError).next).toContain(
       'apt-get install --no-install-recommends --no-remove mmdebstrap',
     );
@@ -398,7 +398,7 @@ describe('applyFix', () => {
     'starts nothing more and exits with 130 if aborted during %s',
     async (during) => {
       const controller = new AbortController();
-      const { stream, commands } = createFakeStream((line) => {
+      const { run, commands } = createFakeRunner((line) => {
         if (!line.includes(during)) return 0;
         controller.abort();
         // A command that is interrupted exits with an error.
@@ -406,7 +406,7 @@ describe('applyFix', () => {
       });
       const recheck = vi.fn();
       await expect(
-        applyFix(stream, plan, () => {}, { ...options, recheck, signal: controller.signal }),
+        applyFix(run, plan, () => {}, { ...options, recheck, signal: controller.signal }),
       ).rejects.toMatchObject({ exitCode: 130, next: 'To continue, run: halab doctor --fix' });
       expect(commands.at(-1)).toContain(during);
       expect(recheck).not.toHaveBeenCalled();
@@ -414,34 +414,34 @@ describe('applyFix', () => {
   );
 
   test('uses passwordless sudo for an unprivileged user', async () => {
-    const { stream, commands } = createFakeStream();
-    await applyFix(stream, plan, () => {}, { ...options, uid: 1000 });
+    const { run, commands } = createFakeRunner();
+    await applyFix(run, plan, () => {}, { ...options, uid: 1000 });
     expect(commands[0]).toBe('sudo -n true');
     expect(commands[1]).toMatch(/^sudo -n env .* apt-get update/);
   });
 
   test('lets sudo prompt on a terminal, and fails if it cannot get root access', async () => {
-    const prompting = createFakeStream((line) => (line === 'sudo -n true' ? 1 : 0));
-    await applyFix(prompting.stream, plan, () => {}, { ...options, uid: 1000, terminal: true });
+    const prompting = createFakeRunner((line) => (line === 'sudo -n true' ? 1 : 0));
+    await applyFix(prompting.run, plan, () => {}, { ...options, uid: 1000, terminal: true });
     expect(prompting.commands.slice(0, 2)).toEqual(['sudo -n true', 'sudo -v']);
-    const noTerminal = createFakeStream((line) => (line === 'sudo -n true' ? 1 : 0));
+    const noTerminal = createFakeRunner((line) => (line === 'sudo -n true' ? 1 : 0));
     await expect(
-      applyFix(noTerminal.stream, plan, () => {}, { ...options, uid: 1000 }),
+      applyFix(noTerminal.run, plan, () => {}, { ...options, uid: 1000 }),
     ).rejects.toThrow('without a terminal');
     expect(noTerminal.commands).toEqual(['sudo -n true']);
-    const wrong = createFakeStream(() => 1);
+    const wrong = createFakeRunner(() => 1);
     await expect(
-      applyFix(wrong.stream, plan, () => {}, { ...options, uid: 1000, terminal: true }),
+      applyFix(wrong.run, plan, () => {}, { ...options, uid: 1000, terminal: true }),
     ).rejects.toThrow('did not grant root access');
-    const none = createFakeStream(() => null);
-    await expect(applyFix(none.stream, plan, () => {}, { ...options, uid: 1000 })).rejects.toThrow(
+    const none = createFakeRunner(() => null);
+    await expect(applyFix(none.run, plan, () => {}, { ...options, uid: 1000 })).rejects.toThrow(
       'sudo is not available',
     );
   });
 
   test('reports what is still missing afterwards', async () => {
     const events: WorkEvent[] = [];
-    await applyFix(createFakeStream().stream, plan, (event) => events.push(event), {
+    await applyFix(createFakeRunner().run, plan, (event) => events.push(event), {
       ...options,
       recheck: async () => [missing],
     });
@@ -453,8 +453,8 @@ describe('applyFix', () => {
   });
 
   test('runs nothing for a plan without packages', async () => {
-    const { stream, commands } = createFakeStream();
-    await applyFix(stream, planFix([fixed], os), () => {}, options);
+    const { run, commands } = createFakeRunner();
+    await applyFix(run, planFix([fixed], os), () => {}, options);
     expect(commands).toEqual([]);
   });
 });
@@ -490,18 +490,4 @@ test("treats apt's lists as stale if they are missing or older than a day", () =
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }
-});
-
-test('streamLocally passes on both streams line by line and returns the exit code', async () => {
-  const lines: string[] = [];
-  const result = await streamLocally(['sh', '-c', 'echo one; echo two >&2; exit 3'], {
-    onLine: (line) => lines.push(line),
-  });
-  expect(lines.sort()).toEqual(['one', 'two']);
-  expect(result).toMatchObject({ exitCode: 3 });
-  expect(await streamLocally(['halab-has-no-such-program'])).toMatchObject({
-    exitCode: null,
-    stderr: 'halab-has-no-such-program: command not found',
-    notFound: true,
-  });
 });

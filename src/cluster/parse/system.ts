@@ -13,6 +13,7 @@ interface IpLink {
 /**
  * Parses the output of `ip -j addr` (ip-address(8)). Returns the IP addresses, whether each
  * network interface has a carrier (IFF_LOWER_UP in netdevice(7)), and its bond or bridge.
+ * @throws Error if the text is not a JSON array.
  */
 export function parseDevices(text: string): {
   addresses: Address[];
@@ -46,7 +47,10 @@ export function parseHosts(text: string): HostsEntry[] {
   });
 }
 
-/** Parses /proc/self/mounts (proc_pid_mounts(5), fstab(5)) and decodes its octal escapes. */
+/**
+ * Parses /proc/self/mounts (proc_pid_mounts(5), fstab(5)) and decodes its octal escapes.
+ * @throws Error if a line has fewer than four fields.
+ */
 export function parseMounts(text: string): Mount[] {
   return splitNonEmptyLines(text).map((line) => {
     const [source, target, type, options] = line.split(' ').map(unescapeOctal);
@@ -65,6 +69,7 @@ export function parseMounts(text: string): Mount[] {
 /**
  * Parses the active NFS exports in /var/lib/nfs/etab (exportfs(8)). Each line has the form
  * "PATH<tab>CLIENT(OPTION,...)".
+ * @throws Error if a line has another form.
  */
 export function parseExports(text: string): NfsExport[] {
   return splitNonEmptyLines(text).map((line) => {

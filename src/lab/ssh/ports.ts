@@ -1,7 +1,10 @@
 import { createServer } from 'node:net';
 import type { SshAddresses } from './ssh.ts';
 
-/** Returns `count` distinct loopback ports that are currently free. */
+/**
+ * Returns `count` distinct loopback ports that are currently free.
+ * @throws Error if the system cannot assign a port.
+ */
 export async function findFreePorts(count: number): Promise<number[]> {
   // Keep all ports open until the last one is assigned, or the kernel might assign one twice.
   const servers = await Promise.all(Array.from({ length: count }, () => listen(0)));

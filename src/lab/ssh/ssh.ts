@@ -38,7 +38,10 @@ const getControlPath = (lab: Lab, user: string, machine: string): string =>
 const quoteConfigPath = (path: string): string =>
   `"${path.replaceAll(/["\\]/g, '\\$&').replaceAll('%', '%%')}"`;
 
-/** Writes the lab's ssh_config file and creates the directory for the control sockets. */
+/**
+ * Writes the lab's ssh_config file and creates the directory for the control sockets.
+ * @throws Error if `addresses` lacks a machine of the lab, or the file cannot be written.
+ */
 export function writeSshConfig(lab: Lab, addresses: SshAddresses): void {
   makeRunDir(lab.runDir);
   const blocks = lab.machines.map(({ name }) => {

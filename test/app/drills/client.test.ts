@@ -1,5 +1,5 @@
-import { expect, it } from 'vitest';
-import { startMeasurement } from '../../../src/app/drills/client.ts';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { readBreakdown, startMeasurement } from '../../../src/app/drills/client.ts';
 import type { Session } from '../../../src/app/session/session.ts';
 import type { FaultName } from '../../../src/course/faults/kinds/index.ts';
 import type { Drill } from '../../../src/course/model/lesson.ts';
@@ -49,4 +49,46 @@ it("replaces the client with a machine on the service's network", async () => {
     () => {},
   );
   expect(measurement?.client).toBe('gw1');
+});
+
+describe('readBreakdown', () => {
+  const log =
+    '111.0 node2 corosync[222]:   [TOTEM ] Failed to receive the leave message. failed: 1\nnow 135\n';
+  const logShell: Shell = {
+    runAsRoot: async (machine, script) => ({
+      ...(await shell.runAsRoot(machine, script)),
+      stdout: machine === 'node2' ? log : '',
+    }),
+  };
+  const session = { lab: createStubLab('test'), shell: logShell } as Session;
+  /** An outage from 100 s to 130 s on the node's clock. */
+  const outage = {
+    seconds: 30,
+    longestSeconds: 30,
+    endedSecondsAgo: 5,
+    recovered: true,
+    lost: 300,
+    samples: 400,
+    intervals: [],
+  };
+  beforeEach(() => {
+    vi.setSystemTime(1_700_000_000_000);
+    return () => vi.useRealTimers();
+  });
+
+  it("divides an outage into phases at the events in the nodes' logs", async () => {
+    expect(await readBreakdown(session, outage, 40)).toEqual({
+      detection: 11,
+      fencing: null,
+      promotion: null,
+      start: 19,
+    });
+  });
+
+  it.each([
+    ['is still down', { recovered: false }],
+    ['was never down', { longestSeconds: 0, endedSecondsAgo: 23.5 }],
+  ])('reports no phases if the service %s', async (_, change) => {
+    expect(await readBreakdown(session, { ...outage, ...change }, 40)).toBeNull();
+  });
 });

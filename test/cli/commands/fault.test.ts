@@ -71,3 +71,25 @@ describe('halab fault --for', () => {
     },
   );
 });
+
+describe('halab fault without a kind', () => {
+  it('says that no faults are active', async () => {
+    expect((await halab.run('fault')).output).toContain('No faults are active.');
+  });
+
+  it('lists the active faults', async () => {
+    const fault = {
+      kind: 'block',
+      machine: 'node2',
+      units: [],
+      parameters: {},
+      since: new Date().toISOString(),
+      drill: null,
+      until: null,
+      timer: null,
+      timerStarted: null,
+    };
+    writeLab({ ...readLab('default').state, activeFaults: [fault] });
+    expect((await halab.run('fault')).output).toContain('Active faults: block on node2.');
+  });
+});

@@ -3,17 +3,15 @@ import { getNodeNames } from '../../course/checks/machines.ts';
 import { type FormattedVerdict, findWorst, isPassed } from '../../course/checks/verdict.ts';
 import type { Criterion, Exam } from '../../course/model/exam.ts';
 import type { Incident } from '../../course/model/incident.ts';
-import { waitUntilOff } from '../../lab/lifecycle/tear-down.ts';
 import type { Lab } from '../../lab/state/lab.ts';
-import { throwIfAborted } from '../../util/interruption.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
 import { runStep } from '../../util/step.ts';
-import { waitFor } from '../../util/wait.ts';
 import type { CriterionResult } from '../attempts/exam-attempt.ts';
 import type { GradingOptions } from '../incidents/failover-tests.ts';
 import { inspectRepair, runTestsOrExplain } from '../incidents/grade.ts';
 import type { Grade } from '../incidents/requirements.ts';
-import { evaluateChecks, powerOff, waitWhileBusy } from '../incidents/steps.ts';
+import { evaluateChecks, waitWhileBusy } from '../incidents/steps.ts';
+import { powerOff, shutDown, tryPowerOn } from '../session/power.ts';
 import type { Session } from '../session/session.ts';
 import type { LabStage } from '../session/stages.ts';
 
@@ -24,11 +22,6 @@ import type { LabStage } from '../session/stages.ts';
 type Results = Record<string, CriterionResult>;
 
 const PASSED: CriterionResult = { status: 'passed', evidence: '' };
-
-/** How long a node may take to shut down before halab cuts its power. */
-const SHUTDOWN_TIMEOUT_MS = 120_000;
-/** How long a node may take to boot. The learner may have made it unbootable. */
-const BOOT_TIMEOUT_MS = 300_000;
 
 /** Lists the stages of `gradeCluster` or `gradeIncident`, with the durations for correct work. */
 export const listGradingStages = ({ machines }: Lab, content: Exam | Incident): LabStage[] =>
@@ -60,7 +53,8 @@ export async function gradeCluster(
   const nodes = getNodeNames(session.lab.machines);
   await runStep(emit, { step: 'grade-reboot', title: 'Rebooting the nodes' }, async () => {
     await shutDown(session, nodes, signal);
-    await boot(session, nodes, signal);
+    // The checks report a node that does not boot.
+    await tryPowerOn(session, nodes, signal);
   });
   const afterReboot = 'After the reboot';
   const results = await runStep(
@@ -86,7 +80,7 @@ export async function gradeCluster(
     if (tested.length === 0) return;
     if (hasCrashed) {
       // The previous node must rejoin first. If it does not, this crash shows the consequence.
-      await boot(session, nodes, signal);
+      await tryPowerOn(session, nodes, signal);
       await evaluateCriteria(session, healthy, afterReboot, signal);
     }
     await powerOff(session, node);
@@ -99,27 +93,6 @@ export async function gradeCluster(
     await runStep(emit, step, () => gradeCrash(node));
   }
   return results;
-}
-
-/** Stops all nodes before any starts again, so that nothing survives in the memory of a peer. */
-async function shutDown(session: Session, nodes: readonly string[], signal?: AbortSignal) {
-  const { shell, provider, connections } = session;
-  // Ignore the result: the connection may close before it arrives.
-  await Promise.all(nodes.map((node) => shell.runAsRoot(node, 'systemctl poweroff --no-block')));
-  await Promise.all(nodes.map((node) => connections.closeAll(node)));
-  await waitUntilOff(provider, nodes, { timeoutMs: SHUTDOWN_TIMEOUT_MS, signal });
-}
-
-/** Starts the nodes that are off, and waits for SSH. The checks report a node that does not boot. */
-async function boot({ shell, provider }: Session, nodes: readonly string[], signal?: AbortSignal) {
-  const states = await provider.getStates();
-  for (const node of nodes) if (states[node] === 'off') await provider.start(node);
-  const pollAllUp = async (): Promise<true | null> => {
-    const replies = await Promise.all(nodes.map((node) => shell.runAsRoot(node, 'true')));
-    return replies.every(({ reached }) => reached) ? true : null;
-  };
-  await waitFor(pollAllUp, { timeoutMs: BOOT_TIMEOUT_MS, intervalMs: 2000, signal });
-  throwIfAborted(signal);
 }
 
 /**

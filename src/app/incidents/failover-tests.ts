@@ -7,13 +7,13 @@ import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { formatList } from '../../util/format-list.ts';
 import { runStep } from '../../util/step.ts';
-import { waitFor } from '../../util/wait.ts';
 import { findServiceNode } from '../session/active-node.ts';
+import { hasGoneDown, powerOff, powerOn, readBootId } from '../session/power.ts';
 import type { Session } from '../session/session.ts';
 import { runSteps } from '../session/solve.ts';
 import { buildServedCheck, CLIENT_LOG } from './client.ts';
 import { type Grade, gradeVerdicts, listHealthChecks, listRequirements } from './requirements.ts';
-import { powerOff, powerOn, waitForChecks, waitWhileBusy } from './steps.ts';
+import { waitForChecks, waitWhileBusy } from './steps.ts';
 
 // The part of the grading that disturbs the cluster. These tests do not put the cluster back.
 
@@ -190,26 +190,3 @@ async function requireServingNode(session: Session, cluster: IncidentCluster): P
 
 const getPeers = ({ lab }: Session, node: string): string[] =>
   getNodeNames(lab.machines).filter((name) => name !== node);
-
-/** Returns whether a VM is off, or has rebooted since it had the given boot id. */
-const hasGoneDown = async (session: Session, machine: string, bootId: string): Promise<boolean> =>
-  (await session.provider.getStates())[machine] === 'off' ||
-  bootId !== (await readBootId(session, machine));
-
-/** Long enough for a VM that has just been fenced to boot again. */
-const BOOT_ID_TIMEOUT_MS = 180_000;
-
-/**
- * Returns a value that changes with each boot of a VM.
- * @throws HalabError if the VM stays unreachable.
- */
-async function readBootId({ shell }: Session, machine: string): Promise<string> {
-  const read = async (): Promise<string | null> => {
-    const script = 'cat /proc/sys/kernel/random/boot_id';
-    const { exitCode, stdout } = await shell.runAsRoot(machine, script, { timeoutMs: 30_000 });
-    return exitCode === 0 ? stdout : null;
-  };
-  const bootId = await waitFor(read, { timeoutMs: BOOT_ID_TIMEOUT_MS, intervalMs: 2000 });
-  if (bootId === null) throw new HalabError(`${machine} does not respond.`);
-  return bootId;
-}

@@ -3,13 +3,13 @@ import type { ClusterState } from '../../cluster/state.ts';
 import { type CheckSpec, evaluateCheck, isExpensiveCheck } from '../../course/checks/index.ts';
 import { resolveMachineNames } from '../../course/checks/machines.ts';
 import { type FormattedVerdict, formatVerdict, isPassed } from '../../course/checks/verdict.ts';
-import { waitForRecovery } from '../../course/faults/wait-for-recovery.ts';
 import type { IncidentStep } from '../../course/model/incident.ts';
 import { HalabError } from '../../util/errors.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
 import { evaluateTask } from '../session/check.ts';
+import { powerOff, powerOn } from '../session/power.ts';
 import type { Session } from '../session/session.ts';
 import { pollChecksUntilStable, type SettleResult } from '../session/settle.ts';
 import { runSteps } from '../session/solve.ts';
@@ -130,16 +130,4 @@ export async function runIncidentSteps(
         reason: verdicts.find((verdict) => !isPassed(verdict))?.evidence ?? '',
       });
   }
-}
-
-/** Cuts a VM's power. */
-export async function powerOff({ provider, connections }: Session, machine: string): Promise<void> {
-  await provider.powerOff(machine);
-  await connections.closeAll(machine);
-}
-
-/** Starts a VM unless the fence device has already done so, and waits until it accepts SSH. */
-export async function powerOn({ lab, provider, shell }: Session, machine: string): Promise<void> {
-  if ((await provider.getStates())[machine] === 'off') await provider.start(machine);
-  await waitForRecovery(shell, machine, { labName: lab.state.name, units: [] }, () => {});
 }

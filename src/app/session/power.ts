@@ -1,0 +1,84 @@
+import { waitUntilOff } from '../../lab/lifecycle/tear-down.ts';
+import { HalabError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
+import { waitFor } from '../../util/wait.ts';
+import type { Session } from './session.ts';
+
+/** How long a node may take to shut down before halab cuts its power. */
+const SHUTDOWN_TIMEOUT_MS = 120_000;
+/** How long a node may take to boot. The learner may have made it unbootable. */
+const BOOT_TIMEOUT_MS = 300_000;
+
+/** Cuts a VM's power. */
+export async function powerOff({ provider, connections }: Session, machine: string): Promise<void> {
+  await provider.powerOff(machine);
+  await connections.closeAll(machine);
+}
+
+/** Stops all nodes before any starts again, so that nothing survives in the memory of a peer. */
+export async function shutDown(session: Session, nodes: readonly string[], signal?: AbortSignal) {
+  const { shell, provider, connections } = session;
+  // Ignore the result: the connection may close before it arrives.
+  await Promise.all(nodes.map((node) => shell.runAsRoot(node, 'systemctl poweroff --no-block')));
+  await Promise.all(nodes.map((node) => connections.closeAll(node)));
+  await waitUntilOff(provider, nodes, { timeoutMs: SHUTDOWN_TIMEOUT_MS, signal });
+}
+
+/**
+ * Starts the VMs that are off, and waits until all of them run commands. The fence device may
+ * already have started some of them.
+ * @returns False if a VM does not boot in time.
+ * @throws HalabError if a VM cannot be started, or the signal aborts.
+ */
+export async function tryPowerOn(
+  { shell, provider }: Session,
+  machines: readonly string[],
+  signal?: AbortSignal,
+): Promise<boolean> {
+  const states = await provider.getStates();
+  for (const name of machines) if (states[name] === 'off') await provider.start(name);
+  const pollAllUp = async (): Promise<true | null> => {
+    const replies = await Promise.all(machines.map((name) => shell.runAsRoot(name, 'true')));
+    return replies.every(({ exitCode }) => exitCode === 0) ? true : null;
+  };
+  const areUp = await waitFor(pollAllUp, { timeoutMs: BOOT_TIMEOUT_MS, intervalMs: 2000, signal });
+  throwIfAborted(signal);
+  return areUp === true;
+}
+
+/**
+ * Starts a VM if it is off, and waits until it runs commands.
+ * @throws HalabError if the VM does not boot in time.
+ */
+export async function powerOn(session: Session, machine: string): Promise<void> {
+  if (await tryPowerOn(session, [machine])) return;
+  throw new HalabError(`${machine} did not come back up.`, {
+    reason: 'The VM was started, but it runs no commands over SSH.',
+    next: `Power-cycle it with "${halabCommand(session.lab.state.name, 'up')}", and then repeat the command that failed.`,
+  });
+}
+
+/** Returns whether a VM is off, or has rebooted since it had the given boot id. */
+export const hasGoneDown = async (
+  session: Session,
+  machine: string,
+  bootId: string,
+): Promise<boolean> =>
+  (await session.provider.getStates())[machine] === 'off' ||
+  bootId !== (await readBootId(session, machine));
+
+/**
+ * Returns a value that changes with each boot of a VM.
+ * @throws HalabError if the VM stays unreachable.
+ */
+export async function readBootId({ shell }: Session, machine: string): Promise<string> {
+  const read = async (): Promise<string | null> => {
+    const script = 'cat /proc/sys/kernel/random/boot_id';
+    const { exitCode, stdout } = await shell.runAsRoot(machine, script, { timeoutMs: 30_000 });
+    return exitCode === 0 ? stdout : null;
+  };
+  const bootId = await waitFor(read, { timeoutMs: BOOT_TIMEOUT_MS, intervalMs: 2000 });
+  if (bootId === null) throw new HalabError(`${machine} does not respond.`);
+  return bootId;
+}

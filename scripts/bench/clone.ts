@@ -17,6 +17,7 @@ import { createProvider } from '../../src/lab/providers/index.ts';
 import { readLab } from '../../src/lab/state/lab.ts';
 import { readCommandLine } from '../../src/util/command-line.ts';
 import { sumOverFiles } from '../../src/util/disk-usage.ts';
+import { formatBytes } from '../../src/util/format-size.ts';
 import { listUserPids, readProcessEnv } from '../../src/util/linux-processes.ts';
 import { runLocally } from '../../src/util/local-runner.ts';
 import { mainScript } from '../../src/util/paths.ts';
@@ -33,7 +34,6 @@ const halab = (lab: string, ...args: string[]) =>
 
 const formatSeconds = (all: readonly number[]): string =>
   all.map((ms) => `${(ms / 1000).toFixed(1)} s`).join(', ');
-const formatMB = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`;
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
 
 /** Returns the proportional set size (proc(5), smaps_rollup) of a lab's VMs and daemons. */
@@ -102,7 +102,7 @@ export async function benchClone({ lab, print }: BenchOptions): Promise<number> 
     const resets = (cloneMs / median(built.resetMs)).toFixed(1);
     print(`Clones: ${formatSeconds(clones.cloneMs)}. The median equals ${resets} resets.`);
     const compare = (cloneBytes: number, builtBytes: number): string =>
-      `${formatMB(cloneBytes)} instead of ${formatMB(CLONE_COUNT * builtBytes)}, ratio ${(cloneBytes / CLONE_COUNT / builtBytes).toFixed(3)}`;
+      `${formatBytes(cloneBytes)} instead of ${formatBytes(CLONE_COUNT * builtBytes)}, ratio ${(cloneBytes / CLONE_COUNT / builtBytes).toFixed(3)}`;
     print(`Memory of ${CLONE_COUNT} labs (PSS): ${compare(clones.pssBytes, built.pssBytes)}`);
     print(`Disk of ${CLONE_COUNT} labs: ${compare(clones.diskBytes, built.diskBytes)}`);
     print(`Disk with the image: ${compare(clones.diskBytes + clones.imageBytes, built.diskBytes)}`);

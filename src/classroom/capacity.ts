@@ -1,6 +1,7 @@
 import { availableParallelism, totalmem } from 'node:os';
 import { createLayout, getMachines, sumMemoryMiB, type Topology } from '../lab/state/topology.ts';
 import { ExitCode, HalabError } from '../util/errors.ts';
+import { formatGiB } from '../util/format-size.ts';
 import { getFreeBytes } from '../util/free-space.ts';
 import { halabCommand } from '../util/halab-command.ts';
 
@@ -69,8 +70,6 @@ export const countFittingSeats = (host: Resources, seatLimits: Resources): numbe
       ),
     ),
   );
-
-export const formatGiB = (mib: number): string => `${(mib / 1024).toFixed(1)} GiB`;
 
 /**
  * Checks that a host can hold a number of seats. Too few CPUs only slow the seats down.

@@ -1,5 +1,6 @@
 import { statfsSync } from 'node:fs';
 import { HalabError } from './errors.ts';
+import { formatBytes } from './format-size.ts';
 import { halabCommand } from './halab-command.ts';
 
 /** Returns the space that this user can still write on the file system of `dir`, in bytes. */
@@ -16,9 +17,8 @@ export function getFreeBytes(dir: string): number {
 export function assertFreeSpace(dir: string, neededBytes: number, purpose: string): void {
   const freeBytes = getFreeBytes(dir);
   if (freeBytes >= neededBytes) return;
-  const toMB = (bytes: number): number => Math.round(bytes / 1e6);
   throw new HalabError(`There is not enough disk space to ${purpose}.`, {
-    reason: `This can need up to ${toMB(neededBytes)} MB, but only ${toMB(freeBytes)} MB are free in ${dir}.`,
+    reason: `This can need up to ${formatBytes(neededBytes)}, but only ${formatBytes(freeBytes)} are free in ${dir}.`,
     next: `Free some space, and run the same command again. To find lab images that you can remove: ${halabCommand(null, 'image list')}`,
   });
 }

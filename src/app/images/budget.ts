@@ -2,6 +2,7 @@ import type { ImageManifest } from '../../lab/image/manifest.ts';
 import { type Image, pruneImages } from '../../lab/image/store.ts';
 import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
+import { formatBytes } from '../../util/format-size.ts';
 
 const DEFAULT_BUDGET_GB = 20;
 
@@ -36,6 +37,6 @@ export function enforceImageBudget(kept: readonly Image[], emit: Emit): void {
   emit({
     type: 'note',
     code: 'images-pruned',
-    text: `To keep the lab images within ${budgetBytes / 1e9} GB, halab removed those that were used least recently: ${removed.map(describeImage).join(', ')}. To change the limit, set HALAB_IMAGE_BUDGET_GB.`,
+    text: `To keep the lab images within ${formatBytes(budgetBytes)}, halab removed those that were used least recently: ${removed.map(describeImage).join(', ')}. To change the limit, set HALAB_IMAGE_BUDGET_GB.`,
   });
 }

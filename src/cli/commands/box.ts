@@ -34,6 +34,7 @@ import {
 } from '../../lab/state/provider-names.ts';
 import { createBoxServer } from '../../lab/transfer/serve.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
+import { formatBytes } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { hashFile } from '../../util/hash-file.ts';
 import { Interrupted, onAbort } from '../../util/interruption.ts';
@@ -139,7 +140,7 @@ export async function runBoxShowCommand(
   print(
     renderVagrantBoxInfo(packages, [
       ['Box', getBoxByHash(hash, provider).name],
-      ['File', `${file} (${Math.round(size / 1e6)} MB)`],
+      ['File', `${file} (${formatBytes(size)})`],
       ['SHA-256', sha256],
       ['Provider', `${provider}, ${arch}`],
       [
@@ -310,7 +311,7 @@ export async function runBoxRemoveCommand(): Promise<ExitCode> {
       `Delete the labs first: ${halabCommand(null, 'destroy --all')}`,
     );
   }
-  print(`Removed the boxes and freed ${Math.round((await removeBoxes()) / 1e6)} MB.`);
+  print(`Removed the boxes and freed ${formatBytes(await removeBoxes())}.`);
   if (listImages().length > 0)
     print(
       `halab kept the lab images. To delete them too: ${halabCommand(null, 'image remove --all')}`,

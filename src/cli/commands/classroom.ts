@@ -1,7 +1,6 @@
 import { renderUnicodeCompact } from 'uqr';
 import {
   countFittingSeats,
-  formatGiB,
   getSeatLimits,
   planResources,
   readHostResources,
@@ -23,6 +22,7 @@ import {
 import { readCourseTopology } from '../../course/load/course-topology.ts';
 import { getCourseDir } from '../../course/model/courses.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
+import { formatGiB } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { waitForAbort } from '../../util/interruption.ts';
 import { getHalabHome, makeDir } from '../../util/paths.ts';

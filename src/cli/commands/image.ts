@@ -17,6 +17,7 @@ import { exportImages, importImages, removeTransferFiles } from '../../lab/image
 import { defaultCourse } from '../../lab/state/layout.ts';
 import { defaultTopology, machineMemoryMiB, sumMemoryMiB } from '../../lab/state/topology.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
+import { formatBytes } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
@@ -116,8 +117,6 @@ const toJson = (image: Image) => ({
   dir: image.dir,
 });
 
-const formatGigabytes = (bytes: number): string => `${(bytes / 1e9).toFixed(1)} GB`;
-
 /** The accelerators by their names in the option `--accelerator`. */
 const acceleratorNames = { kvm: 'kvm', hvf: 'hvf', qemu: 'tcg' };
 
@@ -129,7 +128,7 @@ function renderImages(images: readonly Image[]): string {
       image.id,
       describeImage(image),
       `${machines.length} VMs, ${sumMemoryMiB(machines)} MiB, ${accelerator}`,
-      formatGigabytes(measureImageBytes([image])),
+      formatBytes(measureImageBytes([image])),
       listLabsUsingImage(image.id).join(', '),
     ];
   });
@@ -146,7 +145,7 @@ export async function runImageListCommand(
   else if (images.length === 0)
     print(`This host has no lab images. To build one: ${halabCommand(null, 'image build LESSON')}`);
   else {
-    const total = `Images share common files, and use ${formatGigabytes(measureImageBytes(images))} together. The limit is ${formatGigabytes(getImageBudgetBytes())} (HALAB_IMAGE_BUDGET_GB).`;
+    const total = `Images share common files, and use ${formatBytes(measureImageBytes(images))} together. The limit is ${formatBytes(getImageBudgetBytes())} (HALAB_IMAGE_BUDGET_GB).`;
     print(`${renderImages(images)}\n\n${renderText(total)}`);
   }
   return ExitCode.success;
@@ -177,7 +176,7 @@ export async function runImageRemoveCommand(
     print(
       `Kept ${image.id}, because these labs use it: ${listLabsUsingImage(image.id).join(', ')}.`,
     );
-  print(`Freed ${formatGigabytes(bytesBefore - measureImageBytes(listImages()))}.`);
+  print(`Freed ${formatBytes(bytesBefore - measureImageBytes(listImages()))}.`);
   return ExitCode.success;
 }
 

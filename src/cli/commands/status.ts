@@ -9,6 +9,7 @@ import { formatFenceEvent } from '../../lab/providers/provider.ts';
 import { accelerators } from '../../lab/state/accelerator.ts';
 import { labExists, runsIncidents } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
+import { formatBytes } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
@@ -69,7 +70,7 @@ function formatStatus(report: StatusReport): string {
   const checkpointSize =
     checkpointSizeBytes === null
       ? ''
-      : ` (VM memory snapshots account for ${formatMegabytes(checkpointSizeBytes)} of the lab's disk usage)`;
+      : ` (VM memory snapshots account for ${formatBytes(checkpointSizeBytes)} of the lab's disk usage)`;
   return renderStatus({
     lab: lab.state.name,
     provider: `${lab.state.provider}${accelerator}`,
@@ -88,7 +89,7 @@ function formatStatus(report: StatusReport): string {
       runsIncidents(lab.state)
         ? [report.exam ? 'Exam' : 'Incident', formatExercise(report.exam ?? report.incident)]
         : ['Lesson', formatLesson(report)],
-      ['Disk', `${formatMegabytes(report.diskBytes)} in ${lab.dir}${diskNote}`],
+      ['Disk', `${formatBytes(report.diskBytes)} in ${lab.dir}${diskNote}`],
       ['Checkpoints', `${report.checkpointNames.length}${checkpointSize}`],
       ['Fence device', formatFenceDeviceStatus(report)],
       ...describeActiveFaults(lab.state, new Date()).map((text) => ['Broken', text] as const),
@@ -126,5 +127,3 @@ export function formatFenceDeviceStatus({
     ? 'not used yet'
     : `${formatFenceEvent(lastEvent)} at ${formatTimeOfDay(lastEvent.at)}`;
 }
-
-const formatMegabytes = (sizeBytes: number): string => `${(sizeBytes / 1e6).toFixed(0)} MB`;

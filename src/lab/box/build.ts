@@ -15,6 +15,7 @@ import { createInterface } from 'node:readline';
 import { sumOverFiles } from '../../util/disk-usage.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
+import { formatBytes } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { onAbort, throwIfAborted } from '../../util/interruption.ts';
 import { runLocally } from '../../util/local-runner.ts';
@@ -120,7 +121,7 @@ export async function buildBox(
     step: 'box',
     title: plan.title,
     estimateSeconds: plan.estimateSeconds,
-    outcome: () => `${Math.round(statSync(box.file).size / 1e6)} MB`,
+    outcome: () => formatBytes(statSync(box.file).size),
   };
   await runStep(emit, stepOptions, async (reportProgress) => {
     const log = join(outputDir, 'build-output.log');

@@ -3,6 +3,7 @@ import { closeSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Response } from 'undici';
 import { HalabError, usageError } from '../../util/errors.ts';
+import { formatBytes } from '../../util/format-size.ts';
 import { tryReadText } from '../../util/read-file.ts';
 import type { ReportProgress } from '../../util/step.ts';
 import { createHttpClient, type HttpClient } from './http-client.ts';
@@ -203,12 +204,10 @@ async function writeBody(
   }
 }
 
-const toMegabytes = (bytes: number): number => Math.round(bytes / 1e6);
-
 const formatProgress = (bytes: number, totalBytes: number | null): [string, number?] =>
   totalBytes === null
-    ? [`${toMegabytes(bytes)} MB`]
-    : [`${toMegabytes(bytes)} of ${toMegabytes(totalBytes)} MB`, bytes / totalBytes];
+    ? [formatBytes(bytes)]
+    : [`${formatBytes(bytes)} of ${formatBytes(totalBytes)}`, bytes / totalBytes];
 
 /**
  * Returns true if a string is an HTTP or HTTPS URL, and false if it is, for example, a file path.

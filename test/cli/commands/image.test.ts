@@ -81,7 +81,7 @@ describe('halab image list', () => {
     const image = storeSmallImage('one');
     linkImage(writeLab(createLabState('mine')), image);
     expect((await run('image list')).output).toMatch(
-      /pacemaker\/one 2 VMs, 2 MiB, tcg \S+ GB mine/,
+      /pacemaker\/one 2 VMs, 2 MiB, tcg \S+ MB mine/,
     );
     expect(JSON.parse((await run('image list --json')).output)).toMatchObject([
       { id: image.id, lesson: 'one', machines: ['node1', 'node2'], labs: ['mine'] },

@@ -3,6 +3,7 @@ import { getCurrentLesson, getLessonStatus } from '../../../course/progress/prog
 import { isBlocking } from '../../../lab/host/findings.ts';
 import type { Topology } from '../../../lab/state/topology.ts';
 import { HalabError } from '../../../util/errors.ts';
+import { formatGiB } from '../../../util/format-size.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { runStep } from '../../../util/step.ts';
 import { isInteractive } from '../../../util/tty.ts';
@@ -117,9 +118,6 @@ export async function printSetupPreview(actions: LabActions): Promise<void> {
     `For the guided course, run this in a terminal: ${halabCommand(actions.labName)}`,
   );
 }
-
-const formatGiB = (mebibytes: number): string =>
-  `${(mebibytes / 1024).toFixed(mebibytes < 10_240 ? 1 : 0)} GiB`;
 
 /**
  * Returns the course for a new lab. If there are several courses, the learner is asked

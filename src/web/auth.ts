@@ -64,14 +64,22 @@ export function createAuthMiddleware(
   };
 }
 
-/** Checks every cookie, because a page on another port can set one with the same name. */
-export const hasCookie = (c: Context, name: string, token: string): boolean =>
+/**
+ * Returns the undecoded values of all cookies with a name. A page on another port can set a second
+ * cookie with the same name.
+ */
+export const readCookies = (c: Context, name: string): string[] =>
   (c.req.header('cookie') ?? '')
     .split(';')
-    .some((cookie) => isEqualConstantTime(cookie.trim(), `${name}=${token}`));
+    .filter((cookie) => cookie.trimStart().startsWith(`${name}=`))
+    .map((cookie) => cookie.trim().slice(name.length + 1));
 
-/** Compares two strings in constant time, so that response times do not reveal the secret token. */
+export const hasCookie = (c: Context, name: string, token: string): boolean =>
+  readCookies(c, name).some((value) => isEqualConstantTime(value, token));
+
+/** Compares two strings so that the response time reveals only the length of the secret token. */
 export const isEqualConstantTime = (candidate: string, token: string): boolean =>
-  timingSafeEqual(sha256(candidate), sha256(token));
+  candidate.length === token.length &&
+  timingSafeEqual(Buffer.from(candidate, 'utf16le'), Buffer.from(token, 'utf16le'));
 
 const sha256 = (text: string): Buffer => createHash('sha256').update(text).digest();

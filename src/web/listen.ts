@@ -17,6 +17,14 @@ const MAX_MESSAGE_BYTES = 1024 * 1024;
  */
 const REQUEST_TIMEOUT_MS = 5000;
 
+/**
+ * Hono catches one exception for each malformed escape in a URL, before any middleware runs.
+ * Thousands of them take about 50 ms.
+ */
+const MAX_URL_ESCAPES = 200;
+
+const hasTooManyEscapes = (url: string): boolean => url.split('%').length - 1 > MAX_URL_ESCAPES;
+
 /** What to tell a user who cannot reach the server. */
 interface Advice {
   /** How to get access. It is sent to a client that uses plain HTTP with an HTTPS server. */
@@ -45,7 +53,10 @@ export async function listen(
   const { pem, tls = pem === null ? null : { key: pem, cert: pem } } = listenAddress;
   const sockets = new WebSocketServer({ noServer: true, maxPayload: MAX_MESSAGE_BYTES });
   const common = {
-    fetch: app.fetch,
+    fetch: (request: Request, env: object) =>
+      hasTooManyEscapes(request.url)
+        ? new Response('The URL has too many escaped characters.', { status: 414 })
+        : app.fetch(request, env),
     // The two libraries work together at run time, but their type declarations do not match.
     websocket: { server: sockets as unknown as WebSocketServerLike },
   };

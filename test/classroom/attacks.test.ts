@@ -41,7 +41,29 @@ afterAll(() => hub.close());
 /** Returns a client that knows somebody else's secret path, but has Mallory's cookie. */
 const intrude = ({ url, path }: HubClient): HubClient => new HubClient(url, path, mallory.headers);
 
+describe('requests that would be expensive', () => {
+  it('rejects an overlong code, even if it is the right one', async () => {
+    const returnCode = `${hub.state.seats[0]?.learner?.returnCode}${' '.repeat(100)}`;
+    expect((await hub.anonymous().post('api/sign-in', { returnCode })).status).toBe(400);
+  });
+
+  it('rejects a URL with thousands of escapes', async () => {
+    expect((await hub.anonymous().get(`assets/${'%ffa'.repeat(3000)}`)).status).toBe(414);
+  });
+
+  it('rejects a sign-in with a chunked body', async () => {
+    const { url, headers } = hub.anonymous();
+    const chunked = { method: 'POST', headers, body: new Blob(['{}']).stream(), duplex: 'half' };
+    expect((await fetch(`${url}/api/sign-in`, chunked)).status).toBe(411);
+  });
+});
+
 describe('sessions', () => {
+  it("rejects the instructor's cookie below another path", async () => {
+    const client = new HubClient(instructor.url, '/board/x/', instructor.headers);
+    expect((await client.get('api/session')).status).toBe(401);
+  });
+
   it("keeps a learner out of another learner's desk, even with its path", async () => {
     expect((await intrude(ada).post('api/hand', { note: 'x' })).status).toBe(401);
     for (const path of ['api/seat', 'api/events', 'api/terminals/node1'])

@@ -1,8 +1,9 @@
 import { Hono } from 'hono';
-import { deleteCookie, getCookie, setCookie } from 'hono/cookie';
+import { setCookie } from 'hono/cookie';
 import * as oidc from 'openid-client';
 import type { Logger } from 'pino';
 import { ExitCode, HalabError } from '../../util/errors.ts';
+import { readCookies } from '../../web/auth.ts';
 import { createTextSchema } from '../commands.ts';
 import type { Classroom } from './classroom.ts';
 import { startSession } from './sessions.ts';
@@ -59,8 +60,9 @@ export function createOidcRoutes(provider: oidc.Configuration, classroom: Classr
       return c.redirect(oidc.buildAuthorizationUrl(provider, parameters).href);
     })
     .get(CALLBACK_PATH, async (c) => {
-      const verifier = getCookie(c, VERIFIER_COOKIE) ?? oidc.randomPKCECodeVerifier();
-      deleteCookie(c, VERIFIER_COOKIE, cookie());
+      const verifier = readCookies(c, VERIFIER_COOKIE)[0] ?? oidc.randomPKCECodeVerifier();
+      // Hono's deleteCookie decodes the value, which is slow if the value is malformed.
+      setCookie(c, VERIFIER_COOKIE, '', { ...cookie(), maxAge: 0 });
       const url = new URL(`${state.url}${CALLBACK_PATH}${new URL(c.req.url).search}`);
       const user = await readUser(provider, url, verifier).catch((error) => {
         log.warn({ reason: error.message }, 'OpenID Connect sign-in failed');

@@ -128,9 +128,12 @@ function createInstructorRoutes(
 ): Hono<DeskEnv> {
   const { state } = classroom;
   const attach = (name: string) => ({ 'Content-Disposition': `attachment; filename="${name}"` });
+  const isInstructor = (c: Context): boolean =>
+    hasSession(c, state.instructorToken) &&
+    c.req.path.startsWith(`${getSessionPath('board', state.instructorToken)}/`);
   const deskPath = '/:role{watch|type}/:number/api';
   return new Hono<DeskEnv>()
-    .use(async (c, next) => (hasSession(c, state.instructorToken) ? next() : refuseAccess(c)))
+    .use(async (c, next) => (isInstructor(c) ? next() : refuseAccess(c)))
     .use(markConnections(connections))
     .get('/api/session', (c) => c.json({}))
     .get(

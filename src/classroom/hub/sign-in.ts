@@ -1,4 +1,4 @@
-import { type Context, Hono } from 'hono';
+import { type Context, Hono, type MiddlewareHandler } from 'hono';
 import ipaddr from 'ipaddr.js';
 import * as z from 'zod/mini';
 import { isEqualConstantTime } from '../../web/auth.ts';
@@ -18,14 +18,22 @@ export const WRONG_CODE_LIMIT: RateLimit = { burst: 30, perSecond: 0.5 };
 /** Beyond this many addresses, the hub forgets the one that it saw first. */
 export const MAX_TRACKED_ADDRESSES = 10_000;
 
+const codeSchema = z.pipe(z.string().check(z.maxLength(64)), z.transform(normalizeCode));
+
 const requestSchema = z.union([
-  z.object({ joinCode: z.string(), name: createTextSchema(1, MAX_NAME_CHARS) }),
-  z.object({ returnCode: z.string() }),
+  z.object({ joinCode: codeSchema, name: createTextSchema(1, MAX_NAME_CHARS) }),
+  z.object({ returnCode: codeSchema }),
   z.object({ instructorToken: z.string() }),
 ]);
 
-const isSameCode = (candidate: string, code: string): boolean =>
-  isEqualConstantTime(normalizeCode(candidate), normalizeCode(code));
+const isSameCode = (normalized: string, code: string): boolean =>
+  isEqualConstantTime(normalized, normalizeCode(code));
+
+/** Browsers send the length. Reading a body of thousands of one-byte chunks takes about 100 ms. */
+const requireContentLength: MiddlewareHandler = async (c, next) =>
+  c.req.header('transfer-encoding') === undefined
+    ? next()
+    : c.text('The request needs a Content-Length header.', 411, { Connection: 'close' });
 
 interface SignInDeps {
   readonly classroom: Classroom;
@@ -44,7 +52,7 @@ export function createSignInRoutes(deps: SignInDeps): Hono {
     c.json<SignInResponse>({ path: startSession(c, state.url, area, token) });
   return new Hono()
     .get('/', (c) => c.json<SignInOptions>({ courseTitle: catalog.courseTitle, hasOidc }))
-    .post('/', limitBodySize, async (c) => {
+    .post('/', requireContentLength, limitBodySize, async (c) => {
       const request = await readBody(
         c,
         requestSchema,

@@ -32,6 +32,7 @@ import { getDefaultArch, type ProviderName } from '../../lab/state/provider-name
 import { listMachineCounts } from '../../lab/state/topology.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
+import { printNotesToStderr } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { withLock } from '../../util/lock.ts';
 import { announcePlan, type Plan } from '../../util/plan.ts';
@@ -301,7 +302,7 @@ const hasMachines = (lab: Lab): boolean =>
 
 /** After an interrupted reset, a lab can have solved tasks although it has no VMs. */
 const hasSolvedTasks = (lab: Lab): boolean =>
-  Object.values(readProgress(labFiles.progress(lab)).progress.lessons).some(
+  Object.values(readProgress(labFiles.progress(lab), printNotesToStderr).lessons).some(
     ({ tasks }) => Object.keys(tasks).length > 0,
   );
 

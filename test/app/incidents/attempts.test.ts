@@ -1,5 +1,5 @@
 import '../../support/shop-mocks.ts';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { readAttemptFile } from '../../../src/app/attempts/attempt-file.ts';
@@ -215,12 +215,11 @@ it('counts three hints at most, and gives up even if the VMs are off', async () 
   await expect(check()).rejects.toThrow('is over');
 });
 
-it('moves a corrupt incidents.json aside, and starts the next incident', async () => {
+it('reports a corrupt incidents.json, and starts the next incident', async () => {
   const file = labFiles.incidents(memory.lab);
   writeFileSync(file, '{"format":1,"solved":["shop/b');
   await expect(loadAttempt('test', emit)).rejects.toMatchObject({ exitCode: ExitCode.usage });
   expect(imageLab.events).toMatchObject([{ code: 'state-lost' }]);
-  expect(existsSync(file)).toBe(false);
   await start();
   expect(JSON.parse(readFileSync(file, 'utf8')).attempt.incident).toBe('ban');
 });

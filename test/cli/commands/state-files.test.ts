@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createLabState, type Lab, labFiles, writeLab } from '../../../src/lab/state/lab.ts';
@@ -22,19 +22,22 @@ beforeEach(() => {
 afterEach(() => halab.remove());
 
 describe('halab status', () => {
+  it('uses the backup of a corrupt lab.json, and says so', async () => {
+    writeFileSync(labFiles.state(lab), '{');
+    expect(await halab.run('status')).toMatchObject({
+      code: 0,
+      output: expect.stringContaining('uses the backup'),
+    });
+  });
+
   it.each([['progress'], ['checkpoints']] as const)(
-    'reports a corrupt %s.json and keeps a copy',
+    'reports a corrupt %s.json and leaves it unchanged',
     async (name) => {
       writeFileSync(labFiles[name](lab), '{');
       const { code, output } = await halab.run('status');
       expect(code).toBe(0);
-      expect(output).toContain('is corrupt and was moved to');
-      const [backupName = ''] = readdirSync(lab.dir).filter((file) =>
-        file.startsWith(`${name}.json.`),
-      );
-      expect(output).toContain(backupName);
-      expect(readFileSync(join(lab.dir, backupName), 'utf8')).toBe('{');
-      expect((await halab.run('status')).output).not.toContain('is corrupt');
+      expect(output).toContain('is corrupt, and has no usable backup');
+      expect(readFileSync(labFiles[name](lab), 'utf8')).toBe('{');
     },
   );
 
@@ -54,7 +57,7 @@ describe('a lab file that is a named pipe', () => {
   it.each([
     ['progress', 'Cannot read the file that stores your progress.'],
     ['checkpoints', "Cannot read the file that stores the lab's checkpoint list."],
-    ['state', 'Cannot read the state file of lab "default".'],
+    ['state', 'Cannot read the file that stores the state of lab "default".'],
   ] as const)('is reported without blocking: %s', async (name, message) => {
     rmSync(labFiles[name](lab), { force: true });
     execFileSync('mkfifo', [labFiles[name](lab)]);
@@ -79,12 +82,6 @@ describe('a lab file that is a named pipe', () => {
     },
   );
 
-  it('is not used to rebuild a corrupt state file', async () => {
-    writeFileSync(labFiles.state(lab), '{');
-    execFileSync('mkfifo', [labFiles.vagrantConfig(lab)]);
-    expect(await halab.run('status')).toMatchObject({ code: 3 });
-  });
-
   it('is handled like a directory or a file with invalid UTF-8', async () => {
     mkdirSync(labFiles.progress(lab));
     expect((await halab.run('lessons')).output).toContain('the path is a directory');
@@ -92,7 +89,6 @@ describe('a lab file that is a named pipe', () => {
     writeFileSync(labFiles.progress(lab), Buffer.from('{"format":1,"chosen":"\xfc"}', 'latin1'));
     const { code, output } = await halab.run('lessons');
     expect(code).toBe(0);
-    expect(output).toContain('is corrupt and was moved to');
-    expect(existsSync(labFiles.progress(lab))).toBe(false);
+    expect(output).toContain('is corrupt, and has no usable backup');
   });
 });

@@ -44,6 +44,7 @@ const MISSING_DC_STATUS: Problem = {
   part: 'pacemaker',
   message:
     'halab asked the designated controller (DC) for the status of this node, but the DC did not report it',
+  isUnanswered: true,
 };
 
 /**
@@ -83,8 +84,12 @@ function parseResponse(
   return parseMachine(name, sections, response, commands ?? []);
 }
 
-/** The exit code of a command that the collector killed after a timeout (128 + SIGKILL). */
-const KILLED_EXIT_CODE = 137;
+/**
+ * Returns true if the collector killed a command (128 + SIGKILL), or if the command reported a
+ * timeout itself. timeout(1) and Pacemaker's tools (CRM_EX_TIMEOUT) do that with the exit code 124.
+ */
+const hasTimedOut = (section: Section | undefined): boolean =>
+  section?.exitCode === 137 || section?.exitCode === 124;
 
 type ReachedResponse = Extract<RawResponse, { reached: true }>;
 
@@ -95,6 +100,8 @@ function parseMachine(
   commands: readonly string[],
 ): ReachableMachine {
   const problems: Problem[] = [];
+  const recordTimeout = (part: string) =>
+    problems.push({ part, message: 'the command timed out', isUnanswered: true });
 
   /**
    * Parses one named section of a machine's output with the given parser. Returns the fallback
@@ -112,6 +119,10 @@ function parseMachine(
   ): T {
     const result = sections.get(section);
     if (result === undefined) return fallback;
+    if (hasTimedOut(result)) {
+      recordTimeout(stateField);
+      return fallback;
+    }
     try {
       if (!isSuccess(result.exitCode)) throw new Error(describeFailure(result));
       return parse(result.text);
@@ -162,10 +173,13 @@ function parseMachine(
       }),
       null,
       // crm_mon reports its errors in the XML.
-      (code) => code !== KILLED_EXIT_CODE,
+      () => true,
     ),
     cib: parseSection('cib', 'cib', parseCib, null),
-    heartbeat: parseHeartbeat((section) => sections.get(section)?.text ?? null),
+    heartbeat: parseHeartbeat((section) => {
+      if (hasTimedOut(sections.get(section))) recordTimeout('heartbeat');
+      return sections.get(section)?.text ?? null;
+    }),
     drbd: [
       ...parseSection(
         'drbd',
@@ -188,7 +202,8 @@ function parseMachine(
     const last = [...sections.keys()].at(-1);
     problems.push({
       part: 'collector',
-      message: `halab could read only part of the VM's state: the output of its query script ends early, after the section "${last}"`,
+      message: `the output of the query script ends early, after the section "${last}"`,
+      isUnanswered: true,
     });
   }
   return machine;
@@ -203,15 +218,13 @@ function parseCommandOutputs(
     const section = sections.get(`command.${index}`);
     if (section === undefined) continue;
     const { text, exitCode } = section;
-    result[command] = { output: text, exitCode: exitCode === KILLED_EXIT_CODE ? null : exitCode };
+    result[command] = { output: text, exitCode: hasTimedOut(section) ? null : exitCode };
   }
   return result;
 }
 
 const describeFailure = ({ exitCode, text }: Section): string =>
-  exitCode === KILLED_EXIT_CODE
-    ? 'the command timed out'
-    : `exit code ${exitCode}: ${quoteFirstLine(text)}`;
+  `exit code ${exitCode}: ${quoteFirstLine(text)}`;
 
 /**
  * Estimates how many milliseconds the VM's clock is ahead of the host's. The state collection

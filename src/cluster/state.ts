@@ -25,6 +25,11 @@ export interface UnreachableMachine {
   readonly reachable: false;
   /** A short reason for the user, such as "connection refused" or "no response within 5 s". */
   readonly reason: string;
+  /**
+   * Set if the host knows that the machine runs no service: it is off, the `hang` fault has paused
+   * it, or it is rebooting after it was fenced. Otherwise the machine may only be slow.
+   */
+  readonly down?: 'off' | 'paused' | 'rebooting';
 }
 
 /** The part of a reachable machine's state that the cluster stacks use. */
@@ -81,7 +86,7 @@ export interface ReachableMachine extends StackNode {
 /** The result of a command on a guest. `output` combines standard output and standard error. */
 export interface CommandOutput {
   readonly output: string;
-  /** Null if the command timed out and was killed. */
+  /** Null if the command timed out. */
   readonly exitCode: number | null;
 }
 
@@ -89,6 +94,8 @@ export interface Problem {
   /** The affected part of the state, such as "cib" or "drbd". */
   readonly part: string;
   readonly message: string;
+  /** Set if no answer arrived in time. An error message, such as "not connected", is an answer. */
+  readonly isUnanswered?: true;
 }
 
 export interface Address {

@@ -6,7 +6,6 @@ import {
   formatVerdict,
   isPassed,
   passed,
-  unknown,
   type Verdict,
 } from '../../course/checks/verdict.ts';
 import type { Session } from '../session/session.ts';
@@ -51,21 +50,21 @@ export function createInvariantMonitor(
   never: readonly CheckSpec[],
 ): InvariantMonitor {
   if (never.length === 0) return { session, poll: async () => {}, getVerdicts: () => [] };
-  let pollCount = 0;
-  /** Each check's last verdict and its number of consecutive passes. An entry is final at two. */
-  const history = new Map<CheckSpec, { readonly verdict: Verdict; readonly times: number }>();
-  /** The checks whose command finished in time at least once. */
-  const completed = new Set<CheckSpec>();
+  /**
+   * Each check's last verdict, its number of consecutive passes, and the number of polls that
+   * decided it. An unknown verdict changes neither number. An entry is final at two passes.
+   */
+  const history = new Map<CheckSpec, { verdict: Verdict; times: number; polls: number }>();
   const observe: Session['observe'] = async (options = {}) => {
     const checks = [...(options.checks ?? []), ...never];
     const state = await session.observe({ ...options, checks });
-    pollCount += 1;
     for (const check of never) {
-      const times = history.get(check)?.times ?? 0;
+      const { times = 0, polls = 0 } = history.get(check) ?? {};
       if (times === 2) continue;
       const verdict = evaluateCheck(check, state, session.lab.machines);
-      history.set(check, { verdict, times: isPassed(verdict) ? times + 1 : 0 });
-      if (verdict.code !== 'command.timed-out') completed.add(check);
+      if (verdict.status === 'unknown') history.set(check, { verdict, times, polls });
+      else
+        history.set(check, { verdict, times: isPassed(verdict) ? times + 1 : 0, polls: polls + 1 });
     }
     return state;
   };
@@ -77,10 +76,9 @@ export function createInvariantMonitor(
       await observe({ brief: true, commandsOnly: never.every((check) => 'command' in check) });
     },
     getVerdicts: () =>
-      [...history].map(([check, { verdict, times }]) => {
-        const held = completed.has(check)
-          ? passed(message('invariant.held', { polls: pollCount }))
-          : unknown(verdict);
+      [...history.values()].map(({ verdict, times, polls }) => {
+        const isOpen = verdict.status === 'unknown' && (polls === 0 || times === 1);
+        const held = isOpen ? verdict : passed(message('invariant.held', { polls }));
         const expected = message('invariant.expected', { condition: verdict.expected });
         const finding = times < 2 ? held : failed(verdict);
         return formatVerdict({ ...finding, expected }, session.lab.state.name);

@@ -1,8 +1,14 @@
-import { getBusyReason, hasTimedOutCommand } from '../../cluster/idle.ts';
+import { getBusyReason } from '../../cluster/idle.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { evaluateCheck, findActiveNode } from '../../course/checks/index.ts';
 import { defineMessages, formatMessage, type Message } from '../../course/checks/messages.ts';
-import { type FormattedVerdict, formatVerdict, isPassed } from '../../course/checks/verdict.ts';
+import {
+  type FormattedVerdict,
+  formatVerdict,
+  isFailed,
+  isPassed,
+  isUndecided,
+} from '../../course/checks/verdict.ts';
 import { getSupportedFault, injectFault } from '../../course/faults/inject.ts';
 import { revertDrillFaults } from '../../course/faults/revert.ts';
 import type { Drill } from '../../course/model/lesson.ts';
@@ -281,11 +287,11 @@ async function evaluateDuringFault(
       const seconds = (performance.now() - since) / 1000;
       const verdicts = drill.then.map((check) => evaluateCheck(check, state, machines));
       if (verdicts.every(isPassed)) return seconds >= holdSeconds ? verdicts : null;
-      // A timeout on a busy machine proves nothing, so poll again.
-      if (hasTimedOutCommand(state) && seconds < holdSeconds + scaleTimeout(TIMEOUT_GRACE_SECONDS))
+      // A busy or rebooting machine proves nothing, so poll again.
+      if (isUndecided(verdicts) && seconds < holdSeconds + scaleTimeout(TIMEOUT_GRACE_SECONDS))
         return null;
       return verdicts.map((verdict) =>
-        isPassed(verdict)
+        !isFailed(verdict)
           ? verdict
           : {
               ...verdict,
@@ -306,8 +312,8 @@ async function evaluateDuringFault(
   return held?.map((verdict) => formatVerdict(verdict, session.lab.state.name)) ?? settled.verdicts;
 }
 
-/** How long after the hold time a command that times out is still retried. */
-const TIMEOUT_GRACE_SECONDS = 60;
+/** How long after the hold time an unknown result is still retried. A VM can reboot in this time. */
+const TIMEOUT_GRACE_SECONDS = 120;
 
 /** How long a drill waits for the cluster to become idle before it starts. */
 const IDLE_TIMEOUT_SECONDS = 90;

@@ -41,7 +41,7 @@ export async function runFailoverTests(
     if (message !== null) return { status: 'failed', stage: 'crash', message };
   }
   for (let switchovers = 0; switchovers < 2; switchovers += 1) {
-    const node = await requireServingNode(session, incident.cluster);
+    const node = await requireServingNode(session, incident.cluster, signal);
     const message = await runTest('switchover', `Moving the service away from ${node}`, () =>
       testSwitchover(session, incident, node, signal),
     );
@@ -101,7 +101,7 @@ export async function ensureServiceOn(
   target: string,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  let node: string | null = await requireServingNode(session, cluster);
+  let node: string | null = await requireServingNode(session, cluster, signal);
   if (node === target) return;
   // The cluster chooses the successor, so no node rejoins until the service has reached the target.
   const departed: string[] = [];
@@ -133,6 +133,7 @@ async function rejoin(session: Session, { switchover }: IncidentCluster, node: s
 /**
  * Waits until one of the candidates runs the service and has acknowledged a record. Returns that
  * node, or null if none does.
+ * @throws HalabError if halab cannot read enough from the VMs to tell.
  */
 async function waitForService(
   session: Session,
@@ -150,7 +151,10 @@ async function waitForService(
     );
   };
   const checks = [buildServedCheck(cluster.clientMachine)];
-  return (await waitWhileBusy(session, checks, isServed, signal)).hasReached ? node : null;
+  const { hasReached, unreadMessage } = await waitWhileBusy(session, checks, isServed, signal);
+  if (hasReached) return node;
+  if (unreadMessage !== null) throw new HalabError(unreadMessage);
+  return null;
 }
 
 /** The latest line of the client's log may date from before the takeover, so wait for a new one. */
@@ -167,8 +171,13 @@ async function waitForRequirements(
 ): Promise<string | null> {
   const requirements = listRequirements(incident).filter(({ check }) => !isExpensiveCheck(check));
   const checks = requirements.map(({ check }) => check);
-  const { verdicts } = await waitWhileBusy(session, checks, (all) => all.every(isPassed), signal);
-  const grade = gradeVerdicts(requirements, verdicts);
+  const { verdicts, unreadMessage } = await waitWhileBusy(
+    session,
+    checks,
+    (all) => all.every(isPassed),
+    signal,
+  );
+  const grade = gradeVerdicts(requirements, verdicts, unreadMessage ?? '');
   if (grade.status === 'unknown') throw new HalabError(grade.message);
   return grade.status === 'passed' ? null : grade.message;
 }
@@ -182,10 +191,21 @@ const findServingNode = (
     ? findServiceNode(state, lab.machines)
     : findActiveNode(active, state, lab.machines).node;
 
-async function requireServingNode(session: Session, cluster: IncidentCluster): Promise<string> {
-  const node = findServingNode(session, cluster, await session.observe());
-  if (node === null) throw new HalabError('halab cannot tell which node runs the service.');
-  return node;
+async function requireServingNode(
+  session: Session,
+  cluster: IncidentCluster,
+  signal: AbortSignal | undefined,
+): Promise<string> {
+  let node: string | null = null;
+  const isFound = (_: unknown, state: ClusterState): boolean => {
+    node = findServingNode(session, cluster, state);
+    return node !== null;
+  };
+  const { unreadMessage } = await waitWhileBusy(session, [], isFound, signal);
+  if (node !== null) return node;
+  throw new HalabError('halab cannot tell which node runs the service.', {
+    reason: unreadMessage ?? 'Wait until the cluster is idle, and try again.',
+  });
 }
 
 const getPeers = ({ lab }: Session, node: string): string[] =>

@@ -1,3 +1,4 @@
+import { describeUnreadState } from '../../course/checks/unknown.ts';
 import type { Incident } from '../../course/model/incident.ts';
 import { type Lab, readLab, updateLab } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
@@ -29,10 +30,18 @@ export function inspectRepair(
   const failure = ({ status }: Grade) => (status === 'passed' ? null : 'not passed');
   const step = { step: 'inspect', title: 'Inspecting the cluster', estimateSeconds: 25, failure };
   return runStep(emit, step, async () => {
-    const { passed, verdicts } = await evaluateChecks(session, checks, signal);
-    const grade = gradeVerdicts(requirements, verdicts);
+    const { passed, verdicts, state } = await evaluateChecks(session, checks, signal);
+    const grade = gradeVerdicts(
+      requirements,
+      verdicts,
+      describeUnreadState(state, session.lab.state.name),
+    );
     if (passed || grade.status !== 'passed') return grade;
-    return { status: 'unknown', stage: 'service', message: 'The cluster is still changing.' };
+    return {
+      status: 'unknown',
+      stage: 'service',
+      message: 'The cluster is still changing. Wait a minute and try again.',
+    };
   });
 }
 

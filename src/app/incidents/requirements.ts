@@ -64,10 +64,12 @@ export function listRequirements({ cluster, ticket, violates, resolved }: Incide
 /**
  * Turns verdicts into a grade.
  * @param verdicts The verdicts of the first requirements, in the same order.
+ * @param unknownMessage What the learner is told if no verdict has failed, but one is unknown.
  */
 export function gradeVerdicts(
   requirements: readonly Requirement[],
   verdicts: readonly Pick<FormattedVerdict, 'status' | 'evidence'>[],
+  unknownMessage: string,
 ): Grade {
   const results = verdicts.flatMap(({ status, evidence }, index) => {
     const requirement = requirements[index];
@@ -77,12 +79,7 @@ export function gradeVerdicts(
   if (worst === undefined) return { status: 'passed' };
   const { stage, refusal, evidence } = worst;
   if (worst.status === 'unknown')
-    return {
-      status: 'unknown',
-      stage,
-      message: 'A VM is off or did not respond in time.',
-      evidence,
-    };
+    return { status: 'unknown', stage, message: unknownMessage, evidence };
   return {
     status: stage === CLIENT_STAGE ? 'unknown' : 'failed',
     stage,

@@ -1,8 +1,15 @@
 import { getBusyReason } from '../../cluster/idle.ts';
+import { listMissingEvidence } from '../../cluster/missing-evidence.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { type CheckSpec, evaluateCheck, isExpensiveCheck } from '../../course/checks/index.ts';
 import { resolveMachineNames } from '../../course/checks/machines.ts';
-import { type FormattedVerdict, formatVerdict, isPassed } from '../../course/checks/verdict.ts';
+import { describeUnreadState } from '../../course/checks/unknown.ts';
+import {
+  type FormattedVerdict,
+  formatVerdict,
+  isPassed,
+  isUndecided,
+} from '../../course/checks/verdict.ts';
 import type { IncidentStep } from '../../course/model/incident.ts';
 import { HalabError } from '../../util/errors.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
@@ -71,29 +78,48 @@ export async function evaluateChecks(
 const BUSY_TIMEOUT_MS = 480_000;
 /** A cluster that has had nothing to do for this long is not going to recover. */
 const MAX_IDLE_MS = 45_000;
+/** How long an idle cluster is still polled while evidence is missing. A VM can boot in this time. */
+const MAX_UNREAD_MS = 180_000;
+
+interface WaitResult {
+  readonly hasReached: boolean;
+  /** The verdicts of the last poll. */
+  readonly verdicts: readonly FormattedVerdict[];
+  /** What the last poll could not read and what to do, or null if it read enough. */
+  readonly unreadMessage: string | null;
+}
 
 /**
  * Polls the cluster until `isReached` is true for the verdicts of the checks. Gives up early if the
- * cluster stays idle. Returns the last verdicts, and whether the goal was reached.
+ * cluster stays idle.
  */
 export async function waitWhileBusy(
   session: Session,
   checks: readonly CheckSpec[],
   isReached: (verdicts: FormattedVerdict[], state: ClusterState) => boolean | Promise<boolean>,
   signal: AbortSignal | undefined,
-): Promise<{ readonly hasReached: boolean; readonly verdicts: readonly FormattedVerdict[] }> {
+): Promise<WaitResult> {
   const { machines, state: labState } = session.lab;
   let idleSince = performance.now();
   let verdicts: FormattedVerdict[] = [];
+  let unreadMessage: string | null = null;
   const poll = async (): Promise<boolean | null> => {
     await session.waitForIdle(10);
     const state = await session.observe({ checks, extendedTimeout: true });
     verdicts = checks.map((check) =>
       formatVerdict(evaluateCheck(check, state, machines), labState.name),
     );
+    // A command may hang because of the failure that another check has already found.
+    const isUnread =
+      isUndecided(verdicts) ||
+      Object.values(state.machines)
+        .flatMap(listMissingEvidence)
+        .some(({ part }) => part !== 'command');
+    unreadMessage = isUnread ? describeUnreadState(state, labState.name) : null;
     if (await isReached(verdicts, state)) return true;
     if (getBusyReason(state) !== null) idleSince = performance.now();
-    return performance.now() - idleSince > scaleTimeout(MAX_IDLE_MS) ? false : null;
+    const limitMs = scaleTimeout(isUnread ? MAX_UNREAD_MS : MAX_IDLE_MS);
+    return performance.now() - idleSince > limitMs ? false : null;
   };
   const result = await waitFor(poll, {
     timeoutMs: BUSY_TIMEOUT_MS,
@@ -101,7 +127,7 @@ export async function waitWhileBusy(
     signal,
   });
   throwIfAborted(signal);
-  return { hasReached: result === true, verdicts };
+  return { hasReached: result === true, verdicts, unreadMessage };
 }
 
 /**

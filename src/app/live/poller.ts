@@ -20,6 +20,7 @@ import { getProcessIdentity } from '../../util/process.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
 import { sleepUnlessAborted } from '../../util/wait.ts';
 import { hasDrillFault } from '../session/active-faults.ts';
+import { markDownMachines } from '../session/down-machines.ts';
 import { incidentCommand } from '../session/incident-lab.ts';
 import {
   createSession,
@@ -376,7 +377,10 @@ export class Poller {
         const reason = this.disconnectReasons[name] ?? 'the machine does not respond';
         return [name, { name, reachable: false, reason }];
       });
-    return { ...state, machines: { ...state.machines, ...Object.fromEntries(disconnected) } };
+    return markDownMachines(
+      { ...state, machines: { ...state.machines, ...Object.fromEntries(disconnected) } },
+      { power: this.power, activeFaults: this.lab.state.activeFaults },
+    );
   }
 
   /**

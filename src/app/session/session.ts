@@ -17,8 +17,9 @@ import { createProvider } from '../../lab/providers/index.ts';
 import type { Provider } from '../../lab/providers/provider.ts';
 import { createSshShell, ensureConnection } from '../../lab/ssh/ssh.ts';
 import { logEvent } from '../../lab/state/event-log.ts';
-import type { Lab } from '../../lab/state/lab.ts';
+import { type Lab, readLab } from '../../lab/state/lab.ts';
 import type { Shell } from '../../lab/state/machine.ts';
+import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { runLocally } from '../../util/local-runner.ts';
 import {
@@ -27,6 +28,7 @@ import {
   readCheckpointFile,
 } from './checkpoint-file.ts';
 import { type CourseState, loadCourseState } from './course-state.ts';
+import { markDownMachines } from './down-machines.ts';
 
 /** An open lab: its course and progress, plus access to its VMs. */
 export interface Session extends CourseState {
@@ -92,6 +94,17 @@ export async function createSession(
   const units = listCourseUnits(courseState.course);
   /** The Designated Controller in the most recent observation. */
   let dc: string | null = null;
+  const respondedAt = new Map<string, number>();
+  const addHostFacts = async (state: ClusterState): Promise<ClusterState> => {
+    const power = await provider.getStates().catch((error: unknown) => {
+      // Without an answer from the hypervisor, the checks report the VM as unreadable.
+      if (error instanceof HalabError) return {};
+      throw error;
+    });
+    const { activeFaults } = readLab(lab.state.name).state;
+    const fenceEvents = provider.noFenceDeviceReason === null ? provider.getFenceEvents() : [];
+    return markDownMachines(state, { power, activeFaults, fenceEvents, respondedAt });
+  };
   return {
     ...courseState,
     provider,
@@ -112,6 +125,7 @@ export async function createSession(
       // handshake can take seconds under emulation.
       if (setClocks)
         await Promise.all(machines.map(({ name }) => ensureConnection(shell, lab, name)));
+      const sentAt = Date.now();
       const startedAt = performance.now();
       const state = await observe(shell, machines, {
         units: [...units, ...listCheckUnits(checks ?? [])],
@@ -138,8 +152,10 @@ export async function createSession(
       });
       if (!commandsOnly) dc = findAgreedDc(state);
       const seconds = (performance.now() - startedAt) / 1000;
-      logEvent(lab.state.name, { type: 'observed', ...groupByReachability(state), seconds });
-      return state;
+      const { reachable, unreachable } = groupByReachability(state);
+      logEvent(lab.state.name, { type: 'observed', reachable, unreachable, seconds });
+      for (const name of reachable) respondedAt.set(name, sentAt);
+      return unreachable.length === 0 ? state : addHostFacts(state);
     },
     waitForIdle: (seconds) => waitForIdle(shell, lab.machines, seconds, dc),
     checkpoints: () => listRestorableCheckpoints(lab, provider, emit),

@@ -12,6 +12,7 @@ import {
   type FormattedVerdict,
   formatVerdict,
   isPassed,
+  isUndecided,
   type Verdict,
 } from '../../course/checks/verdict.ts';
 import type { Machine } from '../../lab/state/machine.ts';
@@ -240,10 +241,12 @@ const isExpectedResult = ({ passed, state }: Poll, { expected }: SettleOptions):
  * 4. The last two polls gave the same results, and the cluster is idle.
  * 5. The last two polls gave the same results, and at least one failure is permanent.
  *
- * If `options.waitUntilDeadline` is set, only case 1 applies.
+ * If `options.waitUntilDeadline` is set, only case 1 applies. If no check has failed but one is
+ * unknown, polling continues unless that check can never be decided.
  */
 function isFinalFailure(poll: Poll, options: SettleOptions): boolean {
   if (poll.passed) return false;
+  if (isUndecided(poll.verdicts)) return poll.verdicts.some(({ permanent }) => permanent);
   if (isExpectedResult(poll, options)) return true;
   if (options.waitUntilDeadline) return false;
   if (options.timeoutSeconds === 0 && isConclusive(poll.state)) return true;

@@ -1,7 +1,7 @@
 import { isSettled } from '../../cluster/idle.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { type CheckSpec, evaluateCheck } from '../../course/checks/index.ts';
-import { type FormattedVerdict, formatVerdict, isPassed } from '../../course/checks/verdict.ts';
+import { type FormattedVerdict, formatVerdict, isFailed } from '../../course/checks/verdict.ts';
 import type { Task } from '../../course/model/lesson.ts';
 import { evaluateTask } from '../session/check.ts';
 import type { Session } from '../session/session.ts';
@@ -36,7 +36,7 @@ export async function waitUntilTaskSolved(
 
 /**
  * Verifies that a task is not solved yet. Returns a successful test outcome if at least one of the
- * task's checks does not pass.
+ * task's checks fails. An unknown result is retried until the task's timeout, and fails the test.
  * @param knownState A cluster state that was read earlier and is still current. It must contain the
  * data for the task's checks. If this state shows that the cluster is idle and the task is
  * unsolved, the VMs are not queried again.
@@ -50,10 +50,10 @@ export async function verifyTaskUnsolved(
     const verdicts = task.checks.map((check) =>
       formatVerdict(evaluateCheck(check, knownState, session.lab.machines), session.lab.state.name),
     );
-    if (!verdicts.every(isPassed)) return { passed: true, detail: formatVerdictLines(verdicts) };
+    if (verdicts.some(isFailed)) return { passed: true, detail: formatVerdictLines(verdicts) };
   }
-  const { passed, verdicts } = await evaluateTask(session, task, { expected: 'refusal' });
-  return { passed: !passed, detail: formatVerdictLines(verdicts) };
+  const { verdicts } = await evaluateTask(session, task, { expected: 'refusal' });
+  return { passed: verdicts.some(isFailed), detail: formatVerdictLines(verdicts) };
 }
 
 /**

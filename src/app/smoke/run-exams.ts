@@ -119,6 +119,8 @@ const testMistake = (
     const lost = Object.entries(results).filter(([, { status }]) => status !== 'passed');
     const lines = lost.map(([id, { status, evidence }]) => `${id} ${status}: ${evidence}`);
     const lostIds = lost.map(([id]) => id);
+    if (lost.some(([, { status }]) => status === 'unknown'))
+      throw new HalabError(['A criterion could not be checked.', ...lines].join('\n'));
     if (lostIds.toSorted().join() !== loses.toSorted().join())
       throw new HalabError([`Expected to lose ${loses.join(', ')}.`, ...lines].join('\n'));
     return lines.join('\n');

@@ -70,7 +70,8 @@ async function testIncident(labName: string, incident: Incident, options: Seeded
     await verifyEvidence(session, incident),
   ]);
   await runCase('the grading refuses the broken cluster', async () => {
-    const grade = await inspectRepair(session, incident, options);
+    let grade = await inspectRepair(session, incident, options);
+    if (grade.status === 'unknown') grade = await inspectRepair(session, incident, options);
     if (grade.status !== 'failed') throw new HalabError(describeGrade(grade));
     return [true, describeGrade(grade)];
   });

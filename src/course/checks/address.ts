@@ -47,8 +47,6 @@ const message = defineMessages({
   'address.manual': (holder: Holder) => `${formatMachineHasAddress(holder)}, added manually.`,
   'address.still-present': ({ ip, holders }: { ip: string; holders: Holder[] }) =>
     `${ip} is still on ${formatList(holders.map(formatMachineAndInterface))}, but no machine should have this address.`,
-  'address.maybe-present': ({ ip, machine }: Strings<'ip' | 'machine'>) =>
-    `${machine} cannot be reached, so it may still have the address ${ip}.`,
   'address.missing': ({ ip }: Strings<'ip'>) => `No reachable machine has ${ip}.`,
   'address.conflict': ({ ip, holders }: { ip: string; holders: Holder[] }) =>
     `${ip} is on ${formatList(holders.map(formatMachineAndInterface))} at the same time. This is an address conflict: clients may reach either machine.`,
@@ -100,7 +98,7 @@ export const addressCheck = defineCheck(schema, {
     const unread = checkStateWasRead(state, resolveMachineNames('all', machines), 'addresses');
     if (unread !== null) return unread;
     const holders = findAddressHolders(ip, context);
-    if (on === 'nowhere') return evaluateAbsentAddress(ip, holders, context);
+    if (on === 'nowhere') return evaluateAbsentAddress(ip, holders);
     const [holder] = holders;
     if (holder === undefined) return failed(message('address.missing', { ip }));
     const misplaced =
@@ -113,11 +111,9 @@ export const addressCheck = defineCheck(schema, {
   },
 });
 
-function evaluateAbsentAddress(ip: string, holders: Holder[], { state }: CheckContext): Finding {
+function evaluateAbsentAddress(ip: string, holders: Holder[]): Finding {
   if (holders.length > 0) return failed(message('address.still-present', { ip, holders }));
-  const unreachable = Object.values(state.machines).find((machine) => !machine.reachable);
-  if (unreachable === undefined) return passed(message('address.absent', { ip }));
-  return unknown(message('address.maybe-present', { ip, machine: unreachable.name }));
+  return passed(message('address.absent', { ip }));
 }
 
 /**

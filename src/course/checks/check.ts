@@ -21,6 +21,11 @@ export interface CheckKind<Spec> {
    * have passed, in a further observation that runs these commands.
    */
   readonly getFollowUpCommands?: (spec: Spec, context: CheckContext) => readonly GuestCommand[];
+  /**
+   * Set if `evaluate` itself decides when missing evidence makes the result unknown. Otherwise the
+   * result is unknown whenever `evaluate` reads a part of the state that timed out.
+   */
+  readonly handlesMissingEvidence?: true;
   /** Set if the check reads the Corosync membership, which is expensive to collect. */
   readonly needsMembership?: true;
   /** Set if the check reads the fencing history, which costs one more process per node. */

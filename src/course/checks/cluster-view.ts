@@ -103,7 +103,7 @@ const getConfigVersion = ({ version }: Cib): string => version.split('.').slice(
 
 function explainMissingView(context: CheckContext): Finding {
   const nodes = getReachableNodes(context);
-  if (nodes.length === 0) return reportNoNodeReachable();
+  if (nodes.length === 0) return reportNoNodeReachable(context);
   for (const { name, problems } of nodes) {
     const problem = problems.find(({ part }) => part === 'pacemaker' || part === 'cib');
     if (problem !== undefined) {

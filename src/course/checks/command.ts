@@ -7,7 +7,15 @@ import { placementSchema } from './machine-selector.ts';
 import { getInspectedMachines, requireMachine } from './machines.ts';
 import { defineMessages, type Message, type Strings, toMessage } from './messages.ts';
 import { isValidPattern, testPattern } from './pattern.ts';
-import { type Finding, failed, isFinding, passed, unknown } from './verdict.ts';
+import {
+  type Finding,
+  failed,
+  findWorst,
+  isFinding,
+  passed,
+  undecidable,
+  unknown,
+} from './verdict.ts';
 
 const text = z.string().trim().min(1);
 
@@ -58,16 +66,18 @@ const message = defineMessages({
 /** The result of the command on one machine. Only a match has no finding. */
 type Result =
   | { readonly kind: 'match'; readonly machine: string; readonly output: string }
-  | { readonly kind: 'mismatch' | 'unreachable' | 'undecided'; readonly finding: Finding };
+  | { readonly kind: 'mismatch' | 'down' | 'undecided'; readonly finding: Finding };
 
 /**
  * Checks a command's exit code and output on the selected machines.
  *
- * `one-node` and `nowhere` skip unreachable machines, so that they work while a drill has a node
- * powered off. A reachable machine without a result might have matched, so the check cannot pass.
+ * `one-node` and `nowhere` skip machines that are known to be down, so that they work while a drill
+ * has a node powered off. Any other machine without a result might have matched.
  */
 export const commandCheck = defineCheck(schema, {
   describe: ({ description }) => message('command.expected', { description }),
+  // One machine can decide the result, whatever the others would have answered.
+  handlesMissingEvidence: true,
   getMachines: getInspectedMachines,
   getCommands: (spec, machines) => [{ run: spec.run, on: getInspectedMachines(spec, machines) }],
   evaluate(spec, { state, machines }) {
@@ -87,8 +97,9 @@ export const commandCheck = defineCheck(schema, {
       })),
     };
     const matched = passed(message('command.matched', match));
+    const worst = findWorst(others.map(({ finding }) => finding));
     if (spec.on !== 'nowhere' && spec.on !== 'one-node') {
-      return findFirst('mismatch') ?? others[0]?.finding ?? matched;
+      return findFirst('mismatch') ?? worst ?? matched;
     }
     if (spec.on === 'nowhere' && matches.length > 0) {
       return failed(message('command.unwanted-match', match));
@@ -100,7 +111,7 @@ export const commandCheck = defineCheck(schema, {
     const noMatch = message('command.no-match', {
       results: others.map(({ finding }) => toMessage(finding)),
     });
-    if (others.every(({ kind }) => kind === 'unreachable')) return unknown(noMatch);
+    if (worst !== undefined && others.every(({ kind }) => kind === 'down')) return worst;
     return spec.on === 'nowhere' ? passed(noMatch) : failed(noMatch);
   },
 });
@@ -108,7 +119,11 @@ export const commandCheck = defineCheck(schema, {
 function getResult({ run, matches, exit }: Spec, name: string, state: ClusterState): Result {
   const undecided = (reason: Message): Result => ({ kind: 'undecided', finding: unknown(reason) });
   const machine = requireMachine(state, name);
-  if (isFinding(machine)) return { kind: 'unreachable', finding: machine };
+  if (isFinding(machine)) {
+    const polled = state.machines[name];
+    const isDown = polled?.reachable === false && polled.down !== undefined;
+    return { kind: isDown ? 'down' : 'undecided', finding: machine };
+  }
   const result = machine.commandOutputs[run];
   if (result === undefined) return undecided(message('command.not-run', { machine: name }));
   const { exitCode } = result;
@@ -116,9 +131,8 @@ function getResult({ run, matches, exit }: Spec, name: string, state: ClusterSta
   const isMatch =
     exitCode === exit && (matches === undefined || testPattern(matches, result.output));
   if (isMatch === null) {
-    return undecided(
-      message('command.pattern-timed-out', { machine: name, pattern: matches ?? '' }),
-    );
+    const reason = message('command.pattern-timed-out', { machine: name, pattern: matches ?? '' });
+    return { kind: 'undecided', finding: undecidable(reason) };
   }
   const output = summarizeOutput(result.output);
   if (isMatch) return { kind: 'match', machine: name, output };

@@ -89,7 +89,7 @@ export const drbdCheck = defineCheck(schema, {
   describe: (spec) => message('drbd.expected', spec),
   evaluate(spec, context) {
     const nodes = getReachableNodes(context);
-    if (nodes.length === 0) return reportNoNodeReachable();
+    if (nodes.length === 0) return reportNoNodeReachable(context);
     for (const node of nodes) {
       const finding = checkDrbdOnNode(node, spec);
       if (finding !== null) return finding;

@@ -23,7 +23,7 @@ import { type CheckContext, hasSameNames } from './machines.ts';
 import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
 import { getMetaAttribute } from './meta.ts';
 import { parseBoolean } from './settings.ts';
-import { type Finding, failed, unknown } from './verdict.ts';
+import { type Finding, failed } from './verdict.ts';
 
 /** A failed resource action from Pacemaker's history. */
 export type FailedAction = Strings<'operation' | 'node' | 'reason'>;
@@ -346,7 +346,7 @@ export function checkLocationIsCertain(
   for (const node of nodes) {
     const machine = state.machines[node];
     if (machine !== undefined && !machine.reachable) {
-      return unknown(
+      return failed(
         message('health.node-unreachable', { id, reportedBy, node, reason: machine.reason }),
       );
     }

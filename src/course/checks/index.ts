@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { GuestCommand } from '../../cluster/collect.ts';
+import { type MissingEvidence, trackMissingEvidence } from '../../cluster/missing-evidence.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import type { Machine } from '../../lab/state/machine.ts';
 import { absentCheck } from './absent.ts';
@@ -32,6 +33,7 @@ import { resourceCheck } from './resource.ts';
 import { resourceDefaultCheck } from './resource-default.ts';
 import { standbyCheck } from './standby.ts';
 import { unitCheck } from './unit.ts';
+import { addRetryAdvice, reportUnreadable } from './unknown.ts';
 import type { Verdict } from './verdict.ts';
 import { watchdogCheck } from './watchdog.ts';
 
@@ -163,7 +165,8 @@ export function getRelevantMachines(
 
 /**
  * Evaluates one lesson check against a snapshot of the cluster state, without contacting any
- * machine. The verdict says whether the check passed, and why.
+ * machine. The verdict says whether the check passed, and why. It is unknown if the check has read
+ * a part of the state that the poll did not get in time.
  */
 export function evaluateCheck(
   check: CheckSpec,
@@ -171,5 +174,17 @@ export function evaluateCheck(
   machines: readonly Machine[],
 ): Verdict {
   const { kind, spec } = resolveCheck(check);
-  return { ...kind.evaluate(spec, { state, machines }), expected: kind.describe(spec, machines) };
+  const tracked = kind.handlesMissingEvidence ? [] : getRelevantMachines([check], machines);
+  const missingReads: MissingEvidence[] = [];
+  const trackedState = trackMissingEvidence(
+    state,
+    tracked.map(({ name }) => name),
+    (missing) => missingReads.push(missing),
+  );
+  const finding = kind.evaluate(spec, { state: trackedState, machines });
+  const [missing] = missingReads;
+  // A check that has noticed the timeout of its own command explains it best.
+  const isExplained = finding.status === 'unknown' && missing?.part === 'command';
+  const result = missing === undefined || isExplained ? finding : reportUnreadable(missing);
+  return { ...addRetryAdvice(result), expected: kind.describe(spec, machines) };
 }

@@ -2,7 +2,8 @@ import type { ClusterState, ReachableMachine } from '../../cluster/state.ts';
 import { findLinkTo } from '../../cluster/virtual-addresses.ts';
 import type { Machine } from '../../lab/state/machine.ts';
 import { defineMessages, type Strings } from './messages.ts';
-import { type Finding, isFinding, unknown } from './verdict.ts';
+import { reportUnreadable } from './unknown.ts';
+import { type Finding, failed, findWorst, isFinding, undecidable, unknown } from './verdict.ts';
 
 /** The input of a check: one observation, and the machines that the lab is configured with. */
 export interface CheckContext {
@@ -10,24 +11,15 @@ export interface CheckContext {
   readonly machines: readonly Machine[];
 }
 
-const partNames = {
-  addresses: 'IP addresses',
-  hosts: '/etc/hosts entries',
-  mounts: 'mounts',
-  exports: 'NFS exports',
-} as const;
-
-type Part = keyof typeof partNames;
-
 const message = defineMessages({
   'machine.not-in-lab': ({ machine }: Strings<'machine'>) =>
     `This lab has no machine named ${machine}.`,
-  'machine.unreachable': ({ machine, reason }: Strings<'machine' | 'reason'>, { halab }) =>
-    `${machine} cannot be reached (${reason}). Run "${halab('status')}" to see if it is powered on.`,
-  'machine.no-node-reachable': (_: Strings<never>, { halab }) =>
-    `No node can be reached. Run "${halab('status')}" to see if the nodes are powered on.`,
-  'machine.unreadable': ({ machine, part, error }: Strings<'machine' | 'error'> & { part: Part }) =>
-    `The ${partNames[part]} on ${machine} could not be read: ${error}.`,
+  'machine.off': ({ machine }: Strings<'machine'>, { halab }) =>
+    `${machine} is powered off. To start it, run "${halab('up')}".`,
+  'machine.paused': ({ machine }: Strings<'machine'>) => `${machine} is paused by the hang fault.`,
+  'machine.rebooting': ({ machine }: Strings<'machine'>) =>
+    `halab could not read the state of ${machine}, which is rebooting after it was fenced.`,
+  'machine.no-nodes': () => 'This lab has no cluster nodes.',
 });
 
 /** Returns true if both lists contain the same names, in any order. */
@@ -78,18 +70,20 @@ export const getNodeNames = (machines: readonly Machine[]): string[] =>
 
 /**
  * Returns the state that halab collected from a machine. If the machine is unreachable or not in
- * the lab, returns a check result with the status "unknown" instead.
+ * the lab, returns a check result instead: "failed" if it is off or hung, and otherwise "unknown".
  */
 export function requireMachine(state: ClusterState, name: string): ReachableMachine | Finding {
   const machine = state.machines[name];
-  if (machine === undefined) return unknown(message('machine.not-in-lab', { machine: name }));
+  if (machine === undefined) return undecidable(message('machine.not-in-lab', { machine: name }));
   if (machine.reachable) return machine;
-  return unknown(message('machine.unreachable', { machine: name, reason: machine.reason }));
+  const { down, reason } = machine;
+  if (down === undefined) return reportUnreadable({ machine: name, part: 'state', reason });
+  return (down === 'rebooting' ? unknown : failed)(message(`machine.${down}`, { machine: name }));
 }
 
 /**
  * Returns the state that halab collected from each of the given machines. If any machine is
- * unreachable or not in the lab, returns a check result with the status "unknown" instead.
+ * unreachable or not in the lab, returns the result of `requireMachine` for that machine instead.
  */
 export function requireMachines(
   state: ClusterState,
@@ -112,20 +106,13 @@ export const getReachableMachines = (state: ClusterState): ReachableMachine[] =>
 export const getReachableNodes = ({ state, machines }: CheckContext): ReachableMachine[] =>
   getReachableMachines(state).filter(({ name }) => getNodeNames(machines).includes(name));
 
-/**
- * Returns the result of a check that cannot be evaluated because no node is reachable. Its status
- * is "unknown".
- */
-export const reportNoNodeReachable = (): Finding =>
-  unknown(message('machine.no-node-reachable', {}));
-
-/**
- * Returns the error that halab recorded if a machine's state is incomplete, or undefined if the
- * state is complete. halab collects the state by running a script on the machine, so the state is
- * incomplete if that script ended early.
- */
-export const findTruncatedOutputError = ({ problems }: ReachableMachine) =>
-  problems.find(({ part }) => part === 'collector');
+/** Returns the result of a check that needs a node when no node is reachable. */
+export const reportNoNodeReachable = ({ state, machines }: CheckContext): Finding =>
+  findWorst(
+    getNodeNames(machines)
+      .map((name) => requireMachine(state, name))
+      .filter(isFinding),
+  ) ?? undecidable(message('machine.no-nodes'));
 
 /**
  * Checks that halab could read one part of each given machine's state, such as the list of mounts.
@@ -136,17 +123,14 @@ export const findTruncatedOutputError = ({ problems }: ReachableMachine) =>
 export function checkStateWasRead(
   state: ClusterState,
   names: readonly string[],
-  part: Part,
+  part: 'addresses' | 'hosts' | 'mounts' | 'exports',
 ): Finding | null {
-  for (const machine of getReachableMachines(state)) {
-    if (!names.includes(machine.name) || machine[part].length > 0) continue;
-    const problem =
-      machine.problems.find((candidate) => candidate.part === part) ??
-      findTruncatedOutputError(machine);
-    if (problem === undefined) continue;
-    return unknown(
-      message('machine.unreadable', { machine: machine.name, part, error: problem.message }),
-    );
+  for (const name of names) {
+    const machine = state.machines[name];
+    if (!machine?.reachable) continue;
+    const problem = machine.problems.find((candidate) => candidate.part === part);
+    if (problem !== undefined)
+      return reportUnreadable({ machine: name, part, reason: problem.message });
   }
   return null;
 }

@@ -9,11 +9,9 @@ import { placementSchema } from './machine-selector.ts';
 import {
   type CheckContext,
   checkStateWasRead,
-  findTruncatedOutputError,
   getInspectedMachines,
   getReachableMachines,
   requireMachine,
-  requireMachines,
   resolveMachineNames,
 } from './machines.ts';
 import { defineMessages, type Strings, withRelated } from './messages.ts';
@@ -104,8 +102,6 @@ const message = defineMessages({
     actual,
   }: MountPoint & { missing: string[]; actual: readonly string[] }) =>
     `On ${machine}, ${mountPoint} should be mounted with ${formatList(missingOptions)}, but is not (its options: ${actual.join(',')}).`,
-  'mount.not-tested': (mount: NfsMount & Strings<'error'>) =>
-    `${formatNfsMount(mount)}, but halab could not test whether it is readable: ${mount.error}.`,
   'mount.server-timed-out': (mount: NfsMount & Strings<'server'>, { halab }) =>
     `${formatNfsMount(mount)}, but ${mount.server} is not responding, so reads will hang. Check that ${mount.server} is powered on ("${halab('status')}") and that its NFS server is running.`,
   'mount.unreadable': (mount: NfsMount & { output: string; exitCode: number }) =>
@@ -152,9 +148,6 @@ export const mountCheck = defineCheck(schema, {
         machines: mountedOn,
         wanted: 'one-node',
       });
-      const nodes = requireMachines(state, inspected);
-      // An unreachable node may be the one that has the mount.
-      if (machines.length === 0 && isFinding(nodes)) return withRelated(unknown(locations), nodes);
       return failed(locations);
     }
     for (const name of machines) {
@@ -232,7 +225,7 @@ function checkMountSettings(
 /**
  * Checks that an NFS mount is readable. While halab collects a machine's state, it calls statfs on
  * the mount. This function evaluates the result of that call.
- * @returns A failed or unknown result if the call failed or timed out, or if its output was lost.
+ * @returns A failed or unknown result if the call failed or timed out.
  * Null if the call succeeded or was not requested, or if the mount is not NFS.
  */
 function checkNfsMountIsReadable(
@@ -242,11 +235,7 @@ function checkNfsMountIsReadable(
   if (!isNfs(type)) return null;
   const mount = { machine: machine.name, target, source };
   const result = machine.commandOutputs[buildStatfsCommand(target)];
-  if (result === undefined) {
-    const truncation = findTruncatedOutputError(machine);
-    if (truncation === undefined) return null;
-    return unknown(message('mount.not-tested', { ...mount, error: truncation.message }));
-  }
+  if (result === undefined) return null;
   const { exitCode } = result;
   if (exitCode === 0) return null;
   if (exitCode === null) {

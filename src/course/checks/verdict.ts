@@ -2,7 +2,7 @@ import { formatMessage, type Message } from './messages.ts';
 
 /**
  * `unknown` means that the check could not be evaluated: a machine that it needs is unreachable, a
- * command timed out, or output could not be parsed. It never counts as a pass.
+ * command timed out, or output could not be parsed. It counts as neither a pass nor a failure.
  */
 export type VerdictStatus = 'passed' | 'failed' | 'unknown';
 
@@ -43,6 +43,16 @@ export const misconfigured = createFinding('failed', true);
 /** Reports that the state that the check needs could not be read. */
 export const unknown = createFinding('unknown');
 
+/** Reports that the check cannot be evaluated, and that another poll would not change that. */
+export const undecidable = createFinding('unknown', true);
+
+/** Returns true if a check result has the status "failed". Returns false for "unknown". */
+export const isFailed = ({ status }: Pick<Finding, 'status'>): boolean => status === 'failed';
+
+/** Returns true if at least one result is unknown, and none has failed. */
+export const isUndecided = (results: readonly Pick<Finding, 'status'>[]): boolean =>
+  findWorst(results)?.status === 'unknown';
+
 /**
  * Returns true if a check result has the status "passed". Returns false for "failed" and "unknown".
  */
@@ -50,13 +60,11 @@ export const isPassed = ({ status }: Pick<Finding, 'status'>): boolean => status
 
 /**
  * Returns the first failed result, or else the first unknown one. A failure takes precedence, because
- * a node that is down makes many checks unknown.
+ * it rests on evidence, so the unknown results cannot change the outcome.
  */
 export const findWorst = <T extends Pick<Finding, 'status'>>(
   results: readonly T[],
-): T | undefined =>
-  results.find(({ status }) => status === 'failed') ??
-  results.find(({ status }) => status === 'unknown');
+): T | undefined => results.find(isFailed) ?? results.find(({ status }) => status === 'unknown');
 
 /**
  * Returns true if the value is a finding (a check result). Lookups such as `getClusterView` return

@@ -61,7 +61,8 @@ const DEFAULT_FENCING_TIMEOUT_SECONDS = 60;
 const READ_UUID = 'cat /sys/class/dmi/id/product_uuid';
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
-/** Exits with a non-zero code if the cluster has no fencing levels. */
+/** The exit code of `READ_LEVELS` if the cluster has no fencing levels (CRM_EX_NOSUCH). */
+const NO_LEVELS_EXIT_CODE = 105;
 const READ_LEVELS = 'cibadmin --query --scope fencing-topology';
 
 /**
@@ -136,8 +137,11 @@ function reliesOnWatchdog(node: string, { properties, resources }: Cib): boolean
 /**
  * Returns the ways in which Pacemaker may fence a node: its fencing levels or, if it has none, each
  * usable device by itself (Pacemaker Explained, "Fencing Topologies").
+ * @throws If a command failed.
  */
 function getLevels(node: string, usable: QueryResult, topology: QueryResult, cib: Cib): Level[] {
+  if (![0, NO_LEVELS_EXIT_CODE].includes(topology.exitCode))
+    throw new Error(summarizeResult(topology));
   const levels = (
     topology.exitCode === 0 ? findChildren(parseXml(topology.output), 'fencing-level') : []
   )

@@ -70,8 +70,8 @@ const message = defineMessages({
     `Corosync on ${node} did not report its votes.`,
   'failover.no-result': ({ machine }: Strings<'machine'>) =>
     `A command that tests the failover did not finish on ${machine}. The VM may be busy, or the cluster may have changed during the check.`,
-  'failover.unreadable': ({ error }: Strings<'error'>) =>
-    `halab could not evaluate a command that tests the failover: ${error}.`,
+  'failover.unreadable': ({ machine, error }: Strings<'machine' | 'error'>) =>
+    `halab could not evaluate a command that tests the failover on ${machine}: ${error}.`,
 });
 
 /**
@@ -171,6 +171,7 @@ function evaluateCondition({ queries, evaluate }: Condition, state: ClusterState
   try {
     return evaluate(...results);
   } catch (error) {
-    return unknown(message('failover.unreadable', { error: (error as Error).message }));
+    const machine = formatList([...new Set(queries.map((query) => query.machine))]);
+    return unknown(message('failover.unreadable', { machine, error: (error as Error).message }));
   }
 }

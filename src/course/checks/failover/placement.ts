@@ -15,7 +15,7 @@ import { isFencingEnabled } from '../cluster-options.ts';
 import { type ClusterView, getActiveNodes, getInstances, isInstanceOf } from '../cluster-view.ts';
 import { defineMessages, type Message, type Strings, withRelated } from '../messages.ts';
 import { loadScriptCommand } from '../script-command.ts';
-import { type Finding, failed, misconfigured, unknown } from '../verdict.ts';
+import { type Finding, failed, misconfigured, undecidable } from '../verdict.ts';
 import {
   type Condition,
   createStateCondition,
@@ -86,7 +86,7 @@ const listSimulations = (cluster: PacemakerCluster): Condition[] =>
         for (const name of survivors) {
           const unscored = findUnscoredClone(cluster.view, name, simulated);
           if (unscored !== undefined)
-            return unknown(message('failover.no-score', { id: unscored.id, node: name }));
+            return undecidable(message('failover.no-score', { id: unscored.id, node: name }));
         }
         const lost = listLostResources(cluster.view, node, simulated);
         if (lost.length === 0) {

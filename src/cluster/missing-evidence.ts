@@ -34,16 +34,14 @@ export function listMissingEvidence(state: MachineState): MissingEvidence[] {
  * Returns a copy of a state that calls `onRead` whenever code reads a placeholder for missing
  * evidence, such as the empty list of DRBD resources after a timeout. A pure function that reads no
  * placeholder would return the same result for the complete state.
- * @param names The machines to track.
+ * @param onRead Called for each read, so it can get the same entry several times.
  */
 export function trackMissingEvidence(
   state: ClusterState,
-  names: readonly string[],
   onRead: (missing: MissingEvidence) => void,
 ): ClusterState {
   const machines = { ...state.machines };
   for (const machine of Object.values(state.machines)) {
-    if (!names.includes(machine.name)) continue;
     let tracked = machine;
     for (const missing of listMissingEvidence(machine))
       for (const path of listPlaceholderPaths(missing))

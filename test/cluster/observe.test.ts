@@ -138,7 +138,7 @@ describe('observe', () => {
     );
     expect(machine.problems).toEqual([
       { part: 'corosync', message: expect.stringContaining('exit code 1: ') },
-      { part: 'pacemaker', message: 'the command timed out' },
+      { part: 'pacemaker', message: 'the command timed out', isUnanswered: true },
     ]);
     expect(machine).toMatchObject({
       corosync: null,

@@ -11,7 +11,6 @@ tickets:
           description: The client's latest requests have failed
           on: storage
           run: "! tail -n 10 /var/log/client.log | grep -q ' ok '"
-    unresolved: The shop would go down again at the next handover.
   heartbeat-no-handover:
     title: We had to take the shop back after hb_standby
     cluster: web
@@ -24,7 +23,6 @@ tickets:
           description: The client's latest request has succeeded
           on: storage
           run: tail -n 1 /var/log/client.log | grep -q ' ok '
-    unresolved: The next handover would fail in the same way.
   heartbeat-missing-node:
     title: Heartbeat reports the spare node as dead
     cluster: web
@@ -37,4 +35,3 @@ tickets:
           on: "{{primary}}"
           run: cl_status nodestatus {{secondary}} || true
           matches: dead
-    unresolved: The spare node could drop out again in the same way.

@@ -12,7 +12,6 @@ tickets:
           on: nodes
           run: ip -brief address show to {{vip}}
           matches: \S
-    unresolved: The address is still duplicated or would be after a reboot, or a security measure is gone.
   service-unavailable:
     title: The shop shows "503 Service Unavailable"
     cluster: balancers
@@ -24,4 +23,3 @@ tickets:
           description: The client's latest requests have failed
           on: client
           run: "! tail -n 3 /var/log/client.log | grep -q ' ok '"
-    unresolved: The shop answers, but a back end still refuses a request that the balancers need.

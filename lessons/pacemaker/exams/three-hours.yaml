@@ -215,7 +215,7 @@ objectives:
           - command:
               description: storage can connect to the NFS server at {{address}}
               on: storage
-              run: timeout 3 bash -c 'exec 3< /dev/tcp/{{address}}/2049'
+              run: timeout 3 bash -c 'exec 3< /dev/tcp/{{address}}/2049' || exit 1
   - title: Set the failover policy
     lesson: failover-policy
     text: |

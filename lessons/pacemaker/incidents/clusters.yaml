@@ -65,7 +65,7 @@ clusters:
         id: members
         refusal: Only one node is available to run the service.
         checks:
-          # The next check has no result while a node is powered off.
+          # The next check has no result while a node is rebooting.
           - command:
               description: No node is offline
               on: nowhere

@@ -14,7 +14,6 @@ tickets:
           on: storage
           run: "! tail -n 3 /var/log/client.log | grep -q ' ok '"
       - standby: { nodes: ["{{primary}}"] }
-    unresolved: The shop would go down again during the next maintenance.
   shop-down:
     title: The shop is down
     cluster: web
@@ -24,7 +23,6 @@ tickets:
     symptom:
       - *client-fails
       - online: { nodes: all }
-    unresolved: The shop would go down again in the same way.
   orders-failing:
     title: The shop is up, but takes no orders
     cluster: web
@@ -37,7 +35,6 @@ tickets:
           description: The front page loads
           on: storage
           run: timeout 5 busybox wget -q -O /dev/null http://{{vname}}/
-    unresolved: Orders would fail again in the same way.
   missing-node:
     title: The spare node does not rejoin
     cluster: web
@@ -56,7 +53,6 @@ tickets:
           on: "{{primary}}"
           run: crm_mon -1 --include=none,nodes
           matches: Online. \[ {{primary}} \]
-    unresolved: The spare node could drop out again in the same way.
   no-takeover:
     title: A node lost power, and the other did not take over
     cluster: web
@@ -65,7 +61,6 @@ tickets:
       {{secondary}} is running. The power is back, but nobody has switched {{primary}} on. We passed
       the failover test last year, so what went wrong?
     symptom: [*client-fails]
-    unresolved: The next power failure would take the shop down again.
   not-replicating:
     title: Monitoring says that the data is not replicated
     cluster: web
@@ -80,7 +75,6 @@ tickets:
           on: "{{primary}}"
           run: drbdadm cstate r0
           matches: WFConnection|StandAlone
-    unresolved: Replication would stop again in the same way.
   reboot-on-move:
     title: Every planned move reboots a node
     cluster: web
@@ -96,7 +90,6 @@ tickets:
           on: "{{secondary}}"
           run: stonith_admin --history {{primary}} -V
           matches: successful
-    unresolved: The next move would reboot a node again.
   spare-stopped:
     title: We stopped the spare node, and the shop stopped too
     cluster: web
@@ -104,7 +97,6 @@ tickets:
       I stopped the cluster software on {{secondary}}, which was running nothing important. Seconds
       later the shop on {{primary}} was gone. We have to be able to service one node at a time.
     symptom: [*client-fails]
-    unresolved: The shop would stop again as soon as one node leaves.
   share-errors:
     title: The clients cannot write to the file server
     cluster: nfs
@@ -114,7 +106,6 @@ tickets:
     symptom:
       - *client-fails
       - resource: { agent: "ocf:heartbeat:exportfs", started: once }
-    unresolved: The other clients would still get errors.
   share-hangs:
     title: The file server went down during planned maintenance
     cluster: iscsi
@@ -124,4 +115,3 @@ tickets:
     symptom:
       - standby: { nodes: ["{{primary}}"] }
       - mount: { target: /srv/shared, on: nowhere }
-    unresolved: The file server would go down again during the next maintenance.

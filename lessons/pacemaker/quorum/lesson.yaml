@@ -249,7 +249,7 @@ tasks:
             commands=$(sed -n 's/.*\.exec_[^ ]* (str) = //p' <<< "$settings")
             [[ -n $commands && $settings =~ "mode (str) = "(on|sync) ]] || preferred=no
             while read -r command; do
-                timeout 2 $command > /dev/null 2>&1 || preferred=no
+                $command > /dev/null 2>&1 || preferred=no
             done <<< "$commands"
             ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null || service=yes
             echo "preferred: $preferred, has the service: $service"

@@ -139,7 +139,7 @@ tasks:
           on: nodes
           run: |
             disk=$(readlink -f /dev/disk/by-path/ip-{{storage_ip}}:3260-iscsi-*-lun-2)
-            timeout 3 e2fsck -fn "$disk" > /run/halab-fsck 2>&1
+            e2fsck -fn "$disk" > /run/halab-fsck 2>&1
             case $? in
                 0) echo "It is clean." ;;
                 4|12) echo "It has errors." ;;

@@ -13,7 +13,6 @@ tickets:
           description: The client's latest requests have failed
           on: storage
           run: "! tail -n 3 /var/log/client.log | grep -q ' ok '"
-    unresolved: The gateway would go down again during the next maintenance.
   nodes-disagree:
     title: The nodes disagree about who is offline
     cluster: gateway
@@ -27,4 +26,3 @@ tickets:
           on: storage
           run: tail -n 1 /var/log/client.log | grep -q ' ok '
       - membership: { nodes: ["{{secondary}}"], quorate: false }
-    unresolved: A node could drop out again in the same way.

@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto';
+import { isUnknown } from '../../course/checks/verdict.ts';
 import { type Exam, listCriteria } from '../../course/model/exam.ts';
 import type { Incident } from '../../course/model/incident.ts';
 import { appendSuggestion } from '../../course/model/suggest.ts';
@@ -199,7 +200,18 @@ export async function submitPart(
       const session = await saveOrRestoreWork(labName, submitted, emit);
       updatePart({ stoppedAt: submitted.stoppedAt ?? submittedAt });
       announced = announcePlan(planSubmission(session, attempt, content), options);
-      updatePart({ results: await gradePart(session, content, announced) });
+      const results = await gradePart(session, content, announced);
+      const unchecked = Object.values(results).find(isUnknown);
+      // The second submission goes on, because the learner may have made a node unbootable.
+      if (unchecked !== undefined && submitted.stoppedAt === null)
+        throw new HalabError(
+          'halab could not check all of your work. Your work is saved, and the clock has stopped.',
+          {
+            reason: unchecked.evidence,
+            next: `Grade the saved work again: ${examCommand(labName, 'submit')}`,
+          },
+        );
+      updatePart({ results });
     }
     const next = getCurrentPart(attempt);
     if (next === undefined || getRemainingSeconds(attempt) <= 0)
@@ -239,7 +251,7 @@ function changeCurrentPart(attempt: ExamAttempt, change: Partial<ExamPart>): Exa
 
 /**
  * Grades a part. If a criterion could not be checked, the host may have been busy, so the part is
- * graded a second time.
+ * graded a second time. A criterion stays unknown only if neither grading has decided it.
  */
 async function gradePart(session: Session, content: Exam | Incident, options: PrepareOptions) {
   const grade = () =>
@@ -247,11 +259,14 @@ async function gradePart(session: Session, content: Exam | Incident, options: Pr
       ? gradeIncident(session, content, options)
       : gradeCluster(session, listCriteria(content), options);
   const results = await grade();
-  if (Object.values(results).every(({ status }) => status !== 'unknown')) return results;
+  if (!Object.values(results).some(isUnknown)) return results;
   const text = 'halab could not read everything from the VMs, so it repeats the grading once.';
   options.emit({ type: 'note', code: 'grading-repeated', text });
   await restoreCheckpoint(session, SUBMITTED_CHECKPOINT, () => {});
-  return grade();
+  const repeated = Object.entries(await grade());
+  return Object.fromEntries(
+    repeated.map(([id, result]) => [id, isUnknown(result) ? (results[id] ?? result) : result]),
+  );
 }
 
 /**

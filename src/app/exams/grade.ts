@@ -146,7 +146,8 @@ export async function gradeIncident(
     emit,
     { step: 'grade-failover', title: 'Grading the failover' },
     async () => {
-      if (repair.status !== 'passed') return { repair };
+      if (repair.status === 'unknown') return { repair, failover: repair };
+      if (repair.status === 'failed') return { repair };
       return { repair, failover: toResult(await runTestsOrExplain(session, incident, options)) };
     },
   );

@@ -37,8 +37,11 @@ export interface ExamReport {
   readonly passPercent: number;
   readonly usedSeconds: number;
   readonly allowedSeconds: number;
-  /** `over-time` means that the score reaches the pass mark only with a part that was late. */
-  readonly outcome: 'passed' | 'failed' | 'over-time';
+  /**
+   * `over-time` means that the score reaches the pass mark only with a part that was late.
+   * `undecided` means that the outcome depends on criteria that could not be checked.
+   */
+  readonly outcome: 'passed' | 'failed' | 'over-time' | 'undecided';
   /** The outcome, the score and the time, in complete sentences. */
   readonly summary: string;
   readonly objectives: readonly ObjectiveReport[];
@@ -63,8 +66,18 @@ export function buildExamReport(
   );
   const punctualPoints = sumPoints(punctual.flatMap(scoreObjectives)).points;
   const isLate = 100 * punctualPoints < passPercent * maxPoints;
-  const missed = objectives.filter((objective) => objective.points < objective.maxPoints);
-  const outcome = percent < passPercent ? 'failed' : isLate ? 'over-time' : 'passed';
+  const missed = objectives.filter(
+    (objective) => objective.points + sumUncheckedPoints([objective]) < objective.maxPoints,
+  );
+  const possiblePoints = punctualPoints + sumUncheckedPoints(punctual.flatMap(scoreObjectives));
+  const isUndecided = isLate && 100 * possiblePoints >= passPercent * maxPoints;
+  const decided = percent < passPercent ? 'failed' : isLate ? 'over-time' : 'passed';
+  const outcome = isUndecided ? 'undecided' : decided;
+  const uncheckedPoints = sumUncheckedPoints(objectives);
+  const unchecked =
+    uncheckedPoints === 0
+      ? ''
+      : ` halab could not check ${uncheckedPoints} of the ${maxPoints} points.`;
   const usedSeconds = Math.round(allowedSeconds - getRemainingSeconds(attempt));
   return {
     title,
@@ -77,7 +90,7 @@ export function buildExamReport(
     usedSeconds,
     allowedSeconds,
     outcome,
-    summary: `${VERDICTS[outcome]} You scored ${points} of ${maxPoints} points (${percent}%), and the pass mark is ${passPercent}%. You used ${formatDuration(usedSeconds)} of ${formatDuration(allowedSeconds)}.`,
+    summary: `${VERDICTS[outcome]} You scored ${points} of ${maxPoints} points (${percent}%), and the pass mark is ${passPercent}%.${unchecked} You used ${formatDuration(usedSeconds)} of ${formatDuration(allowedSeconds)}.`,
     objectives,
     review: lessons
       .filter(({ id }) => missed.some(({ lesson }) => lesson === id))
@@ -115,8 +128,14 @@ const sumPoints = (items: readonly Pick<CriterionReport, 'points' | 'maxPoints'>
   maxPoints: items.reduce((sum, { maxPoints }) => sum + maxPoints, 0),
 });
 
+const sumUncheckedPoints = (objectives: readonly ObjectiveReport[]): number =>
+  sumPoints(
+    objectives.flatMap(({ criteria }) => criteria).filter(({ status }) => status === 'unknown'),
+  ).maxPoints;
+
 const VERDICTS: Readonly<Record<ExamReport['outcome'], string>> = {
   passed: 'You passed.',
   failed: 'You did not pass.',
+  undecided: 'halab cannot tell whether you passed.',
   'over-time': 'You did not pass, because you exceeded the time limit.',
 };

@@ -29,11 +29,15 @@ export const listHealthChecks = ({ requirements, clientMachine }: IncidentCluste
   ...requirements.flatMap(({ checks }) => checks).filter((check) => !isExpensiveCheck(check)),
 ];
 
+/** This predicts no failure, because a wrong repair can also disable what caused the symptom. */
+const CAUSE_REFUSAL =
+  'The cause has not been fully repaired, or the repair has weakened something that the cluster needs.';
+
 /**
  * Lists what a repair must achieve, in the order in which failures are reported. A requirement that
- * the cause itself violates comes last and gets the ticket's general refusal.
+ * the cause itself violates comes last and gets a general refusal.
  */
-export function listRequirements({ cluster, ticket, violates, resolved }: Incident): Requirement[] {
+export function listRequirements({ cluster, violates, resolved }: Incident): Requirement[] {
   const expand = (stage: string, refusal: string, checks: readonly CheckSpec[]): Requirement[] =>
     checks.map((check) => ({ check, stage, refusal }));
   const { clientMachine } = cluster;
@@ -52,7 +56,7 @@ export function listRequirements({ cluster, ticket, violates, resolved }: Incide
       buildRecordsCheck(clientMachine),
     ]),
     ...visible.flatMap(({ id, refusal, checks }) => expand(id, refusal, checks)),
-    ...expand('cause', ticket.unresolved, [...hidden.flatMap(({ checks }) => checks), ...resolved]),
+    ...expand('cause', CAUSE_REFUSAL, [...hidden.flatMap(({ checks }) => checks), ...resolved]),
   ];
   // This is the order of a task's verdicts.
   return [

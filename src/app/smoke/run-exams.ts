@@ -1,3 +1,4 @@
+import { isUnknown } from '../../course/checks/verdict.ts';
 import { type Exam, listCriteria } from '../../course/model/exam.ts';
 import { readLabOrStub } from '../../lab/state/lab.ts';
 import { HalabError } from '../../util/errors.ts';
@@ -112,14 +113,18 @@ const testMistake = (
   options: SeededSmokeOptions,
 ): Promise<string> =>
   withLock(labName, 'running the smoke test', async () => {
-    const session = await resetToExam(labName, exam, options);
-    const allSteps = [...exam.solution[options.flavour], ...steps];
-    await runIncidentSteps(session, allSteps, 'The solution', options.signal);
-    const results = await gradeCluster(session, listCriteria(exam), options);
+    const grade = async () => {
+      const session = await resetToExam(labName, exam, options);
+      const allSteps = [...exam.solution[options.flavour], ...steps];
+      await runIncidentSteps(session, allSteps, 'The solution', options.signal);
+      return gradeCluster(session, listCriteria(exam), options);
+    };
+    let results = await grade();
+    if (Object.values(results).some(isUnknown)) results = await grade();
     const lost = Object.entries(results).filter(([, { status }]) => status !== 'passed');
     const lines = lost.map(([id, { status, evidence }]) => `${id} ${status}: ${evidence}`);
     const lostIds = lost.map(([id]) => id);
-    if (lost.some(([, { status }]) => status === 'unknown'))
+    if (Object.values(results).some(isUnknown))
       throw new HalabError(['A criterion could not be checked.', ...lines].join('\n'));
     if (lostIds.toSorted().join() !== loses.toSorted().join())
       throw new HalabError([`Expected to lose ${loses.join(', ')}.`, ...lines].join('\n'));

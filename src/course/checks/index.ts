@@ -174,15 +174,14 @@ export function evaluateCheck(
   machines: readonly Machine[],
 ): Verdict {
   const { kind, spec } = resolveCheck(check);
-  const tracked = kind.handlesMissingEvidence ? [] : getRelevantMachines([check], machines);
-  const missingReads: MissingEvidence[] = [];
-  const trackedState = trackMissingEvidence(
-    state,
-    tracked.map(({ name }) => name),
-    (missing) => missingReads.push(missing),
-  );
+  const missingReads = new Set<MissingEvidence>();
+  const trackedState = kind.handlesMissingEvidence
+    ? state
+    : trackMissingEvidence(state, (missing) => missingReads.add(missing));
   const finding = kind.evaluate(spec, { state: trackedState, machines });
-  const [missing] = missingReads;
+  const missing = [...missingReads].find(({ machine }) =>
+    getRelevantMachines([check], machines).some(({ name }) => name === machine),
+  );
   // A check that has noticed the timeout of its own command explains it best.
   const isExplained = finding.status === 'unknown' && missing?.part === 'command';
   const result = missing === undefined || isExplained ? finding : reportUnreadable(missing);

@@ -14,7 +14,7 @@ import {
   requireMachine,
   resolveMachineNames,
 } from './machines.ts';
-import { defineMessages, type Strings, withRelated } from './messages.ts';
+import { defineMessages, type Strings } from './messages.ts';
 import { loadScriptCommand } from './script-command.ts';
 import { findResources } from './selector.ts';
 import { type Finding, failed, isFinding, passed, unknown } from './verdict.ts';

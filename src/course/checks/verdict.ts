@@ -49,6 +49,9 @@ export const undecidable = createFinding('unknown', true);
 /** Returns true if a check result has the status "failed". Returns false for "unknown". */
 export const isFailed = ({ status }: Pick<Finding, 'status'>): boolean => status === 'failed';
 
+/** Returns true if a check result has the status "unknown". */
+export const isUnknown = ({ status }: Pick<Finding, 'status'>): boolean => status === 'unknown';
+
 /** Returns true if at least one result is unknown, and none has failed. */
 export const isUndecided = (results: readonly Pick<Finding, 'status'>[]): boolean =>
   findWorst(results)?.status === 'unknown';
@@ -64,7 +67,7 @@ export const isPassed = ({ status }: Pick<Finding, 'status'>): boolean => status
  */
 export const findWorst = <T extends Pick<Finding, 'status'>>(
   results: readonly T[],
-): T | undefined => results.find(isFailed) ?? results.find(({ status }) => status === 'unknown');
+): T | undefined => results.find(isFailed) ?? results.find(isUnknown);
 
 /**
  * Returns true if the value is a finding (a check result). Lookups such as `getClusterView` return

@@ -51,8 +51,6 @@ const ticketSchema = z.strictObject({
   text: textSchema,
   /** The checks that pass once the reported symptom has appeared. */
   symptom: checksSchema,
-  /** What would happen next, in one sentence, if the symptom is gone but its cause is not. */
-  unresolved: textSchema,
 });
 
 /** The schema of incidents/tickets.yaml. */

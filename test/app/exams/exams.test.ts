@@ -155,7 +155,8 @@ describe('taking an exam', () => {
 
   it.each([
     [1, 11],
-    [2, 6],
+    [2, 11],
+    [4, 6],
   ])(
     'grades a repair whose failover test breaks %i times with %i points',
     async (count, points) => {
@@ -167,6 +168,7 @@ describe('taking an exam', () => {
         if (call.startsWith('power off'))
           failing.splice(0, 1, remaining-- > 0 ? 'rejoin-node' : '§');
       };
+      if (count > 1) await expect(submit()).rejects.toThrow('could not check all of your work');
       await submit();
       await giveUpExam('test', emit);
       expect((await readReport()).objectives[1]?.points).toBe(points);

@@ -116,7 +116,7 @@ describe('checking a repair', () => {
     const confirmTests = vi.fn();
     await check(confirmTests);
     expect(readFile().attempt?.refusals).toMatchObject([
-      { message: 'The shop would go down again.' },
+      { message: expect.stringMatching(/^The cause has not/) },
     ]);
     expect(confirmTests).not.toHaveBeenCalled();
     expect(memory.calls).not.toContain('save before-grading');

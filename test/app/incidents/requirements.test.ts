@@ -11,15 +11,18 @@ const grade = (statuses: Record<string, 'failed' | 'unknown'>, incident = ban) =
   return gradeVerdicts(
     requirements,
     requirements.map(({ stage }) => ({ status: statuses[stage] ?? 'passed', evidence: 'secret' })),
+    'node1 is slow.',
   );
 };
 
-it('hides the requirement that the cause violates behind the refusal of the ticket', () => {
+it('hides the requirement that the cause violates behind a general refusal', () => {
   expect(listRequirements(ban).map(({ stage }) => stage)).toEqual([
     ...['client', 'service', 'records', 'fencing'],
     ...['cause', 'cause'],
   ]);
-  expect(grade({ cause: 'failed' })).toMatchObject({ message: 'The shop would go down again.' });
+  expect(grade({ cause: 'failed' })).toMatchObject({
+    message: expect.stringMatching(/^The cause has not/),
+  });
   expect(grade({ placement: 'failed' }, typo)).toMatchObject({
     message: 'A constraint bans the shop.',
   });
@@ -42,7 +45,7 @@ it.each([
     { service: 'unknown', cause: 'failed' },
     { status: 'failed', stage: 'cause' },
   ],
-  [{ records: 'unknown' }, { status: 'unknown', message: expect.not.stringContaining('secret') }],
+  [{ records: 'unknown' }, { status: 'unknown', message: 'node1 is slow.' }],
   [
     { client: 'failed', service: 'failed' },
     { status: 'unknown', stage: 'client' },

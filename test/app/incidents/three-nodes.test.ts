@@ -41,6 +41,7 @@ vi.mock('../../../src/app/incidents/steps.ts', async (original) => ({
   ) => ({
     hasReached: await isReached([]),
     verdicts: [],
+    unreadMessage: null,
   }),
 }));
 

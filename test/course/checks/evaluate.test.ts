@@ -12,6 +12,7 @@ import {
   getMachine,
   getNodeView,
   makeUnreachable,
+  powerOff,
 } from './state-builder.ts';
 
 const ip = '192.168.56.100';
@@ -308,15 +309,10 @@ describe('reports the reason for a wrong or unreadable recorded state', () => {
       'Pacemaker is running but has no DC (Designated Controller) yet. The first election takes about 20 s.',
     ],
     ['just-started', started, 'Pacemaker is running but has no DC (Designated Controller) yet'],
-    ['one-node-down', online, 'Run "halab status" to see if it is powered on.', 'unknown'],
-    ['one-node-down', member, 'node2 cannot be reached (', 'unknown'],
-    [
-      'one-node-down',
-      { 'corosync-conf': { nodes: ['node1', 'node2'] } },
-      'node2 cannot be reached (',
-      'unknown',
-    ],
-    ['one-node-down', { address: { ip, on: 'node2' } }, 'node2 cannot be reached (', 'unknown'],
+    ['one-node-down', online, 'To start it, run "halab up".'],
+    ['one-node-down', member, 'node2 is powered off.'],
+    ['one-node-down', { 'corosync-conf': { nodes: ['node1', 'node2'] } }, 'node2 is powered off.'],
+    ['one-node-down', { address: { ip, on: 'node2' } }, 'node2 is powered off.'],
     [
       'node2-back-not-started',
       member,
@@ -996,10 +992,9 @@ describe('does not pass an edited state with', () => {
     [
       'a resource on a dead node that the cluster still shows as online',
       'vip-on-node2',
-      (draft) => makeUnreachable(draft, 'node2'),
+      (draft) => powerOff(draft, 'node2'),
       started,
-      'node1 reports vip as started on node2, but node2 cannot be reached (no answer within 10 s).',
-      'unknown',
+      'node1 reports vip as started on node2, but node2 cannot be reached (connection refused).',
     ],
     [
       'a resource on an unclean node',
@@ -1035,18 +1030,17 @@ describe('does not pass an edited state with', () => {
       'all machines powered off',
       'vip-started',
       (draft) => {
-        for (const name of Object.keys(draft.machines)) makeUnreachable(draft, name);
+        for (const name of Object.keys(draft.machines)) powerOff(draft, name);
       },
       started,
-      'No node can be reached. Run "halab status" to see if the nodes are powered on.',
-      'unknown',
+      'node1 is powered off.',
     ],
     [
       'an unreachable machine that might have the address',
       'bare',
       (draft) => makeUnreachable(draft, 'storage'),
       { address: { ip, on: 'nowhere' } },
-      'storage cannot be reached, so it may still have the address 192.168.56.100.',
+      'halab could not read the state of storage (no answer within 10 s).',
       'unknown',
     ],
 

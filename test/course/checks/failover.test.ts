@@ -47,10 +47,10 @@ describe('the failover check', () => {
     });
   });
 
-  it('is unknown, and runs no command, if a node is unreachable', () => {
+  it('fails, and runs no command, if a node is off', () => {
     const state = recordedState('one-node-down');
     expect(getFollowUpCommands([check], state, machines)).toEqual([]);
-    expect(evaluateCheck(check, state, machines).code).toBe('machine.unreachable');
+    expect(evaluateCheck(check, state, machines).code).toBe('machine.off');
   });
 
   it('neither verifies nor claims an aspect that the lesson skips', () => {

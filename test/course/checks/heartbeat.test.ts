@@ -81,7 +81,7 @@ describe('a Heartbeat pair', () => {
       'Heartbeat on node1 reports node1 as active, but it should report exactly node1 and node2.',
     ],
     ['heartbeat-refused', 'Heartbeat is not running on node1'],
-    ['node1-gone', 'node1 cannot be reached', 'unknown'],
+    ['node1-gone', 'node1 is powered off'],
   ])('does not pass in %s', (name, evidence, status = 'failed') => {
     expect(evaluateRecorded(pair, name)).toMatchObject({
       status,

@@ -123,8 +123,12 @@ describe('the quorum check', () => {
   });
 
   it.each<[string, Edit, string?]>([
-    ['storage cannot be reached', (draft) => makeUnreachable(draft, 'storage'), 'unknown'],
-    ['node2 cannot be reached', (draft) => makeUnreachable(draft, 'node2'), 'unknown'],
+    [
+      'could not read the state of storage',
+      (draft) => makeUnreachable(draft, 'storage'),
+      'unknown',
+    ],
+    ['could not read the state of node2', (draft) => makeUnreachable(draft, 'node2'), 'unknown'],
     [
       'Corosync is not running on node2',
       editMachine('node2', (node) => {

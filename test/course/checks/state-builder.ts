@@ -46,9 +46,14 @@ export function editBothViews(
   }
 }
 
-/** Makes a machine unreachable, as after a power cut that the others have not detected yet. */
+/** Makes a machine unreachable, as on a busy host. */
 export function makeUnreachable(draft: Draft<ClusterState>, name: string): void {
   draft.machines[name] = { name, reachable: false, reason: 'no answer within 10 s' };
+}
+
+/** Powers a machine off. The others have not detected that yet. */
+export function powerOff(draft: Draft<ClusterState>, name: string): void {
+  draft.machines[name] = { name, reachable: false, reason: 'connection refused', down: 'off' };
 }
 
 /** Evaluates a check and asserts that the verdict survives JSON and has well-formed text. */

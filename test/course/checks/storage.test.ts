@@ -11,13 +11,7 @@ import { findCommonMistakes } from '../../../src/course/checks/common-mistakes.t
 import { checkSchema, getRequiredCommands } from '../../../src/course/checks/index.ts';
 import type { VerdictStatus } from '../../../src/course/checks/verdict.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
-import {
-  editBothViews,
-  editState,
-  evaluate,
-  getMachine,
-  makeUnreachable,
-} from './state-builder.ts';
+import { editBothViews, editState, evaluate, getMachine, powerOff } from './state-builder.ts';
 
 const vip = { agent: 'ocf:heartbeat:IPaddr2', with: { ip: '192.168.56.100' } };
 const dummy = { agent: 'ocf:pacemaker:Dummy' };
@@ -88,8 +82,8 @@ describe('drbd', () => {
     });
   });
 
-  it('ignores an unreachable node', () => {
-    const state = editState('drbd-two-nodes', (draft) => makeUnreachable(draft, 'node2'));
+  it('ignores a node that is off', () => {
+    const state = editState('drbd-two-nodes', (draft) => powerOff(draft, 'node2'));
     expect(evaluate(state, { drbd: { primary: 'one-node' } }).status).toBe('passed');
   });
 });
@@ -612,11 +606,12 @@ describe('the readability of an NFS mount', () => {
         for (const name of ['node1', 'node2'])
           getMachine(draft, name).problems.push({
             part: 'collector',
+            isUnanswered: true,
             message: 'the output ends after "cib"',
           });
       }),
       'unknown',
-      'could not test whether it is readable: the output ends after "cib".',
+      'could not read the state of node1',
     ],
     [
       'is unknown when the test times out',

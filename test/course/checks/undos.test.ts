@@ -56,9 +56,12 @@ describe.each(courses)('a task of the course $name with one step undone', (cours
   const undoneTasks = loadUndoneTasks(course);
 
   it.each(undoneTasks.map((undone) => [undone.name, undone] as const))(
-    'does not pass in %s',
-    (_, undone) => {
-      expect(formatFailures(undone)).not.toEqual([]);
+    'fails in %s',
+    (_, { name, task, machines: recorded, versions }) => {
+      const state = recordedState(name, versions);
+      expect(task.checks.map((check) => evaluateCheck(check, state, recorded).status)).toContain(
+        'failed',
+      );
     },
   );
 

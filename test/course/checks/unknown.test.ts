@@ -1,20 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterState, CommandOutput } from '../../../src/cluster/state.ts';
-import { editState, evaluate, getMachine, makeUnreachable } from './state-builder.ts';
+import { editState, evaluate, getMachine, powerOff } from './state-builder.ts';
 
 const run = 'cat page';
 const match = { output: 'Hello\n', exitCode: 0 };
 const mismatch = { output: 'Goodbye\n', exitCode: 0 };
 const timedOut = { output: '', exitCode: null };
 
-type Result = CommandOutput | 'not-run' | 'unreachable';
+type Result = CommandOutput | 'not-run' | 'off';
 
 /** Returns a state with these results of the command on node1, node2 and storage. */
 const withResults = (...results: Result[]): ClusterState =>
   editState('vip-started', (draft) => {
     for (const [index, name] of ['node1', 'node2', 'storage'].entries()) {
       const result = results[index] ?? mismatch;
-      if (result === 'unreachable') makeUnreachable(draft, name);
+      if (result === 'off') powerOff(draft, name);
       else getMachine(draft, name).commandOutputs = result === 'not-run' ? {} : { [run]: result };
     }
   });
@@ -57,12 +57,10 @@ describe('a command without a result', () => {
     expect(evaluateCommand('nodes', timedOut, mismatch).status).toBe('failed');
   });
 
-  it('skips an unreachable machine for one-node and nowhere, unless all are unreachable', () => {
-    expect(evaluateCommand('one-node', match, 'unreachable').status).toBe('passed');
-    expect(evaluateCommand('nowhere', mismatch, 'unreachable').status).toBe('passed');
-    expect(evaluateCommand('nowhere', 'unreachable', 'unreachable', 'unreachable').status).toBe(
-      'unknown',
-    );
+  it('skips a machine that is off for one-node and nowhere, unless all are off', () => {
+    expect(evaluateCommand('one-node', match, 'off').status).toBe('passed');
+    expect(evaluateCommand('nowhere', mismatch, 'off').status).toBe('passed');
+    expect(evaluateCommand('nowhere', 'off', 'off', 'off').status).toBe('failed');
   });
 });
 
@@ -73,16 +71,16 @@ describe.each([
   ['exports', { exported: { path: '/srv/web', on: 'nowhere' } }],
   ['hosts', { hosts: { name: 'node1', ip: '192.168.56.11', on: 'node2' } }],
 ] as const)('%s that could not be collected for %j', (part, check) => {
-  it.each([part, 'collector'])('make the verdict unknown after a problem with %s', (failedPart) => {
+  it('make the verdict unknown after an error', () => {
     const state = editState('vip-started', (draft) => {
       const node = getMachine(draft, 'node2');
       node[part] = [];
-      node.problems.push({ part: failedPart, message: 'timed out' });
+      node.problems.push({ part, message: 'exit code 1' });
     });
     expect(evaluate(state, check)).toMatchObject({
       status: 'unknown',
       code: 'machine.unreadable',
-      data: { machine: 'node2', part, error: 'timed out' },
+      data: { machine: 'node2', part, error: 'exit code 1' },
     });
   });
 });

@@ -26,10 +26,10 @@ it('names the lab in the halab commands that it suggests', () => {
     machines,
   );
   expect(formatVerdict(verdict, 'classic')).toMatchObject({
-    status: 'unknown',
-    code: 'machine.unreachable',
+    status: 'failed',
+    code: 'machine.off',
     expectation: 'Pacemaker shows node1 and node2 online',
-    evidence: expect.stringContaining('"halab --lab classic status"'),
+    evidence: expect.stringContaining('"halab --lab classic up"'),
   });
 });
 

@@ -19,7 +19,7 @@ const originalHome = process.env.HALAB_HOME;
 const children: ChildProcess[] = [];
 
 beforeAll(async () => {
-  built = await buildPrograms({ lock: 'src/lab/lock' });
+  built = await buildPrograms({ lock: 'src/util/lock' });
 });
 afterAll(() => rmSync(built, { recursive: true }));
 

@@ -15,9 +15,7 @@ import {
   getHostArch,
   type ProviderName,
 } from '../state/provider-names.ts';
-import { InvalidArchiveError } from '../transfer/read-tar.ts';
 import { getAddonDir, listAddons, normalizeAddons } from './addons.ts';
-import { readBoxFile } from './archive.ts';
 import { type BoxInput, hashBaseBox, hashPackedBox, listInputs } from './inputs.ts';
 
 /**
@@ -234,6 +232,9 @@ export async function verifyBox(box: Box, signal?: AbortSignal): Promise<void> {
       reason: `${box.file}: ${reason}`,
       next: `Rebuild the box: ${formatBuildCommand(box)} --force`,
     });
+  // Most commands load this module, but few need the tar library.
+  const { readBoxFile } = await import('./archive.ts');
+  const { InvalidArchiveError } = await import('../transfer/read-tar.ts');
   const manifest = await readBoxFile(box.file, { signal }).catch((error: Error) => {
     throw createError(
       error instanceof InvalidArchiveError

@@ -18,7 +18,7 @@ const boxProviderOption = () =>
     'virtualization provider that will run the box (default: chosen for this host)',
   ).choices(providerNames);
 
-const courseOption = () =>
+const boxCourseOption = () =>
   new Option(
     '--course <course>',
     'select the box with the add-ons of a course from "halab courses"',
@@ -32,7 +32,7 @@ const archOption = () =>
 
 const imagesHelp = 'image ids from "halab image list", or lesson names';
 
-const setupHelp = `
+const completionHelp = `
 \`halab install-cli\` sets up completion for fish, and for bash if the bash-completion package is
 installed. To set it up by hand, run this once:
   bash  echo 'source <(halab completion bash)' >> ~/.bashrc
@@ -76,7 +76,7 @@ export function defineHostCommands(program: Command, bind: Bind): void {
       ]),
     )
     .description('print a shell completion script')
-    .addHelpText('after', setupHelp)
+    .addHelpText('after', completionHelp)
     .action(bind(async () => (await import('../completion.ts')).runCompletionCommand));
   program
     .command('help')
@@ -93,7 +93,7 @@ function defineBoxCommand(program: Command, bind: Bind): void {
     .description('build the box from Debian packages, unless it is already built')
     .addOption(boxProviderOption())
     .addOption(archOption())
-    .addOption(courseOption())
+    .addOption(boxCourseOption())
     .option('--force', 'rebuild the box even if it is already built', false)
     .addOption(jsonOption())
     .action(bind(async () => (await import('../box.ts')).runBoxBuildCommand));
@@ -103,7 +103,7 @@ function defineBoxCommand(program: Command, bind: Bind): void {
     .argument('[file]', 'box file to inspect (default: the box built on this host)')
     .addOption(boxProviderOption())
     .addOption(archOption())
-    .addOption(courseOption())
+    .addOption(boxCourseOption())
     .addOption(jsonOption())
     .addOption(
       new Option('--sbom', 'print a software bill of materials in CycloneDX 1.6 format')
@@ -117,7 +117,7 @@ function defineBoxCommand(program: Command, bind: Bind): void {
     .argument('<file>')
     .addOption(boxProviderOption())
     .addOption(archOption())
-    .addOption(courseOption())
+    .addOption(boxCourseOption())
     .addOption(jsonOption())
     .action(bind(async () => (await import('../box.ts')).runBoxExportCommand));
   box
@@ -127,7 +127,7 @@ function defineBoxCommand(program: Command, bind: Bind): void {
       '<source>',
       'a file, a URL, or the address of a "halab box serve" server (an IP address or HOST:PORT); an interrupted download is resumed',
     )
-    .addOption(courseOption())
+    .addOption(boxCourseOption())
     .option('--sha256 <hash>', 'expected SHA-256 checksum of the box file')
     .addOption(jsonOption())
     .action(bind(async () => (await import('../box.ts')).runBoxImportCommand));

@@ -73,7 +73,10 @@ describe("Vagrant's environment", () => {
       await runVagrant(lab, getProviderDefinition(lab).getVagrantInvocation(lab), ['up'], {
         log: 'up.log',
       });
-      expect(readHalabVariables()).toEqual([`HALAB_CONFIG=${labFiles.vagrantConfig(lab)}`]);
+      expect(readHalabVariables()).toEqual([
+        `HALAB_CONFIG=${labFiles.vagrantConfig(lab)}`,
+        'HALAB_TIMEOUT_SCALE=1',
+      ]);
     },
   );
 
@@ -81,7 +84,10 @@ describe("Vagrant's environment", () => {
     Object.assign(process.env, manualOverrides);
     installFakeVagrant(`env > ${dir}/env\n${reportOffScript}`);
     await createProvider(lab, runLocally).getStates();
-    expect(readHalabVariables()).toEqual([`HALAB_CONFIG=${labFiles.vagrantConfig(lab)}`]);
+    expect(readHalabVariables()).toEqual([
+      `HALAB_CONFIG=${labFiles.vagrantConfig(lab)}`,
+      'HALAB_TIMEOUT_SCALE=1',
+    ]);
   });
 
   it("keeps the user's VAGRANT_HOME for a provider that the user manages", async () => {

@@ -321,6 +321,7 @@ describe('a degraded cluster', () => {
   it('shows a lost node as offline', () => {
     const { machines } = recordedState('one-node-down');
     expect(machines.node2).toEqual({
+      down: 'off',
       name: 'node2',
       reachable: false,
       reason: expect.stringContaining('refused'),

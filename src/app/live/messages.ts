@@ -244,7 +244,6 @@ export const messages = {
   runAgain: 'Run it again',
   drillPassed: (outageSeconds: number | null): string =>
     outageSeconds === null ? 'passed' : `passed, ${formatSeconds(outageSeconds)} outage`,
-  drillResult: (passed: boolean): string => (passed ? 'Drill passed' : 'Drill failed'),
   injectedFault: (description: string): string => `Fault: ${description}`,
   outage: (seconds: number, recovered: boolean, longestSeconds = seconds): string => {
     const duration = formatOutageDuration({ seconds, longestSeconds });

@@ -79,6 +79,9 @@ export async function readBootId({ shell }: Session, machine: string): Promise<s
     return exitCode === 0 ? stdout : null;
   };
   const bootId = await waitFor(read, { timeoutMs: BOOT_TIMEOUT_MS, intervalMs: 2000 });
-  if (bootId === null) throw new HalabError(`${machine} does not respond.`);
+  if (bootId === null)
+    throw new HalabError(
+      `halab could not read the boot ID, because ${machine} does not respond. Wait a minute and try again.`,
+    );
   return bootId;
 }

@@ -6,6 +6,7 @@ import {
 } from '../../cluster/idle.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { findCommonMistakes } from '../../course/checks/common-mistakes.ts';
+import { isProbeFailure } from '../../course/checks/failover/index.ts';
 import { type CheckSpec, evaluateCheck } from '../../course/checks/index.ts';
 import { formatMessage } from '../../course/checks/messages.ts';
 import {
@@ -184,12 +185,14 @@ export async function pollChecksUntilStable(options: SettleOptions): Promise<Set
  * Evaluates a list of checks that includes expensive ones, such as `failover`. Each poll reads the
  * cluster twice, because the first state determines which commands the expensive checks run.
  *
- * One pass is enough, and so is one failure on an idle cluster. The checks are repeated until the
- * timeout only if the result is unknown, the cluster is busy or `waitUntilDeadline` is set.
+ * One pass is enough, and so is one failure on an idle cluster, unless a slow VM can cause it. The
+ * checks are repeated until the timeout only if the result is unknown, the cluster is busy or
+ * `waitUntilDeadline` is set.
  */
 export async function pollExpensiveChecks(options: SettleOptions): Promise<SettleResult> {
   const { checks, extraChecks = [], labName, signal, clock = systemClock } = options;
   const startedAt = clock.now();
+  let hasRepeatedProbe = false;
   for (;;) {
     const observeOptions = { checks: [...checks, ...extraChecks], extendedTimeout: true };
     const followUpOf = await options.observe({ ...observeOptions, checks });
@@ -204,7 +207,10 @@ export async function pollExpensiveChecks(options: SettleOptions): Promise<Settl
       verdicts.some(({ status }) => status === 'unknown') ||
       (busyReason !== null && !verdicts.some(({ permanent }) => permanent));
     const isTimedOut = waitedSeconds >= scaleTimeout(options.timeoutSeconds);
-    if (passed || !mayStillPass || isTimedOut || signal?.aborted) {
+    const repeatsProbe: boolean =
+      !hasRepeatedProbe && options.timeoutSeconds > 0 && verdicts.some(isProbeFailure);
+    hasRepeatedProbe ||= repeatsProbe;
+    if (passed || ((!mayStillPass || isTimedOut) && !repeatsProbe) || signal?.aborted) {
       const formatted = verdicts.map((verdict) => formatVerdict(verdict, labName));
       return { passed, verdicts: formatted, commonMistakes: [], state, waitedSeconds };
     }

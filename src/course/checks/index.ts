@@ -183,7 +183,10 @@ export function evaluateCheck(
     getRelevantMachines([check], machines).some(({ name }) => name === machine),
   );
   // A check that has noticed the timeout of its own command explains it best.
-  const isExplained = finding.status === 'unknown' && missing?.part === 'command';
+  const isExplained =
+    finding.status === 'unknown' &&
+    missing?.part === 'command' &&
+    (finding.data.machine ?? finding.data.node) === missing.machine;
   const result = missing === undefined || isExplained ? finding : reportUnreadable(missing);
   return { ...addRetryAdvice(result), expected: kind.describe(spec, machines) };
 }

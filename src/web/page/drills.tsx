@@ -1,4 +1,5 @@
 import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { DRILL_HEADINGS, getDrillStatus } from '../../app/drills/drill-status.ts';
 import { messages } from '../../app/live/messages.ts';
 import type { Actions, DrillView, LessonView, TimelineView } from '../protocol.ts';
 import { useAction } from './actions.ts';
@@ -6,7 +7,7 @@ import { download, renderPng, toSvgDataUrl } from './download.ts';
 import { ErrorPanel } from './error-panel.tsx';
 import { Prose } from './prose.tsx';
 import { StatusIcon } from './status-icon.tsx';
-import { Verdicts } from './verdicts.tsx';
+import { VERDICT_ICONS, Verdicts } from './verdicts.tsx';
 
 interface DrillsProps {
   readonly lesson: LessonView;
@@ -77,7 +78,8 @@ function DrillItem({ lesson, drill, isBusy, isUnlocked }: DrillsProps & { drill:
 }
 
 function DrillOutcome({ result, timeline, name }: Actions['drill']['response'] & { name: string }) {
-  const { passed, fault, outage, verdicts, overload } = result;
+  const { fault, outage, verdicts, overload } = result;
+  const status = getDrillStatus(result);
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => {
     // The result often appears just below the visible area. Do not scroll if the user is elsewhere.
@@ -87,8 +89,8 @@ function DrillOutcome({ result, timeline, name }: Actions['drill']['response'] &
   return (
     <div class="result" ref={box}>
       <h4>
-        <StatusIcon name={passed ? 'good' : 'bad'} />
-        {messages.drillResult(passed)}
+        <StatusIcon name={VERDICT_ICONS[status]} />
+        {DRILL_HEADINGS[status]}
       </h4>
       <p>{messages.injectedFault(fault)}</p>
       {outage !== null && (

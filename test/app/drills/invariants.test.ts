@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
+import { getDrillStatus } from '../../../src/app/drills/drill-status.ts';
 import { createInvariantMonitor } from '../../../src/app/drills/invariants.ts';
 import type { Session } from '../../../src/app/session/session.ts';
 import { checkSchema } from '../../../src/course/checks/index.ts';
-import { editState, getMachine } from '../../course/checks/state-builder.ts';
+import { editState, getMachine, makeUnreachable } from '../../course/checks/state-builder.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 
 const onNode2 = checkSchema.parse({ address: { ip: '192.168.56.100', on: 'node2' } });
@@ -12,7 +13,10 @@ async function monitorStates(...states: string[]) {
   const requestedChecks: unknown[] = [];
   const observe: Session['observe'] = async (options) => {
     requestedChecks.push(options?.checks);
-    return recordedState(states[requestedChecks.length - 1] ?? '');
+    const name = states[requestedChecks.length - 1] ?? '';
+    return name === 'slow'
+      ? editState('bare', (draft) => makeUnreachable(draft, 'node2'))
+      : recordedState(name);
   };
   const session = { observe, lab: { machines, state: { name: 'test' } } } as Session;
   const monitor = createInvariantMonitor(session, [onNode2]);
@@ -55,4 +59,14 @@ it('reports a condition as unknown if its command timed out in every poll', asyn
   await monitor.poll();
   await monitor.poll();
   expect(monitor.getVerdicts()).toMatchObject([{ status: 'unknown', code: 'command.timed-out' }]);
+});
+
+it.each([
+  [['slow', 'slow'], 'unknown'],
+  [['vip-on-node2', 'slow'], 'unknown'],
+  [['vip-on-node2', 'slow', 'vip-on-node2'], 'failed'],
+])('does not count a poll that timed out as proof: %j is %s', async (states, status) => {
+  const verdicts = await monitorStates(...states);
+  expect(verdicts).toMatchObject([{ status }]);
+  expect(getDrillStatus({ passed: false, outage: null, verdicts })).toBe(status);
 });

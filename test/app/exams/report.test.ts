@@ -67,3 +67,12 @@ it('links a missed objective to its lesson on the page, and escapes what a VM pr
   expect(page).toContain('&lt;script&gt;');
   expect(page).not.toMatch(/<script|false|undefined/);
 });
+
+it('is undecided only if the unchecked points could reach the pass mark', () => {
+  const unknown = { status: 'unknown', evidence: '' } as const;
+  expect(score({ large: passed, small: unknown })).toMatchObject({
+    outcome: 'undecided',
+    review: [],
+  });
+  expect(score({ small: unknown }).outcome).toBe('failed');
+});

@@ -87,15 +87,6 @@ describe('evaluateTask', () => {
     expect(listObservations(observe)).toEqual(['cheap', 'cheap', 'expensive', 'follow-up']);
   });
 
-  it('refuses the task at once if an expensive check fails on an idle cluster', async () => {
-    const observe = createObserve('vip-started', [1, 0]);
-    expect(await evaluateTask(createSession(observe), task)).toMatchObject({
-      passed: false,
-      verdicts: [{ status: 'passed' }, { status: 'failed', code: 'failover.client-not-served' }],
-    });
-    expect(countFollowUps(observe)).toBe(1);
-  });
-
   it('refuses the task if a cheap check stops passing during the second round', async () => {
     const observe = vi.fn<Session['observe']>(async ({ followUpOf } = {}) =>
       recordedState(followUpOf === undefined ? 'vip-started' : 'two-online'),
@@ -150,13 +141,21 @@ describe('pollExpensiveChecks', () => {
     expect(await poll(observe)).toMatchObject({ passed: true, waitedSeconds: 10 });
   });
 
+  it('repeats an unanswered request once on an idle cluster', async () => {
+    expect((await poll(createObserve('vip-started', [1, 0]))).passed).toBe(true);
+    expect(await poll(createObserve('vip-started', [1, 1, 0]))).toMatchObject({
+      passed: false,
+      verdicts: [{ status: 'failed', code: 'failover.client-not-served' }],
+    });
+  });
+
   it('retries a failure while the cluster is busy', async () => {
-    const observe = createObserve('vip-started', [1, 0], { isBusy: true });
-    expect(await poll(observe)).toMatchObject({ passed: true, waitedSeconds: 5 });
+    const observe = createObserve('vip-started', [1, 1, 0], { isBusy: true });
+    expect(await poll(observe)).toMatchObject({ passed: true, waitedSeconds: 10 });
   });
 
   it('retries a failure on an idle cluster if the caller waits until the deadline', async () => {
-    const observe = createObserve('vip-started', [1, 0]);
+    const observe = createObserve('vip-started', [1, 1, 0]);
     expect((await poll(observe, { waitUntilDeadline: true })).passed).toBe(true);
   });
 

@@ -3,7 +3,7 @@ import type { Session } from '../../../src/app/session/session.ts';
 import { formatVerdictLines, verifyTaskUnsolved } from '../../../src/app/smoke/expectations.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
 import type { FormattedVerdict } from '../../../src/course/checks/verdict.ts';
-import { editState } from '../../course/checks/state-builder.ts';
+import { editState, makeUnreachable } from '../../course/checks/state-builder.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 import { vipTask } from './vip-task.ts';
 
@@ -28,6 +28,21 @@ describe('verifyTaskUnsolved', () => {
   it('uses a known settled state without polling', async () => {
     const knownState = recordedState('vip-no-monitor');
     expect(await runExpectation(knownState)).toEqual({ passed: true, polled: false });
+  });
+
+  it.each([
+    [2, 30, true],
+    [9, 0, false],
+  ])('retries %i unknown polls for %i s, and passes: %s', async (count, timeoutSeconds, passed) => {
+    const slow = editState('vip-no-monitor', (draft) => {
+      for (const name of ['node1', 'node2']) makeUnreachable(draft, name);
+    });
+    let polls = 0;
+    const observe = async () => (polls++ < count ? slow : recordedState('vip-no-monitor'));
+    const session = { lab: { machines, state: { name: 'default' } }, observe } as Session;
+    expect(await verifyTaskUnsolved(session, { ...vipTask(), timeoutSeconds })).toMatchObject({
+      passed,
+    });
   });
 
   it('polls if no state is known', async () => {

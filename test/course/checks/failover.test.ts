@@ -3,6 +3,7 @@ import { evaluateCheck, getFollowUpCommands } from '../../../src/course/checks/i
 import { formatVerdict } from '../../../src/course/checks/verdict.ts';
 import { FAILOVER_FIXTURES, loadFailoverStates } from '../../fixtures/failover-states.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
+import { editState, getMachine } from './state-builder.ts';
 
 // The recordings are keyed by the text of each command. After changing one of the check's scripts,
 // record them again with test/e2e/failover-states.ts.
@@ -39,6 +40,51 @@ describe('the failover check', () => {
       evidence: expect.stringContaining('that plug belongs to node'),
     });
   });
+
+  it.each([
+    [3, 3, [], true],
+    [2, 3, [], false],
+    [2, 2, [], false],
+    [2, 2, ['2Node'], true],
+  ])(
+    'simulates a failure with %i of %i votes and the flags %j with quorum: %s',
+    (totalVotes, expectedVotes, flags, hasQuorum) => {
+      const state = editState(
+        'as-taught',
+        (draft) => {
+          for (const name of ['node1', 'node2'])
+            Object.assign(getMachine(draft, name).corosync ?? {}, {
+              totalVotes,
+              expectedVotes,
+              flags,
+            });
+        },
+        FAILOVER_FIXTURES,
+      );
+      const values = getFollowUpCommands([check], state, machines).flatMap(
+        ({ run }) => /has_quorum='?(\w+)/.exec(run)?.[1] ?? [],
+      );
+      expect(values).toEqual([String(hasQuorum), String(hasQuorum)]);
+    },
+  );
+
+  it.each(['stonith_admin --list ', 'cibadmin --query --scope fencing-topology'])(
+    'is unknown if "%s" cannot connect to Pacemaker',
+    (command) => {
+      const state = editState(
+        'as-taught',
+        (draft) => {
+          for (const [run, result] of Object.entries(getMachine(draft, 'node2').commandOutputs))
+            if (run.startsWith(command)) Object.assign(result, { output: '', exitCode: 102 });
+        },
+        FAILOVER_FIXTURES,
+      );
+      expect(evaluateCheck(check, state, machines)).toMatchObject({
+        status: 'unknown',
+        data: { machine: 'node2' },
+      });
+    },
+  );
 
   it('is unknown if its commands have not run', () => {
     expect(evaluateCheck(check, recordedState('quorum-done'), machines)).toMatchObject({

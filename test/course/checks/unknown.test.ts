@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { parseObservation } from '../../../src/cluster/parse-observation.ts';
 import type { ClusterState, CommandOutput } from '../../../src/cluster/state.ts';
+import { describeUnreadState } from '../../../src/course/checks/unknown.ts';
 import { editState, evaluate, getMachine, powerOff } from './state-builder.ts';
 
 const run = 'cat page';
@@ -83,4 +85,26 @@ describe.each([
       data: { machine: 'node2', part, error: 'exit code 1' },
     });
   });
+});
+
+it('names the VM on which timeout(1) expired, without quoting the command or its output', () => {
+  const output =
+    '1\n@@halab-t clock.start 0\nsecret\n@@halab-t command.0 124\n1\n@@halab-t clock.end 0\n';
+  const node2 = {
+    reached: true,
+    output,
+    stderr: '',
+    exitCode: 0,
+    sentAt: 0,
+    receivedAt: 0,
+  } as const;
+  const state = parseObservation({
+    token: 't',
+    commands: ['secret'],
+    observedAt: 0,
+    responses: { node2 },
+  });
+  const text = describeUnreadState(state, 'default');
+  expect(text).toMatch(/test command on node2 \(it timed out\).*try again/);
+  expect(text).not.toContain('secret');
 });

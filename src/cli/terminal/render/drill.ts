@@ -1,4 +1,5 @@
 import { formatBreakdown } from '../../../app/drills/breakdown.ts';
+import { DRILL_HEADINGS, getDrillStatus } from '../../../app/drills/drill-status.ts';
 import { formatOutageDuration } from '../../../app/drills/format-outage.ts';
 import type { DrillResult } from '../../../app/drills/run.ts';
 import { stripControlChars } from '../../../util/sanitize.ts';
@@ -11,10 +12,13 @@ import { renderVerdict, renderVerdicts } from './verdicts.ts';
  */
 export function renderDrill(result: DrillResult, style: Style = getStdoutStyle()): string {
   const { symbols } = style;
-  const symbol = result.passed ? style.good(symbols.good) : style.bad(symbols.bad);
-  const head = style.bold(
-    `${result.passed ? 'Drill passed' : 'Drill failed'}: ${stripControlChars(result.title)}`,
-  );
+  const status = getDrillStatus(result);
+  const symbol = {
+    passed: style.good(symbols.good),
+    failed: style.bad(symbols.bad),
+    unknown: style.warning('?'),
+  }[status];
+  const head = style.bold(`${DRILL_HEADINGS[status]}: ${stripControlChars(result.title)}`);
   const parts = [
     wrap(head, style.width, `${symbol} `, '  '),
     wrap(stripControlChars(`Fault: ${result.fault}`), style.width, '  '),

@@ -109,6 +109,19 @@ export const failoverCheck = defineCheck(schema, {
   },
 });
 
+/**
+ * Returns true if a failure rests on a request that a service or a fence device may only have
+ * answered too late. A firewall and a slow VM look the same to one such request.
+ */
+export const isProbeFailure = ({ code }: Finding): boolean =>
+  [
+    'failover.client-not-served',
+    'failover.port-blocked',
+    'failover.no-fence-device',
+    'failover.level-unusable',
+    'failover.device-not-responding',
+  ].includes(code);
+
 /** Returns the conditions of each aspect that applies, or the reason why none can be tested. */
 function planConditions(
   { skip = [] }: Spec,

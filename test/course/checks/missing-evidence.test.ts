@@ -1,0 +1,140 @@
+import { expect, it, vi } from 'vitest';
+import type { RawObservation, RawResponse } from '../../../src/cluster/collect.ts';
+import { parseSections } from '../../../src/cluster/collector-script.ts';
+import { parseObservation } from '../../../src/cluster/parse-observation.ts';
+import type { ClusterState } from '../../../src/cluster/state.ts';
+import {
+  type CheckSpec,
+  evaluateCheck,
+  getCheckKind,
+  getFollowUpCommands,
+  getRequiredCommands,
+  kindNames,
+} from '../../../src/course/checks/index.ts';
+import { formatVerdict } from '../../../src/course/checks/verdict.ts';
+import { loadCourse } from '../../../src/course/load/load.ts';
+import { getCourseDir } from '../../../src/course/model/courses.ts';
+import { listCourseChecks } from '../../../src/course/model/units.ts';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
+import type { Machine } from '../../../src/lab/state/machine.ts';
+import { courseChecks } from '../../fixtures/course.ts';
+import { FAILOVER_FIXTURES } from '../../fixtures/failover-states.ts';
+import { machines, recordedNames, recordedRaw, recordedState } from '../../fixtures/load.ts';
+
+// Calling these pure functions again for each variant of a state would take most of the time.
+const { memoize } = vi.hoisted(() => ({
+  memoize: (name: string) => async (importOriginal: () => Promise<unknown>) => {
+    const original = (await importOriginal()) as Record<string, (...args: unknown[]) => unknown>;
+    const cache = new Map<unknown, unknown>();
+    const call = (...args: unknown[]) => {
+      const key = args.length === 1 ? args[0] : JSON.stringify(args);
+      return cache.get(key) ?? cache.set(key, original[name]?.(...args)).get(key);
+    };
+    return { ...original, [name]: call };
+  },
+}));
+vi.mock('../../../src/cluster/stacks/pacemaker/parse/cib.ts', memoize('parseCib'));
+vi.mock('../../../src/cluster/stacks/pacemaker/parse/pacemaker.ts', memoize('parseCrmMon'));
+vi.mock('../../../src/cluster/stacks/pacemaker/parse/xml.ts', memoize('parseXml'));
+vi.mock(
+  '../../../src/cluster/stacks/pacemaker/parse/corosync-conf.ts',
+  memoize('parseCorosyncConf'),
+);
+vi.mock('../../../src/course/checks/pattern.ts', memoize('testPattern'));
+vi.mock('../../../src/course/checks/script-command.ts', memoize('loadScriptCommand'));
+
+/** The collector prints these sections with shell builtins, which have no time limit of their own. */
+const BUILTIN_SECTIONS =
+  /^(clock\..*|hostname|hosts|mounts|exports|units\.enabled|corosync\.conf|ha\.cf|haresources|authkeys|heartbeat\.outdated|drbd\.proc)$/;
+
+/** Yields each way in which a response can time out, as `collect` would report it. */
+function* listTimeouts(response: RawResponse, token: string): Generator<[string, RawResponse]> {
+  if (!response.reached) return;
+  yield ['SSH', { reached: false, reason: 'no response within 15 s' }];
+  const sections = [...parseSections(response.output, token)];
+  const print = (printed: typeof sections): RawResponse => ({
+    ...response,
+    output: printed
+      .map(([name, { text, exitCode }]) => `${text}\n@@halab-${token} ${name} ${exitCode}\n`)
+      .join(''),
+  });
+  yield ['the script', print(sections.slice(0, 2))];
+  for (const [index, [name]] of sections.entries())
+    if (!BUILTIN_SECTIONS.test(name))
+      yield [name, print(sections.with(index, [name, { text: '', exitCode: 137 }]))];
+}
+
+/** Returns the recorded state with another response from one machine. */
+function replaceResponse(
+  raw: RawObservation,
+  state: ClusterState,
+  machine: string,
+  response: RawResponse,
+): ClusterState {
+  const changed = parseObservation({ ...raw, responses: { [machine]: response } });
+  return { ...state, machines: { ...state.machines, ...changed.machines } };
+}
+
+/** Returns one check for each distinct result that the checks have in a state, with its commands. */
+function pickChecks(checks: readonly CheckSpec[], state: ClusterState, lab: readonly Machine[]) {
+  const entries = checks.map((check) => {
+    const { status, code, expected } = evaluateCheck(check, state, lab);
+    const on = check.command?.on ?? expected.data.on;
+    return [`${expected.code} ${on} ${code}`, { check, status }] as const;
+  });
+  return [...new Map(entries).values()]
+    .filter(({ status }) => status !== 'unknown')
+    .map(({ check, status }) => {
+      const commands = [
+        ...getRequiredCommands([check], lab),
+        ...getFollowUpCommands([check], state, lab),
+      ];
+      return { check, status, runs: commands.map(({ run }) => run) };
+    });
+}
+
+const checksByFixtureSet: Record<string, readonly CheckSpec[]> = {
+  'pacemaker-3.0.0': courseChecks,
+  'heartbeat-3.0.6': listCourseChecks(loadCourse(getCourseDir('heartbeat'), createStubLab('test'))),
+  [FAILOVER_FIXTURES]: [{ failover: {} }],
+};
+
+it('gives the same status or "unknown" whichever machine or section times out', () => {
+  const mistakes = new Map<string, string>();
+  const covered = new Set<string>();
+  for (const [versions, checks] of Object.entries(checksByFixtureSet))
+    for (const name of recordedNames(versions)) {
+      const raw = recordedRaw(name, versions);
+      const complete = recordedState(name, versions);
+      const lab = machines.filter((machine) => machine.name in raw.responses);
+      const recorded = checks.filter(
+        ({ command }) => !command || raw.commands?.includes(command.run),
+      );
+      const picked = pickChecks(recorded, complete, lab);
+      for (const [machine, response] of Object.entries(raw.responses))
+        for (const [part, timedOut] of listTimeouts(response, raw.token)) {
+          const run = raw.commands?.[Number(/^command\.(\d+)$/.exec(part)?.[1])];
+          const affected = picked.filter(({ runs }) => run === undefined || runs.includes(run));
+          if (affected.length === 0) continue;
+          const state = replaceResponse(raw, complete, machine, timedOut);
+          for (const { check, status } of affected) {
+            const verdict = evaluateCheck(check, state, lab);
+            if (verdict.status === status) continue;
+            const kind = getCheckKind(check);
+            const { evidence } = formatVerdict(verdict, 'default');
+            // A recording may lack the output of another task's command on another machine.
+            const isNamed = evidence.includes(machine) || verdict.code === 'command.not-run';
+            const isExplained = isNamed && evidence.includes('try again');
+            if (verdict.status === 'unknown' && isExplained) covered.add(`${kind} ${status}`);
+            else
+              mistakes.set(
+                `${kind} ${verdict.code}`,
+                `${name}, ${part} on ${machine}: ${status} became ${verdict.status}: ${evidence}`,
+              );
+          }
+        }
+    }
+  expect(Object.fromEntries(mistakes)).toEqual({});
+  const required = kindNames.flatMap((kind) => [`${kind} passed`, `${kind} failed`]);
+  expect(required.filter((entry) => !covered.has(entry))).toEqual([]);
+});

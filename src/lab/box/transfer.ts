@@ -1,6 +1,7 @@
-import { chmodSync, existsSync, renameSync } from 'node:fs';
+import { chmodSync, existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { dirname } from 'node:path';
+import { renameDurably } from '../../util/durable-file.ts';
 import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { hashFile } from '../../util/hash-file.ts';
@@ -112,7 +113,7 @@ async function verifyAndStoreBox(
   const box = getBoxByHash(manifest.hash, manifest.for, manifest.arch, manifest.addons);
   makeDir(dirname(box.file), 0o755);
   chmodSync(tempFile, 0o644);
-  renameSync(tempFile, box.file);
+  renameDurably(tempFile, box.file);
   return box;
 }
 

@@ -253,7 +253,7 @@ export function assertStateNotLost(name: string): void {
   if (labExists(name) || !hasLabData(name)) return;
   throw new HalabError(`The state file of lab "${name}" is missing.`, {
     reason: `${getLabDir(name)} still holds VMs or progress, which a new lab would overwrite.`,
-    next: `Restore lab.json from a backup, or delete the lab with its progress: ${halabCommand(name, 'destroy')}`,
+    next: `Restore lab.json from lab.json.backup if that exists, or delete the lab with its progress: ${halabCommand(name, 'destroy')}`,
   });
 }
 

@@ -1,13 +1,7 @@
-import {
-  createReadStream,
-  createWriteStream,
-  existsSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+import { createReadStream, createWriteStream, existsSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { renameDurably } from '../../util/durable-file.ts';
 import { ExitCode, HalabError, isDiskFull } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -149,7 +143,7 @@ export async function exportFile(
   const partialFile = `${file}.part`;
   try {
     const sha256 = await write(partialFile);
-    renameSync(partialFile, file);
+    renameDurably(partialFile, file);
     return { file, sha256 };
   } catch (error) {
     if (existsSync(partialFile)) rmSync(partialFile);

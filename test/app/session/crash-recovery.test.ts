@@ -666,7 +666,7 @@ describe.each(['a checkpoint', 'new machines'])('a reset that starts from %s', (
         if (error !== undefined)
           expect(error).toMatchObject({
             exitCode: 130,
-            next: 'Run it again: halab --lab test reset',
+            next: 'Try again: halab --lab test reset',
           });
         await scenario.after(error);
       },
@@ -701,7 +701,7 @@ describe('a solution that is interrupted before its checks pass', () => {
     const options = { emit, flavour: 'pcs', signal: controller.signal } as const;
     await expect(solveLesson(session, plain, options)).rejects.toMatchObject({
       exitCode: 130,
-      next: 'Run it again: halab --lab test reset',
+      next: 'Try again: halab --lab test reset',
     });
   });
 });

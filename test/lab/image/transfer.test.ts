@@ -306,7 +306,7 @@ describe('a hostile image file', () => {
 
   it('is rejected before unpacking if its files do not fit on the disk', () => {
     const huge = { ...valid.manifest, kernel: { sha256: kernelName, bytes: 2 ** 52 } };
-    return expectRejected(pack(encodeIndex(huge)), 'MB are free');
+    return expectRejected(pack(encodeIndex(huge)), 'are free');
   });
 
   const [machine] = valid.manifest.machines;

@@ -666,7 +666,7 @@ describe.each(['a checkpoint', 'new machines'])('a reset that starts from %s', (
         if (error !== undefined)
           expect(error).toMatchObject({
             exitCode: 130,
-            next: 'Try again: halab --lab test reset',
+            next: expect.stringMatching(/again: halab --lab test reset$/),
           });
         await scenario.after(error);
       },

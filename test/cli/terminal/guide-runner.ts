@@ -11,6 +11,7 @@ import { revealNextHint } from '../../../src/app/session/course-state.ts';
 import { readProgress, writeProgress } from '../../../src/app/session/progress-file.ts';
 import { runGuide, runIncidentGuide } from '../../../src/cli/terminal/guide/index.ts';
 import { renderError } from '../../../src/cli/terminal/render/error.ts';
+import { parseObservation } from '../../../src/cluster/parse-observation.ts';
 import { type CheckSpec, evaluateCheck } from '../../../src/course/checks/index.ts';
 import {
   type FormattedVerdict,
@@ -31,7 +32,7 @@ import { defaultLayout, defaultTopology } from '../../../src/lab/state/topology.
 import { getLabVariables } from '../../../src/lab/state/variables.ts';
 import { ExitCode, HalabError } from '../../../src/util/errors.ts';
 import { openAttempt, solvedAttempt } from '../../fixtures/attempt-views.ts';
-import { machines, recordedState } from '../../fixtures/load.ts';
+import { machines, recordedRaw } from '../../fixtures/load.ts';
 
 /** The scenario that a test passes as JSON in $GUIDE. */
 export interface Scenario {
@@ -83,9 +84,9 @@ function createRecordedActions(scenario: Scenario): LabActions {
   const poll = (checks: readonly CheckSpec[]): FormattedVerdict[] => {
     const name = scenario.states[Math.min(pollCount, scenario.states.length - 1)] ?? '';
     pollCount += 1;
-    return checks.map((spec) =>
-      formatVerdict(evaluateCheck(spec, recordedState(name), machines), 'default'),
-    );
+    // The fake lab has no hypervisor, so an unreachable VM is not known to be off.
+    const state = parseObservation(recordedRaw(name));
+    return checks.map((spec) => formatVerdict(evaluateCheck(spec, state, machines), 'default'));
   };
   const findings = () => [
     {

@@ -158,6 +158,8 @@ describe('resource limits', () => {
       // A socket only notices that it was closed if it is being read.
       socket.resume();
       idle.push(socket);
+      // A burst would overflow the listen backlog, and the server never sees a dropped connection.
+      await new Promise((resolve) => socket.once('connect', resolve).once('close', resolve));
     }
     await until(() => expect(idle.filter(({ closed }) => closed).length).toBeGreaterThan(850));
     served.memory.power.storage = 'off';

@@ -26,8 +26,8 @@ clusters:
           systemctl restart apache2
     client:
       write: |
-        [ "$(timeout 5 busybox wget -q -O - "http://{{vname}}/keep?$record")" = "kept $record" ]
-      read: timeout 5 busybox wget -q -O - http://{{vname}}/records/all.txt
+        [ "$(timeout 20 busybox wget -q -O - "http://{{vname}}/keep?$record")" = "kept $record" ]
+      read: timeout 20 busybox wget -q -O - http://{{vname}}/records/all.txt
     switchover:
       leave: /usr/share/heartbeat/hb_standby
     requirements:

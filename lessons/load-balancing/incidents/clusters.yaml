@@ -23,8 +23,8 @@ clusters:
           systemctl reload apache2
     client:
       write: |
-        [ "$(timeout 5 busybox wget -q -O - "http://{{vname}}/keep?$record")" = "kept $record" ]
-      read: timeout 5 busybox wget -q -O - http://web1/orders.txt http://web2/orders.txt
+        [ "$(timeout 20 busybox wget -q -O - "http://{{vname}}/keep?$record")" = "kept $record" ]
+      read: timeout 20 busybox wget -q -O - http://web1/orders.txt http://web2/orders.txt
     switchover:
       # Stopping HAProxy instead of keepalived also tests the track script.
       leave: systemctl stop haproxy

@@ -25,8 +25,8 @@ clusters:
           systemctl daemon-reload
     client: &web-client
       write: |
-        [ "$(timeout 5 busybox wget -q -O - "http://{{vname}}/keep?$record")" = "kept $record" ]
-      read: timeout 5 busybox wget -q -O - http://{{vname}}/records/all.txt
+        [ "$(timeout 20 busybox wget -q -O - "http://{{vname}}/keep?$record")" = "kept $record" ]
+      read: timeout 20 busybox wget -q -O - http://{{vname}}/records/all.txt
     switchover: &standby
       leave: crm_standby --update on
       rejoin: crm_standby --delete
@@ -162,7 +162,7 @@ clusters:
     client: &nfs-client
       write: echo "$record" >> /mnt/share/records && sync /mnt/share/records
       # Direct I/O reads from the server, not from the client's page cache.
-      read: timeout 5 dd if=/mnt/share/records iflag=direct bs=1M status=none
+      read: timeout 20 dd if=/mnt/share/records iflag=direct bs=1M status=none
     switchover: *standby
     requirements:
       - *fencing-enabled

@@ -55,8 +55,8 @@ clusters:
     active: { address: "{{vip}}" }
     client:
       write: |
-        [ "$(timeout 5 busybox wget -q -O - "http://{{vip}}/cgi-bin/store?$record")" = "stored $record" ]
-      read: timeout 5 busybox wget -q -O - http://{{vip}}/all.txt
+        [ "$(timeout 20 busybox wget -q -O - "http://{{vip}}/cgi-bin/store?$record")" = "stored $record" ]
+      read: timeout 20 busybox wget -q -O - http://{{vip}}/all.txt
     switchover:
       leave: crm_standby --update on
       rejoin: crm_standby --delete

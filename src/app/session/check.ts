@@ -5,7 +5,12 @@ import { logEvent } from '../../lab/state/event-log.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import type { Session } from './session.ts';
-import { pollChecksUntilStable, pollExpensiveChecks, type SettleResult } from './settle.ts';
+import {
+  pollChecksUntilStable,
+  pollExpensiveChecks,
+  type SettleOptions,
+  type SettleResult,
+} from './settle.ts';
 
 export interface CheckOptions {
   /** Keeps polling for a pass until the task's timeout, even if the cluster is idle. */
@@ -18,6 +23,7 @@ export interface CheckOptions {
   readonly expected?: 'pass' | 'refusal';
   /** See `SettleOptions.extraChecks`. */
   readonly extraChecks?: readonly CheckSpec[];
+  readonly isStuck?: SettleOptions['isStuck'];
   readonly onWait?: (reason: string) => void;
   readonly signal?: AbortSignal | undefined;
 }
@@ -35,6 +41,7 @@ export async function evaluateTask(
     waitUntilDeadline = false,
     expected,
     extraChecks,
+    isStuck,
     onWait,
     signal,
   }: CheckOptions = {},
@@ -48,6 +55,7 @@ export async function evaluateTask(
     waitUntilDeadline,
     expected,
     waitUntilIdle: session.waitForIdle,
+    isStuck,
     onWait,
     signal,
   };

@@ -20,7 +20,12 @@ import {
 } from './checkpoints.ts';
 import { evaluateEntryChecks } from './entry-checks.ts';
 import { findResetRoute, shouldCloneImage } from './reset-route.ts';
-import { clearAllFailures, clearFailures, isTimeout } from './resource-failures.ts';
+import {
+  clearAllFailures,
+  clearFailures,
+  isTimeout,
+  listResourceFailures,
+} from './resource-failures.ts';
 import type { Session } from './session.ts';
 import { runSolution, runSteps } from './solve.ts';
 import { estimateSolveSeconds } from './stages.ts';
@@ -279,6 +284,7 @@ export async function solveLesson(
           evaluateTask(session, cheapTask, {
             waitUntilDeadline: true,
             expected: 'pass',
+            isStuck: (state) => listResourceFailures(state).some(isTimeout),
             onWait: reportProgress,
             signal,
           }),

@@ -178,8 +178,7 @@ export async function clearNewFailures(
   return error;
 }
 
-/** Formats failures as a list such as "vip on NODE, apache on NODE". */
-export const formatFailures = (failures: readonly ResourceFailure[]): string =>
+const formatFailures = (failures: readonly ResourceFailure[]): string =>
   failures.map(({ resource, node }) => `${resource} on ${node}`).join(', ');
 
 const createFailuresError = (

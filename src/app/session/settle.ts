@@ -43,6 +43,8 @@ export interface SettleOptions {
    * only used in unattended runs, that is, with `waitUntilDeadline` or `expected`.
    */
   readonly waitUntilIdle?: (seconds: number) => Promise<void>;
+  /** Returns true for an idle cluster that needs a repair, which ends the polling early. */
+  readonly isStuck?: ((state: ClusterState) => boolean) | undefined;
   /** Called once for each distinct reason to keep waiting. */
   readonly onWait?: ((reason: string) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -241,7 +243,7 @@ const isExpectedResult = ({ passed, state }: Poll, { expected }: SettleOptions):
  * Returns true if a check has failed and there is no point in polling until the timeout.
  *
  * Polling stops early in these cases:
- * 1. The caller expects a failure, and the cluster is idle.
+ * 1. The caller expects a failure or considers the cluster stuck, and the cluster is idle.
  * 2. The timeout is 0, the cluster is idle, and the cluster state was read completely.
  * 3. Every failure is permanent, such as a configuration error.
  * 4. The last two polls gave the same results, and the cluster is idle.
@@ -254,6 +256,7 @@ function isFinalFailure(poll: Poll, options: SettleOptions): boolean {
   if (poll.passed) return false;
   if (isUndecided(poll.verdicts)) return poll.verdicts.some(({ permanent }) => permanent);
   if (isExpectedResult(poll, options)) return true;
+  if (poll.matchesPrevious && isSettled(poll.state) && options.isStuck?.(poll.state)) return true;
   if (options.waitUntilDeadline) return false;
   if (options.timeoutSeconds === 0 && isConclusive(poll.state)) return true;
   const failures = poll.verdicts.filter((verdict) => !isPassed(verdict));

@@ -68,6 +68,13 @@ describe('pollChecksUntilStable', () => {
     expect(waitedSeconds).toBeLessThan(125);
   });
 
+  it('stops before the deadline only if a stuck cluster is idle', async () => {
+    const options = { waitUntilDeadline: true, isStuck: () => true };
+    const idle = editState('vip-resource-stopped', () => {});
+    expect((await runSettle([idle], options).result).waitedSeconds).toBeLessThan(5);
+    expect((await runSettle([busy], options).result).waitedSeconds).toBeGreaterThanOrEqual(30);
+  });
+
   it('passes when two polls, about a second apart, agree', async () => {
     const { result, observed } = runSettle([onNode1]);
     expect(await result).toMatchObject({ passed: true, waitedSeconds: 1.5, state: onNode1 });

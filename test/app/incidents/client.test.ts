@@ -91,7 +91,7 @@ describe.skipIf(process.platform !== 'linux')('the scripts', () => {
     const now = Math.round(Date.now() / 1000);
     // A record from the future stays recent however slow this host is.
     const recent = `T ok ${now + 3600} 2\n`;
-    const logs = [recent, `${recent}T failed ${now} 2\n`, `T ok ${now - 12} 2\n`, ''];
+    const logs = [recent, `${recent}T failed ${now} 2\n`, `T ok ${now - 32} 2\n`, ''];
     expect(logs.map((text) => run('check-served', text).status)).toEqual([0, 1, 1, 1]);
   });
 });

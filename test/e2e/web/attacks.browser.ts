@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
-import { type AddressInfo, createConnection } from 'node:net';
+import { type AddressInfo, createConnection, type Socket } from 'node:net';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { until } from '../../support/wait.ts';
@@ -205,11 +205,13 @@ it('does not read a 100 MB message', async () => {
 });
 
 it('lets the user connect during 1,000 idle connections', async () => {
-  const idle = Array.from({ length: 1000 }, () =>
-    createConnection({ host: serverUrl.hostname, port: Number(serverUrl.port) })
-      .on('error', () => {})
-      .resume(),
-  );
+  const idle: Socket[] = [];
+  while (idle.length < 1000) {
+    const socket = createConnection({ host: serverUrl.hostname, port: Number(serverUrl.port) });
+    idle.push(socket.on('error', () => {}).resume());
+    // A burst would overflow the listen backlog, and the server never sees a dropped connection.
+    await new Promise((resolve) => socket.once('connect', resolve).once('close', resolve));
+  }
   await until(() => expect(idle.filter(({ closed }) => closed).length).toBeGreaterThan(850));
   expect((await server.send('measure')).files - before.server.files).toBeLessThanOrEqual(100);
   const second = await page.context().newPage();

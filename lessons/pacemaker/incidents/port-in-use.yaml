@@ -17,6 +17,8 @@ plant:
       END
       systemctl enable --quiet --now {{unit}}
   - { on: "{{primary}}", run: crm_standby --update on && crm_resource --wait }
+# The agent ignores Apache's exit code, and waits for the process until the start times out.
+timesOut: [apache]
 crash: ["{{secondary}}"]
 hints:
   - "`crm_mon -1` lists a failed action. Read what the agent logged on {{secondary}} at that time."

@@ -115,7 +115,11 @@ export async function prepareIncident(
   return session;
 }
 
-async function plantCause(session: Session, incident: Incident, signal: AbortSignal) {
+/**
+ * Breaks a working cluster, waits for the ticket's symptom, and clears the unintended timeouts.
+ * @throws HalabError if the symptom does not appear, or a failure cannot be cleared.
+ */
+export async function plantCause(session: Session, incident: Incident, signal: AbortSignal) {
   await ensureServiceOn(session, incident.cluster, incident.primary, signal);
   await clearAllFailures(session);
   await runIncidentSteps(session, incident.plant, 'The planting', signal);
@@ -125,7 +129,7 @@ async function plantCause(session: Session, incident: Incident, signal: AbortSig
       // The checks of a symptom may read only the client.
       state: await session.observe({ extendedTimeout: true }),
     }),
-    isUnwanted: isTimeout,
+    isUnwanted: (failure) => isTimeout(failure) && !incident.timesOut.includes(failure.resource),
   });
   if (!passed)
     throw new HalabError("The ticket's symptom did not appear.", {

@@ -110,6 +110,8 @@ export const incidentFileSchema = z.strictObject({
   /** Template variables, each with the values from which the seed selects one. */
   values: valuesSchema.default({}),
   plant: stepsSchema,
+  /** The resources whose operations time out because of the cause. Other timeouts are cleared. */
+  timesOut: z.array(textSchema).default([]),
   /** The requirements that the cause itself violates. Their refusals would reveal the cause. */
   violates: z.array(idSchema).default([]),
   /** Further checks, for a cause that a switchover or a crash would not expose. */

@@ -3,6 +3,8 @@ import { once } from 'node:events';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { loadCatalog } from '../../../src/app/attempts/catalog.ts';
+import { plantCause } from '../../../src/app/incidents/prepare.ts';
 import {
   restoreCheckpoint,
   saveCheckpoint,
@@ -14,12 +16,15 @@ import { listResourceFailures } from '../../../src/app/session/resource-failures
 import type { Session } from '../../../src/app/session/session.ts';
 import type { FailCount, Failure } from '../../../src/cluster/pacemaker-state.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
+import type { Incident } from '../../../src/course/model/incident.ts';
 import type { Lesson } from '../../../src/course/model/lesson.ts';
 import { readLab } from '../../../src/lab/state/lab.ts';
 import type { Shell } from '../../../src/lab/state/machine.ts';
 import type { Emit } from '../../../src/util/events.ts';
 import { loadShellScript } from '../../../src/util/shell-script.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
+
+vi.mock('../../../src/app/incidents/failover-tests.ts');
 
 let memory: InMemoryLab;
 beforeEach(() => {
@@ -227,6 +232,20 @@ describe('restoring a Pacemaker cluster', () => {
       expect(failCounts).toEqual([apache]);
     },
   );
+
+  it("keeps the timeout that an incident's cause produces, and clears the others", async () => {
+    const catalog = await loadCatalog(memory.lab, { course: 'pacemaker', seed: 1 });
+    const incident = catalog.find(({ id }) => id === 'port-in-use') as Incident;
+    timeouts = { vip: TIMEOUT_REASON, apache: TIMEOUT_REASON };
+    const { respond } = memory;
+    memory.respond = (machine, script) => {
+      if (script.includes('crm_standby')) failCounts = [vip, apache];
+      return respond(machine, script);
+    };
+    const ticket = { ...incident.ticket, symptom: [] };
+    await plantCause(session, { ...incident, ticket }, new AbortController().signal);
+    expect(failCounts).toEqual([apache]);
+  });
 
   it('completes the restore and reports the error if the cleanup command fails', async () => {
     await save();

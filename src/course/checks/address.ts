@@ -185,7 +185,7 @@ function evaluateManagedAddress(holder: Holder, context: CheckContext): Finding 
   const view = getClusterView(context);
   if (isFinding(view)) {
     if (!isPacemakerRunning(context)) return notManaged;
-    return withRelated(unknown(message('address.owner-unknown', holder)), view);
+    return withRelated({ ...view, ...message('address.owner-unknown', holder) }, view);
   }
   if (owner === undefined) {
     const lookalike = view.cib.resources.find(({ parameters }) => parameters.ip?.trim() === ip);

@@ -912,6 +912,18 @@ describe('does not pass an edited state with', () => {
       'is on storage (eth1), but it should be on a cluster node.',
     ],
     [
+      'the address in a partitioned cluster',
+      'vip-started',
+      (draft) => {
+        for (const name of ['node1', 'node2']) {
+          const machine = getMachine(draft, name);
+          Object.assign(machine, { pacemaker: { ...machine.pacemaker, dc: name } });
+        }
+      },
+      managed,
+      'The cluster is partitioned',
+    ],
+    [
       'Pacemaker too busy to respond',
       'vip-started',
       (draft) => {

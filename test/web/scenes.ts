@@ -63,6 +63,7 @@ const failover: readonly LabView[] = [
       steps: {},
       lastDrill: {
         ...{ drill: 'power-cut', at: ago(60), outageSeconds: 22.6, failure: null },
+        status: 'passed',
         breakdown: { detection: 11, fencing: null, promotion: 2.1, start: 9.5 },
       },
     },

@@ -1,3 +1,4 @@
+import type { VerdictStatus } from '../../course/checks/verdict.ts';
 import type { LoggedEvent } from '../../lab/state/event-log.ts';
 import type { OutageBreakdown } from '../../util/events.ts';
 
@@ -21,7 +22,8 @@ export interface DrillSummary {
   readonly outageSeconds: number | null;
   /** The phases of the outage, or null if the nodes' logs do not show them. */
   readonly breakdown: OutageBreakdown | null;
-  /** A sentence that explains why the drill failed, or null if it passed. */
+  readonly status: VerdictStatus;
+  /** A sentence that explains why the drill failed or is unknown, or null if it passed. */
   readonly failure: string | null;
 }
 
@@ -30,6 +32,8 @@ export interface Activity {
   readonly steps: Readonly<Record<string, RunningStep>>;
   readonly lastDrill: DrillSummary | null;
 }
+
+const PASSED = { status: 'passed', failure: null } as const;
 
 export const noActivity: Activity = { steps: {}, lastDrill: null };
 
@@ -63,16 +67,18 @@ export function applyLoggedEvent(activity: Activity, event: LoggedEvent): Activi
       const { drill, seconds, parts = null } = event;
       return {
         ...activity,
-        lastDrill: { drill, at, outageSeconds: seconds, breakdown: parts, failure: null },
+        lastDrill: { drill, at, outageSeconds: seconds, breakdown: parts, ...PASSED },
       };
     }
     case 'evaluated': {
       if (!('drill' in event.of)) return activity;
       const { drill } = event.of;
-      const empty = { drill, at, outageSeconds: null, breakdown: null, failure: null };
+      const empty = { drill, at, outageSeconds: null, breakdown: null, ...PASSED };
       const summary = lastDrill?.drill === drill ? lastDrill : empty;
-      const failure = summary.failure ?? (event.status === 'passed' ? null : event.evidence);
-      return { ...activity, lastDrill: { ...summary, failure } };
+      const { status, evidence: failure } = event;
+      const isWorse =
+        status !== 'passed' && status !== summary.status && summary.status !== 'failed';
+      return { ...activity, lastDrill: isWorse ? { ...summary, status, failure } : summary };
     }
     default:
       return activity;

@@ -1,6 +1,8 @@
+import type { VerdictStatus } from '../../course/checks/verdict.ts';
 import type { FenceEvent } from '../../lab/providers/provider.ts';
 import { DEFAULT_INCIDENT_LAB_NAME, halabCommand } from '../../util/halab-command.ts';
 import { formatDuration } from '../../util/time-format.ts';
+import { DRILL_HEADINGS } from '../drills/drill-status.ts';
 import { formatOutageDuration } from '../drills/format-outage.ts';
 import type { ExamPosition, ExamSummary } from '../exams/views.ts';
 import type { TicketSummary } from '../incidents/views.ts';
@@ -78,8 +80,8 @@ export const messages = {
     `Fault active on ${target}: ${faultKind}. To revert it, run: ${halabCommand(lab, 'fault --undo')}`,
   failedAction: (resourceId: string, actionAndError: string): string =>
     `Failed action: ${resourceId} ${actionAndError}`,
-  drillEnded: ({ title, outageSeconds, failure }: DrillSummary & { title: string }): string =>
-    `Drill ${failure === null ? 'passed' : 'failed'}: ${title}${
+  drillEnded: ({ title, outageSeconds, status }: DrillSummary & { title: string }): string =>
+    `${DRILL_HEADINGS[status]}: ${title}${
       outageSeconds === null ? '' : `. Outage: ${formatSeconds(outageSeconds)}`
     }`,
   network: (name: string): string => `Network ${name}`,
@@ -189,10 +191,10 @@ export const messages = {
       `Fault on ${target} since ${time}: ${faultKind}. To revert it: ${halabCommand(lab, 'fault --undo')}`,
     eventAt: (eventDescription: string, time: string): string => `${eventDescription} at ${time}`,
     drillEnded: (
-      { title, outageSeconds, failure }: DrillSummary & { title: string },
+      { title, outageSeconds, status }: DrillSummary & { title: string },
       time: string,
     ): string =>
-      `Drill ${failure === null ? 'passed' : 'failed'} at ${time}${
+      `${DRILL_HEADINGS[status]} at ${time}${
         outageSeconds === null ? '' : `: ${formatSeconds(outageSeconds)} outage`
       } (${title})`,
     pingFrom: (machine: string): string => `${machine} pings`,
@@ -420,8 +422,7 @@ export const messages = {
   announcements: {
     task: (title: string): string => `Task done: ${title}`,
     lesson: (title: string): string => `Lesson done: ${title}`,
-    drill: (title: string, passed: boolean): string =>
-      `Drill ${passed ? 'passed' : 'failed'}: ${title}`,
+    drill: (title: string, status: VerdictStatus): string => `${DRILL_HEADINGS[status]}: ${title}`,
     ticket: (title: string): string => `New ticket: ${title}`,
     resolved: (title: string): string => `Incident resolved: ${title}`,
     partitioned: 'The cluster is partitioned.',

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Logger } from 'pino';
 import * as z from 'zod/mini';
+import { getDrillStatus } from '../../app/drills/drill-status.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { getHalabHome } from '../../util/paths.ts';
@@ -123,8 +124,9 @@ export class Seat {
       'drill',
       request,
     )) as Actions['drill']['response'];
-    if (!result.passed)
-      throw new HalabError(`The drill "${result.title}" failed.`, { exitCode: ExitCode.failed });
+    if (result.passed) return;
+    const outcome = getDrillStatus(result) === 'unknown' ? 'could not be checked' : 'failed';
+    throw new HalabError(`The drill "${result.title}" ${outcome}.`, { exitCode: ExitCode.failed });
   }
 
   private async closeDesk(): Promise<void> {

@@ -178,7 +178,7 @@ function renderLastDrill(
   detail: Detail,
 ): string[] {
   const { at, outageSeconds, breakdown, failure } = drill;
-  const symbol = renderStatusSymbol(failure === null ? 'passed' : 'failed', style);
+  const symbol = renderStatusSymbol(drill.status, style);
   const hasPhases = breakdown !== null && outageSeconds !== null;
   const details = [
     failure ?? '',

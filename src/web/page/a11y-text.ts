@@ -87,7 +87,7 @@ export function describeClientStatus(results: readonly SampleResult[]): string {
  */
 export function formatAnnouncement(announcement: Announcement): string {
   if (announcement.kind === 'drill')
-    return messages.announcements.drill(announcement.title, announcement.passed);
+    return messages.announcements.drill(announcement.title, announcement.status);
   return 'title' in announcement
     ? messages.announcements[announcement.kind](announcement.title)
     : messages.announcements[announcement.kind];

@@ -11,6 +11,8 @@ export interface Notice {
   readonly since: string | null;
 }
 
+const DRILL_SIGNS = { passed: 'good', failed: 'bad', unknown: 'warning' } as const;
+
 const createNotice = (sign: SymbolName, message: string, since: string | null = null): Notice => {
   return { sign, text: message, since };
 };
@@ -43,8 +45,6 @@ export function listNotices(lab: LabView, nowMs: number): Notice[] {
     for (const failure of failures)
       notices.push(createNotice('warning', messages.failedAction(id, failure)));
   if (drill === null && lastDrill !== null)
-    notices.push(
-      createNotice(lastDrill.failure === null ? 'good' : 'bad', messages.drillEnded(lastDrill)),
-    );
+    notices.push(createNotice(DRILL_SIGNS[lastDrill.status], messages.drillEnded(lastDrill)));
   return notices;
 }

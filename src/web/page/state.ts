@@ -1,4 +1,5 @@
 import type { LabView } from '../../app/live/lab-view.ts';
+import type { VerdictStatus } from '../../course/checks/verdict.ts';
 import type {
   ActionView,
   CourseView,
@@ -16,7 +17,7 @@ export interface PageState {
   readonly clockOffsetMs: number;
   /** The server's time when the page received its first lab view. */
   readonly connectedAt: string | null;
-  /** The most recent drill that failed after `connectedAt`. */
+  /** The most recent drill that ended without a pass after `connectedAt`. */
   readonly failedDrill: LabView['lastDrill'];
   readonly course: CourseView | null;
   readonly lessons: Readonly<Record<string, LessonView>>;
@@ -149,7 +150,7 @@ export function selectPageData({
 /** An event that a screen reader should announce immediately. */
 export type Announcement =
   | { readonly kind: 'task' | 'lesson' | 'ticket' | 'resolved'; readonly title: string }
-  | { readonly kind: 'drill'; readonly title: string; readonly passed: boolean }
+  | { readonly kind: 'drill'; readonly title: string; readonly status: VerdictStatus }
   | { readonly kind: 'partitioned' | 'disconnected' | 'reconnected' };
 
 /**
@@ -166,7 +167,11 @@ export function findAnnouncements(before: PageState, after: PageState): Announce
   if (before.lab !== null && before.lab.dcs.length < 2 && (after.lab?.dcs.length ?? 0) > 1)
     announcements.push({ kind: 'partitioned' });
   if (after.failedDrill !== null && after.failedDrill !== before.failedDrill)
-    announcements.push({ kind: 'drill', title: after.failedDrill.title, passed: false });
+    announcements.push({
+      kind: 'drill',
+      title: after.failedDrill.title,
+      status: after.failedDrill.status,
+    });
   for (const [id, lesson] of Object.entries(after.lessons)) {
     const previous = before.lessons[id];
     if (previous !== undefined && previous !== lesson)
@@ -196,7 +201,7 @@ function findCompletions(previous: LessonView, lesson: LessonView): Announcement
     .filter(
       ({ passedAt }, index) => passedAt !== null && passedAt !== previous.drills[index]?.passedAt,
     )
-    .map(({ title }): Announcement => ({ kind: 'drill', title, passed: true }));
+    .map(({ title }): Announcement => ({ kind: 'drill', title, status: 'passed' }));
   if (lesson.status === 'done' && previous.status !== 'done')
     return [...drills, { kind: 'lesson', title: lesson.title }];
   const task = lesson.tasks.find(

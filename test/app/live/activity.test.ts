@@ -39,6 +39,19 @@ describe('applyLoggedEvent', () => {
     expect(activityAfter([progressed])).toEqual(noActivity);
   });
 
+  it.each([
+    [['passed', 'unknown', 'passed'], 'unknown'],
+    [['unknown', 'failed', 'unknown'], 'failed'],
+  ] as const)('summarises a drill with the verdicts %j as %s', (statuses, worst) => {
+    const events = statuses.map(
+      (status): WorkEvent => ({
+        ...{ type: 'evaluated', of: { drill: 'cut' }, expectation: '', evidence: status },
+        ...{ status, code: 'a-test', data: {} },
+      }),
+    );
+    expect(activityAfter(events).lastDrill).toMatchObject({ status: worst, failure: worst });
+  });
+
   it('keeps the last drill result until the next drill or restore starts', () => {
     const evaluated = (passed: boolean, evidence: string): WorkEvent => ({
       ...{ type: 'evaluated', of: { drill: 'cut' }, expectation: '', evidence },

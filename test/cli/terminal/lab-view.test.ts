@@ -19,6 +19,7 @@ const afterDrill: Activity = {
   steps: {},
   lastDrill: {
     ...{ drill: 'power-cut', at: ago(60), outageSeconds: 22.6, failure: null },
+    status: 'passed',
     breakdown: { detection: 11, fencing: null, promotion: 2.1, start: 9.5 },
   },
 };

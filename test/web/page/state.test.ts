@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { AttemptView } from '../../../src/app/incidents/views.ts';
 import type { LabView } from '../../../src/app/live/lab-view.ts';
+import type { VerdictStatus } from '../../../src/course/checks/verdict.ts';
+import { formatAnnouncement } from '../../../src/web/page/a11y-text.ts';
 import {
   findAnnouncements,
   initialState,
@@ -101,13 +103,18 @@ describe("a drill's result", () => {
   const title = 'Power cut';
   const timeAt = (seconds: number): string =>
     new Date(Date.parse(scene('failover').at) + seconds * 1000).toISOString();
-  const ended = (seconds: number, failure: string | null): ServerMessage => {
+  const ended = (
+    seconds: number,
+    failure: string | null,
+    status: VerdictStatus = failure === null ? 'passed' : 'failed',
+  ): ServerMessage => {
     const lastDrill = {
       drill: 'cut',
       title,
       at: timeAt(seconds),
       outageSeconds: 5,
       breakdown: null,
+      status,
       failure,
     };
     return { kind: 'lab', lab: { ...scene('failover'), lastDrill } };
@@ -126,8 +133,8 @@ describe("a drill's result", () => {
       return findAnnouncements(before, state);
     });
   };
-  const passed = { kind: 'drill', title, passed: true };
-  const failed = { kind: 'drill', title, passed: false };
+  const passed = { kind: 'drill', title, status: 'passed' };
+  const failed = { kind: 'drill', title, status: 'failed' };
 
   it('is announced once per passing run, along with the completed lesson', () => {
     const run = (at: number) => [
@@ -143,6 +150,12 @@ describe("a drill's result", () => {
   it('is never announced as passed for a failing run whose outage arrives before its verdicts', () => {
     const run = (at: number) => [...drill, ended(at, null), ended(at, 'late'), ended(at, 'late')];
     expect(collectAnnouncements(...run(60), ...run(120))).toEqual([failed, failed]);
+  });
+
+  it('is not announced as failed if it is unknown', () => {
+    expect(collectAnnouncements(ended(60, 'unread', 'unknown')).map(formatAnnouncement)).toEqual([
+      'Drill could not be checked: Power cut',
+    ]);
   });
 
   it('is not announced for an old drill, or again when a new poller replays it', () => {

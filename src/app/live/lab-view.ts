@@ -53,6 +53,8 @@ export interface LabView {
    * problems may then not be the learner's fault.
    */
   readonly isLabDaemonDown: boolean;
+  /** What is wrong with the file that stores the learner's progress, or null if it is intact. */
+  readonly progressWarning: string | null;
   readonly machines: readonly MachineView[];
   /** The names of the lab's networks. The virtual IP address is on the first one. */
   readonly networks: readonly string[];
@@ -122,6 +124,7 @@ export interface LabViewInput {
   readonly lab: Lab;
   readonly course: Course;
   readonly progress: Progress;
+  readonly progressWarning?: string | null;
   readonly poll: PollResult | null;
   readonly nextPollAt: Date | null;
   readonly pausedReason: string | null;
@@ -150,6 +153,7 @@ export function buildLabView(input: LabViewInput, now: Date): LabView {
     nextPollAt: input.nextPollAt?.toISOString() ?? null,
     pausedReason: input.pausedReason,
     isLabDaemonDown: poll?.isLabDaemonDown === true,
+    progressWarning: input.progressWarning ?? null,
     machines: machines.map((machine) => buildMachineView(machine, state, input)),
     networks: labState.topology.networks,
     dcs: findPartitions(state, machines).flatMap(({ status }) => status.dc ?? []),

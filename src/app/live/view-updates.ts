@@ -15,6 +15,7 @@ const updateTypeByField = {
   address: 'cluster',
   otherAddresses: 'cluster',
   position: 'course',
+  progressWarning: 'course',
   steps: 'activity',
   drill: 'activity',
   lastDrill: 'activity',
@@ -34,8 +35,8 @@ export type ViewUpdate = { readonly type: (typeof types)[number] } & Partial<Lab
 
 /**
  * Returns the fields of a `LabView` (the lab's live status) that belong to one update type. The
- * view is sent to subscribers in parts, called updates. For example, an update of type "course"
- * contains only the `position` field.
+ * view is sent to subscribers in parts, called updates. For example, an update of type "client"
+ * contains only the `client` field.
  */
 const pickFields = (type: ViewUpdate['type'], view: Partial<LabView>): Partial<LabView> =>
   Object.fromEntries(

@@ -1,10 +1,10 @@
-import { rmSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { LabView } from '../../../src/app/live/lab-view.ts';
 import { createWatcher, type Watcher } from '../../../src/app/live/leader-election.ts';
 import { openPollerSession, Poller } from '../../../src/app/live/poller.ts';
 import { logEvent } from '../../../src/lab/state/event-log.ts';
-import { getLabDir, updateLab } from '../../../src/lab/state/lab.ts';
+import { getLabDir, labFiles, updateLab } from '../../../src/lab/state/lab.ts';
 import { withLock } from '../../../src/util/lock.ts';
 import { createInMemoryLab, type InMemoryLab, unreachable } from '../../support/in-memory-lab.ts';
 import { until } from '../../support/wait.ts';
@@ -78,6 +78,13 @@ it('reports a lab daemon that is not running, but does not start it', async () =
   expect(memory.calls).not.toContain('prepare');
   memory.isPrepared = true;
   await waitForView(({ isLabDaemonDown }) => expect(isLabDaemonDown).toBe(false));
+});
+
+it('warns for as long as the progress file is corrupt', async () => {
+  writeFileSync(labFiles.progress(memory.lab), '{');
+  await waitForView(({ progressWarning }) => expect(progressWarning).toMatch('is corrupt'));
+  rmSync(labFiles.progress(memory.lab));
+  await waitForView(({ progressWarning }) => expect(progressWarning).toBeNull());
 });
 
 it('keeps polling when a machine dies, and shows it coming back', async () => {

@@ -13,13 +13,21 @@ export function createIncidentPublisher(
 ): () => Promise<void> {
   let publishedRevision: string | null = null;
   async function publishIfChanged(): Promise<void> {
-    let view: IncidentsView = { tickets: [], exams: [], attempt: null, exam: null, error: null };
+    let view: IncidentsView = {
+      tickets: [],
+      exams: [],
+      attempt: null,
+      discardQuestion: null,
+      exam: null,
+      error: null,
+    };
     try {
-      const revision = incidents.readRevision();
+      const discardQuestion = incidents.getDiscardQuestion();
+      const revision = `${incidents.readRevision()} ${discardQuestion}`;
       if (revision === publishedRevision) return;
       publishedRevision = revision;
       // Load the tickets first, so that the learner can replace an attempt that fails to load.
-      view = { ...view, tickets: await incidents.listTickets() };
+      view = { ...view, discardQuestion, tickets: await incidents.listTickets() };
       view = { ...view, exams: await incidents.exams.list() };
       view = {
         ...view,

@@ -36,6 +36,8 @@ export interface IncidentsView {
   readonly tickets: readonly TicketSummary[];
   /** The latest attempt, or null if there is none or an incident is being prepared. */
   readonly attempt: AttemptView | null;
+  /** What to ask before another incident starts, or null if the learner has nothing to lose. */
+  readonly discardQuestion: string | null;
   readonly exams: readonly ExamSummary[];
   /** The latest exam, or null if there is none. */
   readonly exam: ExamView | null;

@@ -1,9 +1,11 @@
+import { writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { renderLabView } from '../../src/cli/terminal/lab-view.ts';
 import { detectStyle } from '../../src/cli/terminal/style.ts';
-import { updateLab } from '../../src/lab/state/lab.ts';
+import { labFiles, updateLab } from '../../src/lab/state/lab.ts';
 import { withLock } from '../../src/util/lock.ts';
 import { recordOpenAttempt } from '../support/open-attempt.ts';
+import { recordCheckpoints } from '../support/record-checkpoints.ts';
 import { until } from '../support/wait.ts';
 import { EventSubscriber, TestClient } from './client.ts';
 import { type InMemoryServer, serveInMemory } from './in-memory-server.ts';
@@ -43,6 +45,20 @@ it('still lists the tickets if the incident of the attempt no longer exists', as
   recordOpenAttempt('test', 'removed');
   await until(() => expect(getIncidents()?.error).toMatchObject({ exitCode: 2 }));
   expect(getIncidents()?.tickets).not.toEqual([]);
+});
+
+it('says what a new incident would discard', async () => {
+  expect(getIncidents()?.discardQuestion).toBeNull();
+  recordCheckpoints(served.memory.lab, ['before-grading', 'one', 'two']);
+  await until(() =>
+    expect(getIncidents()?.discardQuestion).toBe('Discard your checkpoints "one", "two"?'),
+  );
+});
+
+it('tells the page that the incidents were recovered from their backup', async () => {
+  recordOpenAttempt('test');
+  writeFileSync(labFiles.incidents(served.memory.lab), '{');
+  await until(() => expect(page.received.lab?.lab.progressWarning).toMatch('uses the backup'));
 });
 
 it('refuses the actions of lessons', async () => {

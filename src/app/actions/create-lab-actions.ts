@@ -6,8 +6,7 @@ import {
 import { withEventLog } from '../../lab/state/event-log.ts';
 import { type Lab, labExists, readLab } from '../../lab/state/lab.ts';
 import { warnOnFailure } from '../../util/errors.ts';
-import type { Emit } from '../../util/events.ts';
-import { printNotesToStderr } from '../../util/events.ts';
+import { type Emit, printNotesToStderr } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';
 import { getHalabHome } from '../../util/paths.ts';
 import { describeTotal } from '../../util/plan.ts';

@@ -1,7 +1,6 @@
 import { withEventLog } from '../../lab/state/event-log.ts';
 import { readLabOrStub } from '../../lab/state/lab.ts';
-import type { Emit } from '../../util/events.ts';
-import { printNotesToStderr } from '../../util/events.ts';
+import { type Emit, printNotesToStderr } from '../../util/events.ts';
 import { readAttemptFile } from '../attempts/attempt-file.ts';
 import { chooseExam, type ExamRequest, giveUpExam, startExam, submitPart } from '../exams/exams.ts';
 import { buildExamView, type ExamSummary, type ExamView, listExams } from '../exams/views.ts';

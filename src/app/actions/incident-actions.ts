@@ -1,8 +1,8 @@
 import { withEventLog } from '../../lab/state/event-log.ts';
 import { readLabOrStub } from '../../lab/state/lab.ts';
-import type { Emit } from '../../util/events.ts';
-import { printNotesToStderr } from '../../util/events.ts';
+import { type Emit, printNotesToStderr } from '../../util/events.ts';
 import { readAttemptFile } from '../attempts/attempt-file.ts';
+import { getDiscardQuestion } from '../attempts/discard-question.ts';
 import {
   checkRepair,
   chooseIncident,
@@ -40,7 +40,9 @@ export interface IncidentActions {
   listTickets(): Promise<readonly TicketSummary[]>;
   /** Returns the latest attempt, open or finished, or null if there is none. */
   readAttempt(): Promise<AttemptView | null>;
-  /** Prepares an incident, and discards any open attempt without asking. */
+  /** Returns what to ask before `start`, or null if the learner has nothing to lose. */
+  getDiscardQuestion(): string | null;
+  /** Prepares an incident, and discards any open attempt and all checkpoints without asking. */
   start(request: IncidentRequest, emit: Emit, signal: AbortSignal): Promise<AttemptView>;
   revealHint(): Promise<AttemptView>;
   /**
@@ -74,6 +76,7 @@ export function createIncidentActions(
       readFile().attempt === null
         ? null
         : buildAttemptView(await loadAttempt(labName, printNotesToStderr)),
+    getDiscardQuestion: () => getDiscardQuestion(labName, printNotesToStderr),
     async start(request, emit, signal) {
       const course = onlyCourse ?? request.course;
       const choice = await chooseIncident(labName, { ...request, course }, emit);

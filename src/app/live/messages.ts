@@ -318,7 +318,6 @@ export const messages = {
     startTicket: (title: string): string => `Start: ${title}`,
     startAny: 'Start any ticket',
     startAnother: 'Choose another ticket',
-    confirmDiscard: 'Discard the incident that you are working on?',
     confirmDiscardDetail: 'The new incident replaces the machines, with all your changes on them.',
     confirmDiscardButton: 'Discard and start',
     preparing:
@@ -360,7 +359,7 @@ export const messages = {
       `${minutes} minutes; tasks: ${objectives}; incidents: ${incidents}`,
     confirmStart: 'Start the exam?',
     confirmStartDetail:
-      'The exam replaces the machines of any incident. The clock starts when the tasks appear.',
+      'The exam replaces the machines and checkpoints of any incident. The clock starts when the tasks appear.',
     confirmStartButton: 'Start the exam',
     preparing: 'The tasks appear when the machines are ready. The clock has not started yet.',
     part: ({ part, partCount }: ExamPosition): string => `Part ${part} of ${partCount}`,
@@ -369,7 +368,8 @@ export const messages = {
     submit: 'Submit',
     confirmSubmit: ({ part, partCount }: ExamPosition): string =>
       `Submit part ${part} of ${partCount}?`,
-    confirmSubmitDetail: 'You cannot return to it. The clock stops while halab grades it.',
+    confirmSubmitDetail:
+      'You cannot return to it or to its checkpoints. The clock stops while halab grades it.',
     confirmSubmitButton: 'Submit this part',
     submitted:
       'You have submitted a part. The clock stays stopped until halab has graded it and prepared the next one.',

@@ -71,6 +71,13 @@ export const internalCheckpoints = {
   suspended: 'suspended',
 } as const;
 
+const isInternalName = (name: string): boolean =>
+  Object.values<string>(internalCheckpoints).includes(name);
+
+/** Returns whether a checkpoint comes from `halab checkpoint save`. */
+export const isSavedByLearner = ({ name, lesson, isImage }: Checkpoint): boolean =>
+  lesson === null && isImage !== true && !isInternalName(name);
+
 /**
  * Validates a checkpoint name chosen by the user.
  * @throws HalabError (exit 2) if the name is malformed or reserved.
@@ -82,7 +89,7 @@ export function assertCheckpointName(name: string): void {
       'Use up to 41 lowercase letters, digits and hyphens, starting with a letter or digit.',
     );
   }
-  if (Object.values<string>(internalCheckpoints).includes(name))
+  if (isInternalName(name))
     throw usageError(
       `The name "${name}" is reserved for a checkpoint that halab saves and deletes itself.`,
       'Choose another name.',

@@ -1,7 +1,6 @@
 import { revertDrillFaults } from '../../course/faults/revert.ts';
 import { readLab } from '../../lab/state/lab.ts';
-import type { Emit } from '../../util/events.ts';
-import { printNotesToStderr } from '../../util/events.ts';
+import { type Emit, printNotesToStderr } from '../../util/events.ts';
 import { LabBusyError, withLock } from '../../util/lock.ts';
 import { hasDrillFault, hasUnfinishedOperation } from './active-faults.ts';
 import { recoverInterruptedCheckpoint } from './checkpoints.ts';

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { assertNoOpenExam, readAttemptFile } from '../../app/attempts/attempt-file.ts';
+import { assertNoOpenExam } from '../../app/attempts/attempt-file.ts';
+import { getDiscardQuestion } from '../../app/attempts/discard-question.ts';
 import type { ExamAttempt } from '../../app/attempts/exam-attempt.ts';
 import {
   chooseExam,
@@ -59,13 +60,13 @@ export async function runExamStartCommand(
   assertNoOpenExam(labName, printNotesToStderr);
   const choice = await chooseExam(labName, { ...request, name });
   const { exam, seed } = choice;
-  const hasIncident =
-    readAttemptFile(readLabOrStub(labName), printNotesToStderr).attempt?.end === null;
-  if (hasIncident)
+  const question = getDiscardQuestion(labName, printNotesToStderr);
+  if (question !== null)
     await requireConsent(
       global,
-      messages.incidents.confirmDiscard,
+      question,
       examCommand(labName, `start ${exam.id} --course ${exam.course} --seed ${seed} --yes`),
+      { defaultAnswer: false },
     );
   const signal = createInterruptSignal();
   const attempt = await withProgress({ labName, json }, (emit) =>

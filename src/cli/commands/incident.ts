@@ -1,4 +1,5 @@
-import { readAttemptFile } from '../../app/attempts/attempt-file.ts';
+import { assertNoOpenExam } from '../../app/attempts/attempt-file.ts';
+import { getDiscardQuestion } from '../../app/attempts/discard-question.ts';
 import {
   checkRepair,
   chooseIncident,
@@ -53,12 +54,15 @@ export async function runIncidentStartCommand(
   { json, ...request }: Omit<IncidentRequest, 'name'> & { json: boolean },
 ): Promise<ExitCode> {
   const labName = getLab(global);
+  assertNoOpenExam(labName, printNotesToStderr);
   const choice = await chooseIncident(labName, { ...request, name }, printNotesToStderr);
-  if (readAttemptFile(readLabOrStub(labName), printNotesToStderr).attempt?.end === null)
+  const question = getDiscardQuestion(labName, printNotesToStderr);
+  if (question !== null)
     await requireConsent(
       global,
-      'Discard the incident that you are working on?',
+      question,
       incidentCommand(labName, `start ${choice.startArgs} --yes`),
+      { defaultAnswer: false },
     );
   const signal = createInterruptSignal();
   const started = await withProgress({ labName, json }, (emit) =>

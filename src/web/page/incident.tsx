@@ -73,7 +73,7 @@ export function IncidentPane({ incidents, lab, action, nowMs }: IncidentPaneProp
         <>
           <TicketList
             tickets={incidents.tickets}
-            hasOpenAttempt={isOpen}
+            discardQuestion={incidents.discardQuestion}
             isBusy={isBusy}
             onStart={startIncident}
           />

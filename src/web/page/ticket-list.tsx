@@ -10,7 +10,7 @@ type StartRequest = Actions['incident-start']['request'];
 
 interface TicketListProps {
   readonly tickets: readonly TicketSummary[];
-  readonly hasOpenAttempt: boolean;
+  readonly discardQuestion: string | null;
   readonly isBusy: boolean;
   readonly onStart: (request: StartRequest) => void;
 }
@@ -19,11 +19,11 @@ const getIcon = ({ solved, incidents }: TicketSummary) =>
   solved === incidents ? 'good' : solved > 0 ? 'started' : 'open';
 
 /** Lists the tickets of the chosen level, each with the learner's progress and a Start button. */
-export function TicketList({ tickets, hasOpenAttempt, isBusy, onStart }: TicketListProps) {
+export function TicketList({ tickets, discardQuestion, isBusy, onStart }: TicketListProps) {
   const [level, setLevel] = useState<Level | undefined>(undefined);
   const [unconfirmed, setUnconfirmed] = useState<StartRequest | null>(null);
   const start = (ticket?: StartRequest['ticket']): void =>
-    (hasOpenAttempt ? setUnconfirmed : onStart)({ ticket, level });
+    (discardQuestion === null ? onStart : setUnconfirmed)({ ticket, level });
   const listed = tickets.filter((ticket) => level === undefined || ticket.levels.includes(level));
   const text = messages.incidents;
   return (
@@ -76,7 +76,7 @@ export function TicketList({ tickets, hasOpenAttempt, isBusy, onStart }: TicketL
       <p class="muted">{text.severalCauses}</p>
       {unconfirmed !== null && (
         <ConfirmDialog
-          title={text.confirmDiscard}
+          title={discardQuestion ?? text.startAnother}
           choices={[{ label: text.confirmDiscardButton, onSelect: () => onStart(unconfirmed) }]}
           onClose={() => setUnconfirmed(null)}
         >

@@ -34,6 +34,10 @@ it.each(['learn', 'lessons', 'check', 'hint', 'solution', 'drill', 'reset', 'up 
   },
 );
 
+it('refuses a course command before the lab for incidents exists', async () => {
+  expect(await run('hint')).toEqual({ code: 2, output: expect.stringContaining('has no lessons') });
+});
+
 it('does not mistake "incident hint" for a course command', async () => {
   createLab({ complete: true });
   recordOpenAttempt('incident');

@@ -17,6 +17,7 @@ import {
 } from '../../../src/lab/state/lab.ts';
 import { removeRunDir } from '../../../src/util/private-dir.ts';
 import { recordOpenAttempt } from '../../support/open-attempt.ts';
+import { recordCheckpoints } from '../../support/record-checkpoints.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 
 // No command removes a learner's VMs, checkpoints or progress unless the user confirmed that.
@@ -108,9 +109,21 @@ it.each(['incident start', 'exam start'])('keeps an open incident after "%s"', (
   return expectRefused(lab, line, '--yes');
 });
 
+it.each(['incident start', 'exam start'])('names the checkpoints that "%s" deletes', (line) => {
+  const lab = createLearnerLab('incident', { purpose: 'incidents', complete: true });
+  recordCheckpoints(lab, ['lesson-incidents-web', 'submitted', 'mine']);
+  return expectRefused(lab, line, 'Discard your checkpoint "mine"?');
+});
+
 it('does not give a course lab to the incidents of the web UI or a classroom', () => {
   createLearnerLab('incident');
-  expect(() => ensureIncidentLab('incident')).toThrow('is used for a course');
+  expect(() => ensureIncidentLab('incident')).toThrow('is not marked as a lab for incidents');
+});
+
+it('says how to replace an incident lab whose state has no purpose', () => {
+  const lab = createLearnerLab('incident');
+  writeFileSync(labFiles.state(lab), JSON.stringify({ ...lab.state, purpose: undefined }));
+  return expectRefused(lab, '--yes incident start', 'halab --lab incident destroy');
 });
 
 it('lets only "destroy" replace a lab whose state is missing', async () => {

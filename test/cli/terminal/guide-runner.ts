@@ -269,6 +269,7 @@ function createFakeIncidents(): Omit<IncidentActions, 'exams'> {
     listTickets: async () => [
       { course: 'pacemaker', name, title, levels: ['easy', 'hard'], incidents: 2, solved: 0 },
     ],
+    getDiscardQuestion: () => (attempt?.result === null ? 'Discard the incident?' : null),
     readAttempt: async () => attempt,
     start: ({ level = 'easy' }) => change({ ...openAttempt, level }),
     revealHint: () => change({ ...openAttempt, hints: ['Read the scores.'] }),

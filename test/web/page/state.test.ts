@@ -170,7 +170,14 @@ it('shows incidents without a course, and announces a new ticket and its repair'
   const withAttempt = (state: PageState, attempt: AttemptView | null): PageState =>
     applyMessages(state, {
       kind: 'incidents',
-      incidents: { tickets: [], exams: [], exam: null, attempt, error: null },
+      incidents: {
+        tickets: [],
+        exams: [],
+        exam: null,
+        attempt,
+        discardQuestion: null,
+        error: null,
+      },
     });
   const idle = withAttempt(applyMessages(initialState, labMessage('healthy')), null);
   const open = withAttempt(idle, openAttempt);

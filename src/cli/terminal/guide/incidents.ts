@@ -92,8 +92,8 @@ async function startIncident({ incidents }: IncidentContext): Promise<void> {
   if (ticket === null) return;
   const request = ticket === 'any' ? {} : { name: ticket.name, course: ticket.course };
   const level = await promptLevel(ticket === 'any' ? tickets : [ticket]);
-  const isOpen = (await tryAction(() => incidents.readAttempt()))?.result === null;
-  if (isOpen && !(await confirm(messages.incidents.confirmDiscard, false))) return;
+  const question = incidents.getDiscardQuestion();
+  if (question !== null && !(await confirm(question, false))) return;
   printAttempt(
     await runWithProgress((emit, signal) => incidents.start({ ...request, level }, emit, signal)),
   );

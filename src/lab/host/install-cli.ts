@@ -17,6 +17,9 @@ import { isExecutable } from '../box/build-location.ts';
 // After `npm start` in a clone, the shell has no `halab` command, although the lessons use it. This
 // module installs a small launcher script on the PATH that runs halab from the clone.
 
+/** Maps each byte to one character, so that a startup file in any encoding survives an edit. */
+const BYTE_ENCODING = 'latin1';
+
 /** The files that installing the launcher creates or changes. */
 export interface InstallPaths {
   readonly file: string;
@@ -166,10 +169,13 @@ export function installLauncher(paths: InstallPaths, node: string, program: stri
   writeFileDurably(paths.file, formatLauncher(node, program), { mode: 0o755 });
   if (paths.completion !== null) installCompletion(paths.completion);
   if (paths.startupFile === null || addsToPath(paths.startupFile)) return;
-  const before = existsSync(paths.startupFile) ? readFileSync(paths.startupFile, 'utf8') : '';
+  const before = existsSync(paths.startupFile)
+    ? readFileSync(paths.startupFile, BYTE_ENCODING)
+    : '';
   const gap = before === '' || before.endsWith('\n') ? '' : '\n';
   const dir = formatShellCommand([dirname(paths.file)]);
-  writeFileDurably(paths.startupFile, `${before}${gap}${MARKER_LINE}\nPATH=${dir}:"$PATH"\n`);
+  const added = Buffer.from(`${gap}${MARKER_LINE}\nPATH=${dir}:"$PATH"\n`);
+  writeFileDurably(paths.startupFile, Buffer.concat([Buffer.from(before, BYTE_ENCODING), added]));
 }
 
 /**
@@ -213,11 +219,11 @@ export function removeLauncher(environment: Pick<ShellEnvironment, 'home'>): str
   const startupFileNames = [...Object.values(startupFiles), ...loginFiles];
   for (const startupFile of startupFileNames.map((entry) => join(home, entry))) {
     if (!addsToPath(startupFile)) continue;
-    const lines = readFileSync(startupFile, 'utf8').split('\n');
+    const lines = readFileSync(startupFile, BYTE_ENCODING).split('\n');
     const remaining = lines.filter(
       (line, index) => line !== MARKER_LINE && lines[index - 1] !== MARKER_LINE,
     );
-    writeFileDurably(startupFile, remaining.join('\n'));
+    writeFileDurably(startupFile, Buffer.from(remaining.join('\n'), BYTE_ENCODING));
     changed.push(startupFile);
   }
   return changed;

@@ -157,3 +157,16 @@ describe.skipIf(process.platform !== 'linux')('the launcher in a new terminal', 
     expect(runInShell('halab', { path: `${bin}:${systemPath}` })).toBe('another\n');
   });
 });
+
+it('keeps the bytes of a startup file that is not in UTF-8', () => {
+  const startupFile = join(home, '.bashrc');
+  const content = Buffer.from('alias café=true\n', 'latin1');
+  writeFileSync(startupFile, content);
+  installLauncher(
+    { file: join(home, 'bin', 'halab'), startupFile, completion: null },
+    'node',
+    program,
+  );
+  expect(removeLauncher({ home })).toContain(startupFile);
+  expect(readFileSync(startupFile)).toEqual(content);
+});

@@ -30,7 +30,7 @@ const withFormat = z.looseObject({ format: z.number() });
 export const getFormatVersion = (json: unknown): number =>
   withFormat.safeParse(json).data?.format ?? 0;
 
-const getBackupPath = (file: string): string => `${file}.backup`;
+export const getBackupPath = (file: string): string => `${file}.backup`;
 
 /**
  * Reads and validates a state file, or its backup if the file is corrupt. Corruption is reported to

@@ -2,10 +2,12 @@ import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod/mini';
+import { HalabError } from '../../util/errors.ts';
 import { printNotesToStderr } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { getHalabHome } from '../../util/paths.ts';
-import { readStateFile, writeStateFile } from '../../util/state-file.ts';
+import { formatShellCommand } from '../../util/quote.ts';
+import { getBackupPath, readStateFile, writeStateFile } from '../../util/state-file.ts';
 import { activitySchema, jobSchema, resultSchema } from '../seat/protocol.ts';
 import { createCode, createToken } from './codes.ts';
 
@@ -88,7 +90,9 @@ export const getClassroomDir = (): string => join(getHalabHome(), 'classroom');
 
 const getStateFile = (): string => join(getClassroomDir(), 'classroom.json');
 
-export const classroomExists = (): boolean => existsSync(getStateFile());
+/** Returns whether there is a classroom, even if only the backup of its state file is left. */
+export const classroomExists = (): boolean =>
+  existsSync(getStateFile()) || existsSync(getBackupPath(getStateFile()));
 
 export const createClassroomId = (): string => randomBytes(3).toString('hex');
 
@@ -108,12 +112,18 @@ export const createClassroomState = (
 
 /**
  * Reads the classroom's state. Returns null if there is no classroom.
- * @throws HalabError if the file is unreadable, or if it and its backup are corrupt.
+ * @throws HalabError if the file is unreadable or lost, or if it and its backup are corrupt.
  */
 export function readClassroomState(): ClassroomState | null {
   // Without the content, the next start would create a new classroom on top of the old seats.
-  const nextIfLost = `Repair the file, or delete the classroom: ${halabCommand(null, 'classroom destroy')}`;
-  return readStateFile(getStateFile(), { ...fileSpec, nextIfLost }, printNotesToStderr);
+  const file = getStateFile();
+  const orDelete = `or delete the classroom: ${halabCommand(null, 'classroom destroy')}`;
+  if (classroomExists() && !existsSync(file))
+    throw new HalabError('The file that stores the classroom is missing.', {
+      next: `Restore it with "${formatShellCommand(['cp', getBackupPath(file), file])}", ${orDelete}`,
+    });
+  const nextIfLost = `Repair the file, ${orDelete}`;
+  return readStateFile(file, { ...fileSpec, nextIfLost }, printNotesToStderr);
 }
 
 /** @throws HalabError if the file cannot be written. It then keeps its previous content. */

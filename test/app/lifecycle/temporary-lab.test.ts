@@ -40,7 +40,9 @@ it.each([
 
 it('does not let a second run delete the lab of the first', () =>
   withTemporaryLab(lab, options, async () => {
-    await expect(withTemporaryLab(lab, options, async () => {})).rejects.toThrow('Another halab');
+    await expect(withTemporaryLab(lab, options, async () => {})).rejects.toThrow(
+      'Another halab process',
+    );
     expect(labExists('smoke')).toBe(true);
   }));
 

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterruptSignal } from '../../src/cli/interrupt.ts';
 import { linkOrCopy, listImages } from '../../src/lab/image/store.ts';
-import { throwIfAborted, waitForAbort } from '../../src/util/interruption.ts';
+import { waitForAbort } from '../../src/util/interruption.ts';
 import { getHalabHome, getImagesDir } from '../../src/util/paths.ts';
 import { type HalabTerminal, startHalab } from '../terminal/start-halab.ts';
 
@@ -19,7 +19,7 @@ signal.addEventListener('abort', stopCommands);
 
 /** Starts a halab command, which Ctrl-C or the end of `withTemporaryHome` stops. */
 export function start(...args: string[]): HalabTerminal {
-  throwIfAborted(signal);
+  signal.throwIfAborted();
   console.log(`halab ${args.join(' ')}`);
   const terminal = startHalab(args);
   running.add(terminal);
@@ -51,7 +51,7 @@ export async function withTemporaryHome(work: () => Promise<void>): Promise<void
         linkOrCopy(join(dir, file), join(getImagesDir(), id, file));
     }
     await Promise.race([work(), waitForAbort(signal)]);
-    throwIfAborted(signal);
+    signal.throwIfAborted();
   } finally {
     await stopCommands();
     await waitForSuccess(startHalab(['classroom', 'destroy', '--yes']));

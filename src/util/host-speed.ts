@@ -38,16 +38,26 @@ function measureHostSpeed(): HostSpeed {
   return { ...hardware, load: Math.max(oneMinute, fiveMinutes) };
 }
 
-/** Returns how many times longer one more thread takes than on an idle reference host. */
-export const computeSlowdown = ({ benchmarkMs, cores, load }: HostSpeed): number =>
-  Math.max(1, benchmarkMs / REFERENCE_BENCHMARK_MS) * Math.max(1, (load + 1) / cores);
+const getCpuFactor = ({ benchmarkMs }: HostSpeed): number =>
+  Math.max(1, benchmarkMs / REFERENCE_BENCHMARK_MS);
+
+/** Returns how many threads share a core if one more thread starts. */
+const getThreadsPerCore = ({ cores, load }: HostSpeed): number => Math.max(1, (load + 1) / cores);
 
 /**
- * Returns the factor for timeouts, an integer from 1 to 10. It allows for twice the expected delay,
- * because a guest's periodic monitors take a growing share of the CPU time that it still gets.
+ * Returns how many times longer work on the VMs takes than on an idle reference host. Much of that
+ * work is waiting, so it slows down less than the load rises. The square root fits image builds
+ * that ran with 6 and with 11 threads per core.
+ */
+export const computeSlowdown = (speed: HostSpeed): number =>
+  getCpuFactor(speed) * Math.sqrt(getThreadsPerCore(speed));
+
+/**
+ * Returns the factor for timeouts, an integer from 1 to 10. It allows for twice the delay of a busy
+ * thread, because a guest's monitors take a growing share of the CPU time that the guest still gets.
  */
 export const computeTimeoutScale = (speed: HostSpeed): number =>
-  Math.min(Math.round(2 * computeSlowdown(speed) - 1), MAX_MEASURED_SCALE);
+  Math.min(Math.round(2 * getCpuFactor(speed) * getThreadsPerCore(speed) - 1), MAX_MEASURED_SCALE);
 
 /**
  * Returns the factor in the environment variable HALAB_TIMEOUT_SCALE, which replaces the

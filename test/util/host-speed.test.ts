@@ -20,9 +20,9 @@ afterEach(() => {
 it.each([
   ['an idle host', { benchmarkMs: 0.3, cores: 2, load: 0 }, 1, 1],
   ['a host with free cores', { benchmarkMs: 0.3, cores: 16, load: 8 }, 1, 1],
-  ['four busy VMs on two cores', { benchmarkMs: 0.5, cores: 2, load: 3 }, 2, 3],
+  ['four busy VMs on two cores', { benchmarkMs: 0.5, cores: 2, load: 3 }, Math.SQRT2, 3],
   ['a slow CPU', { benchmarkMs: 1.5, cores: 4, load: 0 }, 3, 5],
-  ['a slow and busy host', { benchmarkMs: 1, cores: 2, load: 11 }, 12, 10],
+  ['a slow and busy host', { benchmarkMs: 1, cores: 2, load: 17 }, 6, 10],
 ])('scales estimates and timeouts for %s', (_, speed, slowdown, timeoutScale) => {
   expect([computeSlowdown(speed), computeTimeoutScale(speed)]).toEqual([slowdown, timeoutScale]);
 });

@@ -1,6 +1,6 @@
-import { spawnSync } from 'node:child_process';
 import { listUserPids, readProcessArgs } from './linux-processes.ts';
 import { getProcessIdentity } from './process.ts';
+import { runPs } from './ps.ts';
 
 // Reads the command lines of processes. Linux provides the exact arguments in /proc. Other systems
 // need ps(1), whose output is split at spaces, even inside an argument.
@@ -9,11 +9,7 @@ const isLinux = (): boolean => process.platform === 'linux';
 
 /** Runs ps(1) with the given options, and returns the PID and arguments of each listed process. */
 function listWithPs(...selection: string[]): { pid: number; args: string[] }[] {
-  const { stdout, error } = spawnSync('ps', ['-ww', '-o', 'pid=', '-o', 'args=', ...selection], {
-    encoding: 'utf8',
-    maxBuffer: 64 * 1024 * 1024,
-  });
-  if (error !== undefined) throw error;
+  const stdout = runPs('-ww', '-o', 'pid=', '-o', 'args=', ...selection);
   return [...stdout.matchAll(/^ *(\d+) +(.*)$/gm)].map(([, pid, line = '']) => ({
     pid: Number(pid),
     args: line.split(' '),

@@ -1,5 +1,5 @@
-import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
+import { runPs } from './ps.ts';
 import { tryReadText } from './read-file.ts';
 import { waitFor } from './wait.ts';
 
@@ -90,16 +90,12 @@ function readStatusFromProc(pid: number, procDir: string): ProcessStatus | null 
  * systems without /proc. Returns null if the process does not exist or is a zombie.
  *
  * The start time comes from the `lstart` column, which is not in POSIX but exists on macOS and the
- * BSDs. The value includes the date, so it is unique across reboots. The time is read in UTC
- * because a laptop's time zone can change.
+ * BSDs. The value includes the date, so it is unique across reboots.
  */
 function readStatusFromPs(pid: number): ProcessStatus | null {
-  const { status, stdout } = spawnSync('ps', ['-o', 'state=', '-o', 'lstart=', '-p', String(pid)], {
-    encoding: 'utf8',
-    env: { ...process.env, LC_ALL: 'C', TZ: 'UTC0' },
-  });
-  const [, state = '', start] = /^\s*(\S+)\s+(\S.*?)\s*$/m.exec(stdout ?? '') ?? [];
-  if (status !== 0 || start === undefined || state.startsWith('Z')) return null;
+  const stdout = runPs('-o', 'state=', '-o', 'lstart=', '-p', String(pid));
+  const [, state = '', start] = /^\s*(\S+)\s+(\S.*?)\s*$/m.exec(stdout) ?? [];
+  if (start === undefined || state.startsWith('Z')) return null;
   return { start, isStopped: state.startsWith('T') };
 }
 

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { findProcesses, isRunningProgram, readCommandLine } from '../../src/util/command-line.ts';
+import { writeFakeExecutable } from '../support/fake-executable.ts';
 
 let dir = '';
 let child: ChildProcess;
@@ -29,6 +30,7 @@ describe.each(['linux', 'darwin'] as const)('on %s', (system) => {
   });
   afterEach(() => {
     vi.restoreAllMocks();
+    vi.unstubAllEnvs();
     child.kill();
     rmSync(dir, { recursive: true });
   });
@@ -48,6 +50,17 @@ describe.each(['linux', 'darwin'] as const)('on %s', (system) => {
     expect(isRunningProgram(pid, program)).toBe(false);
     expect(findProcesses(program)).toEqual([]);
   });
+
+  it.runIf(system === 'darwin').each(['kill -INT $$', 'echo "out of memory" >&2; exit 1'])(
+    'does not take a process for dead if ps ends with: %s',
+    async (body) => {
+      const pid = await startScript('bin');
+      writeFakeExecutable(dir, 'ps', body);
+      vi.stubEnv('PATH', `${dir}:${process.env.PATH}`);
+      expect(() => findProcesses(program)).toThrow('Cannot list the processes');
+      expect(() => isRunningProgram(pid, program)).toThrow('Cannot list the processes');
+    },
+  );
 
   it('finds a process whose path contains many spaces', async () => {
     const pid = await startScript('Macintosh HD 2/Ada King/Application Support/My own tools');

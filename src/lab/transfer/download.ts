@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { STATUS_CODES } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Response } from 'undici';
 import { HalabError, usageError } from '../../util/errors.ts';
@@ -20,6 +21,8 @@ interface DownloadOptions {
   readonly file: string;
   readonly reportProgress: ReportProgress;
   readonly signal?: AbortSignal | undefined;
+  /** What the user should do if the download fails. It names the setting that holds the URL. */
+  readonly advice?: string;
   /** The delay between attempts. The default is two seconds. */
   readonly retryDelayMs?: number;
 }
@@ -36,8 +39,8 @@ export async function downloadFile(options: DownloadOptions): Promise<void> {
   const url = URL.canParse(options.url) ? new URL(options.url) : null;
   if (url === null || url.username !== '' || url.password !== '')
     throw usageError(
-      'halab cannot download from this URL.',
-      'Use a URL such as http://HOST:8613/FILE, without a user name or password.',
+      'halab cannot download from a URL that is invalid or contains a user name or password.',
+      options.advice ?? 'Use a URL such as http://HOST:8613/FILE.',
     );
   const client = await createHttpClient();
   try {
@@ -61,7 +64,7 @@ async function downloadWithRetries(client: HttpClient, options: DownloadOptions)
       if (attempt > MAX_ATTEMPTS)
         throw new HalabError('The download failed.', {
           reason: `${url}: ${error.message}`,
-          next: `Run the same command again to resume the download.${getProxyAdvice(client)}`,
+          next: `${options.advice ?? 'Run the same command again to resume the download.'}${getProxyAdvice(client)}`,
           cause: error,
         });
       await sleep(retryDelayMs, undefined, { signal });
@@ -104,7 +107,7 @@ function saveResumeToken(file: string, { headers }: Response): void {
  */
 async function downloadRemainder(
   client: HttpClient,
-  { url, file, reportProgress, signal }: DownloadOptions,
+  { url, file, reportProgress, signal, advice }: DownloadOptions,
   existingBytes: number,
 ): Promise<void> {
   const version = existingBytes > 0 ? tryReadText(getResumeTokenFile(file)) : null;
@@ -120,11 +123,11 @@ async function downloadRemainder(
     return;
   if (!response.ok || body === null) {
     if (status === 416) discardResumeToken(file);
-    const reason = `the server responded with ${status} ${response.statusText}`;
-    if (status >= 500 || status === 416) throw new TransferError(reason);
+    const reason = `the server responded with ${status} ${STATUS_CODES[status] ?? '(unknown status)'}`;
+    if (status >= 500 || [408, 416, 429].includes(status)) throw new TransferError(reason);
     throw new HalabError('The download failed.', {
       reason: `${url}: ${reason}.`,
-      next: `Check that the URL is correct.${getProxyAdvice(client)}`,
+      next: `${advice ?? 'Check that the URL is correct.'}${getProxyAdvice(client)}`,
     });
   }
   const { offset, totalBytes } = parseBodyPosition(response);

@@ -21,7 +21,7 @@ export async function findPublishedFile(
   if (!baseUrl) return null;
   const listHash = process.env.HALAB_DOWNLOAD_SHA256?.toLowerCase() ?? '';
   const advice =
-    'Set HALAB_DOWNLOAD_SHA256 to the checksum of the file SHA256SUMS, or build on this host: unset HALAB_DOWNLOAD_URL';
+    'Check that HALAB_DOWNLOAD_URL offers the file SHA256SUMS, and that HALAB_DOWNLOAD_SHA256 is its checksum. To build on this host, unset HALAB_DOWNLOAD_URL.';
   if (!/^[0-9a-f]{64}$/.test(listHash))
     throw usageError('HALAB_DOWNLOAD_URL needs a checksum.', advice);
   const list = await downloadVerified(

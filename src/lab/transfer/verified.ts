@@ -14,7 +14,7 @@ export interface CacheOptions {
 
 /**
  * Downloads a file to CACHE_DIR/SHA256, unless an intact copy is there, and returns that path.
- * @param advice What the user should do if the file has another checksum.
+ * @param advice What the user should do if the download fails or has another checksum.
  * @throws HalabError if the download fails, which keeps the partial file for the next call, or if
  * the checksum differs, which deletes the file.
  */
@@ -27,7 +27,7 @@ export async function downloadVerified(
   const partialDir = `${file}.part`;
   const partialFile = join(partialDir, 'file');
   makeDir(partialDir);
-  await downloadFile({ ...options, url, file: partialFile, reportProgress: () => {} });
+  await downloadFile({ ...options, url, advice, file: partialFile, reportProgress: () => {} });
   const actual = await hashFile(partialFile, options.signal);
   if (actual === sha256) renameSync(partialFile, file);
   rmSync(partialDir, { recursive: true });

@@ -234,6 +234,24 @@ describe('downloading a box', () => {
   });
 });
 
+it.each([
+  [404, 1],
+  [408, 5],
+  [429, 5],
+])("gives the caller's advice after the status %i and %i attempts", async (status, attempts) => {
+  let requestCount = 0;
+  const server = createServer((_, response) => {
+    requestCount++;
+    response.writeHead(status).end();
+  });
+  const url = await listen(server);
+  const advice = 'Choose another mirror.';
+  await expect(
+    downloadFile({ url, advice, file: join(dir, 'part'), reportProgress: quiet, retryDelayMs: 1 }),
+  ).rejects.toMatchObject({ next: expect.stringContaining(advice) });
+  expect(requestCount).toBe(attempts);
+});
+
 describe('a 206 response', () => {
   const content = '0123456789';
 

@@ -85,6 +85,7 @@ async function downloadRelease(mirror: string, suite: string, options: CacheOpti
   await downloadFile({
     ...options,
     url: `${mirror}/dists/${suite}/InRelease`,
+    advice,
     file,
     reportProgress: () => {},
   });

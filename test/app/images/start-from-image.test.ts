@@ -122,9 +122,9 @@ async function expectAtThirdLesson(): Promise<void> {
 }
 
 describe('a new lab', () => {
-  it('downloads a published image instead of building it', async () => {
-    await buildImages(third);
-    const image = findLessonImage(third);
+  it.each([third, second])('downloads the published image of $id', async (lesson) => {
+    await buildImages(lesson);
+    const image = findLessonImage(lesson);
     const exported = await exportImages([image], getHalabHome(), fake.context.emit);
     rmSync(image.dir, { recursive: true });
     const name = `halab-${image.manifest.inputs.slice(0, 12)}.image`;
@@ -140,7 +140,8 @@ describe('a new lab', () => {
     vi.stubEnv('HALAB_DOWNLOAD_SHA256', sha256);
     await up('third').finally(() => server.close());
     await expectAtThirdLesson();
-    expect(findLessonImage(third).manifest).toEqual(image.manifest);
+    expect(findLessonImage(lesson).manifest).toEqual(image.manifest);
+    expect(countCalls('solve first')).toBe(0);
   });
 
   it('builds the missing image, and marks the earlier lessons as skipped', async () => {

@@ -36,7 +36,7 @@ jobs:
         run: |
           sudo apt-get update
           sudo apt-get install --yes --no-install-recommends mmdebstrap uidmap \
-            debian-archive-keyring qemu-utils qemu-system-x86 qemu-system-arm
+            qemu-utils qemu-system-x86 qemu-system-arm
           for course in pacemaker production; do npm start -- box build --course "$course"; done
       # The ARM runners have no KVM.
       - name: Build the lab images

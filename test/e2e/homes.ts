@@ -4,9 +4,8 @@
 //   node --import tsx test/e2e/homes.ts
 //
 // - A new user with a home of mode 0700 and umask 077 builds the box through a proxy that needs a
-//   password, while /var/tmp is mounted noexec.
-// - Another user has already created the build directory.
-// - There is too little disk space, or the Debian keyring is too old.
+//   password, while /var/tmp is mounted noexec and apt does not trust Debian's keys.
+// - Another user has already created the build directory, or there is too little disk space.
 // - A lab runs in a long home path that contains a space, Cyrillic characters and , ' & %.
 //
 // The test creates two users, works in a private mount namespace, and removes what it created.
@@ -119,54 +118,30 @@ async function removeUser(user: User) {
   await $`userdel --remove ${name}`;
 }
 
-async function testForeignBuildDir() {
-  const dir = `/var/tmp/halab-build-${(await $`id -u ${plainUser.name}`).stdout.trim()}`;
-  for (const trap of [`mkdir -m 0777 ${dir}`, `ln -s /tmp ${dir}`]) {
-    await runAs(oddUser, trap);
-    const { text, exitCode } = await halab(plainUser, 'box build');
-    expectMatch(
-      `the build is rejected after: ${trap}`,
-      `${exitCode} ${text}`,
-      /^3 .*does not belong to you/s,
-    );
-    expectMatch(
-      'doctor prints the fix',
-      (await halab(plainUser, 'doctor')).text,
-      /sudo rm -r \/var\/tmp\/halab-build-/,
-    );
-    await $`rm -r ${dir}`;
-  }
+/** Returns why halab would use the builder VM. An invalid mirror then ends the build at once. */
+async function readBuilderVmReason() {
+  const { text } = await runAs(plainUser, 'HALAB_DEBIAN_MIRROR=none node dist/main.js box build');
+  return text.replace(/\s+/g, ' ');
 }
 
 async function testNoUsableBuildDir() {
-  await $`mount -t tmpfs -o size=100m,mode=1777 tmpfs /var/tmp`;
   await $`mount -t tmpfs -o noexec,size=5g,mode=1777 tmpfs /tmp`;
-  const { text, exitCode } = await halab(plainUser, 'box build');
+  const dir = `/var/tmp/halab-build-${(await $`id -u ${plainUser.name}`).stdout.trim()}`;
+  for (const trap of [`mkdir -m 0777 ${dir}`, `ln -s /tmp ${dir}`]) {
+    await runAs(oddUser, trap);
+    const reason = await readBuilderVmReason();
+    await $`rm -r ${dir}`;
+    expectMatch(
+      `the directory is not used after: ${trap}`,
+      reason,
+      /\/var\/tmp: another user owns/,
+    );
+  }
+  await $`mount -t tmpfs -o size=100m,mode=1777 tmpfs /var/tmp`;
+  const reason = await readBuilderVmReason();
   await $`umount /var/tmp /tmp`;
-  expectMatch(
-    'too little space is reported',
-    `${exitCode} ${text}`,
-    /^3 .*\/var\/tmp: the directory has \d+ MiB free, but building the Vagrant box needs 4096 MiB/s,
-  );
-  expectMatch(
-    'noexec is reported',
-    text,
-    /\/tmp: the directory is on a file system that is mounted noexec/,
-  );
-}
-
-async function testOutdatedKeyring() {
-  const keys = await mountCopy('/usr/share/keyrings', 'keyrings');
-  const trusted = await mountCopy('/etc/apt/trusted.gpg.d', 'trusted');
-  await $`cat ${join(keys, 'debian-archive-bullseye-stable.gpg')} > ${join(keys, 'debian-archive-keyring.gpg')}`;
-  await $`find ${trusted} -type f -not -name ${'*bullseye*'} -delete`;
-  const { text, exitCode } = await halab(plainUser, 'box build');
-  await $`umount /usr/share/keyrings /etc/apt/trusted.gpg.d`;
-  expectMatch(
-    'an outdated keyring is reported',
-    `${exitCode} ${text}`,
-    /^3 .*too old to verify Debian 13/s,
-  );
+  expectMatch('too little space is reported', reason, /\/var\/tmp: [^;]* \d+ MiB free/);
+  expectMatch('noexec is reported', reason, / \/tmp: [^;]* noexec/);
 }
 
 async function testBuildThroughProxy() {
@@ -179,13 +154,11 @@ async function testBuildThroughProxy() {
     `Acquire::http::Proxy "http://ada:secret@127.0.0.1:${port}/";\nAcquire::https::CaInfo "${certificates}";\n`,
   );
   await $`mount -t tmpfs -o noexec,size=6g,mode=1777 tmpfs /var/tmp`;
-  expectMatch(
-    'doctor finds another build directory',
-    (await halab(plainUser, 'doctor')).text,
-    /Directory for the box build: \/tmp/,
-  );
+  // Hide Debian's keys, which Ubuntu does not have.
+  const keyDirs = ['/usr/share/keyrings', '/etc/apt/trusted.gpg.d'];
+  for (const dir of keyDirs) await $`mount -t tmpfs tmpfs ${dir}`;
   await runHalabOrThrow(plainUser, 'box build');
-  await $`umount /var/tmp /etc/apt/apt.conf.d`;
+  await $`umount /var/tmp /etc/apt/apt.conf.d ${keyDirs}`;
   expectMatch('the packages came through the proxy', String(packageCount), /^[1-9]\d\d$/);
 }
 
@@ -221,13 +194,7 @@ try {
   await new Promise<void>((resolve) => proxy.listen(0, '127.0.0.1', resolve));
   for (const user of users) await createUser(user);
   log(`created the users ${users.map(({ name }) => name).join(' and ')} in ${baseDir}`);
-  for (const part of [
-    testForeignBuildDir,
-    testNoUsableBuildDir,
-    testOutdatedKeyring,
-    testBuildThroughProxy,
-    testOddHomePath,
-  ]) {
+  for (const part of [testNoUsableBuildDir, testBuildThroughProxy, testOddHomePath]) {
     log(part.name);
     await part();
   }

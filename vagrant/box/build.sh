@@ -40,10 +40,10 @@ fail() { # status, message…
 }
 
 # Prints the checksum, executable bit and name of each file in a directory. packages.lock (the result
-# of a build) and verify.sh are excluded.
+# of a build), verify.sh, documentation and the metadata files of macOS are excluded.
 list_inputs() { # directory
   cd "$1"
-  find . -type f ! -name packages.lock ! -name verify.sh ! -name '*.md' | sort | while IFS= read -r file; do
+  find . -type f ! -name packages.lock ! -name verify.sh ! -name '*.md' ! -name .DS_Store ! -name '._*' | sort | while IFS= read -r file; do
     local kind=file
     [ -x "$file" ] && kind=program
     printf '%s %s %s\n' "$(sha256sum < "$file" | cut -d' ' -f1)" "$kind" "$file"
@@ -99,7 +99,6 @@ require_tools() {
   for tool in mmdebstrap mke2fs apt-get; do
     command -v "$tool" > /dev/null || fail 3 "$tool is not installed"
   done
-  [ -e /usr/share/keyrings/debian-archive-keyring.gpg ] || fail 3 'debian-archive-keyring is not installed'
   if [ "$(id -u)" = 0 ]; then
     unshare --mount --propagation unchanged true 2> /dev/null || fail 3 'root may not mount file systems here'
   else
@@ -229,7 +228,7 @@ prepare() {
   print_with_addons packages.list | sed "s/#.*//; s/\[$arch\]//; /\[/d; s/[[:space:]]//g; /^\$/d" > "$tmp/packages"
 }
 
-bootstrap() {
+bootstrap() { # further options for mmdebstrap
   print_apt_options > "$tmp/apt.conf"
   # The subordinate users cannot even call getcwd in a private HOME.
   cd "$tmp"
@@ -247,7 +246,7 @@ bootstrap() {
     --extract-hook='"$HALAB_STAGE/leave-out.sh" "$1"' \
     --extract-hook='cp -r "$HALAB_STAGE/addon-rootfs/." "$1"' \
     --customize-hook='"$HALAB_STAGE/customize.sh" "$1"' \
-    "$suite" /dev/null "$tmp/sources.list" < /dev/null || fail 1 'building the root file system failed'
+    "$@" "$suite" /dev/null "$tmp/sources.list" < /dev/null || fail 1 'building the root file system failed'
 }
 
 report_lock_drift() {
@@ -262,11 +261,14 @@ build() {
   prepare
   if [ -n "$repository" ]; then
     echo "deb [trusted=yes] copy://$repository ./" > "$tmp/sources.list"
+    bootstrap
   else
     export_proxy_variables
     choose_archives
+    # mmdebstrap trusts the keys of the host's apt, which do not include Debian's on Ubuntu.
+    install -m 0644 "${here%/*}/builder/debian-keys.gpg" "$tmp"
+    bootstrap --keyring="$tmp/debian-keys.gpg"
   fi
-  bootstrap
   report_lock_drift
   chmod 0755 "$tmp/drop"
   mv "$tmp/drop" "$work/output"

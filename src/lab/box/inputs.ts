@@ -5,11 +5,11 @@ import { isExecutable } from './build-location.ts';
 
 /**
  * Returns whether a source file of the Vagrant box is ignored when halab computes the hash of the
- * sources. Three kinds of file are ignored because they do not affect the box: documentation, the
- * verification script, and the generated package lock file. build.sh ignores the same files.
+ * sources. These files do not affect the box: documentation, the verification script, the generated
+ * package lock file, and the metadata files of macOS. build.sh ignores the same files.
  */
 const isIgnoredInput = (path: string): boolean =>
-  /(^|\/)(packages\.lock|verify\.sh)$/.test(path) || path.endsWith('.md');
+  /(^|\/)(packages\.lock|verify\.sh|\.DS_Store|\._[^/]*)$/.test(path) || path.endsWith('.md');
 
 const sha256 = (content: string | Buffer): string =>
   createHash('sha256').update(content).digest('hex');

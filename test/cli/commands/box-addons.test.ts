@@ -30,7 +30,7 @@ beforeEach(() => {
 });
 afterEach(() => halab.remove());
 
-it('gives each set of add-ons its own hash, which matches that of build.sh', () => {
+it.runIf(process.platform === 'linux')('hashes each set of add-ons as build.sh does', () => {
   const hashes = listAddonSets().map((set) => {
     const repeated = [...set.toReversed(), ...set];
     const args = [...repeated.flatMap((name) => ['--addon', name]), '--print-hash'];

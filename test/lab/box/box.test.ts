@@ -135,7 +135,20 @@ describe('cleanUpKilledBuilds', () => {
 });
 
 describe('the input hash', () => {
-  it.each(archNames)('matches the hash that build.sh computes for %s', (arch) => {
+  // build.sh needs GNU tools and a recent bash.
+  const itOnLinux = it.runIf(process.platform === 'linux');
+
+  itOnLinux('ignores the metadata files of macOS, as build.sh does', () => {
+    const inputs = join(dir, 'inputs');
+    const script = join(inputs, 'build.sh');
+    cpSync(join(vagrantDir, 'box', 'build.sh'), script);
+    const hash = hashBaseBox(inputs, 'amd64');
+    for (const name of ['.DS_Store', '._build.sh']) writeFileSync(join(inputs, name), '');
+    expect(hashBaseBox(inputs, 'amd64')).toBe(hash);
+    expect(execFileSync('bash', [script, '--print-hash'], { encoding: 'utf8' }).trim()).toBe(hash);
+  });
+
+  itOnLinux.each(archNames)('matches the hash that build.sh computes for %s', (arch) => {
     const script = join(vagrantDir, 'box', 'build.sh');
     const printedHash = execFileSync('bash', [script, '--arch', arch, '--print-hash'], {
       encoding: 'utf8',
@@ -144,7 +157,7 @@ describe('the input hash', () => {
     expect(getCurrentBox(arch).name).toBe(`halab/debian13-${printedHash.slice(0, 12)}`);
   });
 
-  it('matches build.sh when all files are executable, as on a Windows drive', () => {
+  itOnLinux('matches build.sh when all files are executable, as on a Windows drive', () => {
     const inputs = join(dir, 'inputs');
     for (const name of ['build.sh', 'packages.list'])
       cpSync(join(vagrantDir, 'box', name), join(inputs, name));

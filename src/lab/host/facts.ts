@@ -36,8 +36,6 @@ export interface HostFacts {
   readonly kvm: 'absent' | 'forbidden' | 'accessible';
   /** The package managers on PATH. */
   readonly installers: readonly Installer[];
-  /** True if the Debian archive keyring is installed in /usr/share/keyrings. */
-  readonly hasDebianKeyring: boolean;
   readonly environment: HostEnvironment;
 }
 
@@ -72,7 +70,6 @@ export function readHostFacts(dataDir: string): HostFacts {
         ? 'accessible'
         : 'forbidden',
     installers: installers.filter(isOnPath),
-    hasDebianKeyring: existsSync('/usr/share/keyrings/debian-archive-keyring.gpg'),
     environment: readHostEnvironment({ user: username, kernelRelease: release() }),
   };
 }

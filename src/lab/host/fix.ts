@@ -13,6 +13,8 @@ export interface FixPlan {
   readonly vagrant: VagrantRelease | null;
   /** True if a lab also runs without this software. */
   readonly isOptional: boolean;
+  /** The titles of the findings that still prevent a lab after the installation. */
+  readonly unresolved: readonly string[];
 }
 
 /** Combines the fixes that halab can apply itself. Returns null if there are none. */
@@ -24,11 +26,14 @@ export function planFix(findings: readonly Finding[], { installer }: Os): FixPla
     packages: [...new Set(installable.flatMap(({ fix }) => fix?.packages ?? []))].sort(),
     vagrant: installable.some(({ fix }) => fix?.downloadsVagrant) ? vagrantRelease : null,
     isOptional: !installable.some(isBlocking),
+    unresolved: findings
+      .filter((finding) => isBlocking(finding) && !isInstallable(finding))
+      .map(({ title }) => title),
   };
 }
 
 /** Returns the text that the user confirms before halab installs anything. */
-export function describePlan({ installer, packages, vagrant }: FixPlan): string {
+export function describePlan({ installer, packages, vagrant, unresolved }: FixPlan): string {
   const sentences: string[] = [];
   if (packages.length > 0) {
     const subject =
@@ -41,6 +46,10 @@ export function describePlan({ installer, packages, vagrant }: FixPlan): string 
   if (vagrant !== null)
     sentences.push(
       `Download Vagrant ${vagrant.version} (Business Source License) from ${new URL(vagrant.url).host}, verify its checksum, and install it in /opt/vagrant, as root.`,
+    );
+  if (unresolved.length > 0)
+    sentences.push(
+      `A lab will still not run until you fix the rest yourself: ${formatList(unresolved)}.`,
     );
   return sentences.join(' ');
 }

@@ -44,7 +44,8 @@ const NOT_FOUND_EXIT_CODE = 127;
  */
 export async function installSoftware(plan: FixPlan, options: InstallOptions): Promise<void> {
   const { signal, labName } = options;
-  const shell = $({ nothrow: true, quiet: true, stdio: ['ignore', 'pipe', 'pipe'], signal });
+  const env = { ...process.env, ...readProxyEnv() };
+  const shell = $({ env, nothrow: true, quiet: true, stdio: ['ignore', 'pipe', 'pipe'], signal });
   const createInterruptedError = (): HalabError =>
     new HalabError('The installation was interrupted. Installed packages remain installed.', {
       next: `To continue, run: ${halabCommand(labName, 'doctor --fix')}`,
@@ -54,6 +55,15 @@ export async function installSoftware(plan: FixPlan, options: InstallOptions): P
   const install = needsRoot(plan.installer) ? installAsRoot : installWithHomebrew;
   await install(shell, plan, options).finally(() => throwIfAborted(signal, createInterruptedError));
 }
+
+/** Returns the proxy variables that are set, in lower case, because apt reads only those. */
+const readProxyEnv = (): Record<string, string> =>
+  Object.fromEntries(
+    ['http_proxy', 'https_proxy', 'no_proxy'].flatMap((name) => {
+      const value = process.env[name] || process.env[name.toUpperCase()];
+      return value ? [[name, value]] : [];
+    }),
+  );
 
 /** Homebrew gets the terminal, because it asks for the user's password to install Vagrant. */
 async function installWithHomebrew(shell: Shell, { packages }: FixPlan): Promise<void> {
@@ -138,7 +148,12 @@ async function acquireRoot(
   { isRoot, hasTerminal }: InstallOptions,
 ): Promise<string[]> {
   if (isRoot) return [];
-  const sudo = ['sudo', '-n'];
+  // Pass only the names, because the URL of a proxy may contain a password.
+  const sudo = [
+    'sudo',
+    '-n',
+    ...Object.keys(readProxyEnv()).map((name) => `--preserve-env=${name}`),
+  ];
   const { ok, exitCode } = await shell`${sudo} true`;
   if (ok) return sudo;
   const command = formatShellCommand(buildInstallCommand(installer, packages));

@@ -86,6 +86,19 @@ export function buildQemuCommand(vm: VmSpec): string[] {
   ];
 }
 
+/** Returns the command line of an empty, paused VM whose monitor reads standard input. */
+export const buildProbeCommand = (arch: Arch, accelerator: Accelerator): string[] => [
+  ...[qemuPrograms[arch], '-S', '-monitor', 'stdio'],
+  ...['-nodefaults', '-no-user-config', '-display', 'none'],
+  ...buildMachineArgs({
+    arch,
+    accelerator,
+    machineType: machineAliases[arch],
+    cpus: 1,
+    memoryMiB: 64,
+  }),
+];
+
 /** Returns the value of QEMU's option `-cpu`. */
 export function getCpuModel(arch: Arch, accelerator: Accelerator): string {
   // The pointer authentication of newer ARM models is many times slower under emulation.
@@ -107,7 +120,10 @@ const buildPciArgs = (device: string, slot: number): string[] => [
   `${device},addr=0x${slot.toString(16)}`,
 ];
 
-function buildMachineArgs({ arch, accelerator, machineType, cpus, memoryMiB, ramFile }: VmSpec) {
+function buildMachineArgs(
+  vm: Pick<VmSpec, 'arch' | 'accelerator' | 'machineType' | 'cpus' | 'memoryMiB' | 'ramFile'>,
+) {
+  const { arch, accelerator, machineType, cpus, memoryMiB, ramFile } = vm;
   // KVM can give a guest only the host's version of the interrupt controller (QEMU manual, "virt").
   const gic = arch === 'arm64' && accelerator === 'kvm' ? ',gic-version=host' : '';
   const backend =

@@ -66,7 +66,12 @@ it('reports Ctrl-C during the KVM test as an interruption', async () => {
 it('continues after a failed installation only if the software is optional', async () => {
   vi.mocked(checkHost).mockResolvedValue([]);
   const emit = vi.fn();
-  const plan = { installer: 'apt', packages: ['mmdebstrap'], vagrant: null } as const;
+  const plan = {
+    installer: 'apt',
+    packages: ['mmdebstrap'],
+    vagrant: null,
+    unresolved: [],
+  } as const;
   const fix = (isOptional: boolean) =>
     fixHost(createLab(), { ...plan, isOptional }, emit, new AbortController().signal);
   await expect(fix(false)).rejects.toThrow('No sudo.');

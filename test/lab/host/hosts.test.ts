@@ -7,6 +7,7 @@ import { type Finding, isBlocking } from '../../../src/lab/host/findings.ts';
 import { describePlan, type FixPlan, planFix } from '../../../src/lab/host/fix.ts';
 import { identifyOs } from '../../../src/lab/host/os.ts';
 import type { HostCheckOptions } from '../../../src/lab/host/requirement.ts';
+import { queryAccelerator } from '../../../src/lab/host/requirements/acceleration.ts';
 import {
   commandNotFound,
   commandOutput,
@@ -66,6 +67,18 @@ function host(
 
 const getFinding = async (recordedHost: RecordedHost, id: string): Promise<Finding | undefined> =>
   (await runDoctor(recordedHost)).findings.find((finding) => finding.id === id);
+
+test.each([
+  ['accepts', commandOutput(''), 'hvf'],
+  ['rejects', commandOutput('', 1, 'invalid accelerator hvf'), 'tcg'],
+  ['crashes with', { ...commandOutput(''), exitCode: null }, 'tcg'],
+  ['is slow with', { ...commandOutput(''), exitCode: null, timedOut: true }, 'hvf'],
+])('chooses the accelerator if QEMU %s HVF', async (_, probe, accelerator) => {
+  const commands = { 'sysctl -n kern.hv_support': commandOutput('1'), 'qemu -monitor': probe };
+  const { recording } = host('debian-13', commands, { platform: 'darwin', arch: 'arm64' });
+  const run = createRecordedRunner(recording);
+  expect(await queryAccelerator(run, recording.facts, 'arm64')).toBe(accelerator);
+});
 
 test('prints a short report on a healthy host', async () => {
   const { findings } = await runDoctor(host('debian-13'));

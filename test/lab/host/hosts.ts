@@ -81,11 +81,10 @@ function laptop(
       complete12.commands[command] ?? commandNotFound(command),
     ]),
   );
-  const hasDebianKeyring = /^ID=debian$/m.test(osRelease) || /LMDE/.test(osRelease);
   return overrideRecording(
     bare,
-    { ...everywhere, ...commands },
-    { ...ada, osRelease, hasDebianKeyring },
+    { ...everywhere, 'qemu -monitor': commandNotFound('qemu'), ...commands },
+    { ...ada, osRelease },
     booted,
   );
 }

@@ -28,6 +28,8 @@ beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), 'halab-install-'));
   vi.stubEnv('PATH', `${dir}:${process.env.PATH}`);
   vi.stubEnv('HALAB_HOME', join(dir, 'my data'));
+  for (const name of Object.keys(process.env))
+    if (/_proxy$/i.test(name)) vi.stubEnv(name, undefined);
   for (const name of ['apt-get', 'dnf', 'pacman', 'zypper', 'brew', 'sudo', 'bsdtar', 'ln'])
     fake(name);
 });
@@ -38,7 +40,14 @@ afterEach(() => {
 
 const install = (plan: Partial<FixPlan>, options: Partial<InstallOptions> = {}) =>
   installSoftware(
-    { installer: 'apt', packages: ['a', 'b'], vagrant: null, isOptional: false, ...plan },
+    {
+      installer: 'apt',
+      packages: ['a', 'b'],
+      vagrant: null,
+      isOptional: false,
+      unresolved: [],
+      ...plan,
+    },
     {
       labName: 'default',
       isRoot: true,
@@ -88,6 +97,15 @@ test('stops the package manager when the signal aborts', async () => {
 });
 
 describe('an ordinary user', () => {
+  test('keeps the proxy under sudo, without its password in any argument', async () => {
+    vi.stubEnv('HTTP_PROXY', 'http://ada:secret@proxy.example');
+    fake('sudo', `printf %s "$http_proxy" > ${dir}/proxy`);
+    await install({ installer: 'dnf' }, { isRoot: false });
+    expect(readCalls().at(-1)).toMatch(/^sudo -n --preserve-env=http_proxy env /);
+    expect(readCalls().join()).not.toContain('secret');
+    expect(tryReadText(join(dir, 'proxy'))).toBe(process.env.HTTP_PROXY);
+  });
+
   test('is asked for the password before the installation', async () => {
     fake('sudo', '[ "$2" != true ]');
     await install({ installer: 'dnf' }, { isRoot: false, hasTerminal: true });

@@ -6,7 +6,7 @@
  * With ROOT, the commands run as root inside that root file system (built with mmdebstrap, for
  * example). This records a bare distribution without uninstalling anything from the host.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { checkHost } from '../../../src/lab/host/check-host.ts';
@@ -63,7 +63,6 @@ try {
     return {
       ...hostFacts,
       osRelease: readFileSync(join(root, 'etc/os-release'), 'utf8'),
-      hasDebianKeyring: existsSync(join(root, 'usr/share/keyrings/debian-archive-keyring.gpg')),
     };
   };
   await checkHost(

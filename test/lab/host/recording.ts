@@ -22,6 +22,7 @@ export type RecordedResult = Pick<
 export function getCommandKey(command: readonly string[]): string {
   // The simulated packages differ between systems, and a bare system knows none of them.
   if (command[0] === 'apt-get' && command[1] === '--simulate') return 'apt-get --simulate';
+  if (command.includes('-monitor')) return 'qemu -monitor';
   return formatShellCommand(command);
 }
 

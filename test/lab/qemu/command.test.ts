@@ -1,5 +1,6 @@
+import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { buildQemuCommand, type VmSpec } from '../../../src/lab/qemu/command.ts';
+import { buildProbeCommand, buildQemuCommand, type VmSpec } from '../../../src/lab/qemu/command.ts';
 
 const vm: VmSpec = {
   name: 'vm',
@@ -75,4 +76,11 @@ it('gives the guest no route outside, and uses the sandbox where it exists', () 
   expect(listValues('-netdev')[0]).toMatch(/^user,restrict=on,/);
   expect(listValues('-sandbox').join()).toMatch(/^on,.*spawn=deny/);
   expect(listValues('-sandbox', { hasSandbox: false })).toEqual([]);
+});
+
+it.for(['amd64', 'arm64'] as const)('builds a probe that QEMU accepts for %s', (arch, { skip }) => {
+  const [program = '', ...args] = buildProbeCommand(arch, 'tcg');
+  const { status, error } = spawnSync(program, args, { input: 'quit\n' });
+  skip(error?.message.includes('ENOENT') === true, `${program} is not installed`);
+  expect(status).toBe(0);
 });

@@ -1,4 +1,5 @@
 import type { Runner } from '../../../util/run.ts';
+import { buildProbeCommand } from '../../qemu/command.ts';
 import { type Accelerator, accelerators } from '../../state/accelerator.ts';
 import type { Arch } from '../../state/arch.ts';
 import type { HostFacts } from '../facts.ts';
@@ -15,12 +16,9 @@ export const canTestKvm = (facts: Pick<HostFacts, 'platform' | 'arch'>, arch: Ar
   facts.platform === 'linux' && arch === 'amd64' && isNativeArch(facts, arch);
 
 /**
- * Returns the accelerator that the VMs can use: "kvm", "hvf" (macOS) or "tcg" (software
- * emulation).
- * halab normally tests KVM by booting a temporary VM, but that test only supports x86-64 VMs on
- * x86-64 Linux. This function covers all other cases. On Linux, it checks access to /dev/kvm. On
- * macOS, it reads the `kern.hv_support` sysctl (see "Supported hardware" in Apple's Hypervisor
- * documentation).
+ * Returns the accelerator for VMs that `canTestKvm` does not cover. The host must offer it, and
+ * QEMU must be able to create a VM with it. On macOS, the `kern.hv_support` sysctl tells whether the
+ * host offers HVF (see "Supported hardware" in Apple's Hypervisor documentation).
  */
 export async function queryAccelerator(
   run: Runner,
@@ -28,9 +26,19 @@ export async function queryAccelerator(
   arch: Arch,
 ): Promise<Accelerator> {
   if (!isNativeArch(facts, arch)) return 'tcg';
-  if (facts.platform !== 'darwin') return facts.kvm === 'accessible' ? 'kvm' : 'tcg';
-  const { stdout } = await run(['sysctl', '-n', 'kern.hv_support']);
-  return stdout.trim() === '1' ? 'hvf' : 'tcg';
+  const accelerator = facts.platform === 'darwin' ? 'hvf' : 'kvm';
+  const isOffered =
+    accelerator === 'hvf'
+      ? (await run(['sysctl', '-n', 'kern.hv_support'])).stdout.trim() === '1'
+      : facts.kvm === 'accessible';
+  return isOffered && !(await isRejectedByQemu(run, arch, accelerator)) ? accelerator : 'tcg';
+}
+
+/** Returns true if QEMU fails to create a paused VM. A missing or slow QEMU is no evidence. */
+async function isRejectedByQemu(run: Runner, arch: Arch, accelerator: Accelerator) {
+  const command = buildProbeCommand(arch, accelerator);
+  const result = await run(command, { input: 'quit\n', timeoutMs: 20_000 });
+  return result.exitCode !== 0 && !result.notFound && !result.timedOut;
 }
 
 /**

@@ -135,7 +135,6 @@ export const checkBoxTools: RequirementCheck = async ({ run, os, facts, options 
     mmdebstrap: isInstalled(await run(['mmdebstrap', '--version'])),
     e2fsprogs: isInstalled(await run(['mke2fs', '-V'])),
     uidmap: facts.uid === 0 || isInstalled(await run(['newuidmap'])),
-    'debian-archive-keyring': facts.hasDebianKeyring,
   };
   const missing = Object.entries(isPresent).flatMap(([name, present]) => (present ? [] : [name]));
   if (missing.length === 0) return null;

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as z from 'zod/mini';
 import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
@@ -18,6 +19,7 @@ const statusSchema = z.object({
 
 const RESPONSE_TIMEOUT_MS = 10_000;
 const POLL_INTERVAL_MS = 150;
+const MAX_BACKOFF_MS = 3000;
 
 /**
  * Creates a Shell that runs scripts through the QEMU guest agent. It works before a VM has an SSH
@@ -55,9 +57,13 @@ async function runScript(execute: Execute, script: string, timeoutMs: number) {
     'input-data': Buffer.from(script).toString('base64'),
     'capture-output': true,
   });
+  const startedMs = performance.now();
   const poll = async () => {
     const status = await send(statusSchema, 'guest-exec-status', { pid });
-    return status.exited ? status : null;
+    if (status.exited) return status;
+    // Each poll takes CPU time from the script, so poll less often the longer the script runs.
+    await sleep(Math.min((performance.now() - startedMs) / 20, MAX_BACKOFF_MS));
+    return null;
   };
   const status = await waitFor(poll, { timeoutMs, intervalMs: POLL_INTERVAL_MS });
   if (status === null)

@@ -44,7 +44,7 @@ async function runAfterBoot(script: string): Promise<void> {
 }
 
 const waitForBoot = (): Promise<void> =>
-  runAfterBoot('systemctl start systemd-networkd.service ssh.service');
+  runAfterBoot(loadShellScript('lab/lifecycle/scripts/wait-for-boot.sh'));
 
 async function create(boxDir = ''): Promise<void> {
   await forgetMachine(lab, name, runLocally);

@@ -193,7 +193,9 @@ export async function findAccelerator(
       next: `Find the cause with "${halabCommand(lab.state.name, 'doctor')}", or let halab choose: ${halabCommand(lab.state.name, 'up --accelerator auto')}`,
     });
   }
-  if (!canTestKvm(facts, arch)) return queryAccelerator(runLocally, facts, arch);
+  // Ctrl-C also ends the test VM, which must not count as a failure of the accelerator.
+  if (!canTestKvm(facts, arch))
+    return queryAccelerator(runLocally, facts, arch).finally(() => throwIfAborted(signal));
   const version = await runLocally(['qemu-system-x86_64', '--version']);
   const kvm = await checkKvm({
     facts,

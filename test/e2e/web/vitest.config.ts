@@ -2,6 +2,7 @@ import { defineConfig } from 'vitest/config';
 import { getHalabHome } from '../../../src/util/paths.ts';
 
 const vmSuites = ['test/e2e/web/{classroom,exam,faults,incident,lesson}.browser.ts'];
+const leakSuite = 'test/e2e/web/memory-leaks.browser.ts';
 
 // Tests the built page in a real browser. These tests are separate because `npm test` needs none.
 export default defineConfig({
@@ -14,9 +15,14 @@ export default defineConfig({
     fileParallelism: false,
     projects: [
       { extends: true, test: { name: 'vms', include: vmSuites } },
+      { extends: true, test: { name: 'memory-leaks', include: [leakSuite] } },
       {
         extends: true,
-        test: { name: 'in-memory', include: ['test/e2e/web/*.browser.ts'], exclude: vmSuites },
+        test: {
+          name: 'in-memory',
+          include: ['test/e2e/web/*.browser.ts'],
+          exclude: [...vmSuites, leakSuite],
+        },
       },
     ],
   },

@@ -24,6 +24,8 @@ export function serveQmp(
     // The client may disconnect at any time.
     const lines = createInterface(socket.on('error', () => {})).on('error', () => {});
     lines.on('line', (line) => {
+      // A client that is killed may have sent only the byte that resets the agent's parser.
+      if (!line.includes('{')) return;
       const request: QmpRequest = JSON.parse(line.slice(line.indexOf('{')));
       requests.push(request);
       const result = respond(request, socket);

@@ -140,8 +140,16 @@ async function testNoUsableBuildDir() {
   await $`mount -t tmpfs -o size=100m,mode=1777 tmpfs /var/tmp`;
   const reason = await readBuilderVmReason();
   await $`umount /var/tmp /tmp`;
-  expectMatch('too little space is reported', reason, /\/var\/tmp: [^;]* \d+ MiB free/);
-  expectMatch('noexec is reported', reason, / \/tmp: [^;]* noexec/);
+  expectMatch(
+    'too little space is reported',
+    reason,
+    /\/var\/tmp: the directory has \d+ MiB free, but building the Vagrant box needs 4096 MiB/,
+  );
+  expectMatch(
+    'noexec is reported',
+    reason,
+    / \/tmp: the directory is on a file system that is mounted noexec/,
+  );
 }
 
 async function testBuildThroughProxy() {

@@ -18,6 +18,17 @@ module Halab
     end
   end
 
+  PR_SET_THP_DISABLE = 41
+
+  # Ruby disables transparent huge pages for itself. QEMU would inherit that (prctl(2)) and run slower.
+  def self.allow_huge_pages
+    require 'fiddle'
+    prctl = Fiddle::Function.new(Fiddle::Handle::DEFAULT['prctl'], [Fiddle::TYPE_LONG] * 5, Fiddle::TYPE_INT)
+    prctl.call(PR_SET_THP_DISABLE, 0, 0, 0, 0)
+  rescue LoadError => e
+    warn "The VM runs without transparent huge pages: #{e.message}"
+  end
+
   # Performs an action of the engine on a machine, and returns its output.
   def self.call_engine(machine, action, *args)
     command = [*machine.provider_config.engine, action, machine.name.to_s, *args]
@@ -84,6 +95,7 @@ module Halab
 
     # Only a new machine is provisioned, because a learner may have changed what the script sets.
     def add_up(steps)
+      Halab.allow_huge_pages if Vagrant::Util::Platform.linux?
       is_new = state.id == :not_created
       steps.use EngineAction, 'Creating the disks...', 'create', @machine.box&.directory.to_s if is_new
       steps.use EngineAction, 'Starting the VM...', 'start'

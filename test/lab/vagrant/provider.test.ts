@@ -1,7 +1,8 @@
 import '../engine/dist-mocks.ts';
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { getMachineDir, getSocket } from '../../../src/lab/engine/files.ts';
+import { findQemuPids } from '../../../src/lab/engine/processes.ts';
 import { writeSshConfig } from '../../../src/lab/ssh/ssh.ts';
 import { type Lab, labFiles, updateLab } from '../../../src/lab/state/lab.ts';
 import { createVagrantError, runVagrant } from '../../../src/lab/vagrant/cli.ts';
@@ -26,6 +27,23 @@ async function vagrant(lab: Lab, ...args: string[]): Promise<(type: string) => s
 }
 
 const scriptResult = { pid: 1, exited: true, exitcode: 0 };
+
+/** Returns the scripts that `vagrant up` sends. The guest has no agent, so the test answers. */
+async function startNode2(lab: Lab): Promise<string> {
+  const socket = getSocket(lab, 'node2', 'agent');
+  const [, requests] = await Promise.all([
+    vagrant(lab, 'up', 'node2'),
+    until(() => {
+      expect(existsSync(socket)).toBe(true);
+      return serveQmp(socket, () => scriptResult);
+    }),
+  ]);
+  return requests.map(decodeScript).join();
+}
+
+const hasHugePages = (pid: number): boolean =>
+  process.platform === 'linux' &&
+  readFileSync(`/proc/${pid}/status`, 'utf8').includes('THP_enabled:\t1');
 
 describe.skipIf(!hasQemu || !isInstalled('vagrant'))('the provider (needs QEMU, Vagrant)', () => {
   it('shows, halts and destroys machines that Vagrant did not create', async () => {
@@ -55,17 +73,10 @@ describe.skipIf(!hasQemu || !isInstalled('vagrant'))('the provider (needs QEMU, 
     addTinyBox(lab);
     await engine.prepare();
     const socket = getSocket(lab, 'node2', 'agent');
-    /** Returns the scripts that `vagrant up` sends. The guest has no agent, so the test answers. */
     const up = async (): Promise<string> => {
-      const [, requests] = await Promise.all([
-        vagrant(lab, 'up', 'node2'),
-        until(() => {
-          expect(existsSync(socket)).toBe(true);
-          return serveQmp(socket, () => scriptResult);
-        }),
-      ]);
+      const scripts = await startNode2(lab);
       expect(await listStates()).toEqual(['absent', 'running']);
-      return requests.map(decodeScript).join();
+      return scripts;
     };
     const provisioning = /NAME=node2.*ADDRESSES=192.168.56.12\/24.*KEY=a key.*authorized_keys/s;
     expect(await up()).toMatch(provisioning);
@@ -73,5 +84,13 @@ describe.skipIf(!hasQemu || !isInstalled('vagrant'))('the provider (needs QEMU, 
     await vagrant(lab, 'destroy', '--force', 'node2');
     rmSync(socket, { force: true });
     expect(await up()).toMatch(provisioning);
+  });
+
+  it.runIf(hasHugePages(process.pid))('lets QEMU use transparent huge pages', async () => {
+    const { lab, engine } = await defineTinyLab();
+    addTinyBox(lab);
+    await engine.prepare();
+    await startNode2(lab);
+    expect(findQemuPids(lab).map(hasHugePages)).toEqual([true]);
   });
 });

@@ -4,16 +4,15 @@ import {
   mkdirSync,
   readFileSync,
   rmSync,
-  statfsSync,
   truncateSync,
   writeFileSync,
 } from 'node:fs';
 import { join, posix } from 'node:path';
 import { create } from 'tar';
-import { HalabError } from '../../../util/errors.ts';
 import type { Emit } from '../../../util/events.ts';
+import { assertFreeSpace } from '../../../util/free-space.ts';
 import { runLocally } from '../../../util/local-runner.ts';
-import { getBoxesDir, packageRoot, vagrantDir } from '../../../util/paths.ts';
+import { getBoxesDir, getHalabHome, packageRoot, vagrantDir } from '../../../util/paths.ts';
 import { tryReadText } from '../../../util/read-file.ts';
 import { runStep } from '../../../util/step.ts';
 import { scaleTimeout } from '../../../util/timeouts.ts';
@@ -52,7 +51,8 @@ export async function prepareBuilderVm(
   emit: Emit,
 ): Promise<BuildPlan> {
   const { workDir, signal } = context;
-  assertFreeSpace(workDir);
+  // The downloads and their copies come on top of what build.sh needs.
+  assertFreeSpace(getHalabHome(), (REQUIRED_MIB + 1024) * 2 ** 20, 'run the builder VM');
   const qemu = await detectQemuFeatures(box.arch, runLocally);
   const packages = await fetchPackages(box, signal, emit);
   const step = { step: 'box-builder', title: 'Assembling the builder VM', estimateSeconds: 30 };
@@ -78,16 +78,6 @@ export async function prepareBuilderVm(
       return true;
     },
   };
-}
-
-function assertFreeSpace(dir: string): void {
-  // The downloads and their copies come on top of what build.sh needs.
-  const neededMiB = REQUIRED_MIB + 1024;
-  const { bavail, bsize } = statfsSync(dir);
-  if (bavail * bsize < neededMiB * 2 ** 20)
-    throw new HalabError(`The builder VM needs ${neededMiB} MiB of free disk space.`, {
-      next: `Free some space on the disk that holds ${getBoxesDir()}, then run the same command again.`,
-    });
 }
 
 /** Reads the package names from the packages.list or packages.lock files of a box. */

@@ -8,16 +8,34 @@ import { join } from 'node:path';
  */
 export function sumOverFiles(dir: string, measure: (file: Stats) => number): number {
   const valuesByInode = new Map<string, number>();
-  const visit = (parent: string): void => {
-    for (const entry of listEntries(parent)) {
-      const path = join(parent, entry.name);
-      if (entry.isDirectory()) visit(path);
-      const stats = entry.isFile() ? lstatSync(path, { throwIfNoEntry: false }) : undefined;
-      if (stats !== undefined) valuesByInode.set(`${stats.dev}:${stats.ino}`, measure(stats));
-    }
-  };
-  visit(dir);
+  for (const file of walkFiles(dir)) valuesByInode.set(getInodeKey(file), measure(file));
   return [...valuesByInode.values()].reduce((sum, value) => sum + value, 0);
+}
+
+/**
+ * Returns how many bytes the removal of directories would free. A file that has another hard link
+ * elsewhere does not count.
+ */
+export function measureRemovableBytes(dirs: readonly string[]): number {
+  const remainingLinks = new Map<string, number>();
+  let bytes = 0;
+  for (const file of dirs.flatMap((dir) => [...walkFiles(dir)])) {
+    const count = (remainingLinks.get(getInodeKey(file)) ?? file.nlink) - 1;
+    remainingLinks.set(getInodeKey(file), count);
+    if (count === 0) bytes += file.blocks * 512;
+  }
+  return bytes;
+}
+
+const getInodeKey = ({ dev, ino }: Stats): string => `${dev}:${ino}`;
+
+function* walkFiles(dir: string): Generator<Stats> {
+  for (const entry of listEntries(dir)) {
+    const path = join(dir, entry.name);
+    if (entry.isDirectory()) yield* walkFiles(path);
+    const stats = entry.isFile() ? lstatSync(path, { throwIfNoEntry: false }) : undefined;
+    if (stats !== undefined) yield stats;
+  }
 }
 
 function listEntries(dir: string): Dirent[] {

@@ -1,8 +1,16 @@
-import { linkSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { sumOverFiles } from '../../src/util/disk-usage.ts';
+import { measureRemovableBytes, sumOverFiles } from '../../src/util/disk-usage.ts';
 
 let dir = '';
 beforeEach(() => {
@@ -39,5 +47,16 @@ describe('sumOverFiles', () => {
 
   it('returns 0 for a missing directory', () => {
     expect(sumOverFiles(join(dir, 'none'), ({ size }) => size)).toBe(0);
+  });
+});
+
+describe('measureRemovableBytes', () => {
+  it('counts a file only if the directories hold all its hard links', () => {
+    const [image, box] = [join(dir, 'image'), join(dir, 'box')];
+    for (const path of [image, box]) mkdirSync(path);
+    writeFileSync(join(box, 'disk'), 'x'.repeat(100_000));
+    linkSync(join(box, 'disk'), join(image, 'disk'));
+    expect(measureRemovableBytes([image])).toBe(0);
+    expect(measureRemovableBytes([image, box])).toBe(statSync(join(box, 'disk')).blocks * 512);
   });
 });

@@ -16,6 +16,7 @@ import {
 import { exportImages, importImages, removeTransferFiles } from '../../lab/image/transfer.ts';
 import { defaultCourse } from '../../lab/state/layout.ts';
 import { defaultTopology, machineMemoryMiB, sumMemoryMiB } from '../../lab/state/topology.ts';
+import { measureRemovableBytes } from '../../util/disk-usage.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { formatBytes } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -166,7 +167,8 @@ export async function runImageRemoveCommand(
       `List the images: ${halabCommand(null, 'image list')}`,
     );
   if (all) await removeTransferFiles();
-  const bytesBefore = measureImageBytes(listImages());
+  const measureBytes = (): number => measureRemovableBytes(listImages().map(({ dir }) => dir));
+  const bytesBefore = measureBytes();
   const images = all ? pruneImages(0) : selectImages(names);
   for (const image of images) {
     if (!all) removeImage(image.id);
@@ -176,7 +178,7 @@ export async function runImageRemoveCommand(
     print(
       `Kept ${image.id}, because these labs use it: ${listLabsUsingImage(image.id).join(', ')}.`,
     );
-  print(`Freed ${formatBytes(bytesBefore - measureImageBytes(listImages()))}.`);
+  print(`Freed ${formatBytes(bytesBefore - measureBytes())}.`);
   return ExitCode.success;
 }
 

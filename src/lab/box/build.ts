@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { sumOverFiles } from '../../util/disk-usage.ts';
+import { measureRemovableBytes } from '../../util/disk-usage.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { formatBytes } from '../../util/format-size.ts';
@@ -13,6 +13,7 @@ import {
   makeDir,
   vagrantDir,
 } from '../../util/paths.ts';
+import { isOwnedDir } from '../../util/private-dir.ts';
 import { tryReadText } from '../../util/read-file.ts';
 import { runStep } from '../../util/step.ts';
 import type { Accelerator } from '../state/accelerator.ts';
@@ -176,12 +177,12 @@ const createInterruptedError = (box: Box): HalabError =>
  * box builds. Returns the number of bytes freed. That number does not include the leftovers.
  */
 export async function removeBoxes(): Promise<number> {
-  let freedBytes = 0;
-  for (const dir of [getBoxesDir(), getVagrantHome()]) {
-    if (!existsSync(dir)) continue;
-    freedBytes += sumOverFiles(dir, ({ size }) => size);
-    rmSync(dir, { recursive: true, force: true });
+  const dirs = [getBoxesDir(), getVagrantHome()];
+  const freedBytes = measureRemovableBytes(dirs);
+  for (const dir of dirs) rmSync(dir, { recursive: true, force: true });
+  for (const dir of listBuildDirs()) {
+    await cleanUpKilledBuilds(dir);
+    if (isOwnedDir(dir) && readdirSync(dir).length === 0) rmdirSync(dir);
   }
-  for (const dir of listBuildDirs()) await cleanUpKilledBuilds(dir);
   return freedBytes;
 }

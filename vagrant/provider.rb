@@ -101,6 +101,7 @@ module Halab
       steps.use EngineAction, 'Starting the VM...', 'start'
       steps.use EngineAction, 'Waiting for the VM to boot...', is_new ? 'first-boot' : 'wait'
       steps.use Provision if is_new
+      steps.use Message, 'The VM is running.'
     end
 
     def add_provision(steps)
@@ -114,6 +115,7 @@ module Halab
     end
 
     def add_destroy(steps)
+      steps.use Message, 'If you destroy this VM, the lab loses all its checkpoints.'
       steps.use Call, DestroyConfirm do |env, next_steps|
         next_steps.use EngineAction, 'Removing the VM and its disks...', 'destroy' if env[:result]
       end

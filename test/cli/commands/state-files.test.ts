@@ -3,7 +3,6 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createLabState, type Lab, labFiles, writeLab } from '../../../src/lab/state/lab.ts';
-import { writeFakeExecutable } from '../../support/fake-executable.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 
 let halab: IsolatedHalab;
@@ -11,11 +10,6 @@ let lab: Lab;
 beforeEach(() => {
   halab = createIsolatedHalab();
   lab = writeLab(createLabState('default', { machineCount: 2, complete: true }));
-  writeFakeExecutable(
-    halab.binDir,
-    'vagrant',
-    'for machine in node1 node2; do echo "1,$machine,state,poweroff"; done',
-  );
 });
 afterEach(() => halab.remove());
 

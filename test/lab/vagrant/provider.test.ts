@@ -62,7 +62,8 @@ describe.skipIf(!hasQemu || !isInstalled('vagrant'))('the provider (needs QEMU, 
     expect(requests.map(decodeScript).join()).toContain('systemctl poweroff');
     expect(await tiny.listStates()).toEqual(['off', 'off']);
     await tiny.engine.start('node1');
-    await vagrant(lab, 'destroy', '--force', 'node1');
+    const messages = (await vagrant(lab, 'destroy', '--force', 'node1'))('ui');
+    expect(messages.join()).toContain('loses all its checkpoints');
     expect(await tiny.listStates()).toEqual(['absent', 'off']);
     expect(existsSync(getMachineDir(lab, 'node1'))).toBe(false);
     await expect(vagrant(lab, 'up', 'node1')).rejects.toThrow("the lab's box or image is missing");

@@ -79,8 +79,9 @@ export function defineLabCommands(program: Command, bind: Bind): void {
     .command('vagrant')
     .argument(
       '<command...>',
-      'status, ssh, ssh-config, halt, up, provision or destroy, with its arguments; put -- before any options',
+      'one of status, ssh, ssh-config, halt, up, provision and destroy, with its arguments',
     )
+    .allowUnknownOption()
     .description("run a Vagrant command on the lab's VMs")
     .action(bind(async () => (await import('../vagrant.ts')).runVagrantCommand));
   program

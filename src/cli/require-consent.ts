@@ -4,7 +4,7 @@ import type { GlobalOptions } from './context.ts';
 import { confirm } from './terminal/prompt.ts';
 
 /**
- * Asks a question unless `--yes` is given.
+ * Asks a question unless `--yes` is given. By default, Enter means no, so that it loses no work.
  * @param commandWithYes The command that a user without a terminal must run instead.
  * @throws HalabError (exit 2) if the answer is no, or there is no terminal.
  */
@@ -12,7 +12,7 @@ export async function requireConsent(
   { yes }: GlobalOptions,
   question: string,
   commandWithYes: string,
-  { defaultAnswer = true } = {},
+  { defaultAnswer = false } = {},
 ): Promise<void> {
   if (yes) return;
   if (!isInteractive())

@@ -88,7 +88,7 @@ export async function runCheckpointRestoreCommand(
         halabCommand(labName, `--yes checkpoint restore ${name}`),
       );
     const question = `Restore all VMs to "${name}"? Changes made on them since then will be lost.`;
-    if (!(await confirm(question))) throw usageError('Nothing was changed.');
+    if (!(await confirm(question, false))) throw usageError('Nothing was changed.');
   }
   await withProgress({ labName }, (emit) => restoreNamedCheckpoint(labName, name, emit));
   print(

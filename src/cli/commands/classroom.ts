@@ -145,7 +145,6 @@ export async function runClassroomDestroyCommand(global: GlobalOptions): Promise
     global,
     "Delete the classroom, with all learners' labs and results?",
     halabCommand(null, 'classroom destroy --yes'),
-    { defaultAnswer: false },
   );
   await withProgress({ labName: null }, destroyClassroom);
   print('Deleted the classroom. halab kept the lab images for future classes.');

@@ -66,7 +66,6 @@ export async function runExamStartCommand(
       global,
       question,
       examCommand(labName, `start ${exam.id} --course ${exam.course} --seed ${seed} --yes`),
-      { defaultAnswer: false },
     );
   const signal = createInterruptSignal();
   const attempt = await withProgress({ labName, json }, (emit) =>

@@ -62,7 +62,6 @@ export async function runIncidentStartCommand(
       global,
       question,
       incidentCommand(labName, `start ${choice.startArgs} --yes`),
-      { defaultAnswer: false },
     );
   const signal = createInterruptSignal();
   const started = await withProgress({ labName, json }, (emit) =>
@@ -99,6 +98,7 @@ export async function runIncidentCheckCommand(
       global,
       'Run the failover tests?',
       incidentCommand(labName, 'check --yes'),
+      { defaultAnswer: true },
     );
   };
   const { grade, ...checked } = await withProgress({ labName, json }, (emit) =>

@@ -10,8 +10,7 @@ import { renderText } from './render/text.ts';
  */
 export async function confirmReset(plan: ResetPlan): Promise<{ forget: boolean } | null> {
   process.stdout.write(`\n${renderText(plan.summary)}\n`);
-  if (!(await confirm('Reset the machines? All changes since the lesson began will be lost.')))
-    return null;
+  if (!(await confirm('Reset the VMs? Their current state will be lost.', false))) return null;
   if (plan.laterLessons.length === 0) return { forget: false };
   const laterLessonTitles = plan.laterLessons.map(({ title }) => `"${title}"`).join(' and ');
   const forget = await confirm(

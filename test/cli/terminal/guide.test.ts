@@ -238,10 +238,10 @@ describe('the guide in a terminal', () => {
     await user.waitForText('Done: Write the names into /etc/hosts');
     await user.answer('What next?', 'x');
     await user.waitForText('All machines will be reset to the start of "Names for the machines".');
-    await user.answer('Reset the machines? All changes since the lesson began will be lost.', 'n');
+    await user.answer('Reset the VMs? Their current state will be lost.', '');
     expect(readDoneIds('names')).toEqual(['hosts']);
     await user.answer('What next?', 'x');
-    await user.answer('Reset the machines? All changes since the lesson began will be lost.', 'y');
+    await user.answer('Reset the VMs? Their current state will be lost.', 'y');
     await user.waitForText('Task 1 of 1: Write the names into /etc/hosts');
     expect(readDoneIds('names')).toEqual([]);
   });
@@ -256,7 +256,7 @@ describe('the guide in a terminal', () => {
     await user.answer('What next?', 'l');
     await user.answer('Go to a lesson?', '1');
     await user.answer('What next?', 'x');
-    await user.answer('Reset the machines? All changes since the lesson began will be lost.', '');
+    await user.answer('Reset the VMs? Their current state will be lost.', 'y');
     await user.answer('Also mark "Nobody has the address" as not done?', '');
     await user.waitForText('Task 1 of 1: Write the names into /etc/hosts');
     expect(readDoneIds('address')).toEqual(['free']);

@@ -47,7 +47,7 @@ export async function runDestroyCommand(
   }
   await withProgress({ labName: null }, (emit) => destroyLabs(labNames, emit));
   print(
-    `Deleted ${subject}. halab kept the base box (the VM image) for future labs. To delete the box too: ${halabCommand(null, 'box remove')}`,
+    `Deleted ${subject}. halab kept the base box (the VM image) for future labs.\nTo delete the box too: ${halabCommand(null, 'box remove')}`,
   );
   if (listImages().length > 0)
     print(

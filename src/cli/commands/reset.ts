@@ -46,7 +46,7 @@ export async function runResetCommand(
     resetLesson(session, lesson, { emit, signal, flavour: options.flavour, forget }),
   );
   print(
-    `The VMs have been reset to the start of the lesson "${lesson.title}". To continue: ${halabCommand(labName, 'learn')}`,
+    `The VMs have been reset to the start of the lesson "${lesson.title}".\nTo continue: ${halabCommand(labName, 'learn')}`,
   );
   return ExitCode.success;
 }

@@ -74,7 +74,7 @@ function formatStatus(report: StatusReport): string {
       state:
         unreachableReason === null
           ? machine.power
-          : `${machine.power}, not responding: ${unreachableReason}`,
+          : `${machine.power}, no SSH: ${unreachableReason}`,
     })),
     details: [
       ...(pendingStartup === null

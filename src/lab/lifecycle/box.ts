@@ -100,7 +100,7 @@ export const chooseAccelerator: BringUpStep = async (initialLab, options) => {
     options.emit({
       type: 'note',
       code: 'accelerator',
-      text: `${note} To see why, run: ${halabCommand(lab.state.name, 'doctor')}`,
+      text: `${note} To see why, run: ${halabCommand(null, 'doctor')}`,
     });
   return lab;
 };

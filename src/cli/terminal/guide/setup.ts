@@ -158,13 +158,10 @@ async function prepareHost(
     ),
   );
   const problems = diagnosis.findings.filter(({ status }) => status !== 'ok');
-  const okCount = diagnosis.findings.length - problems.length;
-  printParagraphs(
-    `This host meets ${okCount} of ${diagnosis.findings.length} requirements for running a lab.`,
-  );
+  const isReady = !problems.some(isBlocking);
+  printParagraphs(isReady ? 'This host can run a lab.' : 'This host cannot run a lab yet.');
   const render = diagnosis.fixSummary === null ? renderFindings : renderFindingsBeforeFix;
   if (problems.length > 0) printBlock(render(problems));
-  const isReady = !problems.some(isBlocking);
   if (isReady && diagnosis.fixSummary === null) return true;
   if (diagnosis.fixSummary === null)
     throw createHostError(

@@ -22,7 +22,7 @@ export interface VmSpec {
   readonly memoryMiB: number;
   readonly kernel: string;
   readonly initrd: string;
-  /** The kernel command line, without the console. */
+  /** The kernel command line, without the parameters that depend on the architecture. */
   readonly cmdline: string;
   /** The file to which QEMU appends the output of the serial console. */
   readonly consoleLog: string;
@@ -57,6 +57,13 @@ export type NicSpec = { readonly mac: string } & (
 
 const pciSlots = { agent: 2, firstSerial: 3, rng: 6, watchdog: 7, firstDisk: 8, firstNic: 16 };
 
+const kernelParameters: Record<Arch, string> = {
+  amd64: 'console=ttyS0,115200',
+  // KASLR turns page table isolation on despite mitigations=off (Linux, kernel-parameters.txt).
+  // With isolation, a shell script takes almost twice as long under emulation.
+  arm64: 'kpti=0 console=ttyAMA0',
+};
+
 /** The seccomp filter that forbids QEMU to start programs or gain privileges (qemu(1)). */
 const SANDBOX = 'on,obsolete=deny,elevateprivileges=deny,spawn=deny,resourcecontrol=deny';
 
@@ -65,14 +72,14 @@ const SANDBOX = 'on,obsolete=deny,elevateprivileges=deny,spawn=deny,resourcecont
  * because a guest could use one to punch holes in a RAM file that other VMs map.
  */
 export function buildQemuCommand(vm: VmSpec): string[] {
-  const console = vm.arch === 'amd64' ? 'ttyS0,115200' : 'ttyAMA0';
+  const cmdline = `${vm.cmdline} ${kernelParameters[vm.arch]}`;
   return [
     ...[qemuPrograms[vm.arch], '-name', vm.name],
     ...['-nodefaults', '-no-user-config', '-display', 'none'],
     ...(vm.hasSandbox ? ['-sandbox', SANDBOX] : []),
     ...(vm.uuid === undefined ? [] : ['-uuid', vm.uuid]),
     ...buildMachineArgs(vm),
-    ...['-kernel', vm.kernel, '-initrd', vm.initrd, '-append', `${vm.cmdline} console=${console}`],
+    ...['-kernel', vm.kernel, '-initrd', vm.initrd, '-append', cmdline],
     ...(vm.qmpSockets ?? []).flatMap((path, index) => [
       ...buildSocketArgs(`qmp${index}`, path),
       ...['-qmp', `chardev:qmp${index}`],

@@ -41,14 +41,20 @@ it.each([
 });
 
 it.each([
-  ['amd64', 'qemu-system-x86_64', 'ttyS0,115200', /chardev:console .*-serial chardev:fence/],
-  ['arm64', 'qemu-system-aarch64', 'ttyAMA0', /pci-serial,addr.* pci-serial,chardev=fence/],
-] as const)('makes the fence device the second serial port on %s', (arch, program, tty, ports) => {
+  ['amd64', 'qemu-system-x86_64', /chardev:console .*-serial chardev:fence/],
+  ['arm64', 'qemu-system-aarch64', /pci-serial,addr.* pci-serial,chardev=fence/],
+] as const)('makes the fence device the second serial port on %s', (arch, program, ports) => {
   const command = buildQemuCommand({ ...vm, arch });
   expect(command[0]).toBe(program);
-  expect(listValues('-append', { arch })).toEqual([`quiet console=${tty}`]);
   expect(command.join(' ')).toMatch(ports);
   expect(buildQemuCommand({ ...vm, arch, fenceSocket: undefined }).join()).not.toContain('fence');
+});
+
+it.each([
+  ['amd64', 'quiet console=ttyS0,115200'],
+  ['arm64', 'quiet kpti=0 console=ttyAMA0'],
+] as const)('boots %s with the kernel parameters "%s"', (arch, cmdline) => {
+  expect(listValues('-append', { arch })).toEqual([cmdline]);
 });
 
 it('gives each device of the largest machine its own PCI slot', () => {

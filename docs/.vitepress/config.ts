@@ -66,7 +66,7 @@ export default defineConfig({
         'authors/exams',
         'help/courses',
       ]),
-      createSection('CI', ['ci/index']),
+      createSection('CI', ['help/scenarios', 'ci/scenario-format', 'ci/survival', 'ci/index']),
       createSection('Reference', ['reference/commands', 'tested']),
       createSection('Contributors', ['architecture', 'contributors/testing']),
       createSection('Design notes', designNotes, true),

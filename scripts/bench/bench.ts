@@ -12,6 +12,7 @@ import { benchClone } from './clone.ts';
 import { benchDrbdFencing } from './drbd-fencing.ts';
 import { benchPoll } from './poll.ts';
 import { benchQuickCommands } from './quick.ts';
+import { benchScenario } from './scenario.ts';
 import { benchUp } from './up.ts';
 import { benchVersion } from './version.ts';
 import { benchWatch } from './watch.ts';
@@ -27,6 +28,7 @@ const benches = new Map([
   ['restore', benchRestore],
   ['clone', benchClone],
   ['classroom', benchClassroom],
+  ['scenario', benchScenario],
   ['watch', benchWatch],
   ['drbd-fencing', benchDrbdFencing],
 ]);

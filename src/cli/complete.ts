@@ -130,6 +130,7 @@ export const completers: Readonly<Record<string, Completer>> = {
   },
   file: completeFiles,
   directory: completeFiles,
+  output: completeFiles,
   times: completeFiles,
   html: completeFiles,
   box: completeFiles,

@@ -13,6 +13,7 @@ export const helpTopics = [
   'courses',
   'incidents',
   'exams',
+  'scenarios',
 ] as const;
 
 /** Reads the Markdown text of a help topic from docs/help. */

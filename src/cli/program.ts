@@ -14,6 +14,7 @@ import type { Bind, Handler } from './commands/define/bind.ts';
 import { defineClassroomCommands } from './commands/define/classroom.ts';
 import { defineHostCommands } from './commands/define/host.ts';
 import { defineFaultCommands, defineLabCommands } from './commands/define/lab.ts';
+import { defineScenarioCommands } from './commands/define/scenario.ts';
 import { defineSkillCommands, defineStudyCommands } from './commands/define/study.ts';
 import type { GlobalOptions } from './context.ts';
 import { wasInterrupted } from './interrupt.ts';
@@ -140,6 +141,7 @@ export function buildProgram(version: string, dispatch: Dispatch): CommandUnknow
   defineSkillCommands(program, bind);
   defineClassroomCommands(program, bind);
   defineFaultCommands(program, bind);
+  defineScenarioCommands(program, bind);
   defineHostCommands(program, bind);
   defineAuthoringCommands(program, bind);
   convertUsageErrors(program);

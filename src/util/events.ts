@@ -92,22 +92,19 @@ export interface SampleInterval {
   readonly samples: number;
 }
 
-/**
- * The phases of an outage in chronological order, in seconds. A phase that did not occur is null.
- */
-export interface OutageBreakdown {
-  /**
-   * Time until the cluster detected the failure (a failed monitor or a lost node). Null for a
-   * requested move.
-   */
-  readonly detection: number | null;
-  /** Time from detection until fencing was confirmed. */
-  readonly fencing: number | null;
-  /** Time from the previous phase until a clone was promoted. */
-  readonly promotion: number | null;
-  /** The remaining time: stopping and starting resources, and the client reaching the service. */
-  readonly start: number;
-}
+/** The phases of an outage in their usual order. docs/design/drills.md defines them. */
+export const OUTAGE_PHASES = [
+  'detection',
+  'fencing',
+  'stop',
+  'promotion',
+  'start',
+  'client',
+] as const;
+export type OutagePhase = (typeof OUTAGE_PHASES)[number];
+
+/** The duration of each phase of an outage, in seconds. A phase that did not occur is null. */
+export type OutageBreakdown = Readonly<Record<OutagePhase, number | null>>;
 
 export type Emit = (event: WorkEvent) => void;
 

@@ -82,3 +82,6 @@ export const getHostSlowdown = (): number =>
 /** Returns the current factor for timeouts. It changes with the host's load. */
 export const getTimeoutScale = (): number =>
   readConfiguredScale() ?? computeTimeoutScale(measureHostSpeed());
+
+/** Returns the load average of the last minute, divided by the number of cores. */
+export const readLoadPerCore = (): number => (loadavg()[0] ?? 0) / measureHostSpeed().cores;

@@ -31,6 +31,9 @@ export const getPackageVersion = (): string =>
 export const distDir: string = join(packageRoot, 'dist');
 export const mainScript: string = join(distDir, 'main.js');
 export const lessonsDir: string = join(packageRoot, 'lessons');
+
+/** The directory of the built-in scenarios. */
+export const scenariosDir: string = join(packageRoot, 'scenarios');
 export const vagrantDir: string = join(packageRoot, 'vagrant');
 
 /**

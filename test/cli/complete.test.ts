@@ -203,6 +203,9 @@ it('classifies every argument and option value as completed or free-form', async
     'seed',
     'shard',
     'timeline',
+    'process',
+    'repeat',
+    'trial',
     'unit',
   ];
   const freeFormForBoxes = ['address', 'port', 'sha256'];

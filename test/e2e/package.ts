@@ -69,7 +69,7 @@ async function pack() {
  * package.json.
  */
 async function assertNoFileIsMissing() {
-  const parts = ['completion', 'lessons', 'vagrant', 'src/*.sh'];
+  const parts = ['completion', 'lessons', 'scenarios', 'vagrant', 'src/*.py', 'src/*.sh'];
   const { stdout } = await $({ cwd: root, quiet: true })`git ls-files -z ${parts}`;
   const missing = stdout.split('\0').filter((file) => !existsSync(join(installed, file)));
   assert.deepEqual(missing, []);

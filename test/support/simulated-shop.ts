@@ -47,7 +47,7 @@ function simulateCluster(state: ClusterState, commands: readonly string[]): Clus
 function getOutput(script: string): string {
   if (script !== `cat ${CLIENT_LOG}`) return script.includes('lost') ? 'lost 0' : '';
   // The client fails only during the switchovers of the grading.
-  return countSwitchovers() > 1 ? '2100-01-01T00:00:00Z failed 1 9\n' : '';
+  return countSwitchovers() > 1 ? '2100-01-01T00:00:00Z failed 1 9 new\n' : '';
 }
 
 beforeEach(() => {

@@ -64,7 +64,14 @@ const failover: readonly LabView[] = [
       lastDrill: {
         ...{ drill: 'power-cut', at: ago(60), outageSeconds: 22.6, failure: null },
         status: 'passed',
-        breakdown: { detection: 11, fencing: null, promotion: 2.1, start: 9.5 },
+        breakdown: {
+          detection: 11,
+          fencing: null,
+          stop: null,
+          promotion: 2.1,
+          start: 9.5,
+          client: null,
+        },
       },
     },
   }),

@@ -24,13 +24,13 @@ it('renders an outage timeline with a caption', () => {
   const { svg, caption } = buildTimelineView({ title, outage }) ?? {};
   expect(svg).toMatch(/^<svg [^>]*viewBox="0 0 560 /);
   expect(svg).toContain('<title>Power &lt;cut&gt;</title>');
-  expect(caption).toBe('Phases: detection 3.3 s, start 1.3 s. storage lost 42 samples.');
+  expect(caption).toBe('Phases: detection 3.3 s, start 1.8 s. storage lost 46 samples.');
 });
 
 it('renders only the samples if the phases are unknown, and nothing without an outage', () => {
   const { svg, caption } = buildTimelineView({ title, outage: { ...outage, parts: null } }) ?? {};
-  expect(svg).toContain('42 lost');
-  expect(caption).toBe('storage lost 42 samples.');
+  expect(svg).toContain('46 lost');
+  expect(caption).toBe('storage lost 46 samples.');
   expect(buildTimelineView({ title, outage: null })).toBeNull();
 });
 
@@ -46,7 +46,7 @@ it('renders the same timeline from stored progress, and none if none is stored',
   delete progress.lessons[lesson.id]?.drills[drill.id]?.timeline;
   expect(buildDrillView(progress)).toMatchObject({
     passedAt: expect.any(String),
-    outageSeconds: 4.6,
+    outageSeconds: 5.1,
     timeline: null,
   });
 });

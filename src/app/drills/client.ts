@@ -1,13 +1,15 @@
+import { readNodeLog } from '../../cluster/outage/logs.ts';
+import { explainOutage, type OutageExplanation } from '../../cluster/outage/phases.ts';
+import { getNodeNames } from '../../course/checks/machines.ts';
 import { defineMessages, type Message } from '../../course/checks/messages.ts';
 import { failed, passed, type Verdict } from '../../course/checks/verdict.ts';
 import type { Drill, OutageSpec } from '../../course/model/lesson.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import type { Machine } from '../../lab/state/machine.ts';
-import type { Emit, OutageBreakdown } from '../../util/events.ts';
+import type { Emit } from '../../util/events.ts';
 import type { ReportProgress } from '../../util/step.ts';
 import { waitFor } from '../../util/wait.ts';
 import type { Session } from '../session/session.ts';
-import { computeBreakdown, readClusterLogs } from './breakdown.ts';
 import { formatOutageDuration } from './format-outage.ts';
 import { describeSampler, type Outage, type Sampler, startOutageSampler } from './outage.ts';
 
@@ -17,12 +19,11 @@ export interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A running outage measurement. `startedAt` is a `performance.now()` value. */
+/** A running outage measurement. */
 export interface Measurement {
   readonly client: string;
   readonly sampler: Sampler;
   readonly spec: OutageSpec;
-  readonly startedAt: number;
 }
 
 /**
@@ -44,11 +45,9 @@ export async function startMeasurement(
     code: 'sampler-started',
     text: `Measuring the outage from ${client}: ${describeSampler(spec)}`,
   });
-  const startedAt = performance.now();
   return {
     client,
     spec,
-    startedAt,
     sampler: await startOutageSampler(lab.state.name, shell, client, spec),
   };
 }
@@ -198,21 +197,19 @@ const outageMessage = defineMessages({
 });
 
 /**
- * Reads the nodes' logs and divides an outage's longest interruption into phases: failure
- * detection, fencing, resource promotion and resource start. Returns null if there was no
+ * Reads the nodes' logs and explains an outage's longest interruption. Returns null if there was no
  * interruption, if the service is still down, or if the logs show no phase.
- *
- * Call this right after reading the outage measurement. Any delay shifts the computed end time of
- * the outage, which is the current time minus `endedSecondsAgo`.
  */
-export async function readBreakdown(
+export async function readExplanation(
   { shell, lab }: Session,
-  { longestSeconds, endedSecondsAgo, recovered }: Outage,
-  elapsedSeconds: number,
-): Promise<OutageBreakdown | null> {
+  { longestSeconds, longestFrom: from, recovered }: Outage,
+): Promise<OutageExplanation | null> {
   if (!recovered || longestSeconds === 0) return null;
-  const until = Date.now() / 1000 - endedSecondsAgo;
-  const names = lab.machines.filter(({ role }) => role === 'node').map(({ name }) => name);
-  const lines = await readClusterLogs(shell, names, elapsedSeconds + 30);
-  return computeBreakdown({ from: until - longestSeconds, until }, lines);
+  const logs = await Promise.all(
+    getNodeNames(lab.machines).map((node) => readNodeLog(shell, node, from)),
+  );
+  return explainOutage(
+    { from, until: from + longestSeconds },
+    logs.filter((log) => log !== null),
+  );
 }

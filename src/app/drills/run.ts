@@ -1,4 +1,5 @@
 import { getBusyReason } from '../../cluster/idle.ts';
+import type { OutageExplanation } from '../../cluster/outage/phases.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { evaluateCheck, findActiveNode } from '../../course/checks/index.ts';
 import { defineMessages, formatMessage, type Message } from '../../course/checks/messages.ts';
@@ -27,7 +28,7 @@ import { getPollDelayMs, pollChecksUntilStable } from '../session/settle.ts';
 import {
   evaluateOutage,
   type Measurement,
-  readBreakdown,
+  readExplanation,
   startMeasurement,
   stopMeasurementAfterRecovery,
   type WaitOptions,
@@ -45,17 +46,18 @@ export interface DrillResult {
   readonly fault: string;
   /** What the client measured, or null if the drill measures no outage. */
   readonly outage:
-    | (Outage & {
-        readonly client: string;
-        /**
-         * The maximum total outage, or null if the outage had to persist while the fault was
-         * active.
-         */
-        readonly limitSeconds: number | null;
-        readonly verdict: FormattedVerdict;
-        /** The phases of the longest gap, or null if the nodes' logs do not show them. */
-        readonly parts: OutageBreakdown | null;
-      })
+    | (Outage &
+        Omit<OutageExplanation, 'parts'> & {
+          readonly client: string;
+          /**
+           * The maximum total outage, or null if the outage had to persist while the fault was
+           * active.
+           */
+          readonly limitSeconds: number | null;
+          readonly verdict: FormattedVerdict;
+          /** The phases of the longest gap, or null if the nodes' logs do not show them. */
+          readonly parts: OutageBreakdown | null;
+        })
     | null;
   /** The verdicts of the checks during the fault and after the recovery. */
   readonly verdicts: readonly FormattedVerdict[];
@@ -174,7 +176,7 @@ async function observeFault(
   const injectedAt = performance.now();
   if (measurement === null)
     return { outage: null, verdicts: await evaluateDuringFault(session, drill, waitOptions) };
-  const { client, sampler, spec, startedAt } = measurement;
+  const { client, sampler, spec } = measurement;
   await waitForOutageAndRecovery(sampler, spec, injectedAt, waitOptions, poll);
   const verdicts = await evaluateDuringFault(session, drill, waitOptions);
   const outage =
@@ -186,9 +188,16 @@ async function observeFault(
           injectedAt,
           waitOptions.signal,
         );
-  const parts = await readBreakdown(session, outage, (performance.now() - startedAt) / 1000);
+  const explanation = (await readExplanation(session, outage)) ?? {
+    parts: null,
+    causes: {},
+    lines: [],
+  };
   const verdict = formatVerdict(evaluateOutage(outage, spec, client), session.lab.state.name);
-  return { verdicts, outage: { ...outage, client, limitSeconds: spec.maxSeconds, verdict, parts } };
+  return {
+    verdicts,
+    outage: { ...outage, client, limitSeconds: spec.maxSeconds, verdict, ...explanation },
+  };
 }
 
 /**

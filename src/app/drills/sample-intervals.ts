@@ -1,25 +1,6 @@
 import type { SampleInterval } from '../../util/events.ts';
-
-/** A successful sample: its time in seconds on the client's clock, and its sequence number. */
-export interface Reply {
-  readonly at: number;
-  readonly sequence: number;
-}
-
-/**
- * The data about a measurement that `buildSampleIntervals` needs. Times are in seconds on the
- * client's clock.
- */
-interface Measurement {
-  /** The time between two samples. */
-  readonly intervalSeconds: number;
-  /** The start and length of the longest gap. */
-  readonly outage: { readonly from: number; readonly seconds: number };
-  /**
-   * The end time and last sequence number if the service was still down at the end, or else null.
-   */
-  readonly unanswered: { readonly now: number; readonly sequence: number } | null;
-}
+import { findLongest } from '../../util/period.ts';
+import type { Gap, Sample } from '../client/samples.ts';
 
 /**
  * Summarizes a drill's outage measurement as a list of time intervals. The list alternates between
@@ -31,16 +12,16 @@ interface Measurement {
  * on each side.
  */
 export function buildSampleIntervals(
-  replies: readonly Reply[],
-  measurement: Measurement,
+  samples: readonly Sample[],
+  gaps: readonly Gap[],
 ): SampleInterval[] {
-  const { outage } = measurement;
-  const all = groupSamples(replies, measurement);
-  const gaps = all.filter(({ answered, from, until }) => !answered && until - from >= 1);
-  const first = Math.min(outage.from, ...gaps.map(({ from }) => from));
-  const last = Math.max(outage.from + outage.seconds, ...gaps.map(({ until }) => until));
-  // Without an outage, keep all samples.
-  const margin = outage.seconds === 0 ? Number.POSITIVE_INFINITY : Math.max(2, (last - first) / 8);
+  const all = groupSamples(samples, gaps);
+  const outage = findLongest(gaps) ?? all[0];
+  if (outage === undefined) return [];
+  const shown = [outage, ...gaps.filter(({ from, until }) => until - from >= 1)];
+  const first = Math.min(...shown.map(({ from }) => from));
+  const last = Math.max(...shown.map(({ until }) => until));
+  const margin = Math.max(2, (last - first) / 8);
   const toRelativeTime = (at: number): number => Math.round((at - outage.from) * 100) / 100 || 0;
   return all
     .filter(({ from, until }) => until > first - margin && from < last + margin)
@@ -52,24 +33,18 @@ export function buildSampleIntervals(
     }));
 }
 
-function groupSamples(replies: readonly Reply[], { intervalSeconds, unanswered }: Measurement) {
+function groupSamples(samples: readonly Sample[], gaps: readonly Gap[]): SampleInterval[] {
   const spans: SampleInterval[] = [];
-  let startIndex = 0;
-  for (const [index, { at, sequence }] of replies.entries()) {
-    const next = replies[index + 1];
-    if (next !== undefined && next.sequence <= sequence + 1) continue;
-    const isFinalReply = next === undefined && unanswered !== null;
-    const until = isFinalReply
-      ? at
-      : Math.min(at + intervalSeconds, next?.at ?? at + intervalSeconds);
-    const from = replies[startIndex]?.at ?? at;
-    spans.push({ answered: true, from, until, samples: index + 1 - startIndex });
-    startIndex = index + 1;
-    const addLost = (end: number, samples: number) =>
-      spans.push({ answered: false, from: until, until: end, samples });
-    if (next !== undefined) addLost(next.at, next.sequence - sequence - 1);
-    else if (unanswered !== null) addLost(unanswered.now, unanswered.sequence - sequence);
+  const addAnswered = (until: number): void => {
+    const from = spans.at(-1)?.until ?? samples[0]?.at ?? until;
+    const count = samples.filter(({ isOk, at }) => isOk && at >= from && at <= until).length;
+    if (until > from) spans.push({ answered: true, from, until, samples: count });
+  };
+  for (const { from, until, lost } of gaps) {
+    addAnswered(from);
+    spans.push({ answered: false, from, until, samples: lost.length });
   }
+  addAnswered(samples.at(-1)?.at ?? 0);
   return spans;
 }
 

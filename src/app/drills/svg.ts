@@ -9,11 +9,11 @@ text { font: 13px system-ui, "Segoe UI", Roboto, "DejaVu Sans", sans-serif; fill
 text.title { font-weight: bold } text.end { text-anchor: end } text.middle { text-anchor: middle }
 .ground { fill: #f6f8fa; stroke: #d1d9e0 } .tick { fill: #d1d9e0 } .moment { fill: #1f2328 }
 .detection { fill: #f2cc60 } .fencing { fill: #ffaba8 } .promotion { fill: #d8b9ff } .start { fill: #80ccff } .unknown { fill: #c8d1da }
-.answered { fill: #1a7f37 } .lost { fill: #cf222e }
+.stop { fill: #ffc680 } .client { fill: #8ae5cf } .answered { fill: #1a7f37 } .lost { fill: #cf222e }
 @media (prefers-color-scheme: dark) {
 text { fill: #e6edf3 } .ground { fill: #0d1117; stroke: #3d444d } .tick { fill: #3d444d } .moment { fill: #e6edf3 }
 .detection { fill: #7d4e00 } .fencing { fill: #a0111f } .promotion { fill: #6639ba } .start { fill: #0550ae } .unknown { fill: #57606a }
-.answered { fill: #3fb950 } .lost { fill: #f85149 }
+.stop { fill: #953800 } .client { fill: #0f5c50 } .answered { fill: #3fb950 } .lost { fill: #f85149 }
 }
 `;
 

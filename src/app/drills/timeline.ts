@@ -1,5 +1,4 @@
-import type { OutageBreakdown } from '../../util/events.ts';
-import { OUTAGE_PHASES } from './breakdown.ts';
+import { OUTAGE_PHASES, type OutageBreakdown, type OutagePhase } from '../../util/events.ts';
 import { CHAR_WIDTH_PX, MARGIN_PX, pickFittingText, pickTickStep, SvgCanvas } from './svg.ts';
 
 /** One outage in a timeline. */
@@ -20,7 +19,7 @@ const TOTAL_LABEL_WIDTH_PX = 22 * CHAR_WIDTH_PX;
 
 /** One phase of an outage. `from` is in seconds since the start of the outage. */
 export interface PhaseSegment {
-  readonly phase: (typeof OUTAGE_PHASES)[number] | 'unknown';
+  readonly phase: OutagePhase | 'unknown';
   readonly from: number;
   readonly seconds: number;
 }

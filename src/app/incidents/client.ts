@@ -1,26 +1,32 @@
 import type { CheckSpec } from '../../course/checks/index.ts';
+import type { ClientSpec } from '../../course/model/client.ts';
 import type { IncidentCluster } from '../../course/model/incident.ts';
 import type { SolutionStep } from '../../course/model/lesson.ts';
 import type { Shell } from '../../lab/state/machine.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 import type { Attempt } from '../attempts/attempt-file.ts';
+import { buildCountScript, buildInstallScript } from '../client/client.ts';
+import { findGaps, mergeGaps, parseSamples, type Sample } from '../client/samples.ts';
 
 // A client outside the cluster writes a record to the service every two seconds. Its log shows whether
 // the service works, how long it was down, and which records it must still have.
 
 export const CLIENT_LOG = '/var/log/client.log';
 
-/** A request that takes longer than this counts as downtime even if it succeeds. */
-const MAX_REQUEST_SECONDS = 10;
+const CLIENT_DIR = '/usr/local/lib/client';
+
+/** The client runs for hours beside the learner's own commands, so it is slow and patient. */
+const timing = { pauseSeconds: 2, lateSeconds: 8 };
 
 /** Returns the step that installs the client of a cluster. */
-export const buildClientSetup = ({ client, clientMachine }: IncidentCluster): SolutionStep => ({
-  on: [clientMachine],
-  run: loadShellScript('app/incidents/scripts/install-client.sh', {
-    write_script: client.write,
-    read_script: client.read,
-  }),
-});
+export function buildClientSetup({ client, clientMachine }: IncidentCluster): SolutionStep {
+  const { write: target, read } = client;
+  const spec: ClientSpec = { kind: 'write', target, read, connections: ['new'], ...timing };
+  const enable = loadShellScript('app/incidents/scripts/enable-client.sh', {
+    log_file: CLIENT_LOG,
+  });
+  return { on: [clientMachine], run: buildInstallScript(spec, CLIENT_DIR) + enable };
+}
 
 const buildClientCheck = (
   machine: string,
@@ -31,8 +37,7 @@ const buildClientCheck = (
   command: { description, on: machine, run, exit: 0, matches },
 });
 
-const loadCountScript = (): string =>
-  loadShellScript('app/incidents/scripts/count-lost-records.sh');
+const loadCountScript = (): string => buildCountScript(CLIENT_DIR, CLIENT_LOG);
 
 const IS_RUNNING_SCRIPT = 'systemctl is-active client';
 
@@ -101,32 +106,32 @@ export async function readClientReport(
  * Merges the failed and slow requests in the client's log into outages. Time that halab spent on
  * grading is left out, because its checks can slow the service down.
  */
-export function parseOutages(
-  log: string,
-  { startedAt, endedAt, gradingPeriods }: RepairTime,
-): ClientOutage[] {
-  const outages: ClientOutage[] = [];
-  let wasDown = false;
-  for (const [, time = '', result, , duration] of log.matchAll(/^(\S+) (\w+) (\d+) (\d+)$/gm)) {
-    const fromMs = Math.max(Date.parse(time) - Number(duration) * 1000, Date.parse(startedAt));
-    const untilMs = Math.min(Date.parse(time), Date.parse(endedAt));
-    if (!(untilMs > fromMs)) continue;
-    const gradingMs = gradingPeriods
-      .map(
-        ({ from, until }) =>
-          Math.min(untilMs, Date.parse(until)) - Math.max(fromMs, Date.parse(from)),
-      )
-      .reduce((sum, overlapMs) => sum + Math.max(0, overlapMs), 0);
-    const seconds = (untilMs - fromMs - gradingMs) / 1000;
-    const isDown = seconds > 0 && (result !== 'ok' || Number(duration) > MAX_REQUEST_SECONDS);
-    const previous = isDown && wasDown ? outages.pop() : undefined;
-    if (isDown)
-      outages.push({
-        from: previous?.from ?? new Date(untilMs - seconds * 1000).toISOString(),
-        until: new Date(untilMs).toISOString(),
-        seconds: (previous?.seconds ?? 0) + seconds,
-      });
-    wasDown = isDown;
-  }
-  return outages;
+export function parseOutages(log: string, repairTime: RepairTime): ClientOutage[] {
+  const samples = parseSamples(log);
+  const gaps = findGaps(samples, timing, samples.at(-1)?.at ?? 0);
+  return mergeGaps(gaps, 2 * timing.pauseSeconds).flatMap(({ lost }) => {
+    const parts = lost
+      .map((sample) => clipSample(sample, repairTime))
+      .filter(({ durationMs }) => durationMs > 0);
+    const [first, last] = [parts[0], parts.at(-1)];
+    if (first === undefined || last === undefined) return [];
+    return {
+      from: new Date(first.untilMs - first.durationMs).toISOString(),
+      until: new Date(last.untilMs).toISOString(),
+      seconds: Math.round(parts.reduce((sum, { durationMs }) => sum + durationMs, 0) / 1000),
+    };
+  });
+}
+
+/** Returns the part of a request for which the learner is responsible. */
+function clipSample({ at, seconds }: Sample, { startedAt, endedAt, gradingPeriods }: RepairTime) {
+  const fromMs = Math.max((at - seconds) * 1000, Date.parse(startedAt));
+  const untilMs = Math.min(at * 1000, Date.parse(endedAt));
+  const gradingMs = gradingPeriods
+    .map(
+      ({ from, until }) =>
+        Math.min(untilMs, Date.parse(until)) - Math.max(fromMs, Date.parse(from)),
+    )
+    .reduce((sum, overlapMs) => sum + Math.max(0, overlapMs), 0);
+  return { untilMs, durationMs: untilMs - fromMs - gradingMs };
 }

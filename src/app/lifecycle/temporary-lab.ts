@@ -6,6 +6,7 @@ import {
   type LabPurpose,
   labExists,
   readLab,
+  runsScenario,
 } from '../../lab/state/lab.ts';
 import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
@@ -21,6 +22,8 @@ const owners = {
   'incident-smoke': 'smoke',
   'image-build': 'image build',
   'self-test': 'doctor --self-test',
+  scenario: 'scenario run',
+  playground: 'scenario up',
 } as const satisfies Record<LabPurpose, string | null>;
 
 /** A lab that a command creates for its own use. */
@@ -49,7 +52,7 @@ export function assertCanReplaceLab({ labName, purpose }: TemporaryLab): void {
   if (!labExists(labName) || owners[readLab(labName).state.purpose] === owner) return;
   throw usageError(
     `"halab ${owner}" would delete the lab "${labName}", which it did not create.`,
-    owner === 'smoke'
+    owner === 'smoke' || runsScenario({ purpose })
       ? useOtherName
       : `If you no longer need that lab, delete it: ${halabCommand(labName, 'destroy')}`,
   );

@@ -21,6 +21,7 @@ import {
   labFiles,
   readLab,
   readLabOrStub,
+  runsScenario,
   updateLab,
   writeLab,
 } from '../../lab/state/lab.ts';
@@ -42,7 +43,7 @@ import { ensureHostReady } from '../session/preflight.ts';
 import { readProgress } from '../session/progress-file.ts';
 import type { Session } from '../session/session.ts';
 import { createPlan, listCreationStages } from '../session/stages.ts';
-import { describeMissingIncident } from '../session/startup.ts';
+import { describeMissingIncident, describeMissingScenario } from '../session/startup.ts';
 
 /** Requested settings of a lab. An omitted setting keeps the lab's current or default value. */
 export interface LabSettings {
@@ -82,7 +83,7 @@ export const startLab = (
 ): Promise<Lab> =>
   withLock(labName, 'starting the lab', async () => {
     if (settings.at !== undefined) assertCourseLab(labName);
-    assertNoIncidentMissing(labName);
+    assertCanCreateMachines(labName);
     // Reject impossible settings before a box is downloaded.
     planLab(labName, settings);
     const box = await importRequestedBox(labName, settings, context);
@@ -95,12 +96,15 @@ export const startLab = (
   });
 
 /**
- * Checks that a lab for incidents already has its VMs, which only starting an incident can create.
+ * Checks that a lab for incidents or a scenario already has its VMs, which `up` cannot create.
  * @throws HalabError (exit 3) if it does not.
  */
-function assertNoIncidentMissing(labName: string): void {
-  if (!isMeantForIncidents(labName) || readLabOrStub(labName).state.complete) return;
-  const { summary, reason, next } = describeMissingIncident(labName);
+function assertCanCreateMachines(labName: string): void {
+  const { state } = readLabOrStub(labName);
+  if (state.complete || !(isMeantForIncidents(labName) || runsScenario(state))) return;
+  const { summary, reason, next } = (
+    runsScenario(state) ? describeMissingScenario : describeMissingIncident
+  )(labName);
   throw new HalabError(summary, { reason, next });
 }
 
@@ -153,7 +157,7 @@ export async function startMachines(
   options: OperationContext,
   at?: string,
 ): Promise<Lab> {
-  assertNoIncidentMissing(lab.state.name);
+  assertCanCreateMachines(lab.state.name);
   const target = await findImageTarget(lab, at);
   const context = announcePlan(await planStart(lab, at), options);
   // Select the lesson first, so that `halab reset` leads there too if this is interrupted.

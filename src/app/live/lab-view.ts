@@ -11,7 +11,7 @@ import {
   type Progress,
 } from '../../course/progress/progress.ts';
 import type { FenceEvent, PowerState } from '../../lab/engine/engine.ts';
-import { type Lab, runsIncidents } from '../../lab/state/lab.ts';
+import { type Lab, runsIncidents, runsScenario } from '../../lab/state/lab.ts';
 import type { Machine, MachineRole } from '../../lab/state/machine.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import type { Activity, DrillSummary, RunningStep } from './activity.ts';
@@ -167,7 +167,7 @@ export function buildLabView(input: LabViewInput, now: Date): LabView {
       from: client.from,
       results: client.samples.map(({ result }) => result),
     },
-    position: runsIncidents(labState) ? null : buildCoursePosition(input),
+    position: runsIncidents(labState) || runsScenario(labState) ? null : buildCoursePosition(input),
     drill:
       labState.activeFaults.flatMap(({ drill, since }) =>
         drill === null ? [] : [{ title: findDrillTitle(drill, since, input), since }],

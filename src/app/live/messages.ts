@@ -260,8 +260,10 @@ export const messages = {
     phases: {
       detection: 'detection',
       fencing: 'fencing',
+      stop: 'stop',
       promotion: 'promotion',
       start: 'start',
+      client: 'client recovery',
       unknown: 'phases unknown:',
     },
     phaseDuration: (phase: string, seconds: number): string => `${phase} ${formatSeconds(seconds)}`,

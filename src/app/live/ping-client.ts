@@ -4,9 +4,9 @@ import { type CheckContext, getReachableMachines } from '../../course/checks/mac
 import type { Lab } from '../../lab/state/lab.ts';
 import type { Shell } from '../../lab/state/machine.ts';
 import { findClientMachine } from '../../lab/state/topology.ts';
-import { buildPingCommand, parsePingSample } from '../drills/outage.ts';
 import { buildAddressHolders } from './cluster-view.ts';
 import type { LabView, LabViewInput } from './lab-view.ts';
+import { buildPingCommand, parsePingSample } from './ping.ts';
 import { addGap, addSample } from './samples.ts';
 import { buildServiceViews } from './services.ts';
 

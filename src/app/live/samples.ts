@@ -1,4 +1,4 @@
-import type { PingSample } from '../drills/outage.ts';
+import type { PingSample } from './ping.ts';
 
 /** The result of one ping. `skipped` means that no machine could ping in that second. */
 export type SampleResult = 'answered' | 'lost' | 'skipped';

@@ -8,6 +8,7 @@ import { getCourseDir } from '../../course/model/courses.ts';
 import { expandHalabInCourse } from '../../course/model/halab-placeholder.ts';
 import type { Course } from '../../course/model/lesson.ts';
 import { readText } from '../../course/yaml/read-text.ts';
+import { runsScenario } from '../../lab/state/layout.ts';
 import { normalizeTopology, type Topology } from '../../lab/state/topology.ts';
 import { writeFileDurably } from '../../util/durable-file.ts';
 import { usageError } from '../../util/errors.ts';
@@ -25,6 +26,7 @@ interface CourseLab extends CourseTarget {
   readonly state: {
     readonly name: string;
     readonly course: string;
+    readonly purpose?: string | undefined;
     readonly topology: Topology;
   };
 }
@@ -38,6 +40,15 @@ const MAX_ENTRY_BYTES = 16 * 1024 * 1024;
 /** Returns the directory of the course cache under HALAB_HOME. */
 export const getCourseCacheDir = (): string => join(getHalabHome(), 'cache', 'courses');
 
+/** Returns the course of a scenario's lab, which has no lessons. */
+export const createEmptyCourse = ({ state, machines }: CourseLab): Course => ({
+  name: state.course,
+  track: 'scenario',
+  title: 'Scenario',
+  machineCount: machines.length,
+  lessons: [],
+});
+
 /**
  * Loads the course that a lab uses, and sets `course.memory` to the memory of its smallest node.
  * @throws LessonError listing every problem in the course.
@@ -45,6 +56,7 @@ export const getCourseCacheDir = (): string => join(getHalabHome(), 'cache', 'co
  * lab has.
  */
 export async function loadLabCourse(lab: CourseLab): Promise<Course> {
+  if (runsScenario(lab.state)) return createEmptyCourse(lab);
   const { name } = lab.state;
   const nodes = lab.machines.filter(({ role }) => role === 'node');
   const memory = Math.min(...nodes.map(({ memoryMiB }) => memoryMiB));

@@ -1,4 +1,4 @@
-import { labExists, readLab, runsIncidents } from '../../lab/state/lab.ts';
+import { labExists, readLab, runsIncidents, runsScenario } from '../../lab/state/lab.ts';
 import { usageError } from '../../util/errors.ts';
 import {
   DEFAULT_INCIDENT_LAB_NAME,
@@ -39,7 +39,7 @@ export function assertNotCourseLab(labName: string): void {
       `Select another lab with "--lab NAME", or delete this lab with its progress: ${halabCommand(labName, 'destroy')}`,
     );
   throw usageError(
-    `The lab "${labName}" is used for a course, and an incident or an exam would replace its VMs.`,
+    `The lab "${labName}" is used for a ${runsScenario(readLab(labName).state) ? 'scenario' : 'course'}, and an incident or an exam would replace its VMs.`,
     `Run the command again with another lab, such as --lab ${labName.slice(0, 21)}-incidents`,
   );
 }
@@ -54,12 +54,22 @@ export const examCommand = (labName: string, args: string): string =>
 
 /**
  * Checks that a lab can be used for lessons, whose checks would reveal the cause of an incident.
- * @throws HalabError (exit 2) if the lab is used for incidents.
+ * @throws HalabError (exit 2) if the lab is used for incidents or a scenario.
  */
 export function assertCourseLab(labName: string): void {
+  assertNotScenarioLab(labName);
   if (isMeantForIncidents(labName))
     throw usageError(
       `The lab "${labName}" is used for incidents and exams, so it has no lessons.`,
       `Show the current incident: ${incidentCommand(labName, 'show')}`,
+    );
+}
+
+/** Throws a HalabError (exit 2) if a lab holds the cluster of a scenario. */
+export function assertNotScenarioLab(labName: string): void {
+  if (labExists(labName) && runsScenario(readLab(labName).state))
+    throw usageError(
+      `The lab "${labName}" holds the cluster of a scenario, so it has no lessons.`,
+      `To return to a saved state, choose one from: ${halabCommand(labName, 'checkpoint list')}`,
     );
 }

@@ -61,6 +61,9 @@ async function runStep(
     .join('\n');
   throw new HalabError(`${scriptDescription} failed on ${machine}.`, {
     reason: result.reached ? `Exit code ${result.exitCode}: ${outputTail}` : outputTail,
-    next: halabCommand(lab.state.name, 'status'),
+    // The VMs of an image build cannot be inspected.
+    next: lab.state.isBuildingImage
+      ? 'Run the same command again.'
+      : halabCommand(lab.state.name, 'status'),
   });
 }

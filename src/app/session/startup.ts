@@ -1,4 +1,4 @@
-import { type Lab, runsIncidents } from '../../lab/state/lab.ts';
+import { type Lab, runsIncidents, runsScenario } from '../../lab/state/lab.ts';
 import { HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { getLockHolder } from '../../util/lock.ts';
@@ -26,6 +26,7 @@ export function findPendingStartup({ state }: Lab): PendingStartup | null {
   if (state.complete) return null;
   const holder = getLockHolder(state.name);
   if (holder === null && runsIncidents(state)) return describeMissingIncident(state.name);
+  if (holder === null && runsScenario(state)) return describeMissingScenario(state.name);
   if (holder === null)
     return {
       phase: 'incomplete',
@@ -47,6 +48,14 @@ export const describeMissingIncident = (labName: string): PendingStartup => ({
   summary: `The lab "${labName}" is not ready.`,
   reason: 'No incident or exam has been started, or its preparation was interrupted.',
   next: `Run the interrupted command again, or start an incident: ${incidentCommand(labName, 'start')}`,
+});
+
+/** Explains that the lab of a scenario has no usable VMs. */
+export const describeMissingScenario = (labName: string): PendingStartup => ({
+  phase: 'incomplete',
+  summary: `The lab "${labName}" is not ready.`,
+  reason: 'The set-up of its scenario was interrupted.',
+  next: `Run the interrupted command again, or delete the lab: ${halabCommand(labName, 'destroy')}`,
 });
 
 /**

@@ -1,9 +1,10 @@
 import type { Flavour } from '../../course/model/flavours.ts';
 import type { Drill, OutageSpec } from '../../course/model/lesson.ts';
+import { OUTAGE_PHASES, type OutageBreakdown } from '../../util/events.ts';
 import { drawTimeline, type TimelineRow } from '../drills/timeline.ts';
 import type { SmokeResult } from './results.ts';
 
-const columns = ['lesson', 'drill', 'outage', 'detection', 'fencing', 'promotion', 'start'];
+const columns = ['lesson', 'drill', 'outage', ...OUTAGE_PHASES];
 
 /** The page's table also says when each drill was measured, and has a note about the drill. */
 const pageColumns = [...columns, 'measured', 'note'];
@@ -19,13 +20,7 @@ const PERSISTS_NOTE = 'persists';
 function buildRows(results: readonly SmokeResult[]): string[][] {
   return results.flatMap(({ lesson, drill, outageSeconds, breakdown }) => {
     if (drill === undefined || outageSeconds === undefined) return [];
-    const seconds = [
-      outageSeconds,
-      breakdown?.detection ?? null,
-      breakdown?.fencing ?? null,
-      breakdown?.promotion ?? null,
-      breakdown?.start ?? null,
-    ];
+    const seconds = [outageSeconds, ...OUTAGE_PHASES.map((phase) => breakdown?.[phase] ?? null)];
     const cells = seconds.map((value) => (value === null ? '-' : value.toFixed(1)));
     return [[lesson, drill, ...cells]];
   });
@@ -107,15 +102,13 @@ const hasPersistsNote = (row: readonly string[]): boolean => row[NOTE_INDEX] ===
  * are the lesson, the drill, the total outage, and the duration of each failover phase in seconds.
  */
 function toTimelineRow(name: string, row: readonly string[]): TimelineRow {
-  const [, , outage, detection = '', fencing = '', promotion = '', start = ''] = row;
-  const parts = {
-    detection: parseSeconds(detection),
-    fencing: parseSeconds(fencing),
-    promotion: parseSeconds(promotion),
-    start: Number(start),
-  };
+  const [, , outage, ...cells] = row;
+  const phases = OUTAGE_PHASES.map((phase, index) => [phase, parseSeconds(cells[index] ?? '-')]);
+  const parts: OutageBreakdown | null = phases.some(([, seconds]) => seconds !== null)
+    ? Object.fromEntries(phases)
+    : null;
   const recovered = !hasPersistsNote(row);
-  return { name, seconds: Number(outage), recovered, parts: start === '-' ? null : parts };
+  return { name, seconds: Number(outage), recovered, parts };
 }
 
 /** Draws an SVG bar chart of outage times. `page` is the Markdown text that lists those times. */
@@ -317,20 +310,16 @@ a second. A gap is the time between two replies with at least one lost or late s
 measured on the client's clock. **outage** is the sum of the gaps, ignoring jitter. Rows dated
 before 2026-12-26 give only the longest gap.
 
-The phases describe the longest gap. They come from the Corosync and Pacemaker logs, or the
-Heartbeat logs, of the reachable nodes:
+The phases describe the longest gap, and come from the logs of the reachable nodes. "-" means that a
+phase did not occur.
 
-- **detection**: until a monitor operation failed, Corosync formed a membership without the lost
-  node, or Heartbeat declared the node dead. "-" means that nothing failed because the move was
-  requested; stop operations then count as promotion.
-- **fencing**: from detection until Pacemaker knew that the node was fenced. "-" means that fencing
-  was disabled or not needed.
-- **promotion**: from then until a clone was promoted. "-" means that there was no clone. Heartbeat
-  has no clones, so its drbddisk script counts as start.
-- **start**: the remainder, which covers stops, starts and the time for the client to reconnect.
+- **detection**: until the cluster noticed the failure and began to act.
+- **fencing**: until the cluster knew that the node was fenced.
+- **stop**, **promotion** and **start**: the resource operations of that kind.
+- **client**: from the cluster's last action until the client got a response.
 
-The clocks of two VMs can be compared to within about 0.3 s. A drill has no phases if the logs do
-not show when the failure was detected.
+Rows dated before 2026-12-31 have no phases "stop" and "client". They count that time as promotion
+or start. The clocks of two VMs can be compared to within about 0.3 s.
 `;
 }
 

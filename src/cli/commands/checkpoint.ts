@@ -4,7 +4,7 @@ import {
   saveNamedCheckpoint,
 } from '../../app/lifecycle/checkpoints.ts';
 import { openReadOnlySession } from '../../app/session/open.ts';
-import { readLab } from '../../lab/state/lab.ts';
+import { formatLoginCommand, readLab, runsScenario } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';
@@ -80,7 +80,7 @@ export async function runCheckpointRestoreCommand(
 ): Promise<ExitCode> {
   const labName = getLabName(global);
   // Report a missing lab before prompting.
-  readLab(labName);
+  const { state } = readLab(labName);
   if (!global.yes) {
     if (!isInteractive())
       throw usageError(
@@ -92,7 +92,9 @@ export async function runCheckpointRestoreCommand(
   }
   await withProgress({ labName }, (emit) => restoreNamedCheckpoint(labName, name, emit));
   print(
-    `Restored the checkpoint. Your course progress was not changed. To reset both your progress and the VMs to the start of the lesson: ${halabCommand(labName, 'reset')}`,
+    runsScenario(state)
+      ? `Restored the checkpoint. Log in to a VM: ${formatLoginCommand(readLab(labName))}`
+      : `Restored the checkpoint. Your course progress was not changed. To reset both your progress and the VMs to the start of the lesson: ${halabCommand(labName, 'reset')}`,
   );
   return ExitCode.success;
 }

@@ -29,8 +29,9 @@ interface FaultOptions {
   readonly json: boolean;
   /** The interface or network of a network fault. */
   readonly link?: string;
-  /** The systemd unit of the fault "stop-service". */
+  /** The systemd unit of the service that a fault acts on. */
   readonly unit?: string;
+  readonly process?: string;
 }
 
 /**

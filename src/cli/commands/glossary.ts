@@ -1,4 +1,5 @@
 import { openCourseState } from '../../app/session/course-state.ts';
+import { assertNotScenarioLab } from '../../app/session/incident-lab.ts';
 import {
   findGlossaryEntry,
   formatGlossary,
@@ -22,6 +23,7 @@ export async function runGlossaryCommand(
   termArgs: readonly string[],
   options: { json: boolean },
 ): Promise<ExitCode> {
+  assertNotScenarioLab(getLabName(global));
   const { course, lab } = await openCourseState(getLabName(global));
   const lessonIds = course.lessons.map(({ id }) => id);
   const entries = loadGlossary(getCourseDir(lab.state.course), lessonIds, lab.variables);

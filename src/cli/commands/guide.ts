@@ -1,6 +1,10 @@
 import { createLabActions } from '../../app/actions/create-lab-actions.ts';
 import { openCourseState } from '../../app/session/course-state.ts';
-import { getIncidentLabName, isMeantForIncidents } from '../../app/session/incident-lab.ts';
+import {
+  assertCourseLab,
+  getIncidentLabName,
+  isMeantForIncidents,
+} from '../../app/session/incident-lab.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';
@@ -20,6 +24,7 @@ export async function runGuideCommand(global: GlobalOptions): Promise<ExitCode> 
   const labName = getLabName(global);
   const options = { yes: global.yes };
   if (isMeantForIncidents(labName)) return runIncidentGuide(await openIncidents(labName, options));
+  assertCourseLab(labName);
   const actions = createLabActions(labName, await openCourseState(labName));
   if (isInteractive())
     return runGuide(actions, options, () =>

@@ -6,7 +6,7 @@ import { incidentCommand, isMeantForIncidents } from '../../app/session/incident
 import { formatPendingStartup } from '../../app/session/startup.ts';
 import { formatFenceEvent } from '../../lab/engine/engine.ts';
 import { accelerators } from '../../lab/state/accelerator.ts';
-import { labExists, runsIncidents } from '../../lab/state/lab.ts';
+import { labExists, runsIncidents, runsScenario } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { formatBytes } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -101,7 +101,8 @@ function formatExercise(exercise: StatusReport['incident']): string {
   return exercise.isOpen ? exercise.title : `${exercise.title} (over)`;
 }
 
-function formatLesson({ lesson, task }: StatusReport): string {
+function formatLesson({ lab, lesson, task }: StatusReport): string {
+  if (runsScenario(lab.state)) return 'none (this lab holds the cluster of a scenario)';
   if (lesson === null) return 'none (no lessons remain to be done in this lab)';
   return task === null ? lesson.title : `${lesson.title}, next task: ${task.title}`;
 }

@@ -4,7 +4,7 @@ import { openSession } from '../../app/session/open.ts';
 import type { Session } from '../../app/session/session.ts';
 import { getLesson } from '../../course/progress/pick.ts';
 import { getPrerequisites } from '../../course/progress/progress.ts';
-import { formatLoginCommand, runsIncidents } from '../../lab/state/lab.ts';
+import { formatLoginCommand, runsIncidents, runsScenario } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
@@ -40,11 +40,12 @@ export async function runUpCommand(
   else {
     if (settings.at !== undefined) print(describeStart(session, settings.at));
     print(`Log in to a VM: ${formatLoginCommand(lab)}`);
-    print(
-      runsIncidents(lab.state)
-        ? `Show the current incident: ${incidentCommand(labName, 'show')}`
-        : `Start the guided course: ${halabCommand(labName)}`,
-    );
+    if (!runsScenario(lab.state))
+      print(
+        runsIncidents(lab.state)
+          ? `Show the current incident: ${incidentCommand(labName, 'show')}`
+          : `Start the guided course: ${halabCommand(labName)}`,
+      );
   }
   return ExitCode.success;
 }

@@ -1,5 +1,4 @@
 import stringWidth from 'fast-string-width';
-import { formatBreakdown } from '../../app/drills/breakdown.ts';
 import { getPhaseSegments, type PhaseSegment } from '../../app/drills/timeline.ts';
 import type { LabView } from '../../app/live/lab-view.ts';
 import { messages } from '../../app/live/messages.ts';
@@ -9,6 +8,7 @@ import {
   getLastOutageSeconds,
   getVirtualIpStatus,
 } from '../../app/live/samples.ts';
+import { formatBreakdown } from '../../cluster/outage/phases.ts';
 import { isPassed } from '../../course/checks/verdict.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
 import { formatDuration, formatTimeOfDay } from '../../util/time-format.ts';

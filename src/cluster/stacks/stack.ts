@@ -18,13 +18,4 @@ export interface Stack {
   getBusyReason(node: StackNode, nodes: readonly StackNode[]): string | null;
   /** Returns one sentence for each violated invariant of an idle cluster. */
   audit(nodes: readonly StackNode[]): string[];
-  /** Patterns for the journal lines that mark the end of each phase of an outage. */
-  readonly logPatterns: Readonly<Partial<Record<LoggedPhase, RegExp>>>;
-  /**
-   * Every line that `logPatterns` matches contains one of these strings. Nodes send only such
-   * lines.
-   */
-  readonly logKeywords: readonly string[];
 }
-
-export type LoggedPhase = 'detection' | 'fencing' | 'promotion';

@@ -17,6 +17,7 @@ export const createFaultContext = (
 ): FaultContext => ({
   labName: lab.state.name,
   machine,
+  machines: lab.machines,
   parameters,
   durationSeconds,
   units,

@@ -66,8 +66,10 @@ export async function injectFault(
       halabCommand(labName, 'up'),
     );
   const parameters =
-    (await kind.prepare?.({ labName, machine, state: before, shell }, requestedParameters)) ??
-    pickKnownParameters(kind, requestedParameters);
+    (await kind.prepare?.(
+      { labName, machine, observe: async () => before, shell },
+      requestedParameters,
+    )) ?? pickKnownParameters(kind, requestedParameters);
   throwIfAborted(signal, createInterruptedError);
   const seconds = kind.durationSeconds === null ? null : (durationSeconds ?? kind.durationSeconds);
   const since = new Date();

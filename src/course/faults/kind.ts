@@ -42,6 +42,8 @@ export interface FaultDeps {
 export interface FaultContext {
   readonly labName: string;
   readonly machine: string;
+  /** All machines of the lab. */
+  readonly machines: Lab['machines'];
   readonly parameters: FaultParameters;
   /** The time after which the fault expires, or null if it stays active until it is reverted. */
   readonly durationSeconds: number | null;
@@ -94,7 +96,7 @@ export interface FaultKind {
    * @throws HalabError (exit code 2) if the fault would have no effect.
    */
   readonly prepare?: (
-    target: Pick<FaultContext, 'labName' | 'machine' | 'shell'> & { readonly state: ClusterState },
+    target: Pick<FaultContext, 'labName' | 'machine' | 'shell' | 'observe'>,
     parameters: FaultParameters,
   ) => Promise<FaultParameters>;
   /**

@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { OUTAGE_PHASES } from '../../util/events.ts';
 
 const format = 1;
 const time = z.iso.datetime();
@@ -8,9 +9,7 @@ const seconds = z.nullable(z.number());
 /** The data that is needed to redraw a drill's timeline. */
 const timelineSchema = z.object({
   client: z.string(),
-  parts: z.nullable(
-    z.object({ detection: seconds, fencing: seconds, promotion: seconds, start: z.number() }),
-  ),
+  parts: z.nullable(z.record(z.enum(OUTAGE_PHASES), seconds)),
   longestSeconds: z.number(),
   intervals: z.readonly(
     z.array(

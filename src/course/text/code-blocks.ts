@@ -3,7 +3,7 @@ import { type Flavour, flavours } from '../model/flavours.ts';
 import { formatSuggestion } from '../model/suggest.ts';
 
 /** Matches a line with a shell prompt, and captures the machine name (if any) and the command. */
-export const shellPrompt = /^([a-z][a-z0-9]*|)\$ ([\s\S]*)$/;
+export const shellPrompt = /^([a-z][a-z0-9-]*|)\$ ([\s\S]*)$/;
 
 /**
  * Instructions for halab in the info string of a code fence, written as `name=value` after the

@@ -36,6 +36,20 @@ const getControlPath = (lab: Lab, user: string, machine: string): string =>
 const quoteConfigPath = (path: string): string =>
   `"${path.replaceAll(/["\\]/g, '\\$&').replaceAll('%', '%%')}"`;
 
+/** Lists the lines of ssh_config(5) that authenticate the user and the lab's machines. */
+export const listLoginOptions = (lab: Lab): string[] => [
+  'User vagrant',
+  `IdentityFile ${quoteConfigPath(labFiles.key(lab))}`,
+  'IdentitiesOnly yes',
+  'IdentityAgent none',
+  'BatchMode yes',
+  'PreferredAuthentications publickey',
+  // Pin a machine's host key on the first connection and reject a changed key afterwards.
+  'StrictHostKeyChecking accept-new',
+  `UserKnownHostsFile ${quoteConfigPath(labFiles.knownHosts(lab))}`,
+  'GlobalKnownHostsFile /dev/null',
+];
+
 /**
  * Writes the lab's ssh_config file and creates the directory for the control sockets.
  * @throws Error if a machine has no SSH port yet, or the file cannot be written.
@@ -49,16 +63,7 @@ export function writeSshConfig(lab: Lab): void {
   });
   const common = [
     'Host *',
-    '  User vagrant',
-    `  IdentityFile ${quoteConfigPath(labFiles.key(lab))}`,
-    '  IdentitiesOnly yes',
-    '  IdentityAgent none',
-    '  BatchMode yes',
-    '  PreferredAuthentications publickey',
-    // Pin a machine's host key on the first connection and reject a changed key afterwards.
-    '  StrictHostKeyChecking accept-new',
-    `  UserKnownHostsFile ${quoteConfigPath(labFiles.knownHosts(lab))}`,
-    '  GlobalKnownHostsFile /dev/null',
+    ...listLoginOptions(lab).map((option) => `  ${option}`),
     // This also limits the handshake, which takes seconds on a busy emulated machine.
     `  ConnectTimeout ${CONNECT_TIMEOUT_SECONDS}`,
     '  ServerAliveInterval 3',

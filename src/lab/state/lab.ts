@@ -18,7 +18,7 @@ import { topologySchema } from './topology-schema.ts';
 import type { LabVariables } from './variables.ts';
 import { getLabVariables } from './variables.ts';
 
-export { getLabDir, isLabName, labExists, labFiles, listLabNames } from './layout.ts';
+export { getLabDir, isLabName, labExists, labFiles, listLabNames, runsScenario } from './layout.ts';
 
 /** The version of the lab.json format. Increase it with every incompatible change. */
 const STATE_FORMAT = 5;
@@ -61,7 +61,16 @@ const activeFaultSchema = z.object({
  * lab's VMs. The default is "course", because no command deletes such a lab without confirmation.
  */
 const purposeSchema = z._default(
-  z.enum(['course', 'incidents', 'lesson-smoke', 'incident-smoke', 'image-build', 'self-test']),
+  z.enum([
+    'course',
+    'incidents',
+    'lesson-smoke',
+    'incident-smoke',
+    'image-build',
+    'self-test',
+    'scenario',
+    'playground',
+  ]),
   'course',
 );
 export type LabPurpose = z.infer<typeof purposeSchema>;

@@ -63,3 +63,7 @@ export function listLabNames(): string[] {
     .map((entry) => entry.name)
     .sort();
 }
+
+/** Returns whether a lab holds the cluster of a scenario, and therefore has no lessons. */
+export const runsScenario = ({ purpose }: { readonly purpose?: string | undefined }): boolean =>
+  purpose === 'scenario' || purpose === 'playground';

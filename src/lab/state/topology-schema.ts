@@ -2,10 +2,7 @@ import * as z from 'zod/mini';
 import { machineRoles } from './machine.ts';
 import { MACHINE_COUNT, machineMemoryMiB } from './topology.ts';
 
-/**
- * The name of a machine or network. It becomes part of variable names, host names and socket paths,
- * so it is short and has no punctuation.
- */
+/** The name of a network or an add-on. It becomes part of variable names. */
 export const topologyNameSchema = z
   .string()
   .check(
@@ -30,8 +27,18 @@ function createSizeSchema(minMiB: number, maxMiB: number) {
   return z.int().check(z.gte(minMiB, message), z.lte(maxMiB, message));
 }
 
+/** A host name. It is short, because it becomes part of socket paths (unix(7)). */
+const machineNameSchema = z
+  .string()
+  .check(
+    z.regex(
+      /^[a-z]([a-z0-9-]{0,22}[a-z0-9])?$/,
+      'expected a host name of up to 24 lowercase letters, digits and hyphens, starting with a letter',
+    ),
+  );
+
 const machineSchema = z.strictObject({
-  name: topologyNameSchema,
+  name: machineNameSchema,
   role: z.enum(machineRoles),
   memory: z.optional(createSizeSchema(machineMemoryMiB.small / 2, 8192)),
   disks: z.optional(createListSchema(createSizeSchema(16, 16_384), 0, 4, 'disks')),

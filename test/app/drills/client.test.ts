@@ -1,20 +1,21 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { readBreakdown, startMeasurement } from '../../../src/app/drills/client.ts';
+import { readExplanation, startMeasurement } from '../../../src/app/drills/client.ts';
 import type { Session } from '../../../src/app/session/session.ts';
 import type { FaultName } from '../../../src/course/faults/kinds/index.ts';
 import type { Drill } from '../../../src/course/model/lesson.ts';
 import { createStubLab } from '../../../src/lab/state/lab.ts';
 import type { Shell } from '../../../src/lab/state/machine.ts';
 import { gateways } from '../../course/topologies.ts';
+import { answerLogRead, formatSample } from '../../fixtures/client-log.ts';
 import { machines } from '../../fixtures/load.ts';
 
 /** A shell whose sampler log shows four ping replies. */
 const shell: Shell = {
   runAsRoot: async (_machine, script) => ({
     ...{ reached: true, exitCode: 0, stderr: '', durationMs: 1, timedOut: false },
-    stdout: script.includes("log_file='/run/halab-sampler")
-      ? `${[1, 2, 3, 4].map((at) => `[${at}] 64 bytes from 192.168.56.100: icmp_seq=${at} ttl=64 time=0.5 ms\n`).join('')}now 4.1\n`
-      : '',
+    stdout:
+      answerLogRead(script, [1, 2, 3, 4].map((at) => formatSample(at, true, 0.1)).join(''), 4) ??
+      '',
   }),
 };
 
@@ -51,7 +52,7 @@ it("replaces the client with a machine on the service's network", async () => {
   expect(measurement?.client).toBe('gw1');
 });
 
-describe('readBreakdown', () => {
+describe('readExplanation', () => {
   const log =
     '111.0 node2 corosync[222]:   [TOTEM ] Failed to receive the leave message. failed: 1\nnow 135\n';
   const logShell: Shell = {
@@ -65,7 +66,7 @@ describe('readBreakdown', () => {
   const outage = {
     seconds: 30,
     longestSeconds: 30,
-    endedSecondsAgo: 5,
+    longestFrom: 1_700_000_000 - 35,
     recovered: true,
     lost: 300,
     samples: 400,
@@ -77,18 +78,15 @@ describe('readBreakdown', () => {
   });
 
   it("divides an outage into phases at the events in the nodes' logs", async () => {
-    expect(await readBreakdown(session, outage, 40)).toEqual({
-      detection: 11,
-      fencing: null,
-      promotion: null,
-      start: 19,
+    expect(await readExplanation(session, outage)).toMatchObject({
+      parts: { detection: 11, start: null, client: 19 },
     });
   });
 
   it.each([
     ['is still down', { recovered: false }],
-    ['was never down', { longestSeconds: 0, endedSecondsAgo: 23.5 }],
+    ['was never down', { longestSeconds: 0 }],
   ])('reports no phases if the service %s', async (_, change) => {
-    expect(await readBreakdown(session, { ...outage, ...change }, 40)).toBeNull();
+    expect(await readExplanation(session, { ...outage, ...change })).toBeNull();
   });
 });

@@ -1,10 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import { parseSamples } from '../../../src/app/client/samples.ts';
 import { evaluateOutage } from '../../../src/app/drills/client.ts';
 import type { Outage } from '../../../src/app/drills/outage.ts';
-import { buildPingCommand, parseCommandLog, parsePingLog } from '../../../src/app/drills/outage.ts';
+import { computeOutage, toClientSpec } from '../../../src/app/drills/outage.ts';
+import { buildPingCommand } from '../../../src/app/live/ping.ts';
 import { formatVerdict } from '../../../src/course/checks/verdict.ts';
 import type { OutageSpec } from '../../../src/course/model/lesson.ts';
-import { recordedPings } from '../../fixtures/outage.ts';
+import { formatSample } from '../../fixtures/client-log.ts';
+import { recordedOutage, simulateCommands } from '../../fixtures/outage.ts';
 
 const evaluate = (outage: Outage, spec: OutageSpec) =>
   formatVerdict(evaluateOutage(outage, spec, 'storage'), 'test');
@@ -16,105 +19,46 @@ it('quotes the address in the ping command', () => {
   );
 });
 
-describe('parsePingLog', () => {
-  it('does not count the time that a slow machine needs to stop the sampler', () => {
-    const slow = recordedPings('link-back').replace(
-      /^now (.*)$/m,
-      (_, at) => `requested ${at}\nnow ${Number(at) + 2}`,
-    );
-    expect(parsePingLog(slow)).toMatchObject({
-      seconds: 4.6,
-      endedSecondsAgo: 6.1,
-      recovered: true,
-    });
+const ok = [true, 0] as const;
+const timedOut = [false, 1] as const;
+
+describe('computeOutage', () => {
+  it.each([
+    ['steady', { seconds: 0, recovered: true, lost: 0 }],
+    ['link-down', { seconds: 4.9, recovered: false }],
+    ['link-back', { seconds: 5.1, recovered: true }],
+  ] as const)('measures the recorded pings "%s"', (name, expected) => {
+    expect(recordedOutage(name)).toMatchObject(expected);
   });
 
-  it('reports no outage if every request gets a reply', () => {
-    expect(parsePingLog(recordedPings('steady'))).toMatchObject({
-      seconds: 0,
-      endedSecondsAgo: 0,
-      recovered: true,
-      samples: 11,
-      lost: 0,
-    });
+  it('does not treat a log without a response as recovered', () => {
+    expect(simulateCommands([timedOut]).recovered).toBe(false);
   });
 
-  it('counts an ongoing outage up to the present', () => {
-    expect(parsePingLog(recordedPings('link-down'))).toMatchObject({
+  it('does not count the start of the client as an outage', () => {
+    expect(simulateCommands([ok, ok])).toMatchObject({ seconds: 0, recovered: true, lost: 0 });
+  });
+
+  it('measures from the first failed request to the next response', () => {
+    expect(simulateCommands([ok, timedOut, timedOut, [true, 0.5]])).toMatchObject({
       seconds: 4.5,
-      endedSecondsAgo: 0,
-      recovered: false,
-      samples: 53,
-      lost: 38,
-    });
-  });
-
-  it('measures the gap between the last reply before and the first reply after', () => {
-    expect(parsePingLog(recordedPings('link-back'))).toMatchObject({
-      seconds: 4.6,
-      endedSecondsAgo: 4.1,
-      recovered: true,
-      samples: 95,
-      lost: 42,
-    });
-  });
-
-  it('does not treat an empty log as recovered', () => {
-    expect(parsePingLog('now 1795389525.9')).toMatchObject({
-      seconds: 0,
-      endedSecondsAgo: 0,
-      recovered: false,
-      samples: 0,
-      lost: 0,
-    });
-  });
-});
-
-describe('parseCommandLog', () => {
-  const samples = (...lines: string[]): string => `${lines.join('\n')}\nnow 109.5\n`;
-
-  it('reports no outage if every command succeeds quickly', () => {
-    const text = samples('yes 107.0 107.1', 'yes 107.3 107.4', 'yes 109.2 109.3');
-    expect(parseCommandLog(text)).toMatchObject({
-      seconds: 0,
-      endedSecondsAgo: 0,
-      recovered: true,
-      samples: 3,
-      lost: 0,
-    });
-  });
-
-  it('measures the gap between two successes with failures in between', () => {
-    const text = samples('yes 100.0 100.1', 'no 100.3 101.3', 'no 101.5 102.5', 'yes 109.0 109.1');
-    expect(parseCommandLog(text)).toMatchObject({
-      seconds: 8,
-      endedSecondsAgo: 0.4,
-      recovered: true,
+      longestFrom: 8,
       samples: 4,
       lost: 2,
     });
   });
 
   it('counts a slow success as an outage', () => {
-    const text = samples('yes 100.0 100.1', 'yes 100.3 108.3', 'yes 109.0 109.1');
-    expect(parseCommandLog(text)).toMatchObject({
-      seconds: 7.2,
-      endedSecondsAgo: 1.2,
+    expect(simulateCommands([ok, [true, 8], ok])).toMatchObject({
+      seconds: 8,
       recovered: true,
-      samples: 3,
       lost: 1,
     });
   });
 
   it('is not recovered if the newest command failed or is still running', () => {
-    expect(parseCommandLog(samples('yes 108.0 108.1', 'no 109.0 109.1')).recovered).toBe(false);
-    expect(parseCommandLog(samples('yes 100.0 100.1'))).toMatchObject({
-      seconds: 9.4,
-      endedSecondsAgo: 0,
-      recovered: false,
-      samples: 1,
-      lost: 0,
-    });
+    expect(simulateCommands([ok, timedOut]).recovered).toBe(false);
+    expect(simulateCommands([ok], 10)).toMatchObject({ seconds: 9, recovered: false, lost: 0 });
   });
 });
 
@@ -123,7 +67,7 @@ describe('evaluateOutage', () => {
   const outage = {
     seconds: 12.3,
     longestSeconds: 12.3,
-    endedSecondsAgo: 0,
+    longestFrom: 0,
     recovered: true,
     samples: 300,
     lost: 120,
@@ -166,36 +110,19 @@ describe('evaluateOutage', () => {
 describe('an outage with several gaps', () => {
   const spec = { ping: '192.168.56.100', from: 'storage', maxSeconds: 15, minSeconds: 0 };
 
-  /** Simulates a minute of pings. `getDelay` gives a request's round trip, or null to lose it. */
-  function simulatePings(getDelay: (sentAt: number) => number | null): Outage {
-    const lines = Array.from({ length: 600 }, (_, index) => {
-      const [sequence, sentAt] = [index + 1, index / 10];
-      const delay = getDelay(sentAt);
-      if (delay === null) return `[${sentAt + 0.1}] no answer yet for icmp_seq=${sequence}`;
-      const time = (delay * 1000).toFixed(1);
-      return `[${sentAt + delay}] 64 bytes from 10.0.0.1: icmp_seq=${sequence} time=${time} ms`;
-    });
-    return parsePingLog([...lines, 'now 60'].join('\n'));
-  }
-
-  /** Simulates commands with a second's pause between them. Each is a result and a duration. */
-  function simulateCommands(samples: readonly (readonly ['yes' | 'no', number])[]): Outage {
-    let now = 0;
-    const lines = samples.map(([result, seconds]) => {
-      const begin = now + 1;
-      now = begin + seconds;
-      return `${result} ${begin} ${now}`;
-    });
-    return parseCommandLog([...lines, `now ${now}`].join('\n'));
+  /** Simulates a minute of pings. */
+  function simulatePings(isLost: (sentAt: number) => boolean): Outage {
+    const lines = Array.from({ length: 600 }, (_, index) =>
+      formatSample(index / 10, !isLost(index / 10), 0.1),
+    );
+    return computeOutage({ samples: parseSamples(lines.join('')), now: 60 }, toClientSpec(spec));
   }
 
   const isWithin = (at: number, from: number, until: number): boolean => at >= from && at < until;
-  const flapping = simulatePings((at) => (isWithin(at, 5, 17) || isWithin(at, 30, 40) ? null : 0));
-  const ok = ['yes', 0] as const;
-  const timedOut = ['no', 1] as const;
+  const flapping = simulatePings((at) => isWithin(at, 5, 17) || isWithin(at, 30, 40));
 
   it('reports the total and the longest gap', () => {
-    expect(flapping).toMatchObject({ seconds: 22, longestSeconds: 12, endedSecondsAgo: 43 });
+    expect(flapping).toMatchObject({ seconds: 22, longestSeconds: 12, longestFrom: 5 });
   });
 
   it('fails a maximum that only the total exceeds, and shows both figures', () => {
@@ -213,32 +140,23 @@ describe('an outage with several gaps', () => {
   });
 
   it('adds a gap that is still open to the total', () => {
-    const outage = simulatePings((at) => (isWithin(at, 5, 17) || at >= 55 ? null : 0));
-    expect(outage).toMatchObject({ seconds: 17.1, longestSeconds: 12, recovered: false });
-  });
-
-  it('counts a stall in which every ping is answered late', () => {
-    const outage = simulatePings((at) => (isWithin(at, 10, 30) ? 30 - at : 0));
-    expect(outage).toMatchObject({ seconds: 20, longestSeconds: 20, lost: 190, recovered: true });
-  });
-
-  it('does not count pings that are answered slowly but within a second', () => {
-    expect(simulatePings(() => 0.9)).toMatchObject({ seconds: 0, lost: 0 });
+    const outage = simulatePings((at) => isWithin(at, 5, 17) || at >= 55);
+    expect(outage).toMatchObject({ seconds: 17, longestSeconds: 12, recovered: false });
   });
 
   it('does not add up short losses of pings', () => {
-    const outage = simulatePings((at) => (isWithin(at, 10, 20) || at % 3 > 2.55 ? null : 0));
+    const outage = simulatePings((at) => isWithin(at, 10, 20) || at % 3 > 2.55);
     expect(outage).toMatchObject({ seconds: 10, longestSeconds: 10 });
   });
 
   it('adds up repeated command failures and long stalls', () => {
-    const outage = simulateCommands([ok, timedOut, timedOut, ok, ['yes', 9], ok, ['yes', 6], ok]);
+    const outage = simulateCommands([ok, timedOut, timedOut, ok, [true, 9], ok, [true, 6], ok]);
     expect(outage).toMatchObject({ seconds: 19, longestSeconds: 9 });
   });
 
   it('does not add up single commands that fail or are slightly late', () => {
-    const jitter = [ok, timedOut, ok, ['yes', 1.5], ['no', 2], ok] as const;
-    const outage = simulateCommands([...jitter, ['yes', 8], ...jitter, ...jitter]);
+    const jitter = [ok, timedOut, ok, [true, 1.5], [false, 2], ok] as const;
+    const outage = simulateCommands([...jitter, [true, 8], ...jitter, ...jitter]);
     expect(outage).toMatchObject({ seconds: 8, longestSeconds: 8 });
   });
 });

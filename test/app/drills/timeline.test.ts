@@ -31,7 +31,7 @@ it('draws the phases end to end, in proportion to their duration', () => {
         name: 'power-cut',
         seconds: 20,
         recovered: true,
-        parts: { detection: 10, fencing: null, promotion: 5, start: 5 },
+        parts: { detection: 10, fencing: null, stop: null, promotion: 5, start: 5, client: null },
       },
     ]),
   );

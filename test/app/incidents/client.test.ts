@@ -3,13 +3,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { buildCountScript } from '../../../src/app/client/client.ts';
 import { CLIENT_LOG, parseOutages } from '../../../src/app/incidents/client.ts';
 import { loadShellScript } from '../../../src/util/shell-script.ts';
 
 describe('parseOutages', () => {
   const at = (time: string): string => `2026-01-01T10:${time}.000Z`;
   const parse = (...lines: string[]) =>
-    parseOutages(lines.map((line) => `2026-01-01T10:${line}\n`).join(''), {
+    parseOutages(lines.map((line) => `2026-01-01T10:${line} new\n`).join(''), {
       startedAt: at('01:00'),
       endedAt: at('30:00'),
       gradingPeriods: [{ from: at('20:00'), until: at('21:00') }],
@@ -42,7 +43,7 @@ describe('parseOutages', () => {
       '30:01Z failed 5 7',
       '30:08Z failed 6 7',
     );
-    expect(outages.map(({ seconds }) => seconds)).toEqual([4, 2, 6]);
+    expect(outages.map(({ seconds }) => seconds)).toEqual([6, 6]);
   });
 
   it('ignores damaged lines, and the time that the VM spent in a snapshot', () => {
@@ -58,13 +59,13 @@ describe.skipIf(process.platform !== 'linux')('the scripts', () => {
   afterAll(() => rmSync(dir, { recursive: true }));
 
   /** Runs a script with temporary files in place of the client's log and its `read` script. */
-  function run(name: string, log: string, read = '') {
+  function run(script: string, log: string, read = '') {
     writeFileSync(join(dir, 'log'), log);
     writeFileSync(join(dir, 'read'), read);
-    const script = loadShellScript(`app/incidents/scripts/${name}.sh`)
-      .replaceAll(CLIENT_LOG, 'log')
-      .replaceAll('/usr/local/lib/client/', './');
-    return spawnSync('bash', ['-c', script], { cwd: dir, encoding: 'utf8' });
+    return spawnSync('bash', ['-c', script.replaceAll(CLIENT_LOG, 'log')], {
+      cwd: dir,
+      encoding: 'utf8',
+    });
   }
 
   const log = 'T ok 1 2\nT failed 2 2\nT ok 3 2\n';
@@ -77,21 +78,28 @@ describe.skipIf(process.platform !== 'linux')('the scripts', () => {
     ['the service has no records', log, 'true', 2],
     ['no record was acknowledged', 'T failed 2 2\n', 'echo 2', 0],
   ])('counts the lost records if %s', (_, clientLog, read, lost) => {
-    expect(run('count-lost-records', clientLog, read)).toMatchObject({
+    expect(run(buildCountScript('.', 'log'), clientLog, read)).toMatchObject({
       status: 0,
       stdout: `lost ${lost}\n`,
     });
   });
 
   it('prints no count if the records cannot be read', () => {
-    expect(run('count-lost-records', log, 'seq 3; false')).toMatchObject({ status: 1, stdout: '' });
+    expect(run(buildCountScript('.', 'log'), log, 'seq 3; false')).toMatchObject({
+      status: 1,
+      stdout: '',
+    });
   });
 
   it('counts the client as served only if its latest record is acknowledged and recent', () => {
-    const now = Math.round(Date.now() / 1000);
+    const now = Date.now();
     // A record from the future stays recent however slow this host is.
-    const recent = `T ok ${now + 3600} 2\n`;
-    const logs = [recent, `${recent}T failed ${now} 2\n`, `T ok ${now - 32} 2\n`, ''];
-    expect(logs.map((text) => run('check-served', text).status)).toEqual([0, 1, 1, 1]);
+    const recent = `T ok ${now + 3_600_000} 2\n`;
+    const logs = [recent, `${recent}T failed ${now} 2\n`, `T ok ${now - 32_000} 2\n`, ''];
+    expect(
+      logs.map(
+        (text) => run(loadShellScript('app/incidents/scripts/check-served.sh'), text).status,
+      ),
+    ).toEqual([0, 1, 1, 1]);
   });
 });

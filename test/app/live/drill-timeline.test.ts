@@ -36,24 +36,24 @@ function drawAndParse(outage: MeasuredOutage) {
 it('draws lost samples below the outage phases and answered samples outside them', () => {
   const { pieces, strokes, labels } = drawAndParse(recordedOutage('link-back'));
   const [detection, start] = pieces as [Shape, Shape];
-  expect([detection.title, start.title]).toEqual(['detection 3.3 s', 'start 1.3 s']);
+  expect([detection.title, start.title]).toEqual(['detection 3.3 s', 'start 1.8 s']);
   const isUnder = (x: number): boolean => x >= detection.x && x <= start.x + start.width;
-  expect(strokes('lost').map(isUnder)).toEqual(Array(42).fill(true));
-  expect(strokes('answered').map(isUnder)).toEqual(Array(35).fill(false));
+  expect(strokes('lost').map(isUnder)).toEqual(Array(46).fill(true));
+  expect(strokes('answered').map(isUnder)).toEqual(Array(33).fill(false));
   expect(labels).toEqual(
-    expect.arrayContaining(['outage starts', 'first response after 4.6 s', '42 lost']),
+    expect.arrayContaining(['outage starts', 'first response after 5.1 s', '46 lost']),
   );
 });
 
 it('shows no first response if the client never got one', () => {
   const { labels } = drawAndParse(recordedOutage('link-down'));
-  expect(labels).toContain('Service still down after 4.5 s');
+  expect(labels).toContain('Service still down after 4.9 s');
   expect(labels.join()).not.toContain('first response');
 });
 
 it('draws only the samples if there was no outage', () => {
   const { pieces, strokes, labels } = drawAndParse(recordedOutage('steady'));
-  expect([pieces.length, strokes('answered').length, strokes('lost').length]).toEqual([0, 11, 0]);
+  expect([pieces.length, strokes('answered').length, strokes('lost').length]).toEqual([0, 16, 0]);
   expect(labels).toContain('no outage');
   expect(labels).not.toContain('outage starts');
 });

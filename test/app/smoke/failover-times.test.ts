@@ -16,7 +16,14 @@ const drill = (lesson: string, id: string, outageSeconds: number): SmokeResult =
   detail: '',
   drill: id,
   outageSeconds,
-  breakdown: { detection: 10.04, fencing: null, promotion: 2.5, start: 4 },
+  breakdown: {
+    detection: 10.04,
+    fencing: null,
+    stop: null,
+    promotion: 2.5,
+    start: 4,
+    client: null,
+  },
 });
 
 /** The recorded output of software-versions.sh on a node. */
@@ -55,10 +62,10 @@ describe('the failover times page', () => {
 
   it('has a row for each drill that measured an outage', () => {
     expect(getTableLines(first)).toEqual([
-      '| lesson | drill | outage | detection | fencing | promotion | start | measured | note |',
-      '| --- | --- | ---: | ---: | ---: | ---: | ---: | --- | --- |',
-      '| virtual-ip | power-cut | 17.1 | 10.0 | - | 2.5 | 4.0 | 2026-11-22, pcs, 2 cores, KVM | - |',
-      '| drbd | power-cut | 40.0 | 10.0 | - | 2.5 | 4.0 | 2026-11-22, pcs, 2 cores, KVM | - |',
+      '| lesson | drill | outage | detection | fencing | stop | promotion | start | client | measured | note |',
+      '| --- | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | --- | --- |',
+      '| virtual-ip | power-cut | 17.1 | 10.0 | - | - | 2.5 | 4.0 | - | 2026-11-22, pcs, 2 cores, KVM | - |',
+      '| drbd | power-cut | 40.0 | 10.0 | - | - | 2.5 | 4.0 | - | 2026-11-22, pcs, 2 cores, KVM | - |',
     ]);
   });
 
@@ -158,9 +165,9 @@ describe('the failover times page', () => {
       { previousPage: first, courses, name: 'times' },
     );
     expect(getTableLines(second).slice(2)).toEqual([
-      '| virtual-ip | power-cut | 20.0 | 10.0 | - | 2.5 | 4.0 | 2026-11-23, pcs, 2 cores, KVM | - |',
-      '| nfs-mount | power-cut | 50.0 | 10.0 | - | 2.5 | 4.0 | 2026-11-23, pcs, 2 cores, KVM | - |',
-      '| drbd | power-cut | 40.0 | 10.0 | - | 2.5 | 4.0 | 2026-11-22, pcs, 2 cores, KVM | - |',
+      '| virtual-ip | power-cut | 20.0 | 10.0 | - | - | 2.5 | 4.0 | - | 2026-11-23, pcs, 2 cores, KVM | - |',
+      '| nfs-mount | power-cut | 50.0 | 10.0 | - | - | 2.5 | 4.0 | - | 2026-11-23, pcs, 2 cores, KVM | - |',
+      '| drbd | power-cut | 40.0 | 10.0 | - | - | 2.5 | 4.0 | - | 2026-11-22, pcs, 2 cores, KVM | - |',
     ]);
   });
 });
@@ -174,8 +181,8 @@ it('the committed chart matches the committed page', () => {
 describe('formatOutageTable', () => {
   it('formats a table, or nothing if no outage was measured', () => {
     expect(formatOutageTable([drill('drbd', 'power-cut', 40)])).toBe(
-      'lesson  drill      outage  detection  fencing  promotion  start\n' +
-        'drbd    power-cut    40.0       10.0        -        2.5    4.0\n',
+      'lesson  drill      outage  detection  fencing  stop  promotion  start  client\n' +
+        'drbd    power-cut    40.0       10.0        -     -        2.5    4.0       -\n',
     );
     expect(formatOutageTable([])).toBe('');
   });

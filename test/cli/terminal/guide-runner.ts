@@ -5,7 +5,6 @@ import { fileURLToPath } from 'node:url';
 import type { IncidentActions } from '../../../src/app/actions/incident-actions.ts';
 import type { LabActions } from '../../../src/app/actions/lab-actions.ts';
 import { evaluateOutage } from '../../../src/app/drills/client.ts';
-import { parsePingLog } from '../../../src/app/drills/outage.ts';
 import type { AttemptView } from '../../../src/app/incidents/views.ts';
 import { revealNextHint } from '../../../src/app/session/course-state.ts';
 import { readProgress, writeProgress } from '../../../src/app/session/progress-file.ts';
@@ -33,6 +32,7 @@ import { getLabVariables } from '../../../src/lab/state/variables.ts';
 import { ExitCode, HalabError } from '../../../src/util/errors.ts';
 import { openAttempt, solvedAttempt } from '../../fixtures/attempt-views.ts';
 import { machines, recordedRaw } from '../../fixtures/load.ts';
+import { simulateCommands } from '../../fixtures/outage.ts';
 
 /** The scenario that a test passes as JSON in $GUIDE. */
 export interface Scenario {
@@ -214,9 +214,14 @@ function createRecordedActions(scenario: Scenario): LabActions {
     },
     async runDrill(lesson, drill, emit) {
       emit({ type: 'note', code: 'a-test', text: 'The client pings ten times a second.' });
-      const outage = parsePingLog(
-        readFileSync(resolvePath('../../fixtures/outage/link-back.txt'), 'utf8'),
-      );
+      const outage = {
+        ...simulateCommands([
+          [true, 0],
+          [true, 4.6],
+        ]),
+        causes: {},
+        lines: [],
+      };
       if (drill.outage === undefined) throw new Error(`${drill.id} measures no outage`);
       const verdict = formatVerdict(evaluateOutage(outage, drill.outage, 'storage'), 'default');
       const verdicts = poll([...drill.then, ...drill.after]);

@@ -69,14 +69,22 @@ const drill: DrillResult = {
   outage: {
     seconds: 29.31,
     longestSeconds: 29.31,
-    endedSecondsAgo: 4,
+    longestFrom: 0,
+    causes: { detection: 'consensus=6000ms, token=5000ms' },
+    lines: [
+      {
+        at: 11.2,
+        node: 'node2',
+        text: 'corosync: [TOTEM ] Failed to receive the leave message. failed: 1',
+      },
+    ],
     recovered: true,
     samples: 900,
     lost: 293,
     intervals: [],
     client: 'storage',
     limitSeconds: 90,
-    parts: { detection: 11.2, fencing: null, promotion: 2, start: 16.1 },
+    parts: { detection: 11.2, fencing: null, stop: null, promotion: 2, start: 16.1, client: null },
     verdict: verdictWith({
       status: 'passed',
       expectation: 'storage reaches 192.168.56.100 again in less than 90 s',

@@ -12,6 +12,7 @@ import { revertFault } from '../../../src/course/faults/revert.ts';
 import type { Drill, Lesson } from '../../../src/course/model/lesson.ts';
 import { readLab } from '../../../src/lab/state/lab.ts';
 import { readPressure } from '../../../src/util/pressure.ts';
+import { answerLogRead, formatSample } from '../../fixtures/client-log.ts';
 import { recordedState } from '../../fixtures/load.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 
@@ -268,7 +269,7 @@ describe('a process that is killed during a drill', () => {
       passed: true,
       outage: { client: 'storage', seconds: 2, recovered: true },
     });
-    expect(memory.calls.filter((call) => call.includes("stop_unit='halab-sampler"))).not.toEqual(
+    expect(memory.calls.filter((call) => call.includes('systemctl stop halab-client'))).not.toEqual(
       [],
     );
   });
@@ -281,8 +282,7 @@ it('detects a violated invariant during the outage', async () => {
   let isServed = true;
   memory.respond = (machine, script) => {
     const result = respond(machine, script);
-    if (script.includes("log_file='/run/halab-sampler"))
-      isServed = !/no answer.*\nnow/.test(result?.stdout ?? '');
+    if (script.includes('offset_bytes')) isServed = !result.stdout.includes('failed');
     return result;
   };
   const labSession = await session();
@@ -336,20 +336,18 @@ function simulateClient(): InMemoryLab['respond'] {
   let now = 0;
   let lost = 0;
   return (_, script) => {
-    if (script.includes('systemd-run') && script.includes('halab-sampler')) {
+    if (script.includes('systemd-run') && script.includes('halab-client')) {
       log = '';
       now = 0;
       lost = 0;
     }
-    if (!script.includes("log_file='/run/halab-sampler")) return done;
+    if (!script.includes('offset_bytes')) return done;
     const isLost = memory.power.node1 === 'off' && lost < 2;
     if (isLost) lost += 1;
     for (let sample = now * 10 + 1; sample <= (now + 1) * 10; sample++)
-      log += isLost
-        ? `[${sample / 10}] no answer yet for icmp_seq=${sample}\n`
-        : `[${sample / 10}] 64 bytes from 192.168.56.100: icmp_seq=${sample} ttl=64 time=0.5 ms\n`;
+      log += formatSample(sample / 10, !isLost, 0.1);
     now += 1;
-    return { ...done, stdout: `${log}now ${now}\n` };
+    return { ...done, stdout: answerLogRead(script, log, now) ?? '' };
   };
 }
 

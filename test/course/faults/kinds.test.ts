@@ -20,6 +20,7 @@ async function recordCalls(
   const done: ShellResult = { reached: true, exitCode: 0, stdout: '', stderr: '', durationMs: 1 };
   const fault: FaultContext = {
     labName: 'test',
+    machines: [],
     machine: 'node1',
     parameters,
     durationSeconds,
@@ -142,7 +143,7 @@ describe('reverting a fault', () => {
 describe('the list of kinds', () => {
   it('has unique names and hides the drill-only kinds from learners', () => {
     expect(new Set(faultNames).size).toBe(faultNames.length);
-    expect(faultNames).toHaveLength(19);
+    expect(faultNames).toHaveLength(23);
     expect(faultNames).not.toContain('script');
     expect(faultNames).not.toContain('stop-resource');
   });

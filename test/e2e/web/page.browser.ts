@@ -33,7 +33,7 @@ if (screenshotDir !== undefined) mkdirSync(screenshotDir, { recursive: true });
 /** The page shows only a verdict's status and text, so its code and data do not matter here. */
 const createVerdict = (status: VerdictStatus, expectation: string, evidence: string) =>
   ({ status, expectation, evidence }) as FormattedVerdict;
-const verdict = createVerdict('passed', 'The client gets a response again', '4.6 s');
+const verdict = createVerdict('passed', 'The client gets a response again', '5.1 s');
 const result: DrillResult = {
   ...{ drill: 'power-cut', title: 'Cut the power to the active node', passed: true },
   fault: 'The power to node1 was cut.',
@@ -264,7 +264,7 @@ it.each([
     );
     await button('Run the drill').last().click();
     const figure = page.getByRole('figure');
-    await figure.getByText('detection 3.3 s, start 1.3 s. storage lost 42 samples.').waitFor();
+    await figure.getByText('detection 3.3 s, start 1.8 s. storage lost 46 samples.').waitFor();
     const timelineImage = figure.locator('img');
     await figure.scrollIntoViewIfNeeded();
     expect(await timelineImage.evaluate((image: HTMLImageElement) => image.naturalWidth)).toBe(560);
@@ -308,7 +308,7 @@ it('shows the stored timeline of a CLI drill, also after a reload, until a reset
   );
   await button('Run the drill').last().click();
   const figure = page.getByRole('figure');
-  await figure.getByText('lost 42 samples').waitFor();
+  await figure.getByText('lost 46 samples').waitFor();
   const later = recordedOutage('link-down');
   courseState.update((now) => markDrillPassed(now, 'virtual-ip', 'power-cut', later, new Date()));
   await figure.getByText('lost 38 samples').waitFor();

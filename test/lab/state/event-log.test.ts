@@ -135,14 +135,16 @@ describe('the event log', () => {
       permanent: false,
       expected: { code: 'outage.expected', data: {} },
     };
-    const parts = { detection: 6, fencing: null, promotion: 1, start: 2 };
+    const parts = { detection: 6, fencing: null, stop: null, promotion: 1, start: 2, client: null };
     const outage = {
       samples: 200,
       lost: 90,
       seconds: 9,
       longestSeconds: 7,
       recovered: true,
-      endedSecondsAgo: 1,
+      longestFrom: 0,
+      causes: {},
+      lines: [],
     };
     logDrillResult(memory.lab, {
       ...{ drill: 'cut', title: 'Cut', passed: false, fault: '', verdicts: [], overload: null },

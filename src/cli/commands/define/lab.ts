@@ -124,7 +124,8 @@ export function defineFaultCommands(program: Command, bind: Bind): void {
       'undo the fault automatically after this time (at most one day)',
       parseSeconds,
     )
-    .option('--unit <name>', 'systemd unit that the fault "stop-service" stops')
+    .option('--unit <name>', 'systemd unit of the service to stop, kill or freeze')
+    .option('--process <name>', 'process name of the service to kill or freeze, if it has no unit')
     .option('--link <name>', 'interface or network that a network fault acts on (default: all)')
     .option('--no-watch', "return immediately instead of waiting for the fault's expected effect")
     .addOption(

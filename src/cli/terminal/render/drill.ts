@@ -1,9 +1,9 @@
-import { formatBreakdown } from '../../../app/drills/breakdown.ts';
 import { DRILL_HEADINGS, getDrillStatus } from '../../../app/drills/drill-status.ts';
 import { formatOutageDuration } from '../../../app/drills/format-outage.ts';
 import type { DrillResult } from '../../../app/drills/run.ts';
 import { stripControlChars } from '../../../util/sanitize.ts';
 import { type Style, wrap } from '../style.ts';
+import { renderExplanation } from './outage.ts';
 import { getStdoutStyle } from './text.ts';
 import { renderVerdict, renderVerdicts } from './verdicts.ts';
 
@@ -36,13 +36,7 @@ export function renderDrill(result: DrillResult, style: Style = getStdoutStyle()
     // The verdict's evidence explains how the outage was measured.
     parts.push(wrap(style.bold(outageLine), style.width, '  '));
     if (outage.recovered && outage.parts !== null)
-      parts.push(
-        wrap(
-          `Phases of the ${outage.longestSeconds === outage.seconds ? 'outage' : 'longest interruption'}: ${formatBreakdown(outage.parts)}.`,
-          style.width,
-          '  ',
-        ),
-      );
+      parts.push('', renderExplanation({ ...outage, parts: outage.parts }, style));
     parts.push('', renderVerdict(outage.verdict, style));
   } else {
     parts.push('');

@@ -13,6 +13,4 @@ export const heartbeat: Stack = {
   getMembers: (node) => getActiveNodes(node.heartbeat),
   getBusyReason: (node) => getHeartbeatBusyReason(node, node.units[unit]?.active === 'active'),
   audit: findGroupsHeldTwice,
-  logPatterns: { detection: /node \S+: is dead/i },
-  logKeywords: ['is dead'],
 };

@@ -13,13 +13,4 @@ export const pacemaker: Stack = {
     (node.pacemaker?.nodes ?? []).filter(({ online }) => online).map(({ name }) => name),
   getBusyReason: getPacemakerBusyReason,
   audit: auditPacemaker,
-  logPatterns: {
-    // A node that shuts down cleanly sends a leave message, and a lost node does not. The monitor
-    // result of a healthy promoted instance is "Promoted".
-    detection:
-      /Failed to receive the leave message|Result of (\d+\S* )?monitor operation for .*: (?!OK|Promoted)/i,
-    fencing: /Operation '(reboot|off)' targeting .*: (OK|complete)/i,
-    promotion: /Result of promote operation for .*: OK/i,
-  },
-  logKeywords: ['leave message', 'Result of', 'targeting'],
 };

@@ -4,10 +4,12 @@ import type { FaultKind } from '../kind.ts';
 import { block } from './block.ts';
 import { blockIn } from './block-in.ts';
 import { blockOut } from './block-out.ts';
+import { blockReplication } from './block-replication.ts';
 import { crash } from './crash.ts';
 import { delay } from './delay.ts';
 import { detachDisk } from './detach-disk.ts';
 import { fillDisk } from './fill-disk.ts';
+import { freezeService } from './freeze-service.ts';
 import { hang } from './hang.ts';
 import { killAttrd } from './kill-attrd.ts';
 import { killBased } from './kill-based.ts';
@@ -15,8 +17,10 @@ import { killControld } from './kill-controld.ts';
 import { killCorosync } from './kill-corosync.ts';
 import { killExecd } from './kill-execd.ts';
 import { killFenced } from './kill-fenced.ts';
+import { killService } from './kill-service.ts';
 import { loss } from './loss.ts';
 import { powerOff } from './power-off.ts';
+import { reboot } from './reboot.ts';
 import { script } from './script.ts';
 import { slowStop } from './slow-stop.ts';
 import { stopResource } from './stop-resource.ts';
@@ -27,11 +31,13 @@ import { unplug } from './unplug.ts';
 const kinds = [
   powerOff,
   crash,
+  reboot,
   hang,
   unplug,
   block,
   blockIn,
   blockOut,
+  blockReplication,
   delay,
   loss,
   killCorosync,
@@ -42,6 +48,8 @@ const kinds = [
   killAttrd,
   fillDisk,
   stopService,
+  killService,
+  freezeService,
   detachDisk,
   slowStop,
   stopResource,

@@ -11,8 +11,8 @@ export const slowStop = {
   expectation:
     'When the cluster tries to move the resource, the stop operation times out and fails. The cluster then fences the node. If fencing is disabled, the resource is blocked instead and cannot start anywhere.',
   durationSeconds: 600,
-  prepare: async ({ labName, machine, state }) => ({
-    agent: findAgentPath(labName, state, machine),
+  prepare: async ({ labName, machine, observe }) => ({
+    agent: findAgentPath(labName, await observe(), machine),
   }),
   ...defineGuestFault('slow-stop', {
     buildInject: () => loadShellScript('course/faults/scripts/slow-stop.sh'),

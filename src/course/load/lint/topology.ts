@@ -17,7 +17,8 @@ import { getField } from './rules.ts';
  * Keywords that a course can write in place of a machine name, the name that every host has, and
  * the only valid name that every JavaScript object has as a key.
  */
-const RESERVED_MACHINE_NAME = /^(all|nodes|active|idle|nowhere|none|one|localhost|constructor)$/;
+const RESERVED_MACHINE_NAME =
+  /^(all|nodes|active|idle|nowhere|none|one|one-node|localhost|constructor)$/;
 /** The `link` of a fault names either an interface or a network. */
 const RESERVED_NETWORK_NAME = /^eth\d+$/;
 

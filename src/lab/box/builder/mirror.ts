@@ -8,6 +8,7 @@ import { makeDir } from '../../../util/paths.ts';
 import type { ReportProgress } from '../../../util/step.ts';
 import { downloadFile } from '../../transfer/download.ts';
 import { type CacheOptions, downloadVerified } from '../../transfer/verified.ts';
+import { DEFAULT_MIRROR, getDebianMirror } from '../debian-mirror.ts';
 import { decompressXz } from './initramfs.ts';
 import { addToIndex, type DebianPackage, type PackageIndex, readField } from './packages.ts';
 
@@ -15,7 +16,6 @@ import { addToIndex, type DebianPackage, type PackageIndex, readField } from './
 // (https://wiki.debian.org/DebianRepository/Format).
 
 export const SUITE = 'trixie';
-const DEFAULT_MIRROR = 'http://deb.debian.org/debian';
 const PARALLEL_DOWNLOADS = 4;
 const advice =
   'Run the same command again. If the error remains, set HALAB_DEBIAN_MIRROR to the URL of another mirror.';
@@ -32,7 +32,7 @@ export async function loadIndex(
   options: CacheOptions,
   emit: Emit,
 ): Promise<PackageIndex> {
-  const main = (process.env.HALAB_DEBIAN_MIRROR || DEFAULT_MIRROR).replace(/\/+$/, '');
+  const main = getDebianMirror();
   const suites = {
     [SUITE]: [main],
     [`${SUITE}-updates`]: [main],

@@ -1,0 +1,18 @@
+format: 1
+title: HAProxy on a keepalived pair
+from: { course: load-balancing, lessons: [haproxy] }
+client: { http: "http://{{vip}}/" }
+active: { address: "{{vip}}" }
+service: { unit: haproxy }
+holdSeconds: 15
+# A request to a back end that has just died waits for "timeout server", which is 30 s.
+expect: { maxOutageSeconds: 35 }
+trials:
+  - id: idle-connections
+    title: Idle connections fill the active balancer
+    steps:
+      - on: client
+        run: |
+          ulimit -n 2000
+          for _ in {1..1000}; do exec {socket}<> /dev/tcp/{{vip}}/80; done
+          sleep 40

@@ -1,0 +1,206 @@
+import { createHash } from 'node:crypto';
+import type { Scenario } from '../../course/scenario/load.ts';
+import type { Trial } from '../../course/scenario/schema.ts';
+import { stopLabDaemon } from '../../lab/engine/daemon-control.ts';
+import { updateLab } from '../../lab/state/lab.ts';
+import { HalabError, warnOnFailure } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
+import { withLock } from '../../util/lock.ts';
+import { roundToTenths } from '../../util/period.ts';
+import { type ReportProgress, runStep } from '../../util/step.ts';
+import { waitFor } from '../../util/wait.ts';
+import { assertCanReplaceLab } from '../lifecycle/temporary-lab.ts';
+import { restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
+import { powerOff } from '../session/power.ts';
+import type { Session } from '../session/session.ts';
+import { type Baseline, readBaseline } from './health.ts';
+import { hashSetup, keepMachinesOnFailure, SetupError, verifyCluster } from './image.ts';
+import {
+  createScenarioLab,
+  planScenarioLab,
+  removeScenarioLab,
+  type ScenarioLabOptions,
+  START_CHECKPOINT,
+} from './lab.ts';
+import { withMonitor } from './monitor.ts';
+import { readReport, writeReports } from './reports/files.ts';
+import { addResult, type PendingRun, type Report, startReport } from './reports/report.ts';
+import { formatRunName, summarizeResult } from './reports/text.ts';
+import { evaluateTrial, type TrialResult } from './results.ts';
+import { runTrial, waitUntilWorking } from './trial.ts';
+
+export interface RunOptions extends ScenarioLabOptions {
+  readonly trials: readonly Trial[];
+  /** How many times each trial runs. */
+  readonly repeat: number;
+  /** The directory of the reports. */
+  readonly outputDir: string;
+  /** The command line that runs the scenario again, without a selection of trials. */
+  readonly command: string;
+  /** Saves the VMs of each failed trial as a checkpoint. */
+  readonly keep: boolean;
+}
+
+/** Returns a SHA-256 of everything that affects the measurements of a trial, except its steps. */
+function hashConditions(scenario: Scenario, labName: string): string {
+  const { client, clientMachine, active, healthy, expect, holdSeconds } = scenario;
+  const setup = hashSetup(planScenarioLab(labName, scenario, 'scenario'), scenario);
+  const conditions = [setup, client, clientMachine, active, healthy, expect, holdSeconds];
+  return createHash('sha256').update(JSON.stringify(conditions)).digest('hex');
+}
+
+/**
+ * Runs trials, each from the image of the working cluster, and rewrites the reports after each.
+ * After an interruption, the same call continues with the unfinished trials. The lab is deleted at
+ * the end, or only powered off if it holds the VMs of a failed trial.
+ * @throws HalabError if the lab is busy, the scenario does not work, or the signal aborts.
+ */
+export function runScenario(scenario: Scenario, options: RunOptions): Promise<Report> {
+  const { labName, outputDir, emit, signal } = options;
+  return withLock(labName, `running the scenario ${scenario.name}`, async () => {
+    assertCanReplaceLab({ labName, purpose: 'scenario' });
+    const previous = readReport(outputDir);
+    let report = startReport(
+      scenario,
+      { ...options, conditions: hashConditions(scenario, labName) },
+      previous,
+    );
+    writeReports(outputDir, report);
+    const { pending, requested } = report;
+    if (pending.length < requested.length)
+      emit({
+        type: 'note',
+        code: 'scenario-resumed',
+        text: `Continuing an interrupted run, which finished ${requested.length - pending.length} of ${requested.length} trials.`,
+      });
+    let session: Session | null = null;
+    try {
+      // If a trial has finished, the interrupted run has already repeated the set-up.
+      const rebuild = options.rebuild && report.results.length === 0;
+      const started = await createScenarioLab(scenario, 'scenario', { ...options, rebuild });
+      session = started;
+      // The client is not part of the image, and may have changed since the set-up was verified.
+      await keepMachinesOnFailure(started.lab, options, () =>
+        verifyCluster(started, scenario, options),
+      );
+      const baseline = await readBaseline(started);
+      for (const run of pending) {
+        const position = `${requested.length - report.pending.length + 1}/${requested.length}`;
+        const result = await runOnce(run, position, {
+          ...options,
+          session,
+          scenario,
+          baseline,
+          isFresh: run === pending[0],
+        });
+        // Saving the VMs takes a while, and a kill meanwhile must not lose the result.
+        writeReports(outputDir, addResult(report, result));
+        report = addResult(report, {
+          ...result,
+          inspectCommand: await keepMachines(session, result, options),
+        });
+        writeReports(outputDir, report);
+      }
+      return report;
+    } catch (error) {
+      if (error instanceof SetupError) session = null;
+      throwIfAborted(signal);
+      if (error instanceof HalabError)
+        writeReports(outputDir, { ...report, error: formatError(error) });
+      throw error;
+    } finally {
+      if (session !== null) await cleanUp(session, report, options);
+    }
+  });
+}
+
+const formatError = ({ message, reason }: HalabError): string =>
+  `${message} ${reason ?? ''}`.trim();
+
+interface RunContext extends RunOptions {
+  readonly session: Session;
+  readonly scenario: Scenario;
+  readonly baseline: Baseline;
+  /** True if no fault has been injected since the VMs started from the image. */
+  readonly isFresh: boolean;
+}
+
+async function restoreStart({ session, emit, signal }: RunContext): Promise<void> {
+  await restoreCheckpoint(
+    session,
+    START_CHECKPOINT,
+    (event) => event.type === 'note' && emit(event),
+  );
+  // The restore connects in the background. A command before then would repeat the SSH handshake.
+  const areOpen = () => session.lab.machines.every(({ name }) => session.connections.isOpen(name));
+  await waitFor(() => areOpen() || null, { timeoutMs: 10_000, intervalMs: 100, signal });
+}
+
+/** Runs one trial. A failure of the lab gives the status "error", and the next trial may work. */
+function runOnce(run: PendingRun, position: string, context: RunContext): Promise<TrialResult> {
+  const { session, scenario, emit, signal } = context;
+  const measure = async (reportProgress: ReportProgress) => {
+    throwIfAborted(signal);
+    if (!context.isFresh) await restoreStart(context);
+    return withMonitor(session, scenario, emit, async (monitor) => {
+      await waitUntilWorking({ ...context, monitor, reportProgress }, { isNew: false });
+      return {
+        measurements: await runTrial(run.trial, { ...context, monitor, reportProgress }),
+        error: null,
+      };
+    });
+  };
+  const step = {
+    step: 'trial',
+    title: `Trial ${position}: ${formatRunName(run)}`,
+    outcome: summarizeResult,
+    failure: (result: TrialResult) =>
+      ['passed', 'known limit'].includes(result.status) ? null : summarizeResult(result),
+  };
+  return runStep(emit, step, async (reportProgress) => {
+    const startedMs = performance.now();
+    const outcome = await measure(reportProgress).catch((error: unknown) => {
+      throwIfAborted(signal);
+      if (!(error instanceof HalabError)) throw error;
+      return { measurements: null, error: formatError(error) };
+    });
+    const seconds = roundToTenths((performance.now() - startedMs) / 1000);
+    return evaluateTrial({ ...run, ...outcome, seconds, inspectCommand: null }, scenario);
+  });
+}
+
+/** Saves the VMs of a trial's first failure. Returns the command that restores them, or null. */
+async function keepMachines(
+  session: Session,
+  { trial, status }: TrialResult,
+  { keep, labName, emit }: RunOptions,
+) {
+  const name = `trial-${trial.id}`;
+  if (
+    !keep ||
+    status !== 'failed' ||
+    session.registeredCheckpoints().some((saved) => saved.name === name)
+  )
+    return null;
+  return warnOnFailure(
+    saveCurrentWork(session, name, emit).then(() =>
+      halabCommand(labName, `checkpoint restore ${name}`),
+    ),
+    (reason) =>
+      emit({
+        type: 'note',
+        code: 'trial-not-kept',
+        text: `The VMs of this trial are not kept. ${reason}`,
+      }),
+  );
+}
+
+async function cleanUp(session: Session, { results }: Report, options: RunOptions): Promise<void> {
+  if (results.every(({ inspectCommand }) => inspectCommand === null))
+    return removeScenarioLab(options);
+  // Stop the fence device first, or it could start a node again.
+  await stopLabDaemon(session.lab);
+  await Promise.all(session.lab.machines.map(({ name }) => powerOff(session, name)));
+  updateLab(session.lab, { activeFaults: [] });
+}

@@ -1,0 +1,331 @@
+import { getNodeNames } from '../../course/checks/machines.ts';
+import { runGuestScript } from '../../course/faults/guest-script.ts';
+import { storesRecords } from '../../course/model/client.ts';
+import type { Scenario } from '../../course/scenario/load.ts';
+import { getFaultParameters, type Trial, type TrialStep } from '../../course/scenario/schema.ts';
+import { formatFenceEvent } from '../../lab/engine/engine.ts';
+import { HalabError, warnOnFailure } from '../../util/errors.ts';
+import type { Emit } from '../../util/events.ts';
+import { forEachMachine } from '../../util/for-each-machine.ts';
+import { formatList } from '../../util/format-list.ts';
+import { readLoadPerCore } from '../../util/host-speed.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
+import { type Period, roundToTenths } from '../../util/period.ts';
+import type { ReportProgress } from '../../util/step.ts';
+import { waitFor } from '../../util/wait.ts';
+import type { Session } from '../session/session.ts';
+import { createExplainer, type Explainer } from './explainer.ts';
+import { addFault, endFaults, listFaults, renewUnpluggedLinks } from './faults.ts';
+import { type Baseline, findHealthProblem, getBanSeconds } from './health.ts';
+import type { ClientView, Monitor } from './monitor.ts';
+import { FAILBACK_WATCH_SECONDS, type Measurements } from './results.ts';
+
+/** The client must be served for this long before an outage counts as over. */
+const STABLE_SECONDS = 6;
+/** A trial does not wait for a longer `failure-timeout`. */
+const MAX_BAN_SECONDS = 900;
+const POLL_INTERVAL_MS = 2000;
+
+export interface TrialContext {
+  readonly session: Session;
+  readonly scenario: Scenario;
+  readonly monitor: Monitor;
+  readonly baseline: Baseline;
+  readonly emit: Emit;
+  readonly reportProgress: ReportProgress;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** The context, and what the trial has gathered so far. Times are in seconds since the epoch. */
+interface TrialState extends TrialContext {
+  readonly startedAt: number;
+  readonly events: Measurements['events'][number][];
+  readonly explainer: Explainer;
+  readonly loads: number[];
+  seenFenceEvents: number;
+}
+
+const getTime = (): number => Date.now() / 1000;
+
+/**
+ * Runs the steps of a trial on a working cluster, ends the faults, and waits for the recovery. If
+ * a step fails or the cluster does not recover between two faults, the other steps are left out.
+ * @throws HalabError if the client or a VM cannot be controlled, or the signal aborts.
+ */
+export async function runTrial(trial: Trial, context: TrialContext): Promise<Measurements> {
+  const seenFenceEvents = context.session.engine.getFenceEvents().length;
+  const state = {
+    ...context,
+    startedAt: getTime(),
+    events: [],
+    explainer: createExplainer(context.session.shell, context.signal),
+    loads: [],
+    seenFenceEvents,
+  };
+  if (trial.steps.length === 0) await waitForReaction(state, {});
+  let stepError: string | null = null;
+  for (const step of trial.steps) {
+    if (step.revert === 'all') {
+      const recoveryProblem = await recover(state);
+      if (recoveryProblem !== null)
+        return collectMeasurements(state, { recoveryProblem, stepError });
+      await waitForBansToExpire(state);
+      continue;
+    }
+    await warnOnFailure(applyStep(state, step), (text) => {
+      stepError = text;
+    });
+    throwIfAborted(context.signal);
+    if (stepError !== null) break;
+    await waitForReaction(state, step);
+  }
+  return collectMeasurements(state, { recoveryProblem: await recover(state), stepError });
+}
+
+/** Resolves a role. While no node is active, "active" means the node that was active last. */
+function resolveTargets({ session, monitor }: TrialState, name: string): string[] {
+  const nodes = getNodeNames(session.lab.machines);
+  const { periods, listNodes } = monitor.activity;
+  const active = (
+    periods.findLast(({ node }) => listNodes('active').includes(node)) ?? periods.at(-1)
+  )?.node;
+  const standbys = nodes.filter((node) => node !== active);
+  const targets: Record<string, string[]> = {
+    active: nodes.filter((node) => node === active),
+    standby: standbys.slice(0, 1),
+    'last-standby': standbys.slice(-1),
+    standbys,
+    nodes,
+  };
+  return targets[name] ?? [name];
+}
+
+function logEvent({ events, reportProgress }: TrialState, type: 'fault' | 'revert', text: string) {
+  events.push({ at: getTime(), type, text });
+  reportProgress(text);
+}
+
+async function applyStep(state: TrialState, step: TrialStep): Promise<void> {
+  const { session } = state;
+  const { fault, run = '', revert, on = '' } = step;
+  if (revert !== undefined) return revertFaults(state, resolveTargets(state, revert));
+  const machines = resolveTargets(state, on);
+  const parameters = getFaultParameters(step);
+  const action = [fault ?? `"${run.split('\n')[0]}"`, ...Object.values(parameters)].join(' ');
+  logEvent(state, 'fault', `${action} on ${formatList(machines)}`);
+  await forEachMachine(machines, (machine) =>
+    fault === undefined
+      ? runGuestScript({ shell: session.shell, machine }, `set -e\n${run}`, {
+          message: `The trial's command failed on ${machine}.`,
+          next: 'Correct the command in the scenario file.',
+          timeoutMs: 300_000,
+        })
+      : addFault(session, fault, machine, parameters),
+  );
+}
+
+async function revertFaults(state: TrialState, candidates: readonly string[]): Promise<void> {
+  const { session, scenario, signal } = state;
+  const machines = candidates.filter((name) =>
+    listFaults(session).some(({ machine }) => machine === name),
+  );
+  if (machines.length === 0) return;
+  logEvent(state, 'revert', `end of the fault on ${formatList(machines)}`);
+  for (const { kind, machine } of listFaults(session))
+    if (kind === 'hang' && machines.includes(machine)) state.monitor.activity.skipPause(machine);
+  const timeoutMs = scenario.expect.maxRecoverySeconds * 1000;
+  await forEachMachine(machines, (machine) => endFaults(session, machine, { timeoutMs, signal }));
+}
+
+/** Keeps measuring until `isDone` returns true. */
+async function measureUntil(
+  state: TrialState,
+  isDone: (view: ClientView) => boolean | Promise<boolean>,
+): Promise<void> {
+  const { session, monitor, signal } = state;
+  const poll = async (): Promise<true | null> => {
+    state.loads.push(readLoadPerCore());
+    for (const event of session.engine.getFenceEvents().slice(state.seenFenceEvents)) {
+      state.seenFenceEvents += 1;
+      state.events.push({
+        at: Date.parse(event.at) / 1000,
+        type: 'fence',
+        text: formatFenceEvent(event),
+      });
+      await renewUnpluggedLinks(session, event.machine);
+    }
+    const view = await monitor.read();
+    const { listNodes } = monitor.activity;
+    if (view.servedSeconds >= STABLE_SECONDS)
+      state.explainer.startReading(
+        [...listNodes('active'), ...listNodes('standby')],
+        view.outages.filter(({ until }) => until > state.startedAt),
+      );
+    return (await isDone(view)) || null;
+  };
+  // A slow poll means busy VMs, which need the CPU more than halab does.
+  const intervalMs = (pollMs: number): number =>
+    Math.min(Math.max(POLL_INTERVAL_MS, pollMs), 3 * POLL_INTERVAL_MS);
+  await waitFor(poll, { timeoutMs: Number.POSITIVE_INFINITY, intervalMs, signal });
+  throwIfAborted(signal);
+}
+
+/**
+ * Waits until the cluster has reacted to a step: the client is served, or the outage has exceeded
+ * its limit. The step's `seconds` replace that condition.
+ */
+function waitForReaction(
+  state: TrialState,
+  { seconds: fixedSeconds, revert }: TrialStep,
+): Promise<void> {
+  const { holdSeconds, expect } = state.scenario;
+  // A node that boots alone may wait long for its peers before it starts the service.
+  const limitSeconds =
+    revert === undefined ? expect.maxOutageSeconds + STABLE_SECONDS : expect.maxRecoverySeconds;
+  const steppedAt = getTime();
+  return measureUntil(state, ({ now, servedSeconds, outages }) => {
+    const elapsed = getTime() - steppedAt;
+    if (fixedSeconds !== undefined) return elapsed >= fixedSeconds;
+    if (elapsed < Math.max(holdSeconds, STABLE_SECONDS)) return false;
+    const downSeconds = now - Math.max(steppedAt, outages.at(-1)?.from ?? now);
+    // A service that flaps is never down or served for long.
+    return (
+      servedSeconds >= STABLE_SECONDS ||
+      downSeconds > limitSeconds ||
+      elapsed > holdSeconds + 2 * limitSeconds
+    );
+  });
+}
+
+/** Ends all faults. Returns null once the cluster has recovered, or else what it still lacks. */
+async function recover(state: TrialState): Promise<string | null> {
+  const { session, scenario, monitor, baseline } = state;
+  const deadline = getTime() + scenario.expect.maxRecoverySeconds;
+  await revertFaults(
+    state,
+    session.lab.machines.map(({ name }) => name),
+  );
+  let problem: string | null = null;
+  let healthySince: number | null = null;
+  await measureUntil(state, async (view) => {
+    const now = getTime();
+    if (healthySince !== null && now - healthySince < FAILBACK_WATCH_SECONDS) return false;
+    problem =
+      (await findHealthProblem(session, baseline, scenario.healthy)) ??
+      monitor.findProblem(view, STABLE_SECONDS);
+    if (problem === null && healthySince !== null) return true;
+    healthySince = problem === null ? now : null;
+    if (problem !== null) state.reportProgress(problem);
+    return problem !== null && now > deadline;
+  });
+  return problem;
+}
+
+/** Two faults are independent only if Pacemaker has had the time to forget the first one. */
+async function waitForBansToExpire(state: TrialState): Promise<void> {
+  const { session, baseline } = state;
+  const seconds = baseline.resources.length === 0 ? 0 : getBanSeconds(await session.observe());
+  if (seconds === 0 || seconds > MAX_BAN_SECONDS) return;
+  state.reportProgress(`waiting up to ${seconds} s for the failure to expire`);
+  const deadline = getTime() + seconds;
+  await measureUntil(
+    state,
+    async () => getTime() > deadline || getBanSeconds(await session.observe()) === 0,
+  );
+}
+
+async function countLostWrites({ scenario, monitor, emit, signal }: TrialState, isServed: boolean) {
+  if (!storesRecords(scenario.client)) return null;
+  let text = '';
+  const count = () =>
+    warnOnFailure(monitor.client.countLostRecords(), (reason) => {
+      text = reason;
+    });
+  const lost = await waitFor(count, {
+    timeoutMs: isServed ? 15_000 : 0,
+    intervalMs: POLL_INTERVAL_MS,
+    signal,
+  });
+  throwIfAborted(signal);
+  if (lost === null) emit({ type: 'note', code: 'records-unreadable', text });
+  return lost ?? 'unknown';
+}
+
+async function collectMeasurements(
+  state: TrialState,
+  outcome: Pick<Measurements, 'recoveryProblem' | 'stepError'>,
+): Promise<Measurements> {
+  const { scenario, monitor, startedAt, explainer, loads } = state;
+  await explainer.waitForReads();
+  const view = await monitor.read();
+  const toTrialTime = (at: number): number => roundToTenths(Math.max(0, at - startedAt));
+  const shift = ({ from, until }: Period): Period => ({
+    from: toTrialTime(from),
+    until: toTrialTime(until),
+  });
+  const isInTrial = ({ until }: Period): boolean => until > startedAt;
+  return {
+    seconds: toTrialTime(getTime()),
+    events: state.events
+      .map((event) => ({ ...event, at: toTrialTime(event.at) }))
+      .sort((a, b) => a.at - b.at),
+    outages: view.outages.filter(isInTrial).map((outage) => ({
+      ...shift(outage),
+      isOpen: outage.isOpen,
+      error: outage.lost.findLast(({ error }) => error)?.error ?? '',
+      explanation: explainer.explain(outage),
+    })),
+    connections: scenario.client.connections.map((name, index) => ({
+      name,
+      gaps: (view.gaps[index] ?? []).filter(isInTrial).map(shift),
+    })),
+    activity: monitor.activity.periods
+      .filter((period) => period.until > startedAt - STABLE_SECONDS)
+      .map((period) => ({ ...period, ...shift(period) })),
+    acknowledged: view.samples.filter(({ isOk }) => isOk).length,
+    lostWrites: await countLostWrites(state, view.servedSeconds > 0),
+    ...outcome,
+    stalledNodes: [...monitor.activity.stalledNodes],
+    loadPerCore: roundToTenths(loads.reduce((sum, load) => sum + load, 0) / loads.length),
+  };
+}
+
+/**
+ * Waits until the client is served and exactly one node is active.
+ * @param isNew Also waits until the cluster is idle, and reads the records back.
+ * @throws HalabError if that does not happen, because a trial would then prove nothing.
+ */
+export async function waitUntilWorking(
+  { session, scenario, monitor, signal, reportProgress }: Omit<TrialContext, 'baseline' | 'emit'>,
+  { isNew }: { isNew: boolean },
+): Promise<void> {
+  let problem: string | null = null;
+  // The client's own start is not worth a message.
+  const quietUntil = getTime() + 30;
+  const poll = async (): Promise<true | null> => {
+    problem = monitor.findProblem(await monitor.read(), isNew ? STABLE_SECONDS : 3);
+    if (isNew) problem ??= await findHealthProblem(session, null, scenario.healthy);
+    if (problem !== null && getTime() > quietUntil) reportProgress(problem);
+    return problem === null || null;
+  };
+  const timeoutMs = Math.max(60, scenario.expect.maxRecoverySeconds) * 1000;
+  await waitFor(poll, {
+    timeoutMs,
+    scale: false,
+    intervalMs: isNew ? POLL_INTERVAL_MS : 1000,
+    signal,
+  });
+  throwIfAborted(signal);
+  if (
+    problem === null &&
+    isNew &&
+    storesRecords(scenario.client) &&
+    (await monitor.client.countLostRecords()) > 0
+  )
+    problem =
+      'The client does not read back all acknowledged records. "read" must print each record on a line of its own.';
+  if (problem !== null)
+    throw new HalabError('The scenario does not work, although no fault is active yet.', {
+      reason: problem,
+    });
+}

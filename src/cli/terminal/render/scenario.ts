@@ -1,0 +1,83 @@
+import type { Report } from '../../../app/scenarios/reports/report.ts';
+import {
+  formatRow,
+  formatRunName,
+  formatTotals,
+  listCommands,
+  listProblems,
+  tableHead,
+} from '../../../app/scenarios/reports/text.ts';
+import type { TrialResult } from '../../../app/scenarios/results.ts';
+import type { Scenario } from '../../../course/scenario/load.ts';
+import { halabCommand } from '../../../util/halab-command.ts';
+import { findLongest } from '../../../util/period.ts';
+import { renderTable, type Style, wrap } from '../style.ts';
+import { renderExplanation } from './outage.ts';
+import { getStdoutStyle } from './text.ts';
+
+/** Renders the trials of a valid scenario, and what its set-up may do outside the VMs. */
+export function renderPlan(scenario: Scenario, style: Style = getStdoutStyle()): string {
+  const { source, trials, setup, outsideAccess, service, defaultPlan } = scenario;
+  const rows = trials.map(({ id, title, mayStop }) => [
+    id,
+    mayStop ? `${title} (the service may stop)` : title,
+  ]);
+  const notes = [
+    ...setup.map(({ host }) => host && `The set-up runs this command on this host: ${host}`),
+    outsideAccess.length > 0 && `The set-up can connect to ${outsideAccess.join(', ')}.`,
+    defaultPlan &&
+      !service &&
+      'The file names no "service", so the plan does not kill or freeze one.',
+    `${source} is valid, and has ${trials.length === 1 ? '1 trial' : `${trials.length} trials`}.`,
+  ];
+  return [
+    renderTable(['Trial', 'Fault'], rows, style),
+    '',
+    ...notes.flatMap((text) => (text ? wrap(text, style.width) : [])),
+  ].join('\n');
+}
+
+/** Renders each trial that has not passed, or of the only trial, and then a table. */
+export function renderReport(
+  report: Report,
+  { page, labName }: { page: string; labName: string },
+  style: Style = getStdoutStyle(),
+): string {
+  const { results } = report;
+  const footer = [
+    style.bold(formatTotals(report)),
+    `Timelines and logs: ${page}`,
+    ...(results.some(({ inspectCommand }) => inspectCommand)
+      ? [`Delete the VMs of the failed trials: ${halabCommand(labName, 'destroy')}`]
+      : ['halab has deleted the VMs.']),
+  ];
+  const blocks = [
+    ...results
+      .filter(({ status }) => status !== 'passed' || results.length === 1)
+      .map((result) => renderTrial(report, result, style)),
+    renderTable(tableHead, results.map(formatRow), style),
+    footer.join('\n'),
+  ];
+  return `\n${blocks.join('\n\n')}`;
+}
+
+function renderTrial(report: Report, result: TrialResult, style: Style): string {
+  const { status, trial, measurements } = result;
+  const symbols: Record<string, string> = {
+    passed: style.good(style.symbols.good),
+    failed: style.bad(style.symbols.bad),
+  };
+  const explanation =
+    status !== 'known limit' && findLongest(measurements?.outages ?? [])?.explanation;
+  return [
+    wrap(
+      style.bold(`${formatRunName(result)}: ${trial.title}`),
+      style.width,
+      `${symbols[status] ?? style.warning('!')} `,
+      '  ',
+    ),
+    ...listProblems(result).map((text) => wrap(text, style.width, '  ')),
+    ...listCommands(report, result).map((command) => `  ${command.join(': ')}`),
+    ...(explanation ? ['', renderExplanation(explanation, style)] : []),
+  ].join('\n');
+}

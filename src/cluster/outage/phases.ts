@@ -1,0 +1,177 @@
+import { OUTAGE_PHASES, type OutageBreakdown, type OutagePhase } from '../../util/events.ts';
+import { findLongest, getSeconds, type Period, roundToTenths } from '../../util/period.ts';
+import type { LogLine, NodeLog } from './logs.ts';
+import { type LogRule, logRules } from './rules.ts';
+
+/** Says where the time of an outage went. */
+export interface OutageExplanation {
+  readonly parts: OutageBreakdown;
+  /** The settings behind a wait, or the slowest resource of a phase. */
+  readonly causes: Readonly<Partial<Record<OutagePhase, string>>>;
+  /** The key log lines of all nodes. Their times count from the start of the outage. */
+  readonly lines: readonly LogLine[];
+}
+
+interface LogEvent extends LogLine, Pick<LogRule, 'phase' | 'begins'> {
+  readonly subject: string | undefined;
+  readonly settings: readonly string[];
+}
+
+/** The possible error when the clocks of two machines are compared. */
+const CLOCK_TOLERANCE_SECONDS = 1;
+const EARLIER_FAILURE_SECONDS = 30;
+const MAX_LINES = 12;
+/** A client needs up to this long just to send its next request. */
+const NORMAL_CLIENT_SECONDS = 3;
+
+/**
+ * Divides an outage into phases. The time between two log lines belongs to the action that was in
+ * progress, and detection lasts until the cluster begins to act. Once the cluster has finished, the
+ * rest is client recovery.
+ * @returns Null if no log line marks a phase.
+ */
+export function explainOutage(outage: Period, logs: readonly NodeLog[]): OutageExplanation | null {
+  const all = logs.flatMap(listEvents).toSorted((a, b) => a.at - b.at);
+  const events = selectEvents(all, outage);
+  if (events.length === 0) return null;
+  const totals = new Map<OutagePhase, number>();
+  let position = outage.from;
+  const extendPhase = (phase: OutagePhase, until: number): void => {
+    const end = Math.min(Math.max(until, position), outage.until);
+    totals.set(phase, (totals.get(phase) ?? 0) + end - position);
+    position = end;
+  };
+  for (const [index, event] of events.entries()) {
+    const previous = events[index - 1];
+    const continuesPrevious = event.begins && (previous?.begins || previous?.phase === 'detection');
+    extendPhase(continuesPrevious ? previous.phase : event.phase, event.at);
+  }
+  extendPhase(findUnfinished(events, all)?.phase ?? 'client', outage.until);
+  const parts = OUTAGE_PHASES.map((phase) => {
+    const seconds = totals.get(phase);
+    return [phase, seconds === undefined ? null : roundToTenths(seconds)];
+  });
+  const causes = [...totals].map(([phase, seconds]) => [
+    phase,
+    describeCause(phase, seconds, events, all),
+  ]);
+  return {
+    parts: Object.fromEntries(parts),
+    causes: Object.fromEntries(causes.filter(([, cause]) => cause !== '')),
+    lines: selectKeyLines([...findEarlierFailure(all, events), ...events]).map(
+      ({ at, node, text }) => ({
+        at: roundToTenths(at - outage.from),
+        node,
+        text,
+      }),
+    ),
+  };
+}
+
+const listEvents = ({ lines, settings }: NodeLog): LogEvent[] =>
+  lines.flatMap((line) => {
+    const rule = logRules.find(({ pattern }) => pattern.test(line.text));
+    if (rule === undefined) return [];
+    const subject = rule.pattern.exec(line.text)?.groups?.subject;
+    const keys = [rule.settings, `${rule.settings}:${subject}`];
+    const texts = settings.filter(({ key }) => keys.includes(key)).map(({ text }) => text);
+    return { ...rule, ...line, subject, settings: texts };
+  });
+
+/** Returns the events of an outage, without failures that were detected while the cluster acted. */
+function selectEvents(all: readonly LogEvent[], { from, until }: Period): LogEvent[] {
+  const events = all.filter(
+    ({ at, begins }) =>
+      at >= from - CLOCK_TOLERANCE_SECONDS && at <= until + (begins ? 0 : CLOCK_TOLERANCE_SECONDS),
+  );
+  const actedAt = events.find(({ phase }) => phase !== 'detection')?.at ?? Number.POSITIVE_INFINITY;
+  return events.filter(({ phase, at }) => phase !== 'detection' || at <= actedAt);
+}
+
+/** After a false alarm, the outage begins only when the cluster stops the working service. */
+const findEarlierFailure = (all: readonly LogEvent[], [first]: readonly LogEvent[]): LogEvent[] =>
+  first === undefined || first.phase === 'detection'
+    ? []
+    : all
+        .filter(
+          ({ phase, at }) =>
+            phase === 'detection' && at < first.at && at > first.at - EARLIER_FAILURE_SECONDS,
+        )
+        .slice(-1);
+
+const findResult = (begin: LogEvent, all: readonly LogEvent[]): LogEvent | undefined =>
+  all.find(
+    ({ begins, at, node, phase, subject }) =>
+      !begins &&
+      at >= begin.at &&
+      node === begin.node &&
+      phase === begin.phase &&
+      subject === begin.subject,
+  );
+
+/** Returns an action that was still running when the client got a response again. */
+const findUnfinished = (events: readonly LogEvent[], all: readonly LogEvent[]) =>
+  events.findLast((event) => {
+    if (!event.begins) return false;
+    const result = findResult(event, all);
+    // A node that is fenced during an action never logs the result.
+    return result === undefined ? event === events.at(-1) : !events.includes(result);
+  });
+
+function describeCause(
+  phase: OutagePhase,
+  seconds: number,
+  events: readonly LogEvent[],
+  all: readonly LogEvent[],
+): string {
+  if (phase === 'client')
+    return seconds > NORMAL_CLIENT_SECONDS
+      ? 'possibly TCP retries, an open session, a stale ARP entry or a grace period'
+      : '';
+  const own = events.filter((event) => event.phase === phase);
+  if (phase === 'detection' || phase === 'fencing')
+    return [...new Set(own.flatMap(({ settings }) => settings))].join(', ');
+  const slowest = findLongest(
+    own.flatMap((event) => {
+      const result = event.begins && event.subject ? findResult(event, all) : undefined;
+      return result === undefined ? [] : { ...result, from: event.at, until: result.at };
+    }),
+  );
+  if (slowest === undefined) return '';
+  const verb = /timed out/i.test(slowest.text) ? 'timed out after' : 'took';
+  return `${slowest.subject} on ${slowest.node} ${verb} ${getSeconds(slowest).toFixed(1)} s`;
+}
+
+/** Prefers results to beginnings, and then the lines that end the longest waits. */
+function selectKeyLines(events: readonly LogEvent[]): LogEvent[] {
+  const lines = events.filter(
+    (event) => !(event.begins && event.subject && findResult(event, events)),
+  );
+  return lines
+    .map((event, index) => ({ event, waitSeconds: event.at - (lines[index - 1]?.at ?? 0) }))
+    .toSorted((a, b) => b.waitSeconds - a.waitSeconds)
+    .slice(0, MAX_LINES)
+    .map(({ event }) => event)
+    .toSorted((a, b) => a.at - b.at);
+}
+
+export const formatPhase = (phase: OutagePhase): string =>
+  phase === 'client' ? 'client recovery' : phase;
+
+/** Formats the phases that occurred, as in "detection 11.0 s, promotion 2.1 s, start 4.0 s". */
+export const formatBreakdown = (parts: OutageBreakdown): string =>
+  OUTAGE_PHASES.filter((phase) => parts[phase])
+    .map((phase) => `${formatPhase(phase)} ${parts[phase]?.toFixed(1)} s`)
+    .join(', ');
+
+/** Returns a row for each phase that occurred: its name, its duration and its cause. */
+export const listPhaseRows = ({ parts, causes }: OutageExplanation): string[][] =>
+  OUTAGE_PHASES.filter((phase) => parts[phase]).map((phase) => [
+    formatPhase(phase),
+    `${parts[phase]?.toFixed(1)} s`,
+    causes[phase] ?? '',
+  ]);
+
+/** Returns a row for each key log line: its time, its node and its text. */
+export const listLogRows = ({ lines }: OutageExplanation): string[][] =>
+  lines.map(({ at, node, text }) => [`${at.toFixed(1)} s`, node, text]);

@@ -1,0 +1,101 @@
+import type { OutagePhase } from '../../util/events.ts';
+
+/** Recognises a journal line that marks a step of a failover. */
+export interface LogRule {
+  /**
+   * The group `subject`, if any, names the resource or node. journalctl also uses the pattern, so
+   * it must mean the same in PCRE2. Case is ignored.
+   */
+  readonly pattern: RegExp;
+  readonly phase: Exclude<OutagePhase, 'client'>;
+  /** True if the line reports that an action begins. Other lines report a result. */
+  readonly begins?: true;
+  /**
+   * The key under which scripts/read-logs.sh prints the settings behind the wait. It may print
+   * further settings under "KEY:SUBJECT".
+   */
+  readonly settings?: string;
+}
+
+const detect = (pattern: RegExp, settings: string): LogRule => ({
+  pattern,
+  phase: 'detection',
+  settings,
+});
+
+/** Returns the rules for the beginning and the result of a Pacemaker resource operation. */
+const matchOperation = (actions: string, phase: LogRule['phase']): LogRule[] => [
+  {
+    pattern: new RegExp(
+      `Requesting local execution of (${actions}) operation for (?<subject>\\S+)`,
+    ),
+    phase,
+    begins: true,
+  },
+  { pattern: new RegExp(`Result of (${actions}) operation for (?<subject>\\S+) on`), phase },
+];
+
+const pacemakerRules: LogRule[] = [
+  // A node that shuts down cleanly sends a leave message, and a lost node does not.
+  detect(/Failed to receive the leave message/, 'corosync'),
+  // The monitor result of a healthy promoted instance is "Promoted".
+  detect(
+    /Result of (\d+\S* )?monitor operation for (?<subject>\S+) on \S+: (?!OK|Promoted)/,
+    'monitor',
+  ),
+  detect(/Setting pingd\[.*: [1-9]\d* -> 0/, 'ping'),
+  {
+    pattern: /Requesting fencing \(\w+\) (targeting|of) node (?<subject>\S+)/,
+    phase: 'fencing',
+    begins: true,
+    settings: 'fencing',
+  },
+  {
+    pattern: /Operation '(reboot|off)' targeting (?<subject>\S+) by /,
+    phase: 'fencing',
+    settings: 'fencing',
+  },
+  ...matchOperation('stop|demote', 'stop'),
+  ...matchOperation('promote', 'promotion'),
+  ...matchOperation('start', 'start'),
+];
+
+const heartbeatRules: LogRule[] = [
+  detect(/node \S+: is dead/, 'heartbeat'),
+  { pattern: /wants to go standby/, phase: 'detection' },
+  { pattern: /Resetting node (?<subject>\S+) with/, phase: 'fencing', begins: true },
+  { pattern: /node (?<subject>\S+) now reset/, phase: 'fencing' },
+  { pattern: /Running \/etc\/ha\.d\/resource\.d\/.* stop$/, phase: 'stop', begins: true },
+  { pattern: /Running \/etc\/ha\.d\/\S+drbddisk .*start$/, phase: 'promotion', begins: true },
+  { pattern: /Running \/etc\/ha\.d\/resource\.d\/.* start$/, phase: 'start', begins: true },
+  { pattern: /takeover complete for node|HA resource acquisition completed/, phase: 'start' },
+];
+
+const balancerRules: LogRule[] = [
+  detect(/VRRP_Script\((?<subject>\S+)\) (failed|timed_out)/, 'script'),
+  detect(/\((?<subject>\S+)\) Entering MASTER STATE/, 'vrrp'),
+  { pattern: /Entering FAULT STATE/, phase: 'detection' },
+  detect(/(Removing|Disabling) service \S+ (from|to) VS/, 'lvs'),
+  // HAProxy may also log the same message through syslog, without the process ID in parentheses.
+  detect(/\) : Server (?<subject>[^\s/]+)\/\S+ is DOWN/, 'haproxy'),
+];
+
+const patroniRules: LogRule[] = [
+  detect(/promoted self to leader/, 'patroni'),
+  { pattern: /received promote request/, phase: 'promotion', begins: true },
+  { pattern: /database system is ready to accept connections/, phase: 'promotion' },
+];
+
+const systemdRules: LogRule[] = [
+  { pattern: /\.service: Main process exited, code=(killed|dumped)/, phase: 'detection' },
+  { pattern: /\.service: Scheduled restart job/, phase: 'start', begins: true },
+];
+
+/** The first rule that matches a line applies. */
+export const logRules: readonly LogRule[] = [
+  ...pacemakerRules,
+  ...heartbeatRules,
+  ...balancerRules,
+  ...patroniRules,
+  ...systemdRules,
+].map((rule) => ({ ...rule, pattern: new RegExp(rule.pattern, 'i') }));

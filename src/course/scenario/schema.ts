@@ -1,0 +1,201 @@
+import * as z from 'zod';
+import { topologySchema } from '../../lab/state/topology-schema.ts';
+import { createMachineSchema, machineSelectorSchema } from '../checks/machine-selector.ts';
+import { faultNames, getFaultKind, parameterNames } from '../faults/kinds/index.ts';
+import { clientKinds } from '../model/client.ts';
+import { idSchema, LESSON_FORMAT, textSchema as text } from '../model/lesson.ts';
+
+// The schema of a scenario file. See docs/ci/scenario-format.md.
+
+/** The ways in which a cluster can fail a trial. */
+export const findingKinds = [
+  'lost-writes',
+  'two-active',
+  'outage',
+  'no-recovery',
+  'failback',
+] as const;
+export type FindingKind = (typeof findingKinds)[number];
+
+/** The words that a trial can use in place of a machine's name. */
+export const roles = ['active', 'standby', 'last-standby', 'standbys', 'nodes'] as const;
+
+const seconds = z.number().min(0).max(3600, 'expected at most 3600 seconds');
+
+/** Returns a refinement that requires exactly one of some keys. */
+const requireOneOf = (...keys: readonly string[]) =>
+  z.refine<object>(
+    (value) => keys.filter((key) => key in value).length === 1,
+    `expected exactly one of the keys ${keys.join(', ')}`,
+  );
+
+const packageList = z
+  .array(z.string().regex(/^[a-z0-9][a-z0-9+.-]+$/, 'expected the name of a Debian package'))
+  .min(1);
+
+const fileSchema = z.strictObject({
+  from: text,
+  to: z.string().regex(/^\/.*[^/]$/, 'expected the absolute path of a file'),
+  on: machineSelectorSchema.default('nodes'),
+  mode: z
+    .string()
+    .regex(/^[0-7]{3,4}$/, 'expected an octal mode such as "755"')
+    .default('644'),
+  template: z.boolean().default(true),
+});
+
+const setupStepSchema = z
+  .strictObject({
+    on: machineSelectorSchema.optional(),
+    run: text.optional(),
+    host: text.optional(),
+    inputs: z.array(text).optional(),
+  })
+  .refine(
+    (step) => ['on,run', 'host,inputs'].includes(Object.keys(step).sort().join()),
+    'expected the keys "on" and "run", or the keys "host" and "inputs" (the files and directories that the command reads)',
+  );
+
+const clientSchema = z
+  .strictObject({
+    on: createMachineSchema().optional(),
+    ping: z.ipv4('expected an IPv4 address').optional(),
+    http: z
+      .string()
+      .refine(
+        (url) => /^https?:\/\/[^@/]+(\/|$)/.test(url) && /^[!-~]+$/.test(url) && URL.canParse(url),
+        'expected a URL such as http://{{vip}}/',
+      )
+      .optional(),
+    nfs: z
+      .string()
+      .regex(/^\S+:\//, 'expected SERVER:/PATH')
+      .optional(),
+    postgresql: z
+      .string()
+      .regex(/^\w+ *=/, 'expected a connection string such as "host={{vip}} user=shop"')
+      .optional(),
+    write: text.optional(),
+    read: text.optional(),
+    contains: text.optional(),
+    mountOptions: text.optional(),
+    intervalSeconds: z.number().min(0.05).max(1).optional(),
+  })
+  .check(requireOneOf(...clientKinds))
+  .superRefine(({ ping, http, nfs, read, contains, mountOptions }, context) => {
+    const refuse = (key: string, message: string) =>
+      context.addIssue({ code: 'custom', path: [key], message });
+    if (contains && !http) refuse('contains', '"contains" applies only to an "http" client');
+    if (mountOptions && !nfs)
+      refuse('mountOptions', '"mountOptions" applies only to an "nfs" client');
+    if (read && (ping || http?.includes('$record') === false))
+      refuse('read', '"read" needs a client that writes $record');
+  });
+
+const targetSchema = createMachineSchema(...roles);
+
+const stepSchema = z
+  .strictObject({
+    fault: z.enum(faultNames).optional(),
+    ...Object.fromEntries(parameterNames.map((name) => [name, text.optional()])),
+    run: text.optional(),
+    on: targetSchema.optional(),
+    revert: createMachineSchema(...roles, 'all').optional(),
+    seconds: seconds.optional(),
+  })
+  .check(requireOneOf('fault', 'run', 'revert'))
+  .superRefine(({ fault, run: _, revert, ...others }, context) => {
+    const { parameters = {} } = fault === undefined ? {} : getFaultKind(fault);
+    const names = [...Object.keys(parameters), ...(revert === undefined ? ['on'] : [])];
+    for (const name of names)
+      if (!parameters[name]?.optional && !(name in others))
+        context.addIssue(`this step also requires the key "${name}"`);
+    for (const name of Object.keys(others))
+      if (!names.includes(name) && (name !== 'seconds' || revert === 'all'))
+        context.addIssue(`this step does not accept the key "${name}"`);
+    if ('process' in parameters && 'unit' in others === 'process' in others)
+      context.addIssue('expected exactly one of the keys unit, process');
+  });
+
+const trialSchema = z.strictObject({
+  id: idSchema.max(35, 'expected at most 35 characters'),
+  title: text,
+  mayStop: z.boolean().default(false),
+  steps: z.array(stepSchema).min(1),
+});
+
+/** The key that starts a scenario from the end of some lessons. */
+export const fromSchema = z.strictObject({ course: idSchema, lessons: z.array(idSchema).min(1) });
+
+export const scenarioFileSchema = z
+  .strictObject({
+    format: z.literal(LESSON_FORMAT),
+    title: text,
+    topology: z.optional(topologySchema),
+    from: fromSchema.optional(),
+    packages: z
+      .array(z.strictObject({ on: machineSelectorSchema, install: packageList }))
+      .default([]),
+    outsideAccess: z
+      .array(
+        z
+          .string()
+          .regex(
+            /^(\*\.)?([a-z0-9-]+\.)+[a-z][a-z0-9-]*$/,
+            'expected a host name such as github.com or *.debian.org',
+          ),
+      )
+      .default([]),
+    files: z.array(fileSchema).default([]),
+    setup: z.array(setupStepSchema).default([]),
+    client: clientSchema,
+    active: z
+      .strictObject({
+        address: z.ipv4('expected an IPv4 address').optional(),
+        command: text.optional(),
+      })
+      .check(requireOneOf('address', 'command')),
+    service: z
+      .strictObject({
+        unit: text.optional(),
+        process: text.max(15, 'Linux shortens a process name to 15 characters').optional(),
+      })
+      .check(requireOneOf('unit', 'process'))
+      .optional(),
+    healthy: text.optional(),
+    expect: z.strictObject({
+      maxOutageSeconds: seconds.positive(),
+      maxFailbackSeconds: seconds.default(1),
+      maxRecoverySeconds: seconds.positive().default(180),
+    }),
+    holdSeconds: seconds.optional(),
+    defaultPlan: z.boolean().default(true),
+    trials: z.array(trialSchema).default([]),
+    limits: z
+      .array(
+        z.strictObject({
+          trials: z.array(idSchema).min(1),
+          findings: z.array(z.enum(findingKinds)).min(1),
+          maxLostWrites: z.int().positive().optional(),
+          reason: text,
+        }),
+      )
+      .default([]),
+  })
+  .check(requireOneOf('topology', 'from'));
+
+export type ScenarioFile = z.infer<typeof scenarioFileSchema>;
+
+/** A sequence of faults. `mayStop` accepts an outage for as long as the faults last. */
+export type Trial = ScenarioFile['trials'][number];
+
+/** One step of a trial. A step with `fault` also has the parameters of that fault as keys. */
+export type TrialStep = Trial['steps'][number];
+
+/** Returns the parameters of a step's fault. */
+export const getFaultParameters = (step: TrialStep): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(step).flatMap(([key, value]) =>
+      parameterNames.includes(key) ? [[key, String(value)]] : [],
+    ),
+  );

@@ -1,0 +1,212 @@
+import '../../support/shop-mocks.ts';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { startPlayground } from '../../../src/app/scenarios/lab.ts';
+import { readReport } from '../../../src/app/scenarios/reports/files.ts';
+import { getExitCode, type Report } from '../../../src/app/scenarios/reports/report.ts';
+import { type RunOptions, runScenario } from '../../../src/app/scenarios/run.ts';
+import { loadScenario, type Scenario } from '../../../src/course/scenario/load.ts';
+import { selectTrials } from '../../../src/course/scenario/plan.ts';
+import { listImages } from '../../../src/lab/image/store.ts';
+import { labExists } from '../../../src/lab/state/lab.ts';
+import type { Shell } from '../../../src/lab/state/machine.ts';
+import { defaultTopology } from '../../../src/lab/state/topology.ts';
+import { onAbort } from '../../../src/util/interruption.ts';
+import { getHalabHome } from '../../../src/util/paths.ts';
+import { answerLogRead, formatSample } from '../../fixtures/client-log.ts';
+import { world } from '../../support/shop-mocks.ts';
+import { createImageLab, type ImageLab } from '../images/in-memory-images.ts';
+
+vi.mock('../../../src/app/scenarios/proxy.ts', () => ({
+  GUEST_PROXY_URL: 'proxy',
+  withProxy: (...args: (() => unknown)[]) => args.at(-1)?.(),
+}));
+vi.mock('../../../src/util/host-speed.ts', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  readLoadPerCore: () => 1,
+}));
+// The images of the in-memory lab have 1 MiB of RAM.
+vi.mock('../../../src/lab/state/topology.ts', async (importOriginal) => {
+  const original = await importOriginal<{ createLayout: (topology: unknown) => object }>();
+  return {
+    ...original,
+    createLayout: (topology: unknown) => ({ ...original.createLayout(topology), memory: 1 }),
+  };
+});
+
+const example = loadScenario('keepalived');
+const scenario: Scenario = {
+  ...example,
+  topology: defaultTopology,
+  setup: [{ on: 'node1', run: 'set-up-the-cluster' }],
+  client: { ...example.client, connections: ['new'], read: 'list' },
+  clientMachine: 'storage',
+};
+
+let imageLab: ImageLab;
+let memory: ImageLab['memory'];
+let cluster: { takeoverSeconds: number; rejoins: boolean; lostWrites: number; failing?: string };
+
+/** Simulates a pair in which the standby takes over some time after the active node has stopped. */
+function createSimulatedShell(shell: Shell): Shell {
+  const watchers = new Map<string, (line: string) => void>();
+  let [log, active, downSeconds, hasFailed] = ['', 'node1', 0, false];
+  const advance = (): void => {
+    downSeconds = memory.power[active] === 'running' ? 0 : downSeconds + 2;
+    hasFailed ||= downSeconds > 0;
+    if (downSeconds >= cluster.takeoverSeconds)
+      [active, downSeconds] = [active === 'node1' ? 'node2' : 'node1', -1];
+    log += formatSample(Date.now() / 1000, downSeconds === 0 && cluster.failing !== 'client', 0.5);
+    for (const [node, report] of watchers)
+      if (memory.power[node] !== 'paused') report(node === active ? 'yes' : 'no');
+  };
+  const getOutput = (script: string): string => {
+    if (script.includes('runtime_seconds')) [log, active, hasFailed] = ['', 'node1', false];
+    if (script.includes('offset_bytes')) advance();
+    if (script.includes('"lost COUNT"')) return `lost ${hasFailed ? cluster.lostWrites : 0}`;
+    if (script.includes('healthy=') && hasFailed && !cluster.rejoins)
+      return 'keepalived is <b>inactive</b>.';
+    return answerLogRead(script, log, Date.now() / 1000) ?? '';
+  };
+  return {
+    async runAsRoot(machine, script, { onLine, signal } = {}) {
+      if (onLine && signal && memory.power[machine] !== 'off') {
+        await new Promise<void>((end) => {
+          watchers.set(machine, (line) => (memory.power[machine] === 'off' ? end() : onLine(line)));
+          onAbort(signal, end);
+        });
+        watchers.delete(machine);
+      }
+      const result = await shell.runAsRoot(machine, script);
+      if (cluster.failing && script.endsWith(cluster.failing)) return { ...result, exitCode: 1 };
+      return { ...result, stdout: result.stdout || getOutput(script) };
+    },
+  };
+}
+
+beforeEach(() => {
+  imageLab = createImageLab({ machineCount: 3 });
+  ({ memory } = imageLab);
+  cluster = { takeoverSeconds: 4, rejoins: true, lostWrites: 0 };
+  const startedMs = Date.now();
+  vi.spyOn(performance, 'now').mockImplementation(() => world.sleptMs);
+  vi.spyOn(Date, 'now').mockImplementation(() => startedMs + world.sleptMs);
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  memory.remove();
+});
+
+const getOutputDir = (): string => join(getHalabHome(), 'results');
+const readOutput = (name: string): string => readFileSync(join(getOutputDir(), name), 'utf8');
+
+function createOptions(ids: string[], overrides: Partial<RunOptions> = {}): RunOptions {
+  const { sessionDeps } = imageLab.context;
+  return {
+    ...imageLab.context,
+    sessionDeps: {
+      ...sessionDeps,
+      createShell: (lab) => createSimulatedShell(sessionDeps.createShell(lab)),
+    },
+    ...{ labName: 'scenario', installMissing: false, rebuild: false, repeat: 1, keep: true },
+    signal: new AbortController().signal,
+    trials: selectTrials(scenario.trials, { trial: ids }),
+    command: 'halab scenario run keepalived',
+    outputDir: getOutputDir(),
+    ...overrides,
+  };
+}
+
+const run = (ids: string[], overrides?: Partial<RunOptions>) =>
+  runScenario(scenario, createOptions(ids, overrides));
+const countCalls = (text: string): number =>
+  memory.calls.filter((call) => call.includes(text)).length;
+const summarize = (report: Report | null) =>
+  report?.results.map(({ trial, status, findings }) =>
+    [trial.id, status, ...findings.map(({ kind }) => kind)].join(' '),
+  );
+
+it('passes a working pair, follows the active node, and deletes the lab', async () => {
+  const report = await run(['control', 'power-off-twice', 'power-failure']);
+  expect(summarize(report)).toEqual([
+    'control passed',
+    'power-off-twice passed',
+    'power-failure passed',
+  ]);
+  expect(memory.calls.filter((call) => /^(power off|start) /.test(call))).toEqual([
+    ...['power off node1', 'start node1', 'power off node2', 'start node2'],
+    ...['power off node1', 'power off node2', 'start node2', 'start node1'],
+  ]);
+  expect(report.results[1]?.measurements?.outages).toHaveLength(2);
+  expect([getExitCode(report), labExists('scenario')]).toEqual([0, false]);
+});
+
+it.each([
+  [{ takeoverSeconds: 999 }, 'outage'],
+  [{ rejoins: false }, 'no-recovery'],
+  [{ lostWrites: 2 }, 'lost-writes'],
+])('fails a cluster with %o, repairs nothing, and keeps its VMs', async (flaw, kind) => {
+  Object.assign(cluster, flaw);
+  const report = await run(['power-off-active']);
+  expect(summarize(report)).toEqual([`power-off-active failed ${kind}`]);
+  expect([getExitCode(report), countCalls('systemctl start')]).toEqual([1, 0]);
+  expect([...memory.checkpoints.keys()]).toEqual(['trial-power-off-active']);
+  expect(Object.values(memory.power)).toEqual(['off', 'off', 'off']);
+  for (const name of ['junit.xml', 'summary.md', 'report.html']) {
+    expect(readOutput(name)).toContain('halab scenario run keepalived --trial power-off-active');
+    expect(readOutput(name)).not.toContain('<b>inactive');
+  }
+});
+
+it('repeats the set-up only after a change or on request', async () => {
+  await run(['control']);
+  await run(['control']);
+  expect(countCalls('set-up-the-cluster')).toBe(1);
+  await run(['control'], { rebuild: true });
+  await runScenario(
+    { ...scenario, setup: [{ on: 'node2', run: 'set-up-the-cluster' }] },
+    createOptions(['control']),
+  );
+  expect([countCalls('set-up-the-cluster'), countCalls('vagrant up')]).toEqual([3, 1]);
+});
+
+it('keeps the finished trials after Ctrl-C, and continues with the others', async () => {
+  const ids = ['power-off-active', 'pause-active'];
+  const controller = new AbortController();
+  memory.beforeCall = (call) => call === 'pause node1' && controller.abort();
+  await expect(run(ids, { signal: controller.signal })).rejects.toMatchObject({ exitCode: 130 });
+  expect(summarize(readReport(getOutputDir()))).toEqual(['power-off-active passed']);
+  expect(labExists('scenario')).toBe(false);
+  expect((await run(ids)).results).toHaveLength(2);
+  expect(countCalls('power off node1')).toBe(1);
+});
+
+it('keeps the results of other trials until the conditions change', async () => {
+  await run(['pause-active']);
+  expect((await run(['control'], { repeat: 2 })).results).toHaveLength(3);
+  const changed = await runScenario({ ...scenario, holdSeconds: 9 }, createOptions(['control']));
+  expect(summarize(changed)).toEqual(['control passed']);
+});
+
+it.each([
+  ['set-up-the-cluster', 'Set-up step 1 failed on node1'],
+  ['client', 'The scenario does not work'],
+])('reports an error and caches nothing if "%s" fails', async (failing, message) => {
+  cluster.failing = failing;
+  await expect(run(['control'])).rejects.toMatchObject({
+    exitCode: 3,
+    message: expect.stringContaining(message),
+  });
+  expect(readOutput('junit.xml')).toContain(`<failure message="${message}`);
+  expect(listImages().map(({ manifest }) => manifest.start)).toEqual([null]);
+  expect(memory.power.node1).toBe('running');
+});
+
+it('replaces neither the lab of a course nor a playground', async () => {
+  await startPlayground(scenario, createOptions([], { labName: 'playground' }));
+  for (const labName of ['test', 'playground']) {
+    await expect(run(['control'], { labName })).rejects.toThrow('which it did not create');
+    expect(labExists(labName)).toBe(true);
+  }
+});

@@ -1,0 +1,101 @@
+import { expect, it } from 'vitest';
+import { parseNodeLog } from '../../src/cluster/outage/logs.ts';
+import { explainOutage, formatBreakdown } from '../../src/cluster/outage/phases.ts';
+
+// The wording of these lines was recorded on the VMs. The times are made up.
+const lost = 'corosync[222]:   [TOTEM ] Failed to receive the leave message. failed: 1';
+const fenced =
+  "pacemaker-fenced[532]:  notice: Operation 'reboot' targeting node1 by node2 for pacemaker-controld.536@node2: OK (Done)";
+const begin = (action: string, resource: string): string =>
+  `pacemaker-controld[536]:  notice: Requesting local execution of ${action} operation for ${resource} on node2`;
+const end = (action: string, resource: string, result = 'OK'): string =>
+  `pacemaker-controld[536]:  notice: Result of ${action} operation for ${resource} on node2: ${result}`;
+
+const settings = [
+  'corosync token=5000ms',
+  'fencing pcmk_delay_base=5s',
+  'monitor:web web monitor interval=10s',
+  'monitor:vip vip monitor interval=60s',
+  'vrrp:web advert_int=1 sec',
+];
+
+/** Explains an outage of 60 s. The keys are seconds since its start. The node's clock is ahead. */
+function explain(lines: Record<string, string>) {
+  const output = [
+    ...settings.map((setting) => `setting ${setting}`),
+    ...Object.entries(lines).map(([at, text]) => `${(500 + Number(at)).toFixed(6)} node2 ${text}`),
+    'now 600.0',
+  ];
+  const log = parseNodeLog(output.join('\n'), 200);
+  const explanation = log && explainOutage({ from: 100, until: 160 }, [log]);
+  return explanation && { ...explanation, parts: formatBreakdown(explanation.parts) };
+}
+
+it('divides an outage at the logged events, and names the setting behind each wait', () => {
+  expect(
+    explain({ 11: lost, 20: fenced, 24: end('promote', 'disk'), 29: end('start', 'vip') }),
+  ).toMatchObject({
+    parts: 'detection 11.0 s, fencing 9.0 s, promotion 4.0 s, start 5.0 s, client recovery 31.0 s',
+    causes: { detection: 'token=5000ms', fencing: 'pcmk_delay_base=5s' },
+  });
+});
+
+it('counts a slow stop as a stop, and names the resource', () => {
+  const lines = {
+    0: begin('stop', 'web'),
+    54: end('stop', 'web'),
+    55: begin('stop', 'vip'),
+    56: end('stop', 'vip'),
+    60: end('promote', 'disk'),
+  };
+  expect(explain(lines)).toMatchObject({
+    parts: 'stop 56.0 s, promotion 4.0 s',
+    causes: { stop: 'web on node2 took 54.0 s' },
+  });
+});
+
+it('keeps a stop that times out apart from the fencing that follows', () => {
+  const lines = {
+    8: end('monitor', 'web', 'Not running'),
+    10: begin('stop', 'web'),
+    50: end('stop', 'web', 'Timed out after 40s'),
+    55: lost,
+    60: fenced,
+  };
+  expect(explain(lines)).toMatchObject({
+    parts: 'detection 10.0 s, fencing 10.0 s, stop 40.0 s',
+    causes: { detection: 'web monitor interval=10s', stop: 'web on node2 timed out after 40.0 s' },
+  });
+});
+
+it('has no client recovery if the service answers before its start operation ends', () => {
+  expect(explain({ 10: lost, 11: begin('start', 'web'), 65: end('start', 'web') })?.parts).toBe(
+    'detection 11.0 s, start 49.0 s',
+  );
+});
+
+it('explains a VRRP failover', () => {
+  expect(explain({ 3: 'Keepalived_vrrp[243]: (web) Entering MASTER STATE' })).toMatchObject({
+    parts: 'detection 3.0 s, client recovery 57.0 s',
+    causes: { detection: 'advert_int=1 sec' },
+  });
+});
+
+it('shows the false alarm that made the cluster stop a working service', () => {
+  expect(
+    explain({ '-5': end('monitor', 'web', 'Timed out'), 2: end('stop', 'web') }),
+  ).toMatchObject({ parts: 'stop 2.0 s, client recovery 58.0 s', lines: [{ at: -5 }, { at: 2 }] });
+});
+
+it.each([
+  { 10: end('monitor', 'web') },
+  { 10: end('monitor', 'disk', 'Promoted') },
+  { 10: end('probe', 'web', 'Not running') },
+  { '-10': lost, 70: fenced },
+] as Record<string, string>[])('finds no phase in %o', (lines) => {
+  expect(explain(lines)).toBeNull();
+});
+
+it("rejects a log without the node's clock reading", () => {
+  expect(parseNodeLog(`1795425514.250000 node2 ${lost}\n`, 1000)).toBeNull();
+});

@@ -1,0 +1,14 @@
+format: 1
+title: Apache on DRBD, with Pacemaker and fencing
+from: { course: pacemaker, lessons: [monitor-tuning, drbd-fencing] }
+setup:
+  # The scenario's client replaces that of the lessons.
+  - { on: all, run: systemctl disable --now customer }
+client:
+  http: http://{{vip}}/keep?$record
+  contains: kept $record
+  read: curl -fsS -m 20 http://{{vip}}/records/all.txt
+  intervalSeconds: 0.4
+active: { address: "{{vip}}" }
+service: { process: apache2 }
+expect: { maxOutageSeconds: 120, maxRecoverySeconds: 300 }

@@ -1,0 +1,11 @@
+format: 1
+title: LVS with direct routing on a keepalived pair
+from: { course: load-balancing, lessons: [lvs] }
+setup:
+  # The scenario's client replaces that of the lesson.
+  - { on: client, run: "systemctl stop download@{{vip2}}" }
+client: { http: "http://{{vip2}}/" }
+active: { address: "{{vip2}}" }
+service: { unit: keepalived }
+holdSeconds: 15
+expect: { maxOutageSeconds: 30 }

@@ -118,18 +118,23 @@ tasks:
             chroot /var/lib/haproxy
             user haproxy
             group haproxy
-            maxconn 1000
+            maxconn 1100
 
         defaults
             mode http
             log global
             timeout connect 1s
+            timeout http-request 5s
             timeout client 30s
             timeout server 30s
 
+        frontend monitor
+            bind 127.0.0.1:80
+            monitor-uri /alive
+
         frontend www
             bind :80
-            monitor-uri /alive
+            maxconn 1000
             option forwardfor
             default_backend web
 
@@ -143,6 +148,10 @@ tasks:
         $ sudo haproxy -c -f /etc/haproxy/haproxy.cfg
         $ sudo systemctl disable --now apache2
         $ sudo systemctl enable --now haproxy
+        $ sudo sed -i \
+            '/^vrrp_instance/a\    track_interface {\n        eth2\n    }' \
+            /etc/keepalived/keepalived.conf
+        $ sudo systemctl reload keepalived
         ```
     solution:
       common:
@@ -155,18 +164,23 @@ tasks:
                 chroot /var/lib/haproxy
                 user haproxy
                 group haproxy
-                maxconn 1000
+                maxconn 1100
 
             defaults
                 mode http
                 log global
                 timeout connect 1s
+                timeout http-request 5s
                 timeout client 30s
                 timeout server 30s
 
+            frontend monitor
+                bind 127.0.0.1:80
+                monitor-uri /alive
+
             frontend www
                 bind :80
-                monitor-uri /alive
+                maxconn 1000
                 option forwardfor
                 default_backend web
 
@@ -178,6 +192,9 @@ tasks:
             systemctl disable --quiet --no-reload --now apache2
             systemctl enable --quiet haproxy
             systemctl restart haproxy
+            grep -q track_interface /etc/keepalived/keepalived.conf ||
+                sed -i '/^vrrp_instance/a\    track_interface {\n        eth2\n    }' /etc/keepalived/keepalived.conf
+            systemctl reload keepalived
     undo:
       - description: the second back end on lb2
         on: lb2
@@ -249,18 +266,23 @@ tasks:
             chroot /var/lib/haproxy
             user haproxy
             group haproxy
-            maxconn 1000
+            maxconn 1100
 
         defaults
             mode http
             log global
             timeout connect 1s
+            timeout http-request 5s
             timeout client 30s
             timeout server 30s
 
+        frontend monitor
+            bind 127.0.0.1:80
+            monitor-uri /alive
+
         frontend www
             bind :80
-            monitor-uri /alive
+            maxconn 1000
             option forwardfor
             default_backend web
 
@@ -289,18 +311,23 @@ tasks:
                 chroot /var/lib/haproxy
                 user haproxy
                 group haproxy
-                maxconn 1000
+                maxconn 1100
 
             defaults
                 mode http
                 log global
                 timeout connect 1s
+                timeout http-request 5s
                 timeout client 30s
                 timeout server 30s
 
+            frontend monitor
+                bind 127.0.0.1:80
+                monitor-uri /alive
+
             frontend www
                 bind :80
-                monitor-uri /alive
+                maxconn 1000
                 option forwardfor
                 default_backend web
 
@@ -496,6 +523,18 @@ drills:
       from: client
       minSeconds: 0
       maxSeconds: 40
+    then:
+      - address: { ip: "{{vip}}", on: one-node }
+      - command: *served
+    after:
+      - command: *one-master
+      - command: *one-backup
+      - command: *both-up
+  - id: back-cable
+    title: Unplug the master from the back ends
+    active: { address: "{{vip}}" }
+    fault: { kind: unplug, link: eth2, on: "{{active}}" }
+    outage: *outage
     then:
       - address: { ip: "{{vip}}", on: one-node }
       - command: *served

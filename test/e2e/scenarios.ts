@@ -1,6 +1,6 @@
 // Tests `halab scenario run` on VMs, with the variants in scenarios/variants.yaml.
 //
-// Usage: npx tsx test/e2e/scenarios.ts DIRECTORY [VARIANT...]
+// Usage: node --import tsx test/e2e/scenarios.ts DIRECTORY [VARIANT...]
 //
 // DIRECTORY receives the reports, and its name becomes the name of the lab. A mistake runs only the
 // trial of the default plan that should reveal it. To look for false alarms, run the correct

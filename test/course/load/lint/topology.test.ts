@@ -66,7 +66,7 @@ describe('the example course of the authoring guide', () => {
     [course, '[vrrp]', '[vrrp, §pacemaker/node-setup]', 'lacks: node1, node2, storage'],
     [course, 'name: gw2', 'name: §constructor', 'reserved'],
     [course, 'name: gw2', 'name: §idle', 'reserved'],
-    [course, 'name: gw2', 'name: §gw1_lan', 'lowercase letters and digits'],
+    [course, 'name: gw2', 'name: §gw1_lan', 'expected a host name'],
     [course, '[lan, wan]', '[lan, §lan]', 'used twice'],
     [course, '[lan, wan]', '[lan, §eth2]', 'reserved'],
     [course, 'topology:', 'topology:\n  addons: [§mysql]', 'unknown name "mysql"'],

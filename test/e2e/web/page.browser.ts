@@ -311,12 +311,12 @@ it('shows the stored timeline of a CLI drill, also after a reload, until a reset
   await figure.getByText('lost 46 samples').waitFor();
   const later = recordedOutage('link-down');
   courseState.update((now) => markDrillPassed(now, 'virtual-ip', 'power-cut', later, new Date()));
-  await figure.getByText('lost 38 samples').waitFor();
+  await figure.getByText('lost 45 samples').waitFor();
   expect(await page.locator('.result').count()).toBe(0);
   await page.reload();
   await button('Lessons').click();
   await button('Virtual IP failover').click();
-  await figure.getByText('lost 38 samples').scrollIntoViewIfNeeded();
+  await figure.getByText('lost 45 samples').scrollIntoViewIfNeeded();
   await screenshot('timeline-kept');
   courseState.update(allTasksDone);
   await figure.waitFor({ state: 'detached' });

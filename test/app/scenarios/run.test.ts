@@ -9,11 +9,12 @@ import { type RunOptions, runScenario } from '../../../src/app/scenarios/run.ts'
 import { loadScenario, type Scenario } from '../../../src/course/scenario/load.ts';
 import { selectTrials } from '../../../src/course/scenario/plan.ts';
 import { listImages } from '../../../src/lab/image/store.ts';
-import { labExists } from '../../../src/lab/state/lab.ts';
+import { getLabDir, getRunDir, labExists } from '../../../src/lab/state/lab.ts';
 import type { Shell } from '../../../src/lab/state/machine.ts';
 import { defaultTopology } from '../../../src/lab/state/topology.ts';
 import { onAbort } from '../../../src/util/interruption.ts';
 import { getHalabHome } from '../../../src/util/paths.ts';
+import { removeRunDir } from '../../../src/util/private-dir.ts';
 import { answerLogRead, formatSample } from '../../fixtures/client-log.ts';
 import { world } from '../../support/shop-mocks.ts';
 import { createImageLab, type ImageLab } from '../images/in-memory-images.ts';
@@ -95,6 +96,7 @@ beforeEach(() => {
 });
 afterEach(() => {
   vi.restoreAllMocks();
+  for (const name of ['scenario', 'playground']) removeRunDir(getRunDir(getLabDir(name)));
   memory.remove();
 });
 

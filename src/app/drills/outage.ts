@@ -51,7 +51,10 @@ export interface Sampler {
 export const describeSampler = ({ ping, command = '' }: OutageSpec): string =>
   ping === undefined ? `${command.trim()} (once a second)` : `ping ${ping} (ten times a second)`;
 
-/** Each command starts a process. Under emulation, two a second take a quarter of a core. */
+/**
+ * Returns the client settings of a drill. A command runs only once a second, because two a second
+ * take a quarter of a core under emulation.
+ */
 export const toClientSpec = ({
   ping,
   command = '',

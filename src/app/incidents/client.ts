@@ -15,7 +15,7 @@ export const CLIENT_LOG = '/var/log/client.log';
 
 const CLIENT_DIR = '/usr/local/lib/client';
 
-/** The client runs for hours beside the learner's own commands, so it is slow and patient. */
+/** The client shares the CPU with the learner, so it sends few requests and allows slow ones. */
 const timing = { pauseSeconds: 2, lateSeconds: 8 };
 
 /** Returns the step that installs the client of a cluster. */

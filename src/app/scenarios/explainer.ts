@@ -18,14 +18,14 @@ export interface Explainer {
 const MIN_EXPLAINED_SECONDS = 2;
 
 export function createExplainer(shell: Shell, signal: AbortSignal | undefined): Explainer {
-  const reads: (Period & { node: string; log: NodeLog })[] = [];
+  const reads: { node: string; until: number; log: NodeLog }[] = [];
   const running = new Map<string, Promise<void>>();
   const findLog = (node: string, outage: Period): NodeLog | undefined =>
     reads.find((read) => read.node === node && read.until >= outage.until)?.log;
   const read = async (node: string, from: number): Promise<void> => {
     const until = Date.now() / 1000;
     const log = await readNodeLog(shell, node, from, signal);
-    if (log !== null) reads.push({ node, from, until, log });
+    if (log !== null) reads.push({ node, until, log });
     running.delete(node);
   };
   return {

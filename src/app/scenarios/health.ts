@@ -10,6 +10,7 @@ import { getNodeNames, getReachableMachines } from '../../course/checks/machines
 import { HalabError } from '../../util/errors.ts';
 import { forEachMachine } from '../../util/for-each-machine.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
+import { PACEMAKER_INFINITY } from '../session/resource-failures.ts';
 import type { Session } from '../session/session.ts';
 
 /** The working cluster, to which a trial must return without any repair. */
@@ -149,5 +150,3 @@ export function getBanSeconds(state: ClusterState): number {
   });
   return Math.max(0, ...timeouts);
 }
-
-const PACEMAKER_INFINITY = 1_000_000;

@@ -96,11 +96,9 @@ export function runScenario(scenario: Scenario, options: RunOptions): Promise<Re
         });
         // Saving the VMs takes a while, and a kill meanwhile must not lose the result.
         writeReports(outputDir, addResult(report, result));
-        report = addResult(report, {
-          ...result,
-          inspectCommand: await keepMachines(session, result, options),
-        });
-        writeReports(outputDir, report);
+        const inspectCommand = await keepMachines(session, result, options);
+        report = addResult(report, { ...result, inspectCommand });
+        if (inspectCommand !== null) writeReports(outputDir, report);
       }
       return report;
     } catch (error) {

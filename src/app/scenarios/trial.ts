@@ -300,7 +300,7 @@ export async function waitUntilWorking(
   { isNew }: { isNew: boolean },
 ): Promise<void> {
   let problem: string | null = null;
-  // The client's own start is not worth a message.
+  // Report no problem at first, because the client itself takes seconds to start.
   const quietUntil = getTime() + 30;
   const poll = async (): Promise<true | null> => {
     problem = monitor.findProblem(await monitor.read(), isNew ? STABLE_SECONDS : 3);

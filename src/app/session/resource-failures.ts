@@ -14,7 +14,7 @@ import type { Session } from './session.ts';
 // those failures, so that the learner does not start with problems that halab caused.
 
 /** Pacemaker's value for INFINITY. JSON cannot store JavaScript's `Infinity`. */
-const PACEMAKER_INFINITY = 1_000_000;
+export const PACEMAKER_INFINITY = 1_000_000;
 
 /** How long to wait for running operations, and for Pacemaker to finish a recovery. */
 const WAIT_SECONDS = 45;

@@ -80,7 +80,7 @@ export async function runCheckpointRestoreCommand(
 ): Promise<ExitCode> {
   const labName = getLabName(global);
   // Report a missing lab before prompting.
-  const { state } = readLab(labName);
+  const lab = readLab(labName);
   if (!global.yes) {
     if (!isInteractive())
       throw usageError(
@@ -92,8 +92,8 @@ export async function runCheckpointRestoreCommand(
   }
   await withProgress({ labName }, (emit) => restoreNamedCheckpoint(labName, name, emit));
   print(
-    runsScenario(state)
-      ? `Restored the checkpoint. Log in to a VM: ${formatLoginCommand(readLab(labName))}`
+    runsScenario(lab.state)
+      ? `Restored the checkpoint. Log in to a VM: ${formatLoginCommand(lab)}`
       : `Restored the checkpoint. Your course progress was not changed. To reset both your progress and the VMs to the start of the lesson: ${halabCommand(labName, 'reset')}`,
   );
   return ExitCode.success;

@@ -16,6 +16,7 @@ import { loadShellScript } from '../../util/shell-script.ts';
 import { runStep } from '../../util/step.ts';
 import { prepareForSave } from '../session/checkpoints.ts';
 import { assertEntryChecksPass, runLessonStart, solveLessons } from '../session/reset.ts';
+import { clearFailures, isTimeout } from '../session/resource-failures.ts';
 import { createSession, type Session } from '../session/session.ts';
 import { describeImage } from './budget.ts';
 import { cloneImage } from './clone.ts';
@@ -112,6 +113,7 @@ export async function startBuildMachines(
  * Stores the running VMs as a new image, and removes them. They must never run again, because the
  * image now shares their files.
  * @param inputs Replaces the hash of the target as the identity of the image.
+ * @throws HalabError if resource operations keep timing out.
  */
 export function saveMachines(
   session: Session,
@@ -129,7 +131,11 @@ export function saveMachines(
   const start = isNew ? null : target.lesson && { course, lesson: target.lesson.id };
   const title = `Saving the image "${describeImage({ manifest: { start } })}"`;
   return runStep(emit, { step: 'image-save', title, estimateSeconds: 15 }, async () => {
-    const state = await session.observe();
+    // Each clone would inherit a recovery that an overloaded host has caused.
+    const { state } = await clearFailures(session, {
+      poll: async () => ({ state: await session.observe({ extendedTimeout: true }) }),
+      isUnwanted: isTimeout,
+    });
     await removeCredentials(session);
     const health = await prepareForSave(session, state);
     const captured = await engine.images.capture();

@@ -4,6 +4,8 @@ import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { loadCatalog } from '../../../src/app/attempts/catalog.ts';
+import { saveMachines } from '../../../src/app/images/build.ts';
+import { createImageContext } from '../../../src/app/images/context.ts';
 import { plantCause } from '../../../src/app/incidents/prepare.ts';
 import {
   restoreCheckpoint,
@@ -23,6 +25,7 @@ import type { Shell } from '../../../src/lab/state/machine.ts';
 import type { Emit } from '../../../src/util/events.ts';
 import { loadShellScript } from '../../../src/util/shell-script.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
+import { course } from '../images/small-course.ts';
 
 vi.mock('../../../src/app/incidents/failover-tests.ts');
 
@@ -113,6 +116,16 @@ describe('restoring a Pacemaker cluster', () => {
     };
     return restoreCheckpoint(session, 'mine', emit);
   }
+
+  it('saves no image while operations keep timing out', async () => {
+    failCounts = [apache];
+    timeouts = { apache: 'Resource agent did not complete within 20s' };
+    memory.beforeCall = () => {};
+    const target = { course, lesson: null, flavour: 'crmsh' } as const;
+    await expect(
+      saveMachines(session, { target, parent: null }, createImageContext({ emit })),
+    ).rejects.toThrow('could not clear: apache on node1');
+  });
 
   it('lets running operations finish before the snapshot is taken', async () => {
     const wasSaved: boolean[] = [];

@@ -20,14 +20,14 @@ const settings = [
 ];
 
 /** Explains an outage of 60 s. The keys are seconds since its start. The node's clock is ahead. */
-function explain(lines: Record<string, string>) {
+function explain(lines: Record<string, string>, revertTimes: number[] = []) {
   const output = [
     ...settings.map((setting) => `setting ${setting}`),
     ...Object.entries(lines).map(([at, text]) => `${(500 + Number(at)).toFixed(6)} node2 ${text}`),
     'now 600.0',
   ];
   const log = parseNodeLog(output.join('\n'), 200);
-  const explanation = log && explainOutage({ from: 100, until: 160 }, [log]);
+  const explanation = log && explainOutage({ from: 100, until: 160 }, [log], revertTimes);
   return explanation && { ...explanation, parts: formatBreakdown(explanation.parts) };
 }
 
@@ -37,6 +37,28 @@ it('divides an outage at the logged events, and names the setting behind each wa
   ).toMatchObject({
     parts: 'detection 11.0 s, fencing 9.0 s, promotion 4.0 s, start 5.0 s, client recovery 31.0 s',
     causes: { detection: 'token=5000ms', fencing: 'pcmk_delay_base=5s' },
+  });
+});
+
+it('does not blame the client for an outage that lasted as long as the fault', () => {
+  expect(explain({ 11: lost, 20: fenced }, [158])?.causes).toEqual({
+    detection: 'token=5000ms',
+    fencing: 'pcmk_delay_base=5s',
+    client: 'lasted until after halab had ended the fault',
+  });
+});
+
+it('finds a failed stop in the log of the peer, if fencing has cut the journal short', () => {
+  // This line is not recorded. It follows the format in which attrd logs other attributes.
+  const failed =
+    'pacemaker-attrd[534]:  notice: Setting fail-count-web#stop_0[node2] in instance_attributes: (unset) -> INFINITY';
+  const logs = [
+    `10.0 node2 ${begin('stop', 'web')}`,
+    `50.0 node1 ${failed}\n60.0 node1 ${fenced}`,
+  ].flatMap((lines) => parseNodeLog(`${lines}\nnow 100.0`, 100) ?? []);
+  expect(explainOutage({ from: 10, until: 60 }, logs)).toMatchObject({
+    parts: { stop: 40, fencing: 10 },
+    causes: { stop: 'web on node2 failed after 40.0 s' },
   });
 });
 

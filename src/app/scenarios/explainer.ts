@@ -11,7 +11,7 @@ export interface Explainer {
   /** Reads what is still missing in the background, because a node may be about to go down. */
   startReading(nodes: readonly string[], endedOutages: readonly Period[]): void;
   waitForReads(): Promise<void>;
-  explain(outage: Period): OutageExplanation | null;
+  explain(outage: Period, revertTimes: readonly number[]): OutageExplanation | null;
 }
 
 /** A shorter outage is within the error of the nodes' clocks, so it has no phases. */
@@ -40,12 +40,13 @@ export function createExplainer(shell: Shell, signal: AbortSignal | undefined): 
     async waitForReads() {
       await Promise.all(running.values());
     },
-    explain(outage) {
+    explain(outage, revertTimes) {
       if (getSeconds(outage) < MIN_EXPLAINED_SECONDS) return null;
       const nodes = new Set(reads.map(({ node }) => node));
       return explainOutage(
         outage,
         [...nodes].flatMap((node) => findLog(node, outage) ?? []),
+        revertTimes,
       );
     },
   };

@@ -4,6 +4,7 @@ import {
   type HealthBaseline,
 } from '../../cluster/health-baseline.ts';
 import { getBusyReason } from '../../cluster/idle.ts';
+import { getInheritedMeta } from '../../cluster/stacks/pacemaker/parse/defaults.ts';
 import { parseIntervalSeconds } from '../../cluster/stacks/pacemaker/parse/duration.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { getNodeNames, getReachableMachines } from '../../course/checks/machines.ts';
@@ -135,18 +136,18 @@ export function describeClusterProblem(
  * there is no such failure or it never expires (Pacemaker Explained, "Handling Resource Failure").
  */
 export function getBanSeconds(state: ClusterState): number {
-  const timeouts = getReachableMachines(state).flatMap(({ pacemaker, cib }) => {
-    const getMeta = (id: string | null, name: string): string => {
+  const timeouts = getReachableMachines(state).flatMap(({ pacemaker, cib }) =>
+    (pacemaker?.failCounts ?? []).map(({ resource: id, count }) => {
       const resource = cib?.resources.find((candidate) => candidate.id === id);
-      if (resource === undefined) return cib?.resourceDefaults[name] ?? '';
-      return resource.meta[name] ?? getMeta(resource.parent, name);
-    };
-    return (pacemaker?.failCounts ?? [])
-      .filter(
-        ({ resource, count }) =>
-          count >= (Number(getMeta(resource, 'migration-threshold')) || PACEMAKER_INFINITY),
-      )
-      .map(({ resource }) => parseIntervalSeconds(getMeta(resource, 'failure-timeout')) ?? 0);
-  });
+      if (cib === null || resource === undefined) return 0;
+      const meta = {
+        ...cib.resourceDefaults,
+        ...getInheritedMeta(resource, cib.resources),
+        ...resource.meta,
+      };
+      if (count < (Number(meta['migration-threshold']) || PACEMAKER_INFINITY)) return 0;
+      return parseIntervalSeconds(meta['failure-timeout'] ?? '') ?? 0;
+    }),
+  );
   return Math.max(0, ...timeouts);
 }

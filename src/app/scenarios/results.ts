@@ -35,7 +35,7 @@ export interface Measurements {
   readonly stepError: string | null;
   /** The nodes whose state was unknown for a while, although they were running. */
   readonly stalledNodes: readonly string[];
-  /** The host's mean load average, divided by its number of cores. */
+  /** The host's mean load per core in the trial, or in a failed recovery if that is higher. */
   readonly loadPerCore: number;
 }
 

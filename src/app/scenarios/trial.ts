@@ -41,10 +41,13 @@ interface TrialState extends TrialContext {
   readonly startedAt: number;
   readonly events: Measurements['events'][number][];
   readonly explainer: Explainer;
-  readonly loads: number[];
+  /** The samples of the host's load per core, in one list for each wait. */
+  readonly loads: number[][];
   seenFenceEvents: number;
 }
 
+const getMean = (values: readonly number[]): number =>
+  values.reduce((sum, value) => sum + value, 0) / values.length;
 const getTime = (): number => Date.now() / 1000;
 
 /**
@@ -143,8 +146,10 @@ async function measureUntil(
   isDone: (view: ClientView) => boolean | Promise<boolean>,
 ): Promise<void> {
   const { session, monitor, signal } = state;
+  const loads: number[] = [];
+  state.loads.push(loads);
   const poll = async (): Promise<true | null> => {
-    state.loads.push(readLoadPerCore());
+    loads.push(readLoadPerCore());
     for (const event of session.engine.getFenceEvents().slice(state.seenFenceEvents)) {
       state.seenFenceEvents += 1;
       state.events.push({
@@ -263,6 +268,7 @@ async function collectMeasurements(
     from: toTrialTime(from),
     until: toTrialTime(until),
   });
+  const revertTimes = state.events.filter(({ type }) => type === 'revert').map(({ at }) => at);
   const isInTrial = ({ until }: Period): boolean => until > startedAt;
   return {
     seconds: toTrialTime(getTime()),
@@ -273,7 +279,7 @@ async function collectMeasurements(
       ...shift(outage),
       isOpen: outage.isOpen,
       error: outage.lost.findLast(({ error }) => error)?.error ?? '',
-      explanation: explainer.explain(outage),
+      explanation: explainer.explain(outage, revertTimes),
     })),
     connections: scenario.client.connections.map((name, index) => ({
       name,
@@ -286,7 +292,13 @@ async function collectMeasurements(
     lostWrites: await countLostWrites(state, view.servedSeconds > 0),
     ...outcome,
     stalledNodes: [...monitor.activity.stalledNodes],
-    loadPerCore: roundToTenths(loads.reduce((sum, load) => sum + load, 0) / loads.length),
+    // A long idle wait must not hide that the host was overloaded during a failed recovery.
+    loadPerCore: roundToTenths(
+      Math.max(
+        getMean(loads.flat()),
+        outcome.recoveryProblem === null ? 0 : getMean(loads.at(-1) ?? [0]),
+      ),
+    ),
   };
 }
 

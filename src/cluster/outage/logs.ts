@@ -30,7 +30,7 @@ export async function readNodeLog(
   const script =
     loadShellScript('cluster/scripts/dump-keepalived.sh') +
     loadShellScript('cluster/outage/scripts/read-logs.sh', {
-      pattern: logRules.map(({ pattern }) => pattern.source.replace('?<subject>', '')).join('|'),
+      pattern: logRules.map(({ pattern }) => pattern.source.replaceAll(/\?<\w+>/g, '')).join('|'),
       // The margin covers the SSH handshake, and an action that began before the outage.
       max_age_seconds: Math.ceil(Date.now() / 1000 - since) + 30,
     });

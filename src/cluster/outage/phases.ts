@@ -14,6 +14,8 @@ export interface OutageExplanation {
 
 interface LogEvent extends LogLine, Pick<LogRule, 'phase' | 'begins'> {
   readonly subject: string | undefined;
+  /** The node on which the action ran. Another node may have logged it. */
+  readonly actor: string;
   readonly settings: readonly string[];
 }
 
@@ -28,17 +30,24 @@ const NORMAL_CLIENT_SECONDS = 3;
  * Divides an outage into phases. The time between two log lines belongs to the action that was in
  * progress, and detection lasts until the cluster begins to act. Once the cluster has finished, the
  * rest is client recovery.
+ * @param revertTimes When halab ended a fault. No setting explains a phase that lasted until then.
  * @returns Null if no log line marks a phase.
  */
-export function explainOutage(outage: Period, logs: readonly NodeLog[]): OutageExplanation | null {
+export function explainOutage(
+  outage: Period,
+  logs: readonly NodeLog[],
+  revertTimes: readonly number[] = [],
+): OutageExplanation | null {
   const all = logs.flatMap(listEvents).toSorted((a, b) => a.at - b.at);
   const events = selectEvents(all, outage);
   if (events.length === 0) return null;
   const totals = new Map<OutagePhase, number>();
+  const waitingPhases = new Set<OutagePhase>();
   let position = outage.from;
   const extendPhase = (phase: OutagePhase, until: number): void => {
     const end = Math.min(Math.max(until, position), outage.until);
     totals.set(phase, (totals.get(phase) ?? 0) + end - position);
+    if (revertTimes.some((at) => position < at && at < end)) waitingPhases.add(phase);
     position = end;
   };
   for (const [index, event] of events.entries()) {
@@ -53,7 +62,9 @@ export function explainOutage(outage: Period, logs: readonly NodeLog[]): OutageE
   });
   const causes = [...totals].map(([phase, seconds]) => [
     phase,
-    describeCause(phase, seconds, events, all),
+    waitingPhases.has(phase)
+      ? 'lasted until after halab had ended the fault'
+      : describeCause(phase, seconds, events, all),
   ]);
   return {
     parts: Object.fromEntries(parts),
@@ -72,10 +83,11 @@ const listEvents = ({ lines, settings }: NodeLog): LogEvent[] =>
   lines.flatMap((line) => {
     const rule = logRules.find(({ pattern }) => pattern.test(line.text));
     if (rule === undefined) return [];
-    const subject = rule.pattern.exec(line.text)?.groups?.subject;
+    const { subject, peer } = rule.pattern.exec(line.text)?.groups ?? {};
+    if (peer === line.node) return [];
     const keys = [rule.settings, `${rule.settings}:${subject}`];
     const texts = settings.filter(({ key }) => keys.includes(key)).map(({ text }) => text);
-    return { ...rule, ...line, subject, settings: texts };
+    return { ...rule, ...line, subject, actor: peer ?? line.node, settings: texts };
   });
 
 /** Returns the events of an outage, without failures that were detected while the cluster acted. */
@@ -101,10 +113,10 @@ const findEarlierFailure = (all: readonly LogEvent[], [first]: readonly LogEvent
 
 const findResult = (begin: LogEvent, all: readonly LogEvent[]): LogEvent | undefined =>
   all.find(
-    ({ begins, at, node, phase, subject }) =>
+    ({ begins, at, actor, phase, subject }) =>
       !begins &&
       at >= begin.at &&
-      node === begin.node &&
+      actor === begin.actor &&
       phase === begin.phase &&
       subject === begin.subject,
   );
@@ -138,8 +150,12 @@ function describeCause(
     }),
   );
   if (slowest === undefined) return '';
-  const verb = /timed out/i.test(slowest.text) ? 'timed out after' : 'took';
-  return `${slowest.subject} on ${slowest.node} ${verb} ${getSeconds(slowest).toFixed(1)} s`;
+  return `${slowest.subject} on ${slowest.actor} ${describeResult(slowest)} ${getSeconds(slowest).toFixed(1)} s`;
+}
+
+function describeResult({ text }: LogLine): string {
+  if (/timed out/i.test(text)) return 'timed out after';
+  return text.includes('fail-count') ? 'failed after' : 'took';
 }
 
 /** Prefers results to beginnings, and then the lines that end the longest waits. */
@@ -164,14 +180,18 @@ export const formatBreakdown = (parts: OutageBreakdown): string =>
     .map((phase) => `${formatPhase(phase)} ${parts[phase]?.toFixed(1)} s`)
     .join(', ');
 
-/** Returns a row for each phase that occurred: its name, its duration and its cause. */
-export const listPhaseRows = ({ parts, causes }: OutageExplanation): string[][] =>
-  OUTAGE_PHASES.filter((phase) => parts[phase]).map((phase) => [
-    formatPhase(phase),
-    `${parts[phase]?.toFixed(1)} s`,
-    causes[phase] ?? '',
-  ]);
-
-/** Returns a row for each key log line: its time, its node and its text. */
-export const listLogRows = ({ lines }: OutageExplanation): string[][] =>
-  lines.map(({ at, node, text }) => [`${at.toFixed(1)} s`, node, text]);
+/** Returns two tables: the phases that occurred with their causes, and the key log lines. */
+export const tabulateExplanation = ({ parts, causes, lines }: OutageExplanation) => [
+  {
+    head: ['Phase', 'Time', 'Setting or slowest resource'],
+    rows: OUTAGE_PHASES.filter((phase) => parts[phase]).map((phase) => [
+      formatPhase(phase),
+      `${parts[phase]?.toFixed(1)} s`,
+      causes[phase] ?? '',
+    ]),
+  },
+  {
+    head: ['At', 'Node', 'Log'],
+    rows: lines.map(({ at, node, text }) => [`${at.toFixed(1)} s`, node, text]),
+  },
+];

@@ -3,8 +3,9 @@ import type { OutagePhase } from '../../util/events.ts';
 /** Recognises a journal line that marks a step of a failover. */
 export interface LogRule {
   /**
-   * The group `subject`, if any, names the resource or node. journalctl also uses the pattern, so
-   * it must mean the same in PCRE2. Case is ignored.
+   * The group `subject`, if any, names the resource or node. The group `peer` restricts the rule
+   * to lines about an action on another node, and names that node. journalctl also uses the
+   * pattern, so it must mean the same in PCRE2. Case is ignored.
    */
   readonly pattern: RegExp;
   readonly phase: Exclude<OutagePhase, 'client'>;
@@ -54,6 +55,12 @@ const pacemakerRules: LogRule[] = [
     pattern: /Operation '(reboot|off)' targeting (?<subject>\S+) by /,
     phase: 'fencing',
     settings: 'fencing',
+  },
+  // A failed stop leads to fencing, so the node's own journal often lacks these two failures.
+  detect(/Setting fail-count-(?<subject>\S+)#monitor_\d+\[(?<peer>\S+)\].* -> \d/, 'monitor'),
+  {
+    pattern: /Setting fail-count-(?<subject>\S+)#stop_0\[(?<peer>\S+)\].* -> INFINITY/,
+    phase: 'stop',
   },
   ...matchOperation('stop|demote', 'stop'),
   ...matchOperation('promote', 'promotion'),

@@ -25,7 +25,7 @@ vi.mock('../../../src/app/scenarios/proxy.ts', () => ({
 }));
 vi.mock('../../../src/util/host-speed.ts', async (importOriginal) => ({
   ...(await importOriginal<object>()),
-  readLoadPerCore: () => 1,
+  readLoadPerCore: () => getLoad(),
 }));
 // The images of the in-memory lab have 1 MiB of RAM.
 vi.mock('../../../src/lab/state/topology.ts', async (importOriginal) => {
@@ -45,6 +45,7 @@ const scenario: Scenario = {
   clientMachine: 'storage',
 };
 
+let getLoad: () => number;
 let imageLab: ImageLab;
 let memory: ImageLab['memory'];
 let cluster: { takeoverSeconds: number; rejoins: boolean; lostWrites: number; failing?: string };
@@ -90,6 +91,7 @@ beforeEach(() => {
   imageLab = createImageLab({ machineCount: 3 });
   ({ memory } = imageLab);
   cluster = { takeoverSeconds: 4, rejoins: true, lostWrites: 0 };
+  getLoad = () => 1;
   const startedMs = Date.now();
   vi.spyOn(performance, 'now').mockImplementation(() => world.sleptMs);
   vi.spyOn(Date, 'now').mockImplementation(() => startedMs + world.sleptMs);
@@ -142,6 +144,14 @@ it('passes a working pair, follows the active node, and deletes the lab', async 
   ]);
   expect(report.results[1]?.measurements?.outages).toHaveLength(2);
   expect([getExitCode(report), labExists('scenario')]).toEqual([0, false]);
+});
+
+it('is inconclusive if the host is overloaded only during a failed recovery', async () => {
+  cluster.rejoins = false;
+  getLoad = () => (memory.power.node1 === 'off' ? 0 : 2);
+  expect(summarize(await run(['power-off-active']))).toEqual([
+    'power-off-active inconclusive no-recovery',
+  ]);
 });
 
 it.each([

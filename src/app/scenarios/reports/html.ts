@@ -1,5 +1,5 @@
 import { html, raw } from 'hono/html';
-import { listLogRows, listPhaseRows } from '../../../cluster/outage/phases.ts';
+import { tabulateExplanation } from '../../../cluster/outage/phases.ts';
 import { getSeconds } from '../../../util/period.ts';
 import type { Measurements, TrialOutage, TrialResult } from '../results.ts';
 import type { Report } from './report.ts';
@@ -41,10 +41,7 @@ function renderOutage(outage: TrialOutage, isExpanded: boolean) {
   const details =
     explanation === null
       ? html`<p>This outage has no phases. It is too short, or the logs show no failover.</p>`
-      : [
-          renderTable(['Phase', 'Time', 'Setting or slowest resource'], listPhaseRows(explanation)),
-          renderTable(['At', 'Node', 'Log'], listLogRows(explanation)),
-        ];
+      : tabulateExplanation(explanation).map(({ head, rows }) => renderTable(head, rows));
   return html`<details ${isExpanded && 'open'}>
 <summary>Outage at ${from} s, ${isOpen ? 'until the end of the trial' : `for ${getSeconds(outage)} s`}</summary>
 ${error && html`<p>The client's last error: <code>${error}</code></p>`}${details}

@@ -65,7 +65,10 @@ const getChangedPairs = (general: Pairs, specific: Pairs): Pairs =>
   Object.fromEntries(Object.entries(specific).filter(([name, value]) => general[name] !== value));
 
 /** Returns the meta attributes that a resource inherits from its enclosing group and clone. */
-function getInheritedMeta({ parent }: CibResource, resources: readonly CibResource[]): Pairs {
+export function getInheritedMeta(
+  { parent }: CibResource,
+  resources: readonly CibResource[],
+): Pairs {
   const inherited = resources.find(({ id }) => id === parent);
   return inherited === undefined
     ? {}

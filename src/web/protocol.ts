@@ -118,6 +118,8 @@ export interface TimelineView {
   readonly svg: string;
   /** A text alternative to the chart. */
   readonly caption: string;
+  /** The cause of each phase, and the key log lines. Empty if the phases are unknown. */
+  readonly tables: readonly { readonly head: string[]; readonly rows: string[][] }[];
 }
 
 export interface ActionView {

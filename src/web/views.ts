@@ -1,6 +1,7 @@
 import { getPhaseSegments } from '../app/drills/timeline.ts';
-import { drawOutage, type MeasuredOutage } from '../app/live/drill-timeline.ts';
+import { drawOutage } from '../app/live/drill-timeline.ts';
 import { messages } from '../app/live/messages.ts';
+import { tabulateExplanation } from '../cluster/outage/phases.ts';
 import { flavours, hasCommonSolution } from '../course/model/flavours.ts';
 import type { Course, Lesson, Task } from '../course/model/lesson.ts';
 import {
@@ -10,6 +11,7 @@ import {
   isTaskDone,
   type Progress,
 } from '../course/progress/progress.ts';
+import type { SavedTimeline } from '../course/progress/progress-schema.ts';
 import { ExitCode, explainFileSystemError, HalabError } from '../util/errors.ts';
 import type { WorkEvent } from '../util/events.ts';
 import type {
@@ -91,7 +93,7 @@ function buildTaskView(lesson: Lesson, task: Task, progress: Progress): TaskView
  */
 export function buildTimelineView(drill: {
   readonly title: string;
-  readonly outage: MeasuredOutage | null;
+  readonly outage: SavedTimeline | null;
 }): TimelineView | null {
   const { title, outage } = drill;
   if (outage === null) return null;
@@ -109,7 +111,9 @@ export function buildTimelineView(drill: {
     ...(parts.length === 0 ? [] : [phaseSummary(parts)]),
     lostSummary(outage.client, lost),
   ];
-  return { svg: drawOutage(title, outage, 560), caption: caption.join(' ') };
+  const tables =
+    outage.parts === null ? [] : tabulateExplanation({ ...outage, parts: outage.parts });
+  return { svg: drawOutage(title, outage, 560), caption: caption.join(' '), tables };
 }
 
 /** Only the most recent notes of an action are sent to the page. */

@@ -276,6 +276,7 @@ export const messages = {
       `Phases: ${phaseDurations.join(', ')}.`,
     lostSummary: (client: string, count: number): string =>
       `${client} lost ${count === 1 ? 'one sample' : `${count} samples`}.`,
+    explanation: 'Settings and log lines',
     saveAs: (format: string): string => `Save as ${format}`,
   },
   lessonDone: 'You have finished this lesson.',

@@ -10,6 +10,8 @@ const seconds = z.nullable(z.number());
 const timelineSchema = z.object({
   client: z.string(),
   parts: z.nullable(z.record(z.enum(OUTAGE_PHASES), seconds)),
+  causes: z.partialRecord(z.enum(OUTAGE_PHASES), z.string()),
+  lines: z.readonly(z.array(z.object({ at: z.number(), node: z.string(), text: z.string() }))),
   longestSeconds: z.number(),
   intervals: z.readonly(
     z.array(

@@ -94,6 +94,8 @@ export function markDrillPassed(
   const timeline = outage && {
     client: outage.client,
     parts: outage.parts,
+    causes: outage.causes,
+    lines: outage.lines,
     longestSeconds: outage.longestSeconds,
     intervals: outage.intervals,
   };

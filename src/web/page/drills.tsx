@@ -111,7 +111,7 @@ function DrillOutcome({ result, timeline, name }: Actions['drill']['response'] &
 }
 
 /** Shows an outage timeline with its caption and download buttons. `name` is the base file name. */
-function Timeline({ svg, caption, name }: TimelineView & { name: string }) {
+function Timeline({ svg, caption, tables, name }: TimelineView & { name: string }) {
   // Use a blob URL, because Chromium never frees images that were loaded from data URLs.
   const imageUrl = useMemo(
     () => URL.createObjectURL(new Blob([svg], { type: 'image/svg+xml' })),
@@ -140,7 +140,36 @@ function Timeline({ svg, caption, name }: TimelineView & { name: string }) {
         >
           {messages.timeline.saveAs('PNG')}
         </button>
+        {tables.length > 0 && <Explanation tables={tables} />}
       </figcaption>
     </figure>
+  );
+}
+
+function Explanation({ tables }: Pick<TimelineView, 'tables'>) {
+  return (
+    <details class="prose">
+      <summary>{messages.timeline.explanation}</summary>
+      {tables.map(({ head, rows }) => (
+        <table key={head[0]}>
+          <thead>
+            <tr>
+              {head.map((cell) => (
+                <th key={cell}>{cell}</th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map((cells) => (
+              <tr key={cells.join()}>
+                {cells.map((cell, index) => (
+                  <td key={head[index]}>{cell}</td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      ))}
+    </details>
   );
 }

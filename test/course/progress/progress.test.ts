@@ -52,7 +52,7 @@ const completeTasks = (progress: Progress, lesson: Lesson): Progress =>
     progress,
   );
 
-const { client, parts, intervals, longestSeconds } = recordedOutage('link-back');
+const { client, parts, causes, lines, intervals, longestSeconds } = recordedOutage('link-back');
 const outageLasting = (seconds: number) => ({ ...recordedOutage('link-back'), seconds });
 const completeLesson = (progress: Progress, lesson: Lesson): Progress =>
   lesson.drills.reduce(
@@ -227,7 +227,7 @@ describe('progress updates', () => {
     expect(twice.lessons.s?.drills.d).toEqual({
       passedAt: later.toISOString(),
       outageSeconds: 30,
-      timeline: { client, parts, intervals, longestSeconds },
+      timeline: { client, parts, causes, lines, intervals, longestSeconds },
     });
   });
 

@@ -60,7 +60,7 @@ it(`does not leak memory in ${hours} simulated hours`, { timeout: 3_600_000 }, a
   // This is less than one for each of the 36 quarter hours in between.
   expect.soft(last.server.files - first.server.files).toBeLessThan(10);
   expect.soft(last.page.listeners - first.page.listeners).toBeLessThan(10);
-  // A timeline has 112 nodes, and the last one or two may not be collected yet.
-  expect.soft(last.page.nodes - first.page.nodes).toBeLessThan(250);
+  // A timeline has about 155 nodes, and the last one or two may not be collected yet.
+  expect.soft(last.page.nodes - first.page.nodes).toBeLessThan(340);
   expect(pageErrors).toEqual([]);
 });

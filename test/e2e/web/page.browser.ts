@@ -269,6 +269,10 @@ it.each([
     await figure.scrollIntoViewIfNeeded();
     expect(await timelineImage.evaluate((image: HTMLImageElement) => image.naturalWidth)).toBe(560);
     await screenshot(`timeline-${colorScheme}`);
+    await figure.getByText('Settings and log lines').click();
+    await figure.getByRole('row', { name: 'detection 3.3 s token=1000ms' }).waitFor();
+    await figure.getByRole('row', { name: /node2 .*leave message/ }).scrollIntoViewIfNeeded();
+    await screenshot(`explanation-${colorScheme}`);
     // As a document, the SVG could run scripts.
     const tab = await page.context().newPage();
     const imageUrl = (await timelineImage.getAttribute('src')) ?? '';

@@ -42,7 +42,9 @@ function formatCell(scenario: Scenario, id: string): string {
   return runs.map((run) => formatResult(evaluateTrial(run, scenario))).join('; ') || 'not run';
 }
 
-const ids = new Set(scenarios.flatMap(({ trials }) => trials.map(({ id }) => id)));
+// The longest plan sets the order, so that similar trials stay together.
+const plans = scenarios.map(({ trials }) => trials).toSorted((a, b) => b.length - a.length);
+const ids = new Set(plans.flat().map(({ id }) => id));
 const head = ['Trial', ...scenarios.map(({ name }) => name)];
 const rows = [
   head,

@@ -2,23 +2,26 @@
 //
 // Usage: node --import tsx test/e2e/scenarios.ts DIRECTORY [VARIANT...]
 //
-// DIRECTORY receives the reports, and its name becomes the name of the lab. A mistake runs only the
-// trial of the default plan that should reveal it. To look for false alarms, run the correct
-// scenarios with `halab scenario run`.
+// DIRECTORY receives the reports. A trial that already has a result there does not run again. Each
+// variant runs one trial of the default plan, with and without its change. To look for false alarms
+// in the other trials, run the correct scenarios with `halab scenario run`.
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
-import { parse } from 'yaml';
+import { join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { parse, stringify } from 'yaml';
 import { $ } from 'zx';
 import { readReport } from '../../src/app/scenarios/reports/files.ts';
+import type { TrialResult } from '../../src/app/scenarios/results.ts';
 import { formatBreakdown } from '../../src/cluster/outage/phases.ts';
+import { loadScenario } from '../../src/course/scenario/load.ts';
 import { OUTAGE_PHASES, type OutagePhase } from '../../src/util/events.ts';
 import { mainScript, packageRoot, scenariosDir } from '../../src/util/paths.ts';
 import { findLongest } from '../../src/util/period.ts';
 
 interface Variant {
   readonly scenario: string;
-  readonly replace: readonly [string, string];
+  readonly change: { readonly on: string; readonly run: string };
   readonly trial: string;
 }
 type Mistake = Variant & { readonly finding: string };
@@ -36,59 +39,70 @@ const { mistakes, delays } = parse(readFileSync(join(fixturesDir, 'variants.yaml
   mistakes: Record<string, Mistake>;
   delays: Record<string, Delay>;
 };
+const variants = Object.entries({ ...mistakes, ...delays }).map(([id, rest]) => ({ id, ...rest }));
 const [dirArgument, ...names] = process.argv.slice(2);
 assert(dirArgument !== undefined, 'Usage: scenarios.ts DIRECTORY [VARIANT...]');
+for (const name of names)
+  assert(name in mistakes || name in delays, `variants.yaml has no variant "${name}".`);
+const selected = variants.filter(({ id }) => names.length === 0 || names.includes(id));
 const dir = resolve(dirArgument);
-mkdirSync(dir, { recursive: true });
 
-const findResult = (name: string, id: string) =>
-  readReport(join(dir, name))?.results.find(({ trial }) => trial.id === id);
+const findResult = (scenario: string, id: string) =>
+  readReport(join(dir, scenario))?.results.find(({ trial }) => trial.id === id);
 
-async function runVariant(name: string, { scenario, replace: [before, after], trial }: Variant) {
-  const source = [fixturesDir, scenariosDir]
-    .map((parent) => join(parent, `${scenario}.yaml`))
-    .find(existsSync);
-  const text = readFileSync(source ?? scenario, 'utf8');
-  assert(text.includes(before), `${scenario}.yaml does not contain "${before}".`);
+/** Copies a scenario, and adds a trial for each variant. All variants thus share one image. */
+function writeScenario(name: string): string {
+  const fixture = join(fixturesDir, `${name}.yaml`);
+  const source = existsSync(fixture) ? fixture : join(scenariosDir, `${name}.yaml`);
+  const plan = loadScenario(source).trials;
+  const trials = variants
+    .filter(({ scenario }) => scenario === name)
+    .map(({ id, change, trial }) => {
+      const original = plan.find((candidate) => candidate.id === trial) ?? assert.fail(trial);
+      const steps = [{ ...change, seconds: 0 }, { revert: 'all' }, ...original.steps];
+      return { ...original, id, steps };
+    });
+  const content = parse(readFileSync(source, 'utf8'));
   const file = join(dir, `${name}.yaml`);
-  writeFileSync(
-    file,
-    text.replace(before, () => after),
-  );
-  const options = [
-    '--lab',
-    basename(dir),
-    '--trial',
-    trial,
-    '--no-keep',
-    '--output',
-    join(dir, name),
-  ];
-  const { exitCode } = await $({
-    stdio: 'inherit',
-    nothrow: true,
-  })`${process.execPath} ${mainScript} scenario run ${file} ${options}`;
-  assert(exitCode === 0 || exitCode === 1, `The trial has no verdict (exit code ${exitCode}).`);
-  return findResult(name, trial);
+  mkdirSync(dir, { recursive: true });
+  writeFileSync(file, stringify({ ...content, trials: [...(content.trials ?? []), ...trials] }));
+  return file;
 }
 
-async function testMistake(name: string, mistake: Mistake): Promise<string> {
-  const result = await runVariant(name, mistake);
-  const finding = result?.findings.find(
-    ({ kind, limit }) => kind === mistake.finding && limit === null,
+async function runMissingTrials(name: string): Promise<void> {
+  const file = writeScenario(name);
+  const needed = selected.flatMap(({ scenario, id, trial }) =>
+    scenario === name ? [id, trial] : [],
   );
-  assert(finding !== undefined, `The trial has no finding "${mistake.finding}".`);
+  const ids = loadScenario(file)
+    .trials.filter((trial) => !isDeepStrictEqual(findResult(name, trial.id)?.trial, trial))
+    .map(({ id }) => id)
+    .filter((id) => needed.includes(id));
+  if (ids.length === 0) return;
+  const options = ['--trial', ids.join(','), '--no-keep', '--output', join(dir, name)];
+  // The trials of the mistakes fail, so the reports decide instead of the exit code.
+  const run = $({ stdio: 'inherit', nothrow: true });
+  await run`${process.execPath} ${mainScript} scenario run ${file} ${options}`;
+}
+
+function verifyMistake(
+  { finding: expected }: Mistake,
+  original: TrialResult,
+  changed: TrialResult,
+) {
+  assert(
+    original.findings.every(({ kind }) => kind !== expected),
+    `The correct scenario has the finding "${expected}" too.`,
+  );
+  const finding = changed.findings.find(({ kind }) => kind === expected);
+  assert(finding !== undefined, `The trial has no finding "${expected}".`);
+  assert.equal(changed.status, 'failed');
   return finding.message;
 }
 
-async function testDelay(name: string, delay: Delay): Promise<string> {
-  const { scenario, trial } = delay;
-  const results = [
-    findResult(scenario, trial) ?? (await runVariant(scenario, { ...delay, replace: ['', ''] })),
-    await runVariant(name, delay),
-  ];
+function verifyDelay(delay: Delay, ...results: TrialResult[]): string {
   const [before, after] = results.map(
-    (result) => findLongest(result?.measurements?.outages ?? [])?.explanation,
+    ({ measurements }) => findLongest(measurements?.outages ?? [])?.explanation,
   );
   assert(before && after, 'An outage has no phases.');
   const summary = `${formatBreakdown(before.parts)} became ${formatBreakdown(after.parts)}`;
@@ -103,16 +117,27 @@ async function testDelay(name: string, delay: Delay): Promise<string> {
   return summary;
 }
 
+function verifyVariant(variant: (typeof variants)[number]): string {
+  const [original, changed] = [variant.trial, variant.id].map((id) =>
+    findResult(variant.scenario, id),
+  );
+  assert(original && changed, 'A trial has no result.');
+  assert.match(original.status, /passed|known limit/);
+  const faults = changed.measurements?.events.filter(({ type }) => type === 'fault') ?? [];
+  assert(faults.length > 1, 'The change itself has broken the cluster.');
+  return 'finding' in variant
+    ? verifyMistake(variant, original, changed)
+    : verifyDelay(variant, original, changed);
+}
+
+for (const name of new Set(selected.map(({ scenario }) => scenario))) await runMissingTrials(name);
 const totals = { passed: 0, failed: 0 };
-for (const name of names.length > 0 ? names : Object.keys({ ...mistakes, ...delays })) {
-  const [mistake, delay] = [mistakes[name], delays[name]];
-  const test = (mistake && testMistake(name, mistake)) ?? (delay && testDelay(name, delay));
-  assert(test !== undefined, `variants.yaml has no variant "${name}".`);
+for (const variant of selected) {
   try {
-    console.log(`ok ${name}: ${await test}`);
+    console.log(`ok ${variant.id}: ${verifyVariant(variant)}`);
     totals.passed += 1;
   } catch (error) {
-    console.log(`not ok ${name}: ${(error as Error).message}`);
+    console.log(`not ok ${variant.id}: ${(error as Error).message}`);
     totals.failed += 1;
   }
 }

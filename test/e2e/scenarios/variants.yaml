@@ -1,65 +1,87 @@
-# Each variant replaces some text in a correct scenario.
+# Each variant changes the configuration of a correct scenario, and then runs one default trial.
 
 # Published mistakes that only a fault reveals. `trial` must have the `finding`.
 mistakes:
   # https://github.com/acassen/keepalived/issues/2599
   weight-without-preemption:
     scenario: balancer
-    replace: ["interval 2\n", "interval 2\n          weight -20\n"]
+    change:
+      on: nodes
+      run: sed -i '/interval 2/a weight -20' /etc/keepalived/keepalived.conf; systemctl reload keepalived
     trial: stop-service
     finding: outage
   # https://github.com/acassen/keepalived/issues/2103
   check-always-succeeds:
     scenario: balancer
-    replace: ["exec busybox wget -qO /dev/null http://127.0.0.1:8080/", "pidof haproxy || echo down"]
+    change:
+      on: nodes
+      run: sed -i '/^exec/c pidof haproxy || echo down' /etc/keepalived/check
     trial: stop-service
     finding: outage
   # https://github.com/patroni/patroni/issues/421
   sessions-to-dead-server:
     scenario: balancer
-    replace: [" on-marked-down shutdown-sessions", ""]
+    change:
+      on: nodes
+      run: sed -i 's/on-marked-down.*//' /etc/haproxy/haproxy.cfg; systemctl restart haproxy
     trial: power-off-web1
     finding: outage
   # https://github.com/opsnull/follow-me-install-kubernetes-cluster/issues/289
   missing-run-directory:
     scenario: balancer
-    replace: ["echo 'd /run/balancer' > /etc/tmpfiles.d/balancer.conf", ""]
+    change:
+      on: nodes
+      run: rm /etc/tmpfiles.d/balancer.conf
     trial: reboot-standby
     finding: no-recovery
   # https://github.com/Seagate/cortx-hare/issues/847
   no-fencing:
     scenario: drbd-web
-    replace: ["setup:\n", "setup:\n  - { on: node1, run: crm_attribute --name stonith-enabled --update false }\n"]
+    change:
+      on: nodes
+      run: |
+        crm_attribute --name stonith-enabled --update false
+        sed -i s/resource-and-stonith/dont-care/ /etc/drbd.d/r0.res; drbdadm adjust r0
     trial: isolate-active
     finding: two-active
   # https://github.com/ClusterLabs/PAF/issues/89
   swapped-plugs:
     scenario: pacemaker
-    replace: ["node1:halab_node1;node2:halab_node2", "node1:halab_node2;node2:halab_node1"]
+    change:
+      on: node1
+      run: crm_resource -r fence -p pcmk_host_map -v 'node1:halab_node2;node2:halab_node1'
     trial: power-off-active
     finding: outage
   # https://github.com/ClusterLabs/pacemaker/pull/2347
   no-stickiness:
     scenario: pacemaker
-    replace: [resource-stickiness=100, resource-stickiness=0]
+    change:
+      on: node1
+      run: crm_attribute --type rsc_defaults --name resource-stickiness --update 0
     trial: power-off-active
     finding: failback
   # Pacemaker Explained, "Moving Resources Due to Connectivity Changes"
   no-connectivity-rule:
     scenario: pacemaker
-    replace: ["location connected web rule -inf: defined pingd and pingd lt 1", ""]
+    change:
+      on: node1
+      run: cibadmin --delete --xpath "//rsc_location[@id='connected']"
     trial: unplug-active-eth1
     finding: outage
   # Pacemaker Explained, "Handling Resource Failure"
   failures-never-expire:
     scenario: pacemaker
-    replace: [" failure-timeout=60s", ""]
+    change:
+      on: node1
+      run: crm_resource -r apache --meta --delete-parameter failure-timeout
     trial: kill-service-twice
     finding: outage
   # DRBD 8.4 User's Guide, "Using resource-level fencing in Pacemaker clusters"
   no-drbd-fencing:
     scenario: drbd-web
-    replace: ["setup:\n", "setup:\n  - { on: nodes, run: sed -i s/resource-and-stonith/dont-care/ /etc/drbd.d/r0.res && drbdadm adjust r0 }\n"]
+    change:
+      on: nodes
+      run: sed -i s/resource-and-stonith/dont-care/ /etc/drbd.d/r0.res; drbdadm adjust r0
     trial: stale-standby
     finding: lost-writes
 
@@ -68,7 +90,9 @@ mistakes:
 delays:
   long-token:
     scenario: pacemaker
-    replace: ["token: 5000", "token: 20000"]
+    change:
+      on: nodes
+      run: sed -i /token:/s/5000/20000/ /etc/corosync/corosync.conf; sleep 3; corosync-cfgtool -R
     trial: power-off-active
     phase: detection
     # The consensus timeout follows the token timeout, and is 1.2 times as long (corosync.conf(5)).
@@ -76,14 +100,18 @@ delays:
     cause: token=20000ms
   fencing-delay:
     scenario: pacemaker
-    replace: [pcmk_host_map, pcmk_delay_base=30s pcmk_host_map]
+    change:
+      on: node1
+      run: crm_resource -r fence -p pcmk_delay_base -v 30s
     trial: power-off-active
     phase: fencing
     seconds: 30
     cause: pcmk_delay_base=30s
   slow-stop:
     scenario: pacemaker
-    replace: ["setup:\n", "setup:\n  - on: nodes\n    run: sed -i '1a [ \"$1\" != stop ] || sleep 30' /usr/lib/ocf/resource.d/heartbeat/IPaddr2\n"]
+    change:
+      on: nodes
+      run: sed -i '1a [ "$1" != stop ] || sleep 30' /usr/lib/ocf/resource.d/heartbeat/IPaddr2
     trial: reboot-active
     phase: stop
     seconds: 30

@@ -12,3 +12,9 @@ client:
 active: { address: "{{vip}}" }
 service: { process: apache2 }
 expect: { maxOutageSeconds: 120, maxRecoverySeconds: 300 }
+limits:
+  - trials: [isolate-active]
+    findings: [outage]
+    reason: >-
+      The active node wins the fencing race even if no client can reach it. The lesson "fencing"
+      shows this, and the lesson "quorum" solves it.

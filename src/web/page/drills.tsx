@@ -148,7 +148,7 @@ function Timeline({ svg, caption, tables, name }: TimelineView & { name: string 
 
 function Explanation({ tables }: Pick<TimelineView, 'tables'>) {
   return (
-    <details class="prose">
+    <details>
       <summary>{messages.timeline.explanation}</summary>
       {tables.map(({ head, rows }) => (
         <table key={head[0]}>

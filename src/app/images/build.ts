@@ -131,7 +131,7 @@ export function saveMachines(
   const start = isNew ? null : target.lesson && { course, lesson: target.lesson.id };
   const title = `Saving the image "${describeImage({ manifest: { start } })}"`;
   return runStep(emit, { step: 'image-save', title, estimateSeconds: 15 }, async () => {
-    // Each clone would inherit a recovery that an overloaded host has caused.
+    // Operations can time out on an overloaded host, and every clone would inherit those failures.
     const { state } = await clearFailures(session, {
       poll: async () => ({ state: await session.observe({ extendedTimeout: true }) }),
       isUnwanted: isTimeout,

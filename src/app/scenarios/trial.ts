@@ -41,7 +41,7 @@ interface TrialState extends TrialContext {
   readonly startedAt: number;
   readonly events: Measurements['events'][number][];
   readonly explainer: Explainer;
-  /** The samples of the host's load per core, in one list for each wait. */
+  /** The samples of the host's load per core. Each call of `measureUntil` adds one list. */
   readonly loads: number[][];
   seenFenceEvents: number;
 }

@@ -56,7 +56,7 @@ const pacemakerRules: LogRule[] = [
     phase: 'fencing',
     settings: 'fencing',
   },
-  // A failed stop leads to fencing, so the node's own journal often lacks these two failures.
+  // Fencing can cut a node's journal short, but its peers also log its failed monitors and stops.
   detect(/Setting fail-count-(?<subject>\S+)#monitor_\d+\[(?<peer>\S+)\].* -> \d/, 'monitor'),
   {
     pattern: /Setting fail-count-(?<subject>\S+)#stop_0\[(?<peer>\S+)\].* -> INFINITY/,

@@ -17,6 +17,9 @@ const settings = [
   'monitor:web web monitor interval=10s',
   'monitor:vip vip monitor interval=60s',
   'vrrp:web advert_int=1 sec',
+  'haproxy:web fall=3 in haproxy.cfg',
+  'drbd DRBD ping-int=10s',
+  'lvs delay_loop=3s',
 ];
 
 /** Explains an outage of 60 s. The keys are seconds since its start. The node's clock is ahead. */
@@ -38,6 +41,37 @@ it('divides an outage at the logged events, and names the setting behind each wa
     parts: 'detection 11.0 s, fencing 9.0 s, promotion 4.0 s, start 5.0 s, client recovery 31.0 s',
     causes: { detection: 'token=5000ms', fencing: 'pcmk_delay_base=5s' },
   });
+});
+
+it('divides a Heartbeat takeover, which logs its paths with a double slash', () => {
+  const run = 'ResourceManager(default)[2802]: info: Running /etc/ha.d//resource.d';
+  expect(
+    explain({
+      10: 'heartbeat[339]: [339]: WARN: node node1: is dead',
+      18: `${run}/drbddisk r0 start`,
+      25: `${run}/Filesystem /dev/drbd0 /srv/data ext4 start`,
+      59: 'mach_down(default)[2757]: info: mach_down takeover complete for node node1.',
+    })?.parts,
+  ).toBe('detection 18.0 s, promotion 7.0 s, start 34.0 s, client recovery 1.0 s');
+});
+
+it.each([59, 62])('does not blame HAProxy if LVS drops a real server after %i s', (at) => {
+  expect(
+    explain({
+      7: 'haproxy[1019]: [WARNING]  (1019) : Server web/web1 is DOWN, reason: Layer4 timeout',
+      [at]: 'Keepalived_healthcheckers[900]: Removing service [192.168.56.13]:tcp:80 from VS [192.168.56.101]:tcp:80',
+    })?.causes,
+  ).toEqual({ detection: 'delay_loop=3s' });
+});
+
+it.each([
+  ['the loss of the secondary ends the outage', 58, {}, 'DRBD ping-int=10s'],
+  ['the outage continues', 10, {}, 'token=5000ms'],
+  ['the writes wait for fencing', 58, { 59: fenced }, 'token=5000ms'],
+])('names the right cause with DRBD if %s', (_, at, others, cause) => {
+  const dropped =
+    'kernel: drbd r0: peer( Secondary -> Unknown ) conn( Connected -> NetworkFailure ) pdsk( UpToDate -> DUnknown )';
+  expect(explain({ 11: lost, [at]: dropped, ...others })?.causes.detection).toBe(cause);
 });
 
 it('does not blame the client for an outage that lasted as long as the fault', () => {

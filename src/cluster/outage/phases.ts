@@ -12,7 +12,7 @@ export interface OutageExplanation {
   readonly lines: readonly LogLine[];
 }
 
-interface LogEvent extends LogLine, Pick<LogRule, 'phase' | 'begins'> {
+interface LogEvent extends LogLine, Pick<LogRule, 'phase' | 'begins' | 'dropsPeer'> {
   readonly subject: string | undefined;
   /** The node on which the action ran. Another node may have logged it. */
   readonly actor: string;
@@ -90,12 +90,23 @@ const listEvents = ({ lines, settings }: NodeLog): LogEvent[] =>
     return { ...rule, ...line, subject, actor: peer ?? line.node, settings: texts };
   });
 
-/** Returns the events of an outage, without failures that were detected while the cluster acted. */
+/** Returns the events that explain an outage. Other daemons may have reacted to the same fault. */
 function selectEvents(all: readonly LogEvent[], { from, until }: Period): LogEvent[] {
-  const events = all.filter(
+  const during = all.filter(
     ({ at, begins }) =>
       at >= from - CLOCK_TOLERANCE_SECONDS && at <= until + (begins ? 0 : CLOCK_TOLERANCE_SECONDS),
   );
+  // A balancer may send the last requests before a drop to a healthy server.
+  const drops = all.filter(
+    ({ dropsPeer, at }) => dropsPeer && at >= from && at <= until + NORMAL_CLIENT_SECONDS,
+  );
+  const events = during.filter(({ dropsPeer }) => !dropsPeer);
+  // With resource-and-stonith, DRBD also waits for the fencing.
+  const endsWithDrop =
+    drops.some(({ at }) => at >= until - NORMAL_CLIENT_SECONDS) &&
+    events.every(({ phase }) => phase !== 'fencing');
+  if (endsWithDrop || events.length === 0) return drops;
+  // A failure that was detected while the cluster acted has not delayed it.
   const actedAt = events.find(({ phase }) => phase !== 'detection')?.at ?? Number.POSITIVE_INFINITY;
   return events.filter(({ phase, at }) => phase !== 'detection' || at <= actedAt);
 }

@@ -16,6 +16,8 @@ export interface LogRule {
    * further settings under "KEY:SUBJECT".
    */
   readonly settings?: string;
+  /** True if the line reports the removal of a dead peer, which can end an outage by itself. */
+  readonly dropsPeer?: true;
 }
 
 const detect = (pattern: RegExp, settings: string): LogRule => ({
@@ -72,17 +74,25 @@ const heartbeatRules: LogRule[] = [
   { pattern: /wants to go standby/, phase: 'detection' },
   { pattern: /Resetting node (?<subject>\S+) with/, phase: 'fencing', begins: true },
   { pattern: /node (?<subject>\S+) now reset/, phase: 'fencing' },
-  { pattern: /Running \/etc\/ha\.d\/resource\.d\/.* stop$/, phase: 'stop', begins: true },
-  { pattern: /Running \/etc\/ha\.d\/\S+drbddisk .*start$/, phase: 'promotion', begins: true },
-  { pattern: /Running \/etc\/ha\.d\/resource\.d\/.* start$/, phase: 'start', begins: true },
+  { pattern: /Running \S+\/resource\.d\/.* stop$/, phase: 'stop', begins: true },
+  { pattern: /Running \S+\/drbddisk .*start$/, phase: 'promotion', begins: true },
+  { pattern: /Running \S+\/resource\.d\/.* start$/, phase: 'start', begins: true },
   { pattern: /takeover complete for node|HA resource acquisition completed/, phase: 'start' },
+];
+
+const drbdRules: LogRule[] = [
+  // The primary's writes wait until it gives up on the secondary.
+  {
+    ...detect(/peer\( Secondary -> Unknown \) conn\( \w+ -> (NetworkFailure|Timeout)/, 'drbd'),
+    dropsPeer: true,
+  },
 ];
 
 const balancerRules: LogRule[] = [
   detect(/VRRP_Script\((?<subject>\S+)\) (failed|timed_out)/, 'script'),
   detect(/\((?<subject>\S+)\) Entering MASTER STATE/, 'vrrp'),
   { pattern: /Entering FAULT STATE/, phase: 'detection' },
-  detect(/(Removing|Disabling) service \S+ (from|to) VS/, 'lvs'),
+  { ...detect(/(Removing|Disabling) service \S+ (from|to) VS/, 'lvs'), dropsPeer: true },
   // HAProxy may also log the same message through syslog, without the process ID in parentheses.
   detect(/\) : Server (?<subject>[^\s/]+)\/\S+ is DOWN/, 'haproxy'),
 ];
@@ -102,6 +112,7 @@ const systemdRules: LogRule[] = [
 export const logRules: readonly LogRule[] = [
   ...pacemakerRules,
   ...heartbeatRules,
+  ...drbdRules,
   ...balancerRules,
   ...patroniRules,
   ...systemdRules,

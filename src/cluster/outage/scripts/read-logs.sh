@@ -39,6 +39,13 @@ print_heartbeat() {
   deadtime=$(timeout 10 cl_status hbparameter -p deadtime) && echo "setting heartbeat deadtime=$deadtime"
 }
 
+# ping-timeout is in tenths of a second (drbd.conf(5)).
+print_drbd() {
+  timeout 10 drbdsetup show --show-defaults | awk '
+    $1 == "ping-int" { print "setting drbd DRBD ping-int=" $2 + 0 "s" }
+    $1 == "ping-timeout" { print "setting drbd ping-timeout=" $2 / 10 "s" }'
+}
+
 # dump_keepalived is in cluster/scripts/dump-keepalived.sh.
 print_keepalived() {
   dump_keepalived | awk -F ' = ' '
@@ -49,9 +56,12 @@ print_keepalived() {
     { sub(/^ */, "", $1); name = tolower($1) }
     key ~ /^vrrp/ && name == "advert interval" { print "setting", key, "advert_int=" $2 }
     key ~ /^script/ && name ~ /^(interval|fall)$/ { print "setting", key, name "=" $2 }
-    key == "lvs" && name ~ /^(delay loop|connection timeout|retry count|retry delay)$/ {
-      print "setting lvs", name "=" $2 + 0
-    }'
+    key != "lvs" { next }
+    name == "timeout" { print "setting lvs connect_timeout=" $2 + 0 "s" }
+    name == "retries" { print "setting lvs retry=" $2 }
+    # These two are in microseconds.
+    name == "delay loop" { print "setting lvs delay_loop=" $2 / 1e6 "s" }
+    name == "delay before retry" { print "setting lvs delay_before_retry=" $2 / 1e6 "s" }'
 }
 
 # The runtime API of HAProxy does not report these settings.
@@ -73,5 +83,6 @@ print_patroni() {
 for unit in corosync pacemaker sbd heartbeat keepalived haproxy patroni; do
   [ ! -d "/sys/fs/cgroup/system.slice/$unit.service" ] || "print_$unit"
 done
+[ ! -e /proc/drbd ] || print_drbd
 journalctl --no-pager --output=short-unix --since="@$since" --case-sensitive=false --grep="$pattern"
 echo "now $EPOCHREALTIME"

@@ -2,9 +2,9 @@
 //
 // Usage: node --import tsx test/e2e/scenarios.ts DIRECTORY [VARIANT...]
 //
-// DIRECTORY receives the reports. A trial that already has a result there does not run again. Each
-// variant runs one trial of the default plan, with and without its change. To look for false alarms
-// in the other trials, run the correct scenarios with `halab scenario run`.
+// DIRECTORY receives the reports. A trial does not run again while its result there is still valid.
+// Each variant runs one trial of the default plan, with and without its change. To look for false
+// alarms in the other trials, run the correct scenarios with `halab scenario run`.
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -13,6 +13,7 @@ import { parse, stringify } from 'yaml';
 import { $ } from 'zx';
 import { readReport } from '../../src/app/scenarios/reports/files.ts';
 import type { TrialResult } from '../../src/app/scenarios/results.ts';
+import { hashConditions } from '../../src/app/scenarios/run.ts';
 import { formatBreakdown } from '../../src/cluster/outage/phases.ts';
 import { loadScenario } from '../../src/course/scenario/load.ts';
 import { OUTAGE_PHASES, type OutagePhase } from '../../src/util/events.ts';
@@ -74,8 +75,10 @@ async function runMissingTrials(name: string): Promise<void> {
   const needed = selected.flatMap(({ scenario, id, trial }) =>
     scenario === name ? [id, trial] : [],
   );
-  const ids = loadScenario(file)
-    .trials.filter((trial) => !isDeepStrictEqual(findResult(name, trial.id)?.trial, trial))
+  const scenario = loadScenario(file);
+  const isStale = readReport(join(dir, name))?.conditions !== hashConditions(scenario, 'scenario');
+  const ids = scenario.trials
+    .filter((trial) => isStale || !isDeepStrictEqual(findResult(name, trial.id)?.trial, trial))
     .map(({ id }) => id)
     .filter((id) => needed.includes(id));
   if (ids.length === 0) return;

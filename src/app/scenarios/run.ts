@@ -43,7 +43,7 @@ export interface RunOptions extends ScenarioLabOptions {
 }
 
 /** Returns a SHA-256 of everything that affects the measurements of a trial, except its steps. */
-function hashConditions(scenario: Scenario, labName: string): string {
+export function hashConditions(scenario: Scenario, labName: string): string {
   const { client, clientMachine, active, healthy, expect, holdSeconds } = scenario;
   const setup = hashSetup(planScenarioLab(labName, scenario, 'scenario'), scenario);
   const conditions = [setup, client, clientMachine, active, healthy, expect, holdSeconds];

@@ -2,7 +2,7 @@
 format: 1
 id: lvs
 title: Load balancing in the kernel with LVS
-minutes: 60
+minutes: 65
 requires: [haproxy]
 entry:
   - unit: { name: keepalived.service, active: true, on: nodes }
@@ -423,6 +423,69 @@ tasks:
         on: lb2
         run: ipvsadm -e -t {{vip2}}:80 -r {{web2_ip}} -g -w 0
         redo: ipvsadm -e -t {{vip2}}:80 -r {{web2_ip}} -g -w 1
+
+  - id: stale-state
+    title: Expire dead connections and restart keepalived
+    checks:
+      - command:
+          description: Both directors expire the connections of a removed real server
+          on: nodes
+          run: sysctl net.ipv4.vs.expire_nodest_conn 2>&1
+          matches: "= 1$"
+      - command:
+          description: Both directors load ip_vs and set expire_nodest_conn at boot
+          on: nodes
+          run: |
+            systemd-analyze cat-config modules-load.d | grep -qE '^\s*ip[_-]vs' ||
+                { echo "No file in modules-load.d lists ip_vs."; exit 1; }
+            systemd-analyze cat-config sysctl.d | grep -E '^\s*-?net.ipv4.vs.expire_nodest_conn\s*=' |
+                tail -n 1 | grep . || echo "No file in sysctl.d sets expire_nodest_conn."
+          matches: '=\s*1\s*$'
+      - command:
+          description: systemd restarts keepalived if it is killed
+          on: nodes
+          run: systemctl show --property Restart keepalived
+          matches: =(always|on-failure|on-abnormal|on-abort)$
+    hints:
+      - At boot, systemd loads the modules in /etc/modules-load.d, and then applies the files in /etc/sysctl.d.
+      - "`sudo systemctl edit keepalived` creates a drop-in file. Set `Restart=` in its `[Service]` section."
+      - |
+        On both nodes:
+
+        ```text on=nodes
+        $ echo ip_vs | sudo tee /etc/modules-load.d/ipvs.conf
+        $ echo net.ipv4.vs.expire_nodest_conn=1 | sudo tee /etc/sysctl.d/ipvs.conf
+        $ sudo sysctl -p /etc/sysctl.d/ipvs.conf
+        $ sudo systemctl edit --stdin keepalived <<END
+        [Service]
+        Restart=on-failure
+        END
+        ```
+    solution:
+      common:
+        - on: nodes
+          run: &stale-state |
+            echo ip_vs > /etc/modules-load.d/ipvs.conf
+            echo net.ipv4.vs.expire_nodest_conn=1 > /etc/sysctl.d/ipvs.conf
+            sysctl -q -p /etc/sysctl.d/ipvs.conf
+            printf '[Service]\nRestart=on-failure\n' | systemctl edit --stdin keepalived
+    undo:
+      - description: the running value of the sysctl on lb2
+        on: lb2
+        run: sysctl -q net.ipv4.vs.expire_nodest_conn=0
+        redo: *stale-state
+      - description: the module at boot on lb2
+        on: lb2
+        run: rm /etc/modules-load.d/ipvs.conf
+        redo: *stale-state
+      - description: the sysctl at boot on lb2
+        on: lb2
+        run: rm /etc/sysctl.d/ipvs.conf
+        redo: *stale-state
+      - description: the restart of keepalived on lb2
+        on: lb2
+        run: rm /etc/systemd/system/keepalived.service.d/override.conf; systemctl daemon-reload
+        redo: *stale-state
 
   - id: synchronisation
     title: Copy the connection table to the backup

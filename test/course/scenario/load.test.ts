@@ -33,7 +33,7 @@ const listIds = (trials: readonly { id: string }[]) => trials.map(({ id }) => id
 
 it.each([
   ...listBuiltInScenarios(),
-  ...['balancer', 'lvs', 'pacemaker'].map((name) => `test/e2e/scenarios/${name}.yaml`),
+  ...['balancer', 'pacemaker'].map((name) => `test/e2e/scenarios/${name}.yaml`),
 ])('loads %s', (source) => {
   expect(loadScenario(source).trials.length).toBeGreaterThanOrEqual(12);
 });

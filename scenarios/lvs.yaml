@@ -9,3 +9,9 @@ active: { address: "{{vip2}}" }
 service: { unit: keepalived }
 holdSeconds: 15
 expect: { maxOutageSeconds: 30 }
+limits:
+  - trials: [freeze-service]
+    findings: [two-active]
+    reason: >-
+      A keepalived that hangs keeps its address while the backup takes over. The lesson "lvs"
+      explains this.

@@ -1,0 +1,44 @@
+format: 1
+title: Apache on DRBD, with Heartbeat and dopd but no fencing
+from: { course: heartbeat, lessons: [nfs-and-ipfail, resource-groups] }
+setup:
+  # The lessons start Heartbeat by hand, so that the learner decides when a node rejoins.
+  - { on: nodes, run: systemctl enable heartbeat }
+  # The lessons' site is static. This script stores a record, and responds once it is on disk.
+  - on: nodes
+    run: |
+      cat > /usr/lib/cgi-bin/keep <<'END'
+      #!/bin/sh
+      printf 'Content-Type: text/plain\n\n'
+      file=/srv/data/www/records.txt
+      echo "$QUERY_STRING" >> $file && sync $file && echo "kept $QUERY_STRING"
+      END
+      chmod +x /usr/lib/cgi-bin/keep
+      echo 'ScriptAlias /keep /usr/lib/cgi-bin/keep' > /etc/apache2/conf-enabled/keep.conf
+      a2enmod cgid
+      mountpoint --quiet /srv/data || exit 0
+      install --mode 644 --owner www-data /dev/null /srv/data/www/records.txt
+      systemctl restart apache2
+client:
+  http: http://{{vip}}/keep?$record
+  contains: kept $record
+  read: curl -fsS -m 20 http://{{vip}}/records.txt
+  intervalSeconds: 0.4
+active: { address: "{{vip}}" }
+service: { unit: apache2 }
+expect: { maxOutageSeconds: 75 }
+limits:
+  - trials: [isolate-active, isolate-standby, pause-active]
+    findings: [two-active, lost-writes, no-recovery, failback]
+    reason: >-
+      Without a fence device, a node takes over from a peer that is only silent. The lesson "dopd"
+      explains this split brain.
+  - trials: [stop-service, freeze-service]
+    findings: [outage, no-recovery]
+    reason: >-
+      Heartbeat does not monitor services. The lesson "monitoring-and-stonith" adds a monitor.
+  - trials: [stale-standby]
+    findings: [lost-writes, no-recovery]
+    reason: >-
+      If replication packets are silently dropped, dopd can fail to outdate the secondary. The
+      lesson "dopd" explains this.

@@ -99,6 +99,7 @@ const checksByFixtureSet: Record<string, readonly CheckSpec[]> = {
   [FAILOVER_FIXTURES]: [{ failover: {} }],
 };
 
+// This test takes nearly four minutes on a slow host, and twice as long beside a lab.
 it('gives the same status or "unknown" whichever machine or section times out', () => {
   const mistakes = new Map<string, string>();
   const covered = new Set<string>();
@@ -137,4 +138,4 @@ it('gives the same status or "unknown" whichever machine or section times out', 
   expect(Object.fromEntries(mistakes)).toEqual({});
   const required = kindNames.flatMap((kind) => [`${kind} passed`, `${kind} failed`]);
   expect(required.filter((entry) => !covered.has(entry))).toEqual([]);
-});
+}, 900_000);

@@ -96,7 +96,7 @@ function selectEvents(all: readonly LogEvent[], { from, until }: Period): LogEve
     ({ at, begins }) =>
       at >= from - CLOCK_TOLERANCE_SECONDS && at <= until + (begins ? 0 : CLOCK_TOLERANCE_SECONDS),
   );
-  // A balancer may send the last requests before a drop to a healthy server.
+  // The outage can end just before LVS drops a dead server, because the others still respond.
   const drops = all.filter(
     ({ dropsPeer, at }) => dropsPeer && at >= from && at <= until + NORMAL_CLIENT_SECONDS,
   );

@@ -16,6 +16,7 @@ import { powerOff } from '../session/power.ts';
 import type { Session } from '../session/session.ts';
 import { type Baseline, readBaseline } from './health.ts';
 import { hashSetup, keepMachinesOnFailure, SetupError, verifyCluster } from './image.ts';
+import { saveJournals } from './journals.ts';
 import {
   createScenarioLab,
   planScenarioLab,
@@ -96,6 +97,7 @@ export function runScenario(scenario: Scenario, options: RunOptions): Promise<Re
         });
         // Saving the VMs takes a while, and a kill meanwhile must not lose the result.
         writeReports(outputDir, addResult(report, result));
+        await saveJournals(session, result, options);
         const inspectCommand = await keepMachines(session, result, options);
         report = addResult(report, { ...result, inspectCommand });
         if (inspectCommand !== null) writeReports(outputDir, report);

@@ -1,5 +1,5 @@
 import '../../support/shop-mocks.ts';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { startPlayground } from '../../../src/app/scenarios/lab.ts';
@@ -65,6 +65,7 @@ function createSimulatedShell(shell: Shell): Shell {
   };
   const getOutput = (script: string): string => {
     if (script.includes('runtime_seconds')) [log, active, hasFailed] = ['', 'node1', false];
+    if (script.includes('journalctl --since')) return '\u001b[31mEntering FAULT STATE\n';
     if (script.includes('offset_bytes')) advance();
     if (script.includes('"lost COUNT"')) return `lost ${hasFailed ? cluster.lostWrites : 0}`;
     if (script.includes('healthy=') && hasFailed && !cluster.rejoins)
@@ -144,6 +145,15 @@ it('passes a working pair, follows the active node, and deletes the lab', async 
   ]);
   expect(report.results[1]?.measurements?.outages).toHaveLength(2);
   expect([getExitCode(report), labExists('scenario')]).toEqual([0, false]);
+});
+
+it('keeps the journals of a failed trial until it passes, even without its VMs', async () => {
+  cluster.rejoins = false;
+  await run(['power-off-active'], { keep: false });
+  expect(readOutput('journals/power-off-active/node2.log')).toBe('Entering FAULT STATE\n');
+  cluster.rejoins = true;
+  await run(['power-off-active']);
+  expect(readdirSync(join(getOutputDir(), 'journals'))).toEqual([]);
 });
 
 it('is inconclusive if the host is overloaded only during a failed recovery', async () => {

@@ -130,6 +130,18 @@ it('has no client recovery if the service answers before its start operation end
   );
 });
 
+it('counts the boot after a power failure as start, not as fencing', () => {
+  const controller = 'pacemaker-controld[291]:  notice:';
+  expect(
+    explain({
+      30: `${controller} Quorum acquired`,
+      50: `${controller} Requesting fencing (reboot) targeting node node1`,
+      52: fenced,
+      60: end('start', 'vip'),
+    })?.parts,
+  ).toBe('fencing 2.0 s, start 58.0 s');
+});
+
 it('explains a VRRP failover', () => {
   expect(explain({ 3: 'Keepalived_vrrp[243]: (web) Entering MASTER STATE' })).toMatchObject({
     parts: 'detection 3.0 s, client recovery 57.0 s',

@@ -115,9 +115,12 @@ function describeOverlap({ activity }: Measurements): string | null {
   return `${overlap.nodes} were both active for ${getSeconds(overlap)} s.`;
 }
 
-/** Returns whether an outage was still going on when halab reverted a fault. */
+/** The power failures of the default plan end within this time for some nodes. */
+const BRIEF_FAULT_SECONDS = 3;
+
+/** Returns whether halab stopped waiting during an outage, and reverted a fault. */
 export const outlastsFault = ({ from, until }: Period, { events }: Measurements): boolean =>
-  events.some(({ type, at }) => type === 'revert' && from < at && at < until);
+  events.some(({ type, at }) => type === 'revert' && from + BRIEF_FAULT_SECONDS < at && at < until);
 
 function describeLongOutage(
   measured: Measurements,

@@ -47,6 +47,8 @@ const pacemakerRules: LogRule[] = [
     'monitor',
   ),
   detect(/Setting pingd\[.*: [1-9]\d* -> 0/, 'ping'),
+  // After a power failure, the boot of the nodes must not count as fencing.
+  { pattern: /Quorum acquired/, phase: 'start', begins: true },
   {
     pattern: /Requesting fencing \(\w+\) (targeting|of) node (?<subject>\S+)/,
     phase: 'fencing',

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseSamples } from '../../../src/app/client/samples.ts';
 import { summarizeLog } from '../../../src/app/scenarios/monitor.ts';
+import { formatOutage } from '../../../src/app/scenarios/reports/text.ts';
 import { evaluateTrial, type Measurements } from '../../../src/app/scenarios/results.ts';
 import { loadScenario, type Scenario } from '../../../src/course/scenario/load.ts';
 import type { Trial } from '../../../src/course/scenario/schema.ts';
@@ -45,6 +46,13 @@ function evaluate(
   );
   return [status, ...findings.map(({ kind }) => kind)].join(' ');
 }
+
+it.each([
+  [0, 'stopped'],
+  [49.5, '40.5 s'],
+])('shows an outage from %d s until after the revert at 50 s as "%s"', (from, text) => {
+  expect(formatOutage({ ...failover, ...down([from, 90]) })).toBe(text);
+});
 
 const movedBack = active([0, 0], [3, 70], [71, 100]);
 

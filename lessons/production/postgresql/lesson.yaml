@@ -2,9 +2,9 @@
 format: 1
 id: postgresql
 title: PostgreSQL with streaming replication
-minutes: 60
+minutes: 75
 memory: 768
-requires: [three-nodes]
+requires: [redundant-links, placement]
 entry:
   - fencing: { proven: false }
 start:
@@ -597,6 +597,112 @@ tasks:
         on: node1
         run: local-sql <<< 'ALTER SYSTEM RESET synchronous_standby_names; SELECT pg_reload_conf()'
         redo: *synchronous
+
+  - id: election
+    title: Let restarted standbys compare all their WAL
+    timeout: 30
+    checks:
+      - command:
+          description: The agent compares the greater of the received and replayed WAL positions
+          on: nodes
+          run: |
+            expression=$(sed -n "s/^ *my .pg_last_wal_receive_lsn *= *['\"]\(.*\)['\"];.*/\1/p" \
+                /usr/lib/ocf/resource.d/heartbeat/pgsqlms)
+            echo "The agent compares ${expression:-an expression that halab cannot find}."
+            # Let PostgreSQL evaluate the expression with each of the two positions ahead.
+            substitute() {
+                local sql=${expression//"pg_last_wal_receive_lsn()"/"'0/$1'::pg_lsn"}
+                echo "${sql//"pg_last_wal_replay_lsn()"/"'0/$2'::pg_lsn"}"
+            }
+            result=$(local-sql <<< "SELECT $(substitute 1 2), $(substitute 2 1)") || { echo "$result"; exit 1; }
+            [ "$result" = '0/2|0/2' ]
+    hints:
+      - The agent is a Perl script, and each node has its own copy. Pacemaker reads it again for each action, so nothing needs a restart.
+      - Find the line that assigns `'pg_last_wal_receive_lsn()'`. The SQL function `greatest` returns the larger of two positions.
+      - |
+        On all three nodes:
+
+        ```text on=nodes
+        $ sudo sed -i \
+            's/pg_last_wal_receive_lsn()/greatest(&, pg_last_wal_replay_lsn())/' \
+            /usr/lib/ocf/resource.d/heartbeat/pgsqlms
+        ```
+    solution:
+      common:
+        - on: nodes
+          run: &correct-agent |
+            expression='greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())'
+            sed -i "/my .pg_last_wal_receive_lsn/s/=.*/= '$expression';/" /usr/lib/ocf/resource.d/heartbeat/pgsqlms
+            sync
+    undo:
+      - description: the received position on node3
+        on: node3
+        run: sed -i 's/greatest(pg_last_wal_receive_lsn(), /greatest(/' /usr/lib/ocf/resource.d/heartbeat/pgsqlms
+        redo: *correct-agent
+
+  - id: connectivity
+    title: Move the database away from a node that clients cannot reach
+    timeout: 90
+    checks:
+      - command:
+          description: The database is banned where the ping attribute is 0, but not where it is undefined
+          on: node1
+          run: |
+            cib=$(cibadmin --query) || exit 1
+            id=$(xmllint --xpath "string(//clone[primitive/@type='pgsqlms']/@id)" - <<< "$cib")
+            name=$(xmllint --xpath "string(//primitive[@type='ping']//nvpair[@name='name']/@value)" - <<< "$cib")
+            name=${name:-pingd}
+            # The simulation removes the attribute from node1, and sets it to 0 on the other nodes.
+            awk -v pair="<nvpair .*name=\"$name\"" '/<node_state / { first = /uname="node1"/ }
+                $0 ~ pair { if (first) next; sub(/value="[^"]*"/, "value=\"0\"") } 1' <<< "$cib" |
+                crm_simulate --xml-pipe --show-scores --quiet | awk -v id="$id" -v name="$name" '
+                    /clone_assign/ && $2 == id && $7 == "-INFINITY" { banned[$6] = 1 }
+                    END {
+                        if (!banned["node2:"] || !banned["node3:"]) { print "The database could run where " name " is 0."; exit 1 }
+                        if (banned["node1:"]) { print "The database could not run where " name " is undefined."; exit 1 }
+                        print "The scheduler would ban the database only where " name " is 0."
+                    }'
+      - promoted: *promoted
+      - command: *streaming
+    hints:
+      - The ping resource from the placement lesson already sets pingd on every node. The rule must apply to the clone, in every role.
+      - Give db-clone a rule with the score -INFINITY for `defined pingd and pingd lt 1`.
+      - |
+        With pcs:
+
+        ```
+        node1$ sudo pcs constraint location db-clone rule score=-INFINITY \
+            "defined pingd and pingd lt 1"
+        ```
+
+        or with crmsh:
+
+        ```
+        node1$ sudo crm configure location db-connected db-clone \
+            rule -inf: defined pingd and pingd lt 1
+        ```
+    solution:
+      pcs:
+        - &remove-rule
+          on: node1
+          run: |
+            # Remove any earlier attempt.
+            cibadmin --delete-all --force --xpath "//rsc_location[@rsc='db-clone' or @rsc='db']"
+        - on: node1
+          run: pcs constraint location db-clone rule score=-INFINITY "defined pingd and pingd lt 1"
+      crmsh:
+        - *remove-rule
+        - on: node1
+          run: |
+            crm configure location db-connected db-clone rule -inf: defined pingd and pingd lt 1
+    undo:
+      - description: the exception for an undefined attribute
+        on: node1
+        run: |
+          cibadmin --create --scope constraints --xml-text '<rsc_location id="ban" rsc="db-clone">
+              <rule id="ban-rule" score="-INFINITY">
+              <expression id="ban-test" attribute="pingd" operation="not_defined"/></rule></rsc_location>'
+        redo: configuration
 drills:
   - id: primary-crash
     title: The primary crashes under synchronous replication

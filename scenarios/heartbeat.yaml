@@ -42,3 +42,8 @@ limits:
     reason: >-
       If replication packets are silently dropped, dopd can fail to outdate the secondary. The
       lesson "dopd" explains this.
+  - trials: [power-failure, power-failure-stale-standby]
+    findings: [no-recovery]
+    reason: >-
+      DRBD refuses to promote a node that boots alone, and Heartbeat does not try again when the
+      peer returns. The lesson "dopd" explains this.

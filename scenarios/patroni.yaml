@@ -1,0 +1,36 @@
+# An example that no lesson builds. etcd and the database trust the lab's network, so add TLS and
+# authentication before you use it elsewhere.
+format: 1
+title: PostgreSQL with synchronous replication, Patroni and etcd
+topology:
+  networks: [cluster]
+  addons: [postgresql]
+  machines:
+    - { name: db1, role: node, memory: 512 }
+    - { name: db2, role: node, memory: 512 }
+    - { name: db3, role: node, memory: 512 }
+    - { name: client, role: client, memory: 320 }
+packages:
+  - { on: nodes, install: [patroni, python3-etcd, etcd-server] }
+files:
+  - { from: etcd.conf, to: /etc/default/etcd }
+  - { from: patroni.conf, to: /etc/patroni/config.yml }
+setup:
+  # Debian starts each etcd as a cluster of its own.
+  - { on: nodes, run: systemctl stop etcd; rm -rf /var/lib/etcd/default }
+  - { on: nodes, run: systemctl enable --now etcd patroni }
+client:
+  # libpq tries each host until it finds the primary, so the design needs no virtual IP address.
+  postgresql: host=db1,db2,db3 target_session_attrs=primary connect_timeout=2 user=postgres
+  intervalSeconds: 0.5
+active:
+  # psql is too slow for this test. A power failure leaves postmaster.pid, but not the socket.
+  command: >-
+    cd /var/lib/postgresql/data && [ ! -e standby.signal ] && [ -S /run/postgresql/.s.PGSQL.5432 ] &&
+    [[ $(< postmaster.pid) == *ready* ]]
+service: { process: postgres }
+healthy: >-
+  curl -fsS -m 10 http://localhost:8008/patroni |
+  grep -qE '"sync_state": "quorum".*"sync_state": "quorum"|"replication_state": "streaming"'
+holdSeconds: 40
+expect: { maxOutageSeconds: 90, maxRecoverySeconds: 300 }

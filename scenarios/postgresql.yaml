@@ -1,0 +1,34 @@
+format: 1
+title: PostgreSQL with synchronous replication, Pacemaker and PAF
+from: { course: production, lessons: [postgresql] }
+files:
+  - { from: rejoin-postgresql.sh, to: /usr/local/sbin/rejoin-postgresql, mode: "755" }
+setup:
+  # In the lesson, an administrator repairs the database and starts the cluster after each boot.
+  - on: nodes
+    run: |
+      cat > /etc/systemd/system/rejoin-postgresql.service <<END
+      [Service]
+      ExecStart=/usr/local/sbin/rejoin-postgresql
+      [Install]
+      WantedBy=multi-user.target
+      END
+      systemctl enable rejoin-postgresql
+      [ -e ~postgres/data/standby.signal ] ||
+        local-sql <<< 'CREATE TABLE halab_records (record bigint); GRANT ALL ON halab_records TO shop'
+client: { postgresql: "host={{vip2}} user=shop dbname=postgres", intervalSeconds: 0.5 }
+active: { address: "{{vip2}}" }
+service: { process: postgres }
+healthy: |
+  local-sql <<END | grep -x t
+  SELECT pg_is_in_recovery() OR count(*) = 2 FROM pg_stat_get_wal_senders() WHERE state = 'streaming'
+  END
+# The ping resource needs up to 45 seconds to report a lost link.
+holdSeconds: 50
+expect: { maxOutageSeconds: 240, maxRecoverySeconds: 420 }
+limits:
+  - trials: [unplug-active-eth1]
+    findings: [no-recovery]
+    reason: >-
+      The database fails over, but the old primary needs pg_rewind before it can replicate again.
+      The lesson "postgresql" explains this.

@@ -95,11 +95,13 @@ export function runScenario(scenario: Scenario, options: RunOptions): Promise<Re
           baseline,
           isFresh: run === pending[0],
         });
-        // Saving the VMs takes a while, and a kill meanwhile must not lose the result.
-        writeReports(outputDir, addResult(report, result));
+        // Saving the VMs takes a while, and a kill or an error meanwhile must not lose the result.
+        const earlier = report;
+        report = addResult(earlier, result);
+        writeReports(outputDir, report);
         await saveJournals(session, result, options);
         const inspectCommand = await keepMachines(session, result, options);
-        report = addResult(report, { ...result, inspectCommand });
+        report = addResult(earlier, { ...result, inspectCommand });
         if (inspectCommand !== null) writeReports(outputDir, report);
       }
       return report;

@@ -2,6 +2,7 @@ import '../../support/shop-mocks.ts';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import * as journals from '../../../src/app/scenarios/journals.ts';
 import { startPlayground } from '../../../src/app/scenarios/lab.ts';
 import { readReport } from '../../../src/app/scenarios/reports/files.ts';
 import { getExitCode, type Report } from '../../../src/app/scenarios/reports/report.ts';
@@ -12,6 +13,7 @@ import { listImages } from '../../../src/lab/image/store.ts';
 import { getLabDir, getRunDir, labExists } from '../../../src/lab/state/lab.ts';
 import type { Shell } from '../../../src/lab/state/machine.ts';
 import { defaultTopology } from '../../../src/lab/state/topology.ts';
+import { HalabError } from '../../../src/util/errors.ts';
 import { onAbort } from '../../../src/util/interruption.ts';
 import { getHalabHome } from '../../../src/util/paths.ts';
 import { removeRunDir } from '../../../src/util/private-dir.ts';
@@ -154,6 +156,12 @@ it('keeps the journals of a failed trial until it passes, even without its VMs',
   cluster.rejoins = true;
   await run(['power-off-active']);
   expect(readdirSync(join(getOutputDir(), 'journals'))).toEqual([]);
+});
+
+it('keeps the result of a trial if saving its journals fails', async () => {
+  vi.spyOn(journals, 'saveJournals').mockRejectedValue(new HalabError('The disk is full.'));
+  await expect(run(['control'])).rejects.toThrow('The disk is full.');
+  expect(summarize(readReport(getOutputDir()))).toEqual(['control passed']);
 });
 
 it('is inconclusive if the host is overloaded only during a failed recovery', async () => {

@@ -115,10 +115,10 @@ function describeOverlap({ activity }: Measurements): string | null {
   return `${overlap.nodes} were both active for ${getSeconds(overlap)} s.`;
 }
 
-/** The power failures of the default plan end within this time for some nodes. */
+/** A power-failure trial powers the standby nodes on again within this time. */
 const BRIEF_FAULT_SECONDS = 3;
 
-/** Returns whether halab stopped waiting during an outage, and reverted a fault. */
+/** Returns whether an outage was still going on when halab reverted a fault that was not brief. */
 export const outlastsFault = ({ from, until }: Period, { events }: Measurements): boolean =>
   events.some(({ type, at }) => type === 'revert' && from + BRIEF_FAULT_SECONDS < at && at < until);
 

@@ -1,9 +1,9 @@
 import { html, raw } from 'hono/html';
 import { tabulateExplanation } from '../../../cluster/outage/phases.ts';
-import { getSeconds } from '../../../util/period.ts';
 import type { Measurements, TrialOutage, TrialResult } from '../results.ts';
 import type { Report } from './report.ts';
 import {
+  formatOutageTitle,
   formatRow,
   formatRunName,
   formatTotals,
@@ -37,13 +37,13 @@ const getAnchor = ({ trial, round }: TrialResult): string => `${trial.id}.${roun
 const renderStatus = ({ status }: TrialResult) => html`<b class="${status}">${status}</b>`;
 
 function renderOutage(outage: TrialOutage, isExpanded: boolean) {
-  const { from, isOpen, error, explanation } = outage;
+  const { error, explanation } = outage;
   const details =
     explanation === null
       ? html`<p>This outage has no phases. It is too short, or the logs show no failover.</p>`
       : tabulateExplanation(explanation).map(({ head, rows }) => renderTable(head, rows));
   return html`<details ${isExpanded && 'open'}>
-<summary>Outage at ${from} s, ${isOpen ? 'until the end of the trial' : `for ${getSeconds(outage)} s`}</summary>
+<summary>${formatOutageTitle(outage)}</summary>
 ${error && html`<p>The client's last error: <code>${error}</code></p>`}${details}
 </details>`;
 }

@@ -5,6 +5,7 @@ import {
   type Measurements,
   OVERLOAD_PER_CORE,
   outlastsFault,
+  type TrialOutage,
   type TrialResult,
   trialStatuses,
 } from '../results.ts';
@@ -27,6 +28,10 @@ export function formatOutage(measurements: Measurements | null): string {
     ? 'stopped'
     : `${getSeconds(outage).toFixed(1)} s`;
 }
+
+/** Returns a heading such as "Outage at 0.3 s, for 4.6 s". */
+export const formatOutageTitle = (outage: TrialOutage): string =>
+  `Outage at ${outage.from} s, ${outage.isOpen ? 'until the end of the trial' : `for ${getSeconds(outage)} s`}`;
 
 function formatLostWrites({ measurements }: TrialResult): string {
   const lost = measurements?.lostWrites ?? '-';

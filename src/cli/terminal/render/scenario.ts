@@ -1,5 +1,6 @@
 import type { Report } from '../../../app/scenarios/reports/report.ts';
 import {
+  formatOutageTitle,
   formatRow,
   formatRunName,
   formatTotals,
@@ -7,13 +8,16 @@ import {
   listProblems,
   tableHead,
 } from '../../../app/scenarios/reports/text.ts';
-import type { TrialResult } from '../../../app/scenarios/results.ts';
+import type { TrialOutage, TrialResult } from '../../../app/scenarios/results.ts';
 import type { Scenario } from '../../../course/scenario/load.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
-import { findLongest } from '../../../util/period.ts';
+import { getSeconds } from '../../../util/period.ts';
 import { renderTable, type Style, wrap } from '../style.ts';
 import { renderExplanation } from './outage.ts';
 import { getStdoutStyle } from './text.ts';
+
+/** Two faults and their failbacks cause four outages. The HTML report explains all outages. */
+const MAX_EXPLAINED_OUTAGES = 4;
 
 /** Renders the trials of a valid scenario, and what its set-up may do outside the VMs. */
 export function renderPlan(scenario: Scenario, style: Style = getStdoutStyle()): string {
@@ -37,7 +41,7 @@ export function renderPlan(scenario: Scenario, style: Style = getStdoutStyle()):
   ].join('\n');
 }
 
-/** Renders each trial that has not passed, or of the only trial, and then a table. */
+/** Renders each trial that has not passed, or the only trial, and then a table. */
 export function renderReport(
   report: Report,
   { page, labName }: { page: string; labName: string },
@@ -67,8 +71,6 @@ function renderTrial(report: Report, result: TrialResult, style: Style): string 
     passed: style.good(style.symbols.good),
     failed: style.bad(style.symbols.bad),
   };
-  const explanation =
-    status !== 'known limit' && findLongest(measurements?.outages ?? [])?.explanation;
   return [
     wrap(
       style.bold(`${formatRunName(result)}: ${trial.title}`),
@@ -78,6 +80,17 @@ function renderTrial(report: Report, result: TrialResult, style: Style): string 
     ),
     ...listProblems(result).map((text) => wrap(text, style.width, '  ')),
     ...listCommands(report, result).map((command) => `  ${command.join(': ')}`),
-    ...(explanation ? ['', renderExplanation(explanation, style)] : []),
+    ...(status === 'known limit' ? [] : renderOutages(measurements?.outages ?? [], style)),
   ].join('\n');
 }
+
+const renderOutages = (outages: readonly TrialOutage[], style: Style): string[] =>
+  outages
+    .toSorted((a, b) => getSeconds(b) - getSeconds(a))
+    .slice(0, MAX_EXPLAINED_OUTAGES)
+    .toSorted((a, b) => a.from - b.from)
+    .flatMap((outage) => [
+      '',
+      `  ${formatOutageTitle(outage)}`,
+      ...(outage.explanation === null ? [] : [renderExplanation(outage.explanation, style)]),
+    ]);

@@ -2,8 +2,10 @@
 import { packageRoot } from '../src/util/paths.ts';
 import { readSeed, selectJobs } from './ci/jobs.ts';
 
-const { flavour, changed, sampled } = selectJobs(packageRoot, readSeed(packageRoot));
-if (changed === undefined)
+const { flavour, changed, skipped, sampled } = selectJobs(packageRoot, readSeed(packageRoot));
+for (const job of skipped)
+  console.error(`${job} has changed, but is too slow for CI. Run: HALAB_CI_JOB=${job} .ci/run`);
+if (changed === undefined && skipped.length === 0)
   console.error(
     'The history shows no changed lesson or incident. In a shallow clone, run: git fetch --unshallow',
   );

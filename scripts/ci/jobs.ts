@@ -17,6 +17,8 @@ interface Selection {
   readonly flavour: 'pcs' | 'crmsh';
   /** The job for the latest change, or undefined if the history of the clone shows no change. */
   readonly changed: string | undefined;
+  /** The jobs for more recent changes, which CI leaves out because they are too slow. */
+  readonly skipped: readonly string[];
   /** Another job, which the commit hash selects. */
   readonly sampled: string | undefined;
 }
@@ -25,6 +27,11 @@ const git = (root: string, ...args: string[]): string =>
   execFileSync('git', args, { cwd: root, encoding: 'utf8', maxBuffer: Infinity });
 
 const formatJob = ({ kind, name }: Subject): string => `${kind}:${name}`;
+
+/** Under emulation, the whole smoke test of these subjects does not fit into CI's 45 minutes. */
+const isSlow = ({ name }: Subject): boolean =>
+  name.startsWith('production/') ||
+  ['pacemaker/fencing', 'pacemaker/quorum', 'load-balancing/choosing-a-design'].includes(name);
 
 /** Returns a number that depends only on the hash of the repository's current commit. */
 export const readSeed = (root: string): number =>
@@ -36,11 +43,13 @@ export function selectJobs(root: string, seed: number): Selection {
   const subjects = readdirSync(join(root, 'lessons'))
     .filter((course) => existsSync(join(root, 'lessons', course, 'course.yaml')))
     .flatMap((course) => [...listLessons(root, course), ...listIncidents(root, course)]);
-  const changed = pick(findLastChanged(root, subjects).map(formatJob));
+  const recent = findLastChanged(root, subjects);
+  const changed = pick(recent.filter((subject) => !isSlow(subject)).map(formatJob));
   const others = ['host:debian13', ...subjects.flatMap(listSampledJobs)];
   return {
     flavour: seed % 2 === 0 ? 'pcs' : 'crmsh',
     changed,
+    skipped: recent.filter(isSlow).map(formatJob),
     sampled: pick(others.filter((job) => job !== changed)),
   };
 }
@@ -71,18 +80,18 @@ function listIncidents(root: string, course: string): Subject[] {
     }));
 }
 
-/** Finds the latest commit that changed any of the subjects, and returns those that it changed. */
+/** Returns the subjects of the latest commits, back to one with a subject that is not slow. */
 function findLastChanged(root: string, subjects: readonly Subject[]): Subject[] {
   // Without this setting, the oldest commit of a shallow clone would seem to add every file.
   const setting = ['-c', 'log.showRoot=false'];
   const log = git(root, ...setting, 'log', '--format=%x00', '--name-only', '--', 'lessons');
+  const changed = new Set<Subject>();
   for (const files of log.split('\0')) {
-    const changed = subjects.filter(({ paths }) =>
-      paths.some((path) => files.includes(`\n${path}`)),
-    );
-    if (changed.length > 0) return changed;
+    for (const subject of subjects)
+      if (subject.paths.some((path) => files.includes(`\n${path}`))) changed.add(subject);
+    if (![...changed].every(isSlow)) break;
   }
-  return [];
+  return [...changed];
 }
 
 /** Lists the jobs of a subject that are short enough to follow the job for the latest change. */
@@ -92,6 +101,5 @@ function listSampledJobs(subject: Subject): string[] {
   // The solutions are listed twice, because only that job includes the undo steps and the drills.
   if (name.startsWith('pacemaker/'))
     return kind === 'lesson' ? [job, job, `hints:${name}`, `as-printed:${name}`] : [job];
-  const isSlow = name.startsWith('production/') || name === 'load-balancing/choosing-a-design';
-  return kind === 'lesson' && !isSlow ? [job] : [];
+  return kind === 'lesson' && !isSlow(subject) ? [job] : [];
 }

@@ -30,8 +30,8 @@ it.each([
   [['heartbeat/dopd/lesson.md'], ['lesson:heartbeat/dopd']],
   [['pacemaker/incidents/split-brain.yaml'], ['incident:pacemaker/split-brain']],
   [
-    ['production/gfs2/lesson.yaml', 'load-balancing/lvs/lesson.yaml'],
-    ['lesson:production/gfs2', 'lesson:load-balancing/lvs'],
+    ['pacemaker/drbd/lesson.yaml', 'load-balancing/lvs/lesson.yaml'],
+    ['lesson:pacemaker/drbd', 'lesson:load-balancing/lvs'],
   ],
 ])('after a change to %j, selects from %j', (files, jobs) => {
   commit(...files);
@@ -39,16 +39,25 @@ it.each([
 });
 
 it('selects an incident of the course whose clusters changed', () => {
-  commit('production/incidents/clusters.yaml');
-  for (const job of listChanged())
-    expect(job).toMatch(/^incident:production\/(?!clusters|tickets)/);
+  commit('heartbeat/incidents/clusters.yaml');
+  for (const job of listChanged()) expect(job).toMatch(/^incident:heartbeat\/(?!clusters|tickets)/);
+});
+
+it('names the slow lessons that have changed since the selected one', () => {
+  commit('pacemaker/quorum/lesson.yaml');
+  commit('heartbeat/dopd/lesson.yaml');
+  commit('production/gfs2/lesson.yaml');
+  expect(selectJobs(root, 0)).toMatchObject({
+    changed: 'lesson:heartbeat/dopd',
+    skipped: ['lesson:production/gfs2'],
+  });
 });
 
 it('ignores other files, deleted incidents and the lessons that always run', () => {
-  commit('pacemaker/quorum/lesson.yaml');
+  commit('pacemaker/web-server/lesson.yaml');
   git('rm', 'lessons/pacemaker/incidents/port-in-use.yaml');
   commit('pacemaker/glossary.yaml', 'pacemaker/node-setup/lesson.yaml');
-  expect(listChanged()).toEqual(new Set(['lesson:pacemaker/quorum']));
+  expect(listChanged()).toEqual(new Set(['lesson:pacemaker/web-server']));
 });
 
 it.each([
@@ -58,7 +67,7 @@ it.each([
   commit('pacemaker/drbd/lesson.yaml');
   git('clone', `--depth=${depth}`, `file://${root}`, `clone${depth}`);
   const selection = selectJobs(join(root, `clone${depth}`), 1);
-  expect(selection).toEqual({ flavour: 'crmsh', changed, sampled: 'host:debian13' });
+  expect(selection).toEqual({ flavour: 'crmsh', changed, skipped: [], sampled: 'host:debian13' });
 });
 
 it('samples every kind of job, but neither the changed one nor the production course', () => {

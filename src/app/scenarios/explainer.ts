@@ -10,6 +10,8 @@ import { getSeconds, type Period } from '../../util/period.ts';
 export interface Explainer {
   /** Reads what is still missing in the background, because a node may be about to go down. */
   startReading(nodes: readonly string[], endedOutages: readonly Period[]): void;
+  /** Records a period in which a node's clock stood still. */
+  addPause(node: string, pause: Period): void;
   waitForReads(): Promise<void>;
   explain(outage: Period, revertTimes: readonly number[]): OutageExplanation | null;
 }
@@ -20,12 +22,20 @@ const MIN_EXPLAINED_SECONDS = 2;
 export function createExplainer(shell: Shell, signal: AbortSignal | undefined): Explainer {
   const reads: { node: string; until: number; log: NodeLog }[] = [];
   const running = new Map<string, Promise<void>>();
+  const pauses: (Period & { node: string })[] = [];
+  // A log's times assume a constant offset from the host's clock. A line within a pause shows that
+  // this assumption is wrong, as it is after a reboot has corrected the node's clock.
+  const hasWrongTimes = (node: string, { lines }: NodeLog): boolean =>
+    pauses.some(
+      (pause) => pause.node === node && lines.some(({ at }) => pause.from < at && at < pause.until),
+    );
   const findLog = (node: string, outage: Period): NodeLog | undefined =>
     reads.find((read) => read.node === node && read.until >= outage.until)?.log;
   const read = async (node: string, from: number): Promise<void> => {
     const until = Date.now() / 1000;
     const log = await readNodeLog(shell, node, from, signal);
-    if (log !== null) reads.push({ node, until, log });
+    if (log !== null)
+      reads.push({ node, until, log: hasWrongTimes(node, log) ? { ...log, lines: [] } : log });
     running.delete(node);
   };
   return {
@@ -37,6 +47,7 @@ export function createExplainer(shell: Shell, signal: AbortSignal | undefined): 
         if (unread !== undefined) running.set(node, read(node, unread.from));
       }
     },
+    addPause: (node, pause) => pauses.push({ node, ...pause }),
     async waitForReads() {
       await Promise.all(running.values());
     },

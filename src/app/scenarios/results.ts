@@ -177,7 +177,10 @@ function describeFailback(
   const moves = activity.filter(({ node }, index) => node !== activity[index - 1]?.node);
   for (const [index, back] of moves.entries()) {
     const away = moves[index - 1];
-    if (away === undefined || moves[index - 2]?.node !== back.node) continue;
+    const before = moves[index - 2];
+    if (away === undefined || before?.node !== back.node) continue;
+    // After a split brain, the service restarts on a node that it has never left.
+    if (before.until - away.from > TOLERATED_OVERLAP_SECONDS) continue;
     // A node that resumes from a pause reports itself as active, although nothing has moved.
     if (away.until > back.until) continue;
     if (events.some(({ type, at }) => type === 'fault' && away.from < at && at < back.from))

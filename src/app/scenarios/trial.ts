@@ -134,8 +134,13 @@ async function revertFaults(state: TrialState, candidates: readonly string[]): P
   );
   if (machines.length === 0) return;
   logEvent(state, 'revert', `end of the fault on ${formatList(machines)}`);
-  for (const { kind, machine } of listFaults(session))
-    if (kind === 'hang' && machines.includes(machine)) state.monitor.activity.skipPause(machine);
+  for (const { kind, machine, since } of listFaults(session)) {
+    if (kind !== 'hang' || !machines.includes(machine)) continue;
+    // Fencing may have restarted the VM already.
+    if ((await session.engine.getStates())[machine] === 'paused')
+      state.explainer.addPause(machine, { from: Date.parse(since) / 1000, until: getTime() });
+    state.monitor.activity.skipPause(machine);
+  }
   const timeoutMs = scenario.expect.maxRecoverySeconds * 1000;
   await forEachMachine(machines, (machine) => endFaults(session, machine, { timeoutMs, signal }));
 }

@@ -67,6 +67,11 @@ it.each<[string, Partial<Measurements>, string]>([
     { ...active([0, 0], [3, 100], [50, 52]), ...down([0, 4], [50, 53]) },
     'passed',
   ],
+  [
+    'a restart after a split brain',
+    { ...active([0, 0], [3, 70], [50, 72], [80, 100]), ...down([0, 4], [65, 82]) },
+    'failed two-active',
+  ],
   ['a failback without an outage', movedBack, 'passed'],
   ['a failback with an outage', { ...movedBack, ...down([0, 4], [65, 75]) }, 'failed failback'],
   [

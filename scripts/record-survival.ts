@@ -33,12 +33,12 @@ function formatResult({ status, findings, measurements }: TrialResult): string {
 /** A scenario without a new report keeps its column. */
 function formatCell(scenario: Scenario, id: string): string {
   if (!scenario.trials.some((trial) => trial.id === id)) return '-';
-  const report = reports.find(({ name }) => name === scenario.name);
-  if (report === undefined)
+  const shards = reports.filter(({ name }) => name === scenario.name);
+  if (shards.length === 0)
     return (
       oldRows.find((row) => row[0] === id)?.[oldRows[0]?.indexOf(scenario.name) ?? -1] ?? 'not run'
     );
-  const runs = report.results.filter(({ trial }) => trial.id === id);
+  const runs = shards.flatMap(({ results }) => results).filter(({ trial }) => trial.id === id);
   return runs.map((run) => formatResult(evaluateTrial(run, scenario))).join('; ') || 'not run';
 }
 

@@ -585,7 +585,7 @@ drills:
       - command: *accounts
 takeaways:
   - With a quorum device, at most one partition has quorum, and only that partition may fence.
-  - The QNetd server must share neither power nor network paths with the nodes. It holds no data and can serve many clusters.
+  - The QNetd server needs its own power, and the nodes should reach it over the clients' network. It holds no data and can serve many clusters.
   - A dead QNetd server causes no symptoms, but the next failure stops the service. Monitor it.
   - Between equal partitions, the QNetd server decides by the heuristics, then by which partition had the vote before, and then by node ID.
   - The timeouts depend on each other. The watchdog timeout must cover sync_timeout, and stonith-watchdog-timeout must cover the sum of those two.

@@ -23,14 +23,14 @@ const settings = [
 ];
 
 /** Explains an outage of 60 s. The keys are seconds since its start. The node's clock is ahead. */
-function explain(lines: Record<string, string>, revertTimes: number[] = []) {
+function explain(lines: Record<string, string>, stepTimes: number[] = []) {
   const output = [
     ...settings.map((setting) => `setting ${setting}`),
     ...Object.entries(lines).map(([at, text]) => `${(500 + Number(at)).toFixed(6)} node2 ${text}`),
     'now 600.0',
   ];
   const log = parseNodeLog(output.join('\n'), 200);
-  const explanation = log && explainOutage({ from: 100, until: 160 }, [log], revertTimes);
+  const explanation = log && explainOutage({ from: 100, until: 160 }, [log], stepTimes);
   return explanation && { ...explanation, parts: formatBreakdown(explanation.parts) };
 }
 
@@ -78,7 +78,7 @@ it('does not blame the client for an outage that lasted as long as the fault', (
   expect(explain({ 11: lost, 20: fenced }, [158])?.causes).toEqual({
     detection: 'token=5000ms',
     fencing: 'pcmk_delay_base=5s',
-    client: 'lasted until after halab had ended the fault',
+    client: 'lasted until after a later step of the trial',
   });
 });
 

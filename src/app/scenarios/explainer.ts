@@ -13,7 +13,7 @@ export interface Explainer {
   /** Records a period in which a node's clock stood still. */
   addPause(node: string, pause: Period): void;
   waitForReads(): Promise<void>;
-  explain(outage: Period, revertTimes: readonly number[]): OutageExplanation | null;
+  explain(outage: Period, stepTimes: readonly number[]): OutageExplanation | null;
 }
 
 /** A shorter outage is within the error of the nodes' clocks, so it has no phases. */
@@ -51,13 +51,13 @@ export function createExplainer(shell: Shell, signal: AbortSignal | undefined): 
     async waitForReads() {
       await Promise.all(running.values());
     },
-    explain(outage, revertTimes) {
+    explain(outage, stepTimes) {
       if (getSeconds(outage) < MIN_EXPLAINED_SECONDS) return null;
       const nodes = new Set(reads.map(({ node }) => node));
       return explainOutage(
         outage,
         [...nodes].flatMap((node) => findLog(node, outage) ?? []),
-        revertTimes,
+        stepTimes,
       );
     },
   };

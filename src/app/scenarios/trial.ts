@@ -18,7 +18,7 @@ import { createExplainer, type Explainer } from './explainer.ts';
 import { addFault, endFaults, listFaults, renewUnpluggedLinks } from './faults.ts';
 import { type Baseline, findHealthProblem, getBanSeconds } from './health.ts';
 import type { ClientView, Monitor } from './monitor.ts';
-import { FAILBACK_WATCH_SECONDS, type Measurements } from './results.ts';
+import { FAILBACK_WATCH_SECONDS, listLaterStepTimes, type Measurements } from './results.ts';
 
 /** The client must be served for this long before an outage counts as over. */
 const STABLE_SECONDS = 6;
@@ -273,7 +273,6 @@ async function collectMeasurements(
     from: toTrialTime(from),
     until: toTrialTime(until),
   });
-  const revertTimes = state.events.filter(({ type }) => type === 'revert').map(({ at }) => at);
   const isInTrial = ({ until }: Period): boolean => until > startedAt;
   return {
     seconds: toTrialTime(getTime()),
@@ -284,7 +283,7 @@ async function collectMeasurements(
       ...shift(outage),
       isOpen: outage.isOpen,
       error: outage.lost.findLast(({ error }) => error)?.error ?? '',
-      explanation: explainer.explain(outage, revertTimes),
+      explanation: explainer.explain(outage, listLaterStepTimes(outage, state.events)),
     })),
     connections: scenario.client.connections.map((name, index) => ({
       name,

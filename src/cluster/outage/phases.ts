@@ -30,13 +30,13 @@ const NORMAL_CLIENT_SECONDS = 3;
  * Divides an outage into phases. The time between two log lines belongs to the action that was in
  * progress, and detection lasts until the cluster begins to act. Once the cluster has finished, the
  * rest is client recovery.
- * @param revertTimes When halab ended a fault. No setting explains a phase that lasted until then.
+ * @param stepTimes When a trial took later steps. No setting explains a phase that outlasts one.
  * @returns Null if no log line marks a phase.
  */
 export function explainOutage(
   outage: Period,
   logs: readonly NodeLog[],
-  revertTimes: readonly number[] = [],
+  stepTimes: readonly number[] = [],
 ): OutageExplanation | null {
   const all = logs.flatMap(listEvents).toSorted((a, b) => a.at - b.at);
   const events = selectEvents(all, outage);
@@ -47,7 +47,7 @@ export function explainOutage(
   const extendPhase = (phase: OutagePhase, until: number): void => {
     const end = Math.min(Math.max(until, position), outage.until);
     totals.set(phase, (totals.get(phase) ?? 0) + end - position);
-    if (revertTimes.some((at) => position < at && at < end)) waitingPhases.add(phase);
+    if (stepTimes.some((at) => position < at && at < end)) waitingPhases.add(phase);
     position = end;
   };
   for (const [index, event] of events.entries()) {
@@ -63,7 +63,7 @@ export function explainOutage(
   const causes = [...totals].map(([phase, seconds]) => [
     phase,
     waitingPhases.has(phase)
-      ? 'lasted until after halab had ended the fault'
+      ? 'lasted until after a later step of the trial'
       : describeCause(phase, seconds, events, all),
   ]);
   return {

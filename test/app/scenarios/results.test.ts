@@ -2,7 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { parseSamples } from '../../../src/app/client/samples.ts';
 import { summarizeLog } from '../../../src/app/scenarios/monitor.ts';
 import { formatOutage } from '../../../src/app/scenarios/reports/text.ts';
-import { evaluateTrial, type Measurements } from '../../../src/app/scenarios/results.ts';
+import {
+  evaluateTrial,
+  listLaterStepTimes,
+  type Measurements,
+} from '../../../src/app/scenarios/results.ts';
 import { loadScenario, type Scenario } from '../../../src/course/scenario/load.ts';
 import type { Trial } from '../../../src/course/scenario/schema.ts';
 import { formatSample } from '../../fixtures/client-log.ts';
@@ -52,6 +56,10 @@ it.each([
   [49.5, '40.5 s'],
 ])('shows an outage from %d s until after the revert at 50 s as "%s"', (from, text) => {
   expect(formatOutage({ ...failover, ...down([from, 90]) })).toBe(text);
+});
+
+it('counts a command during an outage as a later step, but not the fault that caused it', () => {
+  expect(listLaterStepTimes({ from: 9.5, until: 132 }, [fault(10), fault(130)])).toEqual([130]);
 });
 
 const movedBack = active([0, 0], [3, 70], [71, 100]);

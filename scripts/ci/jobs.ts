@@ -80,7 +80,7 @@ function listIncidents(root: string, course: string): Subject[] {
     }));
 }
 
-/** Returns the subjects of the latest commits, back to one with a subject that is not slow. */
+/** Collects the changed subjects, newest commit first, until one is fast enough for CI. */
 function findLastChanged(root: string, subjects: readonly Subject[]): Subject[] {
   // Without this setting, the oldest commit of a shallow clone would seem to add every file.
   const setting = ['-c', 'log.showRoot=false'];

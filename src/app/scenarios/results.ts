@@ -122,7 +122,7 @@ const BRIEF_FAULT_SECONDS = 3;
 export const outlastsFault = ({ from, until }: Period, { events }: Measurements): boolean =>
   events.some(({ type, at }) => type === 'revert' && from + BRIEF_FAULT_SECONDS < at && at < until);
 
-/** Returns the times of the steps that may have ended an outage. A command can be a repair. */
+/** Returns the times of the steps that may have ended an outage, such as a repair with "run". */
 export const listLaterStepTimes = ({ from }: Period, events: Measurements['events']): number[] =>
   events
     .filter(

@@ -425,7 +425,7 @@ tasks:
         redo: ipvsadm -e -t {{vip2}}:80 -r {{web2_ip}} -g -w 1
 
   - id: stale-state
-    title: Expire dead connections and restart keepalived
+    title: Expire the connections of a dead real server
     checks:
       - command:
           description: Both directors expire the connections of a removed real server
@@ -441,14 +441,9 @@ tasks:
             systemd-analyze cat-config sysctl.d | grep -E '^\s*-?net.ipv4.vs.expire_nodest_conn\s*=' |
                 tail -n 1 | grep . || echo "No file in sysctl.d sets expire_nodest_conn."
           matches: '=\s*1\s*$'
-      - command:
-          description: systemd restarts keepalived if it is killed
-          on: nodes
-          run: systemctl show --property Restart keepalived
-          matches: =(always|on-failure|on-abnormal|on-abort)$
     hints:
       - At boot, systemd loads the modules in /etc/modules-load.d, and then applies the files in /etc/sysctl.d.
-      - "`sudo systemctl edit keepalived` creates a drop-in file. Set `Restart=` in its `[Service]` section."
+      - List ip_vs in one file, and set the sysctl in another. `sudo sysctl -p FILE` applies the second file at once.
       - |
         On both nodes:
 
@@ -456,10 +451,6 @@ tasks:
         $ echo ip_vs | sudo tee /etc/modules-load.d/ipvs.conf
         $ echo net.ipv4.vs.expire_nodest_conn=1 | sudo tee /etc/sysctl.d/ipvs.conf
         $ sudo sysctl -p /etc/sysctl.d/ipvs.conf
-        $ sudo systemctl edit --stdin keepalived <<END
-        [Service]
-        Restart=on-failure
-        END
         ```
     solution:
       common:
@@ -468,7 +459,6 @@ tasks:
             echo ip_vs > /etc/modules-load.d/ipvs.conf
             echo net.ipv4.vs.expire_nodest_conn=1 > /etc/sysctl.d/ipvs.conf
             sysctl -q -p /etc/sysctl.d/ipvs.conf
-            printf '[Service]\nRestart=on-failure\n' | systemctl edit --stdin keepalived
     undo:
       - description: the running value of the sysctl on lb2
         on: lb2
@@ -481,10 +471,6 @@ tasks:
       - description: the sysctl at boot on lb2
         on: lb2
         run: rm /etc/sysctl.d/ipvs.conf
-        redo: *stale-state
-      - description: the restart of keepalived on lb2
-        on: lb2
-        run: rm /etc/systemd/system/keepalived.service.d/override.conf; systemctl daemon-reload
         redo: *stale-state
 
   - id: synchronisation

@@ -8,6 +8,10 @@ holdSeconds: 15
 # A request to a back end that has just died waits for "timeout server", which is 30 s.
 expect: { maxOutageSeconds: 35 }
 trials:
+  - id: kill-keepalived
+    title: keepalived is killed on the active balancer
+    steps:
+      - { fault: kill-service, unit: keepalived, on: active }
   - id: idle-connections
     title: Idle connections fill the active balancer
     steps:

@@ -488,6 +488,37 @@ tasks:
         on: lb1
         run: *drain
         redo: socat -t 5 - /run/haproxy/admin.sock <<< 'set server web/web1 state ready'
+
+  - id: restart
+    title: Have systemd restart keepalived
+    checks:
+      - command:
+          description: systemd restarts keepalived if it is killed
+          on: nodes
+          run: systemctl show --property Restart keepalived
+          matches: =(always|on-failure|on-abnormal|on-abort)$
+    hints:
+      - A package upgrade replaces the unit file, so put the setting into a drop-in file.
+      - "`sudo systemctl edit keepalived` creates a drop-in file. Set `Restart=` in its `[Service]` section."
+      - |
+        On both nodes:
+
+        ```text on=nodes
+        $ sudo systemctl edit --stdin keepalived <<END
+        [Service]
+        Restart=on-failure
+        END
+        ```
+    solution:
+      common:
+        - on: nodes
+          run: &restart |
+            printf '[Service]\nRestart=on-failure\n' | systemctl edit --stdin keepalived
+    undo:
+      - description: the restart of keepalived on lb2
+        on: lb2
+        run: rm /etc/systemd/system/keepalived.service.d/override.conf; systemctl daemon-reload
+        redo: *restart
 drills:
   - id: web-server-stops
     title: Stop Apache on web1

@@ -14,6 +14,7 @@ const end = (action: string, resource: string, result = 'OK'): string =>
 const settings = [
   'corosync token=5000ms',
   'fencing pcmk_delay_base=5s',
+  'fencing SBD msgwait=40s',
   'monitor:web web monitor interval=10s',
   'monitor:vip vip monitor interval=60s',
   'vrrp:web advert_int=1 sec',
@@ -41,6 +42,14 @@ it('divides an outage at the logged events, and names the setting behind each wa
     parts: 'detection 11.0 s, fencing 9.0 s, promotion 4.0 s, start 5.0 s, client recovery 31.0 s',
     causes: { detection: 'token=5000ms', fencing: 'pcmk_delay_base=5s' },
   });
+});
+
+it.each([
+  [2, undefined],
+  [9, 'pcmk_delay_base=5s'],
+  [46, 'pcmk_delay_base=5s, SBD msgwait=40s'],
+])('names only the waits that fit into a fencing of %i s', (seconds, cause) => {
+  expect(explain({ 11: lost, [11 + seconds]: fenced })?.causes.fencing).toBe(cause);
 });
 
 it('divides a Heartbeat takeover, which logs its paths with a double slash', () => {

@@ -118,9 +118,9 @@ function describeOverlap({ activity }: Measurements): string | null {
 /** A power-failure trial powers the standby nodes on again within this time. */
 const BRIEF_FAULT_SECONDS = 3;
 
-/** Returns whether an outage was still going on when halab reverted a fault that was not brief. */
+/** Returns whether an outage was still going on at a later step, such as a revert or a repair. */
 export const outlastsFault = ({ from, until }: Period, { events }: Measurements): boolean =>
-  events.some(({ type, at }) => type === 'revert' && from + BRIEF_FAULT_SECONDS < at && at < until);
+  events.some(({ type, at }) => type !== 'fence' && from + BRIEF_FAULT_SECONDS < at && at < until);
 
 /** Returns the times of the steps that may have ended an outage, such as a repair with "run". */
 export const listLaterStepTimes = ({ from }: Period, events: Measurements['events']): number[] =>
@@ -151,7 +151,8 @@ function describeLongOutage(
       : '';
   return [
     `Requests${scope} failed or waited for ${getSeconds(outage)} s, but the limit is ${limitSeconds} s.`,
-    outlastsFault(outage, measured) && 'They had not recovered when halab ended the fault.',
+    outlastsFault(outage, measured) &&
+      'They had not recovered when halab continued with the next step.',
     outage.error && `The last error was: ${outage.error}`,
   ]
     .filter(Boolean)

@@ -1,5 +1,6 @@
 import { OUTAGE_PHASES, type OutageBreakdown, type OutagePhase } from '../../util/events.ts';
 import { findLongest, getSeconds, type Period, roundToTenths } from '../../util/period.ts';
+import { parseDurationSeconds } from '../stacks/pacemaker/parse/duration.ts';
 import type { LogLine, NodeLog } from './logs.ts';
 import { type LogRule, logRules } from './rules.ts';
 
@@ -152,8 +153,9 @@ function describeCause(
       ? 'possibly TCP retries, an open session, a stale ARP entry or a grace period'
       : '';
   const own = events.filter((event) => event.phase === phase);
-  if (phase === 'detection' || phase === 'fencing')
-    return [...new Set(own.flatMap(({ settings }) => settings))].join(', ');
+  const texts = [...new Set(own.flatMap(({ settings }) => settings))];
+  if (phase === 'detection') return texts.join(', ');
+  if (phase === 'fencing') return texts.filter((text) => fitsFencing(text, seconds)).join(', ');
   const slowest = findLongest(
     own.flatMap((event) => {
       const result = event.begins && event.subject ? findResult(event, all) : undefined;
@@ -162,6 +164,16 @@ function describeCause(
   );
   if (slowest === undefined) return '';
   return `${slowest.subject} on ${slowest.actor} ${describeResult(slowest)} ${getSeconds(slowest).toFixed(1)} s`;
+}
+
+/**
+ * A fixed wait that is longer than the whole fencing did not apply. It belongs to another fencing
+ * level or another target.
+ */
+function fitsFencing(setting: string, fencingSeconds: number): boolean {
+  const [name, value = ''] = setting.split('=');
+  const minWaitSeconds = name === 'pcmk_delay_max' ? 0 : (parseDurationSeconds(value) ?? 0);
+  return minWaitSeconds <= fencingSeconds + CLOCK_TOLERANCE_SECONDS;
 }
 
 function describeResult({ text }: LogLine): string {

@@ -58,6 +58,11 @@ it.each([
   expect(formatOutage({ ...failover, ...down([from, 90]) })).toBe(text);
 });
 
+it('shows an outage that lasted until a repair command as "stopped"', () => {
+  const events = [fault(0), fault(130)];
+  expect(formatOutage({ ...failover, ...down([0, 132]), events })).toBe('stopped');
+});
+
 it('counts a command during an outage as a later step, but not the fault that caused it', () => {
   expect(listLaterStepTimes({ from: 9.5, until: 132 }, [fault(10), fault(130)])).toEqual([130]);
 });

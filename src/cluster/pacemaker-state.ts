@@ -196,6 +196,8 @@ export interface CibOperation {
   readonly onFail: string | null;
   readonly role: string | null;
   readonly enabled: boolean;
+  /** The value of OCF_CHECK_LEVEL, which selects how thorough a monitor is, if it is set. */
+  readonly checkLevel?: string | undefined;
 }
 
 export interface CibConstraint {

@@ -278,6 +278,11 @@ tasks:
           then: &filesystem { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/shared } }
       - colocated: { resource: *volume, with: *lvmlockd }
       - colocated: { resource: *filesystem, with: *volume }
+      - operation:
+          agent: "ocf:heartbeat:Filesystem"
+          with: { directory: /srv/shared }
+          name: monitor
+          check-level: 20
       - command:
           description: Every node locks the file system through DLM, and none mounts it from /etc/fstab
           on: nodes
@@ -310,7 +315,7 @@ tasks:
       - failover: {}
     hints:
       - Run mkfs.gfs2 once. The first part of the lock table must be the cluster's name, production. If a mount fails, `sudo dmesg` says why.
-      - Clone a group of LVM-activate and Filesystem with interleave=true. LVM-activate needs vg_access_mode=lvmlockd and activation_mode=shared. Order the clone after the lock managers, and colocate it with them.
+      - Clone a group of LVM-activate and Filesystem with interleave=true. LVM-activate needs vg_access_mode=lvmlockd and activation_mode=shared, and the Filesystem monitor needs OCF_CHECK_LEVEL=20. Order the clone after the lock managers, and colocate it with them.
       - |
         On one node:
 
@@ -332,7 +337,8 @@ tasks:
             ocf:heartbeat:Filesystem device=/dev/shared/files \
             directory=/srv/shared fstype=gfs2 options=noatime \
             op start timeout=180s op stop timeout=180s \
-            op monitor interval=60s timeout=180s on-fail=fence group shared
+            op monitor interval=60s timeout=180s on-fail=fence \
+            OCF_CHECK_LEVEL=20 group shared
         node1$ sudo pcs -f shared.xml resource clone shared meta interleave=true
         node1$ sudo pcs -f shared.xml constraint order locking-clone \
             then shared-clone
@@ -354,7 +360,8 @@ tasks:
             params device=/dev/shared/files \
             directory=/srv/shared fstype=gfs2 options=noatime \
             op start timeout=180s op stop timeout=180s \
-            op monitor interval=60s timeout=180s on-fail=fence
+            op monitor interval=60s timeout=180s on-fail=fence \
+            OCF_CHECK_LEVEL=20
         crm(live/node1)configure# group shared files-lv files-fs
         crm(live/node1)configure# clone shared-clone shared meta interleave=true
         crm(live/node1)configure# order shared-after-locking \
@@ -401,7 +408,8 @@ tasks:
                 ocf:heartbeat:Filesystem device=/dev/shared/files \
                 directory=/srv/shared fstype=gfs2 options=noatime \
                 op start timeout=180s op stop timeout=180s \
-                op monitor interval=60s timeout=180s on-fail=fence group shared
+                op monitor interval=60s timeout=180s on-fail=fence \
+                OCF_CHECK_LEVEL=20 group shared
             pcs -f shared.xml resource clone shared meta interleave=true
             pcs -f shared.xml constraint order locking-clone \
                 then shared-clone
@@ -425,7 +433,8 @@ tasks:
                 params device=/dev/shared/files \
                 directory=/srv/shared fstype=gfs2 options=noatime \
                 op start timeout=180s op stop timeout=180s \
-                op monitor interval=60s timeout=180s on-fail=fence
+                op monitor interval=60s timeout=180s on-fail=fence \
+                OCF_CHECK_LEVEL=20
             group shared files-lv files-fs
             clone shared-clone shared meta interleave=true
             order shared-after-locking \
@@ -439,6 +448,10 @@ tasks:
       - description: the colocation with the lock managers
         on: node1
         run: cibadmin --delete --xpath "//rsc_colocation[@rsc='shared-clone']"
+        redo: configuration
+      - description: the monitor's check level
+        on: node1
+        run: cibadmin --delete --xpath "//op//nvpair[@name='OCF_CHECK_LEVEL']"
         redo: configuration
       - description: interleaving
         on: node1

@@ -26,11 +26,12 @@ const schema = selectorSchema
     'timeout-at-least': secondsSchema.optional(),
     'timeout-at-most': secondsSchema.optional(),
     'on-fail': z.enum(onFailValues).optional(),
+    'check-level': z.number().int().positive().optional(),
   })
   .refine(
     ({ agent, with: parameters, name, ...limits }) =>
       Object.values(limits).some((value) => value !== undefined),
-    'expected at least one of "interval-at-most", "timeout-at-least", "timeout-at-most" and "on-fail"',
+    'expected at least one of "interval-at-most", "timeout-at-least", "timeout-at-most", "on-fail" and "check-level"',
   );
 
 type Spec = z.infer<typeof schema>;
@@ -47,6 +48,7 @@ function formatExpectation(spec: Spec): string {
     spec['timeout-at-least'] && `a timeout of at least ${spec['timeout-at-least']} s`,
     spec['timeout-at-most'] && `a timeout of at most ${spec['timeout-at-most']} s`,
     spec['on-fail'] && `on-fail=${spec['on-fail']}`,
+    spec['check-level'] && `OCF_CHECK_LEVEL=${spec['check-level']}`,
   ].filter((limit) => typeof limit === 'string');
   return `The ${spec.name} operation of ${formatSelector(spec)} must have ${formatList(limits)}`;
 }
@@ -67,6 +69,8 @@ const message = defineMessages({
     data: OperationId & Strings<'action' | 'wanted'> & { isConfigured: boolean },
   ) =>
     `${formatOperationName(data)} has ${data.isConfigured ? `on-fail=${data.action}` : `no on-fail setting, so it defaults to ${data.action}`}; it should be ${data.wanted}.`,
+  'operation.wrong-check-level': (data: OperationId & Strings<'actual'> & { wanted: number }) =>
+    `${formatOperationName(data)} runs with OCF_CHECK_LEVEL=${data.actual}; it should be ${data.wanted}.`,
   'operation.interval-ignored': ({
     name: operationName,
     intervalSeconds,
@@ -77,7 +81,7 @@ const message = defineMessages({
     `Pacemaker ignores the ${operationName} operation with interval=${intervalSeconds}s, because a ${operationName} operation must have interval 0.`,
 });
 
-/** Checks the effective interval, timeout and on-fail setting of one of a resource's operations. */
+/** Checks the effective settings of one of a resource's operations. */
 export const operationCheck = defineCheck(schema, {
   describe: (spec) => message('operation.expected', spec),
   evaluate(spec, context) {
@@ -90,14 +94,16 @@ export const operationCheck = defineCheck(schema, {
     const configured = resource.operations.filter((operation) => operation.name === name);
     const effective = getEffectiveOperations(name, configured);
     if (
-      spec['interval-at-most'] !== undefined &&
+      (spec['interval-at-most'] ?? spec['check-level']) !== undefined &&
       !effective.some(({ intervalSeconds }) => intervalSeconds > 0)
     ) {
       return misconfigured(message('operation.not-recurring', { id, name }));
     }
     const violations: Message[] = [];
     for (const operation of effective) {
-      const violation = findViolation(id, operation, spec, view.cib);
+      // A parameter of the resource applies to all its operations.
+      const checkLevel = operation.checkLevel ?? resource.parameters.OCF_CHECK_LEVEL;
+      const violation = findViolation(id, { ...operation, checkLevel }, spec, view.cib);
       if (violation === null) {
         const timeoutSeconds = getTimeoutSeconds(operation, view.cib);
         return passed(
@@ -154,17 +160,18 @@ const getTimeoutSeconds = ({ timeoutSeconds }: CibOperation, { operationDefaults
   (parseDurationSeconds(operationDefaults.timeout ?? '') || DEFAULT_OPERATION_TIMEOUT_SECONDS);
 
 /**
- * Compares an operation's interval, timeout and on-fail setting with the limits in `spec`. Returns
- * a message about the first limit that is violated, or null.
+ * Compares an operation's settings with the limits in `spec`. Returns a message about the first
+ * limit that is violated, or null.
  */
 function findViolation(id: string, operation: CibOperation, spec: Spec, cib: Cib): Message | null {
-  const { name, intervalSeconds } = operation;
+  const { name, intervalSeconds, checkLevel = '0' } = operation;
   const timeout = getTimeoutSeconds(operation, cib);
   const {
     'interval-at-most': maxInterval,
     'timeout-at-least': minTimeout,
     'timeout-at-most': maxTimeout,
     'on-fail': wanted,
+    'check-level': wantedLevel,
   } = spec;
   if (maxInterval !== undefined && (intervalSeconds === 0 || intervalSeconds > maxInterval)) {
     return message('operation.interval-too-long', {
@@ -188,6 +195,14 @@ function findViolation(id: string, operation: CibOperation, spec: Spec, cib: Cib
       name,
       actualSeconds: timeout,
       limitSeconds: maxTimeout,
+    });
+  }
+  if (wantedLevel !== undefined && checkLevel !== String(wantedLevel)) {
+    return message('operation.wrong-check-level', {
+      id,
+      name,
+      actual: checkLevel,
+      wanted: wantedLevel,
     });
   }
   const onFail = getEffectiveOnFail(operation, cib);

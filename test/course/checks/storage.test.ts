@@ -397,10 +397,32 @@ describe('effective operation settings', () => {
       actual.splice(0, actual.length, ...list);
   const stop = { operation: { ...vip, name: 'stop', 'timeout-at-least': 60 } };
   const monitor = { operation: { ...vip, name: 'monitor', 'timeout-at-least': 60 } };
+  const writes = { operation: { ...vip, name: 'monitor', 'check-level': 20 } };
   const stopFails = (onFail: string) => ({
     operation: { ...vip, name: 'stop', 'on-fail': onFail },
   });
   it.each<[string, ClusterState, object, VerdictStatus, string]>([
+    [
+      'reports the default check level',
+      operations(only(op('monitor', 10, 60))),
+      writes,
+      'failed',
+      'runs with OCF_CHECK_LEVEL=0; it should be 20.',
+    ],
+    [
+      'accepts the check level on a second monitor',
+      operations(only(op('monitor', 10, 60), op('monitor', 120, 60, { checkLevel: '20' }))),
+      writes,
+      'passed',
+      'runs every 120 s',
+    ],
+    [
+      'rejects a check level that applies only to the probe',
+      operations(only(op('monitor', 0, 60, { checkLevel: '20' }))),
+      writes,
+      'failed',
+      'no recurring monitor operation',
+    ],
     [
       'ignores a stop operation that has an interval',
       operations(only(op('stop', 60, 60))),

@@ -273,6 +273,16 @@ describe('parseCib', () => {
     ]);
   });
 
+  it("reads an operation's check level", () => {
+    const [files] = parseCib(
+      cib(`<resources><primitive id="files" class="ocf" provider="heartbeat" type="Filesystem"><operations>
+        <op id="1" name="monitor" interval="10s"/>
+        <op id="2" name="monitor" interval="60s"><instance_attributes id="i"><nvpair id="v" name="OCF_CHECK_LEVEL" value="20"/></instance_attributes></op>
+      </operations></primitive></resources>`),
+    ).resources;
+    expect(files?.operations.map(({ checkLevel }) => checkLevel)).toEqual([undefined, '20']);
+  });
+
   it("replaces a template's operation with one of the same name and role, at any interval", () => {
     const monitors = (template: string, primitiveOps: string): unknown =>
       parseCib(

@@ -1,4 +1,5 @@
 // Copies the results of built-in scenarios into the table of docs/ci/survival.md.
+// After a change to a design, run its whole plan again, or the table keeps the old results.
 // Usage: node --import tsx scripts/record-survival.ts REPORT_DIRECTORY...
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -30,16 +31,17 @@ function formatResult({ status, findings, measurements }: TrialResult): string {
   return `**${status}:** ${findings.map(({ kind }) => kind).join(', ')}`;
 }
 
-/** A scenario without a new report keeps its column. */
+/** A trial without a new result keeps its cell, so that a long plan can run in parts. */
 function formatCell(scenario: Scenario, id: string): string {
   if (!scenario.trials.some((trial) => trial.id === id)) return '-';
-  const shards = reports.filter(({ name }) => name === scenario.name);
-  if (shards.length === 0)
-    return (
-      oldRows.find((row) => row[0] === id)?.[oldRows[0]?.indexOf(scenario.name) ?? -1] ?? 'not run'
-    );
-  const runs = shards.flatMap(({ results }) => results).filter(({ trial }) => trial.id === id);
-  return runs.map((run) => formatResult(evaluateTrial(run, scenario))).join('; ') || 'not run';
+  const cells = reports
+    .filter(({ name }) => name === scenario.name)
+    .flatMap(({ results }) => results)
+    .filter(({ trial }) => trial.id === id)
+    .map((run) => formatResult(evaluateTrial(run, scenario)));
+  if (cells.length > 0) return cells.join('; ');
+  const oldCell = oldRows.find((row) => row[0] === id)?.[oldRows[0]?.indexOf(scenario.name) ?? -1];
+  return oldCell === undefined || oldCell === '-' ? 'not run' : oldCell;
 }
 
 // The longest plan sets the order, so that similar trials stay together.

@@ -1,0 +1,46 @@
+format: 1
+title: GFS2 on multipath iSCSI, with power fencing and SBD
+from: { course: production, lessons: [redundant-links, storage-fencing, gfs2, placement] }
+files:
+  - { from: record-server.py, to: /usr/local/sbin/record-server, mode: "755" }
+setup:
+  # The lessons run no application on GFS2. This one runs on every node, behind the virtual address.
+  - on: node1
+    run: |
+      touch /srv/shared/records.txt
+      pcs constraint order shared-clone then vip
+      pcs constraint colocation add vip with shared-clone
+      # A failback would wait until the preferred node has mounted the file system.
+      pcs resource meta vip resource-stickiness=1000
+  - on: nodes
+    run: |
+      cat > /etc/systemd/system/record-server.service <<END
+      [Service]
+      ExecStart=/usr/local/sbin/record-server /srv/shared/records.txt
+      Restart=always
+      [Install]
+      WantedBy=multi-user.target
+      END
+      systemctl enable --now record-server
+client:
+  http: http://{{vip}}/?$record
+  read: curl -fsS -m 20 http://{{vip}}/
+  intervalSeconds: 0.5
+active: { address: "{{vip}}" }
+service: { process: dlm_controld }
+healthy: timeout 20 ls /srv/shared/records.txt
+# The monitors run once a minute.
+holdSeconds: 70
+# Without a path to the disk, multipath queues the I/O for 120 seconds before a monitor can fail.
+expect: { maxOutageSeconds: 240, maxRecoverySeconds: 420 }
+trials:
+  - id: lose-disk
+    title: The active node loses all paths to the storage
+    steps:
+      - { run: iptables -I OUTPUT -p tcp --dport 3260 -j DROP, on: active }
+  - id: pause-without-fence-device
+    title: The fence device fails, then the active node is paused
+    steps:
+      - { run: crm_resource -r fence --meta -p target-role -v Stopped, on: standby, seconds: 10 }
+      - { fault: hang, on: active }
+      - { run: crm_resource -r fence --meta -d target-role, on: active, seconds: 0 }

@@ -152,7 +152,7 @@ const getOperationKey = ({ name, role: roleName }: CibOperation): string =>
 /**
  * Parses an `<op>` (resource operation) element of the CIB. The settings `timeout` and `on-fail`
  * can be given as XML attributes or as nested meta attributes. If both forms are present, the XML
- * attribute wins. The name, interval, role and `enabled` come only from XML attributes. This follows
+ * attribute wins. The name, interval, role and `enabled` are always XML attributes. This follows
  * pcmk__unpack_action_meta and find_exact_action_config in Pacemaker's lib/pengine/pe_actions.c.
  */
 function parseOperation(op: XmlElement, resolve: ResolveReference): CibOperation {

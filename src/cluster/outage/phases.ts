@@ -167,8 +167,8 @@ function describeCause(
 }
 
 /**
- * A fixed wait that is longer than the whole fencing did not apply. It belongs to another fencing
- * level or another target.
+ * Returns whether a setting such as "pcmk_delay_base=5s" can have delayed the fencing. A fixed wait
+ * that exceeds the whole phase belongs to another level or target. pcmk_delay_max is not fixed.
  */
 function fitsFencing(setting: string, fencingSeconds: number): boolean {
   const [name, value = ''] = setting.split('=');

@@ -15,6 +15,7 @@ const settings = [
   'corosync token=5000ms',
   'fencing pcmk_delay_base=5s',
   'fencing SBD msgwait=40s',
+  'fence-device poison-pill',
   'monitor:web web monitor interval=10s',
   'monitor:vip vip monitor interval=60s',
   'vrrp:web advert_int=1 sec',
@@ -149,6 +150,23 @@ it('counts the boot after a power failure as start, not as fencing', () => {
       60: end('start', 'vip'),
     })?.parts,
   ).toBe('fencing 2.0 s, start 58.0 s');
+});
+
+it('ignores the recovery of a fence device', () => {
+  expect(
+    explain({
+      5: end('monitor', 'poison-pill', 'Error occurred'),
+      10: lost,
+      11: begin('start', 'poison-pill'),
+      20: fenced,
+      21: begin('start', 'vip'),
+      23: end('start', 'vip'),
+      50: end('start', 'poison-pill'),
+    }),
+  ).toMatchObject({
+    parts: 'detection 10.0 s, fencing 10.0 s, start 3.0 s, client recovery 37.0 s',
+    causes: { start: 'vip on node2 took 2.0 s' },
+  });
 });
 
 it('explains a VRRP failover', () => {

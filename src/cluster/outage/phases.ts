@@ -39,7 +39,10 @@ export function explainOutage(
   logs: readonly NodeLog[],
   stepTimes: readonly number[] = [],
 ): OutageExplanation | null {
-  const all = logs.flatMap(listEvents).toSorted((a, b) => a.at - b.at);
+  const all = logs
+    .flatMap(listEvents)
+    .filter((event) => !isFenceDeviceOperation(event, logs))
+    .toSorted((a, b) => a.at - b.at);
   const events = selectEvents(all, outage);
   if (events.length === 0) return null;
   const totals = new Map<OutagePhase, number>();
@@ -90,6 +93,13 @@ const listEvents = ({ lines, settings }: NodeLog): LogEvent[] =>
     const texts = settings.filter(({ key }) => keys.includes(key)).map(({ text }) => text);
     return { ...rule, ...line, subject, actor: peer ?? line.node, settings: texts };
   });
+
+/** A fence device moves beside the service, which does not wait for it. */
+const isFenceDeviceOperation = ({ phase, subject }: LogEvent, logs: readonly NodeLog[]): boolean =>
+  phase !== 'fencing' &&
+  logs.some(({ settings }) =>
+    settings.some(({ key, text }) => key === 'fence-device' && text === subject),
+  );
 
 /** Returns the events that explain an outage. Other daemons may have reacted to the same fault. */
 function selectEvents(all: readonly LogEvent[], { from, until }: Period): LogEvent[] {

@@ -417,6 +417,17 @@ describe('effective operation settings', () => {
       'runs every 120 s',
     ],
     [
+      'accepts the check level as a parameter of the resource',
+      editState('vip-started', (draft) =>
+        editBothViews(draft, (_, cib) => {
+          for (const { parameters } of cib.resources) parameters.OCF_CHECK_LEVEL = '20';
+        }),
+      ),
+      writes,
+      'passed',
+      'The monitor operation of vip',
+    ],
+    [
       'rejects a check level that applies only to the probe',
       operations(only(op('monitor', 0, 60, { checkLevel: '20' }))),
       writes,

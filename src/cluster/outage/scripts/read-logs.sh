@@ -20,6 +20,7 @@ print_pacemaker() {
       if (match($0, " " name "=\"[^\"]*")) return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3)
     }
     /<primitive / { id = get("id"); key = get("type") == "ping" ? "ping" : "monitor:" id }
+    /<primitive .*class="stonith"/ { print "setting fence-device", id }
     /<op .*name="monitor"/ { print "setting", key, id, "monitor interval=" get("interval"), get("role") }
     / name="dampen"/ { print "setting ping dampen=" get("value") }
     / name="(pcmk_delay_(base|max)|priority-fencing-delay|stonith-watchdog-timeout)"/ {

@@ -169,6 +169,30 @@ it('ignores the recovery of a fence device', () => {
   });
 });
 
+it("counts PostgreSQL's crash recovery during a demotion as stop", () => {
+  expect(
+    explain({
+      10: end('monitor', 'db', 'Failed in promoted role'),
+      11: begin('demote', 'db'),
+      20: 'postgres[2909]: LOG:  database system is ready to accept connections',
+      30: end('demote', 'db'),
+      50: 'postgres[3202]: LOG:  received promote request',
+      55: 'postgres[3202]: LOG:  archive recovery complete',
+    })?.parts,
+  ).toBe('detection 11.0 s, stop 19.0 s, promotion 25.0 s, client recovery 5.0 s');
+});
+
+it('ends the detection when the DC asks a peer to fence it', () => {
+  const forwarded =
+    'pacemaker-fenced[301]:  notice: Received forwarded fencing request from peer node1 to fence (reboot) peer node1';
+  expect(
+    explain({ 30: end('monitor', 'web', 'Timed out'), 31: forwarded, 54: lost, 55: fenced }),
+  ).toMatchObject({
+    parts: 'detection 31.0 s, fencing 24.0 s, client recovery 5.0 s',
+    causes: { detection: 'web monitor interval=10s' },
+  });
+});
+
 it('explains a VRRP failover', () => {
   expect(explain({ 3: 'Keepalived_vrrp[243]: (web) Entering MASTER STATE' })).toMatchObject({
     parts: 'detection 3.0 s, client recovery 57.0 s',

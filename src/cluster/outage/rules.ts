@@ -55,6 +55,12 @@ const pacemakerRules: LogRule[] = [
     begins: true,
     settings: 'fencing',
   },
+  // If the DC itself is fenced, its request is lost with its journal, but a peer relays it.
+  {
+    pattern: /Received forwarded fencing request .* peer (?<subject>\S+)$/,
+    phase: 'fencing',
+    begins: true,
+  },
   {
     pattern: /Operation '(reboot|off)' targeting (?<subject>\S+) by /,
     phase: 'fencing',
@@ -102,7 +108,8 @@ const balancerRules: LogRule[] = [
 const patroniRules: LogRule[] = [
   detect(/promoted self to leader/, 'patroni'),
   { pattern: /received promote request/, phase: 'promotion', begins: true },
-  { pattern: /database system is ready to accept connections/, phase: 'promotion' },
+  // "ready to accept connections" also follows the crash recovery in PAF's demote action.
+  { pattern: /archive recovery complete/, phase: 'promotion' },
 ];
 
 const systemdRules: LogRule[] = [

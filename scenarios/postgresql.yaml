@@ -26,7 +26,20 @@ healthy: |
 # The ping resource needs up to 45 seconds to report a lost link.
 holdSeconds: 50
 expect: { maxOutageSeconds: 240, maxRecoverySeconds: 420 }
+trials:
+  - id: freeze-with-on-fail-fence
+    title: The service is frozen, and its monitor has a short timeout and on-fail=fence
+    steps:
+      - on: active
+        run: pcs resource update db op monitor interval=60s timeout=60s role=Promoted on-fail=fence
+        seconds: 20
+      - { fault: freeze-service, process: postgres, on: active }
 limits:
+  - trials: [freeze-service]
+    findings: [outage]
+    reason: >-
+      The monitor waits for its whole timeout, which is 300 seconds for emulated VMs. The lesson
+      "postgresql" explains this, and the trial freeze-with-on-fail-fence tests its advice.
   - trials: [unplug-active-eth1]
     findings: [no-recovery]
     reason: >-

@@ -159,7 +159,7 @@ tasks:
         ```text on=nodes
         $ sudo -iu postgres tee node.conf <<END
         primary_conninfo = 'host={{vip2}} user=replicator \
-        connect_timeout=10 application_name=$(hostname)'
+        keepalives_idle=10 keepalives_interval=5 application_name=$(hostname)'
         END
         ```
 
@@ -226,7 +226,7 @@ tasks:
             ip address flush to {{vip2}}/32
             sudo -iu postgres tee node.conf <<END
             primary_conninfo = 'host={{vip2}} user=replicator \
-            connect_timeout=10 application_name=$(hostname)'
+            keepalives_idle=10 keepalives_interval=5 application_name=$(hostname)'
             END
         - on: node1
           run: |

@@ -194,12 +194,14 @@ function describeFailback(
     if (away.until > back.until) continue;
     if (events.some(({ type, at }) => type === 'fault' && away.from < at && at < back.from))
       continue;
+    // A node that is still booting takes the service over long before it can report that.
+    const movedAt = Math.min(away.until, back.from);
     const gap = findLongest(
       (connections[0]?.gaps ?? []).filter(
         ({ from, until }) =>
           from > away.from &&
           from < back.from + FAILBACK_WATCH_SECONDS &&
-          until > back.from - REPORT_DELAY_SECONDS,
+          until > movedAt - REPORT_DELAY_SECONDS,
       ),
     );
     if (gap !== undefined && getSeconds(gap) > maxFailbackSeconds)

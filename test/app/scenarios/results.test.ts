@@ -93,6 +93,11 @@ it.each<[string, Partial<Measurements>, string]>([
     'failed failback',
   ],
   [
+    'a failback to a node that reports only after the outage',
+    { ...active([0, 0], [3, 70], [86, 100]), ...down([0, 4], [70, 80]) },
+    'failed failback',
+  ],
+  [
     'a move after a second fault',
     { ...movedBack, ...down([0, 15], [69, 84]), events: [fault(0), fault(70)] },
     'passed',

@@ -94,7 +94,7 @@ const listEvents = ({ lines, settings }: NodeLog): LogEvent[] =>
     return { ...rule, ...line, subject, actor: peer ?? line.node, settings: texts };
   });
 
-/** A fence device moves beside the service, which does not wait for it. */
+/** The service does not wait for the start, stop or monitor of a fence device. */
 const isFenceDeviceOperation = ({ phase, subject }: LogEvent, logs: readonly NodeLog[]): boolean =>
   phase !== 'fencing' &&
   logs.some(({ settings }) =>

@@ -55,7 +55,7 @@ const pacemakerRules: LogRule[] = [
     begins: true,
     settings: 'fencing',
   },
-  // If the DC itself is fenced, its request is lost with its journal, but a peer relays it.
+  // A fenced DC loses the end of its journal, but the peer that relays its request logs it too.
   {
     pattern: /Received forwarded fencing request .* peer (?<subject>\S+)$/,
     phase: 'fencing',
@@ -108,7 +108,7 @@ const balancerRules: LogRule[] = [
 const patroniRules: LogRule[] = [
   detect(/promoted self to leader/, 'patroni'),
   { pattern: /received promote request/, phase: 'promotion', begins: true },
-  // "ready to accept connections" also follows the crash recovery in PAF's demote action.
+  // Do not match "ready to accept connections": it also appears when PAF demotes a crashed primary.
   { pattern: /archive recovery complete/, phase: 'promotion' },
 ];
 

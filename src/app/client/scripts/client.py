@@ -207,7 +207,10 @@ class Postgresql:
         try:
             self.execute(insert)
         except FileNotFoundError:
-            self.execute(f"CREATE TABLE halab_records (record bigint); {insert}")
+            # Both connections get here at once, and IF NOT EXISTS sees only a committed table.
+            lock = "SELECT pg_advisory_xact_lock(hashtext('halab_records'))"
+            create = "CREATE TABLE IF NOT EXISTS halab_records (record bigint)"
+            self.execute(f"{lock}; {create}; {insert}")
 
     def read(self):
         print(b"\n".join(self.execute("SELECT record FROM halab_records")).decode())

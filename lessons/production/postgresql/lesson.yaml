@@ -126,6 +126,11 @@ tasks:
                     THEN 'primary_conninfo does not name {{vip2}}.'
                 WHEN current_setting('primary_conninfo') !~ 'application_name=$HOSTNAME\M'
                     THEN 'primary_conninfo lacks application_name=$HOSTNAME.'
+                WHEN current_setting('primary_conninfo') ~ 'keepalives\W+0'
+                    THEN 'primary_conninfo turns TCP keepalives off.'
+                WHEN coalesce(substring(current_setting('primary_conninfo') FROM 'keepalives_idle\W+([1-9]\d*)')::int,
+                        $(< /proc/sys/net/ipv4/tcp_keepalive_time)) > 60
+                    THEN 'TCP keepalives begin after more than a minute. Set keepalives_idle in primary_conninfo.'
                 WHEN 'on' NOT IN (current_setting('data_checksums'), current_setting('wal_log_hints'))
                     THEN 'Neither data checksums nor wal_log_hints are on.'
                 WHEN current_setting('wal_keep_size') = '0' THEN 'wal_keep_size is 0.'
@@ -267,7 +272,12 @@ tasks:
         on: node3
         run: |
           local-sql <<< "ALTER SYSTEM SET primary_conninfo = 'host={{vip2}} port=1 application_name=node3'; SELECT pg_reload_conf()"
-        redo: local-sql <<< "ALTER SYSTEM RESET primary_conninfo; SELECT pg_reload_conf()"
+        redo: &reset-connection local-sql <<< "ALTER SYSTEM RESET primary_conninfo; SELECT pg_reload_conf()"
+      - description: the TCP keepalives on node1
+        on: node1
+        run: |
+          local-sql <<< "ALTER SYSTEM SET primary_conninfo = 'host={{vip2}} application_name=node1'; SELECT pg_reload_conf()"
+        redo: *reset-connection
 
   - id: resource
     title: Let Pacemaker manage the database and its address

@@ -1,5 +1,10 @@
-import { expect, it } from 'vitest';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
 import { getBanSeconds } from '../../../src/app/scenarios/health.ts';
+import { loadShellScript } from '../../../src/util/shell-script.ts';
 import { recordedState } from '../../fixtures/load.ts';
 
 it('returns the failure-timeout of a resource that has reached its migration threshold', () => {
@@ -8,4 +13,29 @@ it('returns the failure-timeout of a resource that has reached its migration thr
 
 it('returns 0 if no resource has failed', () => {
   expect(getBanSeconds(recordedState('cups-clone'))).toBe(0);
+});
+
+it('does not require a service that only happened to run before the fault', () => {
+  const root = mkdtempSync(join(tmpdir(), 'halab-services-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const files = {
+    'usr/lib/systemd/system/nginx.service': 'WantedBy=multi-user.target',
+    'usr/lib/systemd/system/on-demand.service': '',
+    'etc/systemd/system/not-enabled.service': '',
+    'etc/systemd/system/halab-fence-devices.service': '',
+    'etc/systemd/system/migrate.service': 'Type=oneshot\nWantedBy=multi-user.target',
+    'etc/systemd/system/backup.service': '',
+    'etc/systemd/system/backup.timer': '',
+    'etc/systemd/system/probe@.service': '',
+    'etc/systemd/system/probe.socket': '',
+  };
+  for (const [path, text] of Object.entries(files)) {
+    const cgroup = path.replace(/.*system/, 'sys/fs/cgroup/system.slice').replace('@', '@1');
+    for (const dir of [dirname(path), cgroup]) mkdirSync(join(root, dir), { recursive: true });
+    writeFileSync(join(root, path), text);
+  }
+  const input = loadShellScript('app/scenarios/scripts/list-services.sh', { root });
+  expect(execFileSync('bash', { input, encoding: 'utf8' })).toBe(
+    'nginx.service\nnot-enabled.service\n',
+  );
 });

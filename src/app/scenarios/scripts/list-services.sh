@@ -1,17 +1,23 @@
 #!/bin/bash
-# Prints the running services that an administrator can enable. It leaves out those that start on
-# demand, because they need not run after a reboot. It has no inputs.
+# Prints the running services that should also run after a reboot. It leaves out halab's own, and
+# those that start on demand or end by themselves.
+#
+# Inputs:
+#   root  optional: a directory to read in place of /
 shopt -s nullglob
 
 # "systemctl show" would take half a minute under emulation.
-for cgroup in /sys/fs/cgroup/system.slice/{,*.slice/}*.service; do
+for cgroup in "${root-}"/sys/fs/cgroup/system.slice/{,*.slice/}*.service; do
   unit=${cgroup##*/}
-  for file in /{etc,usr/lib}/systemd/system/"${unit/@*./@.}"; do
+  [[ $unit != halab-* && $unit != *getty* ]] || continue
+  for dir in "${root-}"/{etc,usr/lib}/systemd/system; do
+    file=$dir/${unit/@*./@.}
     [ -f "$file" ] || continue
     text=$(< "$file")
-    if [[ $file == /etc/* || ($text == *WantedBy=* && $unit != *getty* && ! -e ${file%.service}.socket) ]]; then
-      echo "$unit"
-    fi
+    stem=${file%.service}
+    [[ $text != *Type=oneshot* && ! -e $stem.timer && ! -e $stem.socket && ! -e ${stem%@}.socket ]] || break
+    # An administrator's unit counts even without WantedBy, because that omission is a finding.
+    if [[ $dir == */etc/systemd/system || $text == *WantedBy=* ]]; then echo "$unit"; fi
     break
   done
 done

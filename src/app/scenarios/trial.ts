@@ -85,18 +85,28 @@ export async function runTrial(trial: Trial, context: TrialContext): Promise<Mea
   return collectMeasurements(state, { recoveryProblem: await recover(state), stepError });
 }
 
-/** Resolves a role. While no node is active, "active" means the node that was active last. */
-function resolveTargets({ session, monitor }: TrialState, name: string): string[] {
+const hasFault = (session: Session, name: string): boolean =>
+  listFaults(session).some(({ machine }) => machine === name);
+
+/** Resolves a step's role. While no node is active, "active" is the node that was active last. */
+function resolveTargets(
+  { session, monitor }: TrialState,
+  { on = '', revert }: TrialStep,
+): string[] {
+  const name = revert ?? on;
   const nodes = getNodeNames(session.lab.machines);
   const { periods, listNodes } = monitor.activity;
   const active = (
     periods.findLast(({ node }) => listNodes('active').includes(node)) ?? periods.at(-1)
   )?.node;
   const standbys = nodes.filter((node) => node !== active);
+  // A second fault must not go to the node that is already down, but a revert must.
+  const preferred = standbys.filter((node) => hasFault(session, node) === (revert !== undefined));
+  const candidates = preferred.length > 0 ? preferred : standbys;
   const targets: Record<string, string[]> = {
     active: nodes.filter((node) => node === active),
-    standby: standbys.slice(0, 1),
-    'last-standby': standbys.slice(-1),
+    standby: candidates.slice(0, 1),
+    'last-standby': candidates.slice(-1),
     standbys,
     nodes,
   };
@@ -110,9 +120,17 @@ function logEvent({ events, reportProgress }: TrialState, type: 'fault' | 'rever
 
 async function applyStep(state: TrialState, step: TrialStep): Promise<void> {
   const { session } = state;
-  const { fault, run = '', revert, on = '' } = step;
-  if (revert !== undefined) return revertFaults(state, resolveTargets(state, revert));
-  const machines = resolveTargets(state, on);
+  const { fault, run = '', revert } = step;
+  const machines = resolveTargets(state, step);
+  if (revert !== undefined) {
+    if (machines.some((name) => hasFault(session, name))) return revertFaults(state, machines);
+    throw new HalabError(
+      `The step "revert: ${revert}" found no fault on ${formatList(machines)}.`,
+      {
+        reason: 'After a failover, the failed node has the role "standby".',
+      },
+    );
+  }
   const parameters = getFaultParameters(step);
   const action = [fault ?? `"${run.split('\n')[0]}"`, ...Object.values(parameters)].join(' ');
   logEvent(state, 'fault', `${action} on ${formatList(machines)}`);
@@ -129,9 +147,7 @@ async function applyStep(state: TrialState, step: TrialStep): Promise<void> {
 
 async function revertFaults(state: TrialState, candidates: readonly string[]): Promise<void> {
   const { session, scenario, signal } = state;
-  const machines = candidates.filter((name) =>
-    listFaults(session).some(({ machine }) => machine === name),
-  );
+  const machines = candidates.filter((name) => hasFault(session, name));
   if (machines.length === 0) return;
   logEvent(state, 'revert', `end of the fault on ${formatList(machines)}`);
   for (const { kind, machine, since } of listFaults(session)) {

@@ -78,6 +78,9 @@ function expandFile(path: string, { variables }: Lab, machine: string, diagnosti
   );
 }
 
+/** The files that a run writes to its output directory. */
+export const REPORT_FILES = ['report.json', 'report.html', 'junit.xml', 'summary.md'] as const;
+
 /** Returns a SHA-256 of the files that the host commands read, and reports unreadable ones. */
 export function hashHostInputs(yaml: YamlFile, { setup }: ScenarioFile): string {
   const hash = createHash('sha256');
@@ -85,7 +88,7 @@ export function hashHostInputs(yaml: YamlFile, { setup }: ScenarioFile): string 
     const path = locate(yaml, name);
     const stats = statSync(path);
     // The user can put the reports anywhere.
-    if (name !== '.' && existsSync(join(path, 'report.json'))) return;
+    if (name !== '.' && REPORT_FILES.every((file) => existsSync(join(path, file)))) return;
     if (stats.isFile()) hash.update(`${name}\0${stats.size}\0`).update(readFileSync(path));
     for (const child of stats.isDirectory() ? readdirSync(path).sort() : [])
       if (!IGNORED_NAMES.includes(child)) add(join(name, child));

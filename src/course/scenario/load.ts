@@ -158,11 +158,12 @@ function resolveClient(client: ScenarioFile['client']): ClientSpec {
     kind === 'ping' || kind === 'write' ? ['new'] : ['new', 'long-lived'];
   return {
     kind,
-    target: client[kind] ?? '',
+    target: kind === 'write' ? `set -e\n${client.write}` : (client[kind] ?? ''),
     connections,
     pauseSeconds: intervalSeconds * connections.length,
     lateSeconds: kind === 'ping' ? 1 : 3,
-    read,
+    // A failed read that went unnoticed would make every record count as lost.
+    read: read && `set -eo pipefail\n${read}`,
     contains,
     mountOptions,
   };

@@ -31,6 +31,9 @@ const defineTrial = (id: string, title: string, ...steps: TrialStep[]): Trial =>
   steps,
 });
 
+const defineLinkTrial = (on: string, subject: string, link: string): Trial =>
+  defineTrial(`unplug-${on}-${link}`, `${subject} loses ${link}`, inject('unplug', on, { link }));
+
 const allowStop = (trial: Trial): Trial => ({ ...trial, mayStop: true });
 
 /** Derives the default trials. Single faults come first, so that a failing pair is minimal. */
@@ -38,33 +41,49 @@ export const deriveDefaultPlan = (inputs: PlanInputs): Trial[] => [
   defineTrial('control', 'No fault'),
   ...listNodeTrials(inputs, 'active', 'The active node'),
   ...listNodeTrials(inputs, 'standby', 'A standby node'),
+  ...listThirdNodeTrials(inputs),
+  ...listExtraLinkTrials(inputs),
   ...listServiceTrials(inputs),
   ...listServerTrials(inputs),
   ...listPairs(inputs),
   ...listPowerFailures(inputs),
 ];
 
+const listNodes = (machines: readonly Machine[]): Machine[] =>
+  machines.filter(({ role }) => role === 'node');
+
+/** Counts the links that every node has. Only these can be named for a role, which may move. */
+const countCommonLinks = (machines: readonly Machine[]): number =>
+  Math.min(...listNodes(machines).map(({ links }) => links.length));
+
 function listNodeTrials({ machines }: PlanInputs, role: string, subject: string): Trial[] {
-  const nodes = machines.filter((machine) => machine.role === 'node');
-  // Any node can be active, so only the links that all nodes have can be named.
-  const links = (nodes[0]?.links ?? []).slice(
-    0,
-    Math.min(...nodes.map((node) => node.links.length)),
-  );
+  // With one link, the isolation covers the loss of that link.
+  const links = listNodes(machines).find((node) => node.links.length > 1)?.links ?? [];
   return [
     defineTrial(`power-off-${role}`, `${subject} loses power`, inject('power-off', role)),
     defineTrial(`reboot-${role}`, `${subject} reboots`, inject('reboot', role)),
     defineTrial(`isolate-${role}`, `${subject} loses all links`, inject('unplug', role)),
     defineTrial(`pause-${role}`, `${subject} is paused`, inject('hang', role)),
-    ...(links.length === 1 ? [] : links).map(({ device }) =>
-      defineTrial(
-        `unplug-${role}-${device}`,
-        `${subject} loses ${device}`,
-        inject('unplug', role, { link: device }),
-      ),
-    ),
+    ...links
+      .slice(0, countCommonLinks(machines))
+      .map(({ device }) => defineLinkTrial(role, subject, device)),
   ];
 }
+
+/** A cluster may depend on its last node, for example as its only synchronous standby. */
+function listThirdNodeTrials({ machines }: PlanInputs): Trial[] {
+  if (listNodes(machines).length < 3) return [];
+  const step = inject('power-off', 'last-standby');
+  return [defineTrial('power-off-last-standby', 'Another standby node loses power', step)];
+}
+
+/** Covers the links that only some nodes have. A witness may lack the replication link. */
+const listExtraLinkTrials = ({ machines }: PlanInputs): Trial[] =>
+  listNodes(machines).flatMap(({ name, links }) =>
+    links
+      .slice(countCommonLinks(machines))
+      .map(({ device }) => defineLinkTrial(name, name, device)),
+  );
 
 function listServiceTrials({ service }: PlanInputs): Trial[] {
   if (service === undefined) return [];
@@ -112,7 +131,7 @@ function listPairs({ service, hasData }: PlanInputs): Trial[] {
   return [
     defineTrial(
       'power-off-twice',
-      'The active node loses power, and later its successor',
+      'The active node loses power twice, with a recovery in between',
       loseActive,
       recover,
       loseActive,
@@ -138,7 +157,7 @@ function listPowerFailures({ machines, hasData }: PlanInputs): Trial[] {
       inject('block-replication', role, { seconds: LAG_SECONDS }),
       ...steps,
     );
-  const hasTwoStandbys = machines.filter(({ role }) => role === 'node').length > 2;
+  const hasTwoStandbys = listNodes(machines).length > 2;
   return [
     defineTrial(
       'power-failure',

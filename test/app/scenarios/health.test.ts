@@ -19,6 +19,9 @@ it('does not require a service that only happened to run before the fault', () =
   const root = mkdtempSync(join(tmpdir(), 'halab-services-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const files = {
+    'usr/lib/systemd/system/mariadb.service': 'WantedBy=multi-user.target',
+    'usr/lib/systemd/system/mariadb.socket': '',
+    'etc/systemd/system/multi-user.target.wants/mariadb.service': '',
     'usr/lib/systemd/system/nginx.service': 'WantedBy=multi-user.target',
     'usr/lib/systemd/system/on-demand.service': '',
     'etc/systemd/system/not-enabled.service': '',
@@ -36,6 +39,15 @@ it('does not require a service that only happened to run before the fault', () =
   }
   const input = loadShellScript('app/scenarios/scripts/list-services.sh', { root });
   expect(execFileSync('bash', { input, encoding: 'utf8' })).toBe(
-    'nginx.service\nnot-enabled.service\n',
+    'mariadb.service\nnginx.service\nnot-enabled.service\n',
   );
+});
+
+it.each([
+  ['true\ntrue', /^$/],
+  ['echo lagging; false\ntrue', /"healthy" fails on .* lagging/],
+])('requires every line of the command %j to succeed', (healthy, output) => {
+  const script = loadShellScript('app/scenarios/scripts/check-health.sh', { units: '', healthy });
+  const input = `systemctl() { :; }\n${script}`;
+  expect(execFileSync('bash', { input, encoding: 'utf8' })).toMatch(output);
 });

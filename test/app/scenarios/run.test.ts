@@ -9,6 +9,7 @@ import { getExitCode, type Report } from '../../../src/app/scenarios/reports/rep
 import { type RunOptions, runScenario } from '../../../src/app/scenarios/run.ts';
 import { loadScenario, type Scenario } from '../../../src/course/scenario/load.ts';
 import { selectTrials } from '../../../src/course/scenario/plan.ts';
+import type { TrialStep } from '../../../src/course/scenario/schema.ts';
 import { listImages } from '../../../src/lab/image/store.ts';
 import { getLabDir, getRunDir, labExists } from '../../../src/lab/state/lab.ts';
 import type { Shell } from '../../../src/lab/state/machine.ts';
@@ -147,6 +148,30 @@ it('passes a working pair, follows the active node, and deletes the lab', async 
   ]);
   expect(report.results[1]?.measurements?.outages).toHaveLength(2);
   expect([getExitCode(report), labExists('scenario')]).toEqual([0, false]);
+});
+
+const runSteps = (steps: TrialStep[], topology = defaultTopology) => {
+  const trials = [{ id: 'custom', title: 'Custom', mayStop: false, steps }];
+  return runScenario({ ...scenario, topology, trials }, createOptions([], { trials }));
+};
+
+it('prefers a standby node without a fault, except in a revert', async () => {
+  const machines = defaultTopology.machines.map((spec) => ({ ...spec, role: 'node' as const }));
+  const report = await runSteps(
+    [{ fault: 'power-off', on: 'active' }, { run: 'date', on: 'standby' }, { revert: 'standby' }],
+    { ...defaultTopology, machines },
+  );
+  expect(report.results[0]?.measurements?.events.map(({ text }) => text)).toEqual([
+    'power-off on node1',
+    '"date" on storage',
+    'end of the fault on node1',
+  ]);
+});
+
+it('reports an error if a step reverts a machine that has no fault', async () => {
+  const report = await runSteps([{ fault: 'power-off', on: 'active' }, { revert: 'active' }]);
+  expect(summarize(report)).toEqual(['custom error']);
+  expect(readOutput('summary.md')).toContain('found no fault on node2');
 });
 
 it('keeps the journals of a failed trial until it passes, even without its VMs', async () => {

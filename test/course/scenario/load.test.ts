@@ -1,7 +1,9 @@
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { REPORT_FILES } from '../../../src/course/scenario/files.ts';
 import { listBuiltInScenarios, loadScenario } from '../../../src/course/scenario/load.ts';
 import { selectTrials } from '../../../src/course/scenario/plan.ts';
 import { createScenario } from '../../../src/course/scenario/scaffold.ts';
@@ -71,6 +73,12 @@ it.each([
   expect(() => loadWith(before, after)).toThrow(matchError(`pair.yaml:${expected}`));
 });
 
+it('fails a write or a read of which only the last command succeeds', () => {
+  const { client } = loadWith(/http: ".*"/, 'write: "false; true", read: "false | cat"');
+  for (const input of [client.target, client.read])
+    expect(spawnSync('bash', { input }).status).toBe(1);
+});
+
 describe('files', () => {
   const listContents = ({ files }: ReturnType<typeof loadScenario>) =>
     files.map(({ base64 }) => atob(base64));
@@ -95,8 +103,10 @@ describe('a host command', () => {
 
   it('depends on its inputs, but not on the reports', () => {
     const { hostInputsHash } = loadWith('setup:', hostStep);
-    mkdirSync(join(dir, 'halab-results'));
-    writeFileSync(join(dir, 'halab-results', 'report.json'), '');
+    mkdirSync(join(dir, 'output'));
+    writeFileSync(join(dir, 'output', 'report.json'), '');
+    expect(loadScenario(file).hostInputsHash).not.toBe(hostInputsHash);
+    for (const name of REPORT_FILES) writeFileSync(join(dir, 'output', name), '');
     expect(loadScenario(file).hostInputsHash).toBe(hostInputsHash);
     writeFileSync(join(dir, 'Makefile'), '');
     expect(loadScenario(file).hostInputsHash).not.toBe(hostInputsHash);
@@ -122,6 +132,14 @@ describe('the plan', () => {
       'http: "http://{{vip}}/"',
       'nfs: "{{vip}}:/srv"',
       ['stale-standby', 'power-failure-stale-standby'],
+    ],
+    [
+      '[front]\n  machines:',
+      '[front, back]\n  machines:\n    - { name: witness, role: node, networks: [front] }',
+      [
+        ...['unplug-active-eth1', 'unplug-standby-eth1', 'power-off-last-standby'],
+        ...['unplug-lb-prod-01-eth2', 'unplug-lb-prod-02-eth2'],
+      ],
     ],
     ['files:', '    - { name: web1, role: server }\nfiles:', ['power-off-web1']],
   ])('grows after replacing %s with %s', (before, after, added) => {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { REPORT_FILES } from '../../../course/scenario/files.ts';
 import { writeFileDurably } from '../../../util/durable-file.ts';
 import { tryParseJson, tryReadText } from '../../../util/read-file.ts';
 import { formatHtml } from './html.ts';
@@ -11,7 +12,7 @@ import type { Report } from './report.ts';
 const hashReport = (report: object): string =>
   createHash('sha256').update(JSON.stringify(report)).digest('hex');
 
-const formats: Record<string, (report: Report) => string> = {
+const formats: Record<(typeof REPORT_FILES)[number], (report: Report) => string> = {
   'report.json': (report) =>
     `${JSON.stringify({ ...report, checksum: hashReport(report) }, null, 2)}\n`,
   'report.html': formatHtml,

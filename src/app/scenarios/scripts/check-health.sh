@@ -13,5 +13,5 @@ for index in "${!names[@]}"; do
   echo "${names[index]} is ${states[index]:-not running} on $HOSTNAME."
   exit
 done
-output=$(eval "$healthy" 2>&1 < /dev/null) ||
+[ -z "$healthy" ] || output=$(bash -ec "$healthy" 2>&1 < /dev/null) ||
   echo "The command \"healthy\" fails on $HOSTNAME. ${output##*$'\n'}"

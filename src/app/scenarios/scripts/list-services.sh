@@ -14,10 +14,15 @@ for cgroup in "${root-}"/sys/fs/cgroup/system.slice/{,*.slice/}*.service; do
     file=$dir/${unit/@*./@.}
     [ -f "$file" ] || continue
     text=$(< "$file")
+    [[ $text != *Type=oneshot* ]] || break
+    links=("${root-}"/etc/systemd/system/*.wants/"$unit")
     stem=${file%.service}
-    [[ $text != *Type=oneshot* && ! -e $stem.timer && ! -e $stem.socket && ! -e ${stem%@}.socket ]] || break
-    # An administrator's unit counts even without WantedBy, because that omission is a finding.
-    if [[ $dir == */etc/systemd/system || $text == *WantedBy=* ]]; then echo "$unit"; fi
+    if ((${#links[@]} > 0)); then
+      echo "$unit"
+    elif [[ ! -e $stem.timer && ! -e $stem.socket && ! -e ${stem%@}.socket ]]; then
+      # Someone may have forgotten to enable the service, or to give it a WantedBy line.
+      if [[ $dir == */etc/systemd/system || $text == *WantedBy=* ]]; then echo "$unit"; fi
+    fi
     break
   done
 done

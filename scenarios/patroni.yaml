@@ -29,8 +29,23 @@ active:
     cd /var/lib/postgresql/data && [ ! -e standby.signal ] && [ -S /run/postgresql/.s.PGSQL.5432 ] &&
     [[ $(< postmaster.pid) == *ready* ]]
 service: { process: postgres }
-healthy: >-
+# Patroni promotes only a standby that etcd lists as synchronous.
+healthy: |
   curl -fsS -m 10 http://localhost:8008/patroni |
-  grep -qE '"sync_state": "quorum".*"sync_state": "quorum"|"replication_state": "streaming"'
+    grep -qE '"sync_state": "quorum".*"sync_state": "quorum"|"replication_state": "streaming"'
+  curl -fsS -m 10 http://localhost:8008/cluster | grep -q 'quorum_standby.*quorum_standby'
 holdSeconds: 40
 expect: { maxOutageSeconds: 90, maxRecoverySeconds: 300 }
+trials:
+  - id: freeze-with-watchdog
+    title: The service is frozen, and Patroni has a watchdog
+    steps:
+      - { run: chown postgres /dev/watchdog; systemctl restart patroni, on: nodes, seconds: 0 }
+      - { revert: all }
+      - { fault: freeze-service, process: postgres, on: active }
+limits:
+  - trials: [freeze-service]
+    findings: [two-active, outage]
+    reason: >-
+      A standby takes over, but nothing stops the frozen primary, so its clients keep waiting. By
+      default, Patroni may not open /dev/watchdog. The trial freeze-with-watchdog allows that.

@@ -78,15 +78,11 @@ export async function readBaseline({ lab, shell, observe }: Session): Promise<Ba
   };
 }
 
-/**
- * Returns a sentence about what the cluster still lacks, or null if it is healthy and idle.
- * @param baseline Null for a cluster that has only just been set up.
- * @param healthy A command that must succeed on every node.
- */
-export async function findHealthProblem(
-  { lab, engine, shell, observe }: Session,
+/** The part of `findHealthProblem` that concerns the power, the services and `healthy`. */
+export async function findMachineProblem(
+  { lab, engine, shell }: Session,
   baseline: Baseline | null,
-  healthy = '',
+  healthy: string,
 ): Promise<string | null> {
   const power = await engine.getStates();
   const problems = await Promise.all(
@@ -105,8 +101,22 @@ export async function findHealthProblem(
         : `halab cannot check ${name}: ${result.stderr}.`;
     }),
   );
-  const problem = problems.find(Boolean);
-  if (problem !== undefined) return problem;
+  return problems.find(Boolean) ?? null;
+}
+
+/**
+ * Returns a sentence about what the cluster still lacks, or null if it is healthy and idle.
+ * @param baseline Null for a cluster that has only just been set up.
+ * @param healthy A command that must succeed on every node.
+ */
+export async function findHealthProblem(
+  session: Session,
+  baseline: Baseline | null,
+  healthy = '',
+): Promise<string | null> {
+  const { shell, observe } = session;
+  const problem = await findMachineProblem(session, baseline, healthy);
+  if (problem !== null) return problem;
   const vrrpFaults = await listVrrpFaults(shell, baseline?.units ?? {});
   if (vrrpFaults.length > (baseline?.vrrpFaultCount ?? 0)) return vrrpFaults.join(' ');
   return describeClusterProblem(await observe(), baseline);

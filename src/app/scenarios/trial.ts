@@ -16,7 +16,7 @@ import { waitFor } from '../../util/wait.ts';
 import type { Session } from '../session/session.ts';
 import { createExplainer, type Explainer } from './explainer.ts';
 import { addFault, endFaults, listFaults, renewUnpluggedLinks } from './faults.ts';
-import { type Baseline, findHealthProblem, getBanSeconds } from './health.ts';
+import { type Baseline, findHealthProblem, findMachineProblem, getBanSeconds } from './health.ts';
 import type { ClientView, Monitor } from './monitor.ts';
 import { FAILBACK_WATCH_SECONDS, listLaterStepTimes, type Measurements } from './results.ts';
 
@@ -323,7 +323,7 @@ async function collectMeasurements(
 }
 
 /**
- * Waits until the client is served and exactly one node is active.
+ * Waits until the client is served, exactly one node is active, and `healthy` succeeds.
  * @param isNew Also waits until the cluster is idle, and reads the records back.
  * @throws HalabError if that does not happen, because a trial would then prove nothing.
  */
@@ -337,6 +337,9 @@ export async function waitUntilWorking(
   const poll = async (): Promise<true | null> => {
     problem = monitor.findProblem(await monitor.read(), isNew ? STABLE_SECONDS : 3);
     if (isNew) problem ??= await findHealthProblem(session, null, scenario.healthy);
+    // A restore steps the clocks, which makes PostgreSQL drop its replication connections.
+    else if (scenario.healthy)
+      problem ??= await findMachineProblem(session, null, scenario.healthy);
     if (problem !== null && getTime() > quietUntil) reportProgress(problem);
     return problem === null || null;
   };

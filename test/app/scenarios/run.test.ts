@@ -71,6 +71,7 @@ function createSimulatedShell(shell: Shell): Shell {
     if (script.includes('journalctl --since')) return '\u001b[31mEntering FAULT STATE\n';
     if (script.includes('offset_bytes')) advance();
     if (script.includes('"lost COUNT"')) return `lost ${hasFailed ? cluster.lostWrites : 0}`;
+    if (script.includes('is-replicating') && cluster.failing === 'healthy') return 'It lags.';
     if (script.includes('healthy=') && hasFailed && !cluster.rejoins)
       return 'keepalived is <b>inactive</b>.';
     return answerLogRead(script, log, Date.now() / 1000) ?? '';
@@ -172,6 +173,16 @@ it('reports an error if a step reverts a machine that has no fault', async () =>
   const report = await runSteps([{ fault: 'power-off', on: 'active' }, { revert: 'active' }]);
   expect(summarize(report)).toEqual(['custom error']);
   expect(readOutput('summary.md')).toContain('found no fault on node2');
+});
+
+it('injects no fault while "healthy" fails after a restore', async () => {
+  const options = createOptions(['control', 'power-off-active']);
+  memory.beforeCall = () => {
+    if (readReport(getOutputDir())?.results.length === 1) cluster.failing = 'healthy';
+  };
+  const report = await runScenario({ ...scenario, healthy: 'is-replicating' }, options);
+  expect(summarize(report)).toEqual(['control passed', 'power-off-active error']);
+  expect(countCalls('power off node1')).toBe(0);
 });
 
 it('keeps the journals of a failed trial until it passes, even without its VMs', async () => {

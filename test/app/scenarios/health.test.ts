@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -37,6 +37,8 @@ it('does not require a service that only happened to run before the fault', () =
     for (const dir of [dirname(path), cgroup]) mkdirSync(join(root, dir), { recursive: true });
     writeFileSync(join(root, path), text);
   }
+  const wantsDir = join(root, 'etc/systemd/system/multi-user.target.wants');
+  symlinkSync('/dev/null', join(wantsDir, 'on-demand.service'));
   const input = loadShellScript('app/scenarios/scripts/list-services.sh', { root });
   expect(execFileSync('bash', { input, encoding: 'utf8' })).toBe(
     'mariadb.service\nnginx.service\nnot-enabled.service\n',

@@ -17,7 +17,8 @@ for cgroup in "${root-}"/sys/fs/cgroup/system.slice/{,*.slice/}*.service; do
     [[ $text != *Type=oneshot* ]] || break
     links=("${root-}"/etc/systemd/system/*.wants/"$unit")
     stem=${file%.service}
-    if ((${#links[@]} > 0)); then
+    # A link to /dev/null keeps a target from starting the service.
+    if [ -f "${links[0]}" ]; then
       echo "$unit"
     elif [[ ! -e $stem.timer && ! -e $stem.socket && ! -e ${stem%@}.socket ]]; then
       # Someone may have forgotten to enable the service, or to give it a WantedBy line.

@@ -298,8 +298,6 @@ All times are in seconds. Three kinds of result need care:
   reverts the fault, so the number only shows how long halab watched the outage.
 - In the drills named deaf, the client only reads a web page. A client that writes has to wait while
   DRBD cannot reach its peer, even if the reader sees no outage.
-- Rows measured on or before 2026-12-29 have only four phases. Their promotion or start includes any
-  stop, and their start includes the client's recovery.
 
 ![Bar chart of the outages in the table below, split into phases](${name}.svg)
 

@@ -16,27 +16,7 @@ start:
         # Disabling a unit reloads systemd, which takes seconds under emulation.
         ! systemctl is-enabled --quiet nfs-server || systemctl disable --quiet nfs-server
     - on: node1
-      run: |
-        leftovers="//resources/*[not(instance_attributes/nvpair[@value='{{vip}}'])] | //constraints/*"
-        cibadmin --query --xpath "$leftovers" > /dev/null 2>&1 || exit 0
-        # Stop them before deleting them: the cluster never settles with an orphaned clone.
-        for id in $(cibadmin --query --scope resources | xmllint --xpath "//primitive[not(@type='IPaddr2')]/@id" - 2> /dev/null | sed 's/.*="\(.*\)"/\1/'); do
-            crm_resource --resource "$id" --meta --set-parameter target-role --parameter-value Stopped > /dev/null
-        done
-        crm_resource --wait
-        cibadmin --replace --scope constraints --xml-text '<constraints/>'
-        cibadmin --query --scope resources > /run/halab-resources.xml
-        python3 - /run/halab-resources.xml <<END
-        import sys, xml.etree.ElementTree as tree
-        file = tree.parse(sys.argv[1])
-        root = file.getroot()
-        address = "instance_attributes/nvpair[@value='{{vip}}']"
-        vip = [one for one in root.iter("primitive") if one.find(address) is not None]
-        root[:] = vip
-        file.write(sys.argv[1])
-        END
-        cibadmin --replace --scope resources --xml-file /run/halab-resources.xml
-        crm_resource --wait
+      run: "{{run keep-only-vip.sh}}"
     - on: nodes
       run: |
         rm -f /etc/nfs.conf.d/halab.conf
@@ -53,7 +33,7 @@ entry:
   - online: { nodes: all, dc: true }
   - property: { name: stonith-enabled, is: false }
   - hosts: { name: "{{vname}}", ip: "{{vip}}", on: all }
-  - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, monitor: true }
+  - use: vip-running
 tasks:
   - id: connect
     title: Configure and connect DRBD
@@ -61,52 +41,19 @@ tasks:
     timeout: 30
     checks:
       - drbd: { connected: true }
-      - command: { description: r0 replicates /dev/vdb between the nodes with protocol C, run: "drbdadm dump r0 | tr -s ' \\n' ' '", on: nodes, matches: '^(?=.* protocol C;)(?=.* on node1 [^}]*/dev/vdb;)(?=.* on node2 [^}]*/dev/vdb;)' }
+      - command:
+          description: The configuration of r0 uses the backing device /dev/vdb
+          on: nodes
+          run: |
+            disk=$(drbdadm sh-ll-dev r0 2>&1) || { echo "drbdadm cannot read r0: $disk"; exit 1; }
+            echo "The backing device is $(readlink -m "$disk")."
+          matches: is /dev/vdb\.
+      - use: drbd-synchronous
       - unit: { name: drbd, enabled: false, on: nodes }
     hints:
       - One configuration file, identical on both nodes, defines the DRBD resource. Each node then initialises its own backing device.
       - The file is /etc/drbd.d/r0.res. After you have written it, run drbdadm create-md to create the metadata and then drbdadm up, on both nodes.
-      - |
-        On both nodes:
-
-        ```text on=nodes
-        $ sudo tee /etc/drbd.d/r0.res <<END
-        resource r0 {
-            device    /dev/drbd0;
-            disk      /dev/vdb;
-            meta-disk internal;
-            net  { protocol C; }
-            disk { c-plan-ahead 0; resync-rate 40M; }
-            on node1 { address {{node1_ip}}:7789; }
-            on node2 { address {{node2_ip}}:7789; }
-        }
-        END
-        $ sudo drbdadm create-md r0
-        $ sudo drbdadm up r0
-        ```
-
-        If a node stays in `cs:WFConnection`, either DRBD is not up on the peer or
-        the two files differ.
-    solution:
-      common:
-        - on: nodes
-          run: |
-            cat > /etc/drbd.d/r0.res <<END
-            resource r0 {
-                device    /dev/drbd0;
-                disk      /dev/vdb;
-                meta-disk internal;
-                net  { protocol C; }
-                disk { c-plan-ahead 0; resync-rate 40M; }
-                on node1 { address {{node1_ip}}:7789; }
-                on node2 { address {{node2_ip}}:7789; }
-            }
-            END
-            systemctl disable --quiet drbd
-            modprobe drbd
-            # Keep existing metadata, which records the state of the data.
-            drbdadm dump-md r0 > /dev/null 2>&1 || drbdadm status r0 > /dev/null 2>&1 || drbdadm create-md --force r0
-            drbdadm adjust r0
+      - If a node stays in `cs:WFConnection`, either DRBD is not up on the peer or the two files differ.
     undo:
       - description: the replication link
         on: node2
@@ -128,25 +75,7 @@ tasks:
       - drbd: { connected: true, disk: UpToDate }
     hints:
       - Both disks are Inconsistent because DRBD cannot know which one holds the right data. You know something about these disks that DRBD does not.
-      - Both disks are empty, so you can skip the initial sync. Look in drbdadm(8) for the command that creates a new UUID (an identifier for the current version of the data) and clears the bitmap.
-      - |
-        ```
-        node1$ sudo drbdadm new-current-uuid --clear-bitmap r0/0
-        ```
-
-        If a node is Diskless, run `sudo drbdadm attach r0` there, and wait for the
-        resync to finish.
-    solution:
-      common:
-        - on: node1
-          run: |
-            # Skip the initial sync only if neither side has data.
-            if [ "$(drbdadm dstate r0)" = Inconsistent/Inconsistent ]; then
-              drbdadm new-current-uuid --clear-bitmap r0/0
-            fi
-        - on: nodes
-          run: |
-            if drbdadm dstate r0 | grep -q '^Diskless'; then drbdadm attach r0; fi
+      - Run drbdadm's command `new-current-uuid` on one node, with the option that clears the bitmap. If a node is Diskless, run `sudo drbdadm attach r0` there first.
     undo:
       - description: one node's backing device
         on: node2
@@ -165,47 +94,6 @@ tasks:
     hints:
       - Only the primary can mount the device and write to it. Make node1 the primary, then create the file system, mount it and write the file there.
       - To switch over, first unmount and demote on node1. Then promote and mount on node2, and append a line to the same file.
-      - |
-        ```
-        node1$ sudo drbdadm primary r0
-        node1$ sudo mkfs.ext4 /dev/drbd0
-        node1$ sudo mkdir -p /srv/data
-        node1$ sudo mount /dev/drbd0 /srv/data
-        node1$ echo "node1 was here" | sudo tee /srv/data/history
-        node1$ sudo umount /srv/data
-        node1$ sudo drbdadm secondary r0
-        ```
-
-        Create the file system only once, and skip any steps that you have already
-        done on node1. Then, on node2:
-
-        ```
-        node2$ sudo mkdir -p /srv/data
-        node2$ sudo drbdadm primary r0
-        node2$ sudo mount /dev/drbd0 /srv/data
-        node2$ echo "node2 was here" | sudo tee -a /srv/data/history
-        ```
-    solution:
-      common:
-        - on: node2
-          run: |
-            if mountpoint --quiet /srv/data; then umount /srv/data; fi
-            drbdadm secondary r0
-        - on: node1
-          run: |
-            drbdadm primary r0
-            if ! blkid --probe /dev/drbd0 > /dev/null; then mkfs.ext4 -q /dev/drbd0; fi
-            mkdir -p /srv/data
-            mountpoint --quiet /srv/data || mount /dev/drbd0 /srv/data
-            echo "node1 was here" > /srv/data/history
-            umount /srv/data
-            drbdadm secondary r0
-        - on: node2
-          run: |
-            mkdir -p /srv/data
-            drbdadm primary r0
-            mount /dev/drbd0 /srv/data
-            echo "node2 was here" >> /srv/data/history
     undo:
       - description: the mount
         on: node2
@@ -224,131 +112,11 @@ tasks:
     timeout: 120
     checks:
       - promoted: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 }, monitor: true, meta: { notify: true } }
-      - drbd: { connected: true, disk: UpToDate, primary: one-node }
+      - use: drbd-in-sync
     hints:
       - DRBD runs on both nodes at once, in different roles. A resource with several instances is a clone, and a clone with roles is a promotable clone.
       - First unmount the file system and make both nodes secondary. The agent is ocf:linbit:drbd. It needs the drbd_resource parameter and a monitor for each role, and the clone needs notify=true.
-      - |
-        First unmount the file system and demote node2:
-
-        ```
-        node2$ sudo umount /srv/data
-        node2$ sudo drbdadm secondary r0
-        ```
-
-        Then with pcs:
-
-        ```
-        node1$ sudo pcs resource create --future disk ocf:linbit:drbd \
-            drbd_resource=r0 \
-            op start timeout=240s op promote timeout=90s \
-            op demote timeout=90s op stop timeout=100s \
-            op monitor interval=59s role=Promoted timeout=20s \
-            op monitor interval=61s role=Unpromoted timeout=20s \
-            promotable meta promoted-max=1 clone-max=2 notify=true
-        ```
-
-        or with crmsh, creating the primitive and the clone in one commit:
-
-        ```
-        node1$ sudo crm configure
-        crm(live/node1)configure# primitive disk ocf:linbit:drbd \
-            params drbd_resource=r0 \
-            op start timeout=240s interval=0s op promote timeout=90s interval=0s \
-            op demote timeout=90s interval=0s op stop timeout=100s interval=0s \
-            op monitor interval=59s role=Promoted timeout=20s \
-            op monitor interval=61s role=Unpromoted timeout=20s
-        crm(live/node1)configure# clone disk-clone disk \
-            meta promotable=true promoted-max=1 clone-max=2 notify=true
-        crm(live/node1)configure# commit
-        crm(live/node1)configure# quit
-        ```
-
-        If the check reports a misconfigured meta parameter, run
-        `sudo crm_resource --cleanup --resource disk`.
-    solution:
-      pcs:
-        - on: node1
-          run: |
-            # Remove any earlier attempt that has a different name.
-            if crm_resource --resource disk-clone --query-xml > /dev/null 2>&1; then exit; fi
-            leftovers="//resources/*[not(@type='IPaddr2')] | //constraints/*"
-            cibadmin --query --xpath "$leftovers" > /dev/null 2>&1 || exit 0
-            # Stop them before deleting them: the cluster never settles with an orphaned clone.
-            for id in $(cibadmin --query --scope resources | xmllint --xpath "//primitive[not(@type='IPaddr2')]/@id" - 2> /dev/null | sed 's/.*="\(.*\)"/\1/'); do
-                crm_resource --resource "$id" --meta --set-parameter target-role --parameter-value Stopped > /dev/null
-            done
-            crm_resource --wait
-            cibadmin --replace --scope constraints --xml-text '<constraints/>'
-            cibadmin --query --scope resources > /run/halab-resources.xml
-            python3 - /run/halab-resources.xml <<END
-            import sys, xml.etree.ElementTree as tree
-            file = tree.parse(sys.argv[1])
-            root = file.getroot()
-            vip = [one for one in root.iter("primitive") if one.get("type") == "IPaddr2"]
-            root[:] = vip
-            file.write(sys.argv[1])
-            END
-            cibadmin --replace --scope resources --xml-file /run/halab-resources.xml
-            crm_resource --wait
-        - on: nodes
-          run: |
-            if crm_resource --resource disk-clone --query-xml > /dev/null 2>&1; then exit; fi
-            if mountpoint --quiet /srv/data; then umount /srv/data; fi
-            if drbdadm role r0 2> /dev/null | grep -q '^Primary'; then drbdadm secondary r0; fi
-        - on: node1
-          run: |
-            if crm_resource --resource disk-clone --query-xml > /dev/null 2>&1; then
-              pcs resource update disk \
-                  op monitor interval=59s role=Promoted timeout=20s \
-                  op monitor interval=61s role=Unpromoted timeout=20s
-              pcs resource meta disk-clone promotable=true promoted-max=1 clone-max=2 notify=true
-              exit
-            fi
-            pcs resource create --future disk ocf:linbit:drbd drbd_resource=r0 \
-                op start timeout=240s op promote timeout=90s op demote timeout=90s op stop timeout=100s \
-                op monitor interval=59s role=Promoted timeout=20s \
-                op monitor interval=61s role=Unpromoted timeout=20s \
-                promotable meta promoted-max=1 clone-max=2 notify=true
-      crmsh:
-        - on: node1
-          run: |
-            # Remove any earlier attempt that has a different name.
-            if crm_resource --resource disk-clone --query-xml > /dev/null 2>&1; then exit; fi
-            leftovers="//resources/*[not(@type='IPaddr2')] | //constraints/*"
-            cibadmin --query --xpath "$leftovers" > /dev/null 2>&1 || exit 0
-            # Stop them before deleting them: the cluster never settles with an orphaned clone.
-            for id in $(cibadmin --query --scope resources | xmllint --xpath "//primitive[not(@type='IPaddr2')]/@id" - 2> /dev/null | sed 's/.*="\(.*\)"/\1/'); do
-                crm_resource --resource "$id" --meta --set-parameter target-role --parameter-value Stopped > /dev/null
-            done
-            crm_resource --wait
-            cibadmin --replace --scope constraints --xml-text '<constraints/>'
-            cibadmin --query --scope resources > /run/halab-resources.xml
-            python3 - /run/halab-resources.xml <<END
-            import sys, xml.etree.ElementTree as tree
-            file = tree.parse(sys.argv[1])
-            root = file.getroot()
-            vip = [one for one in root.iter("primitive") if one.get("type") == "IPaddr2"]
-            root[:] = vip
-            file.write(sys.argv[1])
-            END
-            cibadmin --replace --scope resources --xml-file /run/halab-resources.xml
-            crm_resource --wait
-        - on: nodes
-          run: |
-            if crm_resource --resource disk-clone --query-xml > /dev/null 2>&1; then exit; fi
-            if mountpoint --quiet /srv/data; then umount /srv/data; fi
-            if drbdadm role r0 2> /dev/null | grep -q '^Primary'; then drbdadm secondary r0; fi
-        - on: node1
-          run: |
-            crm configure load update - <<END
-            primitive disk ocf:linbit:drbd params drbd_resource=r0 \
-                op start timeout=240s interval=0s op promote timeout=90s interval=0s \
-                op demote timeout=90s interval=0s op stop timeout=100s interval=0s \
-                op monitor interval=59s role=Promoted timeout=20s \
-                op monitor interval=61s role=Unpromoted timeout=20s
-            clone disk-clone disk meta promotable=true promoted-max=1 clone-max=2 notify=true
-            END
+      - If the check reports a misconfigured meta parameter, add the clone and run `sudo crm_resource --cleanup --resource disk`.
     undo:
       - description: the clone notifications
         on: node1
@@ -372,90 +140,30 @@ tasks:
     timeout: 90
     checks:
       - resource: { agent: "ocf:heartbeat:Filesystem", with: { device: /dev/drbd0, directory: /srv/data }, started: once, monitor: true }
-      - colocated: { resource: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/data } }, with: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 } }, role: Promoted }
-      - ordered: { first: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 } }, then: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/data } }, action: promote }
+      - use: data-with-drbd
+      - use: data-after-drbd
       - mount: { target: /srv/data, source: /dev/drbd0, type: ext4, on: one-node, managed: true }
-      - command: { description: The file that you wrote earlier is intact, run: cat /srv/data/history, on: one-node, matches: 'node1.*\n(.*\n)*.*node2' }
+      - command: &intact { description: The file that you wrote earlier is intact, run: cat /srv/data/history, on: one-node, matches: 'node1.*\n(.*\n)*.*node2' }
+      - use: drbd-promoted
+      - use: drbd-synchronous
+      - unit: { name: drbd, enabled: false, on: nodes }
       - failover: {}
     hints:
       - The file system can be mounted only on the node where DRBD is promoted, and only after the promotion. Each condition needs its own constraint.
       - A group cannot refer to roles. You need a colocation with the clone's Promoted role, and an order constraint whose first action is promote.
-      - |
-        With pcs, edit a copy of the CIB and push it in one step:
-
-        ```
-        node1$ sudo pcs cluster cib plan.xml
-        node1$ sudo pcs -f plan.xml resource create data ocf:heartbeat:Filesystem \
-            device=/dev/drbd0 directory=/srv/data fstype=ext4 \
-            op start timeout=60s op stop timeout=60s \
-            op monitor interval=20s timeout=40s
-        node1$ sudo pcs -f plan.xml constraint colocation add data \
-            with Promoted disk-clone score=INFINITY
-        node1$ sudo pcs -f plan.xml constraint order promote disk-clone \
-            then start data
-        node1$ sudo pcs cluster cib-push plan.xml --config
-        ```
-
-        or with crmsh, in one commit:
-
-        ```
-        node1$ sudo crm configure
-        crm(live/node1)configure# primitive data ocf:heartbeat:Filesystem \
-            params device=/dev/drbd0 directory=/srv/data fstype=ext4 \
-            op start timeout=60s interval=0s op stop timeout=60s interval=0s \
-            op monitor interval=20s timeout=40s
-        crm(live/node1)configure# colocation data-on-disk inf: \
-            data disk-clone:Promoted
-        crm(live/node1)configure# order disk-then-data Mandatory: \
-            disk-clone:promote data:start
-        crm(live/node1)configure# commit
-        crm(live/node1)configure# quit
-        ```
-
-        If the check reports a failed start, run
-        `sudo crm_resource --cleanup --resource data`.
-    solution:
-      pcs:
-        - on: node1
-          run: |
-            cibadmin --replace --scope constraints --xml-text '<constraints/>'
-            # An earlier attempt that is still running gets 20 seconds to stop, which is enough here.
-            cibadmin --delete-all --force --xpath "//primitive[@type='Filesystem']"
-            cibadmin --query > /run/halab-cib.xml
-            pcs -f /run/halab-cib.xml resource create data ocf:heartbeat:Filesystem \
-                device=/dev/drbd0 directory=/srv/data fstype=ext4 \
-                op start timeout=60s op stop timeout=60s op monitor interval=20s timeout=40s
-            pcs -f /run/halab-cib.xml constraint colocation add data with Promoted disk-clone score=INFINITY
-            pcs -f /run/halab-cib.xml constraint order promote disk-clone then start data
-            # Apply everything at once, or the file system could start on the node without the disk.
-            # Replace only the configuration, because the saved status is already stale.
-            cibadmin --replace --scope configuration --xml-file /run/halab-cib.xml
-      crmsh:
-        - on: node1
-          run: |
-            cibadmin --replace --scope constraints --xml-text '<constraints/>'
-            crm configure load update - <<END
-            primitive data ocf:heartbeat:Filesystem \
-                params device=/dev/drbd0 directory=/srv/data fstype=ext4 \
-                op start timeout=60s interval=0s op stop timeout=60s interval=0s \
-                op monitor interval=20s timeout=40s
-            colocation data-on-disk inf: data disk-clone:Promoted
-            order disk-then-data Mandatory: disk-clone:promote data:start
-            END
+      - If the check reports a failed start, correct the constraints and run `sudo crm_resource --cleanup --resource data`.
     undo:
       - description: the role in the colocation
         on: node1
         run: |
-          cibadmin --query --scope constraints > /run/halab-constraints.xml
-          sed -i 's/ with-rsc-role="[A-Za-z]*"//' /run/halab-constraints.xml
-          cibadmin --replace --scope constraints --xml-file /run/halab-constraints.xml
+          cibadmin --query --scope constraints | sed 's/ with-rsc-role="[A-Za-z]*"//' |
+              cibadmin --replace --scope constraints --xml-pipe
         redo: configuration
       - description: the promote action in the order constraint (it waits only for the start)
         on: node1
         run: |
-          cibadmin --query --scope constraints > /run/halab-constraints.xml
-          sed -i 's/first-action="promote"/first-action="start"/' /run/halab-constraints.xml
-          cibadmin --replace --scope constraints --xml-file /run/halab-constraints.xml
+          cibadmin --query --scope constraints | sed 's/first-action="promote"/first-action="start"/' |
+              cibadmin --replace --scope constraints --xml-pipe
         redo: configuration
       - description: the file system's monitor operation
         on: node1
@@ -469,10 +177,10 @@ drills:
     fault: { stop-resource: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/data } } }
     timeout: 120
     then:
-      - mount: { target: /srv/data, type: ext4, on: one-node, managed: true }
+      - use: data-mounted
     after:
-      - promoted: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 }, monitor: true }
-      - drbd: { connected: true, disk: UpToDate, primary: one-node }
+      - use: drbd-promoted
+      - use: drbd-in-sync
   - id: power-cut
     title: Cut the power to the DRBD primary
     active: { agent: "ocf:heartbeat:Filesystem", with: { device: /dev/drbd0, directory: /srv/data } }
@@ -480,13 +188,50 @@ drills:
     timeout: 150
     then:
       - drbd: { connected: false, primary: one-node }
-      - mount: { target: /srv/data, type: ext4, on: one-node, managed: true }
-      - command: { description: The file that you wrote earlier is intact, run: cat /srv/data/history, on: one-node, matches: 'node1.*\n(.*\n)*.*node2' }
+      - use: data-mounted
+      - { command: *intact, proves: data-kept }
     after:
       - online: { nodes: all, dc: true }
-      - promoted: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 }, monitor: true }
-      - drbd: { connected: true, disk: UpToDate, primary: one-node }
-      - mount: { target: /srv/data, type: ext4, on: one-node, managed: true }
+      - use: drbd-promoted
+      - use: drbd-in-sync
+      - use: data-mounted
+coldStart:
+  start: [{ on: nodes, run: systemctl start corosync pacemaker }]
+  tasks: [connect, clone, data]
+  active: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/data } }
+  client: { command: "grep -q node2 /srv/data/history && touch /srv/data/history", from: active }
+challenge:
+  title: Find and repair silent corruption
+  timeout: 120
+  setup:
+    - on: nodes
+      run: &damage "{{run write-secondary-sector.sh}} damaged"
+  checks:
+    - command:
+        description: DRBD has compared the two disks
+        on: nodes
+        run: "{{run check-drbd-verified.sh}}"
+    - command:
+        description: Neither disk has the damaged block
+        on: nodes
+        run: |
+          set -o pipefail
+          sector=$(dd if=/dev/vdb bs=512 skip=512000 count=1 iflag=direct status=none | tr -cd a-z) || exit
+          [ "$sector" = damaged ] && echo "/dev/vdb has the damaged block." || echo "The block is intact."
+        matches: intact
+    - use: drbd-in-sync
+    - use: drbd-synchronous
+    - use: data-mounted
+    - command: *intact
+  hints:
+    - The task on the initial sync mentions how admins compare the disks, and the second drill warns against one algorithm.
+    - Set `verify-alg` on both nodes. `drbdadm adjust` applies a changed file to a running resource.
+    - An online verify only marks blocks as out of sync. Wait until it has finished, and then make the peers reconnect.
+  undo:
+    - description: the repair of the block
+      on: nodes
+      run: *damage
+      redo: "{{run write-secondary-sector.sh}} repaired"
 takeaways:
   - With synchronous replication (protocol C), a write completes only when it is on both disks, as long as the peers are connected. The price is write latency.
   - Only the primary can mount the device. The secondary keeps a replica and refuses all local access.

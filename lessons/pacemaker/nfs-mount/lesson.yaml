@@ -11,7 +11,7 @@ entry:
   - online: { nodes: all, dc: true }
   - property: { name: stonith-enabled, is: false }
   - hosts: { name: storage, ip: "{{storage_ip}}", on: all }
-  - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, monitor: true }
+  - use: vip-running
 tasks:
   - id: export
     title: Export a directory from storage
@@ -22,25 +22,7 @@ tasks:
     hints:
       - Do all of this on storage. It is an ordinary file server, not a cluster member.
       - Define the export in a file under /etc/exports.d whose name ends in .exports. Start nfs-server, and apply changes with exportfs.
-      - |
-        ```
-        storage$ sudo mkdir -p /srv/export /etc/exports.d
-        storage$ echo 'Hello from storage' | sudo tee /srv/export/index.html
-        storage$ echo '/srv/export {{network}}/{{prefix}}(rw,sync,no_subtree_check)' |
-            sudo tee /etc/exports.d/halab.exports
-        storage$ sudo systemctl enable --now nfs-server
-        storage$ sudo exportfs -ra
-        ```
-    solution:
-      common:
-        - on: storage
-          run: |
-            set -e
-            mkdir -p /srv/export /etc/exports.d
-            echo 'Hello from storage' > /srv/export/index.html
-            echo '/srv/export {{network}}/{{prefix}}(rw,sync,no_subtree_check)' > /etc/exports.d/halab.exports
-            systemctl enable --quiet --now nfs-server
-            exportfs -ra
+      - Create /etc/exports.d, and put the line from the text in halab.exports. `systemctl enable --now` starts and enables a unit, and `exportfs -ra` rereads the export files.
     undo:
       - description: the export
         on: storage
@@ -68,58 +50,8 @@ tasks:
     hints:
       - A resource agent now does what you did with mount and umount. The Filesystem agent handles every type of file system.
       - The agent needs device, directory and fstype, just as mount(8) does. Add a monitor operation too.
-      - |
-        With pcs:
-
-        ```
-        node1$ sudo pcs resource create web-files ocf:heartbeat:Filesystem \
-            device=storage:/srv/export directory=/srv/web fstype=nfs \
-            op start timeout=60s op monitor interval=10s timeout=20s
-        ```
-
-        or with crmsh:
-
-        ```
-        node1$ sudo crm configure primitive web-files ocf:heartbeat:Filesystem \
-            params device=storage:/srv/export directory=/srv/web fstype=nfs \
-            op start timeout=60s interval=0s op monitor interval=10s timeout=20s
-        ```
-
-        If the check reports a manual mount, run `sudo umount /srv/web` on that node.
-    solution:
-      pcs:
-        - on: node1
-          run: |
-            # Remove any earlier attempt, whatever its name. If it is running, it gets
-            # 20 seconds to stop, which is enough as long as storage is reachable.
-            cibadmin --delete-all --force --xpath "//primitive[@type='Filesystem'][instance_attributes/nvpair[@value='/srv/web']]"
-            crm_resource --wait
-        - on: nodes
-          run: |
-            # Also remove any manual mount.
-            if mountpoint --quiet /srv/web; then umount /srv/web; fi
-        - on: node1
-          run: |
-            pcs resource create web-files ocf:heartbeat:Filesystem \
-                device=storage:/srv/export directory=/srv/web fstype=nfs \
-                op start timeout=60s op monitor interval=10s timeout=20s
-      crmsh:
-        - on: node1
-          run: |
-            # Remove any earlier attempt, whatever its name. If it is running, it gets
-            # 20 seconds to stop, which is enough as long as storage is reachable.
-            cibadmin --delete-all --force --xpath "//primitive[@type='Filesystem'][instance_attributes/nvpair[@value='/srv/web']]"
-            crm_resource --wait
-        - on: nodes
-          run: |
-            # Also remove any manual mount.
-            if mountpoint --quiet /srv/web; then umount /srv/web; fi
-        - on: node1
-          run: |
-            crm configure primitive web-files ocf:heartbeat:Filesystem \
-                params device=storage:/srv/export directory=/srv/web fstype=nfs \
-                op start timeout=60s interval=0s \
-                op monitor interval=10s timeout=20s
+      - Create the resource as you created vip. The device is storage:/srv/export, and the type is nfs. Each operation has its own `op`, such as `op start timeout=60s`.
+      - If the check reports a manual mount, run `sudo umount /srv/web` on that node.
     undo:
       - description: the monitor operation
         on: node1
@@ -144,115 +76,36 @@ tasks:
     syllabus: [lpic/constraints]
     timeout: 120
     checks:
-      - colocated: { resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }, with: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web } } }
-      - ordered: { first: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web } }, then: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } } }
-      - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, monitor: true }
+      - colocated: &with-files { resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }, with: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web } } }
+      - ordered: &after-files { first: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web } }, then: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } } }
+      - use: vip-running
       - mount: { target: /srv/web, type: nfs, on: one-node, managed: true }
       - failover: {}
     hints:
       - The two resources must run on the same node and start in sequence. A group expresses both requirements at once.
       - A group starts its members in the listed order and stops them in reverse. Which resource must be ready before the first client connects?
-      - |
-        With pcs:
-
-        ```
-        node1$ sudo pcs resource group add web web-files vip
-        ```
-
-        or with crmsh:
-
-        ```
-        node1$ sudo crm configure group web web-files vip
-        ```
-
-        With pcs, if the group exists but its order is wrong, run
-        `sudo pcs resource group add web web-files --before vip`. With crmsh, run
-        `sudo crm configure modgroup web remove web-files` and then
-        `sudo crm configure modgroup web add web-files before vip`.
-    solution:
-      pcs:
-        - on: node1
-          run: |
-            # If a group has these two in the wrong order, reorder it instead of recreating it.
-            if cibadmin --query --xpath "//group[primitive/@type='Filesystem']" > /dev/null 2>&1; then
-              pcs resource group add web web-files --before vip
-            else
-              pcs resource group add web web-files vip
-            fi
-      crmsh:
-        - on: node1
-          run: |
-            crm configure load update - <<END
-            group web web-files vip
-            END
+      - If the group has the wrong order, run `sudo pcs resource group add web web-files --before vip`. With crmsh, run `sudo crm configure modgroup web remove web-files` and then `sudo crm configure modgroup web add web-files before vip`.
     undo:
       - description: the group (the two resources are placed independently)
         on: node1
-        run: |
-          cibadmin --query --scope resources > /run/halab-resources.xml
-          sed -i -E '/<\/?group/d' /run/halab-resources.xml
-          cibadmin --replace --scope resources --xml-file /run/halab-resources.xml
+        run: "{{run ungroup.sh}}"
         redo: configuration
       - description: the correct start order
         on: node1
-        run: |
-          cibadmin --query --scope resources > /run/halab-resources.xml
-          python3 - /run/halab-resources.xml <<END
-          import sys, xml.etree.ElementTree as tree
-          file = tree.parse(sys.argv[1])
-          for group in file.iter("group"):
-              group[:] = reversed(group)
-          file.write(sys.argv[1])
-          END
-          cibadmin --replace --scope resources --xml-file /run/halab-resources.xml
+        run: "{{run start-first-in-group.sh}} IPaddr2"
         redo: configuration
 
   - id: patience
     title: Set timeouts for a file server outage
     timeout: 120
     checks:
-      - mount: { target: /srv/web, type: nfs, options: [soft], on: one-node, managed: true }
+      - mount: { target: /srv/web, type: nfs, options: [soft, timeo=30, retrans=1], on: one-node, managed: true }
       - operation: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web }, name: stop, timeout-at-least: 60 }
+      - colocated: *with-files
+      - ordered: *after-files
     hints:
       - There are two timeouts. Mount options set how long the kernel waits for the server. An operation timeout sets how long Pacemaker waits for the agent.
       - The agent passes its `options` parameter to mount(8). See nfs(5) for soft, timeo and retrans. Set the timeout on the stop operation.
-      - |
-        With pcs:
-
-        ```
-        node1$ sudo pcs resource update web-files \
-            options=soft,timeo=30,retrans=1 op stop timeout=120s
-        ```
-
-        With crmsh, either use an editor (`sudo crm configure edit web-files`) or load
-        the complete definition again:
-
-        ```
-        node1$ sudo crm configure load update - <<END
-        primitive web-files ocf:heartbeat:Filesystem \
-            params device=storage:/srv/export directory=/srv/web \
-                fstype=nfs options="soft,timeo=30,retrans=1" \
-            op monitor interval=10s timeout=20s \
-            op start timeout=60s interval=0s \
-            op stop timeout=120s interval=0s
-        END
-        ```
-    solution:
-      pcs:
-        - on: node1
-          run: |
-            pcs resource update web-files options=soft,timeo=30,retrans=1 \
-                op stop timeout=120s
-      crmsh:
-        - on: node1
-          run: |
-            crm configure load update - <<END
-            primitive web-files ocf:heartbeat:Filesystem \
-                params device=storage:/srv/export directory=/srv/web fstype=nfs options="soft,timeo=30,retrans=1" \
-                op monitor interval=10s timeout=20s \
-                op start timeout=60s interval=0s \
-                op stop timeout=120s interval=0s
-            END
     undo:
       - description: the mount option soft
         on: node1
@@ -275,11 +128,11 @@ drills:
     timeout: 120
     then:
       - mount: { target: /srv/web, type: nfs, on: one-node, managed: true }
-      - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, monitor: true }
+      - use: vip-running
     after:
       - online: { nodes: all, dc: true }
       - mount: { target: /srv/web, type: nfs, on: one-node, managed: true }
-      - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, monitor: true }
+      - use: vip-running
   - id: server-lost
     title: Cut the active node off from the file server
     active: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web } }
@@ -300,11 +153,49 @@ drills:
     timeout: 300
     then:
       - mount: { target: /srv/web, type: nfs, on: one-node, managed: true }
-      - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, monitor: true }
+      - use: vip-running
       - command: { description: The page can be read on exactly one node, run: timeout 3 cat /srv/web/index.html, on: one-node, matches: '\w' }
     after:
       - online: { nodes: all, dc: true }
       - mount: { target: /srv/web, type: nfs, on: one-node, managed: true }
+coldStart:
+  start: [{ on: nodes, run: systemctl start corosync pacemaker }]
+  tasks: [export, mount, patience]
+  client: { command: timeout 10 cat /srv/web/index.html, from: active }
+challenge:
+  title: Add a read-only mount to the service
+  timeout: 120
+  setup:
+    - on: storage
+      run: mkdir -p /srv/library && echo 'The manuals' > /srv/library/index.html
+    - on: node1
+      run: crm_resource --cleanup && crm_resource --wait --timeout 240
+  checks:
+    - exported: { path: /srv/library, to: "{{network}}/{{prefix}}", options: [ro], on: storage }
+    - resource: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/manuals }, started: once, monitor: true }
+    - mount: { target: /srv/manuals, source: "storage:/srv/library", type: nfs, options: [soft, timeo=30, retrans=1], on: one-node, managed: true }
+    - operation: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/manuals }, name: stop, timeout-at-least: 120 }
+    - colocated:
+        resource: &vip { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
+        with: &manuals { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/manuals } }
+    - ordered: { first: *manuals, then: *vip }
+    - colocated: *with-files
+    - ordered: *after-files
+    - use: vip-running
+    - failover: {}
+  hints:
+    - You need a second export on storage and a second Filesystem resource. exports(5) has the option that forbids writing.
+    - Use web-files as a model, including its mount options and its stop timeout. Where in the group does the new resource belong?
+    - A new member joins a group at the end, unless you say otherwise. Look for "before" under `resource group add` in pcs(8), or under `modgroup` in crm(8).
+  undo:
+    - description: the write protection on the server
+      on: storage
+      run: exportfs -o rw,sync,no_subtree_check {{network}}/{{prefix}}:/srv/library
+      redo: exportfs -r
+    - description: the stop timeout
+      on: node1
+      run: cibadmin --delete --xpath "//primitive[@id='manuals']/operations/op[@name='stop']"
+      redo: configuration
 takeaways:
   - A mount is a resource like any other. The Filesystem agent handles both local and network file systems.
   - Without constraints, Pacemaker spreads resources across the nodes, even if they depend on each other.

@@ -1,0 +1,2 @@
+check:
+  resource: { agent: "ocf:heartbeat:apache", started: once, on: one-node }

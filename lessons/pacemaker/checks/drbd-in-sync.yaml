@@ -1,0 +1,2 @@
+check:
+  drbd: { connected: true, disk: UpToDate, primary: one-node }

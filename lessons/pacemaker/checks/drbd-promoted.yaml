@@ -1,0 +1,2 @@
+check:
+  promoted: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 } }

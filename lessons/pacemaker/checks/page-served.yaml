@@ -1,0 +1,3 @@
+parameters: { from: all }
+check:
+  http: { url: "http://{{vname}}/", from: "{{from}}" }

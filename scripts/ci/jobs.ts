@@ -64,7 +64,10 @@ function listLessons(root: string, course: string): Subject[] {
     .map((id) => ({
       kind: 'lesson',
       name: `${course}/${id}`,
-      paths: [`lessons/${course}/${id}/`],
+      paths: [
+        `lessons/${course}/${id}/`,
+        ...listIncludes(root, course, [`lessons/${course}/${id}/lesson.yaml`]),
+      ],
     }));
 }
 
@@ -76,8 +79,27 @@ function listIncidents(root: string, course: string): Subject[] {
     .map((file) => ({
       kind: 'incident',
       name: `${course}/${basename(file, '.yaml')}`,
-      paths: [file, ...shared].map((name) => `${dir}/${name}`),
+      paths: listIncludes(
+        root,
+        course,
+        [file, ...shared].map((name) => `${dir}/${name}`),
+      ),
     }));
+}
+
+/** Lists the given files, and all of the course's files and named checks that they include. */
+function listIncludes(root: string, course: string, files: readonly string[]): string[] {
+  const paths = new Set(files);
+  // The iteration also visits the paths that it adds.
+  for (const path of paths) {
+    if (!existsSync(join(root, path))) continue;
+    const text = readFileSync(join(root, path), 'utf8');
+    for (const [, name] of text.matchAll(/\{\{(?:run|install) ([^}]+)/g))
+      paths.add(`lessons/${course}/files/${name}`);
+    for (const [, name] of text.matchAll(/\buse: ([\w-]+)/g))
+      paths.add(`lessons/${course}/checks/${name}.yaml`);
+  }
+  return [...paths];
 }
 
 /** Collects the changed subjects, newest commit first, until one is fast enough for CI. */

@@ -27,6 +27,7 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 it.each([
   [['pacemaker/drbd-fencing/lesson.yaml'], ['lesson:pacemaker/drbd-fencing']],
+  [['pacemaker/files/create-wiki-group.sh'], ['lesson:pacemaker/active-active']],
   [['heartbeat/dopd/lesson.md'], ['lesson:heartbeat/dopd']],
   [['pacemaker/incidents/split-brain.yaml'], ['incident:pacemaker/split-brain']],
   [

@@ -1,9 +1,10 @@
 // Tests a lesson's checks with wrong and with unusual set-ups, on the VMs of a running lab.
 //
-//   node --import tsx test/e2e/setups.ts --lab LAB LESSON [NAME ...]
+//   node --import tsx test/e2e/setups.ts --lab LAB [--cold-start] LESSON [NAME ...]
 //
 // The lab must be at the end of the lesson, as `halab smoke --keep LESSON` leaves it. For each set-up
 // in setups/LESSON.yaml, this script applies the set-up, checks one task, and reverts the set-up.
+// With --cold-start, a set-up that passes the task must also pass the lesson's cold-start trial.
 // Exits with 1 if a verdict is wrong.
 
 import { readFileSync } from 'node:fs';
@@ -11,6 +12,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { parse } from 'yaml';
 import * as z from 'zod';
+import { runDrill } from '../../src/app/drills/run.ts';
 import { evaluateTask } from '../../src/app/session/check.ts';
 import { openSession } from '../../src/app/session/open.ts';
 import { runSteps } from '../../src/app/session/solve.ts';
@@ -30,11 +32,12 @@ const setupSchema = z.strictObject({
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,
-  options: { lab: { type: 'string', default: 'smoke' } },
+  options: { lab: { type: 'string', default: 'smoke' }, 'cold-start': { type: 'boolean' } },
 });
 const [lessonId = '', ...names] = positionals;
 const session = await openSession(values.lab, () => {});
 const lesson = getLesson(session.course, lessonId);
+const coldStart = values['cold-start'] && lesson.drills.find(({ id }) => id === 'cold-start');
 const setups = z
   .array(setupSchema)
   .parse(parse(readFileSync(join(import.meta.dirname, 'setups', `${lesson.id}.yaml`), 'utf8')))
@@ -51,10 +54,14 @@ async function testSetup(setup: z.infer<typeof setupSchema>): Promise<boolean> {
   try {
     await runSteps(session, setup.apply, `The set-up "${setup.name}"`);
     const shouldPass = setup.expected === 'passed';
-    const { passed, verdicts } = await evaluateTask(session, task, {
+    const checked = await evaluateTask(session, task, {
       expected: shouldPass ? 'pass' : 'refusal',
       waitUntilDeadline: shouldPass,
     });
+    const { passed, verdicts } =
+      checked.passed && coldStart
+        ? await runDrill(session, coldStart, { emit: () => {} })
+        : checked;
     const isRight = shouldPass ? passed : verdicts.some(({ status }) => status === 'failed');
     log(`${isRight ? 'ok' : 'WRONG'}: ${setup.name} (expected: ${setup.expected})`);
     for (const { status, expectation, evidence } of verdicts)

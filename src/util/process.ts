@@ -80,7 +80,9 @@ function readStatusFromProc(pid: number, procDir: string): ProcessStatus | null 
   const [state = ''] = fields;
   // Field 22 is the start time in ticks since boot. boot_id changes with each boot (random(4)).
   const ticks = fields[22 - 3];
-  if (ticks === undefined || state === 'Z' || state === 'X') return null;
+  // The state is that of the main thread. Ports and locks stay in use until the last thread exits.
+  const threadCount = Number(fields[20 - 3]);
+  if (ticks === undefined || (state === 'Z' && threadCount <= 1) || state === 'X') return null;
   const bootId = tryReadText(`${procDir}/sys/kernel/random/boot_id`)?.trim() ?? '';
   return { start: `${bootId} ${ticks}`, isStopped: state === 'T' || state === 't' };
 }

@@ -38,11 +38,16 @@ afterEach(() => {
 });
 
 /** Creates a fake /proc with one process that started at the given tick of the given boot. */
-function createFakeProc(pid: number, ticks: number, boot: string): string {
+function createFakeProc(
+  pid: number,
+  ticks: number,
+  boot: string,
+  { state = 'S', threads = 1 } = {},
+): string {
   dir ??= mkdtempSync(join(tmpdir(), 'halab-proc-'));
   for (const name of [String(pid), 'self', 'sys/kernel/random'])
     mkdirSync(join(dir, name), { recursive: true });
-  const fields = ['S', ...Array.from({ length: 18 }, () => '0'), String(ticks), '0'];
+  const fields = [state, ...Array(16).fill(0), threads, 0, ticks, 0];
   const stat = `${pid} (a ) b) ${fields.join(' ')}\n`;
   for (const name of [String(pid), 'self']) writeFileSync(join(dir, name, 'stat'), stat);
   writeFileSync(join(dir, 'sys/kernel/random/boot_id'), `${boot}\n`);
@@ -67,6 +72,13 @@ describe('a process identity', () => {
     expect(isProcessAlive(identity, createFakeProc(77, 1001, 'boot-1'))).toBe(false);
     expect(isProcessAlive(identity, createFakeProc(77, 1000, 'boot-2'))).toBe(false);
     expect(getProcessIdentity(78, createFakeProc(77, 1000, 'boot-1'))).toBeNull();
+  });
+
+  it('matches a zombie until its last thread exits', () => {
+    const identify = (threads: number) =>
+      getProcessIdentity(77, createFakeProc(77, 1000, 'boot-1', { state: 'Z', threads }));
+    expect(identify(2)).toMatchObject({ pid: 77 });
+    expect(identify(1)).toBeNull();
   });
 
   it.each(['', '4711', '4711 node', '-5-0123456789abcdef', '0-0123456789abcdef', '1-xyz'])(

@@ -292,7 +292,7 @@ and timeouts of operations.
 
 ## Results
 
-All times are in seconds. Three kinds of result need care:
+All times are in seconds. Two kinds of result need care:
 
 - A row with the note **${PERSISTS_NOTE}** is not a failover time. The service stays down until halab
   reverts the fault, so the number only shows how long halab watched the outage.

@@ -3,6 +3,7 @@ import type { Machine } from '../../lab/state/machine.ts';
 import { HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
+import { loadShellScript } from '../../util/shell-script.ts';
 import { waitFor } from '../../util/wait.ts';
 import type { Session } from './session.ts';
 
@@ -31,7 +32,8 @@ export async function restartFromDisks(
   const nodes = machines.filter(({ role }) => role === 'node').map(({ name }) => name);
   const others = machines.filter(({ role }) => role !== 'node').map(({ name }) => name);
   // An NFS client shuts down slowly once its server is gone. A failure here only costs that time.
-  await Promise.all(others.map((name) => session.shell.runAsRoot(name, 'umount -afl -t nfs,nfs4')));
+  const script = loadShellScript('app/session/scripts/release-nfs-mounts.sh');
+  await Promise.all(others.map((name) => session.shell.runAsRoot(name, script)));
   await shutDown(session, nodes, signal);
   await shutDown(session, others, signal);
   return (await tryPowerOn(session, others, signal)) && tryPowerOn(session, nodes, signal);

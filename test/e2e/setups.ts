@@ -1,9 +1,10 @@
 // Tests a lesson's checks with wrong and with unusual set-ups, on the VMs of a running lab.
 //
-//   node --import tsx test/e2e/setups.ts --lab LAB [--cold-start] LESSON [NAME ...]
+//   node --import tsx test/e2e/setups.ts --lab LAB [--dir DIR] [--cold-start] LESSON [NAME ...]
 //
 // The lab must be at the end of the lesson, as `halab smoke --keep LESSON` leaves it. For each set-up
-// in setups/LESSON.yaml, this script applies the set-up, checks one task, and reverts the set-up.
+// in DIR/LESSON.yaml, this script applies the set-up, checks one task, and reverts the set-up.
+// DIR defaults to test/e2e/setups.
 // With --cold-start, a set-up that passes the task must also pass the lesson's cold-start trial.
 // Exits with 1 if a verdict is wrong.
 
@@ -32,7 +33,11 @@ const setupSchema = z.strictObject({
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,
-  options: { lab: { type: 'string', default: 'smoke' }, 'cold-start': { type: 'boolean' } },
+  options: {
+    lab: { type: 'string', default: 'smoke' },
+    dir: { type: 'string', default: join(import.meta.dirname, 'setups') },
+    'cold-start': { type: 'boolean' },
+  },
 });
 const [lessonId = '', ...names] = positionals;
 const session = await openSession(values.lab, () => {});
@@ -40,7 +45,7 @@ const lesson = getLesson(session.course, lessonId);
 const coldStart = values['cold-start'] && lesson.drills.find(({ id }) => id === 'cold-start');
 const setups = z
   .array(setupSchema)
-  .parse(parse(readFileSync(join(import.meta.dirname, 'setups', `${lesson.id}.yaml`), 'utf8')))
+  .parse(parse(readFileSync(join(values.dir, `${lesson.id}.yaml`), 'utf8')))
   .filter(({ name }) => names.length === 0 || names.includes(name));
 if (setups.length === 0) throw new Error(`No set-up is named ${names.join(' or ')}.`);
 

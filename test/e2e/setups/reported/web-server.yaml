@@ -1,0 +1,68 @@
+- name: status-module-off-on-idle-node
+  task: apache
+  expected: failed
+  why: >-
+    The idle node does not load mod_status, so the agent cannot complete a start there. No public
+    report was found. The requirement is in
+    https://clusterlabs.org/projects/pacemaker/doc/2.1/Clusters_from_Scratch/html/apache.html
+  apply:
+    - on: [node1, node2]
+      run: |
+        if mountpoint -q /srv/data; then exit 0; fi
+        mkdir /root/status-links
+        mv /etc/apache2/mods-enabled/status.* /root/status-links/
+        [ ! -e /etc/apache2/mods-enabled/status.load ]
+  revert:
+    - on: [node1, node2]
+      run: |
+        [ -d /root/status-links ] || exit 0
+        mv /root/status-links/* /etc/apache2/mods-enabled/
+        rmdir /root/status-links
+
+- name: log-directory-on-one-node
+  task: apache
+  expected: failed
+  why: >-
+    The shared configuration has an access log in a directory that exists only on the active node.
+    Apache refuses to start on the other node. This report shows the same failure on a single
+    server: https://github.com/railsmachine/moonshine/issues/129
+  apply:
+    - on: [node1, node2]
+      run: |
+        mountpoint -q /srv/data || exit 0
+        f=/srv/data/apache/apache2.conf
+        mkdir /var/log/apache2/site
+        echo 'CustomLog /var/log/apache2/site/access.log "%h %r %>s"' >> $f
+        grep -q site/access.log $f
+        apache2ctl -t -f $f
+  revert:
+    - on: [node1, node2]
+      run: |
+        if mountpoint -q /srv/data; then
+          sed -i '\|apache2/site/access.log|d' /srv/data/apache/apache2.conf
+        fi
+        rm -rf /var/log/apache2/site
+
+- name: order-as-resource-sets
+  task: group
+  expected: passed
+  why: >-
+    Two resource sets order the group after the promotion, which has the same effect. Pacemaker
+    Explained shows this layout for promotable clones:
+    https://clusterlabs.org/projects/pacemaker/doc/3.0/Pacemaker_Explained/html/collective.html
+  apply:
+    - on: [node1]
+      run: |
+        cibadmin -Q -o constraints > /root/order-as-resource-sets.xml
+        cibadmin --create -o constraints -X '<rsc_order id="web-sets" kind="Mandatory">
+          <resource_set id="web-sets-1" action="promote">
+            <resource_ref id="disk-clone"/></resource_set>
+          <resource_set id="web-sets-2" action="start">
+            <resource_ref id="web"/></resource_set></rsc_order>'
+        cibadmin --delete --xpath '//rsc_order[@then="web"]'
+        if cibadmin -Q -o constraints | grep 'then="web"'; then exit 1; fi
+  revert:
+    - on: [node1]
+      run: |
+        cibadmin --replace -o constraints -x /root/order-as-resource-sets.xml
+        rm /root/order-as-resource-sets.xml

@@ -216,7 +216,7 @@ challenge:
         on: nodes
         run: |
           set -o pipefail
-          sector=$(dd if=/dev/vdb bs=512 skip=512000 count=1 iflag=direct status=none | tr -cd a-z) || exit
+          sector=$(dd if=/dev/vdb bs=512 skip=512000 count=1 iflag=direct status=none | tr -cd '[:lower:]') || exit
           [ "$sector" = damaged ] && echo "/dev/vdb has the damaged block." || echo "The block is intact."
         matches: intact
     - use: drbd-in-sync

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parse } from 'yaml';
+import { fileReference, parseReference } from '../../src/course/load/includes.ts';
 
 /** A lesson or an incident that CI can test. */
 interface Subject {
@@ -66,7 +67,7 @@ function listLessons(root: string, course: string): Subject[] {
       name: `${course}/${id}`,
       paths: [
         `lessons/${course}/${id}/`,
-        ...listIncludes(root, course, [`lessons/${course}/${id}/lesson.yaml`]),
+        ...listIncludes(root, [`lessons/${course}/${id}/lesson.yaml`]),
       ],
     }));
 }
@@ -81,23 +82,25 @@ function listIncidents(root: string, course: string): Subject[] {
       name: `${course}/${basename(file, '.yaml')}`,
       paths: listIncludes(
         root,
-        course,
         [file, ...shared].map((name) => `${dir}/${name}`),
       ),
     }));
 }
 
-/** Lists the given files, and all of the course's files and named checks that they include. */
-function listIncludes(root: string, course: string, files: readonly string[]): string[] {
+/** Lists the given files, and all files and named checks that they include. */
+function listIncludes(root: string, files: readonly string[]): string[] {
   const paths = new Set(files);
   // The iteration also visits the paths that it adds.
   for (const path of paths) {
     if (!existsSync(join(root, path))) continue;
     const text = readFileSync(join(root, path), 'utf8');
-    for (const [, name] of text.matchAll(/\{\{(?:run|install) ([^}]+)/g))
-      paths.add(`lessons/${course}/files/${name}`);
-    for (const [, name] of text.matchAll(/\buse: ([\w-]+)/g))
-      paths.add(`lessons/${course}/checks/${name}.yaml`);
+    const add = (subdir: string, reference = ''): void => {
+      const { course = path.split('/')[1], name } = parseReference(reference);
+      paths.add(`lessons/${course}/${subdir}/${name}`);
+    };
+    for (const [, , reference] of text.matchAll(fileReference)) add('files', reference);
+    for (const [, reference] of text.matchAll(/\buse: ([\w/-]+)/g))
+      add('checks', `${reference}.yaml`);
   }
   return [...paths];
 }

@@ -23,7 +23,8 @@ export interface IncludeContext {
 
 type Report = (message: string) => void;
 
-const fileReference = /\{\{(run|install) ([^\s{}]+)\}\}/g;
+/** Matches `{{run FILE}}` and `{{install FILE}}`. The groups are the action and the reference. */
+export const fileReference = /\{\{(run|install) ([^\s{}]+)\}\}/g;
 
 /** Limits the work for a course whose scripts use each other without end. */
 const MAX_FILES_PER_SCRIPT = 30;
@@ -73,12 +74,15 @@ function createIncludes(context: IncludeContext): Includes {
   };
 }
 
-/**
- * Reads a file from a subdirectory of a course. Reports the reason and returns null if that fails.
- * @param reference NAME, or COURSE/NAME for a file of a built-in course.
- */
-function readIncluded(subdir: string, reference: string, context: IncludeContext, report: Report) {
+/** Parses NAME, or COURSE/NAME for a file or named check of a built-in course. */
+export function parseReference(reference: string): { course: string | undefined; name: string } {
   const [, course, name = ''] = /^(?:([a-z][a-z0-9-]*)\/)?(.*)$/s.exec(reference) ?? [];
+  return { course, name };
+}
+
+/** Reads a file from a subdirectory of a course. Reports the reason and returns null if that fails. */
+function readIncluded(subdir: string, reference: string, context: IncludeContext, report: Report) {
+  const { course, name } = parseReference(reference);
   if (!isIncludedFileName(name)) {
     report(`found "${reference}"; expected the name of a file in ${subdir}/, or COURSE/NAME`);
     return null;

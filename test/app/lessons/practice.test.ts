@@ -3,7 +3,6 @@ import { createLabActions } from '../../../src/app/actions/create-lab-actions.ts
 import type { LabActions } from '../../../src/app/actions/lab-actions.ts';
 import { openCourseState } from '../../../src/app/session/course-state.ts';
 import { checkSchema } from '../../../src/course/checks/index.ts';
-import type { Course, Lesson, Task } from '../../../src/course/model/lesson.ts';
 import { describeLessonWork, getSolvedBy } from '../../../src/course/progress/help.ts';
 import { assertLessonStarted } from '../../../src/course/progress/pick.ts';
 import {
@@ -14,50 +13,9 @@ import {
 import { ActionRunner } from '../../../src/web/actions.ts';
 import { buildLessonView } from '../../../src/web/views.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
+import { challenge, course, first, next, task } from './challenge-course.ts';
 
 vi.mock('../../../src/app/session/course-cache.ts', () => ({ loadLabCourse: async () => course }));
-
-const task: Task = {
-  id: 'task',
-  title: 'Task',
-  timeoutSeconds: 1,
-  exercise: false,
-  hints: ['Think.', 'Type.'],
-  undo: [],
-  expensiveChecks: [],
-  checks: [checkSchema.parse({ hosts: { name: 'node1', ip: '192.168.56.11', on: 'nodes' } })],
-  solution: { pcs: [], crmsh: [] },
-};
-const challenge = { ...task, id: 'challenge', setup: [{ on: ['node1'], run: 'break it' }] };
-const text = 'Goal\n<!-- solution -->\nCommands\n<!-- /solution -->';
-const next: Lesson = {
-  id: 'next',
-  title: 'Lesson',
-  minutes: 1,
-  machines: 2,
-  requires: ['first'],
-  entry: [],
-  tasks: [task],
-  drills: [],
-  takeaways: [],
-  manPages: [],
-  start: { description: 'Starting', steps: [{ on: ['node1'], run: 'start next' }] },
-  text: {
-    intro: '',
-    tasks: { task: text, challenge: text },
-    drills: {},
-    debriefs: {},
-    summary: '',
-  },
-};
-const first: Lesson = { ...next, id: 'first', requires: [], start: null, challenge };
-const course: Course = {
-  name: 'test',
-  track: 'test',
-  title: '',
-  machineCount: 2,
-  lessons: [first, next],
-};
 
 let memory: InMemoryLab;
 let actions: LabActions;
@@ -111,7 +69,7 @@ describe('a challenge', () => {
       'in use for the challenge',
     );
     await desk.run('begin', { lesson: 'first' });
-    expect(memory.executedScripts.node1).toEqual(['break it']);
+    expect(memory.executedScripts.node1).toEqual(['BREAK']);
     await desk.run('begin', { lesson: 'next' });
     expect(memory.executedScripts.node1).toEqual(['start next']);
   });

@@ -12,8 +12,7 @@ import { saveCurrentWork } from '../../../src/app/session/checkpoints.ts';
 import { openCourseState } from '../../../src/app/session/course-state.ts';
 import { openSession } from '../../../src/app/session/open.ts';
 import { defaultSessionDeps } from '../../../src/app/session/session.ts';
-import { checkSchema } from '../../../src/course/checks/index.ts';
-import type { Course, Lesson, Task } from '../../../src/course/model/lesson.ts';
+import type { Lesson, Task } from '../../../src/course/model/lesson.ts';
 import {
   isTaskDone,
   markDrillPassed,
@@ -24,47 +23,11 @@ import {
 import { updateLab } from '../../../src/lab/state/lab.ts';
 import * as freeSpace from '../../../src/util/free-space.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
+import { challenge, checkHosts, course, first, next, task } from './challenge-course.ts';
 
 // Tests other commands while a challenge or an inspection occupies the VMs.
 
 vi.mock('../../../src/app/session/course-cache.ts', () => ({ loadLabCourse: async () => course }));
-
-const checkHosts = (ip: string) => checkSchema.parse({ hosts: { name: 'node1', ip, on: 'nodes' } });
-const task: Task = {
-  id: 'task',
-  title: 'Task',
-  timeoutSeconds: 1,
-  exercise: false,
-  hints: [],
-  undo: [],
-  expensiveChecks: [],
-  checks: [checkHosts('192.168.56.11')],
-  solution: { pcs: [], crmsh: [] },
-};
-const challenge = { ...task, id: 'challenge', setup: [{ on: ['node1'], run: 'BREAK' }] };
-const first: Lesson = {
-  id: 'first',
-  title: 'Lesson',
-  minutes: 1,
-  machines: 2,
-  requires: [],
-  entry: [],
-  tasks: [task],
-  drills: [],
-  challenge,
-  takeaways: [],
-  manPages: [],
-  start: null,
-  text: { intro: '', tasks: {}, drills: {}, debriefs: {}, summary: '' },
-};
-const next: Lesson = { ...first, id: 'next', requires: ['first'] };
-const course: Course = {
-  name: 'test',
-  track: 'test',
-  title: '',
-  machineCount: 2,
-  lessons: [first, next],
-};
 
 let memory: InMemoryLab;
 let actions: LabActions;

@@ -87,7 +87,7 @@ describe('lint', () => {
 
   it.each([
     ['lesson.md', /^/, '```text at=all\n```\n'],
-    ['lesson.yaml', '```', '```text at=all'],
+    ['lesson.yaml', 'One.', '"```text at=all\\n```"'],
   ])('rejects an unknown code block marker in %s', (name, search, replacement) => {
     expect(lintEdited(name, search, replacement)).toEqual([
       expect.stringMatching(/^unknown code block marker "at"/),

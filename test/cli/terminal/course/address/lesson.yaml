@@ -15,10 +15,7 @@ tasks:
     title: See that the virtual address is free
     checks:
       - address: { ip: "{{vip}}", on: nowhere, managed: false }
-    hints: [Who answers to it?, "```\nnode1$ ping -c 1 {{vip}}\n```"]
-    solution:
-      pcs: [{ on: node1, run: "ping -c 1 {{vip}}" }]
-      crmsh: [{ on: node2, run: "ping -c 1 {{vip}}" }]
+    hints: [Who answers to it?]
 drills:
   - id: cut
     title: Pull the plug

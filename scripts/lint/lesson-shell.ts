@@ -20,6 +20,8 @@ const excludedRules = {
   SC1010: '`then` is an argument of `pcs constraint order`.',
   SC1091: 'Sourced files exist only on the VMs.',
   SC2001: 'sed edits each line of a variable, which a parameter expansion cannot do.',
+  SC2002:
+    'halab pipes a printed command, such as `cat /proc/drbd`, to grep to wait for its output.',
   SC2010: 'The listed names come from the kernel and udev, and contain no line breaks.',
   SC2012: 'Only ls sorts by time, and Pacemaker chooses the listed names.',
   SC2013: 'The loops are meant to read words, such as resource ids.',

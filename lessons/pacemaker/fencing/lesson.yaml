@@ -16,11 +16,11 @@ start:
 entry:
   - membership: { nodes: all, quorate: true }
   - online: { nodes: all, dc: true }
-  - drbd: { connected: true, disk: UpToDate, primary: one-node }
-  - promoted: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 } }
-  - mount: { target: /srv/data, source: /dev/drbd0, on: one-node, managed: true }
-  - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, on: one-node }
-  - resource: &running { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true }
+  - use: drbd-in-sync
+  - use: drbd-promoted
+  - use: data-mounted
+  - use: vip-running
+  - use: apache-running
 tasks:
   - id: device
     title: Configure the fence device and enable fencing
@@ -28,55 +28,11 @@ tasks:
     timeout: 90
     checks:
       - fencing: &able { proven: false }
-      - resource: *running
+      - use: apache-running
       - failover: {}
     hints:
       - In Pacemaker, a fence device is a resource of the class stonith. Its parameters say how to reach the device and which plug belongs to each node.
       - Use the agent fence_virt with serial_device=/dev/ttyS1, and map the node names to plugs with pcmk_host_map. Add a monitor. Then set stonith-enabled to true.
-      - |
-        With pcs:
-
-        ```
-        node1$ sudo pcs stonith create fence fence_virt \
-            serial_device=/dev/ttyS1 \
-            pcmk_host_map="node1:halab_node1;node2:halab_node2" \
-            op monitor interval=60s
-        node1$ sudo pcs property set stonith-enabled=true
-        ```
-
-        or with crmsh:
-
-        ```
-        node1$ sudo crm configure
-        crm(live/node1)configure# primitive fence stonith:fence_virt \
-            params serial_device=/dev/ttyS1 \
-            pcmk_host_map="node1:halab_node1;node2:halab_node2" \
-            op monitor interval=60s
-        crm(live/node1)configure# property stonith-enabled=true
-        crm(live/node1)configure# commit
-        crm(live/node1)configure# quit
-        ```
-    solution:
-      pcs:
-        - on: node1
-          run: &without-device |
-            # Remove any earlier attempt.
-            cibadmin --delete-all --force --xpath "//primitive[@class='stonith']"
-        - on: node1
-          run: |
-            pcs stonith create fence fence_virt serial_device=/dev/ttyS1 \
-                pcmk_host_map="node1:halab_node1;node2:halab_node2" op monitor interval=60s
-            pcs property set stonith-enabled=true
-      crmsh:
-        - on: node1
-          run: *without-device
-        - on: node1
-          run: |
-            crm configure <<EOF
-            primitive fence stonith:fence_virt params serial_device=/dev/ttyS1 pcmk_host_map="node1:halab_node1;node2:halab_node2" op monitor interval=60s
-            property stonith-enabled=true
-            commit
-            EOF
     undo:
       - description: the fence device's monitor
         on: node1
@@ -114,17 +70,6 @@ tasks:
     hints:
       - A fenced node boots like any other machine. What has to start for it to rejoin the cluster?
       - systemd starts enabled units at boot. Enable two services on both nodes.
-      - |
-        On both nodes:
-
-        ```text on=nodes
-        $ sudo systemctl enable corosync pacemaker
-        ```
-    solution:
-      common:
-        - on: nodes
-          run: |
-            systemctl enable --quiet corosync pacemaker
     undo:
       - description: Pacemaker starting at boot on node2
         on: node2
@@ -139,82 +84,12 @@ tasks:
     checks:
       - fencing: { proven: true }
       - online: { nodes: all, dc: true }
-      - drbd: { connected: true, disk: UpToDate, primary: one-node }
-      - resource: *running
+      - use: drbd-in-sync
+      - use: apache-running
     hints:
       - You cannot rely on an untested fence device. Each node must fence the other once.
       - "Run `stonith_admin --reboot node2` on node1. Wait until node2 has rejoined and DRBD is in sync, then fence in the other direction."
-      - |
-        First node1 fences node2:
-
-        ```
-        node1$ sudo stonith_admin --reboot node2
-        node1$ sudo crm_mon -1
-        ...
-          * OFFLINE: [ node2 ]
-        ...
-        ```
-
-        Wait until node2 has rejoined and DRBD is in sync:
-
-        ```
-        node1$ sudo corosync-quorumtool
-        ...
-                 1          1 node1 (local)
-                 2          1 node2
-        node1$ sudo crm_mon -1
-        ...
-          * Online: [ node1 node2 ]
-        ...
-        node1$ cat /proc/drbd
-        ...
-         0: cs:Connected ... ds:UpToDate/UpToDate ...
-        ```
-
-        Then node2 fences node1:
-
-        ```
-        node2$ sudo stonith_admin --reboot node1
-        node2$ sudo crm_mon -1
-        ...
-          * OFFLINE: [ node1 ]
-        ...
-        node2$ sudo corosync-quorumtool
-        ...
-                 1          1 node1
-                 2          1 node2 (local)
-        node2$ sudo crm_mon -1
-        ...
-          * Online: [ node1 node2 ]
-        ...
-        ```
-    solution:
-      common:
-        - on: node1
-          run: |
-            stonith_admin --reboot node2
-            # Wait until the cluster has noticed; until then its status is stale.
-            for _ in {1..20}; do
-                ! crm_mon -1 | grep -q 'OFFLINE: \[ node2 \]' || break
-                sleep 1
-            done
-        - on: node1
-          run: &until-back |
-            for _ in {1..120}; do
-                if crm_mon -1 | grep -q 'Online: \[ node1 node2 \]' && [ "$(drbdadm dstate r0)" = UpToDate/UpToDate ]; then break; fi
-                sleep 2
-            done
-            # Share the fencing history of this node before the other node is left alone.
-            stonith_admin --history='*' --broadcast > /dev/null
-        - on: node2
-          run: |
-            stonith_admin --reboot node1
-            for _ in {1..20}; do
-                ! crm_mon -1 | grep -q 'OFFLINE: \[ node1 \]' || break
-                sleep 1
-            done
-        - on: node2
-          run: *until-back
+      - Pacemaker keeps the fencing history only in memory. If an entry is missing on a node that has rejoined, `stonith_admin --history '*' --broadcast` merges the histories of both nodes.
     undo:
       # Only fencing again would restore this, so the VMs are restored from a checkpoint.
       - description: the evidence (the fencing history was cleared)
@@ -232,34 +107,6 @@ tasks:
     hints:
       - Delay the fencing of the node that has more to lose, so that it survives. How does the cluster know which node that is?
       - Set the property priority-fencing-delay to 5s. It delays the fencing of the node whose resources have the highest total priority. Priorities are 0 by default, so set a resource default of 1.
-      - |
-        With pcs:
-
-        ```
-        node1$ sudo pcs resource defaults update priority=1
-        node1$ sudo pcs property set priority-fencing-delay=5s
-        ```
-
-        or with crmsh:
-
-        ```
-        node1$ sudo crm configure rsc_defaults priority=1
-        node1$ sudo crm configure property priority-fencing-delay=5s
-        ```
-    solution:
-      pcs:
-        - on: node1
-          run: |
-            pcs resource defaults update priority=1
-            pcs property set priority-fencing-delay=5s
-      crmsh:
-        - on: node1
-          run: |
-            crm configure <<EOF
-            rsc_defaults priority=1
-            property priority-fencing-delay=5s
-            commit
-            EOF
     undo:
       - description: the delay
         on: node1
@@ -285,106 +132,15 @@ tasks:
                 echo "The fencing history shows no manual confirmation."
           matches: a human
       - fencing: *able
+      - property: { name: priority-fencing-delay, is: 5s }
+      - resource-default: { name: priority, at-least: 1 }
+      - unit: { name: pacemaker, enabled: true, on: nodes }
       - online: { nodes: all, dc: true }
-      - drbd: { connected: true, disk: UpToDate, primary: one-node }
-      - resource: *running
+      - use: drbd-in-sync
+      - use: apache-running
     hints:
       - First disable the fence device. Then power off node2, and see what node1 does.
       - node1 waits indefinitely. Verify that node2 is off, then confirm it with `stonith_admin --confirm node2`. Afterwards, enable the fence device and use it to power node2 on (`stonith_admin --unfence node2`).
-      - |
-        Disable the fence device. With pcs:
-
-        ```
-        node1$ sudo pcs stonith disable fence
-        ```
-
-        or with crmsh:
-
-        ```
-        node1$ sudo crm resource stop fence
-        ```
-
-        Then power off node2. node1 needs about 15 seconds to notice. Check that halab's lab status shows node2 as `off` before you confirm:
-
-        ```
-        node2$ sudo poweroff -ff
-        node1$ sudo crm_mon -1
-        ...
-          * Node node2: UNCLEAN (offline)
-        ...
-        node1$ sudo stonith_admin --confirm node2
-        node1$ sudo crm_mon -1
-        ...
-          * OFFLINE: [ node2 ]
-        ...
-        ```
-
-        Enable the fence device again. With pcs:
-
-        ```
-        node1$ sudo pcs stonith enable fence
-        ```
-
-        or with crmsh:
-
-        ```
-        node1$ sudo crm resource start fence
-        ```
-
-        Then power node2 on:
-
-        ```
-        node1$ sudo crm_resource --wait
-        node1$ sudo stonith_admin --unfence node2
-        node1$ sudo corosync-quorumtool
-        ...
-                 1          1 node1 (local)
-                 2          1 node2
-        node1$ sudo crm_mon -1
-        ...
-          * Online: [ node1 node2 ]
-        ...
-        ```
-    solution:
-      pcs:
-        - on: node1
-          run: |
-            pcs stonith disable "$(cibadmin --query | xmllint --xpath "string(//primitive[@class='stonith']/@id)" -)"
-        - on: node2
-          run: &die |
-            # Wait a second, so that the command can report success first.
-            systemd-run --quiet --on-active=1 --timer-property=AccuracySec=100ms systemctl poweroff --force --force
-        - on: node1
-          run: &confirm |
-            for _ in {1..90}; do
-                ! crm_mon -1 | grep -q 'node2: UNCLEAN (offline)' || break
-                sleep 1
-            done
-            stonith_admin --confirm node2
-        - on: node1
-          run: |
-            pcs stonith enable "$(cibadmin --query | xmllint --xpath "string(//primitive[@class='stonith']/@id)" -)"
-        - on: node1
-          run: &turn-on |
-            crm_resource --wait --timeout 120
-            stonith_admin --unfence node2
-        - on: node1
-          run: *until-back
-      crmsh:
-        - on: node1
-          run: |
-            crm resource stop "$(cibadmin --query | xmllint --xpath "string(//primitive[@class='stonith']/@id)" -)"
-        - on: node2
-          run: *die
-        - on: node1
-          run: *confirm
-        - on: node1
-          run: |
-            crm resource start "$(cibadmin --query | xmllint --xpath "string(//primitive[@class='stonith']/@id)" -)"
-        - on: node1
-          run: *turn-on
-        - on: node1
-          run: *until-back
     undo:
       - description: the fence device (it is still disabled)
         on: node1
@@ -398,47 +154,24 @@ drills:
     fault:
       on: "{{active}}"
       description: The firewall on {{active}} drops all traffic from and to the other node
-      run: |
-        other={{node1_ip}}
-        [ "$(uname -n)" != node1 ] || other={{node2_ip}}
-        iptables -A INPUT -s $other -j DROP
-        iptables -A OUTPUT -d $other -j DROP
+      run: "{{run block-other-node.sh}}"
       undo: iptables -F
     outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 120, machines: 3 }
     timeout: 240
     hold: 60
     then: &one-alone
-      - command:
-          description: Exactly one node has quorum
-          on: one-node
-          run: |
-            corosync-quorumtool -s 2>&1 | awk '$1 == "Nodes:" { nodes = $2 } $1 == "Quorate:" { quorate = $2 }
-                END { print "It sees " nodes + 0 " of 2 nodes, with quorum: " (quorate == "" ? "No" : quorate) }'
-          matches: "sees 1 of 2 nodes, with quorum: Yes"
-      - command:
-          description: Exactly one node has the virtual IP, the mounted disk and Apache
-          on: one-node
-          run: &has |
-            address=no disk=no apache=no
-            ! ip -brief address show | grep -q ' {{vip}}/' || address=yes
-            ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null || disk=yes
-            ! pgrep -x apache2 > /dev/null || apache=yes
-            echo "address: $address, disk: $disk, apache: $apache, DRBD: $(drbdadm role r0 2> /dev/null || echo none)"
-          matches: "address: yes, disk: yes, apache: yes, DRBD: Primary"
+      - use: one-node-quorate
+      - use: one-node-serves
     never: &twice
-      - command: { description: The virtual IP is on both nodes, on: nodes, run: *has, matches: "address: yes" }
-      - command: { description: The disk is mounted on both nodes, on: nodes, run: *has, matches: "disk: yes" }
-      - command: { description: DRBD is primary on both nodes, on: nodes, run: *has, matches: "DRBD: Primary" }
+      - { use: active-on-both-nodes, with: { state: The virtual IP is, output: "address: yes" } }
+      - { use: active-on-both-nodes, with: { state: The disk is mounted, output: "disk: yes" } }
+      - { use: active-on-both-nodes, with: { state: DRBD is primary, output: "DRBD: Primary" } }
     after: &unharmed
       - membership: { nodes: all, quorate: true }
       - online: { nodes: all, dc: true }
-      - drbd: { connected: true, disk: UpToDate, primary: one-node }
-      - resource: *running
-      - command:
-          description: The service has every record that it acknowledged to a customer
-          on: all
-          run: lost-records
-          matches: ^All acknowledged records
+      - use: drbd-in-sync
+      - use: apache-running
+      - use: records-kept
   - id: pulled-cable
     title: The active node's cable is pulled
     active: { agent: "ocf:heartbeat:apache" }
@@ -459,14 +192,7 @@ drills:
         agent=/usr/lib/ocf/resource.d/heartbeat/apache
         mkdir -p /var/lib/halab
         cp $agent /var/lib/halab/agent
-        cat > /var/lib/halab/stuck <<'EOF'
-        #!/bin/sh
-        case $1 in
-            monitor | stop) echo "ocf-exit-reason:apache is not responding" >&2; exit 1 ;;
-        esac
-        exec /var/lib/halab/agent "$@"
-        EOF
-        chmod 755 /var/lib/halab/stuck
+        {{install stuck-apache-agent}} /var/lib/halab/stuck
         mount --bind /var/lib/halab/stuck $agent
       undo: |
         agent=/usr/lib/ocf/resource.d/heartbeat/apache
@@ -474,8 +200,8 @@ drills:
     outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 240, minSeconds: 2 }
     timeout: 240
     then: &taken-over
-      - resource: *running
-      - mount: { target: /srv/data, source: /dev/drbd0, on: one-node, managed: true }
+      - use: apache-running
+      - use: data-mounted
     never: *twice
     after: *unharmed
   - id: hung
@@ -488,7 +214,7 @@ drills:
     never: *twice
     after: *unharmed
   - id: power-cut
-    title: Cut the active node's power and measure the cost of fencing
+    title: The active node loses power
     compare: power cut, apache on DRBD
     active: { agent: "ocf:heartbeat:apache" }
     fault: { power-off: "{{active}}" }
@@ -496,6 +222,41 @@ drills:
     timeout: 240
     then: *taken-over
     after: *unharmed
+coldStart:
+  tasks: [device, rejoin, race]
+  client: { command: "curl -fsS --max-time 3 'http://{{vname}}/keep?1' | grep kept", from: storage }
+challenge:
+  title: Give each node its own fence device
+  timeout: 240
+  checks:
+    - fencing: *able
+    - command:
+        description: Each node can use only the device that fences the other node
+        on: nodes
+        run: "{{run check-peer-fence-device.sh}}"
+    - command:
+        description: The device fence-node2 has fenced node2
+        on: node1
+        run: |
+          grep -aqE "'(reboot|off)' .*targeting node2 using fence-node2 returned 0" /var/log/pacemaker/pacemaker.log ||
+              { echo "Pacemaker's log shows no successful fencing with fence-node2."; exit 1; }
+          echo "Pacemaker's log shows the fencing."
+    - online: { nodes: all, dc: true }
+    - use: drbd-in-sync
+    - use: apache-running
+    - failover: {}
+  hints:
+    - Which parameter told the cluster what the shared device can fence? A fence device is a resource, so constraints apply to it too.
+    - Give each device a pcmk_host_map with one entry, and a location constraint of -INFINITY for that node. Delete the old device before you test the new one with stonith_admin.
+  undo:
+    - description: the constraint that keeps fence-node2 off node2
+      on: node1
+      run: cibadmin --delete --xpath "//rsc_location[@rsc='fence-node2']"
+      redo: configuration
+    - description: a device for node2 alone (it lists both nodes)
+      on: node1
+      run: crm_resource --resource fence-node2 --set-parameter pcmk_host_map --parameter-value "node1:halab_node1;node2:halab_node2"
+      redo: configuration
 takeaways:
   - With fencing, a node takes over only after its peer is confirmed to be off. The fence device must work when the cluster network does not.
   - You cannot rely on an untested fence device. Have every node fence every other node, and verify that the device really acted.

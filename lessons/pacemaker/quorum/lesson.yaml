@@ -20,11 +20,11 @@ entry:
   - unit: { name: corosync, enabled: true, on: nodes }
   - unit: { name: pacemaker, enabled: true, on: nodes }
   - fencing: { proven: false }
-  - drbd: { connected: true, disk: UpToDate, primary: one-node }
-  - promoted: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 } }
-  - mount: { target: /srv/data, source: /dev/drbd0, on: one-node, managed: true }
-  - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, on: one-node }
-  - resource: &running { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true }
+  - use: drbd-in-sync
+  - use: drbd-promoted
+  - use: data-mounted
+  - use: vip-running
+  - use: apache-running
 tasks:
   - id: witness
     title: Start the QNetd server on storage
@@ -33,14 +33,6 @@ tasks:
     hints:
       - The QNetd server is a systemd service. It belongs on the VM that is not a cluster node.
       - The service is called corosync-qnetd. Start it, and enable it at boot.
-      - |
-        ```
-        storage$ sudo systemctl enable --now corosync-qnetd
-        ```
-    solution:
-      common:
-        - on: storage
-          run: systemctl enable --quiet --now corosync-qnetd
     undo:
       - description: corosync-qnetd enabled at boot
         on: storage
@@ -59,80 +51,17 @@ tasks:
       - corosync-conf: &conf { nodes: [node1, node2] }
       - quorum: &voting { witness: storage }
       - unit: { name: corosync-qdevice, enabled: true, on: nodes }
-      - command:
+      - command: &waits
           description: A node that has just started waits until all three votes are present
           on: nodes
           run: |
-            corosync-cmapctl -g quorum.expected_votes 2>&1
-            corosync-cmapctl -g quorum.wait_for_all 2>&1
-          matches: '= 3\n.*= 1$'
+            get() { corosync-cmapctl -g "quorum.$1" 2> /dev/null | grep -oP '= \K.*' || echo "not set"; }
+            echo "In the running Corosync, expected_votes is $(get expected_votes) and wait_for_all is $(get wait_for_all)."
+          matches: is 3 and wait_for_all is 1
       - failover: {}
     hints:
       - There are three steps. Name the QNetd server in corosync.conf, make Corosync reload the file, and start the quorum device daemon on both nodes.
       - In the quorum section of corosync.conf on both nodes, remove two_node and add a device section. Then run `corosync-cfgtool -R`, and start and enable corosync-qdevice.
-      - |
-        On both nodes, rewrite the quorum section:
-
-        ```text on=nodes
-        $ sudo sed -i '/^quorum/,/^}/d' /etc/corosync/corosync.conf
-        $ sudo tee -a /etc/corosync/corosync.conf <<END
-        quorum {
-            provider: corosync_votequorum
-            expected_votes: 3
-            wait_for_all: 1
-            device {
-                model: net
-                votes: 1
-                timeout: 8000
-                sync_timeout: 12000
-                net {
-                    host: {{storage_ip}}
-                    algorithm: ffsplit
-                    tls: off
-                }
-            }
-        }
-        END
-        ```
-
-        Reload the configuration. One command covers both nodes:
-
-        ```
-        node1$ sudo corosync-cfgtool -R
-        ```
-
-        Then, on both nodes:
-
-        ```text on=nodes
-        $ sudo systemctl enable --now corosync-qdevice
-        ```
-    solution:
-      common:
-        - on: nodes
-          run: |
-            sed -i '/^quorum/,/^}/d' /etc/corosync/corosync.conf
-            cat >> /etc/corosync/corosync.conf <<'END'
-            quorum {
-                provider: corosync_votequorum
-                expected_votes: 3
-                wait_for_all: 1
-                device {
-                    model: net
-                    votes: 1
-                    timeout: 8000
-                    sync_timeout: 12000
-                    net {
-                        host: {{storage_ip}}
-                        algorithm: ffsplit
-                        tls: off
-                    }
-                }
-            }
-            END
-        - on: node1
-          run: corosync-cfgtool -R
-        - on: nodes
-          run: systemctl enable --quiet --now corosync-qdevice
     undo:
       - description: corosync-qdevice on node2
         on: node2
@@ -181,35 +110,11 @@ tasks:
       - command:
           description: No part of the service is running
           on: nowhere
-          run: &has |
-            address=no disk=no apache=no
-            ! ip -brief address show | grep -q ' {{vip}}/' || address=yes
-            ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null || disk=yes
-            ! pgrep -x apache2 > /dev/null || apache=yes
-            echo "address: $address, disk: $disk, apache: $apache, DRBD: $(drbdadm role r0 2> /dev/null || echo none)"
+          run: "{{run report-web-service.sh}}"
           matches: "yes"
     hints:
       - Quorum takes two of the three votes. Remove two votes, one at a time, and check node1 after each step.
       - First stop corosync-qnetd on storage. Then stop Pacemaker and Corosync on node2.
-      - |
-        ```
-        storage$ sudo systemctl stop corosync-qnetd
-        node1$ sudo corosync-quorumtool
-        ...
-        Quorate:          Yes
-        ...
-        node2$ sudo systemctl stop pacemaker corosync
-        node1$ sudo crm_mon -1
-        ...
-          * Current DC: node1 ... partition WITHOUT quorum
-        ...
-        ```
-    solution:
-      common:
-        - on: storage
-          run: systemctl stop corosync-qnetd
-        - on: node2
-          run: systemctl stop pacemaker corosync
 
   - id: back
     title: Restore all three votes
@@ -218,77 +123,24 @@ tasks:
     checks:
       - quorum: *voting
       - online: &both-online { nodes: all, dc: true }
-      - drbd: &in-sync { connected: true, disk: UpToDate, primary: one-node }
-      - resource: *running
+      - use: drbd-in-sync
+      - use: apache-running
     hints:
       - Start the services that you stopped on storage and on node2.
       - On storage, start corosync-qnetd. On node2, start Pacemaker, which also starts Corosync. Start corosync-qdevice too, because it stopped with Corosync.
-      - |
-        ```
-        storage$ sudo systemctl start corosync-qnetd
-        node2$ sudo systemctl start pacemaker corosync-qdevice
-        ```
-    solution:
-      common:
-        - on: storage
-          run: systemctl start corosync-qnetd
-        - on: node2
-          run: systemctl start pacemaker corosync-qdevice
 
   - id: half
     title: Add a heuristic that favours the active node
     checks:
       - corosync-conf: *conf
       - quorum: *voting
-      - command:
+      - command: &prefers-active
           description: In a tie, the QNetd server prefers the partition that runs the service
           on: nodes
-          run: |
-            preferred=yes service=no
-            settings=$(corosync-cmapctl quorum.device.heuristics. 2>&1)
-            commands=$(sed -n 's/.*\.exec_[^ ]* (str) = //p' <<< "$settings")
-            [[ -n $commands && $settings =~ "mode (str) = "(on|sync) ]] || preferred=no
-            while read -r command; do
-                $command > /dev/null 2>&1 || preferred=no
-            done <<< "$commands"
-            ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null || service=yes
-            echo "preferred: $preferred, has the service: $service"
-          matches: 'preferred: (yes|no), has the service: \1'
+          run: "{{run check-quorum-heuristics.sh}}"
     hints:
       - Each node reports the result of its heuristics to the QNetd server. Which command succeeds only on the node that runs the service?
-      - "`findmnt /srv/data` succeeds only where the file system is mounted. On both nodes, add this command, with its full path, to a heuristics section inside the device section."
-      - |
-        On both nodes, insert the heuristic after the `model` line:
-
-        ```text on=nodes
-        $ sudo sed -i '/model: net/r /dev/stdin' \
-            /etc/corosync/corosync.conf <<END
-                heuristics {
-                    mode: sync
-                    exec_disk: /usr/bin/findmnt /srv/data
-                }
-        END
-        ```
-
-        Then reload the configuration:
-
-        ```
-        node1$ sudo corosync-cfgtool -R
-        ```
-    solution:
-      common:
-        - on: nodes
-          run: |
-            # Remove any earlier attempt.
-            sed -i '/heuristics {/,/}/d' /etc/corosync/corosync.conf
-            sed -i '/model: net/r /dev/stdin' /etc/corosync/corosync.conf <<'END'
-                    heuristics {
-                        mode: sync
-                        exec_disk: /usr/bin/findmnt /srv/data
-                    }
-            END
-        - on: node1
-          run: corosync-cfgtool -R
+      - "`findmnt /srv/data` succeeds only where the file system is mounted. On both nodes, add this command, with its full path, to a heuristics section inside the device section. Set `mode: sync`, and reload with corosync-cfgtool."
     undo:
       - description: a heuristic that distinguishes the nodes (it passes on both)
         on: nodes
@@ -302,90 +154,11 @@ tasks:
       - watchdog: { nodes: all }
       - quorum: *voting
       - online: *both-online
-      - drbd: *in-sync
-      - resource: *running
+      - use: drbd-in-sync
+      - use: apache-running
     hints:
       - Each node needs a watchdog driver, a suitable SBD timeout, and a restart of the cluster stack to start SBD. Pacemaker also needs to know how long to wait for a lost node to reset itself.
       - Load the driver i6300esb, and set SBD_WATCHDOG_TIMEOUT=15 in /etc/default/sbd. Enable the sbd service, which you cannot start by hand. Restart the cluster on one node at a time. Set the property stonith-watchdog-timeout=35 last.
-      - |
-        On both nodes:
-
-        ```text on=nodes
-        $ echo i6300esb | sudo tee /etc/modules-load.d/i6300esb.conf
-        $ sudo modprobe i6300esb
-        $ sudo sed -i 's/^SBD_WATCHDOG_TIMEOUT=.*/SBD_WATCHDOG_TIMEOUT=15/' \
-            /etc/default/sbd
-        $ sudo systemctl enable sbd
-        ```
-
-        Restart the cluster on one node at a time:
-
-        ```
-        node1$ sudo systemctl stop pacemaker corosync
-        node1$ sudo systemctl start pacemaker corosync-qdevice
-        node1$ sudo crm_mon -1
-        ...
-          * Online: [ node1 node2 ]
-        ...
-        node1$ cat /proc/drbd
-        ...
-         0: cs:Connected ... ds:UpToDate/UpToDate ...
-        node2$ sudo systemctl stop pacemaker corosync
-        node2$ sudo systemctl start pacemaker corosync-qdevice
-        node2$ sudo crm_mon -1
-        ...
-          * Online: [ node1 node2 ]
-        ...
-        ```
-
-        SBD now runs on both nodes, so Pacemaker can rely on it. With pcs:
-
-        ```
-        node1$ sudo pcs property set stonith-watchdog-timeout=35
-        ```
-
-        or with crmsh:
-
-        ```
-        node1$ sudo crm configure property stonith-watchdog-timeout=35
-        ```
-    solution:
-      pcs:
-        - on: nodes
-          run: &card |
-            echo i6300esb > /etc/modules-load.d/i6300esb.conf
-            modprobe i6300esb
-            sed -i 's/^SBD_WATCHDOG_TIMEOUT=.*/SBD_WATCHDOG_TIMEOUT=15/' /etc/default/sbd
-            systemctl enable --quiet sbd
-        - on: node1
-          run: &restart-cluster |
-            systemctl stop pacemaker corosync
-            systemctl start pacemaker corosync-qdevice
-        - on: node1
-          run: &until-back |
-            for _ in {1..120}; do
-                if crm_mon -1 | grep -q 'Online: \[ node1 node2 \]' && [ "$(drbdadm dstate r0)" = UpToDate/UpToDate ]; then break; fi
-                sleep 2
-            done
-        - on: node2
-          run: *restart-cluster
-        - on: node2
-          run: *until-back
-        - on: node1
-          run: pcs property set stonith-watchdog-timeout=35
-      crmsh:
-        - on: nodes
-          run: *card
-        - on: node1
-          run: *restart-cluster
-        - on: node1
-          run: *until-back
-        - on: node2
-          run: *restart-cluster
-        - on: node2
-          run: *until-back
-        - on: node1
-          run: crm configure property stonith-watchdog-timeout=35
     undo:
       - description: a long enough stonith-watchdog-timeout (Pacemaker would take over before the node is reset)
         on: node1
@@ -408,69 +181,18 @@ tasks:
       - command:
           description: The fence device is tried first, and the watchdog after it
           on: node1
-          run: |
-            cibadmin --query | grep -o '<fencing-level [^>]*>' | while read -r level; do
-                for name in target index devices; do
-                    [[ $level =~ \ $name=\"([^\"]*)\" ]] && printf '%s ' "${BASH_REMATCH[1]}"
-                done
-                echo
-            done | sort | awk -v known=" $(stonith_admin --list-registered | tr '\n' ' ')" '
-                { levels[$1] = levels[$1] " " $3 (index(known, " " $3 " ") ? "" : " (no active device)") }
-                END { print "node1:" levels["node1"]; print "node2:" levels["node2"] }'
-          matches: '^node1: (?!watchdog)\S+ watchdog\s+node2: (?!watchdog)\S+ watchdog\s*$'
-      - resource: *running
+          run: "{{run check-fencing-levels.sh}}"
+      - watchdog: { nodes: all }
+      - quorum: *voting
+      - command: *waits
+      - command: *prefers-active
+      - use: drbd-fencing-policy
+      - use: drbd-fencing-handlers
+      - use: apache-running
       - failover: {}
     hints:
       - Create a fencing resource for the watchdog. You can then use fencing levels to set the order in which Pacemaker tries the two devices.
       - The resource uses the agent fence_watchdog and must be named `watchdog`. For each node, put the device `fence` on level 1 and `watchdog` on level 2.
-      - |
-        With pcs:
-
-        ```
-        node1$ sudo pcs stonith create watchdog fence_watchdog \
-            pcmk_host_list="node1 node2" op monitor interval=60s
-        node1$ sudo pcs stonith level add 1 node1 fence
-        node1$ sudo pcs stonith level add 2 node1 watchdog
-        node1$ sudo pcs stonith level add 1 node2 fence
-        node1$ sudo pcs stonith level add 2 node2 watchdog
-        ```
-
-        or with crmsh:
-
-        ```
-        node1$ sudo crm configure
-        crm(live/node1)configure# primitive watchdog stonith:fence_watchdog \
-            params pcmk_host_list="node1 node2" op monitor interval=60s
-        crm(live/node1)configure# fencing_topology fence watchdog
-        crm(live/node1)configure# commit
-        crm(live/node1)configure# quit
-        ```
-    solution:
-      pcs:
-        - on: node1
-          run: &without-levels |
-            # Remove any earlier attempt.
-            cibadmin --delete-all --force --xpath "//fencing-level"
-            cibadmin --delete-all --force --xpath "//primitive[@type='fence_watchdog']"
-        - on: node1
-          run: |
-            switch=$(cibadmin --query | xmllint --xpath "string(//primitive[@type='fence_virt']/@id)" -)
-            pcs stonith create watchdog fence_watchdog pcmk_host_list="node1 node2" op monitor interval=60s
-            for node in node1 node2; do
-                pcs stonith level add 1 $node "$switch"
-                pcs stonith level add 2 $node watchdog
-            done
-      crmsh:
-        - on: node1
-          run: *without-levels
-        - on: node1
-          run: |
-            switch=$(cibadmin --query | xmllint --xpath "string(//primitive[@type='fence_virt']/@id)" -)
-            crm configure <<EOF
-            primitive watchdog stonith:fence_watchdog params pcmk_host_list="node1 node2" op monitor interval=60s
-            fencing_topology $switch watchdog
-            commit
-            EOF
     undo:
       - description: the second level for node2
         on: node1
@@ -492,49 +214,31 @@ drills:
     then:
       - unit: { name: corosync-qnetd, active: false, on: storage }
       - membership: { nodes: all, quorate: true }
-      - resource: *running
+      - use: apache-running
     after: &whole
       - quorum: *voting
       - online: *both-online
-      - drbd: *in-sync
-      - resource: *running
-      - command: &accounts
-          description: Every record that was acknowledged to a customer is present
-          on: all
-          run: lost-records
-          matches: ^All acknowledged records
+      - use: drbd-in-sync
+      - use: apache-running
+      - use: records-kept
   - id: deaf
     title: The nodes lose contact, but both reach the QNetd server
     active: *service
     fault:
       on: "{{active}}"
       description: The firewall on {{active}} drops all traffic to and from the other node
-      run: |
-        other={{node1_ip}}
-        [ "$(uname -n)" != node1 ] || other={{node2_ip}}
-        iptables -A INPUT -s $other -j DROP
-        iptables -A OUTPUT -d $other -j DROP
+      run: "{{run block-other-node.sh}}"
       undo: iptables -F
     outage: { command: *page, from: storage, maxSeconds: 120 }
     timeout: 240
     hold: 60
     then:
-      - command:
-          description: Exactly one node has quorum
-          on: one-node
-          run: |
-            corosync-quorumtool -s 2>&1 | awk '$1 == "Nodes:" { nodes = $2 } $1 == "Quorate:" { quorate = $2 }
-                END { print "It sees " nodes + 0 " of 2 nodes, with quorum: " (quorate == "" ? "No" : quorate) }'
-          matches: "sees 1 of 2 nodes, with quorum: Yes"
-      - command: &one-serves
-          description: Exactly one node has the virtual IP, the file system and apache
-          on: one-node
-          run: *has
-          matches: "address: yes, disk: yes, apache: yes, DRBD: Primary"
+      - use: one-node-quorate
+      - use: one-node-serves
     never: &twice
-      - command: { description: The virtual IP is on both nodes, on: nodes, run: *has, matches: "address: yes" }
-      - command: { description: The file system is mounted on both nodes, on: nodes, run: *has, matches: "disk: yes" }
-      - command: { description: DRBD is primary on both nodes, on: nodes, run: *has, matches: "DRBD: Primary" }
+      - { use: active-on-both-nodes, with: { state: The virtual IP is, output: "address: yes" } }
+      - { use: active-on-both-nodes, with: { state: The disk is mounted, output: "disk: yes" } }
+      - { use: active-on-both-nodes, with: { state: DRBD is primary, output: "DRBD: Primary" } }
     after: *whole
   - id: pulled-cable
     title: The network cable of the active node is pulled
@@ -544,8 +248,8 @@ drills:
     outage: { command: *page, from: storage, minSeconds: 5, maxSeconds: 240 }
     timeout: 240
     then:
-      - command: *one-serves
-      - resource: *running
+      - use: one-node-serves
+      - use: apache-running
     never: *twice
     after: *whole
   - id: dead-switch
@@ -564,8 +268,8 @@ drills:
     outage: { command: *page, from: storage, minSeconds: 35, maxSeconds: 240 }
     timeout: 240
     then:
-      - command: *one-serves
-      - resource: *running
+      - use: one-node-serves
+      - use: apache-running
     never: *twice
     repair:
       - on: node1
@@ -580,9 +284,12 @@ drills:
       - fencing: { proven: false }
       - quorum: *voting
       - online: *both-online
-      - drbd: *in-sync
-      - resource: *running
-      - command: *accounts
+      - use: drbd-in-sync
+      - use: apache-running
+      - use: records-kept
+coldStart:
+  tasks: [witness, levels]
+  client: { command: "curl -fsS --max-time 3 'http://{{vname}}/keep?1' | grep kept", from: storage }
 takeaways:
   - With a quorum device, at most one partition has quorum, and only that partition may fence.
   - The QNetd server needs its own power, and the nodes should reach it over the clients' network. It holds no data and can serve many clusters.

@@ -9,17 +9,7 @@ start:
   description: Removing slow services from the group and installing a simulated customer on each VM
   steps:
     - on: node1
-      run: |
-        for type in cups ledger; do
-            slow=$(cibadmin --query | xmllint --xpath "string(//primitive[@type='$type']/@id)" -)
-            [ -n "$slow" ] || continue
-            # Stop it before deleting it: an orphan gets only 20 seconds to stop.
-            crm_resource --resource "$slow" --meta --set-parameter target-role --parameter-value Stopped
-            crm_resource --wait --timeout 140
-            cibadmin --delete-all --force --xpath "//primitive[@type='$type']"
-        done
-        # A node from which apache is banned cannot take over.
-        crm_resource --cleanup
+      run: "{{run remove-slow-services.sh}}"
     - on: node1
       run: |
         # A reload is not enough: apache starts the ScriptSock daemon only at startup.
@@ -29,61 +19,19 @@ start:
       run: |
         systemctl stop customer 2> /dev/null || true
         rm -rf /var/lib/customer /var/tmp/only-here
-        cat > /usr/local/sbin/customer <<'EOF'
-        #!/usr/bin/python3
-        """Simulated client of the service. Sends it a new record every two seconds, and notes each one that was acknowledged.
-        A record is a number: who sent it (1 is node1, 2 is node2, 3 is storage), the day, and the time of day."""
-        import http.client, os, socket, time, urllib.request
-
-        sender = {"node1": "1", "node2": "2", "storage": "3"}[socket.gethostname()]
-        while True:
-            record = sender + time.strftime("%d%H%M%S")
-            try:
-                with urllib.request.urlopen("http://{{vname}}/keep?" + record, timeout=3) as answer:
-                    if answer.read().decode().strip() == "kept " + record:
-                        with open("/var/lib/customer/acknowledged", "a") as notes:
-                            notes.write(f"{time.time():.0f} {record}\n")
-                            # The machine may lose power a second later.
-                            notes.flush()
-                            os.fsync(notes.fileno())
-            except (OSError, http.client.HTTPException):
-                # A record counts as acknowledged only if the service responded.
-                pass
-            time.sleep(2)
-        EOF
-        cat > /usr/local/bin/lost-records <<'EOF'
-        #!/bin/bash
-        # Checks that the service still has every record that it acknowledged to the local customer.
-        # Read the customer log first, so that the file of the service must contain all its entries.
-        # A power cut can leave null bytes in the log.
-        mine=$(cut -d ' ' -f 2 /var/lib/customer/acknowledged 2> /dev/null | tr -d '\0' | sort)
-        [ -n "$mine" ] || { echo "No record was acknowledged to the customer here."; exit 1; }
-        there=$(curl -fs --max-time 3 http://{{vname}}/records/all.txt) ||
-            { echo "http://{{vname}}/records/all.txt cannot be read."; exit 1; }
-        gone=$(comm -23 <(echo "$mine") <(sort <<< "$there"))
-        [ -n "$gone" ] || { echo "All acknowledged records are there."; exit; }
-        clock() { sed 's/.*\(..\)\(..\)\(..\)$/\1:\2:\3/' <<< "$1"; }
-        echo "Acknowledged, and gone: $(wc -l <<< "$gone"), from $(clock "$(head -n 1 <<< "$gone")") to $(clock "$(tail -n 1 <<< "$gone")")."
-        EOF
-        chmod +x /usr/local/sbin/customer /usr/local/bin/lost-records
-        cat > /etc/systemd/system/customer.service <<'EOF'
-        [Unit]
-        Description=Simulated client of the service
-
-        [Service]
-        ExecStart=/usr/local/sbin/customer
-        StateDirectory=customer
-        EOF
+        {{install customer}} /usr/local/sbin/customer
+        {{install customer.service}} /etc/systemd/system/customer.service
+        {{install lost-records}} /usr/local/bin/lost-records
         systemctl daemon-reload
 entry:
   - membership: { nodes: all, quorate: true }
   - online: { nodes: all, dc: true }
   - property: { name: stonith-enabled, is: false }
-  - drbd: { connected: true, disk: UpToDate, primary: one-node }
-  - promoted: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 } }
-  - mount: { target: /srv/data, source: /dev/drbd0, on: one-node, managed: true }
-  - resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, started: once, on: one-node }
-  - resource: &running { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true }
+  - use: drbd-in-sync
+  - use: drbd-promoted
+  - use: data-mounted
+  - use: vip-running
+  - use: apache-running
 tasks:
   - id: customers
     title: Start the customers
@@ -102,17 +50,6 @@ tasks:
     hints:
       - A customer is already installed on each VM, but it is not running yet.
       - The customer is a systemd unit, customer.service.
-      - |
-        On every VM:
-
-        ```text on=all
-        $ sudo systemctl start customer
-        ```
-    solution:
-      common:
-        - on: all
-          run: |
-            systemctl start customer
     undo:
       - description: the customer on node2
         on: node2
@@ -143,27 +80,6 @@ tasks:
     hints:
       - A firewall change is enough. Block only the traffic between the nodes, so that the customers still get through.
       - On node1, use iptables to drop packets from {{node2_ip}} (`-A INPUT -s`) and to that address (`-A OUTPUT -d`). Then give node2 half a minute to react.
-      - |
-        ```
-        node1$ sudo iptables -A INPUT -s {{node2_ip}} -j DROP
-        node1$ sudo iptables -A OUTPUT -d {{node2_ip}} -j DROP
-        ```
-
-        Then wait until node2 reports node1 as offline:
-
-        ```
-        node2$ sudo crm_mon -1
-        ...
-          * OFFLINE: [ node1 ]
-        ...
-        ```
-    solution:
-      common:
-        - on: node1
-          run: |
-            iptables -F
-            iptables -A INPUT -s {{node2_ip}} -j DROP
-            iptables -A OUTPUT -d {{node2_ip}} -j DROP
     undo:
       - description: the second copy of the service (node2 stops all its resources)
         on: node2
@@ -180,7 +96,7 @@ tasks:
     checks:
       - membership: { nodes: all, quorate: true }
       - online: { nodes: all, dc: true }
-      - resource: *running
+      - use: apache-running
       - drbd: { standalone: true, primary: one-node }
       - command:
           description: DRBD detected a split brain, and was not just disconnected by hand
@@ -196,32 +112,6 @@ tasks:
     hints:
       - Remove the firewall rules that you added. Then check the cluster status, but do not rely on it alone.
       - "`sudo iptables -F` flushes all firewall rules. After half a minute, crm_mon shows a healthy cluster, but /proc/drbd shows the problem."
-      - |
-        ```
-        node1$ sudo iptables -F
-        ```
-
-        Wait for the cluster to settle, then check DRBD. On both nodes:
-
-        ```text on=nodes
-        $ sudo crm_resource --wait
-        $ cat /proc/drbd
-        $ sudo journalctl -k -g Split-Brain
-        ```
-    solution:
-      common:
-        - on: node1
-          run: |
-            iptables -F
-        - on: nodes
-          run: &together |
-            # Wait until the nodes form one cluster again and it has demoted one side.
-            for _ in {1..60}; do
-                ! crm_mon --one-shot | grep -q 'Online: \[ node1 node2 \]' || break
-                sleep 2
-            done
-            # If this times out, the next step reports a clearer error.
-            crm_resource --wait --timeout 150 || true
 
   - id: look
     title: Inspect the victim's data and save its unique records
@@ -231,17 +121,7 @@ tasks:
       - command:
           description: On the passive node, /var/tmp/only-here lists every record that was acknowledged there and is missing from the service
           on: one-node
-          run: |
-            file=/var/tmp/only-here
-            ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null || { echo "This node has the service."; exit 1; }
-            [ -s $file ] || { echo "There is no $file here, or nothing is in it."; exit 1; }
-            mine=$(cut -d ' ' -f 2 /var/lib/customer/acknowledged | sort)
-            there=$(curl -fs --max-time 3 http://{{vname}}/records/all.txt) || { echo "The service does not answer."; exit 1; }
-            gone=$(comm -23 <(echo "$mine") <(sort <<< "$there"))
-            [ -n "$gone" ] || { echo "The service has every record that was acknowledged here."; exit 1; }
-            lacks=$(comm -23 <(echo "$gone") <(sort $file) | wc -l)
-            [ "$lacks" = 0 ] || { echo "$file lacks $lacks of the lost records."; exit 1; }
-            echo "$file has all $(wc -l <<< "$gone") of them."
+          run: "{{run check-rescued-records.sh}}"
       - command:
           description: DRBD's backing device is no longer mounted
           on: nodes
@@ -252,55 +132,6 @@ tasks:
     hints:
       - DRBD allows no access to a secondary. But once DRBD is stopped, its backing device is an ordinary disk with an ordinary file system.
       - Put the passive node in standby, so that the cluster stops DRBD there. Mount /dev/vdb read-only and without replaying the journal (`-t ext4 -o ro,noload`). Compare the two sorted lists with comm(1). Then unmount the disk, or DRBD cannot start.
-      - |
-        With pcs, on the node without the service:
-
-        ```text on=idle
-        $ sudo pcs node standby
-        ```
-
-        or with crmsh, on the node without the service:
-
-        ```text on=idle
-        $ sudo crm node standby
-        ```
-
-        Then mount the backing device on the same node, once DRBD has released it:
-
-        ```text on=idle
-        $ sudo crm_resource --wait
-        $ sudo mkdir -p /mnt/other
-        $ sudo mount -t ext4 -o ro,noload /dev/vdb /mnt/other
-        $ curl -s http://{{vname}}/records/all.txt | sort > /tmp/served
-        $ sudo sort /mnt/other/records/all.txt |
-            comm -13 /tmp/served - > /var/tmp/only-here
-        $ sudo umount /mnt/other
-        ```
-    solution:
-      pcs:
-        - on: nodes
-          run: |
-            if ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null; then pcs node standby; fi
-        - on: nodes
-          run: &keep |
-            if findmnt --source /dev/drbd0 --target /srv/data > /dev/null; then exit; fi
-            mkdir -p /mnt/other
-            # Retry until DRBD has released it.
-            for _ in {1..120}; do
-                if mountpoint --quiet /mnt/other || mount -t ext4 -o ro,noload /dev/vdb /mnt/other 2> /dev/null; then break; fi
-                sleep 1
-            done
-            curl -fs http://{{vname}}/records/all.txt | sort > /run/served
-            # Even root cannot overwrite a file of another user there (fs.protected_regular).
-            rm -f /var/tmp/only-here
-            sort /mnt/other/records/all.txt | comm -13 /run/served - > /var/tmp/only-here
-            umount /mnt/other
-      crmsh:
-        - on: nodes
-          run: |
-            if ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null; then crm node standby; fi
-        - on: nodes
-          run: *keep
     undo:
       - description: half of the records in the copy
         on: nodes
@@ -327,76 +158,12 @@ tasks:
     checks:
       - standby: { nodes: none }
       - online: { nodes: all, dc: true }
-      - drbd: { connected: true, disk: UpToDate, primary: one-node }
-      - promoted: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 } }
-      - resource: *running
+      - use: drbd-in-sync
+      - use: drbd-promoted
+      - use: apache-running
     hints:
       - First bring the node back, so that DRBD runs on it. The peers will not reconnect until you tell the victim to discard its changes.
       - Take the victim (the node without the service) out of standby. Run `drbdadm disconnect` and `drbdadm connect --discard-my-data` there. If the survivor is disconnected too, reconnect it with `drbdadm adjust`.
-      - |
-        With pcs:
-
-        ```
-        node1$ sudo pcs node unstandby --all
-        ```
-
-        With crmsh, on the node in standby (running it on both nodes does no harm):
-
-        ```text on=nodes
-        $ sudo crm node online
-        ```
-
-        Once DRBD is running on both nodes, on the node without the service:
-
-        ```text on=idle
-        $ sudo crm_resource --wait
-        $ sudo drbdadm disconnect r0
-        $ sudo drbdadm connect --discard-my-data r0
-        ```
-
-        (On a StandAlone node, `disconnect` reports "unknown connection". You can ignore that.)
-
-        Then on the node that runs the service:
-
-        ```text on=active
-        $ sudo drbdadm adjust r0
-        ```
-
-        If `sudo drbdadm cstate r0` still prints StandAlone there, repeat the `adjust` command.
-    solution:
-      pcs:
-        - on: node1
-          run: |
-            pcs node unstandby --all
-        - on: nodes
-          run: *together
-        - on: nodes
-          run: &discard |
-            # Unless the peers are connected, the side that is not serving discards its changes.
-            if drbdadm role r0 | grep -q '^Secondary' && ! drbdadm cstate r0 | grep -qE '^(Connected|WFBitMap)|Sync'; then
-                # On a StandAlone node this fails, because there is no connection.
-                drbdadm disconnect r0 2> /dev/null || true
-                drbdadm connect --discard-my-data r0
-            fi
-        - on: nodes
-          run: &accept |
-            # Keep retrying: the peer may be about to drop the connection again.
-            for _ in {1..30}; do
-                if drbdadm role r0 | grep -q '^Secondary' || drbdadm cstate r0 | grep -qE '^(Connected|WFBitMap)|Sync'; then break; fi
-                drbdadm adjust r0
-                sleep 2
-            done
-      crmsh:
-        - on: node1
-          run: |
-            node=$(crm_mon -1 | sed -n 's/.*Node \([^ ]*\): standby.*/\1/p')
-            [ -z "$node" ] || crm node online "$node"
-        - on: nodes
-          run: *together
-        - on: nodes
-          run: *discard
-        - on: nodes
-          run: *accept
     undo:
       - description: the DRBD connection
         on: node2
@@ -408,28 +175,10 @@ tasks:
     timeout: 30
     exercise: true
     checks:
-      - command:
-          description: The service has every record that it acknowledged to a customer
-          on: all
-          run: lost-records
-          matches: ^All acknowledged records
+      - use: records-kept
     hints:
       - "Run `lost-records` on each VM to see what is missing. You saved those records, and the service accepts records from any client."
-      - A request for http://{{vname}}/keep?7 stores the record 7. Send one such request for each record in /var/tmp/only-here.
-      - |
-        On the node without the service:
-
-        ```text on=idle
-        $ sed 's,^,http://{{vname}}/keep?,' /var/tmp/only-here |
-            xargs curl -s
-        ```
-    solution:
-      common:
-        - on: nodes
-          run: |
-            if [ -s /var/tmp/only-here ]; then
-                sed 's,^,http://{{vname}}/keep?,' /var/tmp/only-here | xargs curl -fs > /dev/null
-            fi
+      - Turn each line of /var/tmp/only-here into a URL, and request it with curl. A shell loop or xargs(1) can do that.
     undo:
       - description: one acknowledged record
         on: node2
@@ -457,16 +206,16 @@ drills:
           awk -v since="$since" '$1 >= since' /var/lib/customer/acknowledged > /run/halab-notes
           cp /run/halab-notes /var/lib/customer/acknowledged
       - on: nodes
-        run: *together
+        run: "{{run wait-for-both-nodes.sh}}"
       - on: nodes
-        run: *discard
+        run: "{{run discard-secondary-changes.sh}}"
       - on: nodes
-        run: *accept
+        run: "{{run reconnect-primary.sh}}"
     after:
       - membership: { nodes: all, quorate: true }
       - online: { nodes: all, dc: true }
-      - drbd: { connected: true, disk: UpToDate, primary: one-node }
-      - resource: *running
+      - use: drbd-in-sync
+      - use: apache-running
       - command:
           description: Records that the victim acknowledged are lost
           on: one-node
@@ -474,6 +223,7 @@ drills:
             ! findmnt --source /dev/drbd0 --target /srv/data > /dev/null || { echo "The data of this node was kept."; exit 1; }
             lost-records
           matches: "^Acknowledged, and gone: \\d+"
+        proves: data-lost
 takeaways:
   - When the link fails and fencing is disabled, each node wrongly assumes that its peer is dead.
   - A split brain shows no symptoms while it lasts. Every customer is served, but one node's records will be discarded.

@@ -20,27 +20,12 @@ tasks:
     hints:
       - You set this directive when you first wrote ha.cf. Change it on both nodes.
       - Set auto_failback to off in ha.cf. Heartbeat read the file at startup, so tell it to reload its configuration. You do not have to stop Heartbeat.
-      - |
-        On both nodes:
-
-        ```text on=nodes
-        $ sudo sed -i 's/^auto_failback.*/auto_failback off/' /etc/ha.d/ha.cf
-        $ sudo /usr/libexec/heartbeat/heartbeat -r
-        ```
-    solution:
-      common:
-        - on: nodes
-          run: |
-            sed -i '/^auto_failback/d' /etc/ha.d/ha.cf
-            echo 'auto_failback off' >> /etc/ha.d/ha.cf
-            /usr/libexec/heartbeat/heartbeat -r
     undo:
       - description: auto_failback off on node2
         on: node2
         run: |
-          cp --preserve /etc/ha.d/ha.cf /run/halab-kept
-          sed -i 's/^auto_failback.*/auto_failback on/' /etc/ha.d/ha.cf
-        redo: cp --preserve /run/halab-kept /etc/ha.d/ha.cf
+          {{run edit-file.sh}} /etc/ha.d/ha.cf 's/^auto_failback.*/auto_failback on/'
+        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
       - description: a reload after the last change to ha.cf
         on: node1
         run: touch /etc/ha.d/ha.cf
@@ -48,9 +33,8 @@ tasks:
       - description: the auto_failback line on node1 (omitting it does not mean "off")
         on: node1
         run: |
-          cp --preserve /etc/ha.d/ha.cf /run/halab-kept
-          sed -i '/^auto_failback/d' /etc/ha.d/ha.cf
-        redo: cp --preserve /run/halab-kept /etc/ha.d/ha.cf
+          {{run edit-file.sh}} /etc/ha.d/ha.cf '/^auto_failback/d'
+        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
 
   - id: gone
     title: Stop and start Heartbeat on node1
@@ -73,17 +57,6 @@ tasks:
     hints:
       - Use systemctl for both steps. The address must come up on node2 before you start Heartbeat again.
       - Stop the heartbeat service on node1, check that node2 has the address, and then start the service again.
-      - |
-        ```
-        node1$ sudo systemctl stop heartbeat
-        node1$ sudo systemctl start heartbeat
-        ```
-    solution:
-      common:
-        - on: node1
-          run: |
-            systemctl stop heartbeat
-            systemctl start heartbeat
 
   - id: fetch
     title: Fail back to node1 manually
@@ -94,18 +67,10 @@ tasks:
     hints:
       - Use the same command as in the previous lesson. With auto_failback off, the address does not return by itself.
       - Run hb_takeover on node1, with the argument that selects node1's own resource groups.
-      - |
-        ```
-        node1$ sudo /usr/share/heartbeat/hb_takeover local
-        ```
-    solution:
-      common:
-        - on: node1
-          run: |
-            /usr/share/heartbeat/hb_takeover local
 drills:
   - id: power-cut
     title: Cut the power to node1, then restore it
+    active: { address: "{{vip}}" }
     fault: { power-off: node1 }
     outage: { ping: "{{vip}}", from: storage, maxSeconds: 90, minSeconds: 0 }
     timeout: 90

@@ -20,34 +20,12 @@ tasks:
     hints:
       - Add the same line to /etc/ha.d/haresources on both nodes. The line starts with the name of the preferred node.
       - "The script is IPaddr2. Its argument follows two colons and consists of the address, prefix length and interface, separated by slashes. Then tell node1 to acquire its resource group."
-      - |
-        On both nodes:
-
-        ```text on=nodes
-        $ echo 'node1 IPaddr2::{{vip}}/{{prefix}}/{{device}}' |
-            sudo tee /etc/ha.d/haresources
-        ```
-
-        Then tell node1 to acquire its resource group:
-
-        ```
-        node1$ sudo /usr/share/heartbeat/hb_takeover local
-        ```
-    solution:
-      common:
-        - on: nodes
-          run: |
-            echo 'node1 IPaddr2::{{vip}}/{{prefix}}/{{device}}' > /etc/ha.d/haresources
-        - on: node1
-          run: |
-            /usr/share/heartbeat/hb_takeover local
     undo:
       - description: the resource group in haresources on node2
         on: node2
         run: |
-          cp /etc/ha.d/haresources /run/halab-kept
-          : > /etc/ha.d/haresources
-        redo: cp /run/halab-kept /etc/ha.d/haresources
+          {{run edit-file.sh}} /etc/ha.d/haresources d
+        redo: "{{run restore-file.sh}} /etc/ha.d/haresources"
       - description: node1 as the preferred node in haresources on node2
         on: node2
         run: sed -i 's/^node1 /node2 /' /etc/ha.d/haresources
@@ -55,21 +33,12 @@ tasks:
       - description: the address in haresources (it is up, but Heartbeat does not manage it)
         on: nodes
         run: |
-          cp /etc/ha.d/haresources /run/halab-kept
-          : > /etc/ha.d/haresources
-        redo: cp /run/halab-kept /etc/ha.d/haresources
+          {{run edit-file.sh}} /etc/ha.d/haresources d
+        redo: "{{run restore-file.sh}} /etc/ha.d/haresources"
       - description: the address on the node that holds the group (it was moved to node2 by hand)
         on: nodes
-        run: |
-          ip address flush dev {{device}} to {{vip}}/32
-          if [ "$(uname -n)" = node2 ]; then ip address add {{vip}}/{{prefix}} dev {{device}}; fi
-        redo: |
-          ip address flush dev {{device}} to {{vip}}/32
-          if [ "$(uname -n)" = node1 ]; then ip address add {{vip}}/{{prefix}} dev {{device}}; fi
-      - description: a usable resource script on node2 (it is not executable)
-        on: node2
-        run: chmod -x /etc/ha.d/resource.d/IPaddr2
-        redo: chmod +x /etc/ha.d/resource.d/IPaddr2
+        run: "{{run move-address.sh}} node2"
+        redo: "{{run move-address.sh}} node1"
 
   - id: away
     title: Move the address to node2
@@ -80,15 +49,6 @@ tasks:
     hints:
       - You do not need to stop Heartbeat. A node can ask its peer to take over its resources.
       - Run hb_standby on the node that should release its resources. The command is in /usr/share/heartbeat, which is not in the PATH.
-      - |
-        ```
-        node1$ sudo /usr/share/heartbeat/hb_standby
-        ```
-    solution:
-      common:
-        - on: node1
-          run: |
-            /usr/share/heartbeat/hb_standby
 
   - id: back
     title: Move the address back to node1
@@ -99,15 +59,6 @@ tasks:
     hints:
       - You already used this command to bring up the address for the first time.
       - Run hb_takeover on the node that should acquire the address. The argument `local` selects the groups for which that node is the preferred node.
-      - |
-        ```
-        node1$ sudo /usr/share/heartbeat/hb_takeover local
-        ```
-    solution:
-      common:
-        - on: node1
-          run: |
-            /usr/share/heartbeat/hb_takeover local
 drills:
   - id: stopped
     title: Stop Heartbeat on the active node
@@ -140,6 +91,22 @@ coldStart:
   start: [{ on: nodes, run: systemctl start heartbeat }]
   tasks: [haresources, back]
   client: { ping: "{{vip}}", from: storage }
+challenge:
+  title: Give node2 an address of its own
+  timeout: 90
+  checks:
+    - haresources: { ip: "{{vip2}}", preferred-node: node2 }
+    - address: { ip: "{{vip2}}", on: node2, managed: true }
+    - address: { ip: "{{vip}}", on: node1, managed: true }
+    - failover: {}
+  hints:
+    - Resources on the same line always move together. Can these two addresses share a line?
+    - Add a line that begins with node2 to haresources on both nodes. Then make node2 acquire its own group, but not that of node1.
+  undo:
+    - description: the first address
+      on: node1
+      run: ip address del {{vip}}/{{prefix}} dev {{device}}
+      redo: ip address add {{vip}}/{{prefix}} dev {{device}}
 takeaways:
   - Each line of haresources defines a resource group and its preferred node. The file must be identical on both nodes.
   - Heartbeat reads haresources when it acquires or releases resources, not when you edit the file.

@@ -26,87 +26,37 @@ tasks:
     hints:
       - Each node has its own /etc/ha.d/ha.cf, and the two copies can be identical. ha.cf(5) describes every directive.
       - The file needs four timing values, a UDP port, a communication path to each node, both node names and an auto_failback setting. udpport must come before the ucast lines.
-      - |
-        On both nodes:
-
-        ```text on=nodes
-        $ sudo tee /etc/ha.d/ha.cf > /dev/null <<END
-        logfacility daemon
-
-        keepalive 1
-        warntime 4
-        deadtime 10
-        initdead 30
-
-        udpport 694
-        ucast {{device}} {{node1_ip}}
-        ucast {{device}} {{node2_ip}}
-
-        node node1 node2
-        autojoin none
-        auto_failback on
-        END
-        ```
-    solution:
-      common:
-        - on: nodes
-          run: |
-            cat > /etc/ha.d/ha.cf <<END
-            logfacility daemon
-
-            keepalive 1
-            warntime 4
-            deadtime 10
-            initdead 30
-
-            udpport 694
-            ucast {{device}} {{node1_ip}}
-            ucast {{device}} {{node2_ip}}
-
-            node node1 node2
-            autojoin none
-            auto_failback on
-            END
-            # A running Heartbeat still uses the configuration that it read at startup.
-            if systemctl --quiet is-active heartbeat; then /usr/libexec/heartbeat/heartbeat -r; fi
     undo:
       - description: node2 in the node list
         on: node1
         run: |
-          cp --preserve /etc/ha.d/ha.cf /run/halab-kept
-          sed -i 's/^node .*/node node1 backup/' /etc/ha.d/ha.cf
-        redo: cp --preserve /run/halab-kept /etc/ha.d/ha.cf
+          {{run edit-file.sh}} /etc/ha.d/ha.cf 's/^node .*/node node1 backup/'
+        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
       - description: the communication path to node2
         on: node1
         run: |
-          cp --preserve /etc/ha.d/ha.cf /run/halab-kept
-          sed -i '/^ucast .*{{node2_ip}}/d' /etc/ha.d/ha.cf
-        redo: cp --preserve /run/halab-kept /etc/ha.d/ha.cf
+          {{run edit-file.sh}} /etc/ha.d/ha.cf '/^ucast .*{{node2_ip}}/d'
+        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
       - description: udpport before the ucast lines
         on: node2
         run: |
-          cp --preserve /etc/ha.d/ha.cf /run/halab-kept
-          sed -i '/^udpport/d' /etc/ha.d/ha.cf
-          echo 'udpport 694' >> /etc/ha.d/ha.cf
-        redo: cp --preserve /run/halab-kept /etc/ha.d/ha.cf
+          {{run edit-file.sh}} /etc/ha.d/ha.cf -e '/^udpport/d' -e '$a udpport 694'
+        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
       - description: an initdead that allows for a slow boot
         on: node2
         run: |
-          cp --preserve /etc/ha.d/ha.cf /run/halab-kept
-          sed -i 's/^initdead.*/initdead 10/' /etc/ha.d/ha.cf
-        redo: cp --preserve /run/halab-kept /etc/ha.d/ha.cf
+          {{run edit-file.sh}} /etc/ha.d/ha.cf 's/^initdead.*/initdead 10/'
+        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
       - description: the same deadtime on both nodes
         on: node2
         run: |
-          cp --preserve /etc/ha.d/ha.cf /run/halab-kept
-          sed -i 's/^deadtime.*/deadtime 12/' /etc/ha.d/ha.cf
-        redo: cp --preserve /run/halab-kept /etc/ha.d/ha.cf
+          {{run edit-file.sh}} /etc/ha.d/ha.cf 's/^deadtime.*/deadtime 12/'
+        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
       - description: an auto_failback setting
         on: node1
         run: |
-          cp --preserve /etc/ha.d/ha.cf /run/halab-kept
-          sed -i '/^auto_failback/d' /etc/ha.d/ha.cf
-        redo: cp --preserve /run/halab-kept /etc/ha.d/ha.cf
+          {{run edit-file.sh}} /etc/ha.d/ha.cf '/^auto_failback/d'
+        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
 
   - id: authkeys
     title: Set the same authentication key on both nodes
@@ -115,23 +65,6 @@ tasks:
     hints:
       - The file is /etc/ha.d/authkeys. It has two lines, and Heartbeat is strict about its permissions.
       - "The first line selects a key by number. The second line defines that key: its number, signature method and secret. Use the same secret on both nodes, and set the file's mode to 600."
-      - |
-        On both nodes:
-
-        ```text on=nodes
-        $ sudo tee /etc/ha.d/authkeys > /dev/null <<END
-        auth 1
-        1 sha1 7c1e5b0f93a84d26
-        END
-        $ sudo chmod 600 /etc/ha.d/authkeys
-        ```
-    solution:
-      common:
-        - on: nodes
-          run: |
-            (umask 077 && printf 'auth 1\n1 sha1 7c1e5b0f93a84d26\n' > /etc/ha.d/authkeys)
-            # An existing file keeps its old mode.
-            chmod 600 /etc/ha.d/authkeys
     undo:
       - description: mode 600 on authkeys
         on: node2
@@ -140,15 +73,13 @@ tasks:
       - description: the same key on both nodes
         on: node2
         run: |
-          cp --preserve /etc/ha.d/authkeys /run/halab-kept
-          sed -i 's/sha1 .*/sha1 another-secret/' /etc/ha.d/authkeys
-        redo: cp --preserve /run/halab-kept /etc/ha.d/authkeys
+          {{run edit-file.sh}} /etc/ha.d/authkeys 's/sha1 .*/sha1 another-secret/'
+        redo: "{{run restore-file.sh}} /etc/ha.d/authkeys"
       - description: a secret key (authkeys uses only a CRC checksum)
         on: nodes
         run: |
-          cp --preserve /etc/ha.d/authkeys /run/halab-kept
-          printf 'auth 1\n1 crc\n' > /etc/ha.d/authkeys
-        redo: cp --preserve /run/halab-kept /etc/ha.d/authkeys
+          {{run edit-file.sh}} /etc/ha.d/authkeys 's/sha1 .*/crc/'
+        redo: "{{run restore-file.sh}} /etc/ha.d/authkeys"
 
   - id: start
     title: Start Heartbeat on both nodes
@@ -159,25 +90,8 @@ tasks:
       - authkeys: { nodes: all }
       - heartbeat-members: { nodes: all }
     hints:
-      - Heartbeat is an ordinary systemd service. If it fails to start, its log gives the reason.
+      - Heartbeat is an ordinary systemd service. If it fails to start, `sudo journalctl -u heartbeat -n 20` gives the reason. If it was already running when you edited its files, restart it.
       - Heartbeat needs a third file, /etc/ha.d/haresources, which may be empty. Create it, then start the heartbeat service on both nodes.
-      - |
-        On both nodes:
-
-        ```text on=nodes
-        $ sudo touch /etc/ha.d/haresources
-        $ sudo systemctl restart heartbeat
-        ```
-
-        If Heartbeat does not start, read its log with
-        `sudo journalctl -u heartbeat -n 20`.
-    solution:
-      common:
-        - on: nodes
-          run: |
-            touch /etc/ha.d/haresources
-            # Restart instead of start: a running Heartbeat may have read older files.
-            systemctl restart heartbeat
     undo:
       - description: Heartbeat on node2
         on: node2

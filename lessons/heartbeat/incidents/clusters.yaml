@@ -8,22 +8,7 @@ clusters:
     requires: [resource-groups]
     setup:
       - on: nodes
-        run: |
-          cat > /usr/lib/cgi-bin/keep <<'END'
-          #!/bin/bash
-          # Stores an order, and responds once it is on disk.
-          printf 'Content-Type: text/plain\n\n'
-          [[ $QUERY_STRING =~ ^[0-9]+$ ]] || exit 0
-          echo "$QUERY_STRING" >> /srv/data/www/records/all.txt &&
-              sync /srv/data/www/records/all.txt && echo "kept $QUERY_STRING"
-          END
-          chmod +x /usr/lib/cgi-bin/keep
-          echo 'ScriptAlias /keep /usr/lib/cgi-bin/keep' > /etc/apache2/conf-enabled/shop.conf
-          a2enmod --quiet cgid
-          systemctl enable --quiet heartbeat
-          mountpoint --quiet /srv/data || exit 0
-          install --directory --owner www-data /srv/data/www/records
-          systemctl restart apache2
+        run: "{{run install-shop.sh}}"
     client:
       write: |
         [ "$(timeout 20 busybox wget -q -O - "http://{{vname}}/keep?$record")" = "kept $record" ]

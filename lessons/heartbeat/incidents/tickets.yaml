@@ -27,7 +27,7 @@ tickets:
     title: Heartbeat reports the spare node as dead
     cluster: web
     text: |
-      Since the security audit, {{primary}} reports {{secondary}} as dead, although it answers to ping.
+      Since the security audit, {{primary}} reports {{secondary}} as dead, although it answers pings.
       The shop still works, but it has no spare.
     symptom:
       - command:

@@ -9,13 +9,7 @@ start:
   description: Disabling the service monitor and removing meatware from ha.cf
   steps:
     - on: nodes
-      run: |
-        if [ -e /etc/systemd/system/watch-web.service ]; then systemctl disable --quiet --now watch-web; fi
-        if [ -e /etc/monit ]; then systemctl disable --quiet --now monit; fi
-        if grep -q '^ *stonith_host' /etc/ha.d/ha.cf; then
-            sed -i '/^ *stonith_host/d' /etc/ha.d/ha.cf
-            if systemctl --quiet is-active heartbeat; then /usr/libexec/heartbeat/heartbeat -r; fi
-        fi
+      run: "{{run remove-monitor-and-meatware.sh}}"
 entry:
   - ha-cf: { nodes: all, auto-failback: false }
   - heartbeat-members: { nodes: all }
@@ -46,164 +40,26 @@ tasks:
           matches: is clean
       - heartbeat-members: { nodes: all }
       - address: { ip: "{{vip}}", on: one-node, managed: true }
-      - command: &page
-          description: "every VM can fetch the page from {{vname}}"
-          on: all
-          run: &read-page |
-            curl -fsS --max-time 2 http://{{vname}}/
-          matches: \S
+      - use: pacemaker/page-served
       - drbd: { connected: true, disk: UpToDate, primary: one-node }
     hints:
       - Write a resource script whose stop action fails, and append it to node1's group. Let Heartbeat start it on node1, then put node1 in standby.
       - The lesson text has the script. hb_takeover all starts it, and hb_standby tries to stop it. Afterwards, remove it from haresources on both nodes and start Heartbeat on node1 again.
-      - |
-        On both nodes:
-
-        ```text on=nodes
-        $ sudo tee /etc/ha.d/resource.d/stuck > /dev/null <<'END'
-        #!/bin/sh
-        # Starts successfully, but always fails to stop.
-        case $1 in
-        start)  touch /run/stuck ;;
-        stop)   [ ! -e /run/stuck ] ;;
-        status) [ -e /run/stuck ] && echo running || echo stopped ;;
-        esac
-        END
-        $ sudo chmod +x /etc/ha.d/resource.d/stuck
-        $ sudo sed -i '/^node1/s/$/ stuck/' /etc/ha.d/haresources
-        ```
-
-        Move all resources to node1. When the move is complete, put node1 in
-        standby:
-
-        ```
-        node1$ sudo /usr/share/heartbeat/hb_takeover all
-        node1$ /etc/ha.d/resource.d/stuck status
-        running
-        node2$ cl_status rscstatus
-        none
-        node1$ sudo /usr/share/heartbeat/hb_standby
-        ```
-
-        Wait until node1 has gone down and come back:
-
-        ```
-        node2$ cat /proc/drbd
-        ...
-         0: cs:WFConnection ...
-        node2$ cat /proc/drbd
-        ...
-         0: cs:Connected ... ds:UpToDate/UpToDate ...
-        ```
-
-        Then on both nodes:
-
-        ```text on=nodes
-        $ sudo sed -i 's/ stuck$//' /etc/ha.d/haresources
-        ```
-
-        Finally:
-
-        ```
-        node1$ sudo systemctl start heartbeat
-        ```
-    solution:
-      common:
-        - on: nodes
-          run: |
-            cat > /etc/ha.d/resource.d/stuck <<'END'
-            #!/bin/sh
-            # Starts successfully, but always fails to stop.
-            case $1 in
-            start)  touch /run/stuck ;;
-            stop)   [ ! -e /run/stuck ] ;;
-            status) [ -e /run/stuck ] && echo running || echo stopped ;;
-            esac
-            END
-            chmod +x /etc/ha.d/resource.d/stuck
-            sed -i -e 's/ stuck//' -e '/^node1/s/$/ stuck/' /etc/ha.d/haresources
-        - on: node1
-          run: |
-            /usr/share/heartbeat/hb_takeover all
-            timeout 240 sh -c 'until [ -e /run/stuck ]; do sleep 1; done' ||
-                { echo "Heartbeat did not start stuck on node1." >&2; exit 1; }
-        - on: nodes
-          run: |
-            # Heartbeat ignores hb_standby during a takeover.
-            for _ in {1..240}; do
-                case "$HOSTNAME $(cl_status rscstatus)" in 'node1 all' | 'node2 none') exit 0 ;; esac
-                sleep 1
-            done
-            echo "node1 did not take over all resources." >&2
-            exit 1
-        - on: node1
-          run: /usr/share/heartbeat/hb_standby
-        - on: node2
-          run: |
-            for _ in {1..120}; do
-                [ "$(drbdadm cstate r0)" != WFConnection ] || break
-                sleep 1
-            done
-            for _ in {1..240}; do
-                [ "$(drbdadm cstate r0) $(drbdadm dstate r0)" != 'Connected UpToDate/UpToDate' ] || break
-                sleep 1
-            done
-        - on: nodes
-          run: sed -i 's/ stuck//' /etc/ha.d/haresources
-        - on: node1
-          run: systemctl start heartbeat
 
   - id: goodbye
     title: Stop and disable Heartbeat
     timeout: 120
     checks:
-      - unit: { name: heartbeat.service, active: false, enabled: false, on: nodes }
-      - unit: { name: drbd.service, enabled: false, on: nodes }
+      - unit: &no-heartbeat { name: heartbeat.service, active: false, enabled: false, on: nodes }
+      - unit: &no-drbd-unit { name: drbd.service, enabled: false, on: nodes }
       - address: { ip: "{{vip}}", on: nowhere }
       - address: { ip: "{{vip2}}", on: nowhere }
       - drbd: { connected: true, disk: UpToDate, primary: none }
-      - command:
-          description: DRBD's handlers notify Pacemaker instead of dopd
-          on: nodes
-          run: |
-            for handler in fence-peer after-resync-target; do
-                # shellcheck disable=SC2046 # Word splitting puts the output on one line.
-                echo $handler $(drbdadm --dry-run $handler r0 2> /dev/null | grep -oP '^/bin/sh -c \K[^\\ ]+')
-            done
-          matches: '^(?=[^]*fence-peer /usr/lib/drbd/crm-fence-peer\.sh)(?=[^]*after-resync-target /usr/lib/drbd/crm-unfence-peer\.sh)'
+      - use: pacemaker/drbd-fencing-handlers
+      - use: drbd-fencing-enabled
     hints:
       - Two cluster managers must not control the same service. Heartbeat has to release its resources on both nodes and must not start at boot. DRBD must not start at boot either, because Pacemaker will start it.
       - Run systemctl disable --now heartbeat on one node after the other. Disable drbd without --now, because the disks can stay connected. Then replace the handler in /etc/drbd.d/r0.res.
-      - |
-        ```
-        node1$ sudo systemctl disable --now heartbeat
-        node2$ sudo systemctl disable --now heartbeat
-        ```
-
-        Then on both nodes:
-
-        ```text on=nodes
-        $ sudo systemctl disable drbd
-        $ sudo sed -i '/drbd-peer-outdater/d' /etc/drbd.d/r0.res
-        $ sudo sed -i '/handlers/r /dev/stdin' /etc/drbd.d/r0.res <<END
-                fence-peer          /usr/lib/drbd/crm-fence-peer.sh;
-                after-resync-target /usr/lib/drbd/crm-unfence-peer.sh;
-        END
-        ```
-    solution:
-      common:
-        - on: node1
-          run: systemctl disable --quiet --now heartbeat
-        - on: node2
-          run: systemctl disable --quiet --now heartbeat
-        - on: nodes
-          run: |
-            systemctl disable --quiet drbd
-            sed -i -E '/^\s*(fence-peer|after-resync-target)\s/d' /etc/drbd.d/r0.res
-            sed -i '/handlers/r /dev/stdin' /etc/drbd.d/r0.res <<END
-                    fence-peer          /usr/lib/drbd/crm-fence-peer.sh;
-                    after-resync-target /usr/lib/drbd/crm-unfence-peer.sh;
-            END
     undo:
       - description: Heartbeat disabled at boot
         on: node2
@@ -213,6 +69,11 @@ tasks:
         on: node1
         run: ip address add {{vip}}/{{prefix}} dev {{device}}
         redo: ip address del {{vip}}/{{prefix}} dev {{device}}
+      - description: DRBD's fencing policy and handler on node2
+        on: node2
+        run: |
+          {{run edit-file.sh}} /etc/drbd.d/r0.res '/fence-peer/d; s/fencing resource-only;//'
+        redo: "{{run restore-file.sh}} /etc/drbd.d/r0.res"
 
   - id: members
     title: Start Corosync and Pacemaker
@@ -224,75 +85,6 @@ tasks:
     hints:
       - /etc/corosync/corosync.conf replaces ha.cf, and the lesson text has the complete file. Then start two services on both nodes.
       - Create the same file on both nodes, then start corosync and pacemaker. The nodes take about half a minute to come online.
-      - |
-        On both nodes:
-
-        ```text on=nodes
-        $ sudo tee /etc/corosync/corosync.conf > /dev/null <<END
-        totem {
-            version: 2
-            cluster_name: halab
-            transport: knet
-            token: 5000
-            crypto_cipher: none
-            crypto_hash: none
-        }
-        nodelist {
-            node {
-                ring0_addr: {{node1_ip}}
-                name: node1
-                nodeid: 1
-            }
-            node {
-                ring0_addr: {{node2_ip}}
-                name: node2
-                nodeid: 2
-            }
-        }
-        quorum {
-            provider: corosync_votequorum
-            two_node: 1
-        }
-        logging {
-            to_syslog: yes
-        }
-        END
-        $ sudo systemctl start corosync pacemaker
-        ```
-    solution:
-      common:
-        - on: nodes
-          run: |
-            cat > /etc/corosync/corosync.conf <<END
-            totem {
-                version: 2
-                cluster_name: halab
-                transport: knet
-                token: 5000
-                crypto_cipher: none
-                crypto_hash: none
-            }
-            nodelist {
-                node {
-                    ring0_addr: {{node1_ip}}
-                    name: node1
-                    nodeid: 1
-                }
-                node {
-                    ring0_addr: {{node2_ip}}
-                    name: node2
-                    nodeid: 2
-                }
-            }
-            quorum {
-                provider: corosync_votequorum
-                two_node: 1
-            }
-            logging {
-                to_syslog: yes
-            }
-            END
-            systemctl start corosync pacemaker
     undo:
       - description: Pacemaker on node2
         on: node2
@@ -312,85 +104,15 @@ tasks:
       - colocated: { resource: *data, with: { agent: "ocf:linbit:drbd" }, role: Promoted }
       - ordered: { first: *data, then: { agent: "systemd:apache2" } }
       - colocated: { resource: { agent: "systemd:apache2" }, with: *data }
-      - command: *page
+      - use: pacemaker/page-served
+      - unit: *no-heartbeat
+      - unit: *no-drbd-unit
+      - use: drbd-fencing-enabled
+      - use: pacemaker/drbd-fencing-handlers
       - failover: {}
     hints:
       - Each entry in the haresources line becomes a resource with a monitor operation, and the line becomes a group. DRBD stays outside the group, because it runs on both nodes.
       - The lesson text has the complete configuration for crmsh. Load it on one node, and Pacemaker replicates it to the other.
-      - |
-        With crmsh, write the configuration to a file and load it in one step:
-
-        ```text flavour=crmsh
-        node1$ sudo tee plan.txt > /dev/null <<'END'
-        property stonith-enabled=false
-        op_defaults timeout=120s
-        primitive disk ocf:linbit:drbd params drbd_resource=r0 \
-            op monitor interval=59s role=Promoted \
-            op monitor interval=61s role=Unpromoted
-        clone disk-clone disk \
-            meta promotable=true promoted-max=1 clone-max=2 notify=true
-        primitive data ocf:heartbeat:Filesystem \
-            params device=/dev/drbd0 directory=/srv/data fstype=ext4 \
-            op monitor interval=20s
-        primitive vip ocf:heartbeat:IPaddr2 \
-            params ip={{vip}} cidr_netmask={{prefix}} op monitor interval=10s
-        primitive apache systemd:apache2 op monitor interval=10s
-        group web data vip apache
-        colocation web-with-disk inf: web disk-clone:Promoted
-        order disk-then-web Mandatory: disk-clone:promote web:start
-        END
-        node1$ sudo crm configure load update plan.txt
-        ```
-
-        With pcs, edit a copy of the configuration and push it in one step:
-
-        ```
-        node1$ sudo pcs cluster cib plan.xml
-        node1$ sudo pcs -f plan.xml property set stonith-enabled=false
-        node1$ sudo pcs -f plan.xml resource op defaults update timeout=120s
-        node1$ sudo pcs -f plan.xml resource create --future disk \
-            ocf:linbit:drbd drbd_resource=r0 \
-            op monitor interval=59s role=Promoted \
-            op monitor interval=61s role=Unpromoted \
-            promotable meta promoted-max=1 clone-max=2 notify=true
-        node1$ sudo pcs -f plan.xml resource create --future data \
-            ocf:heartbeat:Filesystem \
-            device=/dev/drbd0 directory=/srv/data fstype=ext4 group web
-        node1$ sudo pcs -f plan.xml resource create --future vip \
-            ocf:heartbeat:IPaddr2 ip={{vip}} cidr_netmask={{prefix}} group web
-        node1$ sudo pcs -f plan.xml resource create --future apache \
-            systemd:apache2 op monitor interval=10s group web
-        node1$ sudo pcs -f plan.xml constraint colocation add web \
-            with Promoted disk-clone
-        node1$ sudo pcs -f plan.xml constraint order promote disk-clone \
-            then start web
-        node1$ sudo pcs cluster cib-push plan.xml --config
-        ```
-    solution:
-      common:
-        - on: node1
-          run: |
-            # Remove any earlier attempt. Stop it first: the cluster never settles with an orphaned clone.
-            if crm_resource --list-raw 2> /dev/null | grep -q .; then
-                crm_attribute --name stop-all-resources --update true
-                crm_resource --wait --timeout 240
-                cibadmin --replace --scope constraints --xml-text '<constraints/>'
-                cibadmin --replace --scope resources --xml-text '<resources/>'
-                crm_attribute --name stop-all-resources --delete
-                crm_resource --wait --timeout 240
-            fi
-            crm configure load update - <<'END'
-            property stonith-enabled=false
-            op_defaults timeout=120s
-            primitive disk ocf:linbit:drbd params drbd_resource=r0 op monitor interval=59s role=Promoted op monitor interval=61s role=Unpromoted
-            clone disk-clone disk meta promotable=true promoted-max=1 clone-max=2 notify=true
-            primitive data ocf:heartbeat:Filesystem params device=/dev/drbd0 directory=/srv/data fstype=ext4 op monitor interval=20s
-            primitive vip ocf:heartbeat:IPaddr2 params ip={{vip}} cidr_netmask={{prefix}} op monitor interval=10s
-            primitive apache systemd:apache2 op monitor interval=10s
-            group web data vip apache
-            colocation web-with-disk inf: web disk-clone:Promoted
-            order disk-then-web Mandatory: disk-clone:promote web:start
-            END
     undo:
       - description: Apache's monitor operation
         on: node1
@@ -417,10 +139,14 @@ drills:
     timeout: 90
     then:
       - resource: *apache
-      - command: { description: both nodes can fetch the page, run: *read-page, on: nodes, matches: \S }
+      - { use: pacemaker/page-served, with: { from: nodes } }
     after:
       - online: { nodes: all, dc: true }
       - resource: *apache
+coldStart:
+  start: [{ on: nodes, run: systemctl start corosync pacemaker }]
+  tasks: [members, same-service]
+  client: { command: "curl -fsS --max-time 3 http://{{vname}}/", from: storage }
 takeaways:
   - After a failed stop, no other node can safely take over. Heartbeat retries ten times and then reboots its own node.
   - The settings in ha.cf and haresources have equivalents in Corosync and Pacemaker. Pacemaker adds resource monitoring, and replicates its configuration to all nodes.

@@ -25,7 +25,6 @@ function formatFailures(path: string, name: string): string {
 it.each([
   ['heartbeat-setup/ha-cf', 'port-after-bcast', 'udpport'],
   ['auto-failback/gone', 'home-sent-by-standby', 'It has not been started since'],
-  ['resource-groups/apache', 'services-apache-by-hand', 'IPaddr2::192.168.56.100/24/eth1"'],
   [
     'resource-groups/second-line',
     'services-second-address-by-hand',

@@ -1,0 +1,7 @@
+#!/bin/bash
+# Checks that only the group haclient can run DRBD's programs as root.
+for program in /usr/lib/drbd/drbdsetup-84 /usr/sbin/drbdmeta; do
+    found=$(stat --format='%U:%G %A' $program)
+    [[ $found = root:haclient\ -??s??x??- ]] || { echo "$program is $found."; exit 1; }
+done
+echo "Both programs are setuid root for the group haclient."

@@ -14,6 +14,7 @@ import {
   samples,
 } from '../../app/live/view-builder.ts';
 import { recordedNames, recordedState } from '../../fixtures/load.ts';
+import { loadRefusedState } from '../../fixtures/refusals.ts';
 
 const afterDrill: Activity = {
   steps: {},
@@ -80,7 +81,7 @@ const views: Readonly<Record<string, LabView>> = {
     progress: progressAt('fencing', 'race'),
     client: samples('|'.repeat(200)),
   }),
-  'crowded-after-a-drill': buildTestView(recordedState('quorum-half-without-1'), {
+  'crowded-after-a-drill': buildTestView(loadRefusedState('pacemaker', 'quorum', 'In a tie'), {
     progress: progressAt('quorum', 'half'),
     client: samples(`${'|'.repeat(50)}${'_'.repeat(21)}${'|'.repeat(20)}`),
     activity: afterDrill,

@@ -22,6 +22,7 @@ service: { process: postgres }
 healthy: |
   local-sql <<END | grep -x t
   SELECT pg_is_in_recovery() OR count(*) = 2 FROM pg_stat_get_wal_senders() WHERE state = 'streaming'
+      AND replay_lsn <= sent_lsn
   END
 # The ping resource needs up to 45 seconds to report a lost link.
 holdSeconds: 50

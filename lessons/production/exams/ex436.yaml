@@ -97,16 +97,10 @@ objectives:
         points: 8
         checks:
           - command:
-              description: The node sees LUN 1 at both portals, and uses its own name
+              description: The node sees LUN 1 at both portals
               on: nodes
-              run: |
-                for portal in {{storage_ip}} {{storage_backup_ip}}; do
-                    [ -b /dev/disk/by-path/ip-$portal:3260-iscsi-iqn.2026-11.test.halab:san-lun-1 ] ||
-                        { echo "There is no disk for LUN 1 at $portal."; exit 1; }
-                done
-                for file in /sys/class/iscsi_session/*/initiatorname; do
-                    [[ $(< "$file") == *:$HOSTNAME ]] || { echo "A session uses $(< "$file")."; exit 1; }
-                done
+              run: "{{run check-luns.sh}} 1"
+          - use: own-initiator-name
   - title: Configure multipath
     lesson: multipath
     syllabus: [ex436/multipath]
@@ -153,16 +147,11 @@ objectives:
         checks:
           - property: { name: no-quorum-policy, is: freeze }
           - command:
-              description: DLM waits for fencing, and dlm_stonith can load its library
+              description: DLM waits for fencing
               on: nodes
               run: |
                 [[ $(dlm_tool dump_config) == *enable_fencing=1* ]] || { echo "dlm_controld is not running with fencing enabled."; exit 1; }
-                name=$(grep -aom 1 'libstonithd\.so\.[0-9]*' /usr/sbin/dlm_stonith)
-                # With this variable, the dynamic linker lists the libraries and runs nothing.
-                loaded=$(LD_TRACE_LOADED_OBJECTS=1 LD_PRELOAD=$name /usr/sbin/dlm_stonith 2>&1)
-                [[ $loaded =~ "$name => "(/[^ ]+) ]] || { echo "The dynamic linker cannot load $name."; exit 1; }
-                grep -q stonith_api_kick "${BASH_REMATCH[1]}" || { echo "$name is not the fencing library."; exit 1; }
-                echo "The dynamic linker finds $name."
+          - use: dlm-stonith-works
       - id: volume
         description: The cluster activates the required volume on every node, with a shared lock.
         points: 10
@@ -174,22 +163,12 @@ objectives:
           - command:
               description: "{{vg}}/{{lv}} is on the multipath device, and has a shared lock"
               on: node3
-              run: |
-                volume={{vg}}/{{lv}} disk={{alias}}
-                fail() { echo "$1"; exit 1; }
-                [ -b /dev/$volume ] || fail "$volume is not active."
-                lsblk --inverse --raw --output NAME /dev/$volume | grep -qx $disk || fail "$volume is not on /dev/mapper/$disk."
-                [ -d /sys/kernel/dlm/lvm_${volume%/*} ] || fail "This node is in no lockspace for the volume group."
-                device=$(readlink -f /dev/$volume)
-                uuid=$(< /sys/block/${device##*/}/dm/uuid)
-                locks=$(lvmlockctl --info 2>&1)
-                [[ ${locks//-/} == *"LK LV sh ${uuid: -32}"* ]] || fail "lvmlockd holds no shared lock for $volume."
-                echo "$volume is active with a shared lock."
+              run: "{{run check-shared-volume.sh}} {{vg}}/{{lv}} {{alias}}"
           - command:
               description: The volume has {{size}} MiB
               on: node2
-              run: lsblk --noheadings --nodeps --output SIZE /dev/{{vg}}/{{lv}}
-              matches: '\b{{size}}M'
+              run: "{{run describe-volume-size.sh}} {{vg}}/{{lv}}"
+              matches: has {{size}} MiB
   - title: Create a GFS2 file system
     lesson: gfs2
     syllabus: [ex436/gfs2]
@@ -210,18 +189,7 @@ objectives:
           - command:
               description: The file system uses DLM
               on: nodes
-              run: |
-                directory=/var/www/html
-                number=$(findmnt --noheadings --raw --output MAJ:MIN $directory)
-                for fs in /sys/fs/gfs2/*; do
-                    [[ -e $fs/id && $(< "$fs/id") == "$number" ]] || continue
-                    protocol=$(< "$fs/lock_module/proto_name")
-                    echo "$directory uses $protocol."
-                    [ "$protocol" = lock_dlm ]
-                    exit
-                done
-                echo "$directory is not a GFS2 mount."
-                exit 1
+              run: "{{run check-gfs2-locking.sh}} /var/www/html"
       - id: layout
         description: The file system has the required size and journals.
         points: 6
@@ -230,15 +198,10 @@ objectives:
               description: The file system has {{size}} MiB and {{journals}} journals of {{journal_size}} MiB
               on: node1
               run: |
-                directory=/var/www/html
-                read -r type blocks block_bytes < <(stat --file-system --format '%T %b %S' $directory 2>&1)
-                [[ $type == *gfs2 ]] || { echo "$directory is not a GFS2 mount."; exit 1; }
-                # gfs2_edit takes no locks, so it can miss a new journal. This mount ends with its namespace.
-                journals=$(unshare --mount sh -c "mount -n -t gfs2meta $directory /mnt && stat -c %s /mnt/jindex/*" 2>&1) ||
-                    { echo "$journals"; exit 1; }
-                size_mib=$((blocks * block_bytes >> 20))
-                echo "Size: $size_mib MiB. Journals in MiB:$(for bytes in $journals; do echo -n " $((bytes >> 20))"; done)."
-                ((size_mib > {{size}} - 8 && size_mib <= {{size}} && $(wc -l <<< "$journals") == {{journals}}))
+                read -ra words < <({{run describe-gfs2-layout.sh}} /var/www/html)
+                echo "${words[*]}"
+                # The second word is the size, and six words precede the journals.
+                [ "${words[0]}" = Size: ] && ((words[1] > {{size}} - 8 && words[1] <= {{size}} && ${#words[@]} - 6 == {{journals}}))
               matches: 'Journals in MiB:( {{journal_size}})+\.'
   - title: Run a web server on the shared storage
     lesson: gfs2
@@ -273,11 +236,7 @@ objectives:
         survivesCrash: ["{{preferred}}"]
         checks:
           - resource: { agent: "ocf:heartbeat:apache", started: once }
-          - command:
-              description: storage gets the required text from http://{{address}}/
-              on: storage
-              run: curl -fsS --max-time 3 http://{{address}}/
-              matches: "{{banner}}"
+          - http: { url: "http://{{address}}/", from: storage, contains: "{{banner}}" }
   - title: Place the web server
     lesson: placement
     syllabus: [ex436/preferred-node, ex436/constraints]

@@ -10,8 +10,10 @@ entry:
   - command:
       description: The iSCSI target listens on both networks
       on: storage
-      run: ss --no-header --listening --tcp --numeric sport = 3260
-      matches: '^(?=[\s\S]*{{storage_ip}}:)(?=[\s\S]*{{storage_backup_ip}}:)'
+      run: |
+        for portal in {{storage_ip}} {{storage_backup_ip}}; do
+            ss --no-header --listening --tcp --numeric sport = 3260 | grep -F $portal: || { echo "Nothing listens on $portal:3260."; exit 1; }
+        done
 tasks:
   - id: login
     title: Log in to the target over both networks
@@ -21,69 +23,16 @@ tasks:
       - command:
           description: Every node sees the three LUNs over both networks
           on: nodes
-          run: |
-            for portal in {{storage_ip}} {{storage_backup_ip}}; do
-                for lun in 0 1 2; do
-                    [ -b /dev/disk/by-path/ip-$portal:3260-iscsi-iqn.2026-11.test.halab:san-lun-$lun ] ||
-                        { echo "There is no disk for LUN $lun at $portal."; exit 1; }
-                done
-            done
-            echo "All six disks are present."
-      - command:
-          description: Every node uses its own initiator name
-          on: nodes
-          run: |
-            name=iqn.2026-11.test.halab:$HOSTNAME
-            grep -qx "\s*InitiatorName=$name\s*" /etc/iscsi/initiatorname.iscsi ||
-                { echo "initiatorname.iscsi does not set $name."; exit 1; }
-            shopt -s nullglob
-            for file in /sys/class/iscsi_session/*/initiatorname; do
-                [ "$(< "$file")" = "$name" ] || { echo "A session still uses $(< "$file")."; exit 1; }
-            done
-            echo "$name"
+          run: "{{run check-luns.sh}} 0 1 2"
+      - use: own-initiator-name
       - command:
           description: Every node logs in to both portals at boot
           on: nodes
-          run: |
-            for portal in {{storage_ip}} {{storage_backup_ip}}; do
-                record=$(iscsiadm --mode node --targetname iqn.2026-11.test.halab:san --portal $portal 2>&1)
-                [[ $record == *".startup = automatic"* ]] || { echo "The login to $portal is not automatic."; exit 1; }
-                [[ $record != *"leading_login = Yes"* ]] || { echo "node.leading_login limits the node to one login."; exit 1; }
-            done
-            echo "Both logins are automatic."
+          run: "{{run check-automatic-logins.sh}}"
       - unit: { name: open-iscsi, enabled: true, on: nodes }
     hints:
       - The target admits only three initiator names. iscsid reads the node's name when it starts.
       - Set the name in /etc/iscsi/initiatorname.iscsi and restart iscsid. One discovery finds both portals. Then set node.startup to automatic, because another discovery would reset it.
-      - |
-        On all three nodes:
-
-        ```text on=nodes
-        $ echo "InitiatorName=iqn.2026-11.test.halab:$(hostname)" |
-            sudo tee /etc/iscsi/initiatorname.iscsi
-        $ sudo systemctl restart iscsid
-        $ sudo iscsiadm --mode discovery --type sendtargets \
-            --portal {{storage_ip}}
-        {{storage_ip}}:3260,1 iqn.2026-11.test.halab:san
-        {{storage_backup_ip}}:3260,2 iqn.2026-11.test.halab:san
-        $ sudo iscsiadm --mode node --op update \
-            --name node.startup --value automatic
-        $ sudo systemctl enable --now iscsid open-iscsi
-        $ sudo udevadm settle
-        ```
-    solution:
-      common:
-        - on: nodes
-          run: |
-            # Remove any earlier attempt.
-            ! iscsiadm --mode session > /dev/null 2>&1 || iscsiadm --mode node --logout
-            echo "InitiatorName=iqn.2026-11.test.halab:$HOSTNAME" > /etc/iscsi/initiatorname.iscsi
-            systemctl restart iscsid
-            iscsiadm --mode discovery --type sendtargets --portal {{storage_ip}}
-            iscsiadm --mode node --op update --name node.startup --value automatic
-            systemctl enable --quiet iscsid open-iscsi
-            systemctl restart open-iscsi
-            until [ "$(ls /dev/disk/by-path | grep -c 'halab:san-lun-[012]$')" = 6 ]; do sleep 2; done
     undo:
       - description: node3's session on the backup network
         on: node3
@@ -102,82 +51,15 @@ tasks:
       - command: &maps
           description: sbd, data and reserved in /dev/mapper each have a working path on both networks
           on: nodes
-          run: |
-            paths=$(multipathd show paths raw format '<%m %d %t %T>') || { echo "multipathd does not respond."; exit 1; }
-            names=(sbd data reserved)
-            for lun in 0 1 2; do
-                name=${names[lun]}
-                [ -b /dev/mapper/$name ] || { echo "/dev/mapper/$name does not exist."; exit 1; }
-                for portal in {{storage_ip}} {{storage_backup_ip}}; do
-                    for disk in /dev/sd*; do
-                        [[ $disk -ef /dev/disk/by-path/ip-$portal:3260-iscsi-iqn.2026-11.test.halab:san-lun-$lun &&
-                            $paths == *"<$name ${disk##*/} active ready>"* ]] && continue 2
-                    done
-                    echo "/dev/mapper/$name has no working path to LUN $lun at $portal."
-                    exit 1
-                done
-            done
-            echo "All six paths are active."
+          run: "{{run check-multipath-maps.sh}}"
       - command: &saved
           description: The configuration files give the same names and queueing after a reboot
           on: nodes
-          run: |
-            settings='^\s*(wwid|alias|devnode|no_path_retry|user_friendly_names) '
-            saved=$(multipath -t | grep -E "$settings")
-            running=$(multipathd show config | grep -E "$settings") || { echo "multipathd does not respond."; exit 1; }
-            [ "$saved" = "$running" ] || { echo "The files differ from the configuration that multipathd has loaded."; exit 1; }
-            for name in sbd data reserved; do
-                [[ $saved == *"alias \"$name\""* ]] || grep -qs "^$name " /etc/multipath/bindings ||
-                    { echo "No file defines the alias $name."; exit 1; }
-            done
-            echo "multipathd has loaded the current files."
+          run: "{{run check-multipath-saved.sh}}"
       - unit: { name: multipathd, active: true, enabled: true, on: nodes }
     hints:
       - multipathd groups the disks by WWID. An alias in /etc/multipath.conf gives a WWID a name.
       - Set find_multipaths to on, and write one multipath block with wwid and alias for each LUN. Enable and start multipathd. After a later change, run `sudo multipathd reconfigure`.
-      - |
-        On all three nodes:
-
-        ```text on=nodes
-        $ LUN="/dev/disk/by-path/ip-{{storage_ip}}:*-lun" &&
-            sudo tee /etc/multipath.conf <<END
-        defaults {
-            find_multipaths on
-        }
-        multipaths {
-            multipath {
-                wwid $(sudo /lib/udev/scsi_id -g $LUN-0)
-                alias sbd
-            }
-            multipath {
-                wwid $(sudo /lib/udev/scsi_id -g $LUN-1)
-                alias data
-            }
-            multipath {
-                wwid $(sudo /lib/udev/scsi_id -g $LUN-2)
-                alias reserved
-            }
-        }
-        END
-        $ sudo systemctl enable --now multipathd
-        ```
-    solution:
-      common:
-        - on: nodes
-          run: |
-            {
-                printf 'defaults {\n    find_multipaths on\n}\nmultipaths {\n'
-                lun=0
-                for name in sbd data reserved; do
-                    wwid=$(/lib/udev/scsi_id -g /dev/disk/by-path/ip-{{storage_ip}}:*-lun-$lun)
-                    printf '    multipath {\n        wwid %s\n        alias %s\n    }\n' "$wwid" $name
-                    lun=$((lun + 1))
-                done
-                echo '}'
-            } > /etc/multipath.conf
-            systemctl enable --quiet multipathd
-            systemctl restart multipathd
-            udevadm wait --timeout=120 /dev/mapper/{sbd,data,reserved}
     undo:
       - description: the second path to data on node2
         on: node2
@@ -195,44 +77,23 @@ tasks:
       - command:
           description: Without a path, sbd fails at once, and data and reserved queue I/O for 2 to 10 minutes
           on: nodes
-          run: |
-            { multipathd show config; multipathd show maps raw format 'map %n %Q'; } | awk '
-                $1 == "polling_interval" { interval = $2 }
-                $1 == "map" && $2 ~ /^(sbd|data|reserved)$/ {
-                    seconds = $4 == "chk" ? $3 * interval : $3 + 0
-                    print $2 ": " ($3 == "on" ? "no limit" : seconds " s")
-                    correct += $3 != "on" && ($2 == "sbd" ? seconds == 0 : seconds >= 120 && seconds <= 600)
-                }
-                END { exit correct != 3 }'
+          run: "{{run check-queueing.sh}}"
       - command: *saved
       - command: *maps
+      - fencing: { proven: false }
+      - use: pacemaker/quorum-enforced
     hints:
       - no_path_retry counts path checks, which run every 5 seconds. A value in the defaults section has no effect here, because the built-in settings for LIO take precedence.
       - Set no_path_retry in each multipath block, to fail for sbd and to 24 for the other two. Then make multipathd read the file.
-      - |
-        On all three nodes:
-
-        ```text on=nodes
-        $ sudo sed -i -E -e '/alias sbd/a\        no_path_retry fail' \
-            -e '/alias (data|reserved)/a\        no_path_retry 24' \
-            /etc/multipath.conf
-        $ sudo multipathd reconfigure
-        ```
-    solution:
-      common:
-        - on: nodes
-          run: |
-            sed -i -E -e '/no_path_retry|polling_interval/d' \
-                -e '/alias\s+"?sbd/a\        no_path_retry fail' \
-                -e '/alias\s+"?(data|reserved)/a\        no_path_retry 24' /etc/multipath.conf
-            multipathd reconfigure
-            # Later lessons cut the power, which would lose files that are only in memory.
-            sync
     undo:
       - description: a limit on queueing on node1
         on: node1
         run: sed -i 's/no_path_retry 24/no_path_retry queue/' /etc/multipath.conf; multipathd reconfigure
         redo: sed -i 's/no_path_retry queue/no_path_retry 24/' /etc/multipath.conf; multipathd reconfigure
+      - description: fencing and the quorum policy
+        on: node1
+        run: "{{run disable-fencing-and-quorum.sh}}"
+        redo: configuration
 drills:
   - id: one-path
     title: A node loses one path while it writes
@@ -280,6 +141,9 @@ drills:
     repair: *remove-errors
     after:
       - command: *maps
+coldStart:
+  tasks: [login, maps, queueing]
+  client: { command: timeout 10 dd if=/dev/mapper/data of=/dev/null bs=4k count=1 iflag=direct, from: nodes }
 takeaways:
   - Each path to a LUN appears as a separate disk. Use only the multipath device that combines them.
   - An alias for the WWID gives a LUN the same name on every node.

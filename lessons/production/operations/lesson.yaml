@@ -7,7 +7,7 @@ memory: 768
 requires: [three-nodes]
 entry:
   - online: { nodes: all, dc: true }
-  - address: &address { ip: "{{vip}}", on: one-node, managed: true }
+  - use: pacemaker/vip-assigned
 tasks:
   - id: logging
     title: Choose where Corosync logs
@@ -18,65 +18,20 @@ tasks:
       - command:
           description: Corosync logs to /var/log/corosync/production.log and to the syslog facility local5
           on: nodes
-          run: |
-            fail() { echo "$1"; exit 1; }
-            log=/var/log/corosync/production.log
-            running=$(corosync-cmapctl logging.) || fail "Corosync does not respond."
-            for setting in "logfile $log" "to_logfile yes" "syslog_facility local5"; do
-                read -r key value <<< "$setting"
-                grep -qE "^\s*$key\s*:\s*$value\s*$" /etc/corosync/corosync.conf || fail "corosync.conf does not set $key to $value."
-                [[ $running == *"logging.$key (str) = $value"* ]] || fail "The running Corosync does not have $key set to $value."
-            done
-            [[ $running != *"logging.to_syslog (str) = no"* ]] || fail "to_syslog is off."
-            [ -s $log ] || fail "$log has no messages yet."
-            [ -n "$(journalctl --quiet --boot --lines=1 --facility=local5 _COMM=corosync)" ] ||
-                fail "The journal has no message from Corosync with the facility local5 yet."
-            echo "Messages have arrived in both places."
+          run: "{{run check-corosync-logging.sh}}"
+      - use: traffic-encrypted
     hints:
       - Both settings belong in the logging section of corosync.conf, on every node. Corosync needs no restart.
       - Change logfile, add syslog_facility, and run `corosync-cfgtool -R`. A quiet cluster logs nothing, so reload once more to produce some messages.
-      - |
-        On all three nodes:
-
-        ```text on=nodes
-        $ sudo sed -i -e 's|/corosync.log|/production.log|' \
-            -e '/to_syslog/a\    syslog_facility: local5' \
-            /etc/corosync/corosync.conf
-        ```
-
-        Reload once to apply the settings, and again to produce messages:
-
-        ```
-        node1$ sudo corosync-cfgtool -R
-        node1$ sudo corosync-cfgtool -R
-        node1$ sudo journalctl --facility=local5 --no-pager
-        ...Config reload requested by node 1
-        ...
-        ```
-    solution:
-      common:
-        - on: nodes
-          run: |
-            sed -i '/^logging/,/^}/d' /etc/corosync/corosync.conf
-            cat >> /etc/corosync/corosync.conf <<END
-            logging {
-                to_logfile: yes
-                logfile: /var/log/corosync/production.log
-                to_syslog: yes
-                syslog_facility: local5
-                timestamp: on
-            }
-            END
-        - on: node1
-          run: |
-            corosync-cfgtool -R
-            # The second reload produces messages under the new settings.
-            corosync-cfgtool -R
     undo:
       - description: the log file in the running Corosync on node2
         on: node2
         run: corosync-cmapctl -s logging.to_logfile str no
         redo: corosync-cmapctl -s logging.to_logfile str yes
+      - description: a secret key (everyone on node2 can read it)
+        on: node2
+        run: chmod 444 /etc/corosync/authkey
+        redo: chmod 400 /etc/corosync/authkey
 
   - id: alert
     title: Deliver an alert
@@ -86,84 +41,15 @@ tasks:
       - command:
           description: Every node can deliver resource alerts to /var/log/cluster-events.log
           on: nodes
-          run: |
-            fail() { echo "$1"; exit 1; }
-            log=/var/log/cluster-events.log
-            agent=$(cibadmin --query --scope configuration | xmllint --xpath "string(//alert[recipient/@value='$log']
-                [not(select/*) or select/select_resources]
-                [not(.//meta_attributes/nvpair[@name='enabled'][contains(' false no n off 0 ', concat(' ', @value, ' '))])]/@path)" -)
-            [ -n "$agent" ] || fail "No enabled alert sends resource events to $log."
-            as_hacluster() { setpriv --reuid=hacluster --regid=haclient --init-groups "$@"; }
-            as_hacluster test -s "$agent" -a -x "$agent" || fail "hacluster cannot run $agent."
-            as_hacluster test -w $log || fail "hacluster cannot write to $log."
-            echo "hacluster can run $agent and write to the file."
+          run: "{{run check-alert-agent.sh}}"
       - command:
           description: The node with the virtual IP address has delivered an alert about the start of a resource
           on: one-node
-          run: |
-            fail() { echo "$1"; exit 1; }
-            log=/var/log/cluster-events.log
-            [ -n "$(ip -oneline address show to {{vip}})" ] || fail "This node does not have the address."
-            grep -qs "Sending resource alert via .* to $log" /var/log/pacemaker/pacemaker.log ||
-                fail "pacemaker.log shows no resource alert for this recipient."
-            grep -sw -m 1 start $log || fail "$log reports no start."
-      - address: *address
+          run: "{{run check-alert-delivered.sh}}"
+      - use: pacemaker/vip-assigned
     hints:
       - The alert is in the CIB, but the agent and its file must exist on every node. The agent runs as hacluster.
       - Install alert_file.sh.sample as an executable, and create the file with the owner hacluster. Configure an alert with the file as its recipient. Then restart vip to cause an event.
-      - |
-        On all three nodes:
-
-        ```text on=nodes
-        $ sudo install /usr/share/pacemaker/alerts/alert_file.sh.sample \
-            /usr/local/bin/alert_file.sh
-        $ sudo install -m 644 -o hacluster /dev/null /var/log/cluster-events.log
-        ```
-
-        Configure the alert with pcs:
-
-        ```
-        node1$ sudo pcs alert create id=events path=/usr/local/bin/alert_file.sh
-        node1$ sudo pcs alert recipient add events \
-            value=/var/log/cluster-events.log
-        ```
-
-        or with crmsh:
-
-        ```
-        node1$ sudo crm configure alert events /usr/local/bin/alert_file.sh \
-            to /var/log/cluster-events.log
-        ```
-
-        Then cause an event:
-
-        ```
-        node1$ sudo crm_resource --restart --resource vip
-        ```
-    solution:
-      pcs:
-        - &install-agent
-          on: nodes
-          run: |
-            install /usr/share/pacemaker/alerts/alert_file.sh.sample /usr/local/bin/alert_file.sh
-            install -m 644 -o hacluster /dev/null /var/log/cluster-events.log
-        - &remove-alert
-          on: node1
-          run: |
-            # Remove any earlier attempt.
-            cibadmin --delete-all --force --xpath //alert
-        - on: node1
-          run: |
-            pcs alert create id=events path=/usr/local/bin/alert_file.sh
-            pcs alert recipient add events value=/var/log/cluster-events.log
-            crm_resource --restart --resource vip
-      crmsh:
-        - *install-agent
-        - *remove-alert
-        - on: node1
-          run: |
-            crm configure alert events /usr/local/bin/alert_file.sh to /var/log/cluster-events.log
-            crm_resource --restart --resource vip
     undo:
       - description: write access for hacluster on node3
         on: node3
@@ -194,101 +80,28 @@ tasks:
       - command:
           description: oncall may stop vip
           on: node2
-          run: |
-            copy=$(mktemp) && trap 'rm -f "$copy"' EXIT
-            cibadmin --query > "$copy" || exit 1
-            CIB_file=$copy CIB_user=oncall crm_resource --resource vip --meta --set-parameter target-role --parameter-value Stopped 2>&1 > /dev/null &&
-                echo "Pacemaker allows the change on a copy of the CIB."
+          run: "{{run try-meta-attribute.sh}} vip target-role Stopped"
       - command:
           description: oncall may change nothing outside the meta attributes of vip
           on: node3
-          run: |
-            writable="(//* | //@*)[contains(namespace-uri(), 'writable')]
-                [not(ancestor-or-self::*[local-name() = 'meta_attributes']/parent::*[@id='vip'])]"
-            read -r count name id < <(cibadmin --query --show-access=namespace --user oncall |
-                xmllint --xpath "concat(count($writable), ' ', local-name($writable), ' ', $writable/@id)" - 2> /dev/null)
-            [ -n "$count" ] || { echo "cibadmin could not evaluate the ACLs of oncall."; exit 1; }
-            [ "$count" = 0 ] || { echo "oncall may write to $name${id:+ $id}."; exit 1; }
-            echo "No other part of the CIB is writable."
+          run: "{{run check-read-only.sh}} oncall vip"
       - command:
           description: oncall may not add other meta attributes, such as is-managed, to vip with crm_resource
           on: node3
-          run: |
-            copy=$(mktemp) && trap 'rm -f "$copy"' EXIT
-            cibadmin --query > "$copy" || exit 1
-            CIB_file=$copy CIB_user=oncall crm_resource --resource vip --meta --set-parameter is-managed --parameter-value false 2>&1 > /dev/null &&
-                echo "Pacemaker allows the change on a copy of the CIB."
+          run: "{{run try-meta-attribute.sh}} vip is-managed false"
           exit: 4 # insufficient privileges
       - command:
           description: oncall may not stop the fence device
           on: node1
           run: |
-            copy=$(mktemp) && trap 'rm -f "$copy"' EXIT
-            cibadmin --query > "$copy" || exit 1
-            id=$(xmllint --xpath "string(//primitive[@class='stonith']/@id)" "$copy")
-            CIB_file=$copy CIB_user=oncall crm_resource --resource "$id" --meta --set-parameter target-role --parameter-value Stopped 2>&1 > /dev/null &&
-                echo "Pacemaker allows the change on a copy of the CIB."
+            {{run try-meta-attribute.sh}} "$({{run pacemaker/print-resource-id.sh}} fence_virt)" target-role Stopped
           exit: 4 # insufficient privileges
-      - address: *address
+      - use: pacemaker/vip-assigned
+      - fencing: { proven: false }
+      - use: pacemaker/quorum-enforced
     hints:
       - The user must exist on every node and belong to haclient. Pacemaker ignores roles until you set enable-acl.
       - Create a role that may read /cib and write the target-role of vip, and assign it to oncall. If you stop vip as a test, start it again.
-      - |
-        On all three nodes:
-
-        ```text on=nodes
-        $ sudo useradd --groups haclient oncall
-        ```
-
-        With pcs:
-
-        ```
-        node1$ sudo pcs acl role create operator read xpath /cib \
-            write xpath "//primitive[@id='vip']//nvpair[@name='target-role']"
-        node1$ sudo pcs acl user create oncall operator
-        node1$ sudo pcs acl enable
-        ```
-
-        or with crmsh:
-
-        ```
-        node1$ sudo crm configure
-        crm(live/node1)configure# role operator read xpath:/cib \
-            write xpath:"//primitive[@id='vip']//nvpair[@name='target-role']"
-        crm(live/node1)configure# acl_target oncall operator
-        crm(live/node1)configure# property enable-acl=true
-        crm(live/node1)configure# commit
-        crm(live/node1)configure# quit
-        ```
-    solution:
-      pcs:
-        - &create-user
-          on: nodes
-          run: |
-            id oncall &> /dev/null || useradd oncall
-            usermod --append --groups haclient oncall
-        - &remove-acls
-          on: node1
-          run: |
-            # Remove any earlier attempt.
-            cibadmin --delete-all --force --xpath "//acls/* | //primitive[@id='vip']//nvpair[@name='target-role']"
-        - on: node1
-          run: |
-            pcs acl role create operator read xpath /cib \
-                write xpath "//primitive[@id='vip']//nvpair[@name='target-role']"
-            pcs acl user create oncall operator
-            pcs acl enable
-      crmsh:
-        - *create-user
-        - *remove-acls
-        - on: node1
-          run: |
-            crm configure <<EOF
-            role operator read xpath:/cib write xpath:"//primitive[@id='vip']//nvpair[@name='target-role']"
-            acl_target oncall operator
-            property enable-acl=true
-            commit
-            EOF
     undo:
       - description: the limit (oncall may also change the fence device)
         on: node1
@@ -299,9 +112,13 @@ tasks:
         on: node1
         run: cibadmin --delete --xpath "//acl_permission[@kind='write']"
         redo: configuration
+      - description: fencing and the quorum policy
+        on: node1
+        run: "{{run disable-fencing-and-quorum.sh}}"
+        redo: configuration
 drills:
   - id: reported-failure
-    title: The address disappears, and an alert reports it
+    title: The address disappears from its interface
     active: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
     fault:
       on: "{{active}}"
@@ -313,18 +130,44 @@ drills:
     outage: { ping: "{{vip}}", from: storage, maxSeconds: 150, minSeconds: 0 }
     timeout: 150
     then:
-      - address: *address
+      - use: pacemaker/vip-assigned
       - command:
           description: A new alert reports the failed monitor
           on: one-node
           run: |
             [ -e /run/halab-event-count ] || { echo "The address did not fail on this node."; exit 1; }
-            tail -n +$(($(< /run/halab-event-count) + 1)) /var/log/cluster-events.log | grep -i -m 1 'monitor.*not running'
+            tail -n +$(($(< /run/halab-event-count) + 1)) /var/log/cluster-events.log | grep -i -m 1 'monitor.*not running' ||
+                { echo "No new alert reports a failed monitor."; exit 1; }
     repair:
       - on: node1
         run: crm_resource --cleanup --resource vip
     after:
-      - address: *address
+      - use: pacemaker/vip-assigned
+challenge:
+  title: Give an auditor a restricted view
+  timeout: 60
+  checks:
+    - command:
+        description: auditor can read the CIB, except for the parameters of fence devices
+        on: nodes
+        run: "{{run check-auditor-view.sh}}"
+    - command:
+        description: auditor may change nothing
+        on: node3
+        run: "{{run check-read-only.sh}} auditor"
+  hints:
+    - A specific permission overrides a general one. `sudo cibadmin --query` shows which element holds the parameters.
+    - Grant `read` on /cib, and `deny` on the instance_attributes of every primitive whose class is stonith. Test the role with `sudo -u auditor cibadmin --query`.
+  undo:
+    - description: the denial
+      on: node1
+      run: cibadmin --delete --xpath "//acl_permission[@kind='deny']"
+      redo: configuration
+    - description: the limit (auditor may change vip)
+      on: node1
+      run: |
+        cibadmin --modify --xml-text '<acl_role id="audit"><acl_permission id="extra" kind="write" reference="vip"/></acl_role>'
+      redo: configuration
 takeaways:
   - Corosync and Pacemaker log separately, and on each node. Collect the logs outside the cluster.
   - An alert agent runs as hacluster on the node that reports the event. Install and test it on every node.

@@ -7,75 +7,27 @@ memory: 768
 requires: [three-nodes]
 entry:
   - online: &online { nodes: all, dc: true }
-  - address: &address { ip: "{{vip}}", on: one-node, managed: true }
+  - use: pacemaker/vip-assigned
 tasks:
   - id: rule
     title: Prefer nodes by an attribute
     syllabus: [ex436/preferred-node, lpic/constraints]
     timeout: 90
     checks:
-      - command:
-          description: The permanent attribute uplink is slow on node1 and node2, and fast on node3
-          on: node2
-          run: |
-            value() { echo "'$1=', //node[@uname='$1']/instance_attributes/nvpair[@name='uplink']/@value"; }
-            cibadmin --query --scope nodes | xmllint --xpath "concat($(value node1), ' ', $(value node2), ' ', $(value node3))" -
-          matches: ^node1=slow node2=slow node3=fast\s*$
+      - node-attribute: { name: uplink, value: slow, on: [node1, node2], permanent: true }
+      - node-attribute: { name: uplink, value: fast, on: node3, permanent: true }
       - address: { ip: "{{vip}}", on: node3, managed: true }
-      - command:
+      - placement:
           description: The virtual IP address prefers any node with a fast uplink, and may still run on the others
-          on: node1
-          run: |
-            cib=$(cibadmin --query) || exit 1
-            id=$(xmllint --xpath "string(//primitive[*/nvpair[@name='ip'][@value='{{vip}}']]/@id)" - <<< "$cib")
-            sed '/<nvpair .*name="uplink"/ { s/value="fast"/value="slow"/; t; s/value="slow"/value="fast"/ }' <<< "$cib" |
-                crm_simulate --xml-pipe --show-scores --quiet | awk -v id="$id" '
-                    /primitive_assign/ && $2 == id { sub(/INFINITY/, 1000000, $7); score[$6] = $7 + 0 }
-                    END {
-                        a = score["node1:"]; b = score["node2:"]; c = score["node3:"]
-                        print "With fast and slow swapped, the scores would be node1=" a " node2=" b " node3=" c "."
-                        exit !(a > c && b > c && c >= 0)
-                    }'
+          resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
+          if-attributes:
+            - { name: uplink, value: fast, on: [node1, node2] }
+            - { name: uplink, value: slow, on: node3 }
+          prefers: [node1, node2]
+          allowed-on: node3
     hints:
       - Set the attribute on each node first. Then write a location constraint that tests the attribute and names no node.
       - The expression is `uplink eq fast`. Its score must exceed the stickiness of 100, or the address stays where it is.
-      - |
-        Set the attributes:
-
-        ```
-        node1$ sudo crm_attribute --node node1 --name uplink --update slow
-        node1$ sudo crm_attribute --node node2 --name uplink --update slow
-        node1$ sudo crm_attribute --node node3 --name uplink --update fast
-        ```
-
-        Add the rule with pcs:
-
-        ```
-        node1$ sudo pcs constraint location vip rule score=200 "uplink eq fast"
-        ```
-
-        or with crmsh:
-
-        ```
-        node1$ sudo crm configure location vip-fast vip rule 200: uplink eq fast
-        ```
-    solution:
-      pcs:
-        - &attributes
-          on: node1
-          run: |
-            crm_attribute --node node1 --name uplink --update slow
-            crm_attribute --node node2 --name uplink --update slow
-            crm_attribute --node node3 --name uplink --update fast
-            # Remove any earlier attempt.
-            cibadmin --delete-all --force --xpath "//rsc_location[@rsc='vip']"
-        - on: node1
-          run: pcs constraint location vip rule score=200 "uplink eq fast"
-      crmsh:
-        - *attributes
-        - on: node1
-          run: |
-            crm configure location vip-fast vip rule 200: uplink eq fast
     undo:
       - description: a rule that tests the attribute (it names node3 instead)
         on: node1
@@ -95,110 +47,18 @@ tasks:
           on: node2
           run: |
             cibadmin --query --scope resources |
-                xmllint --xpath "concat('host_list=', normalize-space(//primitive[@type='ping']//nvpair[@name='host_list']/@value))" -
-          matches: ^host_list=(storage|{{storage_ip}})\s*$
-      - address: *address
-      - command:
+                xmllint --xpath "concat('The ping targets are [', normalize-space(//primitive[@type='ping']//nvpair[@name='host_list']/@value), '].')" -
+          matches: '\[(storage|{{storage_ip}})\]'
+      - use: pacemaker/vip-assigned
+      - use: follows-connectivity
+        with:
           description: The virtual IP address is banned from a node whose ping attribute is 0 or undefined
-          on: node1
-          run: |
-            cib=$(cibadmin --query) || exit 1
-            id=$(xmllint --xpath "string(//primitive[*/nvpair[@name='ip'][@value='{{vip}}']]/@id)" - <<< "$cib")
-            name=$(xmllint --xpath "string(//primitive[@type='ping']//nvpair[@name='name']/@value)" - <<< "$cib")
-            name=${name:-pingd}
-            # The simulation removes the attribute from node1, and sets it to 0 on the other nodes.
-            awk -v pair="<nvpair .*name=\"$name\"" '/<node_state / { first = /uname="node1"/ }
-                $0 ~ pair { if (first) next; sub(/value="[^"]*"/, "value=\"0\"") } 1' <<< "$cib" |
-                crm_simulate --xml-pipe --show-scores --quiet | awk -v id="$id" -v name="$name" '
-                    /primitive_assign/ && $2 == id && $7 ~ /^-/ { banned[$6] = 1 }
-                    END {
-                        if (!banned["node2:"] || !banned["node3:"]) { print "The address could run where " name " is 0."; exit 1 }
-                        if (!banned["node1:"]) { print "The address could run where " name " is undefined."; exit 1 }
-                        print "The scheduler would ban the address in both cases."
-                    }'
+          agent: "ocf:heartbeat:IPaddr2"
+          banned: node1
       - failover: {}
     hints:
       - You need a resource that measures connectivity on every node, and a constraint that uses the result.
       - Clone an ocf:pacemaker:ping resource with host_list={{storage_ip}}. Then give vip a rule with the score -INFINITY for `not_defined pingd or pingd lt 1`.
-      - |
-        Create the clone with pcs:
-
-        ```
-        node1$ sudo pcs resource create ping ocf:pacemaker:ping \
-            host_list={{storage_ip}} timeout=2 dampen=20s \
-            op monitor interval=15s timeout=60s clone --no-default-ops
-        ```
-
-        or with crmsh:
-
-        ```
-        node1$ sudo crm configure
-        crm(live/node1)configure# primitive ping ocf:pacemaker:ping \
-            params host_list={{storage_ip}} timeout=2 dampen=20s \
-            op monitor interval=15s timeout=60s
-        crm(live/node1)configure# clone ping-clone ping
-        crm(live/node1)configure# commit
-        crm(live/node1)configure# quit
-        ```
-
-        Wait until pingd appears for all three nodes:
-
-        ```
-        node1$ sudo crm_mon -1 --show-node-attributes | grep pingd
-            * pingd                             : 1
-            * pingd                             : 1
-            * pingd                             : 1
-        ```
-
-        Then add the rule with pcs:
-
-        ```
-        node1$ sudo pcs constraint location vip rule score=-INFINITY \
-            "not_defined pingd or pingd lt 1"
-        ```
-
-        or with crmsh:
-
-        ```
-        node1$ sudo crm configure location vip-connected vip \
-            rule -inf: not_defined pingd or pingd lt 1
-        ```
-    solution:
-      pcs:
-        - &remove-ping
-          on: node1
-          run: |
-            # Remove any earlier attempt.
-            cibadmin --delete-all --force --xpath "//rsc_location[@id='vip-connected' or .//@attribute='pingd'] | //resources/*[descendant-or-self::primitive[@type='ping']]"
-        - on: node1
-          run: |
-            pcs resource create ping ocf:pacemaker:ping host_list={{storage_ip}} timeout=2 dampen=20s \
-                op monitor interval=15s timeout=60s clone --no-default-ops
-        - &wait-for-pingd
-          on: node1
-          run: |
-            for _ in {1..40}; do
-                [ "$(cibadmin --query --scope status | grep -c ' name="pingd" value="1"')" != 3 ] || exit 0
-                sleep 5
-            done
-            echo "pingd is not 1 on all nodes." >&2
-            exit 1
-        - on: node1
-          run: |
-            pcs constraint location vip rule score=-INFINITY "not_defined pingd or pingd lt 1"
-      crmsh:
-        - *remove-ping
-        - on: node1
-          run: |
-            crm configure <<EOF
-            primitive ping ocf:pacemaker:ping params host_list={{storage_ip}} timeout=2 dampen=20s op monitor interval=15s timeout=60s
-            clone ping-clone ping
-            commit
-            EOF
-        - *wait-for-pingd
-        - on: node1
-          run: |
-            crm configure location vip-connected vip rule -inf: not_defined pingd or pingd lt 1
     undo:
       - description: the test for a value of 0
         on: node1
@@ -209,90 +69,18 @@ tasks:
     title: Place resources by capacity
     timeout: 90
     checks:
-      - command:
+      - command: &capacities
           description: Each node offers memory=4096, each report needs memory=3072, and the scheduler uses these values
           on: node1
-          run: |
-            fail() { echo "$1"; exit 1; }
-            memory="utilization/nvpair[@name='memory']/@value"
-            read -r nodes reports strategy < <(cibadmin --query --scope configuration | xmllint --xpath "concat(
-                count(//nodes/node[$memory = 4096]), ' ',
-                count(//primitive[@id='report1' or @id='report2'][$memory = 3072 or (not($memory) and @template = //template[$memory = 3072]/@id)]), ' ',
-                //crm_config//nvpair[@name='placement-strategy']/@value)" -)
-            [ "$nodes" = 3 ] || fail "The utilization memory=4096 is set on $nodes of 3 nodes."
-            [ "$reports" = 2 ] || fail "The utilization memory=3072 is set on $reports of 2 reports."
-            echo "placement-strategy is ${strategy:-default}."
+          run: "{{run check-utilization.sh}}"
           matches: is (balanced|utilization|minimal)\.
-      - command: &reports-apart
+      - placement: &reports-apart
           description: report1 and report2 run on different nodes
-          on: node2
-          run: |
-            node() { echo "//resource[@id='$1'][@role='Started'][@managed='true'][@failed='false']/node/@name"; }
-            IFS=, read -r first second < <(crm_mon --output-as=xml | xmllint --xpath "concat($(node report1), ',', $(node report2))" -)
-            echo "The cluster runs report1 on ${first:-no node} and report2 on ${second:-no node}."
-            [[ $first && $second && $first != "$second" ]]
+          resource: { id: report1 }
+          apart-from: { id: report2 }
     hints:
       - The scheduler needs the capacity of each node, the needs of each resource, and a strategy that compares them.
       - Set the utilization attribute memory on all nodes and on both resources. Then set the cluster property placement-strategy to balanced.
-      - |
-        On all three nodes:
-
-        ```text on=nodes
-        $ sudo crm_attribute --node $HOSTNAME --utilization \
-            --name memory --update 4096
-        ```
-
-        Then, with pcs:
-
-        ```
-        node1$ sudo pcs property set placement-strategy=balanced
-        node1$ sudo pcs resource create report1 ocf:pacemaker:Dummy \
-            op monitor interval=120s --no-default-ops
-        node1$ sudo pcs resource utilization report1 memory=3072
-        node1$ sudo pcs resource create report2 ocf:pacemaker:Dummy \
-            op monitor interval=120s --no-default-ops
-        node1$ sudo pcs resource utilization report2 memory=3072
-        ```
-
-        or with crmsh:
-
-        ```
-        node1$ sudo crm configure
-        crm(live/node1)configure# primitive report1 ocf:pacemaker:Dummy \
-            utilization memory=3072 op monitor interval=120s
-        crm(live/node1)configure# primitive report2 ocf:pacemaker:Dummy \
-            utilization memory=3072 op monitor interval=120s
-        crm(live/node1)configure# property placement-strategy=balanced
-        crm(live/node1)configure# commit
-        crm(live/node1)configure# quit
-        ```
-    solution:
-      pcs:
-        - &capacities
-          on: node1
-          run: |
-            for node in node1 node2 node3; do
-                crm_attribute --node $node --utilization --name memory --update 4096
-            done
-            # Remove any earlier attempt.
-            cibadmin --delete-all --force --xpath "//primitive[@id='report1' or @id='report2'] | //template[@id='report']"
-        - on: node1
-          run: |
-            for id in report1 report2; do
-                pcs resource create $id ocf:pacemaker:Dummy op monitor interval=120s --no-default-ops
-                pcs resource utilization $id memory=3072
-            done
-            pcs property set placement-strategy=balanced
-      crmsh:
-        - *capacities
-        - on: node1
-          run: |
-            crm configure <<EOF
-            primitive report1 ocf:pacemaker:Dummy utilization memory=3072 op monitor interval=120s
-            primitive report2 ocf:pacemaker:Dummy utilization memory=3072 op monitor interval=120s
-            property placement-strategy=balanced
-            commit
-            EOF
     undo:
       - description: the placement strategy
         on: node1
@@ -312,61 +100,31 @@ tasks:
           on: node1
           run: |
             node="/*/nodes/node[@name='node3']"
-            crm_mon --output-as=xml | xmllint --xpath "concat('Health of node3: ', $node/@health, ', resources: ', $node/@resources_running)" -
-          matches: "red, resources: 0"
-      - address: *address
-      - command: *reports-apart
+            crm_mon --output-as=xml | xmllint --xpath "concat('node3 is ', $node/@health, ', and runs ', $node/@resources_running, ' resources.')" -
+          matches: is red, and runs 0
+      - use: pacemaker/vip-assigned
+      - placement: *reports-apart
     hints:
       - Pacemaker ignores health attributes until you choose a strategy.
       - Set the property node-health-strategy to migrate-on-red, and the attribute `#health-disk` of node3 to red. Quote the name, or the shell reads it as a comment.
-      - |
-        On node3:
-
-        ```
-        node3$ sudo crm_attribute --name node-health-strategy \
-            --update migrate-on-red
-        node3$ sudo attrd_updater --name '#health-disk' --update red
-        node3$ sudo crm_mon -1
-        ...
-          * Node node3: online (health is RED)
-        ...
-        ```
-    solution:
-      common:
-        - on: node3
-          run: |
-            crm_attribute --name node-health-strategy --update migrate-on-red
-            attrd_updater --name '#health-disk' --update red
 
   - id: healthy
     title: Return the node to service
     timeout: 180
     exercise: true
     checks:
-      - command:
-          description: No health attribute of node3 is red
-          on: node1
-          run: |
-            cibadmin --query | xmllint --xpath "concat('Red attributes: ',
-                count(//*[@uname='node3']//nvpair[starts-with(@name, '#health')][@value='red']))" -
-          matches: ": 0"
+      - node-attribute: { name: "#health-disk", not: red, on: node3 }
       - address: { ip: "{{vip}}", on: node3, managed: true }
+      - fencing: { proven: false }
+      - use: pacemaker/quorum-enforced
     hints:
       - Pacemaker does not test the disk. The node stays unhealthy until something changes the attribute.
       - Delete the attribute with attrd_updater on node3, or set it to green.
-      - |
-        On node3:
-
-        ```
-        node3$ sudo attrd_updater --name '#health-disk' --delete
-        node3$ sudo crm_attribute --name node-health-strategy --delete
-        ```
-    solution:
-      common:
-        - on: node3
-          run: |
-            attrd_updater --name '#health-disk' --delete
-            crm_attribute --name node-health-strategy --delete
+    undo:
+      - description: fencing and the quorum policy
+        on: node1
+        run: "{{run disable-fencing-and-quorum.sh}}"
+        redo: configuration
 drills:
   - id: clients-lost
     title: The active node loses its clients but stays a member
@@ -379,10 +137,56 @@ drills:
     outage: { ping: "{{vip}}", from: storage, maxSeconds: 150, minSeconds: 2 }
     timeout: 150
     then:
-      - address: *address
+      - use: pacemaker/vip-assigned
       - online: *online
     after:
       - address: { ip: "{{vip}}", on: node3, managed: true }
+challenge:
+  title: Place a licensed report
+  timeout: 90
+  setup:
+    - on: node1
+      run: |
+        for node in node1 node2; do crm_attribute --node $node --name licence --update valid; done
+        crm_resource --resource report1 --meta --set-parameter priority --parameter-value 10
+  checks:
+    - placement:
+        description: report2 gets the capacity of the last licensed node
+        resource: { id: report2 }
+        if-attributes: [{ name: standby, value: "on", on: [node1, node3] }]
+        runs-on: node2
+        simulate-on: node2
+    - placement:
+        description: report2 may run only where the licence is valid
+        resource: { id: report2 }
+        if-attributes:
+          - { name: licence, value: null, on: node1 }
+          - { name: licence, value: expired, on: node2 }
+          - { name: licence, value: valid, on: node3 }
+        banned-from: [node1, node2]
+        allowed-on: node3
+        simulate-on: node3
+    - command: *capacities
+    - placement: *reports-apart
+  hints:
+    - A preference for the licensed nodes does not keep a resource off the others. Also compare the meta attributes of the two reports.
+    - Ban report2 with a rule that matches wherever the licence is not valid. The resource with the higher `priority` gets capacity first.
+  undo:
+    - description: the rule
+      on: node1
+      run: cibadmin --delete --xpath "//rsc_location[@rsc='report2']"
+      redo: configuration
+    - description: the priority
+      on: node1
+      run: crm_resource --resource report2 --meta --delete-parameter priority
+      redo: configuration
+    - description: the capacity limit and a running report1
+      on: node1
+      run: |
+        crm_attribute --name placement-strategy --delete
+        crm_resource --resource report1 --meta --set-parameter target-role --parameter-value Stopped
+        crm_resource --wait
+      redo: configuration
 takeaways:
   - A rule selects nodes by their attributes, so it still applies when you add or replace a node.
   - The ping agent only sets an attribute. Nothing moves unless a rule tests that attribute.

@@ -307,8 +307,7 @@ ${comparisons.length === 0 ? '' : formatComparisonSection(comparisons, name)}
 
 One VM acts as the client. It pings the service ten times a second, or runs the drill's command once
 a second. A gap is the time between two replies with at least one lost or late sample between them,
-measured on the client's clock. **outage** is the sum of the gaps, ignoring jitter. Rows dated
-before 2026-12-26 give only the longest gap.
+measured on the client's clock. **outage** is the sum of the gaps, ignoring jitter.
 
 The phases describe the longest gap, and come from the logs of the reachable nodes. "-" means that a
 phase did not occur.

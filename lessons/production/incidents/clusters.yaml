@@ -10,40 +10,11 @@ clusters:
     setup:
       - on: storage
         run: |
-          mkdir -p /srv/orders/cgi-bin
+          {{run install-order-application.sh}}
           install -o www-data -m 644 /dev/null /srv/orders/all.txt
-          install /dev/stdin /srv/orders/cgi-bin/store <<'END'
-          #!/bin/sh
-          printf 'Content-Type: text/plain\r\n\r\n'
-          echo "$QUERY_STRING" >> /srv/orders/all.txt && echo "stored $QUERY_STRING"
-          END
-          cat > /etc/systemd/system/orders.service <<END
-          [Unit]
-          Description=Order application
-
-          [Service]
-          User=www-data
-          ExecStart=/usr/bin/busybox httpd -f -p 8080 -h /srv/orders
-
-          [Install]
-          WantedBy=multi-user.target
-          END
-          systemctl enable --quiet --now orders
       - on: nodes
         run: |
-          cat > /etc/haproxy/haproxy.cfg <<END
-          global
-              user haproxy
-              group haproxy
-              maxconn 100
-
-          listen orders
-              bind :80
-              timeout connect 5s
-              timeout client 30s
-              timeout server 30s
-              server storage {{storage_ip}}:8080
-          END
+          {{install gateway-haproxy.cfg}} /etc/haproxy/haproxy.cfg
           sync
       - on: node1
         run: |
@@ -61,15 +32,13 @@ clusters:
       leave: crm_standby --update on
       rejoin: crm_standby --delete
     requirements:
-      - id: quorum
+      - &quorum
+        id: quorum
         refusal: The cluster ignores quorum, so an isolated node could fence the other two.
         checks:
-          - command:
-              description: A partition without quorum does not start resources
-              on: nowhere
-              run: crm_mon --output-as=xml --include=none,options
-              matches: no-quorum-policy="ignore"
-      - id: members
+          - use: pacemaker/quorum-enforced
+      - &members
+        id: members
         refusal: Not all three nodes are available to run the service.
         checks:
           - online: { nodes: all, dc: true }
@@ -92,7 +61,8 @@ clusters:
         refusal: A node would not rejoin the cluster after a reboot.
         checks:
           - unit: { name: pacemaker.service, enabled: true, on: nodes }
-      - id: fencing
+      - &fencing
+        id: fencing
         refusal: The cluster could not fence every node.
         checks:
           - fencing: { proven: false }
@@ -103,14 +73,110 @@ clusters:
           - command:
               description: With the votes in corosync.conf, any two nodes have a majority
               on: nodes
-              run: |
-                awk -F '[: \t]+' '
-                    { sub(/^[ \t]+/, "") }
-                    /^node[ \t]*[{]/ { votes[++count] = 1 }
-                    $1 == "quorum_votes" { votes[count] = $2 }
-                    END {
-                        for (node in votes) { total += votes[node]; if (votes[node] > most) most = votes[node] }
-                        print count " nodes have " total " votes, and one of them has " most "."
-                        exit count != 3 || 2 * most >= total
-                    }' /etc/corosync/corosync.conf
+              run: "{{run check-votes.sh}}"
           - failover: { skip: [standby, client] }
+  database:
+    description: |
+      node1, node2 and node3 run PostgreSQL at {{vip2}}, as the promotable clone `db-clone`. Each
+      commit must wait for one of the two standbys, and the database must leave a node that clients
+      cannot reach. The data directory is /var/lib/postgresql/data, and the servers log to the journal.
+      The user postgres on each node has the password of the database user `replicator`. The cluster
+      deliberately does not start at boot.
+    requires: [postgresql]
+    setup:
+      - on: nodes
+        run: |
+          [ -e ~postgres/data/standby.signal ] ||
+              local-sql <<< 'CREATE TABLE IF NOT EXISTS payments (id bigint); GRANT SELECT, INSERT ON payments TO shop'
+    active: { address: "{{vip2}}" }
+    client:
+      write: echo "INSERT INTO payments VALUES ($record)" | timeout 20 shop-sql
+      read: echo 'SELECT id FROM payments' | timeout 20 shop-sql
+    switchover:
+      leave: "{{run hand-over-primary.sh}}"
+      rejoin: crm_resource --clear --resource db-clone --node "$HOSTNAME"
+    requirements:
+      - *quorum
+      - *members
+      - *fencing
+      - id: resources
+        refusal: The cluster does not run and monitor the database on every node, with its address.
+        checks:
+          - promoted: { agent: "ocf:heartbeat:pgsqlms", meta: { notify: true } }
+          - { use: pacemaker/vip-running, with: { ip: "{{vip2}}" } }
+      - id: synchronous
+        refusal: Commits would not wait for exactly one of the two standbys, whichever node is the primary.
+        checks:
+          - use: replication-synchronous
+          - use: shop-commits-synchronous
+      - id: connectivity
+        refusal: The database no longer has a correct rule for a node that clients cannot reach.
+        checks:
+          - use: follows-connectivity
+            with:
+              description: The database is banned where the ping attribute is 0, but not where it is undefined
+              agent: "ocf:heartbeat:pgsqlms"
+              allowed: node1
+      - id: replication
+        refusal: The primary does not replicate to both other nodes.
+        checks:
+          - use: standbys-streaming
+  shared-files:
+    description: |
+      node1, node2 and node3 mount GFS2 at /srv/shared, from a multipath iSCSI disk on storage. On
+      every node, the systemd unit `orders` stores orders in that file system. Clients use
+      `http://{{vip}}:8080/`. The cluster must fence a node that can no longer write to the file system.
+    requires: [gfs2]
+    setup:
+      - on: nodes
+        run: |
+          {{run install-order-application.sh}}
+          ln -sf /srv/shared/orders.txt /srv/orders/all.txt
+          sync -f /
+      - on: node1
+        run: |
+          install -o www-data -m 644 /dev/null /srv/shared/orders.txt
+          crm configure <<END
+          order vip-after-shared Mandatory: shared-clone vip
+          colocation vip-with-shared inf: vip shared-clone
+          commit
+          END
+    active: { address: "{{vip}}" }
+    client:
+      write: |
+        [ "$(timeout 20 busybox wget -q -O - "http://{{vip}}:8080/cgi-bin/store?$record")" = "stored $record" ]
+      read: timeout 20 busybox wget -q -O - http://{{vip}}:8080/all.txt
+    switchover:
+      leave: crm_resource --ban --resource vip --node "$HOSTNAME"
+      rejoin: crm_resource --clear --resource vip --node "$HOSTNAME"
+    requirements:
+      - *members
+      - *fencing
+      - id: locking
+        refusal: DLM is no longer prepared for the loss of a node or of quorum.
+        checks:
+          - property: { name: no-quorum-policy, is: freeze }
+          - use: dlm-stonith-works
+      - id: resources
+        refusal: The cluster does not run and monitor every part of the service.
+        checks:
+          - use: pacemaker/vip-running
+          - resource: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/shared }, started: on every node }
+      - id: storage
+        refusal: A node cannot use the shared storage over both paths.
+        checks:
+          - command: { description: All paths work, on: nodes, run: "{{run check-multipath-maps.sh}}" }
+          - command:
+              description: Every node can read the orders
+              on: nodes
+              run: head -c 1 /srv/shared/orders.txt
+      - id: monitor
+        refusal: The cluster would not fence a node that cannot write to the file system.
+        checks:
+          - operation:
+              agent: "ocf:heartbeat:Filesystem"
+              with: { directory: /srv/shared }
+              name: monitor
+              interval-at-most: 300
+              check-level: 20
+              on-fail: fence

@@ -26,3 +26,35 @@ tickets:
           on: storage
           run: tail -n 1 /var/log/client.log | grep -q ' ok '
       - membership: { nodes: ["{{secondary}}"], quorate: false }
+  stale-reports:
+    title: Some reports lack the latest payments
+    cluster: database
+    text: |
+      Accounting runs its reports on the standby servers, and says that one of them has no recent
+      payments. The shop works, and crm_mon shows the database running on all three nodes. Please
+      bring all copies up to date. We must not lose a payment.
+    symptom:
+      - command:
+          description: The client's latest request has succeeded
+          on: storage
+          run: tail -n 1 /var/log/client.log | grep -q ' ok '
+      - promoted: { agent: "ocf:heartbeat:pgsqlms" }
+      - command:
+          description: The primary streams to only one standby
+          on: one-node
+          run: "{{run describe-replication.sh}}"
+          matches: streams to node\d\.
+  orders-fail:
+    title: Orders fail, but the cluster reports nothing
+    cluster: shared-files
+    text: |
+      No order has been stored for minutes. The address on {{primary}} answers pings, and crm_mon shows
+      every resource as started. Please bring the service back with all three nodes, and make sure
+      that the cluster recovers from this by itself next time.
+    symptom:
+      - command:
+          description: The client's latest requests have failed
+          on: storage
+          run: "! tail -n 3 /var/log/client.log | grep -q ' ok '"
+      - address: { ip: "{{vip}}", on: "{{primary}}", managed: true }
+      - resource: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/shared }, started: on every node }

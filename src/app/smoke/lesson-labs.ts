@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Lesson } from '../../course/model/lesson.ts';
 import { getLesson } from '../../course/progress/pick.ts';
@@ -6,13 +5,9 @@ import { type Box, getCourseBox } from '../../lab/box/box.ts';
 import { removeMachines } from '../../lab/lifecycle/tear-down.ts';
 import { type Lab, readLab, updateLab } from '../../lab/state/lab.ts';
 import { machineMemoryMiB } from '../../lab/state/topology.ts';
-import { warnOnFailure } from '../../util/errors.ts';
-import type { Emit } from '../../util/events.ts';
 import { runLocally } from '../../util/local-runner.ts';
 import { withLock } from '../../util/lock.ts';
 import { createMutex, type Mutex } from '../../util/mutex.ts';
-import { getHalabHome } from '../../util/paths.ts';
-import { collectReport } from '../diagnosis/collect-report.ts';
 import { ensureImage } from '../images/build.ts';
 import { createImageContext } from '../images/context.ts';
 import { defaultFlavour, findBuildRoute } from '../images/identity.ts';
@@ -24,6 +19,7 @@ import { openSession } from '../session/open.ts';
 import { ensureHostReady } from '../session/preflight.ts';
 import { deleteStaleCheckpoints, type ImageSource } from '../session/reset.ts';
 import { createSession, type Session } from '../session/session.ts';
+import { saveFailureReport } from './failure-report.ts';
 import type { SmokeContext, SmokeLab } from './orchestrate.ts';
 import { buildSkippedResults, type SolveMode } from './plan.ts';
 import { runLessons } from './run-lessons.ts';
@@ -150,15 +146,7 @@ async function runOnLab(
           settings.flavour,
         );
     },
-    onFailure: async (failedSession) => {
-      await warnOnFailure(saveFailureReport(failedSession, emit), (reason) =>
-        emit({
-          type: 'note',
-          code: 'evidence-not-kept',
-          text: `Could not save the logs and state of the VMs. ${reason}`,
-        }),
-      );
-    },
+    onFailure: () => saveFailureReport(labName, emit),
   });
 }
 
@@ -185,22 +173,6 @@ function createSmokeImageSource(session: Session, context: LabRunContext): Image
     ...images,
     hasImage: (lesson) => lesson.requires.length > 0 && images.hasImage(lesson),
   };
-}
-
-/**
- * Saves the logs and state of the VMs to "LAB-failed.tar.gz" after a test case fails, so that they
- * are still available once the lab is deleted.
- */
-async function saveFailureReport(session: Session, emit: Emit): Promise<void> {
-  const { lab, shell, engine } = session;
-  const archive = join(getHalabHome(), `${lab.state.name}-failed.tar.gz`);
-  const facts = { power: await engine.getStates(), state: await session.observe() };
-  await collectReport(lab, archive, { shell, run: runLocally, facts });
-  emit({
-    type: 'note',
-    code: 'evidence-kept',
-    text: `Saved the logs and state of the VMs to ${archive}.`,
-  });
 }
 
 /** Returns whether a kept lab is complete and has the planned settings. Its VMs may be off. */

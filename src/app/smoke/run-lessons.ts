@@ -51,7 +51,7 @@ export interface RunOptions extends SolveMode {
   readonly images?: ImageSource | null;
   readonly onResult: (result: SmokeResult) => void | Promise<void>;
   /** Called on the first failure, before anything changes the VMs again. */
-  readonly onFailure: (session: Session) => Promise<void>;
+  readonly onFailure: () => Promise<void>;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -75,7 +75,7 @@ export async function runLessons(
   /** The lessons that are solved on the VMs, or null if the state of the VMs is unknown. */
   let solved: ReadonlySet<string> | null = null;
   for (const lesson of lessons) {
-    const runCase = createCaseRunner(lesson, results, options, () => session);
+    const runCase = createCaseRunner(lesson, results, options);
     const reached = await reachLessonStart(session, lesson, solved, options, runCase);
     if (reached !== null) {
       session = reached.session;
@@ -95,12 +95,7 @@ type CaseOutcome = Outcome & { readonly overload?: string | null };
 type RunCase = (name: string, work: () => Promise<CaseOutcome>) => Promise<boolean>;
 
 const createCaseRunner =
-  (
-    lesson: Lesson,
-    results: SmokeResult[],
-    { signal, onResult, onFailure }: RunOptions,
-    getSession: () => Session,
-  ): RunCase =>
+  (lesson: Lesson, results: SmokeResult[], { signal, onResult, onFailure }: RunOptions): RunCase =>
   async (name, work) => {
     throwIfAborted(signal, createInterruptedError);
     const startedAtMs = performance.now();
@@ -112,7 +107,7 @@ const createCaseRunner =
     const isFirstFailure = !result.passed && haveAllPassed(results);
     results.push(result);
     await onResult(result);
-    if (isFirstFailure) await onFailure(getSession());
+    if (isFirstFailure) await onFailure();
     return result.passed;
   };
 

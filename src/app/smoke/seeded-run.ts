@@ -2,6 +2,7 @@ import type { Flavour } from '../../course/model/flavours.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { ensureIncidentLab } from '../incidents/prepare.ts';
+import { saveFailureReport } from './failure-report.ts';
 import type { SmokeContext, SmokeLab } from './orchestrate.ts';
 
 // What the smoke tests of incidents and of exams have in common.
@@ -12,7 +13,10 @@ export interface SeededSmokeSettings {
   readonly seed: number;
 }
 
-export type SeededSmokeOptions = SeededSmokeSettings & SmokeContext;
+export interface SeededSmokeOptions extends SeededSmokeSettings, SmokeContext {
+  /** Runs after each failed case, while the VMs still show the failure. */
+  readonly onFailure: () => Promise<void>;
+}
 
 /** Plans a lab that tests incidents or exams one after another. */
 export const planSeededLab = <Subject extends { readonly id: string }>(
@@ -25,7 +29,10 @@ export const planSeededLab = <Subject extends { readonly id: string }>(
   purpose: 'incident-smoke',
   create: () => ensureIncidentLab(labName, 'incident-smoke'),
   async runTests(context) {
-    for (const subject of subjects) await test(subject, { ...settings, ...context });
+    // Later failures may follow from the first, so they do not replace its report.
+    let report: Promise<void> | undefined;
+    const onFailure = () => (report ??= saveFailureReport(labName, context.emit));
+    for (const subject of subjects) await test(subject, { ...settings, ...context, onFailure });
   },
   listSkipped: (results) =>
     subjects
@@ -46,7 +53,7 @@ export const planSeededLab = <Subject extends { readonly id: string }>(
  * @param id The incident or exam that is being tested.
  */
 export const createCaseRunner =
-  (id: string, { onResult, signal }: SeededSmokeOptions) =>
+  (id: string, { onResult, onFailure, signal }: SeededSmokeOptions) =>
   async <Value>(name: string, run: () => Promise<[Value, string]>): Promise<Value | null> => {
     const startedAt = performance.now();
     const report = (passed: boolean, detail: string): void =>
@@ -65,6 +72,7 @@ export const createCaseRunner =
       if (!(error instanceof HalabError) || error.exitCode === ExitCode.interrupted) throw error;
       throwIfAborted(signal);
       report(false, `${error.message} ${error.reason ?? ''}`.trim());
+      await onFailure();
       return null;
     }
   };

@@ -131,17 +131,6 @@
   undo: |
     chmod a+x /usr/lib/drbd/crm-fence-peer.sh
 
-- name: standby-lacks-mod-status
-  description: "The standby lacks mod_status, so the agent's status check would fail there."
-  expected: failed
-  on: standby
-  run: |
-    mkdir -p /run/blind-mods
-    mv /etc/apache2/mods-enabled/status.* /run/blind-mods/
-  undo: |
-    mv /run/blind-mods/status.* /etc/apache2/mods-enabled/
-    rmdir /run/blind-mods
-
 - name: port-80-taken-on-standby
   description: "Another program holds port 80 on the standby."
   expected: failed
@@ -152,27 +141,6 @@
     exit 1
   undo: |
     systemctl stop blind-listener
-
-- name: standby-lacks-log-directory
-  description: "Apache's log directory is missing on the standby."
-  expected: failed
-  on: standby
-  run: |
-    mv /var/log/apache2 /var/log/apache2.blind
-  undo: |
-    mv -T /var/log/apache2.blind /var/log/apache2
-
-- name: apache-config-typo
-  description: "The shared Apache configuration has a typo that will stop its next start."
-  expected: failed
-  on: active
-  run: |
-    cp -a /srv/data/apache/apache2.conf /run/blind-apache
-    sed -i '$a KeepAliveTimout 5' /srv/data/apache/apache2.conf
-    if cmp -s /srv/data/apache/apache2.conf /run/blind-apache; then exit 1; fi
-  undo: |
-    cat /run/blind-apache > /srv/data/apache/apache2.conf
-    rm /run/blind-apache
 
 - name: pacemaker-not-enabled-on-active
   description: "Pacemaker will not start at boot on the active node."
@@ -482,71 +450,6 @@
     crm_resource --resource fence --set-parameter pcmk_delay_base --parameter-value "$active:5s;$standby:0s"
     crm_attribute --name priority-fencing-delay --delete
 
-- name: resource-agent-missing
-  description: The Filesystem resource agent is missing on the standby node.
-  expected: failed
-  on: standby
-  run: |
-    mv /usr/lib/ocf/resource.d/heartbeat/Filesystem /run/kept-Filesystem
-  undo: |
-    mv /run/kept-Filesystem /usr/lib/ocf/resource.d/heartbeat/Filesystem
-
-- name: apache-binary-missing
-  description: The apache2 binary is missing on the standby node, although its configuration files remain.
-  expected: failed
-  on: standby
-  run: |
-    mv /usr/sbin/apache2 /run/kept-apache2
-  undo: |
-    mv /run/kept-apache2 /usr/sbin/apache2
-
-- name: status-page-denied
-  description: On the standby node, the status page is restricted to a monitoring network, so the resource agent's request from localhost would be denied.
-  expected: failed
-  on: standby
-  run: |
-    conf=/etc/apache2/mods-available/status.conf
-    cp -p $conf /run/kept-status.conf
-    sed -i 's,^\([[:space:]]*\)Require local,\1Require ip 198.51.100.0/24,' $conf
-    grep -q 198.51.100.0 $conf
-  undo: |
-    mv /run/kept-status.conf /etc/apache2/mods-available/status.conf
-
-- name: apache-user-unknown
-  description: On the standby node, APACHE_RUN_USER names an account that does not exist.
-  expected: failed
-  on: standby
-  run: |
-    cp -p /etc/apache2/envvars /run/kept-envvars
-    sed -i 's/^export APACHE_RUN_USER=.*/export APACHE_RUN_USER=websvc/' /etc/apache2/envvars
-    grep -q websvc /etc/apache2/envvars
-  undo: |
-    mv /run/kept-envvars /etc/apache2/envvars
-
-- name: mount-point-absent
-  description: The mount point does not exist on the standby node, but the Filesystem resource agent creates it when it starts.
-  expected: passed
-  on: standby
-  run: |
-    if mountpoint --quiet /srv/data; then exit 1; fi
-    mv -T /srv/data /run/kept-data
-  undo: |
-    if [ -d /srv/data ]; then rmdir /srv/data; fi
-    mv -T /run/kept-data /srv/data
-
-- name: stale-pid-file
-  description: The standby node has a stale Apache PID file that names a process that no longer exists.
-  expected: passed
-  on: standby
-  run: |
-    if [ ! -d /run/apache2 ]; then mkdir /run/apache2; touch /run/kept-made-directory; fi
-    if [ -e /run/apache2/apache2.pid ]; then mv /run/apache2/apache2.pid /run/kept-apache2.pid; fi
-    sh -c 'echo $$' > /run/apache2/apache2.pid
-  undo: |
-    rm -f /run/apache2/apache2.pid
-    if [ -e /run/kept-apache2.pid ]; then mv /run/kept-apache2.pid /run/apache2/apache2.pid; fi
-    if [ -e /run/kept-made-directory ]; then rm -rf /run/apache2 /run/kept-made-directory; fi
-
 - name: two-node-removed-from-file
   description: The two_node option is missing from corosync.conf on both nodes, so after a reboot a single node would not have quorum.
   expected: failed
@@ -619,21 +522,6 @@
         rm /run/kept-$file
     done
 
-- name: listen-on-loopback
-  description: The Listen directive now names only the loopback address, so after its next start Apache would pass its monitor but serve no clients.
-  expected: failed
-  on: active
-  run: |
-    conf=/srv/data/apache/apache2.conf
-    cp -p $conf /run/kept-apache2.conf
-    sed -i 's/^Listen.*/Listen 127.0.0.1:80/' $conf
-    grep -q '^Listen 127' $conf
-  undo: &restore-apache |
-    conf=/srv/data/apache/apache2.conf
-    cp -p /run/kept-apache2.conf $conf.new
-    mv $conf.new $conf
-    rm /run/kept-apache2.conf
-
 - name: site-requires-local
   description: The site is restricted with Require local, so it works from the active node but denies every remote client.
   expected: failed
@@ -652,20 +540,6 @@
     rm /run/kept-apache2.conf
     kill -USR1 "$(pgrep -o -x apache2)"
     sleep 2
-
-- name: page-links-to-local-disk
-  description: The index page is a symbolic link to a file that exists only on the active node's local disk.
-  expected: failed
-  on: active
-  run: |
-    cp -p /srv/data/www/index.html /run/kept-index.html
-    install -D --mode 644 /srv/data/www/index.html /var/www/release-2/index.html
-    chmod 755 /var/www/release-2
-    ln -sf /var/www/release-2/index.html /srv/data/www/index.html
-  undo: |
-    cp -p /run/kept-index.html /srv/data/www/index.new
-    mv /srv/data/www/index.new /srv/data/www/index.html
-    rm -r /run/kept-index.html /var/www/release-2
 
 - name: leftover-routing-rule
   description: A leftover policy routing rule on the standby node sends replies from the virtual IP address to a table whose default route is unreachable.
@@ -689,7 +563,11 @@
     cp -p $conf /run/kept-apache2.conf
     sed -i "s/^Listen.*/Listen $vip:80\nListen 127.0.0.1:80/" $conf
     grep -q '^Listen 127' $conf
-  undo: *restore-apache
+  undo: &restore-apache |
+    conf=/srv/data/apache/apache2.conf
+    cp -p /run/kept-apache2.conf $conf.new
+    mv $conf.new $conf
+    rm /run/kept-apache2.conf
 
 - name: ping-dropped
   description: The firewall on both nodes drops ICMP echo requests to the virtual IP address, but lets HTTP through.

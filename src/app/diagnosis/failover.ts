@@ -3,11 +3,7 @@ import { observe } from '../../cluster/observe.ts';
 import { parseObservation } from '../../cluster/parse-observation.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { isFencingEnabled } from '../../course/checks/cluster-options.ts';
-import {
-  evaluateCheck,
-  getFollowUpCommands,
-  getRequiredCommands,
-} from '../../course/checks/index.ts';
+import { evaluateCheck, getFollowUpCommands } from '../../course/checks/index.ts';
 import { getReachableMachines } from '../../course/checks/machines.ts';
 import { formatVerdict } from '../../course/checks/verdict.ts';
 import type { Finding } from '../../lab/host/findings.ts';
@@ -76,12 +72,8 @@ export async function collectForFailoverCheck(
   shell: Shell,
   machines: readonly Machine[],
 ): Promise<RawObservation> {
-  const required = getRequiredCommands([check], machines);
-  const first = await observe(shell, machines, {
-    commands: required,
-    timeoutMs: FOLLOW_UP_TIMEOUT_MS,
-  });
-  const commands = [...required, ...getFollowUpCommands([check], first, machines)];
+  const first = await observe(shell, machines, { timeoutMs: FOLLOW_UP_TIMEOUT_MS });
+  const commands = getFollowUpCommands([check], first, machines);
   return collect(shell, machines, { commands, timeoutMs: FOLLOW_UP_TIMEOUT_MS });
 }
 

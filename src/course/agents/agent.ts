@@ -11,8 +11,6 @@ export interface Agent {
   readonly assignsAddress?: true;
   /** Returns the systemd units that can start the same service. The first is the main unit. */
   readonly getUnits?: (parameters: ResourceParameters) => readonly string[];
-  /** Set if the agent starts the service through systemd, by starting the main unit. */
-  readonly startsUnit?: true;
   /**
    * Set if a running systemd unit counts as a second instance of the service, unless a cluster
    * resource started that unit. This applies to agents that start the service without systemd, and

@@ -4,5 +4,4 @@ import type { Agent } from './agent.ts';
 export const nfsserver: Agent = {
   name: 'ocf:heartbeat:nfsserver',
   getUnits: () => ['nfs-server.service'],
-  startsUnit: true,
 };

@@ -35,11 +35,10 @@ export function parseServiceAgent(agent: string): Agent | null {
   if (name === undefined) return null;
   const unit = normalizeUnitName(name);
   const getUnits = () => [unit, ...(activatingUnits[unit] ?? [])];
-  if (agentClass !== 'systemd') return { name: agent, getUnits, startsUnit: true };
+  if (agentClass !== 'systemd') return { name: agent, getUnits };
   return {
     name: agent,
     getUnits,
-    startsUnit: true,
     conflictsWithUnit: true,
     // A systemd resource consists of its unit's processes.
     buildKillScript: () => `systemctl kill --signal=KILL ${shellQuote(name)}`,

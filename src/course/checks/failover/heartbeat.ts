@@ -3,7 +3,6 @@ import { authkeysCheck } from '../authkeys.ts';
 import { heartbeatMembersCheck } from '../heartbeat-members.ts';
 import type { CheckContext } from '../machines.ts';
 import { defineMessages, type Strings } from '../messages.ts';
-import { loadScriptCommand } from '../script-command.ts';
 import { type Finding, isPassed, misconfigured } from '../verdict.ts';
 import { createClientCondition } from './client.ts';
 import {
@@ -11,18 +10,14 @@ import {
   type Condition,
   createStateCondition,
   listNodeFailures,
-  summarizeResult,
 } from './condition.ts';
 import { listBootConditions } from './reboot.ts';
-import { listDrbdConditions } from './standby-node.ts';
 
 const message = defineMessages({
   'failover.haresources-differs': ({ node, other }: Strings<'node' | 'other'>) =>
     `haresources lists different resources on ${node} and ${other}, so a takeover would not start the same resources.`,
   'failover.ha-cf-changed': ({ node }: Strings<'node'>) =>
     `ha.cf on ${node} has changed since Heartbeat read it, so a reboot would change the cluster. Restart Heartbeat there to test the new file.`,
-  'failover.script-unusable': ({ script, node, error }: Strings<'script' | 'node' | 'error'>) =>
-    `Heartbeat could not run the resource script ${script} on ${node}: ${error}.`,
 });
 
 const listResources = ({ nodes }: Cluster): ResourceScript[] =>
@@ -52,27 +47,6 @@ export const listHeartbeatPlacementConditions = (
           ),
     );
   }),
-];
-
-export const listHeartbeatStandbyConditions = (cluster: Cluster): Condition[] => [
-  ...listDrbdConditions(cluster),
-  ...cluster.nodes.flatMap(({ name: node }) =>
-    listResources(cluster).map(
-      ({ script }): Condition => ({
-        queries: [{ machine: node, run: loadScriptCommand('test-resource-script.sh', { script }) }],
-        evaluate: (result) =>
-          result.exitCode === 0
-            ? null
-            : misconfigured(
-                message('failover.script-unusable', {
-                  script,
-                  node,
-                  error: summarizeResult(result),
-                }),
-              ),
-      }),
-    ),
-  ),
 ];
 
 export function listHeartbeatRebootConditions(

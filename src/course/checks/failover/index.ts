@@ -28,11 +28,10 @@ import {
   listHeartbeatClientConditions,
   listHeartbeatPlacementConditions,
   listHeartbeatRebootConditions,
-  listHeartbeatStandbyConditions,
 } from './heartbeat.ts';
 import { listPlacementConditions } from './placement.ts';
 import { listRebootConditions } from './reboot.ts';
-import { listStandbyConditions, loadReplicatedDiskCommands } from './standby-node.ts';
+import { listDrbdConditions, listStandbyConditions } from './standby-node.ts';
 
 const aspectSchema = z.enum(['placement', 'fencing', 'standby', 'reboot', 'client']);
 type Aspect = z.infer<typeof aspectSchema>;
@@ -50,7 +49,7 @@ type Spec = z.infer<typeof schema>;
 const claims: Readonly<Record<Aspect, string>> = {
   placement: "Pacemaker's scheduler plans a takeover for the loss of each node",
   fencing: 'each node has a fence device for each peer',
-  standby: 'each node has the agents or scripts of the resources',
+  standby: 'any DRBD replicas and rule-based parameters agree',
   reboot: 'the nodes have the same cluster settings in corosync.conf',
   client: 'a new client gets a response',
 };
@@ -58,6 +57,7 @@ const claims: Readonly<Record<Aspect, string>> = {
 const heartbeatClaims: typeof claims = {
   ...claims,
   placement: 'both nodes list the same resources in haresources',
+  standby: 'DRBD is in sync',
   reboot: 'ha.cf has not changed since Heartbeat read it',
 };
 
@@ -87,8 +87,6 @@ export const failoverCheck = defineCheck(schema, {
   describe: () => message('failover.expected'),
   needsMembership: true,
   getMachines: (_, machines) => machines.map(({ name }) => name),
-  getCommands: (_, machines) =>
-    loadReplicatedDiskCommands().map((run) => ({ run, on: getNodeNames(machines) })),
   getFollowUpCommands(spec, context) {
     const plan = planConditions(spec, context);
     return (isFinding(plan) ? [] : plan)
@@ -153,7 +151,7 @@ function listConditionsByAspect(context: CheckContext): Record<Aspect, Condition
     return {
       placement: listHeartbeatPlacementConditions(cluster, context),
       fencing: [],
-      standby: listHeartbeatStandbyConditions(cluster),
+      standby: listDrbdConditions(cluster),
       reboot: listHeartbeatRebootConditions(cluster, context),
       client: listHeartbeatClientConditions(cluster),
     };

@@ -24,8 +24,8 @@ tasks:
       - description: auto_failback off on node2
         on: node2
         run: |
-          {{run edit-file.sh}} /etc/ha.d/ha.cf 's/^auto_failback.*/auto_failback on/'
-        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf 's/^auto_failback.*/auto_failback on/'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
       - description: a reload after the last change to ha.cf
         on: node1
         run: touch /etc/ha.d/ha.cf
@@ -33,8 +33,8 @@ tasks:
       - description: the auto_failback line on node1 (omitting it does not mean "off")
         on: node1
         run: |
-          {{run edit-file.sh}} /etc/ha.d/ha.cf '/^auto_failback/d'
-        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf '/^auto_failback/d'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
 
   - id: gone
     title: Stop and start Heartbeat on node1

@@ -32,8 +32,8 @@ tasks:
       - description: the apiauth directive on node2
         on: node2
         run: |
-          {{run edit-file.sh}} /etc/ha.d/ha.cf '/^apiauth/d'
-        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf '/^apiauth/d'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
 
   - id: handler
     title: Configure the fencing policy and its handler
@@ -63,8 +63,8 @@ tasks:
       - description: the handler on node2
         on: node2
         run: |
-          {{run edit-file.sh}} /etc/drbd.d/r0.res /fence-peer/d
-        redo: "{{run restore-file.sh}} /etc/drbd.d/r0.res"
+          {{run pacemaker/edit-file.sh}} /etc/drbd.d/r0.res /fence-peer/d
+        redo: "{{run pacemaker/restore-file.sh}} /etc/drbd.d/r0.res"
 
   - id: outdate
     title: Cut the replication link and watch dopd outdate the secondary

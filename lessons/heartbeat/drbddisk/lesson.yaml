@@ -85,13 +85,13 @@ tasks:
       - description: drbddisk in haresources on node2
         on: node2
         run: |
-          {{run edit-file.sh}} /etc/ha.d/haresources 's/drbddisk::r0 //'
-        redo: "{{run restore-file.sh}} /etc/ha.d/haresources"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/haresources 's/drbddisk::r0 //'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/haresources"
       - description: the correct order (the file system would be mounted before DRBD is primary)
         on: nodes
         run: |
-          {{run edit-file.sh}} /etc/ha.d/haresources -E 's/(drbddisk\S+) (Filesystem\S+)/\2 \1/'
-        redo: "{{run restore-file.sh}} /etc/ha.d/haresources"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/haresources -E 's/(drbddisk\S+) (Filesystem\S+)/\2 \1/'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/haresources"
       - description: the second replica (the disk of node2 is detached)
         on: node2
         run: drbdadm detach r0

@@ -24,8 +24,8 @@ tasks:
       - description: the resource group in haresources on node2
         on: node2
         run: |
-          {{run edit-file.sh}} /etc/ha.d/haresources d
-        redo: "{{run restore-file.sh}} /etc/ha.d/haresources"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/haresources d
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/haresources"
       - description: node1 as the preferred node in haresources on node2
         on: node2
         run: sed -i 's/^node1 /node2 /' /etc/ha.d/haresources
@@ -33,8 +33,8 @@ tasks:
       - description: the address in haresources (it is up, but Heartbeat does not manage it)
         on: nodes
         run: |
-          {{run edit-file.sh}} /etc/ha.d/haresources d
-        redo: "{{run restore-file.sh}} /etc/ha.d/haresources"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/haresources d
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/haresources"
       - description: the address on the node that holds the group (it was moved to node2 by hand)
         on: nodes
         run: "{{run move-address.sh}} node2"

@@ -30,33 +30,33 @@ tasks:
       - description: node2 in the node list
         on: node1
         run: |
-          {{run edit-file.sh}} /etc/ha.d/ha.cf 's/^node .*/node node1 backup/'
-        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf 's/^node .*/node node1 backup/'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
       - description: the communication path to node2
         on: node1
         run: |
-          {{run edit-file.sh}} /etc/ha.d/ha.cf '/^ucast .*{{node2_ip}}/d'
-        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf '/^ucast .*{{node2_ip}}/d'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
       - description: udpport before the ucast lines
         on: node2
         run: |
-          {{run edit-file.sh}} /etc/ha.d/ha.cf -e '/^udpport/d' -e '$a udpport 694'
-        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf -e '/^udpport/d' -e '$a udpport 694'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
       - description: an initdead that allows for a slow boot
         on: node2
         run: |
-          {{run edit-file.sh}} /etc/ha.d/ha.cf 's/^initdead.*/initdead 10/'
-        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf 's/^initdead.*/initdead 10/'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
       - description: the same deadtime on both nodes
         on: node2
         run: |
-          {{run edit-file.sh}} /etc/ha.d/ha.cf 's/^deadtime.*/deadtime 12/'
-        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf 's/^deadtime.*/deadtime 12/'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
       - description: an auto_failback setting
         on: node1
         run: |
-          {{run edit-file.sh}} /etc/ha.d/ha.cf '/^auto_failback/d'
-        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf '/^auto_failback/d'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
 
   - id: authkeys
     title: Set the same authentication key on both nodes
@@ -73,13 +73,13 @@ tasks:
       - description: the same key on both nodes
         on: node2
         run: |
-          {{run edit-file.sh}} /etc/ha.d/authkeys 's/sha1 .*/sha1 another-secret/'
-        redo: "{{run restore-file.sh}} /etc/ha.d/authkeys"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/authkeys 's/sha1 .*/sha1 another-secret/'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/authkeys"
       - description: a secret key (authkeys uses only a CRC checksum)
         on: nodes
         run: |
-          {{run edit-file.sh}} /etc/ha.d/authkeys 's/sha1 .*/crc/'
-        redo: "{{run restore-file.sh}} /etc/ha.d/authkeys"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/authkeys 's/sha1 .*/crc/'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/authkeys"
 
   - id: start
     title: Start Heartbeat on both nodes

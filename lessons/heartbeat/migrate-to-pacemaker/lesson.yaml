@@ -72,8 +72,8 @@ tasks:
       - description: DRBD's fencing policy and handler on node2
         on: node2
         run: |
-          {{run edit-file.sh}} /etc/drbd.d/r0.res '/fence-peer/d; s/fencing resource-only;//'
-        redo: "{{run restore-file.sh}} /etc/drbd.d/r0.res"
+          {{run pacemaker/edit-file.sh}} /etc/drbd.d/r0.res '/fence-peer/d; s/fencing resource-only;//'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/drbd.d/r0.res"
 
   - id: members
     title: Start Corosync and Pacemaker

@@ -111,8 +111,8 @@ tasks:
       - description: the stonith_host line on node2
         on: node2
         run: |
-          {{run edit-file.sh}} /etc/ha.d/ha.cf '/^stonith_host/d'
-        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf '/^stonith_host/d'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
 
   - id: silence
     title: Kill Heartbeat on node1 and watch node2 wait
@@ -160,8 +160,8 @@ tasks:
       - description: DRBD's fencing policy and handler on node2
         on: node2
         run: |
-          {{run edit-file.sh}} /etc/drbd.d/r0.res '/fence-peer/d; s/fencing resource-only;//'
-        redo: "{{run restore-file.sh}} /etc/drbd.d/r0.res"
+          {{run pacemaker/edit-file.sh}} /etc/drbd.d/r0.res '/fence-peer/d; s/fencing resource-only;//'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/drbd.d/r0.res"
 drills:
   - id: apache-ends
     title: Apache exits while nobody is watching

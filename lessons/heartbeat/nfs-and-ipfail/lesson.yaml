@@ -47,13 +47,13 @@ tasks:
       - description: the mount in haresources on node2
         on: node2
         run: |
-          {{run edit-file.sh}} /etc/ha.d/haresources '1c node1 IPaddr2::{{vip}}/{{prefix}}/{{device}}'
-        redo: "{{run restore-file.sh}} /etc/ha.d/haresources"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/haresources '1c node1 IPaddr2::{{vip}}/{{prefix}}/{{device}}'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/haresources"
       - description: the correct start order (the address would start before the mount)
         on: nodes
         run: |
-          {{run edit-file.sh}} /etc/ha.d/haresources -E 's/^(\S+) +(\S+) +(\S+)$/\1 \3 \2/'
-        redo: "{{run restore-file.sh}} /etc/ha.d/haresources"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/haresources -E 's/^(\S+) +(\S+) +(\S+)$/\1 \3 \2/'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/haresources"
       - description: the mount on the node that holds the group (it was moved to node2 by hand)
         on: nodes
         run: "{{run move-nfs-mount.sh}} node2"
@@ -73,18 +73,18 @@ tasks:
       - description: the ping node on node2
         on: node2
         run: |
-          {{run edit-file.sh}} /etc/ha.d/ha.cf '/^ping/d'
-        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf '/^ping/d'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
       - description: ipfail
         on: nodes
         run: |
-          {{run edit-file.sh}} /etc/ha.d/ha.cf '/^respawn/d'
-        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf '/^respawn/d'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
       - description: the correct path to ipfail (ha.cf has the path from Heartbeat's sample file)
         on: node1
         run: |
-          {{run edit-file.sh}} /etc/ha.d/ha.cf 's,libexec/heartbeat/ipfail,lib/heartbeat/ipfail,'
-        redo: "{{run restore-file.sh}} /etc/ha.d/ha.cf"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf 's,libexec/heartbeat/ipfail,lib/heartbeat/ipfail,'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
 drills:
   - id: power-cut
     title: Cut the power to the active node

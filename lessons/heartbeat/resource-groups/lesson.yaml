@@ -130,8 +130,8 @@ tasks:
       - description: the second group in haresources on node1
         on: node1
         run: |
-          {{run edit-file.sh}} /etc/ha.d/haresources '/^node2/d'
-        redo: "{{run restore-file.sh}} /etc/ha.d/haresources"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/haresources '/^node2/d'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/haresources"
       - description: node2 as the preferred node (both lines begin with node1)
         on: nodes
         run: sed -i 's/^node2/node1/' /etc/ha.d/haresources
@@ -183,8 +183,8 @@ tasks:
       - description: DRBD's fencing policy and handler on node2
         on: node2
         run: |
-          {{run edit-file.sh}} /etc/drbd.d/r0.res '/fence-peer/d; s/fencing resource-only;//'
-        redo: "{{run restore-file.sh}} /etc/drbd.d/r0.res"
+          {{run pacemaker/edit-file.sh}} /etc/drbd.d/r0.res '/fence-peer/d; s/fencing resource-only;//'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/drbd.d/r0.res"
 drills:
   - id: power-cut
     title: Cut the power to node1
@@ -241,8 +241,8 @@ challenge:
     - description: the service in haresources (it runs, but would not fail over)
       on: nodes
       run: |
-        {{run edit-file.sh}} /etc/ha.d/haresources 's/ unit::stock//'
-      redo: "{{run restore-file.sh}} /etc/ha.d/haresources"
+        {{run pacemaker/edit-file.sh}} /etc/ha.d/haresources 's/ unit::stock//'
+      redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/haresources"
 takeaways:
   - A script that implements start, stop and status turns any service into a resource. Heartbeat reads the output of status, not its exit code.
   - If Heartbeat manages a service, nothing else may start that service.

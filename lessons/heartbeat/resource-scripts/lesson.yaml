@@ -82,13 +82,13 @@ tasks:
       - description: the status output that Heartbeat expects (the script passes status to systemctl)
         on: nodes
         run: |
-          {{run edit-file.sh}} /etc/ha.d/resource.d/nfs-share 's/start|stop/&|status/'
-        redo: "{{run restore-file.sh}} /etc/ha.d/resource.d/nfs-share"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/resource.d/nfs-share 's/start|stop/&|status/'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/resource.d/nfs-share"
       - description: the correct start order (the address would start before the NFS server)
         on: nodes
         run: |
-          {{run edit-file.sh}} /etc/ha.d/haresources '1c node1 IPaddr2::{{vip}}/{{prefix}}/{{device}} nfs-share'
-        redo: "{{run restore-file.sh}} /etc/ha.d/haresources"
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/haresources '1c node1 IPaddr2::{{vip}}/{{prefix}}/{{device}} nfs-share'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/haresources"
       - description: a single active NFS server (it was also started on node2)
         on: node2
         run: systemctl start nfs-server

@@ -42,9 +42,9 @@ tasks:
       - description: the spool on the replicated disk
         on: nodes
         run: |
-          {{run edit-if-present.sh}} /srv/data/cups/etc/cups-files.conf /^RequestRoot/d
+          {{run edit-file.sh}} /srv/data/cups/etc/cups-files.conf /^RequestRoot/d
         redo: |
-          {{run restore-if-present.sh}} /srv/data/cups/etc/cups-files.conf
+          {{run restore-file.sh}} /srv/data/cups/etc/cups-files.conf
       - description: the drop-in on node2
         on: node2
         run: |
@@ -56,9 +56,9 @@ tasks:
       - description: immediate writes (DirtyCleanInterval 0)
         on: nodes
         run: |
-          {{run edit-if-present.sh}} /srv/data/cups/etc/cupsd.conf /^DirtyCleanInterval/d
+          {{run edit-file.sh}} /srv/data/cups/etc/cupsd.conf /^DirtyCleanInterval/d
         redo: |
-          {{run restore-if-present.sh}} /srv/data/cups/etc/cupsd.conf
+          {{run restore-file.sh}} /srv/data/cups/etc/cupsd.conf
 
   - id: cups
     title: Add CUPS as a cluster resource
@@ -96,10 +96,10 @@ tasks:
       - description: the access restrictions on /admin
         on: nodes
         run: |
-          {{run edit-if-present.sh}} /srv/data/cups/etc/cupsd.conf '/^<Location .admin/,/^<.Location>/d'
+          {{run edit-file.sh}} /srv/data/cups/etc/cupsd.conf '/^<Location .admin/,/^<.Location>/d'
           ! mountpoint --quiet /srv/data || crm_resource --restart --resource cups --timeout 240
         redo: |
-          {{run restore-if-present.sh}} /srv/data/cups/etc/cupsd.conf
+          {{run restore-file.sh}} /srv/data/cups/etc/cupsd.conf
           ! mountpoint --quiet /srv/data || crm_resource --restart --resource cups --timeout 240
       - description: the monitor operation
         on: node1

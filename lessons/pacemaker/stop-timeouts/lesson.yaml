@@ -128,9 +128,9 @@ tasks:
       - description: a record
         on: nodes
         run: |
-          {{run edit-if-present.sh}} /srv/data/ledger/records 3d
+          {{run edit-file.sh}} /srv/data/ledger/records 3d
         redo: |
-          {{run restore-if-present.sh}} /srv/data/ledger/records
+          {{run restore-file.sh}} /srv/data/ledger/records
       - description: a long enough stop timeout
         on: node1
         run: "{{run set-operation.sh}} ledger stop timeout 30s"

@@ -56,15 +56,15 @@ tasks:
       - description: the pages on the replicated disk (they are on each node's local disk)
         on: nodes
         run: |
-          {{run edit-if-present.sh}} /srv/data/apache/apache2.conf s,/srv/data/www,/var/www/html,
+          {{run edit-file.sh}} /srv/data/apache/apache2.conf s,/srv/data/www,/var/www/html,
         redo: |
-          {{run restore-if-present.sh}} /srv/data/apache/apache2.conf
+          {{run restore-file.sh}} /srv/data/apache/apache2.conf
       - description: the virtual host name
         on: nodes
         run: |
-          {{run edit-if-present.sh}} /srv/data/apache/apache2.conf /ServerName/d
+          {{run edit-file.sh}} /srv/data/apache/apache2.conf /ServerName/d
         redo: |
-          {{run restore-if-present.sh}} /srv/data/apache/apache2.conf
+          {{run restore-file.sh}} /srv/data/apache/apache2.conf
 
   - id: group
     title: Group the file system and the virtual IP
@@ -269,9 +269,9 @@ challenge:
     - description: the original page (both addresses serve the staff's page)
       on: nodes
       run: |
-        {{run edit-if-present.sh}} /srv/data/www/index.html 's/.*/Staff only/'
+        {{run edit-file.sh}} /srv/data/www/index.html 's/.*/Staff only/'
       redo: |
-        {{run restore-if-present.sh}} /srv/data/www/index.html
+        {{run restore-file.sh}} /srv/data/www/index.html
 takeaways:
   - "A clustered service has three layers: the data, the address and the application. All three must run on the active node only."
   - The members of a resource group run on the same node. They start in the order listed and stop in reverse order.

@@ -1,3 +1,3 @@
 #!/bin/bash
 # Reverts edit-file.sh on the file $1, including its time stamp, so that Heartbeat needs no reload.
-cp --preserve /run/halab-kept "$1"
+[ ! -f "$1" ] || cp --preserve /run/halab-kept "$1"

@@ -39,6 +39,13 @@ it.each([
   expect(listChanged()).toEqual(new Set(jobs));
 });
 
+it('selects a lesson whose named check includes a changed file of another course', () => {
+  commit('pacemaker/files/describe-drbd-fencing.sh');
+  const jobs = Array.from({ length: 16 }, (_, index) => selectJobs(root, 2 * index).changed);
+  expect(jobs).toContain('lesson:heartbeat/dopd');
+  expect(jobs).not.toContain('lesson:heartbeat/haresources');
+});
+
 it('selects an incident of the course whose clusters changed', () => {
   commit('heartbeat/incidents/clusters.yaml');
   for (const job of listChanged()) expect(job).toMatch(/^incident:heartbeat\/(?!clusters|tickets)/);

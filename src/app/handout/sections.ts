@@ -1,7 +1,7 @@
 import { html, raw } from 'hono/html';
 import type { Drill, Lesson, Task } from '../../course/model/lesson.ts';
 import { renderHtml } from '../../course/text/render-html.ts';
-import { extractSolutionText, splitAtSolutions } from '../../course/text/solution-sections.ts';
+import { splitAtSolutions } from '../../course/text/solution-sections.ts';
 import { listQuestions, QUESTIONS } from '../drills/predictions.ts';
 
 // Renders a lesson for a reader without a lab. A course may be untrusted, so its text passes either
@@ -55,12 +55,8 @@ const getText = (texts: Readonly<Record<string, string>>, id: string): string =>
 /** The title of the task or drill replaces the heading with which its text begins. */
 const removeHeading = (markdown: string): string => markdown.replace(/^## .*/, '');
 
-function renderTask({ text }: Lesson, { id, title, hints }: Task, mode: SolutionMode) {
-  const markdown = removeHeading(getText(text.tasks, id));
-  const pieces = splitAtSolutions(markdown);
-  // If the text marks no commands, the last hint has them.
-  if (extractSolutionText(markdown) === '')
-    pieces.push({ isSolution: true, text: hints.at(-1) ?? '' });
+function renderTask({ text }: Lesson, { id, title }: Task, mode: SolutionMode) {
+  const pieces = splitAtSolutions(removeHeading(getText(text.tasks, id)));
   const lastSolution = pieces.findLast(({ isSolution }) => isSolution);
   const rendered = pieces.map((piece) => {
     if (!piece.isSolution) return renderProse(piece.text);

@@ -48,22 +48,18 @@ export function resolveLesson(
         ? [{ on: [on], run }]
         : resolveSteps([{ on: on === FIRST_NODE ? getNodeNames(machines).slice(0, 1) : on, run }]),
     );
-  const resolveTask = ({ solution, timeout, ...task }: LessonFile['tasks'][number]): Task => {
+  const resolveTask = ({ timeout, ...task }: LessonFile['tasks'][number]): Task => {
     const commands = extractSolutionText(text.tasks[task.id] ?? '');
-    const resolveSolution = (flavour: Flavour): SolutionStep[] =>
-      solution === undefined
-        ? resolveCommands(commands, flavour)
-        : resolveSteps(solution.common ?? solution[flavour] ?? []);
     return {
       ...task,
       timeoutSeconds: timeout,
       checks: filterChecks(task.checks).filter((check) => !isExpensiveCheck(check)),
       expensiveChecks: filterChecks(task.checks).filter(isExpensiveCheck),
-      hints: [
-        ...task.hints.map((hint) => selectSections(hint, machines.length)),
-        ...(commands === '' ? [] : [commands]),
-      ],
-      solution: { pcs: resolveSolution('pcs'), crmsh: resolveSolution('crmsh') },
+      hints: [...task.hints.map((hint) => selectSections(hint, machines.length)), commands],
+      solution: {
+        pcs: resolveCommands(commands, 'pcs'),
+        crmsh: resolveCommands(commands, 'crmsh'),
+      },
       undo: resolveSteps(task.undo),
     };
   };

@@ -31,20 +31,6 @@ const seconds = z.number().positive();
 
 export { id as idSchema, step as stepSchema, text as textSchema };
 
-const solutionSchema = z
-  .strictObject({
-    common: z.array(step).min(1).optional(),
-    pcs: z.array(step).min(1).optional(),
-    crmsh: z.array(step).min(1).optional(),
-  })
-  .refine(
-    ({ common, pcs, crmsh }) =>
-      common === undefined
-        ? pcs !== undefined && crmsh !== undefined
-        : pcs === undefined && crmsh === undefined,
-    'expected separate solutions under the keys "pcs" and "crmsh", or a single solution under the key "common"',
-  );
-
 const taskSchema = z.strictObject({
   id: id.refine((name) => name !== CHALLENGE_ID, `the id "${CHALLENGE_ID}" is reserved`),
   title: text,
@@ -54,7 +40,6 @@ const taskSchema = z.strictObject({
   syllabus: syllabusTagsSchema.optional(),
   checks: z.array(checkSchema).min(1),
   hints: z.array(text).min(1),
-  solution: solutionSchema.optional(),
   undo: z.array(step.extend({ description: text, redo: text.optional() })).default([]),
 });
 

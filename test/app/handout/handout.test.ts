@@ -18,13 +18,13 @@ function createLesson(text: string): Lesson {
     title: text,
     tasks: [{ ...task, id: 'task', title: text }],
     drills: ['drill', 'constructor'].map((id) => ({ ...drill, id, title: text })),
-    challenge: { ...task, id: 'challenge', title: text, hints: ['', 'SECRET-hint'], setup: [] },
+    challenge: { ...task, id: 'challenge', title: text, setup: [] },
     takeaways: [text],
     text: {
       intro: text,
       tasks: {
         task: `${mark('example', 'EXAMPLE')}${mark('solution', `SECRET-task ${text}`)}AFTER`,
-        challenge: text,
+        challenge: `${text}\n${mark('solution', 'SECRET-challenge')}`,
       },
       drills: { drill: text },
       debriefs: { drill: `SECRET-debrief ${text}` },
@@ -59,7 +59,7 @@ it('leaves solutions and debriefs out of the file, and leaves room to write', ()
 
 it('prints each solution in its place on request', () => {
   const page = renderHandout(createHandout('text'), true);
-  expect(page).toMatch(/EXAMPLE.*SECRET-task.*AFTER.*SECRET-debrief.*SECRET-hint/s);
+  expect(page).toMatch(/EXAMPLE.*SECRET-task.*AFTER.*SECRET-debrief.*SECRET-challenge/s);
   expect(page).not.toMatch(/<details|Your prediction/);
 });
 

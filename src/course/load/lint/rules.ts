@@ -185,8 +185,7 @@ export function reportInvalidHints(yaml: YamlFile, file: LessonFile, topology: T
 export function reportMissingCommands(yaml: YamlFile, file: LessonFile, text: LessonText): void {
   for (const { path, task } of listTaskEntries(file)) {
     const commands = extractSolutionText(text.tasks['id' in task ? task.id : CHALLENGE_ID] ?? '');
-    const lastHint = commands === '' && task.solution ? (task.hints.at(-1) ?? '') : commands;
-    const missing = findFlavoursWithoutCommands(lastHint);
+    const missing = findFlavoursWithoutCommands(commands);
     if (missing.length > 0)
       yaml.report(
         path,

@@ -51,10 +51,11 @@ async function interrupt(args: readonly string[], target: 'halab' | 'terminal') 
 
 /**
  * Returns shell code that signals that it is running and blocks until halab has been interrupted.
- * It then continues, or interrupts itself if the target is "terminal".
+ * It then continues, or interrupts itself if the target is "terminal". On a busy host, the test may
+ * remove both markers between two polls, which also ends the wait.
  */
 const blockUntilInterrupted = (): string =>
-  `touch ${getReachedMarker()}; until [ -e ${getInterruptedMarker()} ]; do sleep 0.05; done; [ -z "$INTERRUPTED" ] || kill -INT $$; [ -z "$INTERRUPTED" ] || exit 130`;
+  `touch ${getReachedMarker()}; while [ -e ${getReachedMarker()} ] && [ ! -e ${getInterruptedMarker()} ]; do sleep 0.05; done; [ -z "$INTERRUPTED" ] || kill -INT $$; [ -z "$INTERRUPTED" ] || exit 130`;
 
 const targets = [['halab'], ['terminal']] as const;
 

@@ -169,7 +169,7 @@ clusters:
           - command:
               description: Every node can read the orders
               on: nodes
-              run: head -c 1 /srv/shared/orders.txt
+              run: "{{run check-file-readable.sh}} /srv/shared/orders.txt"
       - id: monitor
         refusal: The cluster would not fence a node that cannot write to the file system.
         checks:

@@ -19,10 +19,12 @@ violates: [storage, monitor]
 hints:
   - Read `dmesg` and `multipathd show paths` on {{primary}}. Then find out what the monitor of files-fs really tests.
   - A firewall rule has cut {{primary}} off from its disk, and GFS2 has seen I/O errors there. The monitor tests only that the file system is mounted.
-  - Fence {{primary}}, which also removes the unsaved rule. Then give the monitor of files-fs `OCF_CHECK_LEVEL=20`, and keep its timeout and `on-fail=fence`.
+  - Switch {{primary}} off and on with `stonith_admin --fence` and `--unfence`, which also removes the unsaved rule. (After `--reboot`, a VM can rejoin before Corosync has noticed its loss. Pacemaker then exits there, and you must start it again.) Then give the monitor of files-fs `OCF_CHECK_LEVEL=20`, and keep its timeout and `on-fail=fence`.
 repair:
   pcs:
-    - &fence { on: "{{secondary}}", run: "stonith_admin --reboot {{primary}}" }
+    - &fence
+      on: "{{secondary}}"
+      run: stonith_admin --fence {{primary}} && stonith_admin --unfence {{primary}}
     - &wait-for-node
       wait-for:
         - online: { nodes: all, dc: true }

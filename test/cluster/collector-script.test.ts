@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -134,6 +134,14 @@ describe.skipIf(process.platform !== 'linux')('the collector script', () => {
     expect(sections.get('addresses')?.exitCode).toBe(137);
     expect(sections.get('units.loaded')?.exitCode).toBe(0);
     expect(sections.has('clock.end')).toBe(true);
+  });
+
+  it('closes its output while a detached process of a command is still stuck', () => {
+    const ended = join(tools, 'ended');
+    const command = `set -m; (exec &> /dev/null; sleep 15; touch ${ended}) < /dev/null & echo $!`;
+    const pid = Number(runCollector([command]).get('command.0')?.text);
+    expect(existsSync(ended)).toBe(false);
+    process.kill(-pid);
   });
 
   it('reports the exit code and message of a failing command', () => {

@@ -140,7 +140,8 @@ collect_state() {
     done
   }
 
-  exec {timer_fd}> >(enforce_timeouts > /dev/null 2>&1)
+  # The timer lives as long as any stuck command, so it must keep no copy of the SSH session's output.
+  exec {timer_fd}> >(exec > /dev/null 2>&1; enforce_timeouts)
   print_clock clock.start
   print_file hostname /proc/sys/kernel/hostname
   if [ -n "$commands_only" ]; then run_extra_commands; print_clock clock.end; return; fi

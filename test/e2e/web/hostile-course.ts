@@ -48,12 +48,11 @@ export function addHostileCourse(plain: string, markdown: string): void {
   const write = (file: string, content: object): void =>
     writeFileSync(join(dir, file), JSON.stringify({ format: 1, title: plain, ...content }));
   const checks = [{ command: { description: plain, on: 'node1', run: 'true', matches: 'never' } }];
-  const solution = { common: [{ on: 'node1', run: `# ${plain}` }] };
-  const hints = [markdown, '```\nnode1$ true\n```'];
+  const solution = ['<!-- solution -->', '```', `node1$ true # ${plain}`, '```', '<!-- end -->'];
   write('course.yaml', { track: 'hostile', lessons: ['trap'] });
   write('trap/lesson.yaml', {
     ...{ id: 'trap', minutes: 5, machines: 2, requires: [], entry: [], manPages: ['crm_mon(8)'] },
-    tasks: [{ id: 'task', title: plain, checks, hints, solution }],
+    tasks: [{ id: 'task', title: plain, checks, hints: [markdown] }],
     drills: [
       // biome-ignore lint/suspicious/noThenProperty: `then` is a lesson key, and this is no promise.
       { id: 'drill', title: plain, fault: { 'power-off': 'node2' }, then: checks, after: checks },
@@ -62,7 +61,12 @@ export function addHostileCourse(plain: string, markdown: string): void {
   });
   writeFileSync(
     join(dir, 'trap', 'lesson.md'),
-    ['', '<!-- task: task -->', '<!-- drill: drill -->', '<!-- summary -->']
+    [
+      '',
+      ['<!-- task: task -->', ...solution].join('\n'),
+      '<!-- drill: drill -->',
+      '<!-- summary -->',
+    ]
       .map((marker) => `${marker}\n\n${markdown}`)
       .join('\n\n'),
   );

@@ -149,13 +149,14 @@ tasks:
           run: *waits
           matches: meatclient
       - command: *meatware
+      - unit: { name: drbd, enabled: true, on: nodes }
       - unit: *monit
       - use: drbd-fencing-enabled
       - use: drbd-calls-dopd
       - use: dopd-running
     hints:
       - Confirm only what you have verified. Take node1 down, check that it is down, and only then tell node2.
-      - When node1 is down, run `meatclient -c node1` on node2. Start Heartbeat on node1 only after the takeover.
+      - When node1 is down, run `meatclient -c node1` on node2. Start DRBD and Heartbeat on node1 only after the takeover.
     undo:
       - description: DRBD's fencing policy and handler on node2
         on: node2

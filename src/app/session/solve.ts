@@ -1,9 +1,11 @@
 import type { Flavour } from '../../course/model/flavours.ts';
 import { hasCommonSolution } from '../../course/model/flavours.ts';
 import type { SolutionStep, Task } from '../../course/model/lesson.ts';
+import type { ShellResult } from '../../lab/state/machine.ts';
 import { HalabError } from '../../util/errors.ts';
 import { forEachMachine } from '../../util/for-each-machine.ts';
 import { halabCommand } from '../../util/halab-command.ts';
+import { scaleTimeout } from '../../util/timeouts.ts';
 import { resolveTargets } from './run-lesson-commands.ts';
 import type { Session } from './session.ts';
 
@@ -61,15 +63,21 @@ async function runStep(
 ): Promise<void> {
   const result = await shell.runAsRoot(machine, `set -e\n${run}`, { timeoutMs: SCRIPT_TIMEOUT_MS });
   if (result.reached && result.exitCode === 0) return;
-  const outputTail = (result.stderr.trim() || result.stdout.trim())
-    .split('\n')
-    .slice(-8)
-    .join('\n');
   throw new HalabError(`${scriptDescription} failed on ${machine}.`, {
-    reason: result.reached ? `Exit code ${result.exitCode}: ${outputTail}` : outputTail,
+    reason: describeFailure(result),
     // The VMs of an image build cannot be inspected.
     next: lab.state.isBuildingImage
       ? 'Run the same command again.'
       : (advice ?? halabCommand(lab.state.name, 'status')),
   });
+}
+
+function describeFailure({ reached, exitCode, stdout, stderr, durationMs }: ShellResult): string {
+  const getTail = (text: string) => text.trim().split('\n').slice(-8).join('\n');
+  if (reached) return `Exit code ${exitCode}: ${getTail(stderr) || getTail(stdout)}`;
+  const limitSeconds = Math.round(scaleTimeout(SCRIPT_TIMEOUT_MS) / 1000);
+  if (Math.ceil(durationMs / 1000) < limitSeconds) return getTail(stderr);
+  // A script usually times out because it waits for the cluster, while its machine still responds.
+  const output = stdout.trim() ? `Its last output was:\n${getTail(stdout)}` : 'It printed nothing.';
+  return `The script did not finish within ${limitSeconds} s. ${output}`;
 }

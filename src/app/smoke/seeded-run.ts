@@ -14,7 +14,7 @@ export interface SeededSmokeSettings {
 }
 
 export interface SeededSmokeOptions extends SeededSmokeSettings, SmokeContext {
-  /** Runs after each failed case, while the VMs still show the failure. */
+  /** Runs after each failed case. If a cause could not be planted, the VMs are already restored. */
   readonly onFailure: () => Promise<void>;
 }
 

@@ -18,7 +18,7 @@ const message = defineMessages({
   'authkeys.crc': ({ node }: Strings<'node'>) =>
     `authkeys on ${node} uses the method "crc", which is a checksum without a secret key. Anyone who can send a packet could impersonate a node. Use "sha1" instead.`,
   'authkeys.keys-differ': ({ nodes }: { nodes: string[] }) =>
-    `${formatList(nodes)} have different keys in authkeys. Each node therefore rejects its peer's packets, declares the peer dead and takes over the resources.`,
+    `${formatList(nodes)} select different keys in authkeys. The number, method and secret must all match. A node that lacks its peer's key rejects the peer's packets, declares the peer dead and takes over the resources.`,
 });
 
 /** Checks that Heartbeat's authkeys has the same secret key on each node and is private to root. */

@@ -91,8 +91,9 @@ describe('authkeys', () => {
     const parsed = parseAuthkeys('auth 2\n1 crc\n2 sha1 secret\n', '600\n');
     expect(parsed).toMatchObject({ mode: '600', method: 'sha1' });
     expect(JSON.stringify(parsed)).not.toContain('secret');
-    expect(hashKey('auth 1\n1 sha1 secret')).toBe(parsed.sha256);
-    expect(hashKey('auth 1\n1 sha1 other')).not.toBe(parsed.sha256);
+    expect(hashKey('auth 1\n1 sha1 secret')).not.toBe(parsed.sha256);
+    expect(hashKey('auth 2\n2 sha1 secret')).toBe(parsed.sha256);
+    expect(hashKey('auth 2\n2 sha1 other')).not.toBe(parsed.sha256);
   });
 
   it('has no method if the selected key is not defined', () => {

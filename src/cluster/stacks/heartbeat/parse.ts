@@ -120,7 +120,8 @@ export function parseAuthkeys(text: string, mode: string): Authkeys {
   return {
     mode: mode.trim(),
     method: method ?? null,
-    sha256: createHash('sha256').update(`${method} ${key}`).digest('hex'),
+    // Each packet names its key by number, so the same secret under another number does not match.
+    sha256: createHash('sha256').update(`${selectedKeyId} ${method} ${key}`).digest('hex'),
   };
 }
 

@@ -3,7 +3,7 @@
 //   node --import tsx test/e2e/setups.ts --lab LAB [--dir DIR] [--cold-start] LESSON [NAME ...]
 //
 // The lab must be at the end of the lesson, as `halab smoke --keep LESSON` leaves it. For each set-up
-// in DIR/LESSON.yaml, this script applies the set-up, checks one task, and reverts the set-up.
+// in DIR/LESSON.yaml, this script applies the set-up, checks one task, and restores the VMs.
 // DIR defaults to test/e2e/setups.
 // With --cold-start, a set-up that passes the task must also pass the lesson's cold-start trial.
 // Exits with 1 if a verdict is wrong.
@@ -15,10 +15,16 @@ import { parse } from 'yaml';
 import * as z from 'zod';
 import { runDrill } from '../../src/app/drills/run.ts';
 import { evaluateTask } from '../../src/app/session/check.ts';
+import {
+  deleteCheckpoints,
+  restoreCheckpoint,
+  saveCurrentWork,
+} from '../../src/app/session/checkpoints.ts';
 import { openSession } from '../../src/app/session/open.ts';
 import { runSteps } from '../../src/app/session/solve.ts';
 import { waitUntilTaskSolved } from '../../src/app/smoke/expectations.ts';
 import { getLesson } from '../../src/course/progress/pick.ts';
+import { HalabError } from '../../src/util/errors.ts';
 import { log } from './log.ts';
 
 const stepsSchema = z.array(z.strictObject({ on: z.array(z.string()), run: z.string() }));
@@ -28,7 +34,6 @@ const setupSchema = z.strictObject({
   expected: z.enum(['passed', 'failed']),
   why: z.string(),
   apply: stepsSchema,
-  revert: stepsSchema,
 });
 
 const { positionals, values } = parseArgs({
@@ -40,7 +45,9 @@ const { positionals, values } = parseArgs({
   },
 });
 const [lessonId = '', ...names] = positionals;
-const session = await openSession(values.lab, () => {});
+const CHECKPOINT = 'before-set-up';
+const emit = () => {};
+const session = await openSession(values.lab, emit);
 const lesson = getLesson(session.course, lessonId);
 const coldStart = values['cold-start'] && lesson.drills.find(({ id }) => id === 'cold-start');
 const setups = z
@@ -64,20 +71,24 @@ async function testSetup(setup: z.infer<typeof setupSchema>): Promise<boolean> {
       waitUntilDeadline: shouldPass,
     });
     const { passed, verdicts } =
-      checked.passed && coldStart
-        ? await runDrill(session, coldStart, { emit: () => {} })
-        : checked;
+      checked.passed && coldStart ? await runDrill(session, coldStart, { emit }) : checked;
     const isRight = shouldPass ? passed : verdicts.some(({ status }) => status === 'failed');
     log(`${isRight ? 'ok' : 'WRONG'}: ${setup.name} (expected: ${setup.expected})`);
     for (const { status, expectation, evidence } of verdicts)
       if (status !== 'passed') log(`  ${status}: ${expectation}: ${evidence}`);
     return isRight;
+  } catch (error) {
+    if (!(error instanceof HalabError)) throw error;
+    log(`WRONG: ${setup.name} has no verdict. ${error.message} ${error.reason ?? ''}`);
+    return false;
   } finally {
-    await runSteps(session, setup.revert, `Reverting "${setup.name}"`);
+    await restoreCheckpoint(session, CHECKPOINT, emit);
   }
 }
 
+await saveCurrentWork(session, CHECKPOINT, emit);
 let wrongCount = 0;
 for (const setup of setups) if (!(await testSetup(setup))) wrongCount += 1;
+await deleteCheckpoints(session, [CHECKPOINT]);
 console.log(`${setups.length - wrongCount} passed, ${wrongCount} failed`);
 process.exit(wrongCount === 0 ? 0 : 1);

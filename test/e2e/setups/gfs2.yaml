@@ -12,7 +12,6 @@
       ln -s $LIB /usr/lib/libstonithd.so.26
       rm ${LIB%.56}.26
       test -z "$(LD_PRELOAD=libstonithd.so.26 /bin/true 2>&1)"
-  revert:
   - 'on':
     - node1
     - node2

@@ -15,7 +15,6 @@
       haproxy -c -f /etc/haproxy/haproxy.cfg
       systemctl reload haproxy
       sleep 3
-  revert:
   - 'on':
     - lb1
     - lb2
@@ -39,7 +38,6 @@
       haproxy -c -f /etc/haproxy/haproxy.cfg
       systemctl reload haproxy
       sleep 3
-  revert:
   - 'on':
     - lb1
     - lb2
@@ -72,7 +70,6 @@
       haproxy -c -f /etc/haproxy/haproxy.cfg
       systemctl reload haproxy
       sleep 3
-  revert:
   - 'on':
     - lb1
     - lb2
@@ -105,7 +102,6 @@
       haproxy -c -f /etc/haproxy/haproxy.cfg
       systemctl reload haproxy
       sleep 3
-  revert:
   - 'on':
     - lb1
     - lb2
@@ -126,7 +122,6 @@
       sed -i.kept '/^backend/,$d' haproxy.cfg
       echo 'EXTRAOPTS="-f /etc/haproxy/conf.d"' >> /etc/default/haproxy
       systemctl restart haproxy
-  revert:
   - 'on': [lb2]
     run: |
       rm -r /etc/haproxy/conf.d

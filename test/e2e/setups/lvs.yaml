@@ -13,7 +13,6 @@
       test "$old" != "$(cat /etc/sysctl.d/60-lvs.conf)"
       sysctl -p /etc/sysctl.d/60-lvs.conf
       sysctl net.ipv4.conf.all.arp_{ignore,announce}=0
-  revert:
   - 'on':
     - web1
     - web2

@@ -8,7 +8,6 @@
     run: |
       iscsiadm -m node -T iqn.2026-11.test.halab:san -p 192.168.57.14:3260 -o update -n node.startup -v manual
       iscsiadm -m node -T iqn.2026-11.test.halab:san -p 192.168.57.14:3260 | grep 'node.startup = manual'
-  revert:
   - 'on':
     - node3
     run: |
@@ -32,7 +31,6 @@
       test "$old" != "$(cat /etc/multipath.conf)"
       multipathd reconfigure
       sleep 4
-  revert:
   - 'on':
     - node1
     - node2

@@ -12,7 +12,6 @@
       sed -i -E 's|//nvpair\[[^]]*\]|/meta_attributes|' /var/tmp/acl-covers-all-meta-attributes.xml
       test "$old" != "$(cat /var/tmp/acl-covers-all-meta-attributes.xml)"
       cibadmin --replace --xpath "//acl_permission[@kind='write']" --xml-file /var/tmp/acl-covers-all-meta-attributes.xml
-  revert:
   - 'on':
     - node1
     run: |
@@ -33,7 +32,6 @@
       chown root:haclient /var/log/cluster-events.log
       chmod 664 /var/log/cluster-events.log
       runuser -u hacluster -- test -w /var/log/cluster-events.log
-  revert:
   - 'on':
     - node1
     - node2

@@ -12,7 +12,6 @@
       sed -i -E 's/boolean-op="or"/boolean-op="and"/' /var/tmp/ban-with-and.xml
       test "$old" != "$(cat /var/tmp/ban-with-and.xml)"
       cibadmin --replace --xpath "//rsc_location[.//expression[@attribute='pingd']]" --xml-file /var/tmp/ban-with-and.xml
-  revert:
   - 'on':
     - node1
     run: |
@@ -36,7 +35,6 @@
       sed -i -E 's/value="1"/value="0"/' /var/tmp/ban-with-integer-lte-zero.xml
       test "$old" != "$(cat /var/tmp/ban-with-integer-lte-zero.xml)"
       cibadmin --replace --xpath "//rsc_location//expression[@attribute='pingd' and @value]" --xml-file /var/tmp/ban-with-integer-lte-zero.xml
-  revert:
   - 'on':
     - node1
     run: |

@@ -14,7 +14,6 @@
       q "ALTER SYSTEM SET synchronous_commit = local; SELECT pg_reload_conf();"
       sleep 2
       test "$(q "SHOW synchronous_commit;")" = local
-  revert:
   - 'on':
     - node1
     - node2

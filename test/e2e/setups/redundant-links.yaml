@@ -14,7 +14,6 @@
       old=$(cat /etc/systemd/network/20-eth2.network)
       sed -i -E 's/^\[Network\]/&\nVLAN=bond0.20/' /etc/systemd/network/20-eth2.network
       test "$old" != "$(cat /etc/systemd/network/20-eth2.network)"
-  revert:
   - 'on':
     - node2
     run: |
@@ -37,7 +36,6 @@
       install -d -m 755 /etc/systemd/network/10-bond0.netdev.d
       printf '[Bond]\nMode = active-backup\nMIIMonitorSec = 0.1\n' > /etc/systemd/network/10-bond0.netdev.d/options.conf
       chmod 644 /etc/systemd/network/10-bond0.netdev.d/options.conf
-  revert:
   - 'on':
     - node1
     - node2

@@ -8,7 +8,6 @@
     run: |
       test -x /usr/local/sbin/raid-event
       chmod a-x /usr/local/sbin/raid-event
-  revert:
   - 'on':
     - storage
     run: |
@@ -31,7 +30,6 @@
       with open('/etc/rtslib-fb-target/saveconfig.json', 'w') as f:
           json.dump(d, f, indent=2)
       END
-  revert:
   - 'on':
     - storage
     run: |
@@ -52,7 +50,6 @@
       sed -i -E 's/dev-san-/dev-mapper-san\\x2d/g' /etc/systemd/system/rtslib-fb-targetctl.service.d/override.conf
       test "$old" != "$(cat /etc/systemd/system/rtslib-fb-targetctl.service.d/override.conf)"
       systemctl daemon-reload
-  revert:
   - 'on':
     - storage
     run: |

@@ -14,7 +14,6 @@
       test "$old" != "$(cat /etc/keepalived/keepalived.conf)"
       systemctl reload keepalived
       sleep 3
-  revert:
   - 'on':
     - lb1
     - lb2
@@ -37,7 +36,6 @@
       test "$old" != "$(cat /etc/keepalived/keepalived.conf)"
       systemctl reload keepalived
       sleep 3
-  revert:
   - 'on':
     - lb1
     - lb2
@@ -56,7 +54,6 @@
       systemctl disable --no-reload keepalived
       systemctl enable --runtime keepalived
       test "$(systemctl is-enabled keepalived)" = enabled-runtime
-  revert:
   - 'on':
     - lb2
     run: |
@@ -80,7 +77,6 @@
       test "$old" != "$(cat /etc/keepalived/keepalived.conf)"
       systemctl reload keepalived
       sleep 3
-  revert:
   - 'on':
     - lb1
     - lb2

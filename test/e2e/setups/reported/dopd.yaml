@@ -15,13 +15,6 @@
         sed -i 's#/usr/libexec/heartbeat#/usr/lib64/heartbeat#' $f
         if cmp -s $f /root/outdater-path-from-old-guide.bak; then exit 1; fi
         drbdadm adjust r0
-  revert:
-    - on: [node1, node2]
-      run: |
-        [ -e /root/outdater-path-from-old-guide.bak ] || exit 0
-        cp -a /root/outdater-path-from-old-guide.bak /etc/drbd.d/r0.res
-        rm /root/outdater-path-from-old-guide.bak
-        drbdadm adjust r0
 
 - name: setuid-without-statoverride
   task: handler
@@ -36,12 +29,6 @@
         for f in /usr/lib/drbd/drbdsetup-84 /usr/sbin/drbdmeta; do
           dpkg-statoverride --remove $f
           chmod 4754 $f
-        done
-  revert:
-    - on: [node2]
-      run: |
-        for f in /usr/lib/drbd/drbdsetup-84 /usr/sbin/drbdmeta; do
-          dpkg-statoverride --list $f || dpkg-statoverride --add --update root haclient 4750 $f
         done
 
 - name: apiauth-first-with-user-list
@@ -59,9 +46,4 @@
         sed -i '/^respawn.*dopd/i apiauth\tdopd\tuid=root,hacluster gid=haclient' $f
         grep -q uid=root,hacluster $f
         if cmp -s $f /root/apiauth-first-with-user-list.bak; then exit 1; fi
-  revert:
-    - on: [node1, node2]
-      run: |
-        [ -e /root/apiauth-first-with-user-list.bak ] || exit 0
-        cp -a /root/apiauth-first-with-user-list.bak /etc/ha.d/ha.cf
-        rm /root/apiauth-first-with-user-list.bak
+        /usr/libexec/heartbeat/heartbeat -r

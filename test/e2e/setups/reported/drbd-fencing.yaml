@@ -14,13 +14,6 @@
         sed -i 's/fencing resource-and-stonith; *//' $f
         if cmp -s $f /root/handlers-without-policy.bak; then exit 1; fi
         drbdadm adjust r0
-  revert:
-    - on: [node1, node2]
-      run: |
-        [ -e /root/handlers-without-policy.bak ] || exit 0
-        cp -a /root/handlers-without-policy.bak /etc/drbd.d/r0.res
-        rm /root/handlers-without-policy.bak
-        drbdadm adjust r0
 
 - name: fence-script-not-executable
   task: configure
@@ -36,11 +29,6 @@
         stat -Lc %a $f > /root/fence-script.mode
         chmod 644 $f
         [ ! -x $f ]
-  revert:
-    - on: [node2]
-      run: |
-        chmod "$(cat /root/fence-script.mode)" /usr/lib/drbd/crm-fence-peer.sh
-        rm /root/fence-script.mode
 
 - name: handlers-inherited-from-common
   task: configure
@@ -68,11 +56,3 @@
         if cmp -s $f /root/handlers-inherited-from-common.bak; then exit 1; fi
         drbdadm adjust r0
         drbdadm dump all | grep logfacility
-  revert:
-    - on: [node1, node2]
-      run: |
-        [ -e /root/handlers-inherited-from-common.bak ] || exit 0
-        cp -a /root/handlers-inherited-from-common.bak /etc/drbd.d/r0.res
-        rm /root/handlers-inherited-from-common.bak
-        mv /root/global_common.bak /etc/drbd.d/global_common.conf
-        drbdadm adjust r0

@@ -12,12 +12,6 @@
         cp -a $f /root/dlm-fencing-disabled.bak
         echo enable_fencing=0 >> $f
         if cmp -s $f /root/dlm-fencing-disabled.bak; then exit 1; fi
-  revert:
-    - on: [node1, node2, node3]
-      run: |
-        [ -e /root/dlm-fencing-disabled.bak ] || exit 0
-        cp -a /root/dlm-fencing-disabled.bak /etc/dlm/dlm.conf
-        rm /root/dlm-fencing-disabled.bak
 
 - name: volume-list-excludes-shared-group
   task: mount
@@ -34,12 +28,6 @@
         sed -i '/^activation {/a\    volume_list = [ "system" ]' $f
         lvmconfig activation/volume_list | grep system
         if cmp -s $f /root/volume-list-excludes-shared-group.bak; then exit 1; fi
-  revert:
-    - on: [node3]
-      run: |
-        [ -e /root/volume-list-excludes-shared-group.bak ] || exit 0
-        cp -a /root/volume-list-excludes-shared-group.bak /etc/lvm/lvm.conf
-        rm /root/volume-list-excludes-shared-group.bak
 
 - name: whole-volume-group-activated
   task: mount
@@ -53,10 +41,4 @@
         pcs resource update files-lv lvname=
         crm_resource --wait
         if cibadmin -Q -o resources | grep 'name="lvname"'; then exit 1; fi
-        mountpoint -q /srv/shared
-  revert:
-    - on: [node1]
-      run: |
-        pcs resource update files-lv lvname=files
-        crm_resource --wait
         mountpoint -q /srv/shared

@@ -19,17 +19,6 @@
         haproxy -c -f /etc/haproxy/haproxy.cfg
         systemctl reload haproxy
         sleep 3
-  revert:
-    - on: [lb1, lb2]
-      run: |
-        [ -e /root/statistics-bound-to-virtual-address.bak ] || exit 0
-        cp -a /root/statistics-bound-to-virtual-address.bak /etc/haproxy/haproxy.cfg
-        rm /root/statistics-bound-to-virtual-address.bak
-        sysctl net.ipv4.ip_nonlocal_bind="$(cat /root/nonlocal.bak)"
-        rm /root/nonlocal.bak
-        haproxy -c -f /etc/haproxy/haproxy.cfg
-        systemctl reload haproxy
-        sleep 3
 
 - name: weighted-interface-tracking
   task: proxy
@@ -44,14 +33,6 @@
         cp -a $f /root/weighted-interface-tracking.bak
         sed -i -E 's/^( *eth2)$/\1 weight -60/' $f
         if cmp -s $f /root/weighted-interface-tracking.bak; then exit 1; fi
-        systemctl reload keepalived
-        sleep 5
-  revert:
-    - on: [lb1, lb2]
-      run: |
-        [ -e /root/weighted-interface-tracking.bak ] || exit 0
-        cp -a /root/weighted-interface-tracking.bak /etc/keepalived/keepalived.conf
-        rm /root/weighted-interface-tracking.bak
         systemctl reload keepalived
         sleep 5
 
@@ -72,15 +53,6 @@
         sed -i 's#httpchk GET /health#httpchk\n    http-check send meth GET uri /health#' $f
         grep -q 'http-check send' $f
         if cmp -s $f /root/http-check-send-and-inherited-retries.bak; then exit 1; fi
-        haproxy -c -f /etc/haproxy/haproxy.cfg
-        systemctl reload haproxy
-        sleep 3
-  revert:
-    - on: [lb1, lb2]
-      run: |
-        [ -e /root/http-check-send-and-inherited-retries.bak ] || exit 0
-        cp -a /root/http-check-send-and-inherited-retries.bak /etc/haproxy/haproxy.cfg
-        rm /root/http-check-send-and-inherited-retries.bak
         haproxy -c -f /etc/haproxy/haproxy.cfg
         systemctl reload haproxy
         sleep 3

@@ -13,12 +13,6 @@
         sed -i 's/^keepalive .*/keepalive 500ms/; s/^warntime .*/warntime 1/' $f
         sed -i 's/^deadtime .*/deadtime 2/' $f
         if cmp -s $f /root/deadtime-too-short.bak; then exit 1; fi
-  revert:
-    - on: [node2]
-      run: |
-        [ -e /root/deadtime-too-short.bak ] || exit 0
-        cp -a /root/deadtime-too-short.bak /etc/ha.d/ha.cf
-        rm /root/deadtime-too-short.bak
 
 - name: same-secret-under-another-number
   task: authkeys
@@ -34,12 +28,6 @@
         cp -a $f /root/same-secret-under-another-number.bak
         sed -i 's/^auth 1/auth 2/; s/^1 /2 /' $f
         if cmp -s $f /root/same-secret-under-another-number.bak; then exit 1; fi
-  revert:
-    - on: [node2]
-      run: |
-        [ -e /root/same-secret-under-another-number.bak ] || exit 0
-        cp -a /root/same-secret-under-another-number.bak /etc/ha.d/authkeys
-        rm /root/same-secret-under-another-number.bak
 
 - name: milliseconds-and-separate-node-lines
   task: ha-cf
@@ -57,9 +45,4 @@
         sed -i 's/^node node1 node2/node\tnode2\nnode\tnode1/' $f
         grep -q 'deadtime.10000ms' $f
         if cmp -s $f /root/milliseconds-and-separate-node-lines.bak; then exit 1; fi
-  revert:
-    - on: [node2]
-      run: |
-        [ -e /root/milliseconds-and-separate-node-lines.bak ] || exit 0
-        cp -a /root/milliseconds-and-separate-node-lines.bak /etc/ha.d/ha.cf
-        rm /root/milliseconds-and-separate-node-lines.bak
+        /usr/libexec/heartbeat/heartbeat -r

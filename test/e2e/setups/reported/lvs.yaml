@@ -15,14 +15,6 @@
         systemctl reload keepalived
         sleep 5
         ipvsadm -L --daemon | grep syncid=53
-  revert:
-    - on: [lb2]
-      run: |
-        [ -e /root/different-sync-ids.bak ] || exit 0
-        cp -a /root/different-sync-ids.bak /etc/keepalived/keepalived.conf
-        rm /root/different-sync-ids.bak
-        systemctl reload keepalived
-        sleep 5
 
 - name: setting-only-in-sysctl-conf
   task: stale-state
@@ -38,12 +30,6 @@
         mv /etc/sysctl.d/ipvs.conf /root/ipvs.conf.bak
         cat /root/ipvs.conf.bak >> /etc/sysctl.conf
         if /usr/lib/systemd/systemd-sysctl --cat-config | grep expire_nodest; then exit 1; fi
-  revert:
-    - on: [lb2]
-      run: |
-        mv /root/ipvs.conf.bak /etc/sysctl.d/ipvs.conf
-        rm /etc/sysctl.conf
-        if [ -e /root/sysctl.conf.bak ]; then mv /root/sysctl.conf.bak /etc/sysctl.conf; fi
 
 - name: schedulers-listed-before-module
   task: stale-state
@@ -57,8 +43,3 @@
         mv /etc/modules-load.d/ipvs.conf /root/ipvs-modules.bak
         printf '%s\n' ip_vs_rr ip_vs_sh ip_vs_wrr ip_vs > /etc/modules-load.d/ip_vs.conf
         xargs modprobe --dry-run --all < /etc/modules-load.d/ip_vs.conf
-  revert:
-    - on: [lb1, lb2]
-      run: |
-        mv /root/ipvs-modules.bak /etc/modules-load.d/ipvs.conf
-        rm -f /etc/modules-load.d/ip_vs.conf

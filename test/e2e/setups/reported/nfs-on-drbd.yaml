@@ -12,12 +12,6 @@
         touch /root/nfs-masked
         systemctl mask nfs-server
         [ "$(systemctl is-enabled nfs-server)" = masked ]
-  revert:
-    - on: [node1, node2]
-      run: |
-        [ -e /root/nfs-masked ] || exit 0
-        systemctl unmask nfs-server
-        rm /root/nfs-masked
 
 - name: address-before-export
   task: serve
@@ -30,11 +24,6 @@
     - on: [node1]
       run: |
         pcs resource group add files vip --before share
-        crm_resource --wait
-  revert:
-    - on: [node1]
-      run: |
-        pcs resource group add files vip --after share
         crm_resource --wait
 
 - name: dotted-netmask
@@ -54,16 +43,3 @@
         crm_resource --wait
         [ "$(crm_resource -r share -g clientspec)" = "$spec" ]
         crm_resource -r share --locate | grep 'is running on'
-  revert:
-    - on: [node1]
-      run: |
-        crm_resource -r share -p clientspec -v "$(cat /root/share.clientspec)"
-        rm /root/share.clientspec
-        crm_resource --wait
-    - on: [storage]
-      run: |
-        # The restart of the export can outlast the lease, so the first clerk may lose its lock.
-        systemctl stop clerk@second clerk@share
-        systemctl start clerk@share
-        sleep 10
-        systemctl start clerk@second

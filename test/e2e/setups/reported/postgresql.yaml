@@ -17,15 +17,6 @@
         runuser -u postgres -- psql -Atc 'SELECT pg_reload_conf()'
         sleep 2
         runuser -u postgres -- psql -Atc 'SHOW synchronous_commit' | grep -x off
-  revert:
-    - on: [node1, node2, node3]
-      run: |
-        [ -e /root/async-commits-on-standbys.bak ] || exit 0
-        cp -a /root/async-commits-on-standbys.bak /var/lib/postgresql/data/postgresql.auto.conf
-        rm /root/async-commits-on-standbys.bak
-        cd /
-        runuser -u postgres -- psql -Atc 'SELECT pg_reload_conf()'
-        sleep 2
 
 - name: stale-slot-name-on-primary
   task: replication
@@ -45,15 +36,6 @@
         runuser -u postgres -- psql -Atc 'SELECT pg_reload_conf()'
         sleep 2
         runuser -u postgres -- psql -Atc 'SHOW primary_slot_name' | grep -x old_slot
-  revert:
-    - on: [node1, node2, node3]
-      run: |
-        [ -e /root/stale-slot-name-on-primary.bak ] || exit 0
-        cp -a /root/stale-slot-name-on-primary.bak /var/lib/postgresql/data/postgresql.auto.conf
-        rm /root/stale-slot-name-on-primary.bak
-        cd /
-        runuser -u postgres -- psql -Atc 'SELECT pg_reload_conf()'
-        sleep 2
 
 - name: quoted-standby-names
   task: synchronous
@@ -73,12 +55,3 @@
         runuser -u postgres -- psql -Atc 'SELECT pg_reload_conf()'
         sleep 2
         runuser -u postgres -- psql -Atc 'SHOW synchronous_standby_names' | grep 'any 1'
-  revert:
-    - on: [node1, node2, node3]
-      run: |
-        [ -e /root/quoted-standby-names.bak ] || exit 0
-        cp -a /root/quoted-standby-names.bak /var/lib/postgresql/data/postgresql.auto.conf
-        rm /root/quoted-standby-names.bak
-        cd /
-        runuser -u postgres -- psql -Atc 'SELECT pg_reload_conf()'
-        sleep 2

@@ -14,14 +14,6 @@
         if cmp -s $f /root/positive-weight-with-nopreempt.bak; then exit 1; fi
         systemctl reload keepalived
         sleep 5
-  revert:
-    - on: [lb1, lb2]
-      run: |
-        [ -e /root/positive-weight-with-nopreempt.bak ] || exit 0
-        cp -a /root/positive-weight-with-nopreempt.bak /etc/keepalived/keepalived.conf
-        rm /root/positive-weight-with-nopreempt.bak
-        systemctl reload keepalived
-        sleep 5
 
 - name: script-security-without-user
   task: unicast
@@ -38,14 +30,6 @@
         if getent passwd keepalived_script; then exit 1; fi
         sed -i '/script_user/d' $f
         if cmp -s $f /root/script-security-without-user.bak; then exit 1; fi
-        systemctl reload keepalived
-        sleep 5
-  revert:
-    - on: [lb1, lb2]
-      run: |
-        [ -e /root/script-security-without-user.bak ] || exit 0
-        cp -a /root/script-security-without-user.bak /etc/keepalived/keepalived.conf
-        rm /root/script-security-without-user.bak
         systemctl reload keepalived
         sleep 5
 
@@ -65,14 +49,5 @@
         echo 'include /etc/keepalived/site.conf' > $f
         keepalived --config-test
         if cmp -s $f /root/included-file-without-source-address.bak; then exit 1; fi
-        systemctl reload keepalived
-        sleep 5
-  revert:
-    - on: [lb1, lb2]
-      run: |
-        [ -e /root/included-file-without-source-address.bak ] || exit 0
-        cp -a /root/included-file-without-source-address.bak /etc/keepalived/keepalived.conf
-        rm /root/included-file-without-source-address.bak
-        rm -f /etc/keepalived/site.conf
         systemctl reload keepalived
         sleep 5

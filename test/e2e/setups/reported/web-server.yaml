@@ -12,12 +12,6 @@
         mkdir /root/status-links
         mv /etc/apache2/mods-enabled/status.* /root/status-links/
         [ ! -e /etc/apache2/mods-enabled/status.load ]
-  revert:
-    - on: [node1, node2]
-      run: |
-        [ -d /root/status-links ] || exit 0
-        mv /root/status-links/* /etc/apache2/mods-enabled/
-        rmdir /root/status-links
 
 - name: log-directory-on-one-node
   task: apache
@@ -35,13 +29,6 @@
         echo 'CustomLog /var/log/apache2/site/access.log "%h %r %>s"' >> $f
         grep -q site/access.log $f
         apache2ctl -t -f $f
-  revert:
-    - on: [node1, node2]
-      run: |
-        if mountpoint -q /srv/data; then
-          sed -i '\|apache2/site/access.log|d' /srv/data/apache/apache2.conf
-        fi
-        rm -rf /var/log/apache2/site
 
 - name: order-as-resource-sets
   task: group
@@ -61,8 +48,3 @@
             <resource_ref id="web"/></resource_set></rsc_order>'
         cibadmin --delete --xpath '//rsc_order[@then="web"]'
         if cibadmin -Q -o constraints | grep 'then="web"'; then exit 1; fi
-  revert:
-    - on: [node1]
-      run: |
-        cibadmin --replace -o constraints -x /root/order-as-resource-sets.xml
-        rm /root/order-as-resource-sets.xml

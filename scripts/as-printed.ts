@@ -139,7 +139,8 @@ async function runLessonText(session: Session, lesson: Lesson, flavour: Flavour)
 }
 
 async function typePrinted(session: Session, printed: LessonCommand, where: string) {
-  if (notTyped.test(printed.command)) {
+  // A word in a here-document is the content of a file, not a placeholder.
+  if (notTyped.test(printed.command.replace(/<<.*/s, ''))) {
     console.log(
       `\n${printed.on}$ ${printed.command}\n  (skipped: it is interactive or has a placeholder)`,
     );

@@ -140,6 +140,20 @@ tasks:
         on: node1
         run: crm_attribute --name no-quorum-policy --update ignore
         redo: configuration
+
+  - id: start-delay
+    title: Delay the start of Corosync after a boot
+    timeout: 30
+    checks:
+      - command:
+          description: corosync.service has an ExecStartPre command that sleeps
+          on: nodes
+          run: |
+            systemctl show --property ExecStartPre corosync | grep -o 'sleep [1-9][0-9]*' ||
+                { echo "systemd has loaded no such command."; exit 1; }
+    hints:
+      - A drop-in file extends a unit without changing the package's unit file. See systemd.unit(5).
+      - Create the drop-in file on all three nodes, and run `systemctl daemon-reload` on each.
 drills:
   - id: isolated
     title: The active node is cut off from the majority

@@ -186,6 +186,11 @@ coldStart:
   checks:
     - command: *real-servers
     - command: *sync-daemons
+    # The HTTP check opens the connections. After a boot, only the sync daemon can tell the backup.
+    - command:
+        description: Both directors know the client's recent connections
+        on: nodes
+        run: ipvsadm -Lnc | grep -m 1 -F ' {{vip2}}:80 ' || { echo "The connection table has no entry for {{vip2}}."; exit 1; }
     - use: balancers-elected
   active: { address: "{{vip2}}" }
   # HAProxy would answer too, but the page would then show the address of a balancer.

@@ -72,11 +72,11 @@ async function runStep(
   });
 }
 
-function describeFailure({ reached, exitCode, stdout, stderr, durationMs }: ShellResult): string {
+function describeFailure({ reached, exitCode, stdout, stderr, timedOut }: ShellResult): string {
   const getTail = (text: string) => text.trim().split('\n').slice(-8).join('\n');
   if (reached) return `Exit code ${exitCode}: ${getTail(stderr) || getTail(stdout)}`;
+  if (!timedOut) return getTail(stderr);
   const limitSeconds = Math.round(scaleTimeout(SCRIPT_TIMEOUT_MS) / 1000);
-  if (Math.ceil(durationMs / 1000) < limitSeconds) return getTail(stderr);
   // A script usually times out because it waits for the cluster, while its machine still responds.
   const output = stdout.trim() ? `Its last output was:\n${getTail(stdout)}` : 'It printed nothing.';
   return `The script did not finish within ${limitSeconds} s. ${output}`;

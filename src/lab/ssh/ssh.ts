@@ -211,6 +211,7 @@ function toShellResult(result: CommandResult, timeoutMs: number): ShellResult {
     stdout: result.stdout,
     stderr: reached ? result.stderr : reason,
     ...(!reached && keyRejectedPattern.test(result.stderr) ? { isKeyRejected: true } : {}),
+    ...(!reached && result.timedOut ? { timedOut: true } : {}),
     durationMs: result.durationMs,
   };
 }

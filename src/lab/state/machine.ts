@@ -52,6 +52,8 @@ export interface ShellResult {
   readonly reached: boolean;
   /** True if the machine was unreachable because sshd rejected the lab's key. */
   readonly isKeyRejected?: boolean;
+  /** True if the command exceeded its timeout. `reached` is then false. */
+  readonly timedOut?: boolean;
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;

@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest';
 import type { Session } from '../../../src/app/session/session.ts';
 import { runSteps } from '../../../src/app/session/solve.ts';
-import { scaleTimeout } from '../../../src/util/timeouts.ts';
 
-function runUnfinishedScript(stderr: string, durationMs: number): Promise<void> {
-  const result = { reached: false, exitCode: null, stdout: 'Confirmed.\n', stderr, durationMs };
+function runUnfinishedScript(stderr: string, timedOut: boolean): Promise<void> {
+  const result = { reached: false, exitCode: null, stdout: 'Confirmed.\n', stderr, timedOut };
   const session = {
     lab: { state: { name: 'default' }, machines: [] },
     shell: { runAsRoot: async () => result },
@@ -13,7 +12,7 @@ function runUnfinishedScript(stderr: string, durationMs: number): Promise<void> 
 }
 
 it('shows how far a script got before it timed out', async () => {
-  const running = runUnfinishedScript('the machine did not respond', scaleTimeout(300_000));
+  const running = runUnfinishedScript('the machine did not respond', true);
   await expect(running).rejects.toMatchObject({
     reason: expect.stringMatching(/^The script did not finish within .*\nConfirmed\.$/),
   });
@@ -21,5 +20,5 @@ it('shows how far a script got before it timed out', async () => {
 
 it('reports a connection that failed before the timeout', async () => {
   const reason = 'the connection was refused';
-  await expect(runUnfinishedScript(reason, 20)).rejects.toMatchObject({ reason });
+  await expect(runUnfinishedScript(reason, false)).rejects.toMatchObject({ reason });
 });

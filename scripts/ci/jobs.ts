@@ -32,7 +32,12 @@ const formatJob = ({ kind, name }: Subject): string => `${kind}:${name}`;
 /** Under emulation, the whole smoke test of these subjects does not fit into CI's 45 minutes. */
 const isSlow = ({ name }: Subject): boolean =>
   name.startsWith('production/') ||
-  ['pacemaker/fencing', 'pacemaker/quorum', 'load-balancing/choosing-a-design'].includes(name);
+  [
+    'pacemaker/fencing',
+    'pacemaker/quorum',
+    'load-balancing/lvs',
+    'load-balancing/choosing-a-design',
+  ].includes(name);
 
 /** Returns a number that depends only on the hash of the repository's current commit. */
 export const readSeed = (root: string): number =>

@@ -31,8 +31,8 @@ it.each([
   [['heartbeat/dopd/lesson.md'], ['lesson:heartbeat/dopd']],
   [['pacemaker/incidents/split-brain.yaml'], ['incident:pacemaker/split-brain']],
   [
-    ['pacemaker/drbd/lesson.yaml', 'load-balancing/lvs/lesson.yaml'],
-    ['lesson:pacemaker/drbd', 'lesson:load-balancing/lvs'],
+    ['pacemaker/drbd/lesson.yaml', 'load-balancing/vrrp/lesson.yaml'],
+    ['lesson:pacemaker/drbd', 'lesson:load-balancing/vrrp'],
   ],
 ])('after a change to %j, selects from %j', (files, jobs) => {
   commit(...files);

@@ -26,7 +26,6 @@
     - on: [node2]
       run: |
         f=/usr/lib/drbd/crm-fence-peer.sh
-        stat -Lc %a $f > /root/fence-script.mode
         chmod 644 $f
         [ ! -x $f ]
 
@@ -42,7 +41,6 @@
         f=/etc/drbd.d/r0.res
         cp -a $f /root/handlers-inherited-from-common.bak
         g=/etc/drbd.d/global_common.conf
-        cp -a $g /root/global_common.bak
         sed -i '/handlers {/,/}/d' $f
         cat > $g <<END
         global { usage-count no; }

@@ -10,7 +10,6 @@
       run: |
         f=/etc/haproxy/haproxy.cfg
         cp -a $f /root/statistics-bound-to-virtual-address.bak
-        sysctl -n net.ipv4.ip_nonlocal_bind > /root/nonlocal.bak
         sysctl net.ipv4.ip_nonlocal_bind=1
         vip=$(awk '/virtual_ipaddress/ { getline; print $1; exit }' /etc/keepalived/keepalived.conf)
         [ -n "$vip" ]

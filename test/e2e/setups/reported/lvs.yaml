@@ -26,7 +26,6 @@
   apply:
     - on: [lb2]
       run: |
-        if [ -e /etc/sysctl.conf ]; then cp -a /etc/sysctl.conf /root/sysctl.conf.bak; fi
         mv /etc/sysctl.d/ipvs.conf /root/ipvs.conf.bak
         cat /root/ipvs.conf.bak >> /etc/sysctl.conf
         if /usr/lib/systemd/systemd-sysctl --cat-config | grep expire_nodest; then exit 1; fi

@@ -9,7 +9,6 @@
     - on: [node1, node2]
       run: |
         if mountpoint -q /srv/data; then exit 0; fi
-        touch /root/nfs-masked
         systemctl mask nfs-server
         [ "$(systemctl is-enabled nfs-server)" = masked ]
 

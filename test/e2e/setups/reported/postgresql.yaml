@@ -30,7 +30,6 @@
       run: |
         [ ! -e /var/lib/postgresql/data/standby.signal ] || exit 0
         f=/var/lib/postgresql/data/postgresql.auto.conf
-        cp -a $f /root/stale-slot-name-on-primary.bak
         echo "primary_slot_name = 'old_slot'" >> $f
         cd /
         runuser -u postgres -- psql -Atc 'SELECT pg_reload_conf()'

@@ -40,7 +40,6 @@
   apply:
     - on: [node1]
       run: |
-        cibadmin -Q -o constraints > /root/order-as-resource-sets.xml
         cibadmin --create -o constraints -X '<rsc_order id="web-sets" kind="Mandatory">
           <resource_set id="web-sets-1" action="promote">
             <resource_ref id="disk-clone"/></resource_set>

@@ -19,7 +19,7 @@ type Pair = Strings<'dependent' | 'primary'> & { role: 'Promoted' | null };
 
 const message = defineMessages({
   'colocated.expected': (spec: z.infer<typeof schema>) =>
-    `${formatSelector(spec.resource)} is colocated with ${spec.role === undefined ? '' : 'the promoted instance of '}${formatSelector(spec.with)}`,
+    `${formatSelector(spec.resource, 'A')} is colocated with ${spec.role === undefined ? '' : 'the promoted instance of '}${formatSelector(spec.with)}`,
   'colocated.ok': ({ dependent: dependentResource, primary: primaryResource, role }: Pair) =>
     `The configuration keeps ${dependentResource} on the node where ${primaryResource} is ${role === null ? 'running' : 'promoted'}.`,
   'colocated.not-mandatory': ({

@@ -36,9 +36,13 @@ type Spec = z.infer<typeof schema>;
 type Match = { groups: { machines: string[]; output: string }[] };
 
 const formatOutput = (output: string): string => (output === '' ? 'no output' : `"${output}"`);
+/** Adds a full stop, unless the text ends with a quoted sentence. */
+const endSentence = (text: string): string => (text.endsWith('."') ? text : `${text}.`);
 const formatMatch = ({ groups }: Match): string =>
   groups
-    .map(({ machines, output }) => `On ${formatList(machines)}: ${formatOutput(output)}.`)
+    .map(({ machines, output }) =>
+      endSentence(`On ${formatList(machines)}: ${formatOutput(output)}`),
+    )
     .join(' ');
 
 const message = defineMessages({
@@ -52,7 +56,9 @@ const message = defineMessages({
     output,
     exitCode,
   }: Strings<'machine' | 'output'> & { exitCode: number }) =>
-    `On ${machine}: ${formatOutput(output)}${exitCode === 0 ? '' : ` (exit code ${exitCode})`}.`,
+    endSentence(
+      `On ${machine}: ${formatOutput(output)}${exitCode === 0 ? '' : ` (exit code ${exitCode})`}`,
+    ),
   'command.no-match': ({ results }: { results: Message[] }, { format }) =>
     results.map(format).join(' '),
   'command.timed-out': ({ machine }: Strings<'machine'>) =>

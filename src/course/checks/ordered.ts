@@ -22,7 +22,7 @@ const formatAction = (action: string): string => (action === 'promote' ? 'promot
 
 const message = defineMessages({
   'ordered.expected': ({ first, then, action }: z.infer<typeof schema>) =>
-    `${formatSelector(first)} is ${formatAction(action)} before ${formatSelector(then)} is started`,
+    `${formatSelector(first, 'A')} is ${formatAction(action)} before ${formatSelector(then)} is started`,
   'ordered.ok': ({ first: firstResource, second: secondResource, action }: Order) =>
     `${firstResource} is ${formatAction(action)} before ${secondResource} starts, and ${action === 'promote' ? 'demoted' : 'stopped'} after ${secondResource} stops.`,
   'ordered.start-ok': ({ first: firstResource, second: secondResource, action }: Order) =>

@@ -31,7 +31,7 @@ type OnNodes = { id: string; nodes: string[] };
 
 const message = defineMessages({
   'promoted.expected': (spec: z.infer<typeof schema>) =>
-    `${formatSelector(spec)} is promoted on one node and unpromoted on the others${spec.monitor ? ', with a monitor for each role' : ''}`,
+    `${formatSelector(spec, 'A')} is promoted on one node and unpromoted on the others${spec.monitor ? ', with a monitor for each role' : ''}`,
   'promoted.ok': ({
     id: resourceId,
     promoted,

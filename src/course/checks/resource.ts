@@ -45,11 +45,12 @@ type OnNodes = { id: string; nodes: string[] };
 const needsMonitor = (spec: Spec): boolean => spec.monitor || spec['monitor-at-most'] !== undefined;
 
 function formatExpectation(spec: Spec): string {
-  const node = spec.on === undefined || spec.on === 'one-node' ? '' : ` on ${spec.on}`;
+  const node = spec.on === undefined || spec.on === 'one-node' ? 'one node' : `${spec.on} only`;
+  const placement = spec.started === 'once' ? `on ${node}` : spec.started;
   const maxInterval = spec['monitor-at-most'];
   const frequency = maxInterval === undefined ? '' : ` at least every ${maxInterval} s`;
   const monitored = needsMonitor(spec) ? ` and monitored${frequency}` : '';
-  return `${formatSelector(spec)} is started ${spec.started}${node}, managed by the cluster${monitored}`;
+  return `${formatSelector(spec, 'A')} is started ${placement}, managed by the cluster${monitored}`;
 }
 
 const message = defineMessages({

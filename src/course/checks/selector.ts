@@ -146,7 +146,10 @@ function normalizeParameter(name: string, value: string, hostMap: HostMap): stri
  * Describes a resource selector for use in a message, such as "a resource ocf:heartbeat:IPaddr2
  * with ip=192.168.56.100".
  */
-export function formatSelector({ agent, with: parameters }: Selector): string {
+export function formatSelector(
+  { agent, with: parameters }: Selector,
+  article: 'a' | 'A' = 'a',
+): string {
   const conditions = Object.entries(parameters).map(([name, value]) => `${name}=${value}`);
-  return `a resource ${agent}${conditions.length === 0 ? '' : ` with ${formatList(conditions)}`}`;
+  return `${article} resource ${agent}${conditions.length === 0 ? '' : ` with ${formatList(conditions)}`}`;
 }

@@ -64,8 +64,8 @@ export function evaluate(state: ClusterState, check: object): FormattedVerdict {
   );
   expect(verdict.code).toMatch(/^[a-z-]+\.[a-z-]+$/);
   expect(JSON.parse(JSON.stringify(verdict))).toEqual(verdict);
-  expect(verdict.evidence).toMatch(/^\S.*[.?]$/s);
+  expect(verdict.evidence).toMatch(/^\S.*[.?]"?$/s);
   expect(verdict.expectation).not.toMatch(/undefined|\.$/);
-  expect(verdict.evidence).not.toMatch(/undefined|\bnull\b|\.\./);
+  expect(verdict.evidence).not.toMatch(/undefined|\bnull\b|\."?\./);
   return verdict;
 }

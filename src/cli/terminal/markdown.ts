@@ -1,5 +1,6 @@
 import { Lexer, Marked, type RendererObject, type Token, type Tokens } from 'marked';
 import { markedTerminal } from 'marked-terminal';
+import { isBareHostName } from '../../course/text/links.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
 import { createStyle, renderTable, type Style, wrap } from './style.ts';
 
@@ -48,11 +49,12 @@ function getMarkedTerminalOptions(style: Style): object {
 }
 
 /**
- * Returns custom Markdown renderers for lists, tables, quotes, code blocks and HTML. They replace
+ * Returns custom Markdown renderers for links, lists, tables, quotes, code and HTML. They replace
  * the renderers of marked-terminal 7.3, whose options cannot produce the layout that halab needs.
  */
 function getRendererOverrides(style: Style): RendererObject {
   return {
+    link: (link) => isBareHostName(link) && link.text,
     // The library does not wrap list items, and prints their `**` and backticks literally.
     list: (list) => `${renderList(list, style)}\n\n`,
     // The library does not fit tables to the width, and colours them even with NO_COLOR.

@@ -2,6 +2,7 @@ import { Marked, type Tokens } from 'marked';
 import { splitSession } from './extract-commands.ts';
 import { tokenizeShell } from './highlight-shell.ts';
 import { hasHostCommand } from './host-commands.ts';
+import { isBareHostName } from './links.ts';
 
 const escapeHtml = (text: string): string =>
   text.replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
@@ -45,8 +46,9 @@ const converter = new Marked({
     },
     image: ({ text }) => escapeHtml(text),
     checkbox: ({ raw }) => escapeHtml(raw),
-    link({ href, tokens }) {
-      return /^(?:https?|mailto):/i.test(href) ? false : this.parser.parseInline(tokens);
+    link(link) {
+      const isLinked = /^(?:https?|mailto):/i.test(link.href) && !isBareHostName(link);
+      return isLinked ? false : this.parser.parseInline(link.tokens);
     },
   },
 });

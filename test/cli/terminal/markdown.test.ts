@@ -103,3 +103,7 @@ describe('renderMarkdown', () => {
     }
   });
 });
+
+it('adds no URL to a host name that starts with www', () => {
+  expect(renderMarkdown('Mount www.halab.test.', ascii)).toBe('Mount www.halab.test.');
+});

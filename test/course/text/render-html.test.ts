@@ -74,3 +74,7 @@ it('keeps a script with a code fence in one block', () => {
     '<pre class="script">',
   ]);
 });
+
+it('does not link a host name that starts with www', () => {
+  expect(renderHtml('Mount www.halab.test.')).toBe('<p>Mount www.halab.test.</p>\n');
+});

@@ -173,6 +173,11 @@ drills:
       - use: pacemaker/vip-assigned
 coldStart:
   tasks: [setup, service]
+  checks:
+    - command:
+        description: Corosync started at least 30 seconds after the boot
+        on: nodes
+        run: "{{run check-start-delay.sh}}"
   client: { ping: "{{vip}}", from: storage }
 takeaways:
   - With three votes, at most one partition has quorum. The majority fences the isolated node, so there is no fence race.

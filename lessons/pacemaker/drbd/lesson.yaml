@@ -83,7 +83,7 @@ tasks:
         redo: drbdadm attach r0
 
   - id: by-hand
-    title: Fail over by hand
+    title: Switch over by hand
     syllabus: [lpic/drbd, lpic/drbd-states, lpic/drbdadm]
     timeout: 30
     wait: false

@@ -43,6 +43,8 @@ tasks:
     checks:
       - command: &where { description: "On each node, /srv/share/where contains the node's name", run: 'grep -w "$(hostname)" /srv/share/where', on: nodes }
       - command: &grace { description: "The NFS grace period is 20 s or less on each node", run: nfsconf --get nfsd grace-time, on: nodes, matches: '^(1?[0-9]|20)$' }
+      - command: { description: The NFS lease time is no longer than the grace period, run: "{{run check-nfs-lease.sh}}", on: nodes }
+      - command: { description: /srv/share belongs to nobody on each node, run: stat --format %U /srv/share, on: nodes, matches: ^nobody$ }
       - unit: { name: nfs-server, active: false, enabled: false, on: nodes }
     hints:
       - Do the same on node1 and node2; only the name in the file differs. nfs-server must be stopped and disabled on both, because the cluster will start it.
@@ -53,6 +55,14 @@ tasks:
         on: node2
         run: mv /srv/share/where /run/halab-kept
         redo: mv /run/halab-kept /srv/share/where
+      - description: the owner of the directory
+        on: node2
+        run: chown root /srv/share
+        redo: chown nobody /srv/share
+      - description: the shorter lease time
+        on: node2
+        run: sed -i 's/^lease-time/#&/' /etc/nfs.conf.d/halab.conf
+        redo: sed -i 's/^#lease-time/lease-time/' /etc/nfs.conf.d/halab.conf
       - description: the shorter grace period
         on: node1
         run: mv /etc/nfs.conf.d/halab.conf /run/halab-kept

@@ -100,7 +100,7 @@ tasks:
     timeout: 120
     checks:
       - mount: { target: /srv/web, type: nfs, options: [soft, timeo=30, retrans=1], on: one-node, managed: true }
-      - operation: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web }, name: stop, timeout-at-least: 60 }
+      - operation: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web }, name: stop, timeout-at-least: 120 }
       - colocated: *with-files
       - ordered: *after-files
     hints:

@@ -264,4 +264,4 @@ takeaways:
   - A failed stop no longer waits for an administrator. The cluster fences the whole node, with everything that runs on it.
   - If fencing fails, the cluster waits. Confirm by hand only after you have verified that the node is off.
   - A fenced node reboots and waits until it has seen its peer, which prevents a fence loop.
-manPages: ["stonith_admin(8)", "fence_virt(8)", "pacemaker-fenced(7)", "votequorum(5)", "drbd.conf-8.4(5)"]
+manPages: ["stonith_admin(8)", "fence_virt(8)", "pacemaker-fenced(7)", "votequorum(5)", "drbd.conf-8.4(5)", "pcs(8)", "crm(8)"]

@@ -1,9 +1,9 @@
 - name: status-module-off-on-idle-node
   task: apache
-  expected: failed
+  expected: passed
   why: >-
-    The idle node does not load mod_status, so the agent cannot complete a start there. No public
-    report was found. The requirement is in
+    The idle node does not load mod_status. A failover still works, because the agent's monitor
+    accepts Apache's 404 page. This guide enables the status page on both nodes:
     https://clusterlabs.org/projects/pacemaker/doc/2.1/Clusters_from_Scratch/html/apache.html
   apply:
     - on: [node1, node2]

@@ -13,6 +13,7 @@ const controls: readonly (readonly [RegExp, string])[] = [
   [/^(incident )?check\b/, advice.button(messages.check)],
   [/^drill --return/, advice.button(messages.coldStart.returnToWork)],
   [/^drill\b/, advice.button(messages.runDrill)],
+  [/^challenge start/, advice.button(messages.challenge.start)],
   [/^challenge end/, advice.button(messages.challenge.end)],
   [/^learn$/, advice.button(messages.startLesson)],
   [/^(lessons|learn)\b/, advice.button(messages.lessons)],

@@ -20,6 +20,7 @@ it.each([
     'Run "halab shell node1 -- sudo dmesg", then run the failed command again.',
     'Use "sudo dmesg" in the terminal of node1, then try again.',
   ],
+  ['halab challenge start', 'Use the button "Start the challenge".'],
   ['Inspect it with "halab status".', 'Inspect it with the lab status.'],
   ['It failed. Run "halab doctor". Or run: halab destroy', `It failed. ${hostOnly}`],
   ['Set HALAB_HOME to another directory.', hostOnly],

@@ -35,12 +35,13 @@ import {
   type ServiceView,
   teachesResourceManager,
 } from './services.ts';
+import type { StateSummary } from './state-summary.ts';
 
 /**
  * The view model of a lab: plain data that the terminal and the web UI render and that `halab watch
  * --json` prints. Times are ISO 8601 strings. Unknown values are null.
  */
-export interface LabView {
+export interface LabView extends StateSummary {
   readonly lab: string;
   readonly at: string;
   /** The time of the last poll. All cluster fields describe that moment. */
@@ -54,8 +55,6 @@ export interface LabView {
    * problems may then not be the learner's fault.
    */
   readonly isLabDaemonDown: boolean;
-  /** What is wrong with the lab's state files. The list is empty if they are intact. */
-  readonly stateWarnings: readonly string[];
   /** True while the machines show a failed cold start instead of the learner's work. */
   readonly isInspecting: boolean;
   readonly machines: readonly MachineView[];
@@ -128,11 +127,10 @@ export interface PollResult {
 }
 
 /** All data that a lab view is built from. */
-export interface LabViewInput {
+export interface LabViewInput extends Partial<StateSummary> {
   readonly lab: Lab;
   readonly course: Course;
   readonly progress: Progress;
-  readonly stateWarnings?: readonly string[];
   readonly poll: PollResult | null;
   readonly nextPollAt: Date | null;
   readonly pausedReason: string | null;
@@ -162,6 +160,7 @@ export function buildLabView(input: LabViewInput, now: Date): LabView {
     pausedReason: input.pausedReason,
     isLabDaemonDown: poll?.isLabDaemonDown === true,
     isInspecting: labState.isInspecting === true,
+    hasFailedColdStart: input.hasFailedColdStart === true,
     stateWarnings: input.stateWarnings ?? [],
     machines: machines.map((machine) => buildMachineView(machine, state, input)),
     networks: labState.topology.networks,

@@ -290,6 +290,7 @@ export const messages = {
   showSolution: 'Show solution',
   coldStart: {
     journal: (machine: string): string => `Problems in the journal of ${machine}`,
+    kept: 'The last cold start did not pass, and halab has kept that state.',
     inspect: 'Inspect the machines as they were at the failure',
     inspecting: 'The machines show a failed cold start. Changes to them will be discarded.',
     returnToWork: 'Return to your work',

@@ -40,7 +40,7 @@ import {
 import { changesCheckOutcome } from './outcome-change.ts';
 import { PingClient } from './ping-client.ts';
 import { PollScheduler } from './poll-scheduler.ts';
-import { readStateWarnings } from './state-warnings.ts';
+import { readStateSummary, type StateSummary } from './state-summary.ts';
 
 /** The dependencies of a session that keeps its SSH connections open when a command times out. */
 export const readOnlyDeps: SessionDeps = {
@@ -68,7 +68,7 @@ export class Poller {
   /** The lab, with its state as last read from disk. */
   private lab: Lab;
   private lockHolder: LockHolder | null = null;
-  private stateWarnings: readonly string[] = [];
+  private stateSummary: StateSummary | null = null;
   private disconnectReasons: LabViewInput['disconnectReasons'] = {};
   private power: Readonly<Record<string, PowerState>> = {};
   private readonly client: PingClient;
@@ -126,7 +126,7 @@ export class Poller {
         lab: this.lab,
         course,
         progress: session.progress(),
-        stateWarnings: this.stateWarnings,
+        ...this.stateSummary,
         poll: this.lastPoll,
         nextPollAt: this.scheduler.isDirty()
           ? new Date(Date.now() + this.scheduler.getDelayMs())
@@ -145,7 +145,7 @@ export class Poller {
   private async runReloadLoop(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       this.rereadLabState();
-      this.stateWarnings = readStateWarnings(this.lab);
+      this.stateSummary = readStateSummary(this.lab);
       await sleepUnlessAborted(this.secondMs, signal);
     }
   }

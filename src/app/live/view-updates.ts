@@ -16,6 +16,7 @@ const updateTypeByField = {
   otherAddresses: 'cluster',
   position: 'course',
   stateWarnings: 'course',
+  hasFailedColdStart: 'activity',
   isInspecting: 'activity',
   steps: 'activity',
   drill: 'activity',

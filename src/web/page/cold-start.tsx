@@ -3,8 +3,8 @@ import { messages } from '../../app/live/messages.ts';
 import { useAction } from './actions.ts';
 import { ErrorPanel } from './error-panel.tsx';
 
-/** Shows the log lines of a failed cold start, and offers to inspect the machines. */
-export function ColdStartEvidence({ logs, canInspect }: ColdStartFailure) {
+/** Shows the log lines of a failed cold start. */
+export function ColdStartEvidence({ logs }: ColdStartFailure) {
   return (
     <>
       {logs.map(({ machine, text }) => (
@@ -13,7 +13,16 @@ export function ColdStartEvidence({ logs, canInspect }: ColdStartFailure) {
           <pre>{text}</pre>
         </details>
       ))}
-      {canInspect && <InspectionButton isInspecting={true} />}
+    </>
+  );
+}
+
+/** Offers to restore the state in which the last cold start failed. */
+export function InspectionOffer() {
+  return (
+    <>
+      <p>{messages.coldStart.kept}</p>
+      <InspectionButton isInspecting={true} />
     </>
   );
 }

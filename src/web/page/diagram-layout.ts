@@ -228,7 +228,7 @@ export function layOutDiagram(lab: LabView, width: number): DiagramLayout {
 /** The scales to try, largest first. Below the last one, the labels would be too small to read. */
 const COMPACT_SCALES = [0.85, 0.8, 0.76];
 const ENLARGED_SCALES = [1.3, 1.15, 1, 0.92];
-const MIN_SCALE = 0.72;
+const MIN_SCALE = 0.71;
 
 /**
  * Lays the diagram out at the largest scale at which it fits an area, given in sixteenths of a rem.

@@ -3,11 +3,13 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { lessonCells } from '../../app/live/cells.ts';
 import type { LabView } from '../../app/live/lab-view.ts';
 import { messages } from '../../app/live/messages.ts';
+import { COLD_START_ID } from '../../course/model/cold-start.ts';
 import { canBeEntered } from '../../course/progress/progress.ts';
 import type { ActionView, CourseView, LessonView } from '../protocol.ts';
 import { ActionProgress } from './action-progress.tsx';
 import { BeginLesson } from './begin-lesson.tsx';
 import { Challenge } from './challenge.tsx';
+import { InspectionOffer } from './cold-start.tsx';
 import { isDown } from './diagram-layout.ts';
 import { Drills } from './drills.tsx';
 import { LessonList } from './lesson-list.tsx';
@@ -37,6 +39,7 @@ export function LessonPane({ course, lesson, lab, action, nowMs, onShow }: Lesso
   const pane = useRef<HTMLElement>(null);
   const { id, title, minutes, status, tasks } = lesson;
   const doneCount = tasks.filter(({ done }) => done).length;
+  const hasColdStart = lesson.drills.some((drill) => drill.id === COLD_START_ID);
   const isInProgress = doneCount > 0;
   useEffect(() => {
     // After a reset to the lesson's start, scroll to the top.
@@ -110,6 +113,7 @@ export function LessonPane({ course, lesson, lab, action, nowMs, onShow }: Lesso
               isUnlocked={isOpen && current === undefined}
             />
           )}
+          {lab.hasFailedColdStart && !lab.isInspecting && hasColdStart && <InspectionOffer />}
           {status === 'done' && (
             <LessonSummary course={course} lesson={lesson} onShow={show}>
               {lesson.challenge !== null && (

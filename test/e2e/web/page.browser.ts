@@ -328,7 +328,7 @@ it('shows the stored timeline of a CLI drill, also after a reload, until a reset
   await figure.waitFor({ state: 'detached' });
 });
 
-it('shows a failed cold start, and offers the way back even after a reload', async () => {
+it('shows a failed cold start, and offers the way there and back even after a reload', async () => {
   const { lab, deps, calls } = served.memory;
   const session = await createSession(lab, () => {}, deps);
   session.update(allTasksDone);
@@ -344,6 +344,8 @@ it('shows a failed cold start, and offers the way back even after a reload', asy
   );
   await button('Run the drill').last().click();
   await page.getByText('[findif] failed').waitFor();
+  await screenshot('cold-start-failed');
+  await page.reload();
   await button(/^Inspect the machines/).click();
   await button('Return to your work').waitFor();
   await screenshot('cold-start');

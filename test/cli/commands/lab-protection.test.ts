@@ -14,6 +14,7 @@ import {
   readLab,
   writeLab,
 } from '../../../src/lab/state/lab.ts';
+import { getStash } from '../../../src/lab/state/stashes.ts';
 import { writeVagrantConfig } from '../../../src/lab/vagrant/config.ts';
 import { recordOpenAttempt } from '../../support/open-attempt.ts';
 import { recordCheckpoints } from '../../support/record-checkpoints.ts';
@@ -109,6 +110,12 @@ it.each(['incident start', 'exam start'])('names the checkpoints that "%s" delet
   const lab = createLearnerLab('incident', { purpose: 'incidents', complete: true });
   recordCheckpoints(lab, ['lesson-incidents-web', 'submitted', 'mine']);
   return expectRefused(lab, line, 'Discard your checkpoint "mine"?');
+});
+
+it.each(['incident start', 'exam start'])('keeps the VMs of the last exam after "%s"', (line) => {
+  const lab = createLearnerLab('incident', { purpose: 'incidents', complete: true });
+  mkdirSync(labFiles.image(getStash(lab, 'part-1')), { recursive: true });
+  return expectRefused(lab, line, 'Discard the VMs that you submitted');
 });
 
 it('does not give a course lab to the incidents of the web UI or a classroom', () => {

@@ -1,6 +1,7 @@
 import type { Flavour } from '../../course/model/flavours.ts';
 import type { Task } from '../../course/model/lesson.ts';
 import { assertLessonStarted, pickLesson, pickTask } from '../../course/progress/pick.ts';
+import { getLessonStatus, type Progress } from '../../course/progress/progress.ts';
 import type { Emit } from '../../util/events.ts';
 import { Interrupted } from '../../util/interruption.ts';
 import { withLock } from '../../util/lock.ts';
@@ -31,7 +32,8 @@ export async function checkSelectedTask(
     onWait: (text) => emit({ type: 'note', code: 'waiting', text }),
   });
   if (signal.aborted && !result.passed) throw new Interrupted();
-  return { lesson, task, result };
+  const isDone = (state: Progress) => getLessonStatus(session.course, state, lesson.id) === 'done';
+  return { lesson, task, result, finishesLesson: !isDone(progress) && isDone(session.progress()) };
 }
 
 /**

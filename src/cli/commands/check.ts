@@ -7,7 +7,7 @@ import { type GlobalOptions, getLabName, print, printJson } from '../context.ts'
 import { createInterruptSignal } from '../interrupt.ts';
 import { renderCommonMistakes, renderVerdicts } from '../terminal/render/verdicts.ts';
 import { withProgress } from '../with-progress.ts';
-import { printChallengeOffer } from './learn.ts';
+import { printLessonEnd } from './learn.ts';
 
 /**
  * Evaluates a task's checks on the VMs, to find out whether the learner has completed the task.
@@ -21,7 +21,7 @@ export async function runCheckCommand(
 ): Promise<ExitCode> {
   const signal = createInterruptSignal();
   const labName = getLabName(global);
-  const { lesson, task, result } = await withProgress({ labName, json }, (emit) =>
+  const { lesson, task, result, finishesLesson } = await withProgress({ labName, json }, (emit) =>
     checkSelectedTask(labName, { lessonId, taskId }, { noWait: now, emit, signal }),
   );
   if (json) {
@@ -40,12 +40,10 @@ export async function runCheckCommand(
     const done = isChallenge(task)
       ? 'The challenge is solved. To restore the VMs and continue'
       : 'The task is done. To see the next step';
-    print(
-      result.passed
-        ? `\n${done}: ${halabCommand(labName, 'learn')}`
-        : `\nThe task is not done yet. For a hint: ${halabCommand(labName, 'hint')}`,
-    );
-    if (result.passed) printChallengeOffer(labName, await openCourseState(labName), lesson);
+    print('');
+    if (finishesLesson) printLessonEnd(labName, await openCourseState(labName), lesson);
+    else if (result.passed) print(`${done}: ${halabCommand(labName, 'learn')}`);
+    else print(`The task is not done yet. For a hint: ${halabCommand(labName, 'hint')}`);
   }
   return result.passed ? ExitCode.success : ExitCode.failed;
 }

@@ -10,7 +10,7 @@ import { assertStartupComplete } from '../../app/session/startup.ts';
 import type { Drill } from '../../course/model/lesson.ts';
 import { assertNoChallenge } from '../../course/progress/challenge.ts';
 import { assertLessonStarted, pickDrill, pickLesson } from '../../course/progress/pick.ts';
-import { getPendingDrills } from '../../course/progress/progress.ts';
+import { getLessonStatus, getPendingDrills } from '../../course/progress/progress.ts';
 import { readLab } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -28,7 +28,7 @@ import { promptPrediction, renderPrediction } from '../terminal/prediction.ts';
 import { renderDrill } from '../terminal/render/drill.ts';
 import { renderDebriefs, renderDrillIntroduction } from '../terminal/render/lesson.ts';
 import { withProgress } from '../with-progress.ts';
-import { printChallengeOffer } from './learn.ts';
+import { printLessonEnd } from './learn.ts';
 
 /**
  * Runs a drill, which injects a fault and checks how the cluster recovers. If the drill passes, it
@@ -50,11 +50,8 @@ export async function runDrillCommand(
   assertLessonStarted(labName, courseState.course, progress, lesson);
   const drill = pickDrill(labName, lesson, progress, drillId);
   if (options.timeline !== undefined) prepareTimelineFile(drill, options.timeline);
-  const mayAsk =
-    isInteractive() &&
-    !global.yes &&
-    !options.json &&
-    getPendingDrills(lesson, progress).includes(drill);
+  const isPending = getPendingDrills(lesson, progress).includes(drill);
+  const mayAsk = isInteractive() && !global.yes && !options.json && isPending;
   if (mayAsk) print(renderDrillIntroduction(lesson, drill));
   const prediction = mayAsk ? await promptPrediction(drill) : {};
   const signal = createInterruptSignal();
@@ -71,7 +68,12 @@ export async function runDrillCommand(
         ...renderDebriefs(lesson, result.passed ? [drill] : []),
       ].join('\n\n'),
     );
-    if (result.passed) printChallengeOffer(labName, courseState, lesson);
+    if (result.passed && isPending) {
+      print('');
+      if (getLessonStatus(courseState.course, courseState.progress(), lesson.id) === 'done')
+        printLessonEnd(labName, courseState, lesson);
+      else print(`To see the next step: ${halabCommand(labName, 'learn')}`);
+    }
   }
   if (!options.json && result.failure?.canInspect)
     printNotice(

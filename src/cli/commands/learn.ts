@@ -5,6 +5,7 @@ import type { Lesson } from '../../course/model/lesson.ts';
 import { canStartChallenge } from '../../course/progress/challenge.ts';
 import { pickLesson } from '../../course/progress/pick.ts';
 import {
+  getCurrentLesson,
   getCurrentTask,
   getLessonStatus,
   getPendingDrills,
@@ -131,20 +132,23 @@ export function printNextStep(labName: string, courseState: CourseState, lesson:
     print(`${renderDrillIntroduction(lesson, drill)}\n`);
     print(`Run the drill: ${halabCommand(labName, 'drill')}`);
   } else {
-    print([...renderDebriefs(lesson, lesson.drills), renderLessonEnd(lesson)].join('\n\n'));
-    printChallengeOffer(labName, courseState, lesson);
+    for (const debrief of renderDebriefs(lesson, lesson.drills)) print(`${debrief}\n`);
+    printLessonEnd(labName, courseState, lesson);
   }
 }
 
-/** Says how to start a lesson's challenge, if the challenge can start now. */
-export function printChallengeOffer(
-  labName: string,
-  courseState: CourseState,
-  lesson: Lesson,
-): void {
+/** Prints a finished lesson's summary, and the commands for its challenge and the next lesson. */
+export function printLessonEnd(labName: string, courseState: CourseState, lesson: Lesson): void {
+  const { course } = courseState;
   const progress = courseState.progress();
-  if (progress.challenge !== undefined || !canStartChallenge(courseState.course, progress, lesson))
-    return;
-  print(`\n${renderChallengeOffer(lesson)}`);
-  print(`To take it before the next lesson: ${halabCommand(labName, 'challenge start')}`);
+  print(renderLessonEnd(lesson));
+  if (progress.challenge !== undefined) return;
+  const hasChallenge = canStartChallenge(course, progress, lesson);
+  if (hasChallenge) {
+    print(`\n${renderChallengeOffer(lesson)}`);
+    print(`To take it before the next lesson: ${halabCommand(labName, 'challenge start')}`);
+  }
+  if (getCurrentLesson(course, progress) === null) return;
+  const lead = hasChallenge ? 'To skip it and continue the course' : '\nTo continue the course';
+  print(`${lead}: ${halabCommand(labName, 'learn')}`);
 }

@@ -49,7 +49,7 @@ export function pickChallenge(
   throw usageError(
     ids.length === 0
       ? 'This course has no challenges.'
-      : `No challenge can start now. A challenge needs the cluster as it is when you have just finished its lesson. These lessons have one: ${ids.join(', ')}.`,
+      : `No challenge can start now. A challenge needs the cluster as it is when you have just finished its lesson. To take an earlier challenge, reset its lesson and finish it again. These lessons have one: ${ids.join(', ')}.`,
     `To continue with the course, run: ${halabCommand(labName, 'learn')}`,
   );
 }

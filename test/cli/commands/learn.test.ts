@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type CourseState, openCourseState } from '../../../src/app/session/course-state.ts';
 import type * as open from '../../../src/app/session/open.ts';
+import { runCheckCommand } from '../../../src/cli/commands/check.ts';
 import { runLearnCommand } from '../../../src/cli/commands/learn.ts';
 import { runSolutionCommand } from '../../../src/cli/commands/solution.ts';
 import { checkSchema } from '../../../src/course/checks/index.ts';
@@ -131,4 +132,15 @@ describe('a lesson with start commands', () => {
     expect(lab.executedScripts).toEqual(startScripts);
     expect(assertStarted).not.toThrow();
   });
+});
+
+it('prints the end of a lesson once, after the check that finishes it', async () => {
+  await runLearn();
+  const check = () => runCheckCommand(global, 'task', { lesson: 'late', now: true, json: false });
+  await check();
+  await check();
+  expect(output.match(/Lesson done|The task is done/g)).toEqual([
+    'Lesson done',
+    'The task is done',
+  ]);
 });

@@ -22,6 +22,7 @@ import { runStep } from '../../util/step.ts';
 import { internalCheckpoints } from '../session/checkpoint-file.ts';
 import { deleteCheckpoints, saveCurrentWork, withSavedWork } from '../session/checkpoints.ts';
 import { restartFromDisks } from '../session/power.ts';
+import { describeRestartLoop } from '../session/resource-failures.ts';
 import type { Session } from '../session/session.ts';
 import { runSteps } from '../session/solve.ts';
 import { waitWhileBusy } from '../session/wait-while-busy.ts';
@@ -138,11 +139,12 @@ async function startCluster({ session, trial, before, signal }: Context): Promis
     return [toStartVerdict(failed(message('cold-start.problem', { text: problem })))];
   // These polls may not read Corosync's votes. A cluster without quorum serves no client anyway.
   const baseline = { ...getHealthBaseline(before), quorate: false };
-  const isStarted = (verdicts: FormattedVerdict[], state: ClusterState): boolean => {
-    problem = describeUnmetBaseline(baseline, state) ?? getBusyReason(state);
-    return problem === null && verdicts.every(isPassed);
+  const isDecided = (verdicts: FormattedVerdict[], state: ClusterState): boolean => {
+    const loop = describeRestartLoop(state);
+    problem = loop ?? describeUnmetBaseline(baseline, state) ?? getBusyReason(state);
+    return loop !== null || (problem === null && verdicts.every(isPassed));
   };
-  const { verdicts, unreadMessage } = await waitWhileBusy(session, trial.after, isStarted, signal);
+  const { verdicts, unreadMessage } = await waitWhileBusy(session, trial.after, isDecided, signal);
   const labelled = verdicts.map((verdict) => ({
     ...verdict,
     expected: message('cold-start.expected-check', { check: verdict.expected }),

@@ -118,6 +118,15 @@ it.each([
   expect(getDrillStatus(await run())).toBe(status);
 });
 
+it('names a resource that fails after each start, and does not wait for it', async () => {
+  states = { START: 'restart-loop' };
+  const startMs = world.timeMs;
+  const { verdicts } = await run();
+  expect(verdicts[0]?.status).toBe('failed');
+  expect(verdicts[0]?.evidence).toMatch(/worker has failed \d+ times on node/);
+  expect(world.timeMs - startMs).toBeLessThan(480_000);
+});
+
 it('restores the lab after Ctrl-C', async () => {
   const stop = new AbortController();
   memory.beforeCall = (call) => call.endsWith('START') && stop.abort();

@@ -40,7 +40,7 @@ const RETRY_TIMEOUT_MS = 120_000;
  * retry.
  */
 const statusCommands =
-  /^(sudo )?(crm_mon|cl_status|ip -brief|cat \/proc\/|drbdadm (status|[cd]state)|systemctl (is-active|status)|corosync-|findmnt|curl|lost-records|count-orders|lpstat|multipath -ll|mpathpersist --in |cat \/var\/log\/|dlm_tool (ls|status)|ipvsadm (-L|--list)|ls |\/etc\/ha\.d\/resource\.d\/.* status$)/;
+  /^(sudo )?(crm_mon|cl_status|journalctl (?!.*-f\b)|ip -brief|cat \/proc\/|drbdadm (status|[cd]state)|systemctl (is-active|status)|corosync-|findmnt|curl|lost-records|count-orders|lpstat|multipath -ll|mpathpersist --in |cat \/var\/log\/|dlm_tool (ls|status)|ipvsadm (-L|--list)|ls |\/etc\/ha\.d\/resource\.d\/.* status$)/;
 /** Matches commands that run until the learner presses Ctrl-C. */
 const endlessCommands = /^ping (-O|-D)|^while sleep|^sudo journalctl .*-f\b/;
 

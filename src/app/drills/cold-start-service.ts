@@ -11,7 +11,7 @@ import { waitFor } from '../../util/wait.ts';
 import { startClient } from '../client/client.ts';
 import { waitForServingNode } from '../session/serving-node.ts';
 import type { Session } from '../session/session.ts';
-import { runSteps } from '../session/solve.ts';
+import { runSteps, ScriptError } from '../session/solve.ts';
 import { message } from './cold-start-messages.ts';
 import { toClientSpec } from './outage.ts';
 
@@ -50,7 +50,13 @@ export async function testNextNode(
   });
   if (trial.client.from === 'nodes' && remaining[0] !== undefined) return test(remaining[0]);
   const run = trial.leave ?? loadShellScript('app/drills/scripts/leave.sh');
-  await runSteps(session, [{ on: served.slice(-1), run }], 'The switchover');
+  try {
+    await runSteps(session, [{ on: served.slice(-1), run }], 'The switchover');
+  } catch (error) {
+    if (!(error instanceof ScriptError)) throw error;
+    const problem = message('cold-start.problem', { text: `${error.message} ${error.reason}` });
+    return { node: null, verdict: toVerdict(remaining, failed(problem)) };
+  }
   const active = trial.active ?? { address: session.lab.variables.vip };
   const isReady = (state: ClusterState) => getBusyReason(state) === null;
   const probe = { active, checks: [], isReady };

@@ -54,6 +54,9 @@ export async function runSteps(
   }
 }
 
+/** A script has run to its end and reported a failure, so the lab itself works. */
+export class ScriptError extends HalabError {}
+
 async function runStep(
   { lab, shell }: Session,
   { run }: SolutionStep,
@@ -63,7 +66,8 @@ async function runStep(
 ): Promise<void> {
   const result = await shell.runAsRoot(machine, `set -e\n${run}`, { timeoutMs: SCRIPT_TIMEOUT_MS });
   if (result.reached && result.exitCode === 0) return;
-  throw new HalabError(`${scriptDescription} failed on ${machine}.`, {
+  const Failure = result.reached ? ScriptError : HalabError;
+  throw new Failure(`${scriptDescription} failed on ${machine}.`, {
     reason: describeFailure(result),
     // The VMs of an image build cannot be inspected.
     next: lab.state.isBuildingImage

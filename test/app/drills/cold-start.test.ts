@@ -118,6 +118,19 @@ it.each([
   expect(getDrillStatus(await run())).toBe(status);
 });
 
+it.each([
+  ['failed', { exitCode: 1 }],
+  ['unknown', { exitCode: null, reached: false }],
+])('reports a switchover as %s after the result %j', async (status, result) => {
+  const { respond } = memory;
+  memory.respond = (machine, script) => ({
+    ...respond(machine, script),
+    ...(script.endsWith('LEAVE') && { ...result, stderr: 'node2 is not ready.' }),
+  });
+  const { verdicts } = await run();
+  expect(verdicts.at(-1)).toMatchObject({ status, evidence: expect.stringMatching('not ready') });
+});
+
 it('names a resource that fails after each start, and does not wait for it', async () => {
   states = { START: 'restart-loop' };
   const startMs = world.timeMs;

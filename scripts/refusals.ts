@@ -1,4 +1,4 @@
-// Lists the task checks that have no recorded state in which they fail.
+// Lists the checks of tasks and drills that have no recorded state in which they fail.
 //
 //   node --import tsx scripts/refusals.ts [--add DIR] [--verbose] [COURSE [LESSON ...]]
 //

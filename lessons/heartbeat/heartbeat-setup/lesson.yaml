@@ -117,7 +117,9 @@ drills:
       - command:
           description: Heartbeat on node1 has logged a late heartbeat from node2
           on: node1
-          run: journalctl --boot --unit=heartbeat --grep='Late heartbeat.*node2' --lines=1 --output=cat --no-pager
+          run: |
+            journalctl --boot --unit=heartbeat --grep='Late heartbeat.*node2' --lines=1 --output=cat --no-pager ||
+                echo "The journal has no such warning."
           matches: Late heartbeat
       - heartbeat-members: { nodes: all }
     never:

@@ -37,6 +37,9 @@ tasks:
           on: nodes
           run: |
             {{run check-export-definition.sh}}
+      - use: pacemaker/nfs-grace-period
+      - use: pacemaker/nfs-lease-time
+      - command: { description: /srv/share belongs to nobody on each node, run: stat --format %U /srv/share, on: nodes, matches: ^nobody$ }
       - unit: { name: nfs-server, enabled: false, on: nodes }
     hints:
       - Set up node1 and node2 identically, except for the node name in the file. Do not start the NFS server yet.
@@ -51,6 +54,10 @@ tasks:
         on: node1
         run: sed -i 's/,fsid=1//' /etc/exports.d/halab.exports
         redo: sed -i 's/)$/,fsid=1)/' /etc/exports.d/halab.exports
+      - description: the shorter lease time
+        on: node2
+        run: sed -i 's/^lease-time/#&/' /etc/nfs.conf.d/halab.conf
+        redo: sed -i 's/^#lease-time/lease-time/' /etc/nfs.conf.d/halab.conf
       - description: nfs-server disabled at boot on node2
         on: node2
         run: systemctl enable --quiet --no-reload nfs-server

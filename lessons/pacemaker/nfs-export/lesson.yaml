@@ -42,8 +42,8 @@ tasks:
     title: Prepare both nodes as NFS servers
     checks:
       - command: &where { description: "On each node, /srv/share/where contains the node's name", run: 'grep -w "$(hostname)" /srv/share/where', on: nodes }
-      - command: &grace { description: "The NFS grace period is 20 s or less on each node", run: nfsconf --get nfsd grace-time, on: nodes, matches: '^(1?[0-9]|20)$' }
-      - command: { description: The NFS lease time is no longer than the grace period, run: "{{run check-nfs-lease.sh}}", on: nodes }
+      - use: nfs-grace-period
+      - use: nfs-lease-time
       - command: { description: /srv/share belongs to nobody on each node, run: stat --format %U /srv/share, on: nodes, matches: ^nobody$ }
       - unit: { name: nfs-server, active: false, enabled: false, on: nodes }
     hints:
@@ -166,7 +166,7 @@ coldStart:
   tasks: [serve]
   checks:
     - command: *where
-    - command: *grace
+    - use: nfs-grace-period
   client:
     from: storage
     # The nodes have different files, so each request mounts afresh. The mount ends with its namespace.

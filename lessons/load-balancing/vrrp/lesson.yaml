@@ -175,6 +175,7 @@ drills:
     after: *recovered
   - id: partition
     title: Cut lb1 and lb2 off from each other
+    active: { address: "{{vip}}" }
     fault:
       description: Dropping all packets between lb1 and lb2
       on: lb2

@@ -3,7 +3,7 @@ import type { ClusterState } from '../../cluster/state.ts';
 import { findActiveNode } from '../../course/checks/index.ts';
 import { withRelated } from '../../course/checks/messages.ts';
 import { type Finding, failed, passed, type Verdict } from '../../course/checks/verdict.ts';
-import type { ColdStartTrial } from '../../course/model/lesson.ts';
+import type { ColdStartTrial, SolutionStep } from '../../course/model/lesson.ts';
 import { HalabError } from '../../util/errors.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
@@ -32,6 +32,24 @@ const toVerdict = (nodes: readonly string[], finding: Finding): Verdict => ({
 });
 
 /**
+ * Runs steps of the trial, and returns the finding for a script that fails, or null.
+ * @throws HalabError if a script does not finish, which says nothing about the learner's work.
+ */
+export async function tryRunSteps(
+  session: Session,
+  steps: readonly SolutionStep[],
+  description: string,
+): Promise<Finding | null> {
+  try {
+    await runSteps(session, steps, description);
+    return null;
+  } catch (error) {
+    if (!(error instanceof ScriptError)) throw error;
+    return failed(message('cold-start.problem', { text: `${error.message} ${error.reason}` }));
+  }
+}
+
+/**
  * Tests the service on one more node. The nodes that have served never rejoin, so the cluster has
  * to choose a new node each time.
  * @param served The nodes that have served the client so far, in order.
@@ -50,13 +68,8 @@ export async function testNextNode(
   });
   if (trial.client.from === 'nodes' && remaining[0] !== undefined) return test(remaining[0]);
   const run = trial.leave ?? loadShellScript('app/drills/scripts/leave.sh');
-  try {
-    await runSteps(session, [{ on: served.slice(-1), run }], 'The switchover');
-  } catch (error) {
-    if (!(error instanceof ScriptError)) throw error;
-    const problem = message('cold-start.problem', { text: `${error.message} ${error.reason}` });
-    return { node: null, verdict: toVerdict(remaining, failed(problem)) };
-  }
+  const failure = await tryRunSteps(session, [{ on: served.slice(-1), run }], 'The switchover');
+  if (failure !== null) return { node: null, verdict: toVerdict(remaining, failure) };
   const active = trial.active ?? { address: session.lab.variables.vip };
   const isReady = (state: ClusterState) => getBusyReason(state) === null;
   const probe = { active, checks: [], isReady };

@@ -24,10 +24,9 @@ import { deleteCheckpoints, saveCurrentWork, withSavedWork } from '../session/ch
 import { restartFromDisks } from '../session/power.ts';
 import { describeRestartLoop } from '../session/resource-failures.ts';
 import type { Session } from '../session/session.ts';
-import { runSteps } from '../session/solve.ts';
 import { waitWhileBusy } from '../session/wait-while-busy.ts';
 import { message } from './cold-start-messages.ts';
-import { type TrialContext, testNextNode } from './cold-start-service.ts';
+import { type TrialContext, testNextNode, tryRunSteps } from './cold-start-service.ts';
 
 /** The evidence of a cold-start trial that has not passed. */
 export interface ColdStartFailure {
@@ -131,12 +130,9 @@ async function restart({ session, signal }: Context): Promise<Verdict[]> {
 }
 
 async function startCluster({ session, trial, before, signal }: Context): Promise<Verdict[]> {
+  const failure = await tryRunSteps(session, trial.start, 'The start of the cluster');
+  if (failure !== null) return [toStartVerdict(failure)];
   let problem: string | null = null;
-  await warnOnFailure(runSteps(session, trial.start, 'The start of the cluster'), (text) => {
-    problem = text;
-  });
-  if (problem !== null)
-    return [toStartVerdict(failed(message('cold-start.problem', { text: problem })))];
   // These polls may not read Corosync's votes. A cluster without quorum serves no client anyway.
   const baseline = { ...getHealthBaseline(before), quorate: false };
   const isDecided = (verdicts: FormattedVerdict[], state: ClusterState): boolean => {

@@ -119,13 +119,15 @@ it.each([
 });
 
 it.each([
-  ['failed', { exitCode: 1 }],
-  ['unknown', { exitCode: null, reached: false }],
-])('reports a switchover as %s after the result %j', async (status, result) => {
+  ['START', 'failed', { exitCode: 1 }],
+  ['START', 'unknown', { exitCode: null, reached: false }],
+  ['LEAVE', 'failed', { exitCode: 1 }],
+  ['LEAVE', 'unknown', { exitCode: null, reached: false }],
+])('reports the script %s as %s after the result %j', async (name, status, result) => {
   const { respond } = memory;
   memory.respond = (machine, script) => ({
     ...respond(machine, script),
-    ...(script.endsWith('LEAVE') && { ...result, stderr: 'node2 is not ready.' }),
+    ...(script.endsWith(name) && { ...result, stderr: 'node2 is not ready.' }),
   });
   const { verdicts } = await run();
   expect(verdicts.at(-1)).toMatchObject({ status, evidence: expect.stringMatching('not ready') });

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type CourseState, openCourseState } from '../../../src/app/session/course-state.ts';
 import type * as open from '../../../src/app/session/open.ts';
 import { runCheckCommand } from '../../../src/cli/commands/check.ts';
+import { runDrillCommand } from '../../../src/cli/commands/drill.ts';
 import { runLearnCommand } from '../../../src/cli/commands/learn.ts';
 import { runSolutionCommand } from '../../../src/cli/commands/solution.ts';
 import { checkSchema } from '../../../src/course/checks/index.ts';
@@ -22,6 +23,16 @@ vi.mock('../../../src/app/session/open.ts', async (original) => {
       })) satisfies typeof openSession,
   };
 });
+vi.mock('../../../src/app/drills/run.ts', () => ({
+  runDrill: async () => ({
+    passed: true,
+    title: '',
+    fault: '',
+    outage: null,
+    overload: null,
+    verdicts: [],
+  }),
+}));
 
 const createHostsCheck = (name: string, ip: string) =>
   checkSchema.parse({ hosts: { name, ip, on: 'nodes' } });
@@ -143,4 +154,19 @@ it('prints the end of a lesson once, after the check that finishes it', async ()
     'Lesson done',
     'The task is done',
   ]);
+});
+
+it('prints the summary of a lesson once, after its last drill', async () => {
+  const drills = ['first', 'last'].map((id) => ({ id, title: id, after: [] }));
+  mocks.course = { ...course, lessons: [{ ...lesson, drills, takeaways: ['Names matter.'] }] };
+  await runLearn();
+  await runCheckCommand(global, undefined, { now: true, json: false });
+  const runDrill = async (id: string) => {
+    output = '';
+    await runDrillCommand(global, id, { lesson: lesson.id, json: false });
+    return output;
+  };
+  expect(await runDrill('first')).toContain('To see the next step');
+  expect(await runDrill('last')).toContain('Names matter.');
+  expect(await runDrill('last')).not.toContain('Names matter.');
 });

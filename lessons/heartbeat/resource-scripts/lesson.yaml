@@ -39,7 +39,7 @@ tasks:
             {{run check-export-definition.sh}}
       - use: pacemaker/nfs-grace-period
       - use: pacemaker/nfs-lease-time
-      - command: { description: /srv/share belongs to nobody on each node, run: stat --format %U /srv/share, on: nodes, matches: ^nobody$ }
+      - use: pacemaker/share-owner
       - unit: { name: nfs-server, enabled: false, on: nodes }
     hints:
       - Set up node1 and node2 identically, except for the node name in the file. Do not start the NFS server yet.

@@ -44,7 +44,7 @@ tasks:
       - command: &where { description: "On each node, /srv/share/where contains the node's name", run: 'grep -w "$(hostname)" /srv/share/where', on: nodes }
       - use: nfs-grace-period
       - use: nfs-lease-time
-      - command: { description: /srv/share belongs to nobody on each node, run: stat --format %U /srv/share, on: nodes, matches: ^nobody$ }
+      - use: share-owner
       - unit: { name: nfs-server, active: false, enabled: false, on: nodes }
     hints:
       - Do the same on node1 and node2; only the name in the file differs. nfs-server must be stopped and disabled on both, because the cluster will start it.

@@ -86,7 +86,7 @@ tasks:
       - fencing: { proven: false }
     hints:
       - You need a promotable clone with notify=true and a monitor for each role, an address, one colocation and two order constraints.
-      - Give pgsqlms the parameters bindir and pgdata. Order promote before start, and demote before stop, both with symmetrical=false. Disable corosync and pacemaker, but leave them running.
+      - Give pgsqlms the parameters bindir and pgdata. Order promote before start, and demote before stop, both with symmetrical=false. Make the second order optional. Disable corosync and pacemaker, but leave them running.
     undo:
       - description: the order of the demotion and the stop
         on: node1

@@ -60,7 +60,7 @@ const indent = (text: string) => text.trimEnd().replace(/^/gm, '    ');
  * Matches commands that contain a placeholder, or that open an editor, a pager or a full screen.
  */
 const notTyped =
-  /\b(NODE|ID|NAME|DISK|QUEUE)\b(?!,)|configure edit \S+$|^sudo crm_mon$|^(man|less|watch) |\| less$/;
+  /\b(NODE|ID|NAME|NUMBER|DISK|QUEUE)\b(?!,)|configure edit \S+$|^sudo crm_mon$|^(man|less|watch) |\| less$/;
 
 /** Replaces the node names in a command, its target and its output. */
 function renameNodes(command: LessonCommand, names: ReadonlyMap<string, string>): LessonCommand {

@@ -9,10 +9,13 @@ select_order() {
 }
 stop=$(select_order demote stop) start=$(select_order promote start)
 symmetrical="not(contains(' false no n off 0 ', concat(' ', translate(@symmetrical, 'FALSENO', 'falseno'), ' ')))"
+# Pacemaker reads the older score only if the constraint has no kind.
+mandatory="not(@kind='Optional' or (not(@kind) and @score='0'))"
 case $(cibadmin --query --scope configuration |
-    xmllint --xpath "concat(boolean($stop), ' ', boolean(($stop | $start)[$symmetrical]))" -) in
-    'true false') echo "The address stops after the demotion." ;;
-    'true true') echo "Both order constraints need symmetrical=false, or they contradict each other."; exit 1 ;;
+    xmllint --xpath "concat(boolean($stop), ' ', boolean(($stop | $start)[$symmetrical]), ' ', boolean(($stop)[$mandatory]))" -) in
+    'true false false') echo "The address stops after the demotion." ;;
+    'true false true') echo "The order of the demotion and the stop is mandatory, which can block a shutdown. Make it optional."; exit 1 ;;
+    'true true '*) echo "Both order constraints need symmetrical=false, or they contradict each other."; exit 1 ;;
     false*) echo "No constraint orders the demotion before the stop of the address."; exit 1 ;;
     *) echo "The CIB cannot be read."; exit 1 ;;
 esac

@@ -92,6 +92,10 @@ tasks:
         on: node1
         run: cibadmin --delete --xpath "//rsc_order[@first-action='demote']"
         redo: configuration
+      - description: the optional kind of that order
+        on: node1
+        run: cibadmin --query --xpath "//rsc_order[@first-action='demote']" | sed s/Optional/Mandatory/ | cibadmin --modify --xml-pipe
+        redo: configuration
 
   - id: lost-commits
     title: Crash the primary and count the lost commits

@@ -40,6 +40,8 @@ await startHub({
     },
     // The benchmark neither suspends nor removes a seat. The workers exit with this process.
     stop: async () => {},
+    restart: async () => {},
+    list: async () => [],
     remove: async () => {},
   },
   log: createLogger(join(getHalabHome(), 'hub.log')),
@@ -49,6 +51,7 @@ await startHub({
   parallelJobs: 10,
   idleMs: Number.POSITIVE_INFINITY,
   oidc: null,
+  trustedProxies: [],
   pageDir: getHalabHome(),
 });
 process.send?.(state);

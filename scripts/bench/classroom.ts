@@ -130,7 +130,7 @@ async function benchRealLabs(print: BenchOptions['print']): Promise<number> {
     while (joinsMs.length < Math.max(seats, MIN_REAL_LABS)) {
       // On a small host, later joins get a new lab in the place of an earlier one.
       if (joinsMs.length >= seats) {
-        await instructor.command({ kind: 'remove', seat: 1 });
+        await instructor.command({ kind: 'remove', seat: rows[1]?.id ?? '' });
         await until(() => rows[1]?.name === null);
       }
       await until(() => countReady() === seats);

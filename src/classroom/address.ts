@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createServer, isIP } from 'node:net';
 import { createSecureContext } from 'node:tls';
+import type { Logger } from 'pino';
 import { ExitCode, HalabError, usageError } from '../util/errors.ts';
 import { listenOn } from '../util/listen.ts';
 import { listExternalAddresses } from '../util/local-addresses.ts';
@@ -82,4 +83,37 @@ function readPem(certFile: string, keyFile: string): string {
       cause,
     });
   }
+}
+
+const RELOAD_INTERVAL_MS = 60_000;
+
+/**
+ * Reads `--cert` and `--key` again every minute and on SIGHUP. While they are invalid, such as in
+ * the middle of a renewal, the old certificate stays in use.
+ * @returns A function that stops the reloading.
+ */
+export function watchCertificate(
+  { cert, key }: Pick<AddressOptions, 'cert' | 'key'>,
+  onChange: (pem: string) => void,
+  log: Logger,
+): () => void {
+  if (cert === undefined || key === undefined) return () => {};
+  let loaded: string | null = null;
+  const reload = (): void => {
+    try {
+      const pem = readPem(cert, key);
+      if (pem === loaded) return;
+      onChange(pem);
+      loaded = pem;
+      log.info('certificate loaded');
+    } catch (error) {
+      log.error({ err: error }, 'cannot reload the certificate');
+    }
+  };
+  const timer = setInterval(reload, RELOAD_INTERVAL_MS);
+  process.on('SIGHUP', reload);
+  return () => {
+    clearInterval(timer);
+    process.off('SIGHUP', reload);
+  };
 }

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { workSchema } from './seat/protocol.ts';
+import { levels } from '../course/model/levels.ts';
 
 /** Text that a person has typed. Control and formatting characters could disguise it. */
 export const createTextSchema = (minChars: number, maxChars: number) =>
@@ -16,14 +16,48 @@ export const createTextSchema = (minChars: number, maxChars: number) =>
     z.string().check(z.minLength(minChars), z.maxLength(maxChars)),
   );
 
-/** The number of a seat, or null for the whole class. */
-const target = z.nullable(z.int());
+export const assignmentSchema = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('reset'), lesson: z.string() }),
+  z.object({ kind: z.literal('return-to-course') }),
+  /** Each field narrows the choice. `name` is the id of a ticket or of one incident. */
+  z.object({
+    kind: z.literal('incident'),
+    name: z.optional(z.string()),
+    level: z.optional(z.enum(levels)),
+  }),
+  z.object({ kind: z.literal('exam'), exam: z.string() }),
+]);
+
+/** What the instructor wants the class or a learner to work on. */
+export type Assignment = z.infer<typeof assignmentSchema>;
+
+/** The id of a seat, or null for the whole class. Unlike a number, an id is never used again. */
+const target = z.nullable(z.string());
 
 export const commandSchema = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('run'), seat: target, work: workSchema }),
+  /** Without `startsOver`, a seat that already has the assignment stays as it is. */
+  z.object({
+    kind: z.literal('assign'),
+    seat: target,
+    assignment: assignmentSchema,
+    startsOver: z.optional(z.boolean()),
+  }),
+  z.object({ kind: z.literal('drill'), seat: target, lesson: z.string(), drill: z.string() }),
+  z.object({
+    kind: z.enum(['suspend', 'resume', 'cancel', 'retry', 'collect', 'release']),
+    seat: target,
+  }),
+  z.object({
+    kind: z.literal('extend'),
+    seat: target,
+    extraMinutes: z.int().check(z.gte(1), z.lte(600)),
+  }),
   z.object({ kind: z.literal('message'), seat: target, text: createTextSchema(1, 1000) }),
-  z.object({ kind: z.literal('lower-hand'), seat: z.int() }),
-  z.object({ kind: z.literal('remove'), seat: z.int() }),
+  z.object({
+    kind: z.enum(['lower-hand', 'restart', 'skip-unchecked', 'replace-code', 'remove']),
+    seat: z.string(),
+  }),
+  z.object({ kind: z.literal('replace-link'), link: z.enum(['instructor', 'projector', 'join']) }),
   z.object({ kind: z.literal('limit'), lastLesson: z.nullable(z.string()) }),
   z.object({ kind: z.literal('joining'), isOpen: z.boolean() }),
 ]);

@@ -1,6 +1,8 @@
+import type { Level } from '../course/model/levels.ts';
 import type { SolvedCounts } from '../course/progress/help.ts';
-import type { Command } from './commands.ts';
-import type { Activity, Report, Role } from './seat/protocol.ts';
+import type { TerminalTab } from '../web/protocol.ts';
+import type { Assignment, Command } from './commands.ts';
+import type { Activity, ExamStatus, Report, Role } from './seat/protocol.ts';
 
 // The API between the hub and its page. This file contains only types, because the page imports it.
 //
@@ -12,18 +14,31 @@ import type { Activity, Report, Role } from './seat/protocol.ts';
 // |   WebSocket api/seat    |            | SeatView                                    |
 // |   POST api/hand         |            | `{ note: string | null }`                   |
 // |   POST api/resume       |            | Starts a suspended seat                     |
+// |   POST api/tab          |            | The selected TerminalTab                    |
+// |   POST api/sign-out     |            | Ends the sign-ins; the board has it too     |
+// | /projector/SECRET/      | projector  | The projector view                          |
+// |   WebSocket api/class   |            | ProjectorView                               |
 // | /board/SECRET/          | instructor | The board                                   |
 // |   WebSocket api/board   |            | BoardMessage                                |
-// |   POST api/commands     |            | Command                                     |
+// |   POST api/commands     |            | Command, answered with CommandResponse      |
+// |   POST api/answer       |            | `{ seat }`, answered with `{ markdown }`    |
 // |   GET results.csv, json |            | The export                                  |
 // |   watch/N/, type/N/     |            | The desk of seat N, with its `api/seat`     |
 //
 // Each desk also has the routes of web/protocol.ts. An error is `{ error: ErrorView }`.
 
-export type { Command };
+export type { Assignment, Command };
+
+export interface CommandResponse {
+  readonly hasChanged: boolean;
+  /** The instructor's new link, if the command has replaced it. */
+  readonly newLink: string | null;
+}
 
 export type SignInRequest =
   | { readonly joinCode: string; readonly name: string }
+  | { readonly joinToken: string; readonly name: string }
+  | { readonly projectorToken: string }
   | { readonly returnCode: string }
   | { readonly instructorToken: string };
 
@@ -35,6 +50,7 @@ export interface SignInResponse {
 export interface SignInOptions {
   readonly courseTitle: string;
   readonly hasOidc: boolean;
+  readonly acceptsCodes: boolean;
 }
 
 /**
@@ -56,7 +72,7 @@ export interface SeatSummary {
   readonly number: number;
   /** Null for a seat in the warm pool. */
   readonly name: string | null;
-  /** The code with which the learner signs in from another browser. */
+  /** The code with which the learner signs in from another browser, unless they use an account. */
   readonly returnCode: string | null;
   readonly phase: Phase;
   /** A sentence about the phase, such as the place in the queue or the current step. */
@@ -70,6 +86,14 @@ export interface SeatView extends SeatSummary {
   readonly deskId: string | null;
   /** The instructor's latest message to this learner or to the class. */
   readonly message: Note | null;
+  /** True if the exam is over and its report has not been released. */
+  readonly isReportWithheld: boolean;
+  /** True from a submission until the work has been graded. */
+  readonly isHandedIn: boolean;
+  /** True if a reset, an incident or an exam could not be prepared. */
+  readonly hasFailedJob: boolean;
+  /** The terminal that the learner has selected. */
+  readonly tab: TerminalTab | null;
   /** What the instructor is doing at this desk. */
   readonly instructor: Exclude<Role, 'learner'> | null;
   /** The title of the last lesson that the class may work on, or null if there is no limit. */
@@ -77,6 +101,19 @@ export interface SeatView extends SeatSummary {
 }
 
 export interface BoardRow extends SeatSummary {
+  /** Commands name a seat by this id. */
+  readonly id: string;
+  /** True if the name comes from the OpenID Connect provider. */
+  readonly isVerified: boolean;
+  readonly assignment: Assignment | null;
+  /** The exam that the seat runs, with the whole minutes that its running clock has left. */
+  readonly exam: (ExamStatus & { readonly minutesLeft: number | null }) | null;
+  readonly isReleased: boolean;
+  readonly hasGradingFailed: boolean;
+  /** How long the learner's hand has been raised. */
+  readonly handMinutes: number;
+  /** How full the seat's file system is, or null while the seat does not run. */
+  readonly diskPercent: number | null;
   /** True while the learner has the desk open in a browser. */
   readonly isPresent: boolean;
   readonly activity: Activity | null;
@@ -91,23 +128,61 @@ export interface BoardRow extends SeatSummary {
   readonly error: string | null;
 }
 
-interface Named {
+export interface Named {
   readonly id: string;
   readonly title: string;
+}
+
+interface Startable extends Named {
+  /** False if each seat would first have to build a lab image. */
+  readonly hasImages: boolean;
 }
 
 /** What the instructor can choose from. */
 export interface Catalog {
   readonly courseTitle: string;
-  readonly lessons: readonly (Named & { readonly drills: readonly Named[] })[];
-  readonly tickets: readonly Named[];
-  readonly exams: readonly Named[];
+  readonly lessons: readonly (Startable & { readonly drills: readonly Named[] })[];
+  /** The title of an incident names its cause. */
+  readonly incidents: readonly (Startable & { readonly ticket: Named; readonly level: Level })[];
+  readonly exams: readonly Startable[];
+}
+
+export interface HostLoad {
+  /** The load average of the last minute. */
+  readonly loadAverage: number;
+  readonly cpus: number;
+  readonly memoryPercent: number;
+  readonly diskPercent: number;
+}
+
+/** How learners join. The code is null if they must sign in with OpenID Connect. */
+export interface Invitation {
+  readonly url: string;
+  readonly code: string | null;
+}
+
+/** What the whole room may see. It has no names, notes, scores or texts from the VMs. */
+export interface ProjectorView {
+  readonly courseTitle: string;
+  /** Null while joining is closed. */
+  readonly invitation: Invitation | null;
+  readonly seats: readonly {
+    readonly number: number;
+    readonly position: string;
+    readonly isHandRaised: boolean;
+  }[];
 }
 
 export interface ClassView {
-  readonly joinCode: string;
-  readonly joinUrl: string;
-  readonly isJoiningOpen: boolean;
+  /** Null while joining is closed. */
+  readonly invitation: Invitation | null;
+  readonly projectorUrl: string;
+  readonly assignment: Assignment | null;
+  /** Null if the seats run on other hosts. */
+  readonly host: HostLoad | null;
+  readonly hasSaveFailed: boolean;
+  /** The numbers of the seats whose storage exists, but which the hub's state does not list. */
+  readonly orphanedSeats: readonly number[];
   readonly maxSeats: number;
   /** The id of the last lesson that the class may work on, or null if there is no limit. */
   readonly lastLesson: string | null;

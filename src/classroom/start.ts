@@ -9,9 +9,10 @@ import { halabCommand } from '../util/halab-command.ts';
 import { withLock } from '../util/lock.ts';
 import { distDir } from '../util/paths.ts';
 import { runStep } from '../util/step.ts';
-import { type AddressOptions, resolveHubAddress } from './address.ts';
+import { type AddressOptions, resolveHubAddress, watchCertificate } from './address.ts';
 import { loadCatalog, loadSeatCourse } from './hub/catalog.ts';
-import { discoverProvider } from './hub/oidc.ts';
+import { parseTrustedProxies } from './hub/client-address.ts';
+import { discoverProvider, type OidcSettings } from './hub/oidc.ts';
 import { startHub } from './hub/server.ts';
 import {
   type ClassroomState,
@@ -43,6 +44,10 @@ export interface ClassroomRequest extends AddressOptions, PlacementOptions {
   readonly metricsPort?: number | undefined;
   readonly oidcIssuer?: string | undefined;
   readonly oidcClientId?: string | undefined;
+  readonly oidcUsers?: readonly string[] | undefined;
+  readonly oidcGroups?: readonly string[] | undefined;
+  readonly oidcAllowCodes: boolean;
+  readonly trustedProxy?: readonly string[] | undefined;
   readonly installMissing: boolean;
 }
 
@@ -76,48 +81,71 @@ export async function startClassroom(
     throw new HalabError('The classroom has not been built yet.', { next: 'npm run build' });
   linkSharedContent();
   const { listenAddress, url, isSelfSigned } = await resolveHubAddress(request);
-  const oidc = await resolveOidc(request);
+  const trustedProxies = parseTrustedProxies(request.trustedProxy ?? []);
+  const oidc = resolveOidc(request);
+  // A class that has begun must be able to continue while the provider is down.
+  if (oidc !== null && !readClassroomState()?.seats.length) await discoverProvider(oidc);
   const state = await loadOrCreateState(request);
   const spawner = await prepareSpawner(state, { ...request, emit, signal });
   const isOnKubernetes = state.placement.kind === 'kubernetes';
+  const log = createLogger(isOnKubernetes ? null : getHubLogFile());
   const hub = await startHub({
-    ...{ state, spawner, listenAddress, url, oidc, pageDir },
+    ...{ state, spawner, listenAddress, url, oidc, trustedProxies, pageDir, log },
     catalog: await loadCatalog(state.course),
-    log: createLogger(isOnKubernetes ? null : getHubLogFile()),
     maxSeats: request.seats,
     warmSeats: request.warm,
     parallelJobs: request.parallel,
     idleMs: request.idleMinutes * 60_000,
     metricsPort: request.metricsPort,
   });
+  const stopWatching = watchCertificate(request, hub.setCertificate, log);
   return {
     state,
     selfSignedPem: isSelfSigned ? listenAddress.pem : null,
     async stop(stopEmit) {
+      stopWatching();
       await hub.close();
       if (!isOnKubernetes) await stopSeats(state, spawner, request.parallel, stopEmit);
     },
   };
 }
 
-async function resolveOidc({ oidcIssuer: issuer, oidcClientId: clientId }: ClassroomRequest) {
-  if (issuer === undefined && clientId === undefined) return null;
+function resolveOidc(request: ClassroomRequest): OidcSettings | null {
+  const {
+    oidcIssuer: issuer,
+    oidcClientId: clientId,
+    oidcUsers,
+    oidcGroups,
+    oidcAllowCodes,
+  } = request;
+  if ((issuer ?? clientId ?? oidcUsers ?? oidcGroups) === undefined) return null;
   if (issuer === undefined || clientId === undefined)
-    throw usageError('--oidc-issuer and --oidc-client-id must be given together.');
-  return discoverProvider({ issuer, clientId, clientSecret: process.env.HALAB_OIDC_CLIENT_SECRET });
+    throw usageError('OpenID Connect needs both --oidc-issuer and --oidc-client-id.');
+  const clientSecret = process.env.HALAB_OIDC_CLIENT_SECRET;
+  return {
+    issuer,
+    clientId,
+    clientSecret,
+    users: oidcUsers ?? [],
+    groups: oidcGroups ?? [],
+    allowsCodes: oidcAllowCodes,
+  };
 }
 
 /** The course and the placement can change only while the classroom has no seats. */
-async function loadOrCreateState(request: ClassroomRequest): Promise<ClassroomState> {
+export async function loadOrCreateState(request: ClassroomRequest): Promise<ClassroomState> {
   const saved = readClassroomState();
   const id = saved?.id ?? createClassroomId();
   const courseName = request.course ?? saved?.course ?? defaultCourse;
   const course = await loadSeatCourse(courseName);
   const savedLesson = saved?.course === courseName ? saved.firstLesson : undefined;
-  const lesson = getLesson(course, request.at ?? savedLesson ?? '1');
+  // A service passes the same option at each start, but the instructor may have moved the class.
+  const requestedLesson = request.at ?? saved?.requestedLesson;
+  const keptLesson = requestedLesson === saved?.requestedLesson ? savedLesson : undefined;
+  const lesson = getLesson(course, keptLesson ?? request.at ?? '1');
   assertLessonFitsLab(course, lesson);
   const placement = choosePlacement(id, request);
-  const settings = { id, course: courseName, placement, firstLesson: lesson.id };
+  const settings = { id, course: courseName, placement, firstLesson: lesson.id, requestedLesson };
   if (saved !== null && saved.seats.length > 0) {
     assertSameSettings(saved, settings);
     if (saved.seats.filter(({ learner }) => learner !== null).length > request.seats)
@@ -125,11 +153,16 @@ async function loadOrCreateState(request: ClassroomRequest): Promise<ClassroomSt
         `The classroom has more learners than the requested number of seats (${request.seats}).`,
         halabCommand(null, `classroom start --seats ${saved.seats.length}`),
       );
-    return { ...saved, firstLesson: lesson.id };
+    return { ...saved, ...settings };
   }
   if (saved !== null) await removeLocalSeats(saved);
   const lastLesson = saved?.course === courseName ? saved.lastLesson : null;
-  const state = { ...(saved ?? createClassroomState(settings)), ...settings, lastLesson };
+  const state = {
+    ...(saved ?? createClassroomState(settings)),
+    ...settings,
+    lastLesson,
+    current: null,
+  };
   // Save it now, so that `halab classroom destroy` finds whatever the preparation creates.
   writeClassroomState(state);
   return state;

@@ -9,6 +9,12 @@ export function getFreeBytes(dir: string): number {
   return bavail * bsize;
 }
 
+/** Returns how full the file system of `dir` is, rounded up as df(1) does. */
+export function getUsedPercent(dir: string): number {
+  const { blocks, bfree, bavail } = statfsSync(dir);
+  return Math.ceil((100 * (blocks - bfree)) / Math.max(1, blocks - bfree + bavail));
+}
+
 /**
  * Checks that a large write will fit. A full disk would also pause the VMs of every running lab.
  * @param purpose Completes the sentence "There is not enough disk space to …".

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { Server } from 'node:http';
-import { createServer, type ServerOptions } from 'node:https';
+import { createServer, type ServerOptions, type Server as TlsServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { createAdaptorServer, type WebSocketServerLike } from '@hono/node-server';
 import type { Hono } from 'hono';
@@ -35,6 +35,8 @@ interface Advice {
 
 export interface Listener {
   readonly port: number;
+  /** Gives the new connections of an HTTPS server another certificate chain and key. */
+  setCertificate(pem: string): void;
   /** Closes all connections and stops listening. */
   close(): Promise<void>;
 }
@@ -45,7 +47,7 @@ export interface Listener {
  * @throws HalabError if the address or port is unavailable.
  */
 export async function listen(
-  listenAddress: ListenAddress & { readonly tls?: ServerOptions },
+  listenAddress: ListenAddress & { readonly tls?: ServerOptions; readonly keepAliveMs?: number },
   app: Pick<Hono, 'fetch'>,
   connections: ConnectionPool,
   advice: Advice,
@@ -64,6 +66,7 @@ export async function listen(
     headersTimeout: REQUEST_TIMEOUT_MS,
     requestTimeout: 2 * REQUEST_TIMEOUT_MS,
     handshakeTimeout: REQUEST_TIMEOUT_MS,
+    keepAliveTimeout: listenAddress.keepAliveMs ?? REQUEST_TIMEOUT_MS,
     connectionsCheckingInterval: 1000,
   };
   const server = createAdaptorServer(
@@ -76,6 +79,8 @@ export async function listen(
   await listenOn(server, listenAddress, advice.otherPort);
   return {
     port: (server.address() as AddressInfo).port,
+    setCertificate: (newPem) =>
+      (server as TlsServer).setSecureContext({ key: newPem, cert: newPem }),
     async close() {
       const closed = once(server, 'close');
       server.close();

@@ -47,6 +47,12 @@ export interface IncidentsView {
   readonly error: ErrorView | null;
 }
 
+/** One of the two terminals of a VM. */
+export interface TerminalTab {
+  readonly machine: string;
+  readonly isSecond: boolean;
+}
+
 export interface TermView {
   readonly term: string;
   /** One or two sentences of Markdown. */

@@ -39,18 +39,19 @@ export class TokenBucket {
     this.refilledAt = clock();
   }
 
-  /**
-   * Counts an event against the rate limit by taking one token from the token bucket. Returns false
-   * if the bucket is empty, which means that the limit is exceeded.
-   */
-  take(): boolean {
-    const { burst, perSecond } = this.rate;
-    const now = this.clock();
-    this.tokens = Math.min(burst, this.tokens + ((now - this.refilledAt) * perSecond) / 1000);
-    this.refilledAt = now;
-    if (this.tokens < 1) return false;
-    this.tokens -= 1;
+  /** Takes tokens for an event. Returns false if too few are left, so the limit is exceeded. */
+  take(count = 1): boolean {
+    this.refill();
+    if (this.tokens < count) return false;
+    this.tokens -= count;
     return true;
+  }
+
+  /** Takes tokens even if too few are left. Returns the milliseconds until the debt is paid. */
+  borrow(count: number): number {
+    this.refill();
+    this.tokens -= count;
+    return (1000 * Math.max(0, -this.tokens)) / this.rate.perSecond;
   }
 
   /**
@@ -59,6 +60,13 @@ export class TokenBucket {
    */
   refund(): void {
     this.tokens += 1;
+  }
+
+  private refill(): void {
+    const { burst, perSecond } = this.rate;
+    const now = this.clock();
+    this.tokens = Math.min(burst, this.tokens + ((now - this.refilledAt) * perSecond) / 1000);
+    this.refilledAt = now;
   }
 }
 

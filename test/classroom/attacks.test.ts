@@ -72,19 +72,25 @@ describe('sessions', () => {
 
   it("keeps a learner out of the instructor's functions, even with their path", async () => {
     const intruder = intrude(instructor);
-    expect((await intruder.post('api/commands', { kind: 'remove', seat: 1 })).status).toBe(401);
+    expect(
+      (await intruder.post('api/commands', { kind: 'remove', seat: hub.getSeatId(1) })).status,
+    ).toBe(401);
     for (const path of ['results.csv', 'results.json'])
       expect((await intruder.get(path)).status).toBe(401);
     for (const path of ['api/board', 'watch/1/api/events', 'type/1/api/terminals/node1'])
       expect(await waitForClose(intruder.socket(path))).toBe(401);
-    const instructorToken = hub.state.seats[1]?.learner?.token ?? '';
-    await expect(hub.anonymous().signIn({ instructorToken })).rejects.toThrow(/^This is not/);
+    const instructorToken = hub.state.seats[1]?.learner?.sessionKey ?? '';
+    await expect(hub.anonymous().signIn({ instructorToken })).rejects.toThrow(
+      /^This link is wrong/,
+    );
   });
 
   it('refuses requests and WebSockets that another site has started', async () => {
     const { url, path, headers } = instructor;
     const forged = new HubClient(url, path, { ...headers, origin: 'http://127.0.0.1:1' });
-    expect((await forged.post('api/commands', { kind: 'remove', seat: 1 })).status).toBe(403);
+    expect(
+      (await forged.post('api/commands', { kind: 'remove', seat: hub.getSeatId(1) })).status,
+    ).toBe(403);
     expect(await waitForClose(forged.socket('api/board'))).toBe(403);
     const withoutOrigin = { method: 'POST', headers: { cookie: headers.cookie ?? '' } };
     expect((await fetch(`${url}${path}api/commands`, withoutOrigin)).status).toBe(403);
@@ -154,7 +160,7 @@ describe('hostile input', () => {
     const text = await (await instructor.get('results.json')).text();
     const secrets = hub.state.seats.flatMap((s) => [
       s.key,
-      s.learner?.token,
+      s.learner?.sessionKey,
       s.learner?.returnCode,
     ]);
     for (const secret of secrets) expect(text).not.toContain(secret);
@@ -253,6 +259,10 @@ describe('floods', () => {
       await guess('AAAA-AAAA');
       expect((await guess(hub.state.joinCode)).status).toBe(429);
     });
+    // The token in the join link gets past the limit, as far as the check for a free seat.
+    await expect(
+      hub.anonymous().signIn({ joinToken: hub.state.joinToken, name: 'Cleo' }),
+    ).rejects.toThrow('All seats are taken.');
     await expect(hub.signInInstructor()).resolves.toBeDefined();
     const returnCode = hub.state.seats[0]?.learner?.returnCode ?? '';
     expect((await hub.anonymous().signIn({ returnCode })).path).toBe(ada.path);
@@ -263,7 +273,9 @@ it('takes a change back if it cannot be saved, and keeps the desks working', asy
   const file = join(hub.dir, 'hub', 'classroom', 'classroom.json');
   renameSync(file, `${file}.kept`);
   mkdirSync(file);
-  await expect(instructor.command({ kind: 'remove', seat: 1 })).rejects.toThrow(/could not/);
+  await expect(instructor.command({ kind: 'remove', seat: hub.getSeatId(1) })).rejects.toThrow(
+    /could not/,
+  );
   const firstTask = { lesson: 'node-setup', task: 'names' };
   expect(await ada.postForError('api/actions/hint', firstTask)).toBeNull();
   await until(async () => expect((await hub.anonymous().get('readyz')).status).toBe(503));

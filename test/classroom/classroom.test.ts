@@ -82,8 +82,8 @@ it('shows a raised hand, and delivers a message to one learner or to all', async
   await ada.post('api/hand', { note: 'Which file?' });
   await expectRow(1, { hand: { text: 'Which file?' } });
   await instructor.command({ kind: 'message', seat: null, text: 'Welcome' });
-  await instructor.command({ kind: 'message', seat: 1, text: 'See hosts(5)' });
-  await instructor.command({ kind: 'lower-hand', seat: 1 });
+  await instructor.command({ kind: 'message', seat: hub.getSeatId(1), text: 'See hosts(5)' });
+  await instructor.command({ kind: 'lower-hand', seat: hub.getSeatId(1) });
   await until(() =>
     expect(adaView).toMatchObject({ hand: null, message: { text: 'See hosts(5)' } }),
   );
@@ -146,9 +146,9 @@ it('refuses actions on lessons beyond the limit', async () => {
 
 it("reports a job that fails, and leaves the learner's desk open", async () => {
   const work = { kind: 'drill', lesson: 'virtual-ip', drill: 'power-cut' } as const;
-  await instructor.command({ kind: 'run', seat: 1, work });
+  await instructor.command({ seat: hub.getSeatId(1), ...work });
   await expectRow(1, { phase: 'ready', error: expect.stringContaining('locked') });
-  const unknown = instructor.command({ kind: 'run', seat: 1, work: { ...work, drill: 'other' } });
+  const unknown = instructor.command({ seat: hub.getSeatId(1), ...work, drill: 'other' });
   await expect(unknown).rejects.toThrow('There is no drill "other".');
 });
 
@@ -167,9 +167,18 @@ it('restarts a crashed seat with its progress, and tells its learner', async () 
   await until(() => expect(page.lessons['node-setup']?.tasks[0]?.done).toBe(true));
 });
 
+it('restarts a seat whose process hangs, with its progress', async () => {
+  const pid = readSeatPid(1);
+  process.kill(pid, 'SIGSTOP');
+  await instructor.command({ kind: 'restart', seat: hub.getSeatId(1) });
+  await until(() => expect(readSeatPid(1)).not.toBe(pid));
+  await until(async () => expect(await ada.postForError('api/actions/stop')).toBeNull());
+  await expectRow(1, { phase: 'ready', solved: { hints: 1 } });
+});
+
 it('keeps the seats, the sessions and the queue when the hub restarts', async () => {
   const pid = readSeatPid(1);
-  await instructor.command({ kind: 'run', seat: 2, work: { kind: 'suspend' } });
+  await instructor.command({ kind: 'suspend', seat: hub.getSeatId(2) });
   await hub.restart();
   rows = instructor.followBoard();
   await expectRow(1, { name: 'Ada', phase: 'ready' });
@@ -210,7 +219,7 @@ it("deletes a removed learner's seat, and gives the next learner a new one", asy
   const socket = ada.socket('api/seat');
   await until(() => expect(socket.readyState).toBe(socket.OPEN));
   const pid = readSeatPid(1);
-  await instructor.command({ kind: 'remove', seat: 1 });
+  await instructor.command({ kind: 'remove', seat: hub.getSeatId(1) });
   await until(() => expect(socket.readyState).toBe(socket.CLOSED));
   expect((await ada.get('api/session')).status).toBe(401);
   await expectRow(1, { name: null, phase: 'ready' });

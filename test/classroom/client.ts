@@ -3,6 +3,7 @@ import type {
   BoardMessage,
   BoardRow,
   Command,
+  CommandResponse,
   SeatView,
   SignInRequest,
 } from '../../src/classroom/protocol.ts';
@@ -44,9 +45,10 @@ export class HubClient {
     return (await (await this.post(path, body)).json()).error?.message ?? null;
   }
 
-  async command(command: Command): Promise<void> {
-    const error = await this.postForError('api/commands', command);
-    if (error !== null) throw new Error(error);
+  async command(command: Command): Promise<CommandResponse> {
+    const { error, ...response } = await (await this.post('api/commands', command)).json();
+    if (error !== undefined) throw new Error(error.message);
+    return response;
   }
 
   socket(path: string): WebSocket {

@@ -63,7 +63,7 @@ it("serves the desk's page itself, and forbids inline scripts", async () => {
 });
 
 it('does not buffer an endless response', async () => {
-  seat.respond = (response) => response.end(JSON.stringify({ text: 'x'.repeat(5_000_000) }));
+  seat.respond = (response) => response.end(JSON.stringify({ text: 'x'.repeat(600_000) }));
   expect(await learner.postForError('api/actions/stop')).toBe('Your seat did not answer.');
 });
 
@@ -127,4 +127,40 @@ it('stops reading from a seat while the page reads nothing', async () => {
     idle = seen === sentCount ? idle + 1 : 0;
   }
   expect(sentCount).toBeLessThan(100);
+});
+
+it('slows down a seat that sends large messages to a page that reads them all', async () => {
+  const { page, socket } = await openRelay();
+  let receivedCount = 0;
+  page.on('message', () => {
+    receivedCount += 1;
+  });
+  const startedAtMs = performance.now();
+  for (let count = 0; count < 21; count += 1) socket.send(Buffer.alloc(1_000_000));
+  await until(() => expect(receivedCount).toBe(21));
+  expect(performance.now() - startedAtMs).toBeGreaterThan(1500);
+});
+
+it('answers the learner if the seat responds with status 101', async () => {
+  seat.respond = ({ socket }) =>
+    socket?.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: x\r\n\r\n');
+  expect(await learner.postForError('api/actions/stop')).toBe('Your seat did not answer.');
+});
+
+it('says that a seat has another version, and stops it so that it is replaced', async () => {
+  const { status } = seat;
+  seat.spawnerCalls.length = 0;
+  Object.assign(seat, { status: { version: 0 } });
+  seat.sendStatus();
+  await until(() => expect(view.detail).toMatch(/another version/));
+  await until(() => expect(seat.spawnerCalls).toEqual(['stop']));
+  seat.status = status;
+});
+
+it('parses only a limited number of bytes from a seat', async () => {
+  seat.respond = (response) => response.end(JSON.stringify({ text: 'x'.repeat(500_000) }));
+  const errors = await Promise.all(
+    Array.from({ length: 6 }, () => learner.postForError('api/actions/stop')),
+  );
+  expect(new Set(errors)).toEqual(new Set([null, 'Your seat did not answer.']));
 });

@@ -3,7 +3,11 @@ import type { ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { type WebSocket, WebSocketServer } from 'ws';
-import type { Job, SeatStatus } from '../../src/classroom/seat/protocol.ts';
+import {
+  type Orders,
+  PROTOCOL_VERSION,
+  type SeatStatus,
+} from '../../src/classroom/seat/protocol.ts';
 import { getSeatTlsOptions } from '../../src/classroom/seat/tls.ts';
 import type { Spawner } from '../../src/classroom/spawners/spawner.ts';
 
@@ -11,9 +15,18 @@ import type { Spawner } from '../../src/classroom/spawners/spawner.ts';
 export class HostileSeat {
   /** The open WebSockets by path. */
   readonly sockets = new Map<string, WebSocket>();
-  status: SeatStatus = { deskId: crypto.randomUUID(), isBusy: false, job: null, report: null };
+  status: SeatStatus = {
+    deskId: crypto.randomUUID(),
+    isBusy: false,
+    job: null,
+    report: null,
+    exam: null,
+    diskPercent: 0,
+    version: PROTOCOL_VERSION,
+  };
   respond = (response: ServerResponse): unknown => response.end('{}');
   onSocket: (path: string, socket: WebSocket) => void = () => {};
+  readonly spawnerCalls: string[] = [];
   private server: ReturnType<typeof createServer> | null = null;
 
   readonly spawner: Spawner = {
@@ -21,7 +34,9 @@ export class HostileSeat {
       this.server ??= await this.listen(key);
       return { host: '127.0.0.1', port: (this.server.address() as AddressInfo).port };
     },
-    stop: async () => {},
+    stop: async () => void this.spawnerCalls.push('stop'),
+    restart: async () => void this.spawnerCalls.push('restart'),
+    list: async () => [],
     remove: async () => {
       for (const socket of this.sockets.values()) socket.terminate();
       this.server?.closeAllConnections();
@@ -44,7 +59,8 @@ export class HostileSeat {
       if (url !== '/control') return;
       this.sendStatus();
       socket.on('message', (data) => {
-        const { id } = JSON.parse(String(data)) as Job;
+        const id = (JSON.parse(String(data)) as Orders).job?.id;
+        if (id === undefined) return;
         this.status = { ...this.status, job: { id, state: 'done', text: '' } };
         this.sendStatus();
       });

@@ -1,9 +1,11 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
+import type { Server } from 'node:http';
 import Provider from 'oidc-provider';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { discoverProvider } from '../../src/classroom/hub/oidc.ts';
 import { findFreePorts } from '../../src/lab/ssh/ports.ts';
+import { until } from '../support/wait.ts';
 import { HostileSeat } from './hostile-seat.ts';
 import { TestHub } from './test-hub.ts';
 
@@ -11,15 +13,23 @@ import { TestHub } from './test-hub.ts';
 
 const [hubPort = 0, providerPort = 0, closedPort = 0] = await findFreePorts(3);
 const issuer = `http://127.0.0.1:${providerPort}`;
-const client = { issuer, clientId: 'halab', clientSecret: 'a secret for this test' };
+const client = {
+  issuer,
+  clientId: 'halab',
+  clientSecret: 'a secret for this test',
+  users: ['ada', 'Cleo@example.org', 'eve@example.org'],
+  groups: ['class'],
+  allowsCodes: false,
+};
 const hub = new TestHub();
-let closeProvider: () => void;
+let server: Server;
+const closeProvider = () => server.close().closeAllConnections();
 
 beforeAll(async () => {
   // The provider warns that its built-in form and storage are meant for development.
   for (const method of ['warn', 'info'] as const) vi.spyOn(console, method).mockReturnValue();
   const key = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey;
-  const server = new Provider(issuer, {
+  server = new Provider(issuer, {
     clients: [
       {
         client_id: client.clientId,
@@ -28,15 +38,29 @@ beforeAll(async () => {
       },
     ],
     jwks: { keys: [key.export({ format: 'jwk' })] },
-    claims: { openid: ['sub'], profile: ['name'] },
-    findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ sub, name: `Dr ${sub}` }) }),
+    claims: {
+      openid: ['sub'],
+      profile: ['name', 'preferred_username'],
+      email: ['email', 'email_verified'],
+      groups: ['groups'],
+    },
+    findAccount: (_, sub) => ({
+      accountId: sub,
+      claims: () => ({
+        sub,
+        name: '',
+        preferred_username: `Dr ${sub}`,
+        email: `${sub}@example.org`,
+        email_verified: sub !== 'eve',
+        groups: [sub === 'ben' ? 'class' : 'staff'],
+      }),
+    }),
   }).listen(providerPort, '127.0.0.1');
   await once(server, 'listening');
-  closeProvider = () => server.close().closeAllConnections();
   await hub.start('', {
     spawner: new HostileSeat().spawner,
     listenAddress: { address: '127.0.0.1', port: hubPort, pem: null },
-    oidc: await discoverProvider(client),
+    oidc: client,
     maxSeats: 1,
   });
 });
@@ -80,8 +104,31 @@ it('gives an account a seat, and the same seat when it signs in again', async ()
   expect((await signIn('ada')).headers.get('location')).toBe(first.headers.get('location'));
 });
 
-it('tells another account that all seats are taken', async () => {
-  expect(await (await signIn('ben')).text()).toMatch(/^All seats are taken/);
+it.each([
+  ['ben', 'in a listed group', /^All seats are taken/],
+  ['cleo', 'with a listed address', /^All seats are taken/],
+  ['eve', 'with a listed but unverified address', /not on the list/],
+  ['mallory', 'on no list', /not on the list/],
+])('decides about %s, an account %s', async (login, _, expected) => {
+  expect(await (await signIn(login)).text()).toMatch(expected);
+});
+
+it('accepts no code, and no join link', async () => {
+  const { joinCode, joinToken, seats } = hub.state;
+  const returnCode = seats[0]?.learner?.returnCode ?? '';
+  for (const request of [{ joinCode }, { joinToken }, { returnCode }])
+    await expect(hub.anonymous().signIn({ ...request, name: 'Dr ada' })).rejects.toThrow(
+      'accepts no codes',
+    );
+  hub.state.acceptsCodes = true;
+  await expect(hub.anonymous().signIn({ returnCode })).rejects.toThrow('The code is wrong');
+});
+
+it('starts while the provider is down, and uses the provider once it is back', async () => {
+  await hub.restart(closeProvider);
+  await until(async () => expect((await hub.anonymous().get('oidc/start')).status).toBe(503));
+  await once(server.listen(providerPort, '127.0.0.1'), 'listening');
+  expect((await signIn('ada')).status).toBe(303);
 });
 
 it('refuses a response that was meant for another browser', async () => {

@@ -5,16 +5,13 @@ import {
   getSeatLimits,
   planResources,
 } from '../../src/classroom/capacity.ts';
-import { explainRefusal, isTakingExam } from '../../src/classroom/hub/policy.ts';
 import { enqueue, listWaitingSeats, selectAdmissions } from '../../src/classroom/hub/queue.ts';
-import {
-  collectEndedJob,
-  queueAutomaticJob,
-  recordReport,
-} from '../../src/classroom/hub/reconcile.ts';
+import { queueAutomaticJob, recordStatus } from '../../src/classroom/hub/reconcile.ts';
 import { SeatLink } from '../../src/classroom/hub/seat-link.ts';
 import {
   createClassroomState,
+  createLearner,
+  createSeatRecord,
   type Learner,
   type SeatRecord,
 } from '../../src/classroom/hub/state.ts';
@@ -22,9 +19,9 @@ import { SeatSupervisor } from '../../src/classroom/hub/supervisor.ts';
 import { describePhase, seemsStuck } from '../../src/classroom/hub/views.ts';
 import {
   type Activity,
+  PROTOCOL_VERSION,
   type Report,
   type SeatStatus,
-  UNFINISHED_EXAM,
   type Work,
 } from '../../src/classroom/seat/protocol.ts';
 import { defaultTopology } from '../../src/lab/state/topology.ts';
@@ -36,20 +33,12 @@ const state = createClassroomState({
   firstLesson: 'node-setup',
 });
 
-const createLearner = (): Learner => ({
-  ...{ name: 'Ada', token: '', returnCode: '', subject: null, joinedAt: '' },
-  ...{ hand: null, message: null, activity: null, taskSeconds: 0, results: [] },
-});
-
-function createSeat(number: number, work: Work | null, learner: Learner | null = createLearner()) {
-  const seat: SeatRecord = {
-    number,
-    key: '',
-    learner,
-    process: 'running',
-    jobs: [],
-    failure: null,
-  };
+function createSeat(
+  number: number,
+  work: Work | null,
+  learner: Learner | null = createLearner('Ada', null),
+) {
+  const seat: SeatRecord = { ...createSeatRecord(number), learner, process: 'running' };
   if (work !== null) enqueue(state, seat, work);
   return seat;
 }
@@ -117,7 +106,16 @@ describe('automatic jobs', () => {
   function findJob(status: Partial<SeatStatus>, change: (seat: SeatSupervisor) => void = () => {}) {
     const seat = new SeatSupervisor(createSeat(1, null));
     seat.link = new SeatLink(seat.record);
-    seat.link.status = { deskId: 'open', isBusy: false, job: null, report, ...status };
+    seat.link.status = {
+      deskId: 'open',
+      isBusy: false,
+      job: null,
+      report,
+      exam: null,
+      diskPercent: 0,
+      version: PROTOCOL_VERSION,
+      ...status,
+    };
     seat.usedAtMs = 0;
     change(seat);
     queueAutomaticJob(state, seat, { nowMs: 3_600_000, idleMs: 1_800_000 });
@@ -127,13 +125,10 @@ describe('automatic jobs', () => {
   it('suspends an unused seat', () => expect(findJob({})).toBe('suspend'));
 
   it('does not suspend a seat that is in use, in an exam, watched or in the warm pool', () => {
-    const inExam = {
-      ...report,
-      results: [{ ...result, kind: 'exam' as const, outcome: UNFINISHED_EXAM }],
-    };
+    const exam = { phase: 'working', deadline: new Date().toISOString() };
     expect([
       findJob({ isBusy: true }),
-      findJob({ report: inExam }),
+      findJob({}, (seat) => Object.assign(seat.record.learner ?? {}, { exam })),
       findJob({}, (seat) => Object.assign(seat, { usedAtMs: 3_000_000 })),
       findJob({}, (seat) => Object.assign(seat.sockets, { watch: 1 })),
       findJob({}, (seat) => Object.assign(seat.record, { learner: null })),
@@ -149,26 +144,12 @@ describe('automatic jobs', () => {
   });
 });
 
-it("keeps a job's failure through the start that follows, until other work succeeds", () => {
-  const seat = new SeatSupervisor(createSeat(1, null));
-  const link = new SeatLink(seat.record);
-  seat.link = link;
-  const runJob = (work: Work, jobState: 'done' | 'failed') => {
-    enqueue(state, seat.record, work);
-    const job = { id: seat.record.jobs[0]?.id ?? '', state: jobState, text: work.kind };
-    link.status = { deskId: null, isBusy: false, job, report: null };
-    collectEndedJob(seat, 0);
-    return seat.record.failure?.text;
-  };
-  const reset: Work = { kind: 'reset', lesson: 'quorum' };
-  expect([runJob(reset, 'failed'), runJob(start, 'done')]).toEqual(['reset', 'reset']);
-  expect(runJob(reset, 'done')).toBeUndefined();
-  expect([runJob(start, 'failed'), runJob(start, 'done')]).toEqual(['start', undefined]);
-});
+const recordReport = (learner: Learner, reported: Report) =>
+  recordStatus(learner, { report: reported, exam: null });
 
 describe("a learner's record", () => {
   it('restarts the clock for a new task, and keeps the results of the other lab', () => {
-    const learner = createLearner();
+    const learner = createLearner('Ada', null);
     recordReport(learner, { ...report, results: [{ ...result, kind: 'lesson', score: 0 }] });
     learner.taskSeconds = 300;
     recordReport(learner, { ...report, results: [{ ...result, kind: 'lesson', score: 1 }] });
@@ -223,29 +204,4 @@ describe('capacity', () => {
       'This host has room for 30 of the 31 seats.',
     );
   });
-});
-
-it('withholds the model answers while a learner waits for an exam or takes it', () => {
-  const learner = createLearner();
-  const seat = { ...createSeat(1, null), learner };
-  const isRefused = () =>
-    explainRefusal(
-      { role: 'learner', name: 'exam-answer', lesson: undefined },
-      { lessons: [], lastLesson: null, hasJob: false, hasOpenExam: isTakingExam(seat) },
-    ) !== null;
-  enqueue(state, seat, { kind: 'exam', exam: 'one-hour' });
-  expect(isRefused()).toBe(true);
-  seat.jobs = [];
-  for (const [kind, outcome, expected] of [
-    ['exam', UNFINISHED_EXAM, true],
-    ['lesson', 'done', false],
-    ['exam', 'passed', false],
-  ] as const) {
-    recordReport(learner, {
-      ...report,
-      activity: { ...report.activity, kind },
-      results: [{ ...result, kind, outcome }],
-    });
-    expect(isRefused()).toBe(expected);
-  }
 });

@@ -48,7 +48,15 @@ export class TestHub {
       spawner: this.createSpawner(seatProgram),
       log: createLogger(join(this.dir, 'hub.log')),
       listenAddress: { address: '127.0.0.1', port, pem: null },
-      ...{ maxSeats: 3, warmSeats: 0, parallelJobs: 2, idleMs: 3_600_000, oidc: null, pageDir },
+      ...{
+        maxSeats: 3,
+        warmSeats: 0,
+        parallelJobs: 2,
+        idleMs: 3_600_000,
+        oidc: null,
+        trustedProxies: [],
+        pageDir,
+      },
       ...overrides,
     };
     this.hub = await startHub(this.options);
@@ -67,6 +75,10 @@ export class TestHub {
     if (state === null) throw new Error('The hub has not saved its state.');
     this.options = { ...this.options, state };
     this.hub = await startHub(this.options);
+  }
+
+  getSeatId(number: number): string {
+    return this.state.seats.find((seat) => seat.number === number)?.id ?? '';
   }
 
   getSeatHome(number: number): string {

@@ -1,5 +1,5 @@
 import { mkdirSync, mkdtempSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'vite';
 import { stubAliases } from '../../scripts/stubs/aliases.ts';
@@ -17,21 +17,37 @@ const preserveImportMetaUrl: Plugin = {
     code.replaceAll('import.meta.url', JSON.stringify(pathToFileURL(id).href)),
 };
 
+const replaceModules = (replacements: Readonly<Record<string, string>>): Plugin => ({
+  name: 'replace-modules',
+  enforce: 'pre',
+  resolveId(source, importer = '') {
+    const path = source.startsWith('.') ? relative(root, join(importer, '..', source)) : source;
+    const replacement = replacements[path.replace(/\.ts$/, '')];
+    const file = replacement && join(root, `${replacement}.ts`);
+    return file === importer ? null : file;
+  },
+});
+
 /**
  * Bundles modules from the current source (dist may be stale) into Node programs, for tests that
  * need real processes that start quickly. The output is inside the project, whose package.json
  * marks .js files as ES modules.
  * @param modules Project-relative paths without the extension, by program name.
+ * @param replacements Modules to import in the place of others, both named in the same way. A
+ * replacement can import its original.
  * @returns The directory that contains NAME.js for each program. The caller must remove it.
  */
-export async function buildPrograms(modules: Readonly<Record<string, string>>): Promise<string> {
+export async function buildPrograms(
+  modules: Readonly<Record<string, string>>,
+  replacements: Readonly<Record<string, string>> = {},
+): Promise<string> {
   const cache = join(root, 'node_modules', '.cache');
   mkdirSync(cache, { recursive: true });
   const outDir = mkdtempSync(join(cache, 'halab-test-'));
   await build({
     configFile: false,
     logLevel: 'error',
-    plugins: [preserveImportMetaUrl],
+    plugins: [preserveImportMetaUrl, replaceModules(replacements)],
     // As in scripts/build/cli.ts: loading 190 syntax highlighting languages would dominate startup.
     resolve: {
       alias: stubAliases,

@@ -24,6 +24,8 @@ const partSchema = z.object({
   stoppedAt: z.nullable(time),
   /** The results by criterion id, or null if the part has not been graded. */
   results: z.nullable(z.record(z.string(), resultSchema)),
+  /** The results of gradings that could not check everything, while the part awaits another one. */
+  provisionalResults: z.optional(z.record(z.string(), resultSchema)),
   objectives: z.array(
     z.object({
       title: z.string(),
@@ -41,6 +43,10 @@ export const examAttemptSchema = z.object({
   seed: z.int(),
   title: z.string(),
   minutes: z.int(),
+  /** How many of those minutes an instructor has added. */
+  extraMinutes: z.optional(z.int()),
+  /** True if an instructor has collected the exam, so that no further part begins. */
+  isCollected: z.optional(z.boolean()),
   passPercent: z.int(),
   parts: z.array(partSchema),
   /** Null while the exam is open. */
@@ -107,3 +113,19 @@ export const getRemainingSeconds = ({ minutes, parts }: ExamAttempt): number =>
         : remaining - Math.max(0, Date.parse(stoppedAt) - Date.parse(startedAt)) / 1000,
     minutes * 60,
   );
+
+export const getCurrentPart = (attempt: ExamAttempt): ExamPart | undefined =>
+  attempt.parts[findCurrentPartIndex(attempt)];
+
+export function changeCurrentPart(attempt: ExamAttempt, change: Partial<ExamPart>): ExamAttempt {
+  const current = getCurrentPart(attempt);
+  const parts = attempt.parts.map((part) => (part === current ? { ...part, ...change } : part));
+  return { ...attempt, parts };
+}
+
+/** Returns the ISO 8601 time at which the clock runs out, or null if the clock has stopped. */
+export function getDeadline(attempt: ExamAttempt): string | null {
+  const part = getCurrentPart(attempt);
+  if (part?.startedAt == null || part.stoppedAt !== null) return null;
+  return new Date(Date.parse(part.startedAt) + getRemainingSeconds(attempt) * 1000).toISOString();
+}

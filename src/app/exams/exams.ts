@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { isUnknown } from '../../course/checks/verdict.ts';
-import { type Exam, listCriteria } from '../../course/model/exam.ts';
+import type { Exam } from '../../course/model/exam.ts';
 import type { Incident } from '../../course/model/incident.ts';
 import { appendSuggestion } from '../../course/model/suggest.ts';
 import { releaseImages } from '../../lab/image/store.ts';
@@ -16,10 +16,11 @@ import { announcePlan, type Plan } from '../../util/plan.ts';
 import { assertNoOpenExam, readAttemptFile, updateAttemptFile } from '../attempts/attempt-file.ts';
 import { loadCatalog, loadExamCatalog, planLabFor } from '../attempts/catalog.ts';
 import {
+  changeCurrentPart,
   createExamAttempt,
   type ExamAttempt,
   type ExamPart,
-  findCurrentPartIndex,
+  getCurrentPart,
   getRemainingSeconds,
 } from '../attempts/exam-attempt.ts';
 import { listStartStages } from '../images/stages.ts';
@@ -44,7 +45,7 @@ import { examCommand } from '../session/incident-lab.ts';
 import { openSession, openSessionWithoutRecovery } from '../session/open.ts';
 import type { Session } from '../session/session.ts';
 import { createPlan, describeRestoreStage } from '../session/stages.ts';
-import { gradeCluster, gradeIncident, listGradingStages } from './grade.ts';
+import { gradeWork, listGradingStages, mergeResults } from './grade.ts';
 import { buildAndReserveImages, listExamTargets } from './images.ts';
 import { keepSubmittedWork } from './submitted-work.ts';
 
@@ -129,7 +130,7 @@ export function resetToExam(
   return resetCluster(labName, exam.course, start, options);
 }
 
-function saveExam(labName: string, exam: ExamAttempt, emit: Emit): ExamAttempt {
+export function saveExam(labName: string, exam: ExamAttempt, emit: Emit): ExamAttempt {
   updateAttemptFile(readLab(labName), emit, (file) => ({ ...file, exam }));
   if (exam.endedAt !== null) releaseImages(readLab(labName));
   return exam;
@@ -201,11 +202,7 @@ export async function submitPart(
     let announced = options;
     const submitted = getCurrentPart(attempt);
     if (submitted?.startedAt != null) {
-      if (submitted !== attempt.parts[partNumber - 1])
-        throw usageError(
-          `Part ${partNumber} has been submitted already, and the next part has begun.`,
-          `Show its tasks: ${examCommand(labName, 'status')}`,
-        );
+      assertIsCurrentPart(labName, attempt, partNumber);
       const content = await loadPartContent(labName, attempt, submitted);
       const session = await saveOrRestoreWork(labName, submitted, emit);
       updatePart({ stoppedAt: submitted.stoppedAt ?? submittedAt });
@@ -224,13 +221,7 @@ export async function submitPart(
         );
       updatePart({ results });
     }
-    const next = getCurrentPart(attempt);
-    if (next === undefined || getRemainingSeconds(attempt) <= 0)
-      return saveExam(labName, { ...attempt, endedAt: new Date().toISOString() }, emit);
-    const content = await loadPartContent(labName, attempt, next);
-    if ('ticket' in content) await prepareExamIncident(labName, content, announced);
-    updatePart({ startedAt: new Date().toISOString() });
-    return attempt;
+    return advanceExam(labName, attempt, announced);
   }).catch((error: unknown) => {
     if (!(error instanceof HalabError) || error.exitCode !== ExitCode.interrupted) throw error;
     throw new HalabError('The submission was interrupted. Your work and your points are safe.', {
@@ -251,13 +242,40 @@ function planSubmission({ lab }: Session, attempt: ExamAttempt, content: Exam | 
   return createPlan(lab, stages);
 }
 
-const getCurrentPart = (attempt: ExamAttempt): ExamPart | undefined =>
-  attempt.parts[findCurrentPartIndex(attempt)];
+/** @throws HalabError (exit 2) unless the part, counted from 1, is the current one. */
+export function assertIsCurrentPart(
+  labName: string,
+  attempt: ExamAttempt,
+  partNumber: number,
+): void {
+  if (getCurrentPart(attempt) === attempt.parts[partNumber - 1]) return;
+  throw usageError(
+    `Part ${partNumber} has been submitted already, and the next part has begun.`,
+    `Show its tasks: ${examCommand(labName, 'status')}`,
+  );
+}
 
-function changeCurrentPart(attempt: ExamAttempt, change: Partial<ExamPart>): ExamAttempt {
-  const current = getCurrentPart(attempt);
-  const parts = attempt.parts.map((part) => (part === current ? { ...part, ...change } : part));
-  return { ...attempt, parts };
+/**
+ * Starts the part that follows a graded one, or ends the exam. The caller must hold the lab's lock.
+ * @throws HalabError if the part cannot be prepared.
+ */
+export async function advanceExam(
+  labName: string,
+  attempt: ExamAttempt,
+  options: PrepareOptions,
+): Promise<ExamAttempt> {
+  const { emit } = options;
+  const next = getCurrentPart(attempt);
+  // Rounding can leave a fraction of a second on a clock that has stopped at the deadline.
+  if (next === undefined || attempt.isCollected || getRemainingSeconds(attempt) < 1)
+    return saveExam(labName, { ...attempt, endedAt: new Date().toISOString() }, emit);
+  const content = await loadPartContent(labName, attempt, next);
+  if ('ticket' in content) await prepareExamIncident(labName, content, options);
+  return saveExam(
+    labName,
+    changeCurrentPart(attempt, { startedAt: new Date().toISOString() }),
+    emit,
+  );
 }
 
 /**
@@ -265,19 +283,12 @@ function changeCurrentPart(attempt: ExamAttempt, change: Partial<ExamPart>): Exa
  * graded a second time. A criterion stays unknown only if neither grading has decided it.
  */
 async function gradePart(session: Session, content: Exam | Incident, options: PrepareOptions) {
-  const grade = () =>
-    'ticket' in content
-      ? gradeIncident(session, content, options)
-      : gradeCluster(session, listCriteria(content), options);
-  const results = await grade();
+  const results = await gradeWork(session, content, options);
   if (!Object.values(results).some(isUnknown)) return results;
   const text = 'halab could not read everything from the VMs, so it repeats the grading once.';
   options.emit({ type: 'note', code: 'grading-repeated', text });
   await restoreCheckpoint(session, SUBMITTED_CHECKPOINT, () => {});
-  const repeated = Object.entries(await grade());
-  return Object.fromEntries(
-    repeated.map(([id, result]) => [id, isUnknown(result) ? (results[id] ?? result) : result]),
-  );
+  return mergeResults(results, await gradeWork(session, content, options));
 }
 
 /**
@@ -295,6 +306,14 @@ async function saveOrRestoreWork(labName: string, part: ExamPart, emit: Emit): P
     }
   }
   const session = await openSession(labName, emit, { isLocked: true });
+  await assertCanSubmit(session, part);
+  await saveCurrentWork(session, SUBMITTED_CHECKPOINT, emit);
+  return session;
+}
+
+/** @throws HalabError if a VM or the client of an incident is not running. */
+export async function assertCanSubmit(session: Session, part: ExamPart): Promise<void> {
+  const labName = session.lab.state.name;
   const states = await session.engine.getStates();
   const stopped = session.lab.machines.find(({ name }) => states[name] !== 'running');
   if (stopped !== undefined)
@@ -306,8 +325,6 @@ async function saveOrRestoreWork(labName: string, part: ExamPart, emit: Emit): P
     throw new HalabError('Nothing was submitted, because the client is not running.', {
       next: `Run "sudo systemctl start client" on ${client.name}, and submit again.`,
     });
-  await saveCurrentWork(session, SUBMITTED_CHECKPOINT, emit);
-  return session;
 }
 
 /** Prepares an incident. The details of a failed planting would reveal its cause. */

@@ -1,7 +1,12 @@
 import { isExpensiveCheck } from '../../course/checks/index.ts';
 import { getNodeNames } from '../../course/checks/machines.ts';
-import { type FormattedVerdict, findWorst, isPassed } from '../../course/checks/verdict.ts';
-import type { Criterion, Exam } from '../../course/model/exam.ts';
+import {
+  type FormattedVerdict,
+  findWorst,
+  isPassed,
+  isUnknown,
+} from '../../course/checks/verdict.ts';
+import { type Criterion, type Exam, listCriteria } from '../../course/model/exam.ts';
 import type { Incident } from '../../course/model/incident.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
@@ -41,6 +46,25 @@ export const listGradingStages = ({ machines }: Lab, content: Exam | Incident): 
           stepIds: ['grade-crash'],
         })),
       ];
+
+/** Grades a part of either kind. */
+export const gradeWork = (
+  session: Session,
+  content: Exam | Incident,
+  options: GradingOptions,
+): Promise<Results> =>
+  'ticket' in content
+    ? gradeIncident(session, content, options)
+    : gradeCluster(session, listCriteria(content), options);
+
+/** Combines two gradings of the same work. A criterion is unknown only if neither has decided it. */
+export const mergeResults = (earlier: Results, later: Results): Results =>
+  Object.fromEntries(
+    Object.entries(later).map(([id, result]) => [
+      id,
+      isUnknown(result) ? (earlier[id] ?? result) : result,
+    ]),
+  );
 
 /**
  * Grades the cluster that the learner has built. Reboots all nodes and evaluates every criterion.
@@ -142,7 +166,7 @@ export async function gradeIncident(
   const options = { emit: () => {}, signal };
   const toResult = async (grade: Grade): Promise<CriterionResult> => {
     if (grade.status === 'passed') return PASSED;
-    // The client ran at the submission, and halab never stops it, so the submitted work did.
+    // halab never stops the client, so the learner or the submitted work did.
     if (
       grade.status === 'unknown' &&
       (await isClientStopped(session.shell, incident.cluster.clientMachine))

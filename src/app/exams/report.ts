@@ -128,7 +128,7 @@ const sumPoints = (items: readonly Pick<CriterionReport, 'points' | 'maxPoints'>
   maxPoints: items.reduce((sum, { maxPoints }) => sum + maxPoints, 0),
 });
 
-const sumUncheckedPoints = (objectives: readonly ObjectiveReport[]): number =>
+export const sumUncheckedPoints = (objectives: readonly ObjectiveReport[]): number =>
   sumPoints(
     objectives.flatMap(({ criteria }) => criteria).filter(({ status }) => status === 'unknown'),
   ).maxPoints;

@@ -4,6 +4,7 @@ import { loadCourseFor, loadExamCatalog } from '../attempts/catalog.ts';
 import {
   type ExamAttempt,
   findCurrentPartIndex,
+  getDeadline,
   getRemainingSeconds,
 } from '../attempts/exam-attempt.ts';
 import { formatTicket } from '../incidents/views.ts';
@@ -85,13 +86,14 @@ export async function buildOpenExamView(
   const part = parts[index];
   const position = { title, part: part ? index + 1 : parts.length, partCount: parts.length };
   const remainingSeconds = getRemainingSeconds(attempt);
-  if (part?.startedAt == null || part.stoppedAt !== null)
+  const deadline = getDeadline(attempt);
+  if (part === undefined || deadline === null)
     return { ...position, phase: 'submitted', remainingSeconds };
   const content = await loadPartContent(labName, attempt, part);
   return {
     ...position,
     phase: 'working',
-    deadline: new Date(Date.parse(part.startedAt) + remainingSeconds * 1000).toISOString(),
+    deadline,
     text:
       'ticket' in content
         ? `### ${content.ticket.title}\n\n${formatTicket(content)}`

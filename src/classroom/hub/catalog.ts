@@ -1,11 +1,16 @@
-import { listExams } from '../../app/exams/views.ts';
-import { listTickets } from '../../app/incidents/views.ts';
+import { loadExamCatalog, loadCatalog as loadIncidents } from '../../app/attempts/catalog.ts';
+import { listExamTargets } from '../../app/exams/images.ts';
+import { defaultFlavour, findImage, type ImageTarget } from '../../app/images/identity.ts';
+import { buildImageTarget, describeStart } from '../../app/incidents/prepare.ts';
+import { formatDebrief } from '../../app/incidents/views.ts';
 import { loadLabCourse } from '../../app/session/course-cache.ts';
 import { createCourseStubLab } from '../../course/load/course-topology.ts';
+import { flavours } from '../../course/model/flavours.ts';
 import type { Course } from '../../course/model/lesson.ts';
+import { listImages } from '../../lab/image/store.ts';
 import { usageError } from '../../util/errors.ts';
 import { DEFAULT_INCIDENT_LAB_NAME, DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
-import type { Catalog } from '../protocol.ts';
+import type { Catalog, Named } from '../protocol.ts';
 import type { Work } from '../seat/protocol.ts';
 
 /**
@@ -15,34 +20,48 @@ import type { Work } from '../seat/protocol.ts';
 export const loadSeatCourse = (course: string): Promise<Course> =>
   loadLabCourse(createCourseStubLab(DEFAULT_LAB_NAME, course));
 
-/** Loads the lessons, drills, tickets and exams of a course. */
+/** Loads the lessons, drills, incidents and exams of a course, and looks for their lab images. */
 export async function loadCatalog(name: string): Promise<Catalog> {
-  const { title: courseTitle, lessons } = await loadSeatCourse(name);
-  const select = (items: readonly { course: string; name: string; title: string }[]) =>
-    items.filter(({ course }) => course === name).map(({ name: id, title }) => ({ id, title }));
+  const lab = createCourseStubLab(DEFAULT_INCIDENT_LAB_NAME, name);
+  const course = await loadLabCourse(lab);
+  const images = listImages();
+  const hasImage = (target: ImageTarget): boolean => findImage(lab, target, images) !== null;
+  const request = { course: name, seed: 1 };
+  const exams = (await loadExamCatalog(lab, request)).toSorted((a, b) => a.minutes - b.minutes);
   return {
-    courseTitle,
-    lessons: lessons.map(({ id, title, drills }) => ({
-      id,
-      title,
-      drills: drills.map((drill) => ({ id: drill.id, title: drill.title })),
+    courseTitle: course.title,
+    lessons: course.lessons.map((lesson) => ({
+      ...pickName(lesson),
+      drills: lesson.drills.map(pickName),
+      hasImages: hasImage({ course, lesson, flavour: defaultFlavour }),
     })),
-    tickets: select(await listTickets(DEFAULT_INCIDENT_LAB_NAME, () => {})),
-    exams: select(await listExams(DEFAULT_INCIDENT_LAB_NAME)),
+    incidents: (await loadIncidents(lab, request)).map((incident) => ({
+      ...pickName(incident),
+      ticket: pickName(incident.ticket),
+      level: incident.level,
+      hasImages: hasImage(buildImageTarget(course, describeStart(lab, incident))),
+    })),
+    exams: await Promise.all(
+      exams.map(async (exam) => ({
+        ...pickName(exam),
+        hasImages: (await listExamTargets(lab, exam)).every(hasImage),
+      })),
+    ),
   };
 }
 
-/**
- * Checks that the course has the lesson, drill, ticket or exam that some work names.
- * @throws HalabError (exit 2) if it does not.
- */
-export function assertWorkExists(catalog: Catalog, work: Work): void {
-  if (work.kind === 'exam') findNamed(catalog.exams, 'exam', work.exam);
-  if (work.kind === 'incident' && work.ticket !== undefined)
-    findNamed(catalog.tickets, 'ticket', work.ticket);
-  if (!('lesson' in work)) return;
-  const { drills } = findNamed(catalog.lessons, 'lesson', work.lesson);
-  if (work.kind === 'drill') findNamed(drills, 'drill', work.drill);
+const pickName = ({ id, title }: Named): Named => ({ id, title });
+
+/** Returns the cause and the repair of an incident in Markdown, with the values of its seed. */
+export async function loadAnswer(
+  course: string,
+  { incident, seed }: Extract<Work, { kind: 'incident' }>,
+): Promise<string> {
+  const lab = createCourseStubLab(DEFAULT_INCIDENT_LAB_NAME, course);
+  return formatDebrief(
+    findNamed(await loadIncidents(lab, { course, seed }), 'incident', incident),
+    flavours,
+  );
 }
 
 /** @throws HalabError (exit 2) if no item has the id. */

@@ -1,19 +1,32 @@
-import { randomInt } from 'node:crypto';
 import type { Logger } from 'pino';
 import { usageError } from '../../util/errors.ts';
 import { Broadcaster } from '../../web/broadcaster.ts';
 import type { Command } from '../commands.ts';
-import type { BoardMessage, BoardRow, Catalog } from '../protocol.ts';
+import type { BoardMessage, BoardRow, Catalog, ProjectorView } from '../protocol.ts';
 import type { Work } from '../seat/protocol.ts';
-import { createSeatKey } from '../seat/tls.ts';
 import type { Spawner } from '../spawners/spawner.ts';
-import { assertWorkExists, findNamed } from './catalog.ts';
-import { createCode, createToken } from './codes.ts';
+import { applyCommand, queueResume } from './apply-command.ts';
+import { assignSeat } from './assignments.ts';
+import { createToken } from './codes.ts';
+import { readHostLoad } from './host-load.ts';
 import { enqueue, listWaitingSeats, selectAdmissions } from './queue.ts';
-import { collectEndedJob, queueAutomaticJob, recordReport } from './reconcile.ts';
-import { type ClassroomState, getLinks, type Learner, writeClassroomState } from './state.ts';
+import { collectEndedJob, enforceDeadline, queueAutomaticJob, recordStatus } from './reconcile.ts';
+import {
+  type ClassroomState,
+  createLearner,
+  createSeatRecord,
+  getLinks,
+  type Learner,
+  writeClassroomState,
+} from './state.ts';
 import { SeatSupervisor } from './supervisor.ts';
-import { buildBoardRow, buildSeatView, isWarm } from './views.ts';
+import {
+  buildBoardRow,
+  buildInvitation,
+  buildProjectorView,
+  buildSeatView,
+  isWarm,
+} from './views.ts';
 
 /** The hub looks at all seats at least this often, and this soon after a change. */
 const UPDATE_INTERVAL_MS = 1000;
@@ -23,7 +36,7 @@ const SAVE_INTERVAL_MS = 15_000;
 /** After this time without contact, a seat's job no longer blocks the queue. */
 const STALL_MS = 120_000;
 /** Nor does a job that takes longer than this, because its seat may hang or lie. */
-const MAX_JOB_MS = 20 * 60_000;
+const MAX_SLOT_MS = 20 * 60_000;
 
 export interface ClassroomOptions {
   readonly state: ClassroomState;
@@ -49,11 +62,13 @@ export class Classroom {
   readonly board = new Broadcaster<BoardMessage>((message) =>
     message.kind === 'seat' ? `seat ${message.number}` : message.kind,
   );
+  readonly projector = new Broadcaster<ProjectorView>(() => 'class');
   /** The rows that the board shows. */
   rows: readonly BoardRow[] = [];
   /** True while the state cannot be saved, for example because the disk is full. */
   hasSaveFailed = false;
   private readonly options: ClassroomOptions;
+  private readonly orphanedSeats: readonly number[];
   private readonly seats = new Map<number, SeatSupervisor>();
   private readonly supervising = new Set<Promise<void>>();
   private readonly stopping = new AbortController();
@@ -63,7 +78,11 @@ export class Classroom {
   private savedAtMs = Date.now();
   private savedPlan = '';
 
-  constructor(options: ClassroomOptions) {
+  /** @param storedSeats The numbers of the seats that have storage. */
+  constructor(options: ClassroomOptions, storedSeats: readonly number[]) {
+    this.orphanedSeats = storedSeats.filter(
+      (stored) => !options.state.seats.some(({ number }) => number === stored),
+    );
     this.options = options;
     this.state = options.state;
     this.catalog = options.catalog;
@@ -94,36 +113,48 @@ export class Classroom {
    * Gives a learner a seat, from the warm pool if possible.
    * @throws HalabError if joining is closed, all seats are taken or the state cannot be saved.
    */
-  join(name: string, subject: string | null): Learner {
+  join(name: string, subject: string | null): TakenSeat {
     const { state } = this;
     if (!state.isJoiningOpen) throw usageError('Joining is closed.', 'Ask the instructor.');
     const pool = this.listPool();
     if (pool.length === 0 && state.seats.length >= this.options.maxSeats)
       throw usageError('All seats are taken.', 'Ask the instructor.');
-    const learner: Learner = {
-      name,
-      subject,
-      token: createToken(),
-      returnCode: createCode(3),
-      joinedAt: new Date().toISOString(),
-      hand: null,
-      message: null,
-      activity: null,
-      taskSeconds: 0,
-      results: [],
-    };
-    const seat = pool.find(isWarm) ?? pool[0] ?? this.addSeat();
+    const seat =
+      pool.find(isWarm) ?? pool.find(({ link }) => !link?.problem) ?? pool[0] ?? this.addSeat();
+    const { record } = seat;
+    seat.usedAtMs = Date.now();
     this.change(() => {
-      seat.record.learner = learner;
-      this.queueResume(seat);
+      record.learner = createLearner(name, subject);
+      queueResume(state, record);
+      if (state.current === null) return;
+      // The seats of the pool are at the class's lesson, unless their reset has failed.
+      const isThere =
+        record.failure === null &&
+        ['reset', 'return-to-course'].includes(state.current.assignment.kind);
+      if (isThere) record.current = state.current;
+      else assignSeat(state, this.catalog, record, state.current);
     });
-    this.options.log.info({ seat: seat.record.number }, 'learner joined');
-    return learner;
+    this.options.log.info({ seat: record.number }, 'learner joined');
+    return seat as TakenSeat;
   }
 
   /** Starts a seat that is suspended or has failed, and cancels a suspension that is waiting. */
   resume(seat: SeatSupervisor): void {
-    this.change(() => this.queueResume(seat));
+    seat.usedAtMs = Date.now();
+    this.change(() => queueResume(this.state, seat.record));
+  }
+
+  /** Queues work that a learner has asked for. */
+  queueWork({ record }: TakenSeat, work: Work): void {
+    this.change(() => enqueue(this.state, record, work));
+  }
+
+  /** Ends all sign-ins of a seat's learner, or of the instructor if `seat` is null. */
+  signOut(seat: TakenSeat | null): void {
+    this.change(() => {
+      if (seat === null) this.state.boardKey = createToken();
+      else seat.record.learner.sessionKey = createToken();
+    });
   }
 
   /** Raises a learner's hand with a note, or lowers it if the note is null. */
@@ -133,25 +164,16 @@ export class Classroom {
     });
   }
 
-  /** @throws HalabError if the command names something that does not exist, or cannot be saved. */
-  runCommand(command: Command): void {
-    const { state, catalog } = this;
-    const targets = 'seat' in command ? this.selectSeats(command.seat) : [];
-    if (command.kind === 'run') assertWorkExists(catalog, command.work);
-    if (command.kind === 'limit' && command.lastLesson !== null)
-      findNamed(catalog.lessons, 'lesson', command.lastLesson);
-    this.change(() => {
-      if (command.kind === 'limit') state.lastLesson = command.lastLesson;
-      if (command.kind === 'joining') state.isJoiningOpen = command.isOpen;
-      if (command.kind === 'run') this.queueWork(targets, command.work, command.seat === null);
-      for (const { record } of targets) {
-        if (command.kind === 'lower-hand') record.learner.hand = null;
-        if (command.kind === 'message')
-          record.learner.message = { text: command.text, at: new Date().toISOString() };
-        if (command.kind === 'remove')
-          Object.assign(record, { learner: null, process: 'removed', jobs: [] });
-      }
-    });
+  /**
+   * Returns whether the command has changed anything.
+   * @throws HalabError if the command names something that does not exist, or cannot be saved.
+   */
+  runCommand(command: Command): boolean {
+    const hasChanged = this.change(() => applyCommand(this.state, this.catalog, command));
+    if (command.kind !== 'restart') return hasChanged;
+    const seat = [...this.seats.values()].find(({ record }) => record.id === command.seat);
+    seat?.restart();
+    return seat?.record.process === 'running';
   }
 
   /** Updates the seats and the pages soon. Changes that arrive together share one update. */
@@ -162,48 +184,12 @@ export class Classroom {
     this.timer = setTimeout(() => this.update(), DEBOUNCE_MS);
   };
 
-  private selectSeats(number: number | null): TakenSeat[] {
-    const seats = this.listTakenSeats().filter(
-      ({ record }) => number === null || record.number === number,
-    );
-    if (number !== null && seats.length === 0)
-      throw usageError(`Seat ${number} has no learner.`, 'Reload the page.');
-    return seats;
-  }
-
-  private queueWork(seats: readonly SeatSupervisor[], work: Work, isForAll: boolean): void {
-    const { state } = this;
-    // With one seed, the whole class gets the same cause and can discuss it afterwards.
-    const seeded = work.kind === 'incident' ? { seed: randomInt(1, 100_000), ...work } : work;
-    // Learners who join later should begin where the class is.
-    const movesClass = isForAll && work.kind === 'reset';
-    if (movesClass) state.firstLesson = work.lesson;
-    for (const seat of movesClass ? [...seats, ...this.listPool()] : seats) {
-      const isStopped = seat.record.process === 'stopped' && seat.record.jobs.length === 0;
-      if (work.kind === 'suspend' && isStopped) continue;
-      if (work.kind === 'start' || work.kind === 'drill') this.queueResume(seat);
-      if (work.kind !== 'start') enqueue(state, seat.record, seeded);
-    }
-  }
-
-  private queueResume(seat: SeatSupervisor): void {
-    const { record } = seat;
-    seat.usedAtMs = Date.now();
-    seat.failedAtMs = 0;
-    record.jobs = record.jobs.filter(
-      ({ work, isAdmitted }) => isAdmitted || work.kind !== 'suspend',
-    );
-    const last = record.jobs.at(-1);
-    if (last === undefined ? record.process === 'stopped' : last.work.kind === 'suspend')
-      enqueue(this.state, record, { kind: 'start' });
-  }
-
-  /** Applies and saves a change. If it cannot be saved, it is taken back. */
-  private change(apply: () => void): void {
+  /** Applies and saves a change, or takes it back on an error. Returns false if nothing changed. */
+  private change(apply: () => void): boolean {
     const before = JSON.stringify(this.state);
-    apply();
-    if (JSON.stringify(this.state) === before) return;
     try {
+      apply();
+      if (JSON.stringify(this.state) === before) return false;
       this.save();
     } catch (error) {
       const { seats, ...settings } = JSON.parse(before) as ClassroomState;
@@ -212,6 +198,7 @@ export class Classroom {
       throw error;
     }
     this.requestUpdate();
+    return true;
   }
 
   private save(): void {
@@ -224,7 +211,14 @@ export class Classroom {
 
   /** Returns the part of the state that must be on disk before the hub acts on it. */
   private describePlan(): string {
-    return JSON.stringify(this.state.seats.map(({ key, process, jobs }) => [key, process, jobs]));
+    return JSON.stringify(
+      this.state.seats.map(({ key, process, jobs, learner }) => [
+        key,
+        process,
+        jobs,
+        learner?.exam,
+      ]),
+    );
   }
 
   private listPool(): SeatSupervisor[] {
@@ -235,19 +229,11 @@ export class Classroom {
 
   private addSeat(): SeatSupervisor {
     let number = 1;
-    while (this.seats.has(number)) number += 1;
-    const key = createSeatKey();
-    const seat = new SeatSupervisor({
-      number,
-      key,
-      learner: null,
-      process: 'stopped',
-      jobs: [],
-      failure: null,
-    });
+    while (this.seats.has(number) || this.orphanedSeats.includes(number)) number += 1;
+    const seat = new SeatSupervisor(createSeatRecord(number));
     this.state.seats.push(seat.record);
     this.supervise(seat);
-    this.queueResume(seat);
+    queueResume(this.state, seat.record);
     return seat;
   }
 
@@ -277,8 +263,8 @@ export class Classroom {
       if (isSaveDue || this.describePlan() !== this.savedPlan) this.save();
       for (const seat of this.seats.values()) {
         seat.applyRecord();
-        const [job] = seat.record.jobs;
-        if (job?.isAdmitted) seat.link?.sendJob(job);
+        const { jobs, isReleased } = seat.record;
+        seat.link?.sendOrders({ job: jobs[0]?.isAdmitted ? jobs[0] : null, isReleased });
       }
     } catch (error) {
       // The desks keep working. The jobs continue once the state can be saved again.
@@ -296,14 +282,22 @@ export class Classroom {
       state.seats.splice(state.seats.indexOf(record), 1);
       return;
     }
-    const job = collectEndedJob(seat, nowMs);
+    const status = seat.link?.status ?? null;
+    if (record.learner !== null && status !== null) {
+      if (seat.sockets.learner > 0 && status.deskId !== null)
+        record.learner.taskSeconds += (nowMs - this.updatedAtMs) / 1000;
+      recordStatus(record.learner, status);
+    }
+    const job = collectEndedJob(state, seat, nowMs);
     if (job !== null)
-      log.info({ seat: record.number, work: job.work, failure: record.failure }, 'job ended');
+      log.info({ seat: record.number, work: job.work, result: status?.job }, 'job ended');
+    // The hub sends no job while it cannot save, and that is not the seat's fault.
+    if (this.hasSaveFailed) seat.progress = null;
+    if (enforceDeadline(state, seat, nowMs)) {
+      log.warn({ seat: record.number }, 'restarting a seat whose job has missed its deadline');
+      seat.restart();
+    }
     queueAutomaticJob(state, seat, { nowMs, idleMs });
-    const report = seat.link?.status?.report ?? null;
-    if (record.learner === null || report === null) return;
-    if (seat.sockets.learner > 0) record.learner.taskSeconds += (nowMs - this.updatedAtMs) / 1000;
-    recordReport(record.learner, report);
   }
 
   private fillPool(): void {
@@ -316,9 +310,8 @@ export class Classroom {
   private admitJobs(nowMs: number): void {
     const isStalled = ({ number }: { readonly number: number }): boolean => {
       const seat = this.seats.get(number) as SeatSupervisor;
-      seat.admittedAtMs ??= nowMs;
       const isSilent = seat.link?.status === null && nowMs - seat.link.lastContactAtMs > STALL_MS;
-      return isSilent || nowMs - seat.admittedAtMs > MAX_JOB_MS;
+      return isSilent || nowMs - (seat.progress?.startedAtMs ?? nowMs) > MAX_SLOT_MS;
     };
     for (const record of selectAdmissions(this.state.seats, this.options.parallelJobs, isStalled)) {
       const [job] = record.jobs;
@@ -329,22 +322,30 @@ export class Classroom {
 
   private publish(): void {
     const { state, board, catalog } = this;
-    const { joinCode, isJoiningOpen, lastLesson } = state;
-    const { maxSeats } = this.options;
-    const joinUrl = getLinks(state).join;
+    const { lastLesson } = state;
     board.publish({
       kind: 'class',
-      view: { joinCode, joinUrl, isJoiningOpen, maxSeats, lastLesson },
+      view: {
+        invitation: buildInvitation(state),
+        projectorUrl: getLinks(state).projector,
+        assignment: state.current?.assignment ?? null,
+        host: readHostLoad(state.placement),
+        hasSaveFailed: this.hasSaveFailed,
+        orphanedSeats: this.orphanedSeats,
+        maxSeats: this.options.maxSeats,
+        lastLesson,
+      },
     });
     const waiting = listWaitingSeats(state.seats);
     const limit = catalog.lessons.find(({ id }) => id === lastLesson);
     this.rows = [...this.seats.values()].flatMap((seat) => {
       const { number, process } = seat.record;
       const place = waiting.indexOf(seat.record) + 1;
-      const row = process === 'removed' ? null : buildBoardRow(seat, place);
+      const row = process === 'removed' ? null : buildBoardRow(seat, place, this.updatedAtMs);
       board.publish({ kind: 'seat', number, row });
       if (row !== null) seat.views.publish(buildSeatView(seat, place, limit));
       return row ?? [];
     });
+    this.projector.publish(buildProjectorView(state, catalog, this.rows));
   }
 }

@@ -1,15 +1,17 @@
 import { stringify } from 'csv-stringify/sync';
 import type { ClassroomState } from './state.ts';
 
-/** Lists each learner's results. The list contains none of the classroom's secrets. */
-export const listResults = ({ seats }: ClassroomState) =>
-  seats
+/** Lists each learner's results, without any secret. A removed learner has no seat number. */
+export const listResults = ({ seats, removedLearners }: ClassroomState) => [
+  ...seats
     .toSorted((a, b) => a.number - b.number)
     .flatMap(({ number, learner }) => {
       if (learner === null) return [];
       const { name, subject, joinedAt, results } = learner;
       return [{ seat: number, name, subject, joinedAt, results }];
-    });
+    }),
+  ...removedLearners.map((learner) => ({ seat: null, ...learner })),
+];
 
 const COLUMNS = [
   'seat',
@@ -21,6 +23,7 @@ const COLUMNS = [
   'outcome',
   'score',
   'maxScore',
+  'uncheckedScore',
   'hintsUsed',
   'seconds',
   { key: 'solved.alone', header: 'solvedAlone' },

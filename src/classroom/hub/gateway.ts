@@ -7,24 +7,31 @@ import { isActionName } from '../../web/actions.ts';
 import { limitBodySize } from '../../web/middleware.ts';
 import { enforceRateLimit, MESSAGE_RATE_LIMIT, TokenBucket } from '../../web/rate-limit.ts';
 import { parseTerminalSize } from '../../web/terminal.ts';
-import type { Role } from '../seat/protocol.ts';
+import { type Role, workSchema } from '../seat/protocol.ts';
+import { findNamed } from './catalog.ts';
 import type { Classroom, TakenSeat } from './classroom.ts';
+import { isWorkHandedIn } from './exams.ts';
 import { readBody, sendError } from './http.ts';
-import { explainRefusal, isTakingExam } from './policy.ts';
+import { explainRefusal, queuedActions } from './policy.ts';
+import type { Session } from './sessions.ts';
 
 // All seats share the hub's origin in the browser, so the gateway is not a transparent proxy. It
 // passes on WebSocket messages and parsed JSON. No header, page or script of a seat gets through.
 
 /** The gateway stops reading from one side while the other has this much left to send. */
 const MAX_BUFFERED_BYTES = 256 * 1024;
+/** How far a seat may be ahead of its byte limit and still get a new socket. */
+const MAX_DEBT_MS = 2000;
 /** A terminal that is flooded with small writes stays well below this rate. */
 const SEAT_MESSAGE_RATE_LIMIT = { burst: 20_000, perSecond: 2000 };
 /** A page that does not answer a ping within this time has gone. Pings also keep proxies open. */
 const PING_INTERVAL_MS = 20_000;
+/** A WebSocket closes this soon after its sign-in has ended. */
+const SESSION_CHECK_INTERVAL_MS = 1000;
 
 /** The variables that the authentication sets for a request to a desk. */
 export interface DeskEnv {
-  Variables: { seat: TakenSeat; role: Role };
+  Variables: { seat: TakenSeat; role: Role; session: Session };
 }
 
 /** Creates the routes below a desk's `api/`. */
@@ -36,19 +43,18 @@ export function createGateway(classroom: Classroom): Hono<DeskEnv> {
     )
     .get(
       '/events',
-      acceptSocket(classroom, (page, c) =>
-        relay(page, c.var.seat.link?.openDeskSocket('/events'), () => false),
-      ),
+      acceptSocket(classroom, (page, c) => relay(page, c.var.seat, '/events', () => false)),
     )
     .get(
       '/terminals/:machine{[a-z0-9-]+}',
       acceptSocket(classroom, (page, c) => {
-        const { seat, role } = c.var;
+        const { seat, role, session } = c.var;
         const { columns, rows } = parseTerminalSize(c.req.query('columns'), c.req.query('rows'));
         const isSecond = c.req.query('second') === 'true';
         const path = `/terminals/${c.req.param('machine')}?columns=${columns}&rows=${rows}&role=${role}&second=${isSecond}`;
-        relay(page, seat.link?.openDeskSocket(path), (isKeyboardInput) => {
-          if (isKeyboardInput && role === 'watch') return false;
+        relay(page, seat, path, (isKeyboardInput) => {
+          const mayType = role !== 'watch' && session.isValid() && !isWorkHandedIn(seat.record);
+          if (isKeyboardInput && !mayType) return false;
           if (isKeyboardInput) seat.usedAtMs = Date.now();
           return true;
         });
@@ -63,7 +69,8 @@ function acceptSocket(classroom: Classroom, serve: (page: WebSocket, c: Context<
     onOpen(_, { raw }) {
       const page = raw as WebSocket;
       const { seat, role } = c.var;
-      if (role === 'learner' && !seat.quota.takeSocket(c.req.path, page)) return page.terminate();
+      if (role === 'learner' && !seat.quota.takeSocket(c.req.path.replace(/^.*?\/api/, ''), page))
+        return page.terminate();
       seat.sockets[role] += 1;
       classroom.requestUpdate();
       const stopListening = onAbort(seat.removed, () => page.terminate());
@@ -72,15 +79,15 @@ function acceptSocket(classroom: Classroom, serve: (page: WebSocket, c: Context<
         classroom.requestUpdate();
         stopListening();
       });
-      enforceRateLimit(new TokenBucket(MESSAGE_RATE_LIMIT), page);
-      keepAlive(page);
+      guardSocket(page, c.var.session);
       serve(page, c);
     },
   }));
 }
 
-/** Pings a page regularly, and closes its socket if it stops answering. */
-export function keepAlive(page: WebSocket): void {
+/** Closes a page's socket if the page floods it, stops answering pings or loses its sign-in. */
+export function guardSocket(page: WebSocket, session: Session): void {
+  enforceRateLimit(new TokenBucket(MESSAGE_RATE_LIMIT), page);
   let hasAnswered = true;
   page.on('pong', () => {
     hasAnswered = true;
@@ -90,7 +97,14 @@ export function keepAlive(page: WebSocket): void {
     hasAnswered = false;
     page.ping();
   }, PING_INTERVAL_MS);
-  page.once('close', () => clearInterval(timer));
+  const sessionTimer = setInterval(
+    () => session.isValid() || page.terminate(),
+    SESSION_CHECK_INTERVAL_MS,
+  );
+  page.once('close', () => {
+    clearInterval(timer);
+    clearInterval(sessionTimer);
+  });
 }
 
 /**
@@ -99,29 +113,45 @@ export function keepAlive(page: WebSocket): void {
  */
 function relay(
   page: WebSocket,
-  seat: WebSocket | null | undefined,
+  { link, quota }: TakenSeat,
+  path: string,
   mayPass: (isBinary: boolean) => boolean,
 ): void {
+  // A new socket must not deliver its first message while the seat is far over its limit.
+  const seat = quota.relayedBytes.borrow(0) > MAX_DEBT_MS ? null : link?.openDeskSocket(path);
   if (seat == null) {
     page.close(1013, 'the seat is not available');
     return;
   }
+  const sendToSeat = createForwarder(page, seat, quota.relayedBytes);
   page.pause();
   seat.once('open', () => page.resume());
   page.on('message', (data: Buffer, isBinary) => {
-    if (seat.readyState === seat.OPEN && mayPass(isBinary)) forward(page, seat, data, isBinary);
+    if (seat.readyState === seat.OPEN && mayPass(isBinary)) sendToSeat(data, isBinary);
   });
-  seat.on('message', (data: Buffer, isBinary) => forward(seat, page, data, isBinary));
+  seat.on('message', createForwarder(seat, page, quota.relayedBytes));
   enforceRateLimit(new TokenBucket(SEAT_MESSAGE_RATE_LIMIT), seat);
   page.once('close', () => seat.terminate());
   seat.once('close', () => page.terminate());
 }
 
-function forward(from: WebSocket, to: WebSocket, data: Buffer, binary: boolean): void {
-  to.send(data, { binary }, () => {
-    if (from.isPaused && to.bufferedAmount <= MAX_BUFFERED_BYTES) from.resume();
-  });
-  if (to.bufferedAmount > MAX_BUFFERED_BYTES) from.pause();
+/** Creates a function that passes a message on, and pauses a sender that is too fast. */
+function createForwarder(from: WebSocket, to: WebSocket, bytes: TokenBucket) {
+  let timer: NodeJS.Timeout | null = null;
+  const updateFlow = (): void => {
+    if (timer !== null || to.bufferedAmount > MAX_BUFFERED_BYTES) from.pause();
+    else if (from.isPaused) from.resume();
+  };
+  return (data: Buffer, binary: boolean): void => {
+    const delayMs = bytes.borrow(data.length);
+    if (delayMs > 0)
+      timer ??= setTimeout(() => {
+        timer = null;
+        updateFlow();
+      }, delayMs).unref();
+    to.send(data, { binary }, updateFlow);
+    updateFlow();
+  };
 }
 
 async function forwardAction(classroom: Classroom, c: Context<DeskEnv>) {
@@ -134,12 +164,22 @@ async function forwardAction(classroom: Classroom, c: Context<DeskEnv>) {
     {
       lessons: classroom.catalog.lessons,
       lastLesson: classroom.state.lastLesson,
-      hasJob: seat.record.jobs[0]?.isAdmitted === true,
-      hasOpenExam: classroom.state.seats.some(isTakingExam),
+      seat: seat.record,
     },
   );
   if (refusal !== null) return sendError(c, 403, refusal);
   seat.usedAtMs = Date.now();
+  const kind = queuedActions[name];
+  if (kind !== undefined) {
+    const work = workSchema.safeParse({ ...body, kind }).data;
+    if (work === undefined) return sendError(c, 400, 'The request is invalid.', 'Reload the page.');
+    if (work.kind === 'reset') findNamed(classroom.catalog.lessons, 'lesson', work.lesson);
+    if (!seat.quota.changes.take())
+      return sendError(c, 429, 'There were too many requests.', 'Try again in a minute.');
+    classroom.queueWork(seat, work);
+    // The bar above the desk shows the place in the queue, so the page needs no result.
+    return c.json(null, 202);
+  }
   const response = (await seat.link?.post(`/actions/${name}`, body)) ?? null;
   if (response === null)
     return sendError(c, 502, 'Your seat did not answer.', 'Wait until it is back, and try again.');

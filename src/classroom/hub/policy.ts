@@ -1,10 +1,13 @@
 import type { ActionName } from '../../web/protocol.ts';
 import type { Catalog } from '../protocol.ts';
-import { type Role, UNFINISHED_EXAM } from '../seat/protocol.ts';
+import type { Role, Work } from '../seat/protocol.ts';
+import { isWorkHandedIn } from './exams.ts';
+import { isAssignedWork } from './queue.ts';
 import type { SeatRecord } from './state.ts';
 
-/** Actions that replace the VMs outside the queue. They would also let a learner retake an exam. */
+/** These would let a learner retake an exam. */
 const INSTRUCTOR_ACTIONS: readonly ActionName[] = ['incident-start', 'exam-start'];
+const REVIEW_ACTIONS: readonly ActionName[] = ['exam-answer', 'exam-inspect', 'exam-report'];
 
 interface ActionRequest {
   readonly role: Role;
@@ -16,28 +19,29 @@ interface ActionRequest {
 interface Situation {
   readonly lessons: Catalog['lessons'];
   readonly lastLesson: string | null;
-  /** True while the seat runs a job of the hub. */
-  readonly hasJob: boolean;
-  /** True while any learner of the class takes an exam or waits for one. */
-  readonly hasOpenExam: boolean;
+  readonly seat: SeatRecord;
 }
 
-/** Returns whether a seat's learner takes an exam or waits for one, even if the seat is suspended. */
-export const isTakingExam = ({ jobs, learner }: Pick<SeatRecord, 'jobs' | 'learner'>): boolean =>
-  jobs.some(({ work }) => work.kind === 'exam') ||
-  (learner?.activity?.kind === 'exam' &&
-    learner.results.findLast(({ kind }) => kind === 'exam')?.outcome === UNFINISHED_EXAM);
-
-/** Returns why the hub does not pass an action of the desk on to the seat, or null if it does. */
+/** Returns why the hub refuses an action of the desk, or null if it allows the action. */
 export function explainRefusal(
   { role, name, lesson }: ActionRequest,
-  { lessons, lastLesson, hasJob, hasOpenExam }: Situation,
+  { lessons, lastLesson, seat }: Situation,
 ): string | null {
   if (role !== 'learner') return 'Only the learner can use these buttons.';
   if (INSTRUCTOR_ACTIONS.includes(name)) return 'The instructor starts incidents and exams.';
-  if (hasJob) return 'The instructor is running something on your seat. Wait until it has ended.';
-  if (name === 'exam-answer' && hasOpenExam)
-    return 'The model answers are available when the whole class has finished the exam.';
+  if (isWorkHandedIn(seat)) return 'Your work has been submitted. Wait until it has been graded.';
+  const [job] = seat.jobs;
+  if (job?.isAdmitted && job.work.kind !== 'extend')
+    return 'The instructor is running something on your seat. Wait until it has ended.';
+  const isReviewOpen = seat.isReleased && seat.learner?.exam?.phase === 'finished';
+  if (REVIEW_ACTIONS.includes(name) && !isReviewOpen)
+    return 'The instructor has not released the reports yet.';
+  if (name === 'reset' || name === 'exam-inspect') {
+    if (seat.jobs.some(({ work }) => isAssignedWork(work) || work.kind === 'inspect'))
+      return 'Your seat is already waiting in the queue.';
+    if (seat.learner?.activity?.kind !== (name === 'reset' ? 'lesson' : 'exam'))
+      return 'Your seat runs another lab now. Reload the page.';
+  }
   if (lastLesson === null || lesson === undefined) return null;
   const allowed = lessons.slice(0, lessons.findIndex(({ id }) => id === lastLesson) + 1);
   // A seat also accepts a lesson's number, so anything but an allowed id is refused.
@@ -45,3 +49,9 @@ export function explainRefusal(
     ? null
     : `The instructor has opened the course only up to "${allowed.at(-1)?.title}".`;
 }
+
+/** The actions of the desk that replace the VMs, and the work that the hub queues in their place. */
+export const queuedActions: Partial<Record<ActionName, Work['kind']>> = {
+  reset: 'reset',
+  'exam-inspect': 'inspect',
+};

@@ -1,18 +1,38 @@
 import { randomUUID } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import type { Work } from '../seat/protocol.ts';
-import type { ClassroomState, SeatRecord } from './state.ts';
+import type { ClassroomState, QueuedJob, SeatRecord } from './state.ts';
 
-// Starting, resetting and suspending VMs takes much CPU time, so only a few seats do that at once.
-// The other jobs wait in the classroom's state, and none is ever dropped.
+// Starting, resetting, grading and suspending VMs takes much CPU time, so only a few seats do that
+// at once. The other jobs wait in the classroom's state.
 
-/** Adds a job to the end of a seat's jobs, unless the same work is waiting there already. */
-export function enqueue(state: ClassroomState, seat: SeatRecord, work: Work): void {
-  const last = seat.jobs.at(-1);
-  if (last?.isAdmitted === false && JSON.stringify(last.work) === JSON.stringify(work)) return;
+/** Creates a job with the last place in the queue. */
+export function createJob(state: ClassroomState, work: Work): QueuedJob {
   state.jobCount += 1;
   const { firstLesson, jobCount: position } = state;
-  seat.jobs.push({ id: randomUUID(), work, firstLesson, position, isAdmitted: false });
+  return { id: randomUUID(), work, firstLesson, position, isAdmitted: false, failures: 0 };
 }
+
+/** Adds a job to the end of a seat's jobs, unless the last one does the same work. */
+export function enqueue(state: ClassroomState, seat: SeatRecord, work: Work): void {
+  if (!isDeepStrictEqual(seat.jobs.at(-1)?.work, work)) seat.jobs.push(createJob(state, work));
+}
+
+/** Adds a job ahead of a seat's waiting jobs. Extra time that was granted earlier stays first. */
+export function enqueueFirst(state: ClassroomState, seat: SeatRecord, work: Work): void {
+  const index = seat.jobs.findLastIndex((job) => job.isAdmitted || job.work.kind === 'extend');
+  seat.jobs.splice(index + 1, 0, createJob(state, work));
+}
+
+export const hasJob = ({ jobs }: SeatRecord, ...kinds: Work['kind'][]): boolean =>
+  jobs.some(({ work }) => kinds.includes(work.kind));
+
+/** Returns whether work takes a seat to a lesson, an incident or an exam. */
+export const isAssignedWork = ({ kind }: Work): boolean =>
+  ['reset', 'return-to-course', 'incident', 'exam'].includes(kind);
+
+/** Returns whether a score depends on work, so that nothing may cancel or replace it. */
+export const isExamWork = ({ kind }: Work): boolean => ['extend', 'submit', 'grade'].includes(kind);
 
 /** Lists the seats whose next job waits for its turn: first those with a learner, in order. */
 export const listWaitingSeats = (seats: readonly SeatRecord[]): SeatRecord[] =>
@@ -24,8 +44,15 @@ export const listWaitingSeats = (seats: readonly SeatRecord[]): SeatRecord[] =>
         (a.jobs[0]?.position ?? 0) - (b.jobs[0]?.position ?? 0),
     );
 
-/** A drill mostly waits for the cluster, so all seats can run it at the same time. */
-const needsSlot = ({ jobs }: SeatRecord): boolean => jobs[0]?.work.kind !== 'drill';
+/**
+ * A drill mostly waits for the cluster. Submitted work must be saved before it changes, and nobody
+ * waits for a start while their exam's clock runs.
+ */
+function needsSlot({ jobs: [job], learner }: SeatRecord): boolean {
+  const kind = job?.work.kind;
+  if (kind === 'start') return learner?.exam?.phase !== 'working';
+  return kind !== 'drill' && kind !== 'submit' && kind !== 'extend';
+}
 
 /**
  * Returns the seats whose next job may begin now.

@@ -31,6 +31,8 @@ export class LearnerQuota {
   readonly requests = new TokenBucket(REQUEST_RATE_LIMIT);
   /** The requests that write the classroom's state to disk. */
   readonly changes = new TokenBucket({ burst: 10, perSecond: 0.5 });
+  /** The bytes of all WebSocket messages between the pages and the seat. */
+  readonly relayedBytes = new TokenBucket({ burst: 16_000_000, perSecond: 2_000_000 });
   readonly connections = new Slots(MAX_CONNECTIONS_PER_LEARNER);
   private readonly socketsByPath = new Map<string, Slots>();
 

@@ -1,61 +1,141 @@
-import { MAX_RESULTS, type Report, UNFINISHED_EXAM } from '../seat/protocol.ts';
-import { enqueue } from './queue.ts';
-import type { ClassroomState, Learner, QueuedJob } from './state.ts';
+import { MAX_RESULTS, type SeatStatus, type Work } from '../seat/protocol.ts';
+import { findDueSubmission, hasOpenExam, isWorkHandedIn, queueSubmission } from './exams.ts';
+import { createJob, enqueue, isAssignedWork, isExamWork } from './queue.ts';
+import type { ClassroomState, Learner, QueuedJob, SeatRecord } from './state.ts';
 import type { SeatSupervisor } from './supervisor.ts';
 
 // The rules by which the hub updates a seat's record from the seat's status. They do no I/O.
 
 /** How long the hub waits before it repeats a start that has failed. */
 const RESTART_DELAY_MS = 60_000;
+/** How often the hub tries an assignment or a grading before it asks the instructor. */
+const MAX_ATTEMPTS = 3;
+/** A job fails if its seat reports the same step for this long. */
+const MAX_STEP_MINUTES = 20;
+/** A job also fails after this time. A seat that has to build its own images can need hours. */
+const MAX_JOB_MINUTES = 180;
 
 /** Removes a seat's first job if the seat has ended it, and returns that job. */
-export function collectEndedJob(seat: SeatSupervisor, nowMs: number): QueuedJob | null {
+export function collectEndedJob(
+  state: ClassroomState,
+  seat: SeatSupervisor,
+  nowMs: number,
+): QueuedJob | null {
   const { record } = seat;
   const [job] = record.jobs;
   const reported = seat.link?.status?.job;
   if (job === undefined || reported?.id !== job.id || reported.state === 'running') return null;
-  record.jobs.shift();
   seat.usedAtMs = nowMs;
-  seat.admittedAtMs = null;
-  const isStart = job.work.kind === 'start';
   if (reported.state === 'failed') {
-    record.failure = { isStart, text: reported.text };
-    if (isStart) seat.failedAtMs = nowMs;
+    if (job.work.kind === 'start') seat.failedAtMs = nowMs;
+    failJob(state, record, reported.text);
     return job;
   }
-  // A start follows every failed job, and must not hide that failure from the instructor.
-  if (!isStart || record.failure?.isStart) record.failure = null;
+  record.jobs.shift();
+  record.failure = removeFromFailure(record.failure, job.work);
   if (job.work.kind === 'suspend' && record.jobs.length === 0) record.process = 'stopped';
   return job;
 }
 
-/** Queues a start if a seat's desk is closed, or a suspension if nobody has used it for a while. */
+/** A start follows every failed job, and must not hide that failure from the instructor. */
+function removeFromFailure(failure: SeatRecord['failure'], done: Work): SeatRecord['failure'] {
+  if (failure === null || isAssignedWork(done)) return null;
+  const undone = failure.undone.filter(({ kind }) => kind !== done.kind);
+  return undone.length === 0 ? null : { ...failure, undone };
+}
+
+/** Fails a seat's first job if it has missed its deadline. Returns whether it has. */
+export function enforceDeadline(
+  state: ClassroomState,
+  seat: SeatSupervisor,
+  nowMs: number,
+): boolean {
+  const [job] = seat.record.jobs;
+  if (!job?.isAdmitted) return false;
+  if (seat.progress?.jobId !== job.id)
+    seat.progress = { jobId: job.id, startedAtMs: nowMs, step: '', stepStartedAtMs: nowMs };
+  const { progress, link } = seat;
+  const step = link?.status?.job?.text ?? progress.step;
+  if (step !== progress.step) Object.assign(progress, { step, stepStartedAtMs: nowMs });
+  const isStuck = nowMs - progress.stepStartedAtMs > MAX_STEP_MINUTES * 60_000;
+  if (!isStuck && nowMs - progress.startedAtMs <= MAX_JOB_MINUTES * 60_000) return false;
+  const summary = isStuck
+    ? `The seat made no progress for ${MAX_STEP_MINUTES} minutes.`
+    : `The seat did not finish in ${MAX_JOB_MINUTES} minutes.`;
+  failJob(state, seat.record, `${summary} ${link?.problem ?? step}`.trim());
+  return true;
+}
+
+/** Sends a seat's first job to the end of the queue, or gives it up and records the failure. */
+function failJob(state: ClassroomState, seat: SeatRecord, text: string): void {
+  const { work, failures } = seat.jobs.shift() as QueuedJob;
+  if (
+    isAssignedWork(work) &&
+    seat.jobs.some((next) => isAssignedWork(next.work) || next.work.kind === 'submit')
+  )
+    return;
+  if ((isAssignedWork(work) || isExamWork(work)) && failures + 1 < MAX_ATTEMPTS) {
+    seat.jobs.unshift({ ...createJob(state, work), failures: failures + 1 });
+    return;
+  }
+  // The later jobs would replace the VMs that have yet to be graded.
+  const isGrading = work.kind === 'submit' || work.kind === 'grade';
+  const blocked = isGrading ? seat.jobs.splice(0).map((job) => job.work) : [];
+  // The instructor must still be able to retry what has failed before.
+  const earlier = (seat.failure?.undone ?? []).filter(
+    (old) =>
+      !isAssignedWork(work) &&
+      (isAssignedWork(old) || (isExamWork(old) && !isGrading && old.kind !== work.kind)),
+  );
+  seat.failure = { undone: [work, ...blocked, ...earlier], text };
+}
+
+/** Queues a submission that is due, a start if the desk is closed, or an idle seat's suspension. */
 export function queueAutomaticJob(
   state: ClassroomState,
   seat: SeatSupervisor,
   { nowMs, idleMs }: { readonly nowMs: number; readonly idleMs: number },
 ): void {
-  const { record, sockets } = seat;
+  const { record, sockets, automaticJobs } = seat;
+  const submission = findDueSubmission(record, nowMs);
+  if (submission !== null && automaticJobs.submissions.take())
+    queueSubmission(state, record, submission);
   const status = seat.link?.status ?? null;
-  if (status === null || record.process !== 'running' || record.jobs.length > 0) return;
+  if (
+    status === null ||
+    record.process !== 'running' ||
+    record.jobs.length > 0 ||
+    isWorkHandedIn(record)
+  )
+    return;
   if (status.deskId === null) {
-    if (nowMs - seat.failedAtMs >= RESTART_DELAY_MS) enqueue(state, record, { kind: 'start' });
+    if (nowMs - seat.failedAtMs >= RESTART_DELAY_MS && automaticJobs.starts.take())
+      enqueue(state, record, { kind: 'start' });
     return;
   }
   // The clock of an exam keeps running, so a learner must not have to wait for a resume.
-  const isInExam = status.report?.results.some(({ outcome }) => outcome === UNFINISHED_EXAM);
-  if (status.isBusy || isInExam || sockets.watch + sockets.type > 0) seat.usedAtMs = nowMs;
+  if (status.isBusy || hasOpenExam(record) || sockets.watch + sockets.type > 0)
+    seat.usedAtMs = nowMs;
   if (record.learner !== null && nowMs - seat.usedAtMs >= idleMs)
     enqueue(state, record, { kind: 'suspend' });
 }
 
-/** Copies a seat's report into its learner's record. */
-export function recordReport(learner: Learner, { activity, results }: Report): void {
+/** Copies what a seat reports into its learner's record. */
+export function recordStatus(
+  learner: Learner,
+  { report, exam }: Pick<SeatStatus, 'report' | 'exam'>,
+): void {
   const previous = learner.activity;
-  if (previous?.title !== activity.title || previous.task !== activity.task)
+  const activity = report?.activity ?? previous;
+  if (previous?.title !== activity?.title || previous?.task !== activity?.task)
     learner.taskSeconds = 0;
-  learner.activity = activity;
+  Object.assign(learner, { activity, exam });
   // A seat reports only the results of the lab that it is running, so the others are kept.
-  const byKey = new Map([...learner.results, ...results].map((r) => [`${r.kind} ${r.key}`, r]));
+  const results = [
+    ...learner.results,
+    ...(report?.results ?? []),
+    ...(exam === null ? [] : [exam.result]),
+  ];
+  const byKey = new Map(results.map((result) => [`${result.kind} ${result.key}`, result]));
   learner.results = [...byKey.values()].slice(0, MAX_RESULTS);
 }

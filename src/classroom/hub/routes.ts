@@ -15,28 +15,32 @@ import {
 } from '../../web/middleware.ts';
 import { buildErrorView } from '../../web/views.ts';
 import { commandSchema, createTextSchema } from '../commands.ts';
+import type { CommandResponse } from '../protocol.ts';
 import type { Role } from '../seat/protocol.ts';
+import { planWork } from './assignments.ts';
+import { writeAuditEntry } from './audit.ts';
+import { loadAnswer } from './catalog.ts';
 import type { Classroom, TakenSeat } from './classroom.ts';
+import { findClientAddress, isTrustedProxy, type TrustedProxies } from './client-address.ts';
 import { formatResultsCsv, listResults } from './export.ts';
-import { createGateway, type DeskEnv, keepAlive } from './gateway.ts';
+import { createGateway, type DeskEnv, guardSocket } from './gateway.ts';
 import { readBody, sendError } from './http.ts';
-import { getSessionPath, hasSession, requireSameOrigin } from './sessions.ts';
+import { createOidcRoutes, type OidcSettings } from './oidc.ts';
+import { type Area, findSession, getSessionPath, requireSameOrigin } from './sessions.ts';
 import { createSignInRoutes } from './sign-in.ts';
+import { getLinks } from './state.ts';
 
 const handSchema = z.object({ note: z.nullable(createTextSchema(0, 200)) });
+const tabSchema = z.object({ machine: z.string().check(z.maxLength(63)), isSecond: z.boolean() });
 
 export interface RouteDeps {
   readonly classroom: Classroom;
   readonly connections: ConnectionPool;
   /** The directory that contains the built page. */
   readonly pageDir: string;
-  /** The routes for OpenID Connect, or null if it is not configured. */
-  readonly oidc: Hono | null;
-  /** True if a proxy passes each client's address in `X-Forwarded-For`. */
-  readonly isBehindProxy: boolean;
+  readonly oidc: OidcSettings | null;
+  readonly trustedProxies: TrustedProxies;
   readonly log: Logger;
-  /** Records an action of the instructor. If that throws, the action does not take place. */
-  audit(entry: Readonly<Record<string, unknown>>): void;
   onWrongCode(): void;
 }
 
@@ -44,11 +48,9 @@ export interface RouteDeps {
 export function createHubApp(deps: RouteDeps): Hono {
   const { classroom, pageDir, oidc, log } = deps;
   const getClientAddress = (c: Context): string =>
-    // A client can forge all entries but the last one, which the proxy has added.
-    (deps.isBehindProxy && c.req.header('x-forwarded-for')?.split(',').at(-1)?.trim()) ||
-    ((c.env as HttpBindings).incoming.socket.remoteAddress ?? '');
+    findClientAddress(deps.trustedProxies, getPeerAddress(c), c.req.header('x-forwarded-for'));
   const audit = (c: Context, entry: object): void =>
-    deps.audit({ address: getClientAddress(c), ...entry });
+    writeAuditEntry({ address: getClientAddress(c), ...entry });
   const app = new Hono();
   app.use(addSecurityHeaders, requireSameOrigin);
   app.get('/healthz', (c) => c.text('ok'));
@@ -62,20 +64,27 @@ export function createHubApp(deps: RouteDeps): Hono {
       getClientAddress,
       hasOidc: oidc !== null,
       onWrongCode: deps.onWrongCode,
-      onInstructorSignIn: (c) => audit(c, { kind: 'sign-in' }),
+      audit,
     }),
   );
-  if (oidc !== null) app.route('/', oidc);
+  if (oidc !== null) app.route('/', createOidcRoutes(oidc, { classroom, audit }, log));
   // The page is the same for everybody and holds no data, so it needs no authentication.
   const servePage = serveStatic({
     path: join(pageDir, 'index.html'),
     onFound: (_, c) => c.header('Cache-Control', 'no-cache'),
   });
-  for (const path of ['/', '/desk/:secret/', '/board/:secret/', '/board/:secret/:role/:number/'])
+  for (const path of [
+    '/',
+    '/desk/:secret/',
+    '/projector/:secret/',
+    '/board/:secret/',
+    '/board/:secret/:role/:number/',
+  ])
     app.get(path, servePage);
   app.get('/assets/*', servePageFiles(pageDir, ''));
   app.route('/desk/:secret/api', createLearnerRoutes(deps));
   app.route('/board/:secret', createInstructorRoutes(deps, audit));
+  app.route('/projector/:secret', createProjectorRoutes(deps));
   app.onError((error, c) => {
     const isUserError = error instanceof HalabError && error.exitCode === ExitCode.usage;
     if (isUserError) return c.json({ error: buildErrorView(error) }, 400);
@@ -89,19 +98,54 @@ export function createHubApp(deps: RouteDeps): Hono {
 const refuseAccess = (c: Context) =>
   sendError(c, 401, 'This browser is not signed in, or the seat has been removed.');
 
-function createLearnerRoutes({ classroom, connections }: RouteDeps): Hono<DeskEnv> {
+const getPeerAddress = (c: Context): string =>
+  (c.env as HttpBindings).incoming.socket.remoteAddress ?? '';
+
+const requireSession =
+  (area: Area, getKey: () => string): MiddlewareHandler<DeskEnv> =>
+  async (c, next) => {
+    const session = findSession(c, area, getKey);
+    if (session === null) return refuseAccess(c);
+    c.set('session', session);
+    return next();
+  };
+
+/** Upgrades a request to a WebSocket that follows the board or the projector view. */
+const subscribeTo = (classroom: Classroom, page: 'board' | 'projector') =>
+  upgradeWebSocket((c: Context<DeskEnv>) => ({
+    onOpen(_, { raw }) {
+      guardSocket(raw as WebSocket, c.var.session);
+      classroom[page].subscribe(raw as WebSocket);
+    },
+  }));
+
+/** Whoever has this link gets no protection for their connections, and so cannot use them all up. */
+const createProjectorRoutes = ({ classroom }: RouteDeps): Hono<DeskEnv> =>
+  new Hono<DeskEnv>()
+    .use(requireSession('projector', () => classroom.state.projectorToken))
+    .get('/api/session', (c) => c.json({}))
+    .get('/api/class', subscribeTo(classroom, 'projector'));
+
+function createLearnerRoutes({ classroom, connections, trustedProxies }: RouteDeps): Hono<DeskEnv> {
   const findSeat = (c: Context): TakenSeat | undefined =>
     classroom
       .listTakenSeats()
-      .find(({ record: { learner } }) =>
-        c.req.path.startsWith(`${getSessionPath('desk', learner.token)}/`),
+      .find(({ record }) =>
+        c.req.path.startsWith(getSessionPath('desk', record.learner.sessionKey)),
       );
   const authenticate: MiddlewareHandler<DeskEnv> = async (c, next) => {
     const seat = findSeat(c);
-    if (seat === undefined || !hasSession(c, seat.record.learner.token)) return refuseAccess(c);
+    // The learner may be removed while a WebSocket is open.
+    const session = findSession(c, 'desk', () => seat?.record.learner?.sessionKey);
+    if (seat === undefined || session === null) return refuseAccess(c);
     c.set('seat', seat);
+    c.set('session', session);
     c.set('role', 'learner');
-    if (!seat.quota.connections.take((c.env as HttpBindings).incoming.socket))
+    const { incoming, outgoing } = c.env as HttpBindings;
+    // A proxy shares its connections among all learners, so only a request in progress counts.
+    const isShared =
+      c.req.header('upgrade') === undefined && isTrustedProxy(trustedProxies, getPeerAddress(c));
+    if (!seat.quota.connections.take(isShared ? outgoing : incoming.socket))
       return c.text('You have too many connections to the classroom.', 429);
     return limitRequestRate(seat.quota.requests)(c, next);
   };
@@ -119,6 +163,15 @@ function createLearnerRoutes({ classroom, connections }: RouteDeps): Hono<DeskEn
       classroom.resume(c.var.seat);
       return c.json({});
     })
+    .post('/tab', limitBodySize, async (c) => {
+      c.var.seat.tab = await readBody(c, tabSchema);
+      classroom.requestUpdate();
+      return c.json({});
+    })
+    .post('/sign-out', (c) => {
+      classroom.signOut(c.var.seat);
+      return c.json({});
+    })
     .route('/', createGateway(classroom));
 }
 
@@ -128,32 +181,34 @@ function createInstructorRoutes(
 ): Hono<DeskEnv> {
   const { state } = classroom;
   const attach = (name: string) => ({ 'Content-Disposition': `attachment; filename="${name}"` });
-  const isInstructor = (c: Context): boolean =>
-    hasSession(c, state.instructorToken) &&
-    c.req.path.startsWith(`${getSessionPath('board', state.instructorToken)}/`);
   const deskPath = '/:role{watch|type}/:number/api';
   return new Hono<DeskEnv>()
-    .use(async (c, next) => (isInstructor(c) ? next() : refuseAccess(c)))
+    .use(requireSession('board', () => state.boardKey))
     .use(markConnections(connections))
     .get('/api/session', (c) => c.json({}))
-    .get(
-      '/api/board',
-      upgradeWebSocket(() => ({
-        onOpen(_, { raw }) {
-          keepAlive(raw as WebSocket);
-          classroom.board.subscribe(raw as WebSocket);
-        },
-      })),
-    )
+    .get('/api/board', subscribeTo(classroom, 'board'))
+    .post('/api/sign-out', (c) => {
+      audit(c, { kind: 'sign-out' });
+      classroom.signOut(null);
+      return c.json({});
+    })
     .post('/api/commands', limitBodySize, async (c) => {
       const command = await readBody(c, commandSchema);
-      const names = classroom
-        .listTakenSeats()
-        .filter(({ record }) => 'seat' in command && record.number === command.seat)
-        .map(({ record }) => record.learner.name);
-      audit(c, { ...command, learner: names[0] });
-      classroom.runCommand(command);
-      return c.json({});
+      const seat = state.seats.find(({ id }) => 'seat' in command && id === command.seat);
+      audit(c, { ...command, ...(seat && { seat: seat.number, learner: seat.learner?.name }) });
+      const hasChanged = classroom.runCommand(command);
+      const isSignedOut = command.kind === 'replace-link' && command.link === 'instructor';
+      return c.json<CommandResponse>({
+        hasChanged,
+        newLink: isSignedOut ? getLinks(state).instructor : null,
+      });
+    })
+    .post('/api/answer', limitBodySize, async (c) => {
+      const { seat } = await readBody(c, z.object({ seat: z.nullable(z.string()) }));
+      const current = (seat === null ? state : state.seats.find(({ id }) => id === seat))?.current;
+      const work = current && planWork(classroom.catalog, current, 0);
+      if (work?.kind !== 'incident') return sendError(c, 400, 'No incident has been started.');
+      return c.json({ markdown: await loadAnswer(state.course, work) });
     })
     .get('/results.csv', (c) => {
       audit(c, { kind: 'export' });

@@ -8,7 +8,12 @@ import { tryParseJson } from '../../util/read-file.ts';
 import { sleepUnlessAborted } from '../../util/wait.ts';
 import { enforceRateLimit, type RateLimit, TokenBucket } from '../../web/rate-limit.ts';
 import { buildErrorView } from '../../web/views.ts';
-import { type Job, type SeatStatus, seatStatusSchema } from '../seat/protocol.ts';
+import {
+  type Orders,
+  PROTOCOL_VERSION,
+  type SeatStatus,
+  seatStatusSchema,
+} from '../seat/protocol.ts';
 import { getHubTlsOptions } from '../seat/tls.ts';
 import type { SeatAddress, SeatIdentity, Spawner } from '../spawners/spawner.ts';
 import { Slots } from './quota.ts';
@@ -16,6 +21,9 @@ import { Slots } from './quota.ts';
 /** Limits on what a seat may send. A hostile seat must not exhaust the hub's memory or CPU. */
 const MAX_STATUS_BYTES = 128 * 1024;
 const MAX_DESK_MESSAGE_BYTES = 4 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 512 * 1024;
+/** Parsing a megabyte of hostile JSON takes up to 250 ms. */
+const PARSED_BYTES_LIMIT: RateLimit = { burst: 1_000_000, perSecond: 100_000 };
 const MAX_OPEN_REQUESTS = 6;
 const STATUS_RATE_LIMIT: RateLimit = { burst: 200, perSecond: 20 };
 
@@ -26,11 +34,14 @@ const SILENCE_LIMIT_MS = 30_000;
 /** A seat whose process runs, but accepts no connection for this long, is restarted. */
 const HANG_LIMIT_MS = 180_000;
 
+const OUTDATED = 'The seat runs another version of halab than the hub, so halab restarts it.';
+
 interface Connection {
   readonly address: SeatAddress;
   readonly socket: WebSocket;
   readonly closed: AbortSignal;
-  sentJobId: string | null;
+  /** The JSON of the latest orders. */
+  sentOrders: string | null;
 }
 
 /** The hub's connection to one seat. It has the spawner start the seat whenever it is gone. */
@@ -46,6 +57,10 @@ export class SeatLink {
   private readonly requests = new Slots(MAX_OPEN_REQUESTS);
   /** When the spawner last reported that the seat's process does not run. */
   private lastAbsentAtMs = 0;
+  private readonly parsedBytes = new TokenBucket(PARSED_BYTES_LIMIT);
+  /** True if the seat speaks another version of the protocol. It is stopped once for that. */
+  private isOutdated = false;
+  private wasUpgraded = false;
   private connection: Connection | null = null;
 
   constructor({ number, key }: SeatIdentity) {
@@ -61,19 +76,20 @@ export class SeatLink {
         if (problem !== this.problem) log.error({ err: error }, 'cannot start the seat');
         return { problem };
       });
-      this.problem = 'problem' in location ? location.problem : null;
+      this.problem = 'problem' in location ? location.problem : this.isOutdated ? OUTDATED : null;
       if ('problem' in location) this.lastAbsentAtMs = Date.now();
       if ('port' in location && !signal.aborted) await this.follow(location, log, onChange, signal);
       onChange();
     }
   }
 
-  /** Sends a job, unless it has been sent on the current connection. */
-  sendJob({ id, work, firstLesson }: Job): void {
+  /** Sends orders, unless the seat has got the same ones on the current connection. */
+  sendOrders(orders: Orders): void {
     const { connection } = this;
-    if (connection === null || connection.sentJobId === id) return;
-    connection.sentJobId = id;
-    connection.socket.send(JSON.stringify({ id, work, firstLesson }));
+    const json = JSON.stringify(orders);
+    if (connection === null || connection.sentOrders === json) return;
+    connection.sentOrders = json;
+    connection.socket.send(json);
   }
 
   /** Opens a WebSocket of the seat's desk. It ends when the seat is lost. Null if it is lost now. */
@@ -98,26 +114,37 @@ export class SeatLink {
         let bytes = 0;
         response.on('data', (chunk: Buffer) => {
           bytes += chunk.length;
-          if (bytes > MAX_DESK_MESSAGE_BYTES) response.destroy();
+          if (bytes > MAX_RESPONSE_BYTES) response.destroy();
           else chunks.push(chunk);
         });
         response.on('error', () => resolve(null));
         response.on('close', () => {
-          const json = tryParseJson(Buffer.concat(chunks).toString());
-          const isValid = response.complete && typeof json === 'object' && json !== null;
+          const isAffordable = response.complete && this.parsedBytes.take(bytes);
+          const json = isAffordable ? tryParseJson(Buffer.concat(chunks).toString()) : null;
+          const isValid = typeof json === 'object' && json !== null;
           resolve(isValid ? { status: response.statusCode ?? 0, body: json } : null);
         });
       });
       outgoing.on('error', () => resolve(null));
+      // Node reports status 101 neither as a response nor as an error.
+      outgoing.on('upgrade', (_, socket) => {
+        socket.destroy();
+        resolve(null);
+      });
       if (this.requests.take(outgoing)) outgoing.end(JSON.stringify(body));
       else outgoing.destroy();
     });
   }
 
   private async locate(spawner: Spawner, log: Logger) {
-    if (Date.now() - Math.max(this.lastContactAtMs, this.lastAbsentAtMs) > HANG_LIMIT_MS) {
-      log.warn('restarting a seat that hangs');
+    if (this.isOutdated && !this.wasUpgraded) {
+      log.warn('restarting a seat of another version');
       await spawner.stop(this.seat);
+      this.wasUpgraded = true;
+      this.lastAbsentAtMs = Date.now();
+    } else if (Date.now() - Math.max(this.lastContactAtMs, this.lastAbsentAtMs) > HANG_LIMIT_MS) {
+      log.warn('restarting a seat that hangs');
+      await spawner.restart(this.seat);
       this.lastAbsentAtMs = Date.now();
     }
     return spawner.start(this.seat);
@@ -151,16 +178,21 @@ export class SeatLink {
     socket.on('pong', () => {
       heardAtMs = Date.now();
     });
-    socket.on('message', (data) => {
-      const status = seatStatusSchema.safeParse(tryParseJson(String(data))).data;
+    socket.on('message', (data: Buffer) => {
+      if (!this.parsedBytes.take(data.length)) return socket.terminate();
+      const json = tryParseJson(String(data));
+      this.isOutdated = (json as Partial<SeatStatus> | null)?.version !== PROTOCOL_VERSION;
+      if (this.isOutdated) this.problem = OUTDATED;
+      const status = seatStatusSchema.safeParse(json).data;
       if (status === undefined) {
         log.warn('the seat has sent an invalid status');
         return socket.terminate();
       }
       if (this.status === null) log.info('seat connected');
       this.status = status;
+      this.problem = null;
       this.hasConnected = true;
-      this.connection ??= { address: to, socket, closed: closing.signal, sentJobId: null };
+      this.connection ??= { address: to, socket, closed: closing.signal, sentOrders: null };
       onChange();
     });
     const pingTimer = setInterval(() => {

@@ -1,18 +1,17 @@
-import { appendFileSync } from 'node:fs';
-import { join } from 'node:path';
-import type { Configuration } from 'openid-client';
-
 import { formatUrlHost } from '../../util/local-addresses.ts';
 import { ConnectionPool } from '../../web/connection-pool.ts';
 import { type Listener, listen } from '../../web/listen.ts';
 import type { ListenAddress } from '../../web/listen-address.ts';
-
 import { Classroom, type ClassroomOptions } from './classroom.ts';
+import type { TrustedProxies } from './client-address.ts';
 import { createMetrics } from './metrics.ts';
-import { createOidcRoutes } from './oidc.ts';
+import type { OidcSettings } from './oidc.ts';
 import { MAX_CONNECTIONS_PER_LEARNER } from './quota.ts';
 import { createHubApp } from './routes.ts';
-import { getClassroomDir, writeClassroomState } from './state.ts';
+import { writeClassroomState } from './state.ts';
+
+/** A proxy answers with 502 if the hub closes an idle connection first. Most wait 60 to 120 s. */
+const PROXY_KEEP_ALIVE_MS = 130_000;
 
 export interface HubOptions extends ClassroomOptions {
   readonly listenAddress: ListenAddress;
@@ -20,12 +19,13 @@ export interface HubOptions extends ClassroomOptions {
   readonly url?: string | undefined;
   /** A port on which to serve the metrics over plain HTTP. */
   readonly metricsPort?: number | undefined;
-  readonly oidc: Configuration | null;
+  readonly oidc: OidcSettings | null;
+  readonly trustedProxies: TrustedProxies;
   /** The directory that contains the built page. */
   readonly pageDir: string;
 }
 
-export interface Hub {
+export interface Hub extends Pick<Listener, 'setCertificate'> {
   readonly classroom: Classroom;
   /** Stops the hub. The seats keep running. */
   close(): Promise<void>;
@@ -36,8 +36,9 @@ export interface Hub {
  * @throws HalabError if a port is unavailable or the state cannot be saved. No seat starts then.
  */
 export async function startHub(options: HubOptions): Promise<Hub> {
-  const { state, listenAddress, metricsPort, oidc, pageDir, log } = options;
-  const classroom = new Classroom(options);
+  const { state, listenAddress, metricsPort, oidc, trustedProxies, pageDir, log } = options;
+  state.acceptsCodes = oidc?.allowsCodes ?? true;
+  const classroom = new Classroom(options, await options.spawner.list());
   const metrics = createMetrics(() => classroom.rows);
   const connections = new ConnectionPool(200 + options.maxSeats * MAX_CONNECTIONS_PER_LEARNER);
   const app = createHubApp({
@@ -45,14 +46,8 @@ export async function startHub(options: HubOptions): Promise<Hub> {
     connections,
     pageDir,
     log,
-    isBehindProxy: listenAddress.pem === null && options.url !== undefined,
-    oidc: oidc && createOidcRoutes(oidc, classroom, log),
-    audit: (entry) =>
-      appendFileSync(
-        join(getClassroomDir(), 'audit.jsonl'),
-        `${JSON.stringify({ time: new Date().toISOString(), ...entry })}\n`,
-        { mode: 0o600 },
-      ),
+    oidc,
+    trustedProxies,
     onWrongCode: () => metrics.wrongCodes.inc(),
   });
   const listeners: Listener[] = [];
@@ -60,7 +55,11 @@ export async function startHub(options: HubOptions): Promise<Hub> {
   try {
     const access = 'Open the link that the instructor has given you.\n';
     const otherPort = 'Choose another port with --port.';
-    const server = await listen(listenAddress, app, connections, { access, otherPort });
+    const keepAlive = trustedProxies.length > 0 && { keepAliveMs: PROXY_KEEP_ALIVE_MS };
+    const server = await listen({ ...listenAddress, ...keepAlive }, app, connections, {
+      access,
+      otherPort,
+    });
     listeners.push(server);
     if (metricsPort !== undefined) {
       const address = { ...listenAddress, port: metricsPort, pem: null };
@@ -78,6 +77,7 @@ export async function startHub(options: HubOptions): Promise<Hub> {
   log.info({ url: state.url, seats: state.seats.length }, 'hub started');
   return {
     classroom,
+    setCertificate: (pem) => listeners[0]?.setCertificate(pem),
     async close() {
       await closeListeners();
       await classroom.stop();

@@ -1,15 +1,16 @@
 import { type Context, Hono, type MiddlewareHandler } from 'hono';
 import ipaddr from 'ipaddr.js';
 import * as z from 'zod/mini';
+import { usageError } from '../../util/errors.ts';
 import { isEqualConstantTime } from '../../web/auth.ts';
 import { limitBodySize } from '../../web/middleware.ts';
 import { type RateLimit, TokenBucket } from '../../web/rate-limit.ts';
 import { createTextSchema } from '../commands.ts';
 import type { SignInOptions, SignInResponse } from '../protocol.ts';
-import type { Classroom } from './classroom.ts';
+import type { Classroom, TakenSeat } from './classroom.ts';
 import { normalizeCode } from './codes.ts';
 import { readBody, sendError } from './http.ts';
-import { type Area, startSession } from './sessions.ts';
+import { startSession } from './sessions.ts';
 
 export const MAX_NAME_CHARS = 60;
 
@@ -20,8 +21,12 @@ export const MAX_TRACKED_ADDRESSES = 10_000;
 
 const codeSchema = z.pipe(z.string().check(z.maxLength(64)), z.transform(normalizeCode));
 
+const nameSchema = createTextSchema(1, MAX_NAME_CHARS);
+
 const requestSchema = z.union([
-  z.object({ joinCode: codeSchema, name: createTextSchema(1, MAX_NAME_CHARS) }),
+  z.object({ joinCode: codeSchema, name: nameSchema }),
+  z.object({ joinToken: z.string(), name: nameSchema }),
+  z.object({ projectorToken: z.string() }),
   z.object({ returnCode: codeSchema }),
   z.object({ instructorToken: z.string() }),
 ]);
@@ -35,53 +40,111 @@ const requireContentLength: MiddlewareHandler = async (c, next) =>
     ? next()
     : c.text('The request needs a Content-Length header.', 411, { Connection: 'close' });
 
-interface SignInDeps {
+export interface SignInDeps {
   readonly classroom: Classroom;
   readonly hasOidc: boolean;
   getClientAddress(c: Context): string;
   onWrongCode(): void;
-  onInstructorSignIn(c: Context): void;
+  audit(c: Context, entry: object): void;
 }
 
-/** Creates the routes that exchange a code or the instructor's token for a cookie. */
+/**
+ * Records a learner's sign-in, sets their cookie, and returns the path of their desk.
+ * @throws HalabError (exit 2) if the learner signs in so often that the audit log would fill up.
+ */
+export function signInLearner(
+  c: Context,
+  { classroom, audit }: Pick<SignInDeps, 'classroom' | 'audit'>,
+  { record, quota }: TakenSeat,
+  method: 'class-code' | 'personal-code' | 'oidc',
+): string {
+  const { name, subject, sessionKey } = record.learner;
+  if (!quota.changes.take())
+    throw usageError('There were too many sign-ins.', 'Try again in a minute.');
+  audit(c, { kind: 'learner-sign-in', method, seat: record.number, learner: name, subject });
+  return startSession(c, classroom.state.url, 'desk', sessionKey);
+}
+
+/** Creates the routes that exchange a code or the token of a link for a cookie. */
 export function createSignInRoutes(deps: SignInDeps): Hono {
   const { classroom, hasOidc } = deps;
   const { state, catalog } = classroom;
   const getWrongCodeBucket = createBucketsByAddress();
-  const signIn = (c: Context, area: Area, token: string) =>
-    c.json<SignInResponse>({ path: startSession(c, state.url, area, token) });
+  const sendPath = (c: Context, path: string) => c.json<SignInResponse>({ path });
+  const join = (c: Context, name: string) =>
+    sendPath(c, signInLearner(c, deps, classroom.join(name, null), 'class-code'));
+  const refuseLink = (c: Context) =>
+    sendError(
+      c,
+      401,
+      'This link is wrong, or has been replaced.',
+      'Get the current link, and open it.',
+    );
   return new Hono()
-    .get('/', (c) => c.json<SignInOptions>({ courseTitle: catalog.courseTitle, hasOidc }))
+    .get('/', (c) =>
+      c.json<SignInOptions>({
+        courseTitle: catalog.courseTitle,
+        hasOidc,
+        acceptsCodes: state.acceptsCodes,
+      }),
+    )
     .post('/', requireContentLength, limitBodySize, async (c) => {
       const request = await readBody(
         c,
         requestSchema,
         `Enter the code, and a name of up to ${MAX_NAME_CHARS} characters.`,
       );
-      // The token cannot be guessed, and a learner's wrong codes must not lock the instructor out.
+      // The token of a link cannot be guessed, so the limit on wrong codes does not apply to it.
       if ('instructorToken' in request) {
         if (!isEqualConstantTime(request.instructorToken, state.instructorToken))
-          return sendError(c, 401, "This is not the instructor's link of this classroom.");
-        deps.onInstructorSignIn(c);
-        return signIn(c, 'board', state.instructorToken);
+          return refuseLink(c);
+        deps.audit(c, { kind: 'sign-in' });
+        return sendPath(c, startSession(c, state.url, 'board', state.boardKey));
       }
+      if ('projectorToken' in request)
+        return isEqualConstantTime(request.projectorToken, state.projectorToken)
+          ? sendPath(c, startSession(c, state.url, 'projector', state.projectorToken))
+          : refuseLink(c);
+      if (!state.acceptsCodes)
+        return sendError(
+          c,
+          403,
+          'This classroom accepts no codes.',
+          "Sign in with your organisation's account.",
+        );
+      if ('joinToken' in request)
+        return isEqualConstantTime(request.joinToken, state.joinToken)
+          ? join(c, request.name)
+          : refuseLink(c);
       // The same holds for a personal code, which has 60 random bits.
-      const code = 'returnCode' in request ? request.returnCode : null;
-      const returning = classroom
-        .listTakenSeats()
-        .find(({ record }) => code !== null && isSameCode(code, record.learner.returnCode));
-      if (returning !== undefined) return signIn(c, 'desk', returning.record.learner.token);
+      const returning =
+        'returnCode' in request ? findSeatByCode(classroom, request.returnCode) : undefined;
+      if (returning !== undefined)
+        return sendPath(c, signInLearner(c, deps, returning, 'personal-code'));
       const wrongCodes = getWrongCodeBucket(deps.getClientAddress(c));
       if (!wrongCodes.take())
-        return sendError(c, 429, 'There were too many wrong codes.', 'Try again in a minute.');
+        return sendError(
+          c,
+          429,
+          'There were too many wrong codes.',
+          'Use the join link or its QR code, or try again in a minute.',
+        );
       if ('joinCode' in request && isSameCode(request.joinCode, state.joinCode)) {
         wrongCodes.refund();
-        return signIn(c, 'desk', classroom.join(request.name, null).token);
+        return join(c, request.name);
       }
       deps.onWrongCode();
       return sendError(c, 401, 'The code is wrong.', 'Check it, or ask the instructor.');
     });
 }
+
+/** A seat that belongs to an account opens only for that account. */
+const findSeatByCode = (classroom: Classroom, code: string): TakenSeat | undefined =>
+  classroom
+    .listTakenSeats()
+    .find(
+      ({ record: { learner } }) => learner.subject === null && isSameCode(code, learner.returnCode),
+    );
 
 /** Returns the key of an address. One IPv6 host can choose among all addresses of its /64. */
 function getAddressKey(address: string): string {

@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod/mini';
@@ -8,8 +8,17 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { getHalabHome } from '../../util/paths.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { getBackupPath, readStateFile, writeStateFile } from '../../util/state-file.ts';
-import { activitySchema, jobSchema, resultSchema } from '../seat/protocol.ts';
+import { assignmentSchema } from '../commands.ts';
+import {
+  activitySchema,
+  examStatusSchema,
+  jobSchema,
+  resultSchema,
+  workSchema,
+} from '../seat/protocol.ts';
+import { createSeatKey } from '../seat/tls.ts';
 import { createCode, createToken } from './codes.ts';
+import { withReservedSpace } from './reserve.ts';
 
 // Everything that the hub must remember is in one file, which is replaced atomically. The file says
 // what each seat should be doing, so a restarted hub only has to reconnect and carry on.
@@ -18,8 +27,8 @@ const noteSchema = z.object({ text: z.string(), at: z.iso.datetime() });
 
 const learnerSchema = z.object({
   name: z.string(),
-  /** The value of the learner's cookie. */
-  token: z.string(),
+  /** Signs the learner's cookies. Replacing it ends their sign-ins. */
+  sessionKey: z.string(),
   returnCode: z.string(),
   /** The learner's OpenID Connect subject, or null if they have used the join code. */
   subject: z.nullable(z.string()),
@@ -28,6 +37,7 @@ const learnerSchema = z.object({
   message: z.nullable(noteSchema),
   /** The seat's latest report, which stays available while the seat is suspended or lost. */
   activity: z.nullable(activitySchema),
+  exam: z.nullable(examStatusSchema),
   taskSeconds: z.number(),
   results: z.array(resultSchema),
 });
@@ -38,10 +48,17 @@ const queuedJobSchema = z.extend(jobSchema, {
   position: z.int(),
   /** True once the job has had its turn, and the seat may run it. */
   isAdmitted: z.boolean(),
+  /** How often this work has failed before. */
+  failures: z.int(),
 });
 export type QueuedJob = z.infer<typeof queuedJobSchema>;
 
+/** An assignment, and the seed that selects its incident or the values of its exam. */
+const seededAssignmentSchema = z.object({ assignment: assignmentSchema, seed: z.int() });
+export type SeededAssignment = z.infer<typeof seededAssignmentSchema>;
+
 const seatSchema = z.object({
+  id: z.uuid(),
   number: z.int(),
   /** The pre-shared key of the seat's TLS connections. */
   key: z.string(),
@@ -51,8 +68,12 @@ const seatSchema = z.object({
   process: z.enum(['running', 'stopped', 'removed']),
   /** The unfinished jobs, oldest first. Only the first one can be admitted. */
   jobs: z.array(queuedJobSchema),
-  /** The latest job that has failed, until another job makes up for it. */
-  failure: z.nullable(z.object({ isStart: z.boolean(), text: z.string() })),
+  /** The latest failure and the work that it has left undone, until another job makes up for it. */
+  failure: z.nullable(z.object({ undone: z.array(workSchema), text: z.string() })),
+  /** What the seat has been given last. */
+  current: z.nullable(seededAssignmentSchema),
+  /** Whether the instructor has released the report of the seat's exam or incident. */
+  isReleased: z.boolean(),
 });
 export type SeatRecord = z.infer<typeof seatSchema>;
 
@@ -71,16 +92,30 @@ const stateSchema = z.object({
   placement: placementSchema,
   /** The address at which browsers reach the hub, without a trailing slash. */
   url: z.string(),
+  /** False if learners must sign in with OpenID Connect. */
+  acceptsCodes: z.boolean(),
   joinCode: z.string(),
+  /** The secrets in the three links. */
+  joinToken: z.string(),
   instructorToken: z.string(),
+  projectorToken: z.string(),
+  /** Signs the instructor's cookies. Replacing it ends their sign-ins. */
+  boardKey: z.string(),
+  /** What the class works on. Learners who join later get it too. */
+  current: z.nullable(seededAssignmentSchema),
   isJoiningOpen: z.boolean(),
   /** The lesson at which new seats begin. */
   firstLesson: z.string(),
+  /** The value of `--at` at the last start. Only another value changes `firstLesson`. */
+  requestedLesson: z.optional(z.string()),
   /** The last lesson that the class may work on, or null if there is no limit. */
   lastLesson: z.nullable(z.string()),
   /** The number of jobs that have ever been queued. */
   jobCount: z.int(),
   seats: z.array(seatSchema),
+  removedLearners: z.array(
+    z.pick(learnerSchema, { name: true, subject: true, joinedAt: true, results: true }),
+  ),
 });
 export type ClassroomState = z.infer<typeof stateSchema>;
 
@@ -103,11 +138,47 @@ export const createClassroomState = (
   ...settings,
   url: '',
   joinCode: createCode(2),
+  acceptsCodes: true,
+  joinToken: createToken(),
   instructorToken: createToken(),
+  projectorToken: createToken(),
+  boardKey: createToken(),
+  current: null,
   isJoiningOpen: true,
   lastLesson: null,
   jobCount: 0,
   seats: [],
+  removedLearners: [],
+});
+
+export const createSeatRecord = (number: number): SeatRecord => ({
+  id: randomUUID(),
+  number,
+  key: createSeatKey(),
+  learner: null,
+  process: 'stopped',
+  jobs: [],
+  failure: null,
+  current: null,
+  isReleased: false,
+});
+
+export const createLearnerCredentials = () => ({
+  sessionKey: createToken(),
+  returnCode: createCode(3),
+});
+
+export const createLearner = (name: string, subject: string | null): Learner => ({
+  name,
+  subject,
+  ...createLearnerCredentials(),
+  joinedAt: new Date().toISOString(),
+  hand: null,
+  message: null,
+  activity: null,
+  exam: null,
+  taskSeconds: 0,
+  results: [],
 });
 
 /**
@@ -128,10 +199,11 @@ export function readClassroomState(): ClassroomState | null {
 
 /** @throws HalabError if the file cannot be written. It then keeps its previous content. */
 export const writeClassroomState = (state: ClassroomState): void =>
-  writeStateFile(getStateFile(), fileSpec, state);
+  withReservedSpace(getClassroomDir(), () => writeStateFile(getStateFile(), fileSpec, state));
 
 /** The secrets are in the fragments of the links, which browsers do not send to any server. */
-export const getLinks = ({ url, joinCode, instructorToken }: ClassroomState) => ({
-  join: `${url}/#code=${joinCode}`,
-  instructor: `${url}/#instructor=${instructorToken}`,
+export const getLinks = ({ url, ...state }: ClassroomState) => ({
+  join: state.acceptsCodes ? `${url}/#join=${state.joinToken}` : url,
+  instructor: `${url}/#instructor=${state.instructorToken}`,
+  projector: `${url}/#projector=${state.projectorToken}`,
 });

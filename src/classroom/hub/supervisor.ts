@@ -3,6 +3,7 @@ import type { Logger } from 'pino';
 import { waitForAbort } from '../../util/interruption.ts';
 import { sleepUnlessAborted } from '../../util/wait.ts';
 import { Broadcaster } from '../../web/broadcaster.ts';
+import { TokenBucket } from '../../web/rate-limit.ts';
 import type { SeatView } from '../protocol.ts';
 import type { Role } from '../seat/protocol.ts';
 import type { Spawner } from '../spawners/spawner.ts';
@@ -11,6 +12,8 @@ import { SeatLink } from './seat-link.ts';
 import type { SeatRecord } from './state.ts';
 
 const RETRY_INTERVAL_MS = 5000;
+/** A seat that has been taken over could otherwise keep the hub busy with jobs. */
+const AUTOMATIC_JOB_LIMIT = { burst: 5, perSecond: 1 / 30 };
 
 /**
  * Makes one seat's process match its record, and holds what the hub knows about the seat only while
@@ -24,14 +27,22 @@ export class SeatSupervisor {
   isRemoved = false;
   /** When the seat was last used, in milliseconds since the epoch. */
   usedAtMs = Date.now();
-  /** When the hub first saw the current job run, in milliseconds since the epoch. */
-  admittedAtMs: number | null = null;
+  /** When the hub first saw the latest admitted job and its step, in milliseconds since the epoch. */
+  progress: { jobId: string; startedAtMs: number; step: string; stepStartedAtMs: number } | null =
+    null;
+  /** The terminal that the learner has selected. */
+  tab: SeatView['tab'] = null;
   /** When the last start failed, in milliseconds since the epoch. */
   failedAtMs = 0;
   /** The number of WebSockets that pages have open to this seat's desk. */
   readonly sockets: Record<Role, number> = { learner: 0, watch: 0, type: 0 };
   readonly views = new Broadcaster<SeatView>(() => 'seat');
   readonly quota = new LearnerQuota();
+  readonly automaticJobs = {
+    starts: new TokenBucket(AUTOMATIC_JOB_LIMIT),
+    submissions: new TokenBucket(AUTOMATIC_JOB_LIMIT),
+  };
+  private isRestartDue = false;
   private readonly removing = new AbortController();
   /** Aborts when the record asks for another state of the process, or the hub stops. */
   private goalChanged = new AbortController();
@@ -57,8 +68,9 @@ export class SeatSupervisor {
       try {
         if (this.goal === 'running') {
           this.link = new SeatLink(this.record);
+          if (this.isRestartDue) await spawner.restart(this.record);
+          this.isRestartDue = false;
           await this.link.run(spawner, log, onChange, ended);
-          this.link = null;
         } else if (this.goal === 'stopped') {
           await spawner.stop(this.record);
           await waitForAbort(ended);
@@ -70,6 +82,7 @@ export class SeatSupervisor {
         log.error({ err: error, goal: this.goal }, 'cannot stop or remove the seat');
         await sleepUnlessAborted(RETRY_INTERVAL_MS, ended);
       }
+      this.link = null;
       onChange();
     }
   }
@@ -78,6 +91,14 @@ export class SeatSupervisor {
   applyRecord(): void {
     if (this.record.process === 'removed') this.removing.abort();
     if (this.goal !== this.record.process) this.interrupt();
+  }
+
+  /** Replaces the process of a running seat. The seat keeps its work, and repeats its job. */
+  restart(): void {
+    this.isRestartDue = this.goal === 'running';
+    this.progress = null;
+    this.failedAtMs = 0;
+    this.interrupt();
   }
 
   /** Makes `run` look at the record and at its signal again. */

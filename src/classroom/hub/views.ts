@@ -1,12 +1,22 @@
 import type { SolvedBy, SolvedCounts } from '../../course/progress/help.ts';
-import type { BoardRow, Catalog, SeatSummary, SeatView } from '../protocol.ts';
-import type { Activity, Result, Work } from '../seat/protocol.ts';
+import type {
+  BoardRow,
+  Catalog,
+  Invitation,
+  ProjectorView,
+  SeatSummary,
+  SeatView,
+} from '../protocol.ts';
+import { type Activity, keepsDeskOpen, type Result, type Work } from '../seat/protocol.ts';
+import { hasGradingFailed, isWorkHandedIn } from './exams.ts';
+import { isAssignedWork } from './queue.ts';
 import type { SeatLink } from './seat-link.ts';
+import { type ClassroomState, getLinks, type Learner } from './state.ts';
 import type { SeatSupervisor } from './supervisor.ts';
 
 // Pure functions that turn what the hub knows about a seat into what the pages show.
 
-export interface SeatFacts extends Pick<SeatSupervisor, 'record' | 'sockets'> {
+export interface SeatFacts extends Pick<SeatSupervisor, 'record' | 'sockets' | 'tab'> {
   readonly link: Pick<SeatLink, 'status' | 'problem' | 'hasConnected'> | null;
 }
 
@@ -17,6 +27,10 @@ const workTitles: Readonly<Record<Work['kind'], string>> = {
   drill: 'Running a drill',
   incident: 'Preparing an incident',
   exam: 'Preparing the exam',
+  extend: 'Adding time to the exam',
+  submit: 'Saving the submitted work',
+  grade: 'Grading the saved work',
+  inspect: 'Restoring the submitted VMs',
   'return-to-course': 'Returning to the course',
 };
 
@@ -28,21 +42,23 @@ export function describePhase(
   const [job] = record.jobs;
   const status = link?.status ?? null;
   const title = workTitles[job?.work.kind ?? 'start'];
-  const waiting = `Number ${place} in the queue: ${title.toLowerCase()}.`;
+  const waiting = `Number ${place} in the queue: ${title.charAt(0).toLowerCase()}${title.slice(1)}.`;
   if (link !== null && status === null && (link.hasConnected || job === undefined)) {
     const problem = link.problem ?? 'halab is reconnecting to the seat, or restarting it.';
     return { phase: 'lost', detail: problem };
   }
-  if (job?.isAdmitted === true && (job.work.kind !== 'drill' || status === null)) {
+  if (job?.isAdmitted === true && (!keepsDeskOpen(job.work) || status === null)) {
     const step = status?.job?.id === job.id ? status.job.text : link?.problem;
     return { phase: 'working', detail: `${title}. ${step ?? ''}`.trim() };
   }
+  if (job === undefined && hasGradingFailed(record))
+    return { phase: 'failed', detail: 'The grading did not finish. The instructor can repeat it.' };
   if (status?.deskId != null)
     return { phase: 'ready', detail: job === undefined ? '' : place === 0 ? `${title}.` : waiting };
   if (job !== undefined) return { phase: 'queued', detail: waiting };
   if (record.process !== 'running')
     return { phase: 'suspended', detail: 'The lab is saved to disk.' };
-  return record.failure?.isStart
+  return record.failure?.undone[0]?.kind === 'start'
     ? { phase: 'failed', detail: record.failure.text }
     : { phase: 'working', detail: `${title}.` };
 }
@@ -52,7 +68,7 @@ function summarize(seat: SeatFacts, place: number): SeatSummary {
   return {
     number,
     name: learner?.name ?? null,
-    returnCode: learner?.returnCode ?? null,
+    returnCode: learner?.subject === null ? learner.returnCode : null,
     ...describePhase(seat, place),
     hand: learner?.hand ?? null,
   };
@@ -65,19 +81,43 @@ export const buildSeatView = (
 ): SeatView => ({
   ...summarize(seat, place),
   deskId: seat.link?.status?.deskId ?? null,
+  isReportWithheld:
+    getCurrentExam(seat.record.learner)?.phase === 'finished' && !seat.record.isReleased,
+  isHandedIn: isWorkHandedIn(seat.record),
+  hasFailedJob: seat.record.failure?.undone.some(isAssignedWork) === true,
+  tab: seat.tab,
   message: seat.record.learner?.message ?? null,
   instructor: seat.sockets.type > 0 ? 'type' : seat.sockets.watch > 0 ? 'watch' : null,
   lastLesson: lastLesson?.title ?? null,
 });
 
-export function buildBoardRow(seat: SeatFacts, place: number): BoardRow {
-  const { learner, failure } = seat.record;
+/** A seat keeps reporting its latest exam after it has returned to the course. */
+const getCurrentExam = (learner: Learner | null) =>
+  learner?.activity?.kind === 'exam' ? learner.exam : null;
+
+const countMinutes = (fromMs: number, untilMs: number): number =>
+  Math.max(0, Math.floor((untilMs - fromMs) / 60_000));
+
+export function buildBoardRow(seat: SeatFacts, place: number, nowMs: number): BoardRow {
+  const { id, learner, failure, current, isReleased } = seat.record;
+  const exam = getCurrentExam(learner);
   const summary = summarize(seat, place);
   const activity = learner?.activity ?? null;
   const results = learner?.results ?? [];
   const taskMinutes = Math.floor((learner?.taskSeconds ?? 0) / 60);
   return {
     ...summary,
+    id,
+    isVerified: learner?.subject != null,
+    assignment: current?.assignment ?? null,
+    exam: exam && {
+      ...exam,
+      minutesLeft: exam.deadline === null ? null : countMinutes(nowMs, Date.parse(exam.deadline)),
+    },
+    isReleased,
+    hasGradingFailed: hasGradingFailed(seat.record),
+    handMinutes: summary.hand === null ? 0 : countMinutes(Date.parse(summary.hand.at), nowMs),
+    diskPercent: seat.link?.status?.diskPercent ?? null,
     isPresent: seat.sockets.learner > 0,
     activity,
     taskMinutes,
@@ -113,3 +153,37 @@ export function seemsStuck(activity: Activity, taskMinutes: number): boolean {
 
 /** Returns whether a seat can be given to a new learner without a wait. */
 export const isWarm = (seat: SeatFacts): boolean => describePhase(seat, 0).phase === 'ready';
+
+export const buildInvitation = (state: ClassroomState): Invitation | null =>
+  state.isJoiningOpen
+    ? { url: getLinks(state).join, code: state.acceptsCodes ? state.joinCode : null }
+    : null;
+
+export const buildProjectorView = (
+  state: ClassroomState,
+  catalog: Catalog,
+  rows: readonly BoardRow[],
+): ProjectorView => ({
+  courseTitle: catalog.courseTitle,
+  invitation: buildInvitation(state),
+  seats: rows
+    .filter(({ name }) => name !== null)
+    .map((row) => ({
+      number: row.number,
+      position: describePosition(row, catalog),
+      isHandRaised: row.hand !== null,
+    }))
+    .toSorted((a, b) => a.number - b.number),
+});
+
+/** Uses none of a seat's own words, because the whole room reads the result. */
+function describePosition({ phase, activity, exam }: BoardRow, { lessons }: Catalog): string {
+  if (phase === 'suspended') return 'Away';
+  if (phase !== 'ready' || activity === null) return 'Waiting';
+  if (activity.kind === 'exam') return exam?.phase === 'finished' ? 'Finished' : 'Exam';
+  if (activity.kind === 'incident')
+    return activity.expectedMinutes === null ? 'Finished' : 'Repairing';
+  const lessonNumber = lessons.findIndex(({ title }) => title === activity.title) + 1;
+  const task = /^\d\d?\/\d\d?/.exec(activity.task)?.[0];
+  return lessonNumber === 0 ? 'Finished' : `Lesson ${lessonNumber}${task ? `\nTask ${task}` : ''}`;
+}

@@ -1,11 +1,20 @@
 import { useReducer, useState } from 'preact/hooks';
-import { renderSVG } from 'uqr';
-import { toSvgDataUrl } from '../../web/page/download.ts';
-import type { BoardMessage, BoardRow, Catalog, ClassView, Command } from '../protocol.ts';
+import type {
+  BoardMessage,
+  BoardRow,
+  Catalog,
+  ClassView,
+  Command,
+  CommandResponse,
+} from '../protocol.ts';
+import { Answer } from './answer.tsx';
+import { describeAssignment } from './board-actions.ts';
 import { CommandDialog } from './command-dialog.tsx';
 import { useHubRequest, useHubSocket } from './hub.ts';
 import { ConnectionNotice, ErrorText } from './notices.tsx';
-import { SeatTable } from './seat-table.tsx';
+import { JoinCode } from './projector.tsx';
+import { NEARLY_FULL_PERCENT, SeatTable } from './seat-table.tsx';
+import { SignOutButton } from './sign-out.tsx';
 
 interface BoardState {
   readonly catalog: Catalog | null;
@@ -25,34 +34,52 @@ function applyMessage(state: BoardState, message: BoardMessage): BoardState {
   }
 }
 
-/** The instructor's view of the whole class. `?projector` hides what only the instructor may see. */
+/** The instructor's view of the whole class. */
 export function Board() {
   const [state, dispatch] = useReducer(applyMessage, { catalog: null, view: null, rows: {} });
   const connection = useHubSocket<BoardMessage>('api/board', dispatch);
   const { error, post } = useHubRequest();
   const [target, setTarget] = useState<BoardRow | 'class' | null>(null);
+  const [response, setResponse] = useState<CommandResponse | null>(null);
   const { catalog, view } = state;
+  if (response?.newLink)
+    return (
+      <main class="card">
+        <h1>Your link has been replaced</h1>
+        <p>Save the new link, and keep it private:</p>
+        <a href={response.newLink}>{response.newLink}</a>
+      </main>
+    );
   if (connection === 'refused')
     return <main class="card">This browser is not signed in. Open the instructor's link.</main>;
   if (catalog === null || view === null) return <p class="connecting">Connecting …</p>;
-  const send = (command: Command): void => void post('api/commands', command);
-  const isProjector = location.search === '?projector';
+  const send = async (command: Command) => setResponse(await post('api/commands', command));
   const rows = Object.values(state.rows).filter((row) => row !== null);
-  const learners = rows.filter(({ name }) => name !== null);
   return (
-    <main class={isProjector ? 'board projector' : 'board'}>
+    <main class="board">
       <header>
         <div>
           <h1>{catalog.courseTitle}</h1>
           <p>{describeClass(rows, view)}</p>
+          <HostLoad view={view} />
         </div>
-        {view.isJoiningOpen && <JoinCode view={view} hasQrCode={isProjector} />}
+        {view.invitation !== null && <JoinCode invitation={view.invitation} />}
       </header>
-      {!isProjector && (
-        <Toolbar catalog={catalog} view={view} send={send} onAct={() => setTarget('class')} />
+      <Toolbar catalog={catalog} view={view} send={send} onAct={() => setTarget('class')} />
+      {view.assignment !== null && (
+        <p class="assignment">The class works on: {describeAssignment(view.assignment, catalog)}</p>
       )}
+      {view.assignment?.kind === 'incident' && (
+        <Answer key={JSON.stringify(view.assignment)} seat={null} />
+      )}
+      <Warnings view={view} />
       <ErrorText text={error} />
-      <SeatTable rows={learners} isProjector={isProjector} send={send} onAct={setTarget} />
+      {response?.hasChanged === false && (
+        <p role="status">
+          <mark>Nothing has changed: that was done already, or it applies to no seat.</mark>
+        </p>
+      )}
+      <SeatTable rows={rows} send={send} onAct={setTarget} />
       {target !== null && (
         <CommandDialog
           row={target === 'class' ? null : target}
@@ -68,26 +95,39 @@ export function Board() {
 
 function describeClass(rows: readonly BoardRow[], { maxSeats }: ClassView): string {
   const count = (matches: (row: BoardRow) => boolean): number => rows.filter(matches).length;
-  const failure = rows.find(({ name, phase }) => name === null && phase === 'failed');
   return [
     `Learners: ${count(({ name }) => name !== null)} of ${maxSeats}`,
     `Raised hands: ${count(({ hand }) => hand !== null)}`,
     `Stuck: ${count(({ isStuck }) => isStuck)}`,
+    `Failed seats: ${count(({ error }) => error !== null)}`,
     `Warm seats: ${count(({ name, phase }) => name === null && phase === 'ready')} of ${count(({ name }) => name === null)} ready`,
-    ...(failure === undefined ? [] : [`A warm seat has failed: ${failure.detail}`]),
   ].join(' · ');
 }
 
-const JoinCode = ({ view, hasQrCode }: { view: ClassView; hasQrCode: boolean }) => (
-  <div class="join-code">
+function HostLoad({ view: { host } }: { view: ClassView }) {
+  if (host === null) return null;
+  const { loadAverage, cpus, memoryPercent, diskPercent } = host;
+  const highlight = (text: string, isHigh: boolean) => (isHigh ? <mark>{text}</mark> : text);
+  return (
     <p>
-      Join at {new URL(view.joinUrl).origin}
-      <strong>{view.joinCode}</strong>
+      Server: {highlight(`load ${loadAverage} on ${cpus} CPUs`, loadAverage > cpus)} ·{' '}
+      {highlight(`memory ${memoryPercent}%`, memoryPercent >= NEARLY_FULL_PERCENT)} ·{' '}
+      {highlight(`disk ${diskPercent}%`, diskPercent >= NEARLY_FULL_PERCENT)}
     </p>
-    {hasQrCode && (
-      <img src={toSvgDataUrl(renderSVG(view.joinUrl))} alt="QR code of the join link" />
+  );
+}
+
+const Warnings = ({ view: { hasSaveFailed, orphanedSeats } }: { view: ClassView }) => (
+  <>
+    {hasSaveFailed && (
+      <ErrorText text="The hub cannot save its state, so it starts no jobs. Export the results, and read the hub's log." />
     )}
-  </div>
+    {orphanedSeats.length > 0 && (
+      <ErrorText
+        text={`These seats have stored labs, but the hub has no record of them and leaves them alone: ${orphanedSeats.join(', ')}. Its state may come from an older backup.`}
+      />
+    )}
+  </>
 );
 
 interface ToolbarProps {
@@ -118,13 +158,17 @@ const Toolbar = ({ catalog, view, send, onAct }: ToolbarProps) => (
         ))}
       </select>
     </label>
-    <button type="button" onClick={() => send({ kind: 'joining', isOpen: !view.isJoiningOpen })}>
-      {view.isJoiningOpen ? 'Close joining' : 'Open joining'}
+    <button
+      type="button"
+      onClick={() => send({ kind: 'joining', isOpen: view.invitation === null })}
+    >
+      {view.invitation !== null ? 'Close joining' : 'Open joining'}
     </button>
-    <a href="?projector" target="_blank" rel="noopener">
+    <a href={view.projectorUrl} target="_blank" rel="noopener">
       Projector view
     </a>
     <a href="results.csv">Export CSV</a>
     <a href="results.json">Export JSON</a>
+    <SignOutButton>Your link opens the board again.</SignOutButton>
   </div>
 );

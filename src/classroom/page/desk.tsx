@@ -1,13 +1,18 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { adaptAdvice } from '../../web/advice.ts';
+import { postJson } from '../../web/page/actions.ts';
 import { App } from '../../web/page/app.tsx';
+import type { TabSharing } from '../../web/page/terminals.tsx';
 import type { Note, Phase, SeatView } from '../protocol.ts';
 import { readForm, useHubRequest, useHubSocket } from './hub.ts';
 import { ConnectionNotice, ErrorText } from './notices.tsx';
 import { DESK_PATH_KEY } from './sign-in.tsx';
+import { SignOutButton } from './sign-out.tsx';
 
-const phaseTitles: Readonly<Record<Exclude<Phase, 'ready'>, string>> = {
+const phaseTitles: Readonly<Record<Phase, string>> = {
+  // A seat that is ready shows its desk, unless the report of its exam is withheld.
+  ready: 'The exam is over',
   queued: 'Waiting in the queue',
   working: 'One moment, please',
   suspended: 'This seat is suspended',
@@ -20,7 +25,7 @@ const instructorNotices = {
   type: 'The instructor can type in your terminals.',
 };
 
-interface SeatPageProps {
+interface SeatPageProps extends Pick<TabSharing, 'onSelectTab'> {
   readonly refusal: ComponentChildren;
   renderBar(view: SeatView): ComponentChildren;
   /** Offers a button that starts a suspended or failed seat. */
@@ -28,7 +33,7 @@ interface SeatPageProps {
 }
 
 /** Shows a seat's desk while the seat is ready, and otherwise says what the seat is doing. */
-function SeatPage({ refusal, renderBar, onResume }: SeatPageProps) {
+function SeatPage({ refusal, renderBar, onResume, onSelectTab }: SeatPageProps) {
   const [view, setView] = useState<SeatView | null>(null);
   const connection = useHubSocket<SeatView>('api/seat', (seat) =>
     setView({ ...seat, detail: adaptAdvice(seat.detail) }),
@@ -36,18 +41,21 @@ function SeatPage({ refusal, renderBar, onResume }: SeatPageProps) {
   if (connection === 'refused') return <main class="card">{refusal}</main>;
   if (view === null) return <p class="connecting">Connecting …</p>;
   const { phase, detail } = view;
+  const tabSharing = onSelectTab === undefined ? { followedTab: view.tab } : { onSelectTab };
   return (
     <>
       <header class="classroom-bar">{renderBar(view)}</header>
       <ConnectionNotice connection={connection} />
-      {phase === 'ready' ? (
-        <App key={view.deskId} reportsLostConnection={false} />
+      {phase === 'ready' && !view.isReportWithheld ? (
+        <App key={view.deskId} isInClassroom {...tabSharing} />
       ) : (
         <main class="card">
-          <h1>{phaseTitles[phase]}</h1>
+          <h1>{view.isHandedIn ? 'The work has been submitted' : phaseTitles[phase]}</h1>
+          {view.isHandedIn && <p>The clock stays stopped until the next part begins.</p>}
+          {phase === 'ready' && <p>The report appears here when the instructor releases it.</p>}
           <p role="status">{detail}</p>
           {(phase === 'queued' || phase === 'working') && <progress aria-label={detail} />}
-          {(phase === 'suspended' || phase === 'failed') && onResume && (
+          {(phase === 'suspended' || phase === 'failed') && !view.isHandedIn && onResume && (
             <button type="button" class="primary" onClick={onResume}>
               {phase === 'suspended' ? 'Resume' : 'Try again'}
             </button>
@@ -69,11 +77,12 @@ export function LearnerDesk() {
   return (
     <SeatPage
       onResume={resume}
+      onSelectTab={(tab) => void postJson('api/tab', tab)}
       refusal={
         <>
-          <h1>You have no seat here</h1>
+          <h1>You are not signed in</h1>
           <p>
-            The instructor has removed your seat, or this browser is not signed in.{' '}
+            The instructor has removed your seat, or your sign-in has ended.{' '}
             <a href="/">Go to the start page.</a>
           </p>
         </>
@@ -83,13 +92,26 @@ export function LearnerDesk() {
           <strong>
             <bdi>{view.name}</bdi>, seat {view.number}
           </strong>
-          <details>
-            <summary>Personal code</summary>
-            Enter <code>{view.returnCode}</code> on the start page to continue in another browser.
-          </details>
+          {view.returnCode !== null && (
+            <details>
+              <summary>Personal code</summary>
+              Enter <code>{view.returnCode}</code> on the start page to continue in another browser.
+            </details>
+          )}
+          <SignOutButton>
+            Your seat keeps your work.{' '}
+            {view.returnCode !== null && (
+              <>
+                To return, you need your personal code: <code>{view.returnCode}</code>
+              </>
+            )}
+          </SignOutButton>
           {view.lastLesson !== null && <span class="muted">Open up to: {view.lastLesson}</span>}
           <span role="status" class="seat-notices">
             {view.phase === 'ready' && view.detail !== '' && <mark>{view.detail}</mark>}
+            {view.hasFailedJob && (
+              <mark>halab could not prepare your lab. Ask the instructor.</mark>
+            )}
             {view.instructor !== null && <mark>{instructorNotices[view.instructor]}</mark>}
           </span>
           <HandForm hand={view.hand} onChange={(note) => post('api/hand', { note })} />
@@ -143,7 +165,7 @@ export const VisitedDesk = ({ role }: { role: 'watch' | 'type' }) => (
   <SeatPage
     refusal={
       <p>
-        This seat has no learner. <a href="../../">Go to the board.</a>
+        This seat has no learner, or your sign-in has ended. <a href="../../">Go to the board.</a>
       </p>
     }
     renderBar={({ name, number, hand }) => (

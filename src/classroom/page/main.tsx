@@ -10,6 +10,7 @@ import { loadFont } from '../../web/page/font.ts';
 import { Board } from './board.tsx';
 import './classroom.css';
 import { LearnerDesk, VisitedDesk } from './desk.tsx';
+import { Projector } from './projector.tsx';
 import { SignIn } from './sign-in.tsx';
 
 // The hub serves this one page at all of its paths. ../protocol.ts lists them.
@@ -17,6 +18,7 @@ const [, area, , role] = location.pathname.split('/');
 
 function selectPage() {
   if (area === 'desk') return <LearnerDesk />;
+  if (area === 'projector') return <Projector />;
   if (area !== 'board') return <SignIn />;
   return role === 'watch' || role === 'type' ? <VisitedDesk role={role} /> : <Board />;
 }

@@ -10,57 +10,49 @@ const phaseIcons = {
   failed: 'bad',
 } as const satisfies Record<Exclude<Phase, 'ready'>, string>;
 
+export const NEARLY_FULL_PERCENT = 85;
+
 interface SeatTableProps {
   readonly rows: readonly BoardRow[];
-  /** Leaves out names, notes and texts from the learners' VMs, which could identify someone. */
-  readonly isProjector: boolean;
   send(command: Command): void;
   onAct(row: BoardRow): void;
 }
 
-/** Raised hands come first, with the oldest at the top, and then the learners who seem stuck. */
+/** The oldest raised hand comes first, then failed seats and stuck learners, and the warm pool last. */
 const compareUrgency = (a: BoardRow, b: BoardRow): number =>
   Number(b.hand !== null) - Number(a.hand !== null) ||
   (a.hand?.at ?? '').localeCompare(b.hand?.at ?? '') ||
+  Number(b.error !== null) - Number(a.error !== null) ||
   Number(b.isStuck) - Number(a.isStuck) ||
+  Number(a.name === null) - Number(b.name === null) ||
   a.number - b.number;
 
-export function SeatTable({ rows, ...props }: SeatTableProps) {
-  const { isProjector } = props;
+export function SeatTable(props: SeatTableProps) {
+  const { rows } = props;
   if (rows.length === 0) return <p class="muted">Nobody has joined yet.</p>;
   return (
     <table>
       <thead>
         <tr>
           <th>Seat</th>
-          {!isProjector && <th>Learner</th>}
-          <th>Lesson</th>
-          <th>Task</th>
+          <th>Learner</th>
+          <th>Lesson and task</th>
           <th>Time</th>
           <th>Hints</th>
-          {!isProjector && <SolvedHeader title="Tasks solved" />}
-          {!isProjector && <SolvedHeader title="Challenges" />}
-          {!isProjector && <th>Failing check</th>}
-          <th>Cluster</th>
-          <th>Needs help</th>
-          {!isProjector && <th>Actions</th>}
+          <SolvedHeader title="Tasks solved" />
+          <SolvedHeader title="Challenges" />
+          <th>Cluster and failing check</th>
+          <th>Actions</th>
         </tr>
       </thead>
       <tbody>
         {rows.toSorted(compareUrgency).map((row) => (
-          <SeatRow key={row.number} row={row} {...props} />
+          <SeatRow key={row.id} row={row} {...props} />
         ))}
       </tbody>
     </table>
   );
 }
-
-/** A cell that shows the start of a long text, and all of it as a tooltip. */
-const TextCell = ({ text }: { text: string | null | undefined }) => (
-  <td class="text" title={text ?? ''}>
-    {text}
-  </td>
-);
 
 const SolvedHeader = ({ title }: { title: string }) => (
   <th>
@@ -76,63 +68,88 @@ const SolvedCell = ({ counts }: { counts: SolvedCounts }) => (
   >{`${counts.alone} / ${counts.hints} / ${counts.solution}`}</td>
 );
 
-function SeatRow({
-  row,
-  isProjector,
-  send,
-  onAct,
-}: Omit<SeatTableProps, 'rows'> & { row: BoardRow }) {
-  const { number, name, activity, hand, isStuck } = row;
+function SeatRow({ row, rows, send, onAct }: SeatTableProps & { row: BoardRow }) {
+  const { id, number, name, activity, hand, isStuck } = row;
+  const remarks = listRemarks(row, rows);
   return (
     <tr class={hand !== null ? 'has-hand' : isStuck ? 'is-stuck' : ''}>
       <th scope="row">{number}</th>
-      {!isProjector && (
-        <td class="text" title={name ?? ''}>
-          <bdi>{name}</bdi> {!row.isPresent && <small>(away)</small>}
-        </td>
-      )}
-      <TextCell text={activity?.title} />
-      <TextCell text={activity?.task} />
-      <td>{row.taskMinutes} min</td>
-      <td>{activity?.hintCount ? `${activity.hintsUsed} of ${activity.hintCount}` : ''}</td>
-      {!isProjector && <SolvedCell counts={row.solved} />}
-      {!isProjector && <SolvedCell counts={row.challenges} />}
-      {!isProjector && <TextCell text={activity?.failingCheck} />}
-      <ClusterCell row={row} isProjector={isProjector} />
-      <td class="help">
-        {hand === null ? isStuck && 'Seems stuck' : <strong>Hand raised</strong>}
-        {hand !== null && !isProjector && <bdi> {hand.text}</bdi>}
+      <td class="learner">
+        {name === null ? <span class="muted">Warm seat</span> : <bdi>{name}</bdi>}{' '}
+        {remarks.length > 0 && <small>({remarks.join(', ')})</small>}
       </td>
-      {!isProjector && (
-        <td>
+      <td class="task-position">
+        <span class="muted">{activity?.title}</span> <span>{describeTask(row)}</span>
+      </td>
+      <td>{describeTime(row)}</td>
+      <td>{activity?.hintCount ? `${activity.hintsUsed} of ${activity.hintCount}` : ''}</td>
+      <SolvedCell counts={row.solved} />
+      <SolvedCell counts={row.challenges} />
+      <td class="status">
+        {hand !== null && (
+          <p>
+            <strong>Hand raised for {row.handMinutes} min</strong> <bdi>{hand.text}</bdi>
+          </p>
+        )}
+        <SeatStatus row={row} />
+      </td>
+      <td>
+        <button type="button" aria-label={`Act on seat ${number}`} onClick={() => onAct(row)}>
+          Act
+        </button>{' '}
+        {name !== null && (
           <a href={`watch/${number}/`} aria-label={`Watch seat ${number}`}>
             Watch
           </a>
-          <button type="button" aria-label={`Act on seat ${number}`} onClick={() => onAct(row)}>
-            Act
-          </button>
-          {hand !== null && (
-            <button type="button" onClick={() => send({ kind: 'lower-hand', seat: number })}>
+        )}
+        {hand !== null && (
+          <p>
+            <button type="button" onClick={() => send({ kind: 'lower-hand', seat: id })}>
               Lower hand
             </button>
-          )}
-        </td>
-      )}
+          </p>
+        )}
+      </td>
     </tr>
   );
 }
 
-function ClusterCell({ row, isProjector }: { row: BoardRow; isProjector: boolean }) {
-  const { phase, detail, health, error } = row;
-  const problem = error === null ? null : ({ sign: 'bad', text: error } as const);
-  const { sign, text } =
-    phase === 'ready'
-      ? (problem ?? health ?? { sign: 'unknown', text: '' })
-      : { sign: phaseIcons[phase], text: detail };
-  const shown = phase === 'ready' ? `${detail} ${text}` : text;
+function listRemarks(row: BoardRow, rows: readonly BoardRow[]): string[] {
+  if (row.name === null) return [];
+  const getNameKey = ({ name }: BoardRow) => name?.normalize('NFKC').toLowerCase();
+  const hasNamesake = rows.some((other) => other !== row && getNameKey(other) === getNameKey(row));
+  return [
+    !row.isPresent && 'away',
+    !row.isVerified && rows.some(({ isVerified }) => isVerified) && 'unverified',
+    hasNamesake && 'duplicate name',
+  ].filter((remark) => remark !== false);
+}
+
+function describeTask({ exam, activity, isReleased }: BoardRow): string {
+  if (exam?.phase !== 'finished') return activity?.task ?? '';
+  const { score, maxScore, uncheckedScore, outcome } = exam.result;
+  const unchecked = uncheckedScore ? `, ${uncheckedScore} not checked` : '';
+  return `${score} of ${maxScore} points${unchecked}: ${outcome}. Report ${isReleased ? 'released' : 'withheld'}.`;
+}
+
+function describeTime({ name, exam, taskMinutes }: BoardRow): string {
+  if (exam === null) return name === null ? '' : `${taskMinutes} min`;
+  return exam.minutesLeft === null ? '' : `${exam.minutesLeft} min left`;
+}
+
+function SeatStatus({ row }: { row: BoardRow }) {
+  const { phase, detail, health, error, activity, diskPercent } = row;
+  const isReady = phase === 'ready';
   return (
-    <td class="text" title={isProjector ? '' : shown}>
-      <StatusIcon name={sign} /> {isProjector ? phase : shown}
-    </td>
+    <>
+      {error !== null && error !== detail && <p class="error-text">{error}</p>}
+      {(diskPercent ?? 0) >= NEARLY_FULL_PERCENT && (
+        <p class="error-text">The seat's disk is {diskPercent}% full.</p>
+      )}
+      {row.isStuck && <strong>Seems stuck. </strong>}
+      <StatusIcon name={isReady ? (health?.sign ?? 'unknown') : phaseIcons[phase]} /> {detail}{' '}
+      {isReady && <span class="muted">{health?.text}</span>}
+      {isReady && activity?.failingCheck && ` · ${activity.failingCheck}`}
+    </>
   );
 }

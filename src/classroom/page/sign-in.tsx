@@ -6,7 +6,7 @@ import { ErrorText } from './notices.tsx';
 /** The key in localStorage of the path of the desk that this browser has used last. */
 export const DESK_PATH_KEY = 'halab-desk-path';
 
-/** Lets a learner join or return. With the instructor's link, it leads straight to the board. */
+/** Lets a learner join or return. The links of the board and the projector lead straight on. */
 export function SignIn() {
   const [link] = useState(() => new URLSearchParams(location.hash.slice(1)));
   const [options, setOptions] = useState<SignInOptions | null>(null);
@@ -20,6 +20,8 @@ export function SignIn() {
     addEventListener('hashchange', () => location.reload());
     const instructorToken = link.get('instructor');
     if (instructorToken !== null) void signIn({ instructorToken });
+    const projectorToken = link.get('projector');
+    if (projectorToken !== null) void signIn({ projectorToken });
     void fetch('/api/sign-in').then(async (response) => setOptions(await response.json()));
   }, []);
   const deskPath = localStorage.getItem(DESK_PATH_KEY);
@@ -31,41 +33,58 @@ export function SignIn() {
           You have joined in this browser before. <a href={deskPath}>Continue at your seat.</a>
         </p>
       )}
-      <form
-        onSubmit={(event) => {
-          const read = readForm(event);
-          void signIn({ joinCode: read('code'), name: read('name') });
-        }}
-      >
-        <label>
-          Class code
-          <input name="code" defaultValue={link.get('code') ?? ''} autocomplete="off" required />
-        </label>
-        <label>
-          Your name
-          <input name="name" maxLength={60} autocomplete="name" required />
-        </label>
-        <button type="submit" class="primary">
-          Join the class
-        </button>
-      </form>
-      <ErrorText text={error} />
       {options?.hasOidc && (
         <p>
-          <a href="/oidc/start">Sign in with your organisation's account instead</a>
+          <a href="/oidc/start">Sign in with your organisation's account</a>
         </p>
       )}
-      <details>
-        <summary>I already have a seat</summary>
-        <form onSubmit={(event) => signIn({ returnCode: readForm(event)('code') })}>
-          <label>
-            Your personal code
-            <input name="code" autocomplete="off" required />
-          </label>
-          <button type="submit">Return to my seat</button>
-        </form>
-        <p class="muted">Your desk shows this code. The instructor can also look it up.</p>
-      </details>
+      <ErrorText text={error} />
+      {options?.acceptsCodes && <CodeForms joinToken={link.get('join')} signIn={signIn} />}
     </main>
   );
 }
+
+interface CodeFormsProps {
+  /** The secret of the join link, which replaces the class code. */
+  readonly joinToken: string | null;
+  signIn(request: SignInRequest): void;
+}
+
+const CodeForms = ({ joinToken, signIn }: CodeFormsProps) => (
+  <>
+    <form
+      onSubmit={(event) => {
+        const read = readForm(event);
+        signIn({
+          name: read('name'),
+          ...(joinToken === null ? { joinCode: read('code') } : { joinToken }),
+        });
+      }}
+    >
+      {joinToken === null && (
+        <label>
+          Class code
+          <input name="code" autocomplete="off" required />
+        </label>
+      )}
+      <label>
+        Your name
+        <input name="name" maxLength={60} autocomplete="name" required />
+      </label>
+      <button type="submit" class="primary">
+        Join the class
+      </button>
+    </form>
+    <details>
+      <summary>I already have a seat</summary>
+      <form onSubmit={(event) => signIn({ returnCode: readForm(event)('code') })}>
+        <label>
+          Your personal code
+          <input name="code" autocomplete="off" required />
+        </label>
+        <button type="submit">Return to my seat</button>
+      </form>
+      <p class="muted">Your desk shows this code. The instructor can also look it up.</p>
+    </details>
+  </>
+);

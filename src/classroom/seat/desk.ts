@@ -10,6 +10,7 @@ import type { Mode, SeatSettings } from './labs.ts';
 import type { Report, Role } from './protocol.ts';
 import { reportCourse, reportExam, reportIncident } from './report.ts';
 import { SharedTerminal } from './shared-terminal.ts';
+import { superviseIncidents } from './supervision.ts';
 
 /** The web UI of the lab that a seat is running. */
 export interface SeatDesk extends Pick<Desk, 'api' | 'runner'> {
@@ -28,6 +29,7 @@ export interface SeatDesk extends Pick<Desk, 'api' | 'runner'> {
 export async function openSeatDesk(
   { labNames, deps, course }: SeatSettings,
   mode: Mode,
+  isReleased: () => boolean,
   onError: (error: unknown) => void,
 ): Promise<SeatDesk> {
   // The seat's limits and images fit only the VMs of its own course.
@@ -35,7 +37,10 @@ export async function openSeatDesk(
   const { courseState, incidents, watcher } = options;
   const closing = new AbortController();
   const watching = watcher.watch(closing.signal).catch(onError);
-  const desk = createDesk(options, shareTerminals(closing.signal));
+  const desk = createDesk(
+    { ...options, incidents: incidents && superviseIncidents(incidents, isReleased) },
+    shareTerminals(closing.signal),
+  );
   const readAttempt = incidents && createAttemptReader(incidents);
   return {
     id: randomUUID(),

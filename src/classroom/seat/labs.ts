@@ -1,5 +1,14 @@
 import { createLabActions } from '../../app/actions/create-lab-actions.ts';
 import { createIncidentActions } from '../../app/actions/incident-actions.ts';
+import { readAttemptFile } from '../../app/attempts/attempt-file.ts';
+import { getDeadline } from '../../app/attempts/exam-attempt.ts';
+import { inspectPart } from '../../app/exams/review.ts';
+import {
+  gradeSavedWork,
+  saveSubmittedWork,
+  setExtraTime,
+  stopClock,
+} from '../../app/exams/supervised.ts';
 import { ensureIncidentLab } from '../../app/incidents/prepare.ts';
 import { abandonLab, isLabSuspended, resumeLab, suspendLab } from '../../app/lifecycle/suspend.ts';
 import { configureLab, startMachines } from '../../app/lifecycle/up.ts';
@@ -10,7 +19,8 @@ import { stopLabDaemon } from '../../lab/engine/daemon-control.ts';
 import { withEventLog } from '../../lab/state/event-log.ts';
 import { labExists, readLab, readLabOrStub } from '../../lab/state/lab.ts';
 import { deleteStashes } from '../../lab/state/stashes.ts';
-import type { Emit } from '../../util/events.ts';
+import { HalabError } from '../../util/errors.ts';
+import { type Emit, printNotesToStderr } from '../../util/events.ts';
 import { DEFAULT_INCIDENT_LAB_NAME, DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
 import { withLock } from '../../util/lock.ts';
 import { type DeskDeps, defaultDeskDeps } from '../../web/open-desk.ts';
@@ -42,8 +52,7 @@ export interface WorkContext {
 }
 
 /**
- * Changes a seat's labs as the hub has asked. The desk must be closed. Repeating interrupted work
- * is safe.
+ * Changes a seat's labs as the hub has asked. Repeating interrupted work is safe.
  * @throws HalabError if a lab fails or the signal aborts.
  */
 export async function runLabWork(
@@ -51,8 +60,17 @@ export async function runLabWork(
   work: Exclude<Work, { kind: 'drill' }>,
   context: WorkContext,
 ): Promise<void> {
+  const { emit, signal } = context;
+  const examLab = settings.labNames.incidents;
+  const examOptions = { emit: withEventLog(examLab, emit), signal, installMissing: false };
+  const exam = readExam(settings);
+  const isInExam = exam?.endedAt === null;
+  // The seat may have been killed just after the exam began.
+  if (isInExam && context.mode === 'course') context.setMode('incidents');
   switch (work.kind) {
     case 'start':
+      if (isWaitingForGrade(settings)) return;
+      if (isInExam) return startLab(settings, 'incidents', context);
       // An incident whose preparation has failed may have left its VMs running.
       if (context.mode === 'course') await leaveIncidents(settings, context);
       return startLab(settings, context.mode, context);
@@ -65,9 +83,37 @@ export async function runLabWork(
       await leaveIncidents(settings, context);
       return resetCourseLab(settings, work.lesson, context);
     case 'incident':
-    case 'exam':
       return startAttempt(settings, work, context);
+    case 'exam':
+      if (isInExam && exam.seed === work.seed)
+        return runLabWork(settings, { kind: 'start' }, context);
+      return startAttempt(settings, work, context);
+    case 'extend':
+      return setExtraTime(examLab, work.extraMinutes, emit);
+    case 'submit':
+      if (!isInExam) return;
+      stopClock(examLab, work, emit);
+      await saveSubmittedWork(examLab, examOptions.emit);
+      // The gradings of other seats need the CPU time.
+      return abandonLab(examLab, examOptions.emit, settings.deps.actions);
+    case 'grade':
+      if (!isWaitingForGrade(settings)) return runLabWork(settings, { kind: 'start' }, context);
+      return gradeSavedWork(examLab, work.skipsUnchecked, examOptions);
+    case 'inspect':
+      return inspectPart(examLab, work.part, examOptions);
   }
+}
+
+/** Returns the seat's latest exam, open or finished, or null if there is none. */
+export const readExam = ({ labNames }: SeatSettings) =>
+  labExists(labNames.incidents)
+    ? (readAttemptFile(readLab(labNames.incidents), printNotesToStderr).exam ?? null)
+    : null;
+
+/** Returns whether the clock of an open exam has stopped. The learner then gets no desk. */
+export function isWaitingForGrade(settings: SeatSettings): boolean {
+  const exam = readExam(settings);
+  return exam?.endedAt === null && getDeadline(exam) === null;
 }
 
 /** Saves the running lab to disk, so that the seat uses no memory or CPU once it has exited. */
@@ -121,17 +167,16 @@ async function resetCourseLab(settings: SeatSettings, lesson: string, context: W
 }
 
 async function leaveIncidents(settings: SeatSettings, { emit, setMode }: WorkContext) {
-  await endExam(settings);
+  assertExamIsOver(settings);
   setMode('course');
   await stopWith(abandonLab, settings, settings.labNames.incidents, emit);
   // The checkpoints of the course need the seat's disk space.
   deleteStashes(readLabOrStub(settings.labNames.incidents));
 }
 
-async function endExam({ labNames }: SeatSettings): Promise<void> {
-  const { exams } = createIncidentActions(labNames.incidents, false);
-  const exam = await exams.read();
-  if (exam !== null && exam.phase !== 'finished') await exams.giveUp();
+function assertExamIsOver(settings: SeatSettings): void {
+  if (readExam(settings)?.endedAt === null)
+    throw new HalabError('The seat has an exam that has not been graded yet.');
 }
 
 async function startAttempt(
@@ -140,17 +185,16 @@ async function startAttempt(
   { emit, signal, setMode }: WorkContext,
 ): Promise<void> {
   const { course, accelerator, labNames } = settings;
+  assertExamIsOver(settings);
   await stopWith(suspendLab, settings, labNames.course, emit);
-  await endExam(settings);
   ensureIncidentLab(labNames.incidents);
   configureLab(labNames.incidents, { accelerator });
   const incidents = createIncidentActions(labNames.incidents, false);
   // If the preparation fails, the next start returns to the course.
   setMode('course');
-  if (work.kind === 'exam') await incidents.exams.start({ course, name: work.exam }, emit, signal);
-  else {
-    const { ticket: name, level, seed } = work;
-    await incidents.start({ course, name, level, seed }, emit, signal);
-  }
+  const { seed } = work;
+  if (work.kind === 'exam')
+    await incidents.exams.start({ course, name: work.exam, seed }, emit, signal);
+  else await incidents.start({ course, name: work.incident, seed }, emit, signal);
   setMode('incidents');
 }

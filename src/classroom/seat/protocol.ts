@@ -1,9 +1,11 @@
 import * as z from 'zod/mini';
-import { levels } from '../../course/model/levels.ts';
 
-// The messages between the hub and a seat, on the seat's WebSocket `/control`. The hub sends a job,
-// and the seat sends its status whenever that changes. A learner may have taken over the seat, so
+// The messages between the hub and a seat, on the seat's WebSocket `/control`. The hub sends its
+// orders, and the seat its status, whenever they change. A learner may have taken over the seat, so
 // the status has size limits, and the hub treats its texts as hostile.
+
+/** Increase this with each incompatible change. The hub restarts a seat with another version. */
+export const PROTOCOL_VERSION = 1;
 
 const name = z.string().check(z.regex(/^[a-z0-9][a-z0-9-]{0,254}$/));
 const count = z.int().check(z.nonnegative());
@@ -21,13 +23,15 @@ export const workSchema = z.discriminatedUnion('kind', [
   /** Puts the course's lab at the start of a lesson, and clears the progress from there on. */
   z.object({ kind: z.literal('reset'), lesson: name }),
   z.object({ kind: z.literal('drill'), lesson: name, drill: name }),
-  z.object({
-    kind: z.literal('incident'),
-    ticket: z.optional(name),
-    level: z.optional(z.enum(levels)),
-    seed: z.optional(z.int()),
-  }),
-  z.object({ kind: z.literal('exam'), exam: name }),
+  z.object({ kind: z.literal('incident'), incident: name, seed: z.int() }),
+  z.object({ kind: z.literal('exam'), exam: name, seed: z.int() }),
+  z.object({ kind: z.literal('extend'), extraMinutes: count }),
+  /** Stops the exam's clock at the time `at`, and saves the work. `isFinal` skips the later parts. */
+  z.object({ kind: z.literal('submit'), at: z.iso.datetime(), isFinal: z.boolean() }),
+  /** Grades the saved work, and then starts the next part or ends the exam. */
+  z.object({ kind: z.literal('grade'), skipsUnchecked: z.boolean() }),
+  /** Brings back the VMs of a part of the finished exam. */
+  z.object({ kind: z.literal('inspect'), part: count }),
   /** Leaves an incident or an exam, and resumes the course's lab. */
   z.object({ kind: z.literal('return-to-course') }),
 ]);
@@ -43,6 +47,17 @@ export const jobSchema = z.object({
   firstLesson: name,
 });
 export type Job = z.infer<typeof jobSchema>;
+
+/** Returns whether the learner keeps the desk and the terminals while the seat does this work. */
+export const keepsDeskOpen = ({ kind }: Work): boolean => kind === 'drill' || kind === 'extend';
+
+export const ordersSchema = z.object({
+  /** The job that the seat should run. The seat interrupts any other. */
+  job: z.nullable(jobSchema),
+  /** Whether the learner may see an exam's report, or the cause of an incident that they gave up. */
+  isReleased: z.boolean(),
+});
+export type Orders = z.infer<typeof ordersSchema>;
 
 export const jobStatusSchema = z.object({
   id: z.uuid(),
@@ -78,6 +93,8 @@ export const resultSchema = z.object({
   /** The tasks and drills of a lesson, or the points of an exam. An incident counts 1. */
   score: count,
   maxScore: count,
+  /** The points of an exam that could not be checked. They are neither earned nor lost. */
+  uncheckedScore: z.optional(count),
   hintsUsed: count,
   /** How many tasks of a lesson were solved in each way. */
   solved: z.optional(z.object({ alone: count, hints: count, solution: count })),
@@ -90,8 +107,15 @@ export const resultSchema = z.object({
 /** A learner's result in one lesson, incident or exam. */
 export type Result = z.infer<typeof resultSchema>;
 
-/** The outcome of an exam that is in progress, or that the instructor has ended. */
-export const UNFINISHED_EXAM = 'unfinished';
+export const examStatusSchema = z.object({
+  seed: z.int(),
+  /** `submitted` means that the clock has stopped until the work is graded. */
+  phase: z.enum(['working', 'submitted', 'finished']),
+  /** Null unless the clock runs. */
+  deadline: z.nullable(z.iso.datetime()),
+  result: resultSchema,
+});
+export type ExamStatus = z.infer<typeof examStatusSchema>;
 
 export const MAX_RESULTS = 200;
 
@@ -105,14 +129,19 @@ const reportSchema = z.object({
 export type Report = z.infer<typeof reportSchema>;
 
 export const seatStatusSchema = z.object({
+  version: z.literal(PROTOCOL_VERSION),
   /** Changes whenever the seat opens its desk. It is null while the desk is closed. */
   deskId: z.nullable(z.uuid()),
   /** True while the desk runs an action, such as a check. */
   isBusy: z.boolean(),
   /** The running or the latest job. */
   job: z.nullable(jobStatusSchema),
-  /** Null while the desk is closed. */
+  /** The report of the open desk, or the last one of a closed desk. */
   report: z.nullable(reportSchema),
+  /** The latest exam, even while the desk is closed or shows another lab. */
+  exam: z.nullable(examStatusSchema),
+  /** How full the seat's file system is. */
+  diskPercent: count,
 });
 export type SeatStatus = z.infer<typeof seatStatusSchema>;
 

@@ -1,5 +1,9 @@
-import { type ExamAttempt, findCurrentPartIndex } from '../../app/attempts/exam-attempt.ts';
-import { buildExamReport, type ExamReport } from '../../app/exams/report.ts';
+import {
+  type ExamAttempt,
+  findCurrentPartIndex,
+  getDeadline,
+} from '../../app/attempts/exam-attempt.ts';
+import { buildExamReport, type ExamReport, sumUncheckedPoints } from '../../app/exams/report.ts';
 import type { AttemptView } from '../../app/incidents/views.ts';
 import {
   type Cell,
@@ -27,11 +31,11 @@ import {
 } from '../../course/progress/progress.ts';
 import {
   type Activity,
+  type ExamStatus,
   limitText,
   MAX_RESULTS,
   type Report,
   type Result,
-  UNFINISHED_EXAM,
 } from './protocol.ts';
 
 // Pure functions that summarise a seat for the instructor's board.
@@ -119,19 +123,37 @@ export function reportIncident(attempt: AttemptView, view: LabView): Report {
   ]);
 }
 
-/** Summarises a learner's work on an exam. An open exam has the points of its graded parts. */
+/** Summarises a learner's work on an exam. `buildExamStatus` gives its result. */
 export function reportExam(exam: ExamAttempt, view: LabView): Report {
-  const kind = 'exam';
   const { title, parts, endedAt } = exam;
-  const report = buildExamReport({ ...exam, endedAt: endedAt ?? view.at }, []) as ExamReport;
-  const { points: score, maxPoints: maxScore } = report;
   const task =
     endedAt === null ? `Part ${findCurrentPartIndex(exam) + 1} of ${parts.length}` : 'Finished';
-  const outcome = endedAt === null ? UNFINISHED_EXAM : report.outcome;
-  const [key, seconds] = [parts[0]?.startedAt ?? '', Math.round(report.usedSeconds)];
-  return buildReport({ ...noTask, kind, title, task }, view, [
-    { kind, key, title, outcome, score, maxScore, hintsUsed: 0, seconds },
-  ]);
+  return buildReport({ ...noTask, kind: 'exam', title, task }, view, []);
+}
+
+/** Describes an exam's clock and result. An open exam has the points of its graded parts. */
+export function buildExamStatus(exam: ExamAttempt): ExamStatus {
+  const { seed, parts, endedAt } = exam;
+  const startedAt = parts[0]?.startedAt ?? '';
+  const report = buildExamReport({ ...exam, endedAt: endedAt ?? startedAt }, []) as ExamReport;
+  const deadline = getDeadline(exam);
+  const openPhase = deadline === null ? 'submitted' : 'working';
+  return {
+    seed,
+    phase: endedAt === null ? openPhase : 'finished',
+    deadline,
+    result: {
+      kind: 'exam',
+      key: startedAt,
+      title: limitText(exam.title),
+      outcome: endedAt === null ? 'unfinished' : report.outcome,
+      score: report.points,
+      maxScore: report.maxPoints,
+      uncheckedScore: sumUncheckedPoints(report.objectives),
+      hintsUsed: 0,
+      seconds: report.usedSeconds,
+    },
+  };
 }
 
 const buildReport = (activity: Activity, view: LabView, results: readonly Result[]): Report => ({

@@ -4,6 +4,8 @@ import * as z from 'zod/mini';
 import { getDrillStatus } from '../../app/drills/drill-status.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
+import { getUsedPercent } from '../../util/free-space.ts';
+import { onAbort } from '../../util/interruption.ts';
 import { getHalabHome } from '../../util/paths.ts';
 import { readStateFile, writeStateFile } from '../../util/state-file.ts';
 import { formatStagePosition } from '../../util/time-format.ts';
@@ -11,14 +13,18 @@ import type { Actions } from '../../web/protocol.ts';
 import { buildErrorView } from '../../web/views.ts';
 import { linkSharedContent } from '../shared-content.ts';
 import { openSeatDesk, type SeatDesk } from './desk.ts';
-import { runLabWork, type SeatSettings, suspendLabs } from './labs.ts';
+import { isWaitingForGrade, readExam, runLabWork, type SeatSettings, suspendLabs } from './labs.ts';
 import {
   type Job,
   type JobStatus,
   jobStatusSchema,
+  keepsDeskOpen,
   limitText,
+  type Orders,
+  PROTOCOL_VERSION,
   type SeatStatus,
 } from './protocol.ts';
+import { buildExamStatus } from './report.ts';
 
 const fileSpec = {
   description: "the seat's state",
@@ -39,11 +45,15 @@ const getSeatFile = (): string => join(getHalabHome(), 'seat.json');
 export class Seat {
   /** Called when the status may have changed. */
   onChange: () => void = () => {};
-  /** The desk is closed until the first job has run, and during every job except a drill. */
+  /** The desk is closed until the first job has run, during most jobs, and until an exam is graded. */
   desk: SeatDesk | null = null;
   private readonly settings: SeatSettings;
   private readonly log: Logger;
-  private readonly stopping = new AbortController();
+  private isStopping = false;
+  private interruption = new AbortController();
+  private orders: Orders = { job: null, isReleased: false };
+  /** The final report of the desk that was closed last. */
+  private lastReport: SeatStatus['report'] = null;
   private file: SeatFile;
   private job: JobStatus | null;
   private jobEnded: Promise<void> = Promise.resolve();
@@ -59,31 +69,25 @@ export class Seat {
   /** @throws HalabError if the learner's progress cannot be read. */
   async readStatus(): Promise<SeatStatus> {
     const { desk, job } = this;
+    const exam = readExam(this.settings);
     return {
+      version: PROTOCOL_VERSION,
       deskId: desk?.id ?? null,
       isBusy: desk !== null && desk.runner.runningTitle !== null,
       job,
-      report: (await desk?.readReport()) ?? null,
+      exam: exam && buildExamStatus(exam),
+      diskPercent: getUsedPercent(getHalabHome()),
+      report: desk === null ? this.lastReport : await desk.readReport(),
     };
   }
 
-  /** Starts a job, unless the seat has run it already or is running another one. */
-  startJob(job: Job): void {
-    const { id, work } = job;
-    if (this.job?.id === id || this.job?.state === 'running' || this.stopping.signal.aborted)
-      return;
-    this.log.info({ job: id, work }, 'job started');
-    this.setJob({ id, state: 'running', text: '' });
-    this.jobEnded = this.runJob(job).then(
-      () => this.endJob({ id, state: 'done', text: '' }),
-      (error) => {
-        // The hub sends an interrupted job again when the seat is back.
-        if (this.stopping.signal.aborted) return;
-        this.log.error({ job: id, err: error }, 'job failed');
-        const { message, reason } = buildErrorView(error);
-        this.endJob({ id, state: 'failed', text: limitText(`${message} ${reason ?? ''}`.trim()) });
-      },
-    );
+  /** Starts the job of the orders, unless the seat has run it. Any other job is interrupted first. */
+  followOrders(orders: Orders): void {
+    const { job } = orders;
+    this.orders = orders;
+    if (this.isStopping || job?.id === this.job?.id) return;
+    if (this.job?.state === 'running') this.interruption.abort();
+    else if (job !== null) this.jobEnded = this.runAndRecordJob(job);
   }
 
   /**
@@ -91,26 +95,47 @@ export class Seat {
    * @throws HalabError if the VMs cannot be saved.
    */
   async stop(): Promise<void> {
-    this.stopping.abort();
+    this.isStopping = true;
+    this.interruption.abort();
     await this.desk?.runner.stop();
     await this.jobEnded;
     await this.closeDesk();
     await suspendLabs(this.settings, () => {});
   }
 
+  private async runAndRecordJob(job: Job): Promise<void> {
+    const { id, work } = job;
+    this.interruption = new AbortController();
+    this.log.info({ job: id, work }, 'job started');
+    this.setJob({ id, state: 'running', text: '' });
+    try {
+      await this.runJob(job);
+      this.endJob({ id, state: 'done', text: '' });
+    } catch (error) {
+      // The hub sends an interrupted job again when the seat is back.
+      if (this.isStopping) return;
+      this.log.error({ job: id, err: error }, 'job failed');
+      const { message, reason } = buildErrorView(error);
+      this.endJob({ id, state: 'failed', text: limitText(`${message} ${reason ?? ''}`.trim()) });
+    }
+    this.followOrders(this.orders);
+  }
+
   private async runJob({ id, work, firstLesson }: Job): Promise<void> {
     if (work.kind === 'drill') return this.runDrill(work);
-    await this.closeDesk();
+    if (!keepsDeskOpen(work)) await this.closeDesk();
     linkSharedContent();
     await runLabWork(this.settings, work, {
       firstLesson,
       emit: this.createProgressEmitter(id),
-      signal: this.stopping.signal,
+      signal: this.interruption.signal,
       mode: this.file.mode,
       setMode: (mode) => this.save({ mode }),
     });
-    if (work.kind === 'suspend') return;
-    this.desk = await openSeatDesk(this.settings, this.file.mode, (error) => {
+    if (keepsDeskOpen(work) || work.kind === 'suspend' || work.kind === 'submit') return;
+    if (isWaitingForGrade(this.settings)) return;
+    const isReleased = (): boolean => this.orders.isReleased;
+    this.desk = await openSeatDesk(this.settings, this.file.mode, isReleased, (error) => {
       this.log.error({ err: error }, 'cannot watch the lab');
       // The hub starts a seat again when its desk is closed.
       void this.closeDesk();
@@ -120,11 +145,10 @@ export class Seat {
   /** Runs a drill as an action of the desk, so that the learner can follow it there. */
   private async runDrill(request: Actions['drill']['request']): Promise<void> {
     if (this.desk === null) throw new HalabError('The drill did not run, because the lab is off.');
-    await this.desk.runner.stop();
-    const { result } = (await this.desk.runner.run(
-      'drill',
-      request,
-    )) as Actions['drill']['response'];
+    const { runner } = this.desk;
+    await runner.stop();
+    onAbort(this.interruption.signal, () => void runner.stop());
+    const { result } = (await runner.run('drill', request)) as Actions['drill']['response'];
     if (result.passed) return;
     const outcome = getDrillStatus(result) === 'unknown' ? 'could not be checked' : 'failed';
     throw new HalabError(`The drill "${result.title}" ${outcome}.`, { exitCode: ExitCode.failed });
@@ -132,9 +156,18 @@ export class Seat {
 
   private async closeDesk(): Promise<void> {
     const { desk } = this;
+    if (desk === null) return;
     this.desk = null;
+    this.lastReport = null;
     this.onChange();
-    await desk?.close();
+    await desk.close();
+    // The learner may have solved something since the last status, and the next desk may show
+    // another lab.
+    this.lastReport = await desk.readReport().catch((error) => {
+      this.log.error({ err: error }, 'cannot read the last report');
+      return null;
+    });
+    this.onChange();
   }
 
   private createProgressEmitter(id: string): Emit {

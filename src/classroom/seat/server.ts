@@ -8,7 +8,7 @@ import { Broadcaster } from '../../web/broadcaster.ts';
 import { ConnectionPool, markConnections } from '../../web/connection-pool.ts';
 import { type Listener, listen } from '../../web/listen.ts';
 import type { SeatSettings } from './labs.ts';
-import { jobSchema, type SeatStatus } from './protocol.ts';
+import { ordersSchema, type SeatStatus } from './protocol.ts';
 import { Seat } from './seat.ts';
 import { getSeatTlsOptions } from './tls.ts';
 
@@ -29,7 +29,9 @@ interface SeatServerOptions extends SeatSettings {
  * and the routes of the desk's API. Closing it saves the VMs to disk.
  * @throws HalabError if the port is unavailable.
  */
-export async function startSeatServer(options: SeatServerOptions): Promise<Listener> {
+export async function startSeatServer(
+  options: SeatServerOptions,
+): Promise<Pick<Listener, 'port' | 'close'>> {
   const { address, port, key, log } = options;
   const seat = new Seat(options, log);
   const statuses = new Broadcaster<SeatStatus>(() => 'status');
@@ -47,9 +49,9 @@ export async function startSeatServer(options: SeatServerOptions): Promise<Liste
     upgradeWebSocket(() => ({
       onOpen: (_, { raw }) => statuses.subscribe(raw as WebSocket),
       onMessage({ data }, socket) {
-        const job = jobSchema.safeParse(tryParseJson(String(data))).data;
-        if (job === undefined) socket.close(1008, 'invalid job');
-        else seat.startJob(job);
+        const orders = ordersSchema.safeParse(tryParseJson(String(data))).data;
+        if (orders === undefined) socket.close(1008, 'invalid orders');
+        else seat.followOrders(orders);
       },
     })),
   );

@@ -22,6 +22,10 @@ export interface Spawner {
   start(seat: SeatIdentity): Promise<SeatAddress | { readonly problem: string }>;
   /** Sends the seat SIGTERM, on which it saves its VMs and exits. Keeps its storage. */
   stop(seat: SeatIdentity): Promise<void>;
+  /** Ends a seat's process even if it hangs, and keeps its work. `start` then runs a new one. */
+  restart(seat: SeatIdentity): Promise<void>;
+  /** Lists the numbers of all seats that have storage, even if the hub does not know them. */
+  list(): Promise<number[]>;
   /** Ends the seat, and deletes its storage. */
   remove(seat: SeatIdentity): Promise<void>;
 }

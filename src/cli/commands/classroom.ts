@@ -42,6 +42,8 @@ export async function runClassroomStartCommand(
   options: Omit<ClassroomRequest, 'installMissing'>,
 ): Promise<ExitCode> {
   const signal = createInterruptSignal();
+  // A dropped SSH connection must not end the class.
+  process.on('SIGHUP', () => {});
   const course =
     options.course && (await (await import('./course.ts')).resolveCourseOption(options.course));
   const request = { ...options, course, installMissing: global.yes };
@@ -75,13 +77,20 @@ function printWelcome({ state, selfSignedPem }: RunningClassroom, isReachable: b
 }
 
 function formatLinks(state: ClassroomState): string {
-  const { join, instructor } = getLinks(state);
+  const { join, instructor, projector } = getLinks(state);
+  const invitation = state.acceptsCodes
+    ? `open ${state.url} and enter the code ${state.joinCode}, or use this link`
+    : 'sign in with their accounts at this address';
   return `\
 Your board is at this address. It controls the whole class, so keep it private:
 
     ${instructor}
 
-Learners open ${state.url} and enter the code ${state.joinCode}, or use this link:
+This read-only view is for the projector:
+
+    ${projector}
+
+Learners ${invitation}:
 
     ${join}
 

@@ -17,14 +17,18 @@ import {
   reducePageState,
   selectPageData,
 } from './state.ts';
-import { TerminalPane } from './terminals.tsx';
+import { type TabSharing, TerminalPane } from './terminals.tsx';
 
 /**
  * Renders the whole page. Until the server has sent the full state, the page only says that it is
  * connecting.
- * @param reportsLostConnection False if the enclosing page reports that itself.
+ * @param isInClassroom There, the enclosing page reports a lost connection, and only the instructor
+ * starts incidents and exams.
  */
-export function App({ reportsLostConnection = true }) {
+export function App({
+  isInClassroom = false,
+  ...tabSharing
+}: TabSharing & { isInClassroom?: boolean }) {
   const [state, dispatch] = useReducer(reducePageState, initialState);
   useEffect(
     () =>
@@ -60,7 +64,7 @@ export function App({ reportsLostConnection = true }) {
         {/* A new key forces a new element, so that a repeated message is announced again. */}
         <span key={announcements.count}>{announcements.text}</span>
       </p>
-      {state.connection === 'lost' && reportsLostConnection && (
+      {state.connection === 'lost' && !isInClassroom && (
         <p class="connection-lost">
           {state.shutdown === null
             ? messages.connectionLost
@@ -68,7 +72,7 @@ export function App({ reportsLostConnection = true }) {
         </p>
       )}
       {'incidents' in pageData ? (
-        <IncidentPane {...pageData} {...paneProps} />
+        <IncidentPane {...pageData} {...paneProps} offersList={!isInClassroom} />
       ) : (
         <LessonPane
           {...pageData}
@@ -84,7 +88,7 @@ export function App({ reportsLostConnection = true }) {
           isConnected={state.connection === 'open'}
         />
         {lab.isInspecting && <InspectionBanner />}
-        <TerminalPane machines={lab.machines.map(({ name }) => name)} />
+        <TerminalPane machines={lab.machines.map(({ name }) => name)} {...tabSharing} />
       </div>
       <DefinitionTooltip />
     </Glossary.Provider>

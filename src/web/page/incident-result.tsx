@@ -7,7 +7,7 @@ import { StatusIcon } from './status-icon.tsx';
 interface IncidentResultProps {
   readonly title: string;
   readonly result: NonNullable<AttemptView['result']>;
-  readonly onNext: () => void;
+  readonly onNext: (() => void) | null;
 }
 
 /** Renders the outcome, the figures, the timeline and the debrief of a finished attempt. */
@@ -50,9 +50,11 @@ export function IncidentResult({ title, result, onNext }: IncidentResultProps) {
       </ol>
       <h2>{text.debrief}</h2>
       <Prose markdown={debrief} />
-      <button type="button" class="primary" onClick={onNext}>
-        {text.startAnother}
-      </button>
+      {onNext !== null && (
+        <button type="button" class="primary" onClick={onNext}>
+          {text.startAnother}
+        </button>
+      )}
     </article>
   );
 }

@@ -21,13 +21,15 @@ interface IncidentPaneProps {
   readonly action: ActionView | null;
   /** The server's current time in milliseconds. */
   readonly nowMs: number;
+  /** False if the learner cannot start incidents and exams. */
+  readonly offersList: boolean;
 }
 
 /**
  * Renders the pane that replaces the lesson pane in a lab for incidents. It shows the list of
  * tickets and exams, the current incident or the current exam.
  */
-export function IncidentPane({ incidents, lab, action, nowMs }: IncidentPaneProps) {
+export function IncidentPane({ incidents, lab, action, nowMs, offersList }: IncidentPaneProps) {
   const { attempt } = incidents;
   // Starting an exam removes the attempt, so an attempt is always newer than the exam.
   const exam = attempt === null ? incidents.exam : null;
@@ -51,14 +53,16 @@ export function IncidentPane({ incidents, lab, action, nowMs }: IncidentPaneProp
   return (
     <main id="lesson" class="lesson incident" tabIndex={-1} ref={pane}>
       <header>
-        <button
-          type="button"
-          aria-expanded={!isCurrentShown && !isPreparing}
-          disabled={!hasCurrent || isPreparing || (exam !== null && exam.phase !== 'finished')}
-          onClick={() => setListOpen(!isListOpen)}
-        >
-          {messages.incidents.tickets}
-        </button>
+        {offersList && (
+          <button
+            type="button"
+            aria-expanded={!isCurrentShown && !isPreparing}
+            disabled={!hasCurrent || isPreparing || (exam !== null && exam.phase !== 'finished')}
+            onClick={() => setListOpen(!isListOpen)}
+          >
+            {messages.incidents.tickets}
+          </button>
+        )}
         <Clock attempt={attempt} exam={exam} nowMs={nowMs} />
         {lab.machines.some((machine) => machine.power !== null && !isDown(machine)) && (
           <ShutDownButton isBusy={isBusy} />
@@ -70,7 +74,7 @@ export function IncidentPane({ incidents, lab, action, nowMs }: IncidentPaneProp
       )}
       {error !== null && <ErrorPanel error={error} isBusy={isBusy} offersStart={false} />}
       {isPreparing && <p>{preparingText}</p>}
-      {!isPreparing && !isCurrentShown && (
+      {offersList && !isPreparing && !isCurrentShown && (
         <>
           <TicketList
             tickets={incidents.tickets}
@@ -95,7 +99,7 @@ export function IncidentPane({ incidents, lab, action, nowMs }: IncidentPaneProp
         <IncidentResult
           title={attempt.title}
           result={attempt.result}
-          onNext={() => setListOpen(true)}
+          onNext={offersList ? () => setListOpen(true) : null}
         />
       )}
       {isCurrentShown && exam !== null && <Exam exam={exam} isBusy={isBusy} nowMs={nowMs} />}

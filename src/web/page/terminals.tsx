@@ -1,12 +1,24 @@
-import { useId, useState } from 'preact/hooks';
+import { useEffect, useId, useState } from 'preact/hooks';
 import { messages } from '../../app/live/messages.ts';
+import type { TerminalTab } from '../protocol.ts';
 import { Shell } from './shell.tsx';
+
+/** Lets one page follow the selected terminal of another. */
+export interface TabSharing {
+  /** The pane selects this terminal whenever it changes. */
+  readonly followedTab?: TerminalTab | null;
+  readonly onSelectTab?: (tab: TerminalTab) => void;
+}
 
 /**
  * Renders the pane that contains one or two terminals for each VM. The terminals are either all
  * visible or arranged in tabs. A terminal stays connected while its tab is hidden.
  */
-export function TerminalPane({ machines }: { machines: readonly string[] }) {
+export function TerminalPane({
+  machines,
+  followedTab,
+  onSelectTab,
+}: TabSharing & { machines: readonly string[] }) {
   const [chosen, setChosen] = useState('');
   const [doubled, setDoubled] = useState<readonly string[]>([]);
   const [isSplit, setSplit] = useState(false);
@@ -24,6 +36,16 @@ export function TerminalPane({ machines }: { machines: readonly string[] }) {
   ]);
   // An incident of another course replaces the machines.
   const selected = tabs.find(({ id }) => id === chosen) ?? tabs[0];
+  useEffect(() => {
+    if (selected !== undefined)
+      onSelectTab?.({ machine: selected.machine, isSecond: selected.isSecond });
+  }, [selected?.id]);
+  useEffect(() => {
+    if (followedTab == null) return;
+    const { machine, isSecond } = followedTab;
+    if (isSecond) setDoubled([...doubled, machine]);
+    setChosen(createTab(machine, isSecond).id);
+  }, [followedTab?.machine, followedTab?.isSecond]);
   if (selected === undefined) return null;
   const onKey = (event: KeyboardEvent): void => {
     const step = { ArrowRight: 1, ArrowLeft: tabs.length - 1 }[event.key];

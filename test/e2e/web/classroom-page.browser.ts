@@ -46,14 +46,13 @@ async function expectAccessible(page: Page): Promise<void> {
 it('shows a name and a note as text, and leaves both off the projector', async () => {
   await learner.getByLabel('Your question').fill(`${markup}?`);
   await getButton(learner, 'Raise hand').click();
-  await waitForRow(board, markup, `Hand raised ${markup}?`);
+  await waitForRow(board, markup, `Hand raised for 0 min ${markup}?`);
   expect(await board.locator('table img').count()).toBe(0);
   const opened = board.context().waitForEvent('page');
   await board.getByRole('link', { name: 'Projector view' }).click();
   const projector = await opened;
   await projector.getByText('Hand raised', { exact: true }).waitFor();
   expect(await projector.content()).not.toContain('onerror');
-  await takeScreenshot(projector, 'classroom-projector');
   await expectAccessible(projector);
   await projector.close();
 });
@@ -68,6 +67,10 @@ it('restores a terminal after a reload, and shows it to the instructor', async (
     .filter({ hasText: /done1=0.*kept=42/s })
     .waitFor();
   await learner.getByText('The instructor is watching').waitFor();
+  for (const name of ['node2', 'node1']) {
+    await learner.getByRole('tab', { name }).click();
+    await board.getByRole('tab', { name, selected: true }).waitFor();
+  }
   await takeScreenshot(board, 'classroom-watching');
   await takeScreenshot(learner, 'classroom-watched');
   await expectAccessible(learner);
@@ -91,13 +94,37 @@ it('gives the second terminal of a VM a shell of its own', async () => {
   expect(await learner.getByRole('tab').count()).toBe(3);
 });
 
-it('fits thirty learners on one screen', async () => {
+it('cuts off no text of thirty learners at 1366x768', async () => {
   for (let number = 2; number <= 30; number += 1) await hub.join(`Learner ${number}`);
-  await board.setViewportSize({ width: 1920, height: 1080 });
+  await board.setViewportSize({ width: 1366, height: 768 });
   await waitForRow(board, 'Learner 30', 'in the queue');
-  await waitForRow(board, 'Learner 4', 'No problems');
+  await waitForRow(board, 'Learner 8', /No problems.*node/);
   await takeScreenshot(board, 'classroom-thirty');
-  expect(await board.evaluate('document.documentElement.scrollHeight')).toBeLessThanOrEqual(1080);
+  const listClipped = `[...document.querySelectorAll('html, td')].filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.textContent)`;
+  expect(await board.evaluate(listClipped)).toEqual([]);
   await expectAccessible(board);
+});
+
+it('fits thirty seats on the projector', async () => {
+  const projector = await openPage(browser, getLinks(hub.state).projector);
+  await projector.setViewportSize({ width: 1366, height: 768 });
+  await projector.getByRole('listitem').nth(29).waitFor();
+  await takeScreenshot(projector, 'classroom-projector');
+  expect(await projector.evaluate('document.documentElement.scrollHeight')).toBe(768);
+  await projector.close();
+});
+
+it('signs a learner out, and offers the next user of that browser no seat', async () => {
+  await getButton(learner, 'Sign out').click();
+  await takeScreenshot(learner, 'classroom-sign-out');
+  await getButton(learner, 'Sign out everywhere').click();
+  await learner.getByLabel('Class code').waitFor();
+  expect(await learner.getByText('Continue at your seat').count()).toBe(0);
+});
+
+it("replaces the instructor's link, and leads back to the board", async () => {
+  await act(board, null, 'Replace your link');
+  await board.getByRole('link', { name: /#instructor=/ }).click();
+  await getRow(board, 'Learner 30').waitFor();
   expect(pageErrors).toEqual([]);
 });

@@ -228,8 +228,8 @@ it('returns from the incident to the course, and exports the results', async () 
   const downloaded = board.waitForEvent('download');
   await board.getByRole('link', { name: 'Export CSV' }).click();
   const csv = readFileSync(await (await downloaded).path(), 'utf8');
-  expect(csv).toMatch(/^1,"Ada",,"incident",.*"started",0,1,1,$/m);
-  expect(csv).toMatch(/^2,"Ben",,"lesson","node-setup",.*"started",1,\d,1,$/m);
+  expect(csv).toMatch(/^1,"Ada",,"incident",.*"started",0,1,,1,/m);
+  expect(csv).toMatch(/^2,"Ben",,"lesson","node-setup",.*"started",1,\d,,1,/m);
   expect(pageErrors).toEqual([]);
 });
 

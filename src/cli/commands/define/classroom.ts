@@ -31,7 +31,7 @@ export function defineClassroomCommands(program: Command, bind: Bind): void {
     .option('--at <lesson>', 'the lesson at which new seats begin (default: the first one)')
     .option('--warm <count>', 'seats to keep running for learners who join later', parseCount, 3)
     .addOption(
-      new Option('--parallel <count>', 'seats that may start or reset at the same time')
+      new Option('--parallel <count>', 'seats that may start, reset or be graded at the same time')
         .argParser(parsePositiveInteger)
         .default(Math.ceil(availableParallelism() / 2), 'half of the CPUs'),
     )
@@ -42,8 +42,12 @@ export function defineClassroomCommands(program: Command, bind: Bind): void {
     .option('--cert <file>', 'TLS certificate chain (default: a self-signed certificate)')
     .option('--key <file>', 'private key of that certificate')
     .option('--no-tls', 'use plain HTTP, because a proxy at --url provides TLS')
+    .option('--trusted-proxy <cidr...>', 'believe X-Forwarded-For from these addresses or ranges')
     .option('--oidc-issuer <url>', 'let learners sign in with this OpenID Connect provider')
     .option('--oidc-client-id <id>', 'the client ID; put the secret into HALAB_OIDC_CLIENT_SECRET')
+    .option('--oidc-users <name...>', 'admit only these verified email addresses or subjects')
+    .option('--oidc-groups <name...>', 'admit only the members of these groups, and --oidc-users')
+    .option('--oidc-allow-codes', 'also let learners join with the class code', false)
     .option('--metrics-port <number>', 'serve Prometheus metrics on this port', parsePort)
     .option('--shared-account', 'run all seats as the current user, even if that is root', false)
     .option('--seat-dir <directory>', "where to store the seats' disks")

@@ -1,0 +1,148 @@
+import { isUnknown } from '../../course/checks/verdict.ts';
+import { HalabError } from '../../util/errors.ts';
+import type { Emit } from '../../util/events.ts';
+import { withLock } from '../../util/lock.ts';
+import {
+  changeCurrentPart,
+  type ExamAttempt,
+  type ExamPart,
+  findCurrentPartIndex,
+  getCurrentPart,
+  getDeadline,
+} from '../attempts/exam-attempt.ts';
+import type { PrepareOptions } from '../incidents/prepare.ts';
+import { internalCheckpoints } from '../session/checkpoint-file.ts';
+import { restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
+import { openSession, openSessionWithoutRecovery } from '../session/open.ts';
+import { tryPowerOn } from '../session/power.ts';
+import {
+  advanceExam,
+  assertCanSubmit,
+  assertIsCurrentPart,
+  loadPartContent,
+  readExamAttempt,
+  readOpenExamAttempt,
+  saveExam,
+} from './exams.ts';
+import { gradeWork, mergeResults } from './grade.ts';
+import { keepSubmittedWork } from './submitted-work.ts';
+
+// In a classroom, a submission has separate steps. The clock stops and the work is saved at once,
+// and the grading waits for capacity. Each step can be repeated after a crash.
+
+const { submitted } = internalCheckpoints;
+
+/**
+ * Stops the clock because the learner has finished a part. Parts count from 1.
+ * @throws HalabError if that part is not the current one, or a VM or the client does not run.
+ */
+export async function handInPart(labName: string, partNumber: number, emit: Emit): Promise<void> {
+  const at = new Date().toISOString();
+  const attempt = readOpenExamAttempt(labName, emit);
+  const part = getCurrentPart(attempt);
+  if (part === undefined || getDeadline(attempt) === null) return;
+  assertIsCurrentPart(labName, attempt, partNumber);
+  await assertCanSubmit(await openSession(labName, emit), part);
+  stopClock(labName, { at, isFinal: false }, emit);
+}
+
+/**
+ * Stops a running clock at the ISO 8601 time `at`, or at the deadline if that is earlier. With
+ * `isFinal`, no further part begins.
+ */
+export function stopClock(
+  labName: string,
+  { at, isFinal }: { readonly at: string; readonly isFinal: boolean },
+  emit: Emit,
+): void {
+  const attempt = { ...readOpenExamAttempt(labName, emit), ...(isFinal && { isCollected: true }) };
+  const deadline = getDeadline(attempt);
+  if (deadline === null) {
+    saveExam(labName, attempt, emit);
+    return;
+  }
+  // The instructor may have collected the exam while halab was preparing this incident.
+  const { incident, startedAt } = getCurrentPart(attempt) as ExamPart;
+  const isUnseen = isFinal && incident !== null && at < (startedAt ?? at);
+  const change = isUnseen ? { startedAt: null } : { stoppedAt: at < deadline ? at : deadline };
+  saveExam(labName, changeCurrentPart(attempt, change), emit);
+}
+
+/** Sets the time that the open exam has in addition to its usual length. */
+export function setExtraTime(labName: string, extraMinutes: number, emit: Emit): void {
+  const attempt = readOpenExamAttempt(labName, emit);
+  const minutes = attempt.minutes - (attempt.extraMinutes ?? 0) + extraMinutes;
+  saveExam(labName, { ...attempt, minutes, extraMinutes }, emit);
+}
+
+/**
+ * Saves the VMs of a part whose clock has stopped, unless they are saved already.
+ * @throws HalabError if the lab is busy or cannot be saved.
+ */
+export const saveSubmittedWork = (labName: string, emit: Emit): Promise<void> =>
+  withLock(labName, 'saving the exam', async () => {
+    if (getCurrentPart(readExamAttempt(labName, emit))?.stoppedAt == null) return;
+    const { checkpoints } = await openSessionWithoutRecovery(labName, emit, { isLocked: true });
+    if ((await checkpoints()).some(({ name }) => name === submitted)) return;
+    await saveCurrentWork(await openSession(labName, emit, { isLocked: true }), submitted, emit);
+  });
+
+/**
+ * Grades the saved work, and then starts the next part or ends the exam. Does nothing unless the
+ * exam is open and its clock has stopped.
+ * @param skipsUnchecked Keeps the results so far instead of grading. The other criteria stay unknown.
+ * @throws HalabError if a criterion could not be checked, the lab fails or the signal aborts.
+ */
+export const gradeSavedWork = (
+  labName: string,
+  skipsUnchecked: boolean,
+  options: PrepareOptions,
+): Promise<void> =>
+  withLock(labName, 'grading the exam', async () => {
+    let attempt = readExamAttempt(labName, options.emit);
+    if (attempt.endedAt !== null || getDeadline(attempt) !== null) return;
+    const part = getCurrentPart(attempt);
+    if (part?.stoppedAt != null) {
+      const results = skipsUnchecked
+        ? (part.provisionalResults ?? listUnknownResults(part))
+        : await gradeCompletely(labName, attempt, part, options);
+      const graded = changeCurrentPart(attempt, { results, provisionalResults: undefined });
+      attempt = saveExam(labName, graded, options.emit);
+    }
+    await advanceExam(labName, attempt, options);
+  });
+
+async function gradeCompletely(
+  labName: string,
+  attempt: ExamAttempt,
+  part: ExamPart,
+  options: PrepareOptions,
+) {
+  const { emit, signal } = options;
+  const content = await loadPartContent(labName, attempt, part);
+  const session = await openSessionWithoutRecovery(labName, emit, { isLocked: true });
+  await restoreCheckpoint(session, submitted, emit);
+  keepSubmittedWork(session, findCurrentPartIndex(attempt) + 1, emit);
+  // A VM may have been off at the deadline. The checks report one that does not boot.
+  const stopped = Object.entries(await session.engine.getStates()).flatMap(([name, power]) =>
+    power === 'off' ? [name] : [],
+  );
+  await tryPowerOn(session, stopped, signal);
+  const results = mergeResults(
+    part.provisionalResults ?? {},
+    await gradeWork(session, content, options),
+  );
+  const unchecked = Object.values(results).find(isUnknown);
+  if (unchecked === undefined) return results;
+  saveExam(labName, changeCurrentPart(attempt, { provisionalResults: results }), emit);
+  throw new HalabError('halab could not check all of the saved work.', {
+    reason: unchecked.evidence,
+  });
+}
+
+const listUnknownResults = ({ objectives }: ExamPart): ExamPart['results'] =>
+  Object.fromEntries(
+    objectives
+      .flatMap(({ criteria }) => criteria)
+      .map(({ id }) => [id, { status: 'unknown', evidence: 'The grading did not finish.' }]),
+  );

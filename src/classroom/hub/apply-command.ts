@@ -1,0 +1,166 @@
+import { isDeepStrictEqual } from 'node:util';
+import { usageError } from '../../util/errors.ts';
+import type { Command } from '../commands.ts';
+import type { Catalog } from '../protocol.ts';
+import { assignSeat, planWork, seedAssignment } from './assignments.ts';
+import { findNamed } from './catalog.ts';
+import { createCode, createToken } from './codes.ts';
+import { hasGradingFailed, hasOpenExam, queueSubmission } from './exams.ts';
+import { enqueue, enqueueFirst, hasJob, isAssignedWork, isExamWork } from './queue.ts';
+import { type ClassroomState, createLearnerCredentials, type SeatRecord } from './state.ts';
+
+type CommandOf<Kind> = Extract<Command, { kind: Kind }>;
+type SeatCommand = Exclude<Extract<Command, { seat: unknown }>, { kind: 'assign' }>;
+
+/**
+ * Changes the classroom's state as the instructor has asked. It does no I/O.
+ * @throws HalabError (exit 2) if the command names something that does not exist.
+ */
+export function applyCommand(state: ClassroomState, catalog: Catalog, command: Command): void {
+  switch (command.kind) {
+    case 'limit':
+      if (command.lastLesson !== null) findNamed(catalog.lessons, 'lesson', command.lastLesson);
+      state.lastLesson = command.lastLesson;
+      return;
+    case 'joining':
+      state.isJoiningOpen = command.isOpen;
+      return;
+    case 'replace-link':
+      state[`${command.link}Token`] = createToken();
+      if (command.link === 'instructor') state.boardKey = createToken();
+      if (command.link === 'join') state.joinCode = createCode(2);
+      return;
+    case 'assign':
+      assign(state, catalog, command);
+      return;
+    case 'drill':
+      findNamed(
+        findNamed(catalog.lessons, 'lesson', command.lesson).drills,
+        'drill',
+        command.drill,
+      );
+  }
+  const seats = selectSeats(state, command.seat);
+  // Learners who join later must not get what the instructor has called off.
+  const isCalledOff =
+    (command.kind === 'cancel' &&
+      seats.some(({ jobs }) =>
+        jobs.some(({ work }) => work.kind === state.current?.assignment.kind),
+      )) ||
+    (command.kind === 'collect' && state.current?.assignment.kind === 'exam');
+  if (isCalledOff && command.seat === null) state.current = null;
+  for (const seat of seats) {
+    changeSeat(state, seat, command);
+    changeLearner(state, seat, command);
+  }
+}
+
+function selectSeats(state: ClassroomState, id: string | null): SeatRecord[] {
+  const seats = state.seats.filter(
+    (seat) => seat.process !== 'removed' && (id === null || seat.id === id),
+  );
+  if (id !== null && seats.length === 0) throw usageError('That seat has been removed.');
+  return seats;
+}
+
+function assign(state: ClassroomState, catalog: Catalog, command: CommandOf<'assign'>): void {
+  const { assignment, startsOver } = command;
+  const seeded = seedAssignment(assignment, startsOver ? null : state.current);
+  const work = planWork(catalog, seeded, 0);
+  if (command.seat === null && seeded !== state.current) {
+    state.current = seeded;
+    if (work.kind === 'reset') state.firstLesson = work.lesson;
+    // With a second seat, a learner could look up the solutions of the lessons.
+    if (work.kind === 'exam') state.isJoiningOpen = false;
+  }
+  for (const seat of selectSeats(state, command.seat)) {
+    const hasAssignment = !startsOver && isDeepStrictEqual(seat.current?.assignment, assignment);
+    if (!hasAssignment && (seat.learner !== null || work.kind === 'reset'))
+      assignSeat(state, catalog, seat, seeded);
+  }
+}
+
+/** Applies the commands that also concern the seats of the warm pool. */
+function changeSeat(state: ClassroomState, seat: SeatRecord, { kind }: SeatCommand): void {
+  switch (kind) {
+    case 'resume':
+      queueResume(state, seat);
+      return;
+    case 'cancel':
+      if (seat.jobs.some(({ work }) => isAssignedWork(work))) seat.current = null;
+      seat.jobs = seat.jobs.filter(({ work }) => isExamWork(work) || work.kind === 'start');
+      return;
+    case 'retry':
+      for (const work of seat.failure?.undone ?? []) enqueue(state, seat, work);
+      seat.failure = null;
+      return;
+    case 'remove':
+      if (seat.learner !== null) {
+        const { name, subject, joinedAt, results } = seat.learner;
+        state.removedLearners.push({ name, subject, joinedAt, results });
+      }
+      Object.assign(seat, { learner: null, process: 'removed', jobs: [] });
+  }
+}
+
+function changeLearner(state: ClassroomState, seat: SeatRecord, command: SeatCommand): void {
+  const { learner } = seat;
+  if (learner === null) return;
+  const now = new Date().toISOString();
+  const isInExam = hasOpenExam(seat) || hasJob(seat, 'exam');
+  switch (command.kind) {
+    case 'message':
+      learner.message = { text: command.text, at: now };
+      return;
+    case 'lower-hand':
+      learner.hand = null;
+      return;
+    case 'replace-code':
+      Object.assign(learner, createLearnerCredentials());
+      return;
+    case 'suspend':
+      if (!isInExam && (seat.process === 'running' || seat.jobs.length > 0))
+        enqueue(state, seat, { kind: 'suspend' });
+      return;
+    case 'drill':
+      if (isInExam) return;
+      queueResume(state, seat);
+      enqueue(state, seat, { kind: 'drill', lesson: command.lesson, drill: command.drill });
+      return;
+    case 'extend':
+      if (hasOpenExam(seat))
+        enqueueFirst(state, seat, { kind: 'extend', extraMinutes: command.extraMinutes });
+      return;
+    case 'collect':
+      collectExam(state, seat, now);
+      return;
+    case 'skip-unchecked':
+      skipUnchecked(state, seat);
+      return;
+    case 'release':
+      seat.isReleased = true;
+  }
+}
+
+function collectExam(state: ClassroomState, seat: SeatRecord, at: string): void {
+  const kept = seat.jobs.filter(({ work, isAdmitted }) => isAdmitted || work.kind !== 'exam');
+  if (kept.length < seat.jobs.length) Object.assign(seat, { jobs: kept, current: null });
+  if (hasOpenExam(seat) || hasJob(seat, 'exam'))
+    queueSubmission(state, seat, { at, isFinal: true });
+}
+
+function skipUnchecked(state: ClassroomState, seat: SeatRecord): void {
+  if (!hasGradingFailed(seat) || hasJob(seat, 'grade')) return;
+  enqueue(state, seat, { kind: 'grade', skipsUnchecked: true });
+  for (const work of seat.failure?.undone.filter(isAssignedWork) ?? []) enqueue(state, seat, work);
+  seat.failure = null;
+}
+
+/** Starts a seat that is suspended or has failed to start, and cancels a waiting suspension. */
+export function queueResume(state: ClassroomState, seat: SeatRecord): void {
+  seat.jobs = seat.jobs.filter(({ work, isAdmitted }) => isAdmitted || work.kind !== 'suspend');
+  const last = seat.jobs.at(-1);
+  const isDown = seat.process === 'stopped' || seat.failure?.undone[0]?.kind === 'start';
+  if (last === undefined ? isDown : last.work.kind === 'suspend')
+    enqueue(state, seat, { kind: 'start' });
+}

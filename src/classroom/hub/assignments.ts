@@ -1,0 +1,70 @@
+import { randomInt } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import { pickBySeed } from '../../course/model/seed.ts';
+import { usageError } from '../../util/errors.ts';
+import type { Assignment } from '../commands.ts';
+import type { Catalog } from '../protocol.ts';
+import type { Work } from '../seat/protocol.ts';
+import { findNamed } from './catalog.ts';
+import { hasOpenExam, queueSubmission } from './exams.ts';
+import { enqueue, isExamWork } from './queue.ts';
+import type { ClassroomState, SeatRecord, SeededAssignment } from './state.ts';
+
+/** Returns `current` if it is the same assignment, and otherwise draws a new seed. */
+export const seedAssignment = (
+  assignment: Assignment,
+  current: SeededAssignment | null,
+): SeededAssignment =>
+  current !== null && isDeepStrictEqual(current.assignment, assignment)
+    ? current
+    : { assignment, seed: randomInt(1, 1_000_000_000) };
+
+/**
+ * Returns the work that takes a seat to an assignment. All seats get the same incident, so that the
+ * class can discuss it, but each gets other values in an exam.
+ * @throws HalabError (exit 2) if the course has nothing that matches.
+ */
+export function planWork(
+  catalog: Catalog,
+  { assignment, seed }: SeededAssignment,
+  seatNumber: number,
+): Work {
+  switch (assignment.kind) {
+    case 'return-to-course':
+      return assignment;
+    case 'reset':
+      findNamed(catalog.lessons, 'lesson', assignment.lesson);
+      return assignment;
+    case 'exam':
+      findNamed(catalog.exams, 'exam', assignment.exam);
+      return { ...assignment, seed: seed + seatNumber };
+    case 'incident': {
+      const { name, level } = assignment;
+      const candidates = catalog.incidents.filter(
+        (incident) =>
+          (name === undefined || name === incident.id || name === incident.ticket.id) &&
+          (level === undefined || level === incident.level),
+      );
+      if (candidates.length === 0)
+        throw usageError('There is no such incident.', 'Reload the page.');
+      return { kind: 'incident', incident: pickBySeed(candidates, seed, 'incident').id, seed };
+    }
+  }
+}
+
+/** Gives a seat an assignment in place of its waiting work. An open exam is collected first. */
+export function assignSeat(
+  state: ClassroomState,
+  catalog: Catalog,
+  seat: SeatRecord,
+  seeded: SeededAssignment,
+): void {
+  const work = planWork(catalog, seeded, seat.number);
+  seat.current = seeded;
+  seat.isReleased = false;
+  seat.failure = null;
+  seat.jobs = seat.jobs.filter((job) => job.isAdmitted || isExamWork(job.work));
+  if (hasOpenExam(seat))
+    queueSubmission(state, seat, { at: new Date().toISOString(), isFinal: true });
+  enqueue(state, seat, work);
+}

@@ -1,0 +1,101 @@
+import '../../support/shop-mocks.ts';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { createIncidentActions } from '../../../src/app/actions/incident-actions.ts';
+import { chooseExam, readExamAttempt, startExam } from '../../../src/app/exams/exams.ts';
+import {
+  gradeSavedWork,
+  handInPart,
+  saveSubmittedWork,
+  setExtraTime,
+  stopClock,
+} from '../../../src/app/exams/supervised.ts';
+import { buildExamStatus } from '../../../src/classroom/seat/report.ts';
+import { superviseIncidents } from '../../../src/classroom/seat/supervision.ts';
+import { emit, failing, listScripts, memory } from '../../support/simulated-shop.ts';
+
+const options = { emit, signal: new AbortController().signal, installMissing: false };
+const passMinutes = (minutes: number) => vi.setSystemTime(Date.now() + minutes * 60_000);
+const readStatus = () => buildExamStatus(readExamAttempt('test', emit));
+const grade = (skipsUnchecked = false) => gradeSavedWork('test', skipsUnchecked, options);
+
+async function submit(isFinal: boolean, at = new Date().toISOString()): Promise<void> {
+  stopClock('test', { at, isFinal }, emit);
+  await saveSubmittedWork('test', emit);
+}
+
+beforeEach(async () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: new Date('2026-01-01T10:00:00Z') });
+  await startExam('test', await chooseExam('test', { course: 'shop', seed: 1 }), options);
+});
+afterEach(() => vi.useRealTimers());
+
+it('grades the work as it was first saved, and only once', async () => {
+  await submit(false);
+  memory.executedScripts.node1 = ['late-work'];
+  await submit(false);
+  const graded: string[][] = [];
+  memory.beforeCall = (call) => call === 'start node2' && graded.push(listScripts());
+  await grade();
+  await grade();
+  expect(graded).toEqual([expect.not.arrayContaining(['late-work'])]);
+  expect(readStatus()).toMatchObject({ phase: 'working', result: { score: 80 } });
+});
+
+it('counts a late collection as punctual, even if a VM is off', async () => {
+  memory.power.storage = 'off';
+  await expect(handInPart('test', 1, emit)).rejects.toThrow('storage is not running');
+  passMinutes(600);
+  await submit(false);
+  await grade();
+  expect(readStatus().result).toMatchObject({ score: 80, outcome: 'passed', seconds: 1800 });
+});
+
+it('adds the extra time once', () => {
+  setExtraTime('test', 10, emit);
+  setExtraTime('test', 10, emit);
+  expect(readStatus().deadline).toBe('2026-01-01T10:40:00.000Z');
+});
+
+it('does not grade an incident that was prepared after the collection', async () => {
+  const collectedAt = new Date().toISOString();
+  await submit(false);
+  passMinutes(5);
+  await grade();
+  await submit(true, collectedAt);
+  await grade();
+  expect(readStatus().phase).toBe('finished');
+  expect(readExamAttempt('test', emit).parts[1]).toMatchObject({ startedAt: null, results: null });
+});
+
+it.each([
+  [false, { score: 91, uncheckedScore: 0 }],
+  [true, { score: 86, uncheckedScore: 5 }],
+])('never turns an unchecked criterion into a zero (skipped: %s)', async (isSkipped, expected) => {
+  await submit(false);
+  await grade();
+  memory.executedScripts.node1 = [...(memory.executedScripts.node1 ?? []), 'pcs-clear'];
+  await submit(true);
+  failing.push('rejoin-node');
+  for (let count = 0; count < 3; count += 1)
+    await expect(grade()).rejects.toThrow('could not check');
+  expect(readStatus().phase).toBe('submitted');
+  failing.length = 0;
+  await grade(isSkipped);
+  expect(readStatus()).toMatchObject({ phase: 'finished', result: expected });
+});
+
+it('reveals neither the report nor a cause to a learner who gives up before the release', async () => {
+  let isReleased = false;
+  const incidents = superviseIncidents(
+    createIncidentActions('test', false, 'shop'),
+    () => isReleased,
+  );
+  await incidents.exams.giveUp();
+  await incidents.start({ name: 'ban' }, emit, options.signal);
+  await incidents.giveUp();
+  const readPage = async () =>
+    JSON.stringify([await incidents.exams.read(), await incidents.readAttempt()]);
+  expect(await readPage()).not.toMatch(/\bban\b|survives a crash/);
+  isReleased = true;
+  expect(await readPage()).toMatch(/survives a crash.*forgotten ban/);
+});

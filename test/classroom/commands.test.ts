@@ -1,0 +1,246 @@
+import { beforeEach, describe, expect, it } from 'vitest';
+import { applyCommand } from '../../src/classroom/hub/apply-command.ts';
+import { loadAnswer, loadCatalog } from '../../src/classroom/hub/catalog.ts';
+import { listResults } from '../../src/classroom/hub/export.ts';
+import { explainRefusal } from '../../src/classroom/hub/policy.ts';
+import { selectAdmissions } from '../../src/classroom/hub/queue.ts';
+import {
+  collectEndedJob,
+  enforceDeadline,
+  queueAutomaticJob,
+} from '../../src/classroom/hub/reconcile.ts';
+import { SeatLink } from '../../src/classroom/hub/seat-link.ts';
+import {
+  type ClassroomState,
+  createClassroomState,
+  createLearner,
+  createSeatRecord,
+} from '../../src/classroom/hub/state.ts';
+import { SeatSupervisor } from '../../src/classroom/hub/supervisor.ts';
+import type { Assignment, Command } from '../../src/classroom/protocol.ts';
+import {
+  type ExamStatus,
+  type JobStatus,
+  PROTOCOL_VERSION,
+} from '../../src/classroom/seat/protocol.ts';
+import type { ActionName } from '../../src/web/protocol.ts';
+
+// The hub's rules for a class of three, without processes. The tests play the part of Ada's seat.
+
+const catalog = await loadCatalog('pacemaker');
+const incident: Assignment = { kind: 'incident', level: 'easy' };
+const exam: Assignment = { kind: 'exam', exam: 'one-hour' };
+const MINUTE_MS = 60_000;
+let state: ClassroomState;
+let ada: SeatSupervisor;
+
+beforeEach(() => {
+  state = createClassroomState({
+    id: 'test',
+    course: 'pacemaker',
+    placement: { kind: 'kubernetes' },
+    firstLesson: 'node-setup',
+  });
+  const createSeat = (number: number, name: string) => ({
+    ...createSeatRecord(number),
+    learner: createLearner(name, null),
+    process: 'running' as const,
+  });
+  ada = new SeatSupervisor(createSeat(1, 'Ada'));
+  state.seats = [ada.record, createSeat(2, 'Ben'), createSeat(3, 'Cleo')];
+});
+
+const run = (command: Command) => applyCommand(state, catalog, command);
+const assign = (assignment: Assignment, startsOver = false) =>
+  run({ kind: 'assign', seat: null, assignment, startsOver });
+const listWork = (seat = ada.record) => seat.jobs.map(({ work }) => work);
+const listKinds = (seat = ada.record) => listWork(seat).map(({ kind }) => kind);
+const reconcile = (nowMs = Date.now()) =>
+  queueAutomaticJob(state, ada, { nowMs, idleMs: Number.POSITIVE_INFINITY });
+
+/** Admits Ada's first job, and has her seat report its state with the desk closed. */
+function reportJob(jobState: JobStatus['state'], text = ''): void {
+  const { id } = Object.assign(ada.record.jobs[0] ?? { id: '' }, { isAdmitted: true });
+  ada.link = new SeatLink(ada.record);
+  ada.link.status = {
+    version: PROTOCOL_VERSION,
+    deskId: null,
+    isBusy: false,
+    job: { id, state: jobState, text },
+    report: null,
+    exam: null,
+    diskPercent: 0,
+  };
+  collectEndedJob(state, ada, 0);
+}
+
+function failThreeTimes(): void {
+  for (let count = 0; count < 3; count += 1) reportJob('failed', 'No space left');
+}
+
+describe("the class's assignment", () => {
+  it.each([incident, exam, { kind: 'reset', lesson: 'quorum' } as const])(
+    'does not change when $kind is repeated',
+    (assignment) => {
+      assign(assignment);
+      for (const jobState of ['running', 'done'] as const) {
+        reportJob(jobState);
+        const before = structuredClone(state);
+        assign(assignment);
+        expect(state).toEqual(before);
+      }
+      assign(assignment, true);
+      expect(state.seats.map(listKinds)).toEqual(Array(3).fill([assignment.kind]));
+    },
+  );
+
+  it('gives all seats one incident, but each seat other values in an exam', () => {
+    const countDistinct = () =>
+      new Set(state.seats.map((seat) => JSON.stringify(listWork(seat)))).size;
+    assign(incident);
+    expect([countDistinct(), state.isJoiningOpen]).toEqual([1, true]);
+    assign(exam);
+    expect([countDistinct(), state.isJoiningOpen]).toEqual([3, false]);
+  });
+
+  it('starts the cause that the instructor has chosen, and has its answer', async () => {
+    const { id, title } = catalog.incidents[3] ?? { id: '', title: '' };
+    assign({ kind: 'incident', name: id });
+    const work = { kind: 'incident', incident: id, seed: state.current?.seed ?? 0 } as const;
+    expect(listWork()).toEqual([work]);
+    expect(await loadAnswer('pacemaker', work)).toContain(`The cause: ${title}`);
+  });
+
+  it('replaces waiting work, and can be cancelled', () => {
+    assign(incident);
+    reportJob('running');
+    assign(exam);
+    expect(state.seats.map(listKinds)).toEqual([['incident', 'exam'], ['exam'], ['exam']]);
+    run({ kind: 'cancel', seat: null });
+    expect([state.current, ...state.seats.flatMap(listKinds)]).toEqual([null]);
+  });
+
+  it('is tried three times, and again on request, always with the same seed', () => {
+    assign(incident);
+    const work = listWork();
+    reportJob('failed');
+    reportJob('failed');
+    expect(listWork()).toEqual(work);
+    reportJob('failed', 'No space left');
+    reconcile();
+    expect(listKinds()).toEqual(['start']);
+    reportJob('done');
+    expect(ada.record.failure?.text).toBe('No space left');
+    run({ kind: 'retry', seat: null });
+    expect(listWork()).toEqual(work);
+  });
+});
+
+describe('the deadline of a job', () => {
+  it.each([
+    ['no progress', () => 'Cloning', 21],
+    ['endless progress', (minute: number) => `Step ${minute}`, 181],
+  ])('ends a job with %s', (_, getStep, expectedMinutes) => {
+    run({ kind: 'suspend', seat: ada.record.id });
+    let minutes = -1;
+    do reportJob('running', getStep(++minutes));
+    while (!enforceDeadline(state, ada, minutes * MINUTE_MS) && minutes < 999);
+    expect([minutes, listKinds()]).toEqual([expectedMinutes, []]);
+    expect(ada.record.failure?.text).toContain(getStep(minutes));
+  });
+});
+
+it('gives a seat whose desk stays closed only a few starts', () => {
+  for (let count = 0; count < 60; count += 1) {
+    reportJob('done');
+    reconcile();
+  }
+  expect(state.jobCount).toBe(5);
+});
+
+it("keeps a removed learner's results, and spares the next learner with that number", () => {
+  const command = { kind: 'remove', seat: ada.record.id } as const;
+  run(command);
+  state.seats[0] = { ...createSeatRecord(1), learner: createLearner('Dora', null) };
+  expect(() => run(command)).toThrow('has been removed');
+  expect(listResults(state).map(({ name }) => name)).toEqual(['Dora', 'Ben', 'Cleo', 'Ada']);
+});
+
+describe('an exam', () => {
+  const deadlineMs = Date.now() + 60 * MINUTE_MS;
+  function setPhase(phase: ExamStatus['phase']): void {
+    const deadline = phase === 'working' ? new Date(deadlineMs).toISOString() : null;
+    for (const { learner } of state.seats)
+      Object.assign(learner ?? {}, {
+        exam: { seed: 1, phase, deadline },
+        activity: { kind: 'exam' },
+      });
+  }
+  const explain = (name: ActionName) =>
+    explainRefusal(
+      { role: 'learner', name, lesson: undefined },
+      { lessons: [], lastLesson: null, seat: ada.record },
+    );
+  beforeEach(() => setPhase('working'));
+
+  it('is submitted once, at its deadline', () => {
+    reconcile(deadlineMs - 1);
+    expect(listKinds()).toEqual([]);
+    reconcile(deadlineMs);
+    reconcile(deadlineMs + 1);
+    expect(listKinds()).toEqual(['submit', 'grade']);
+  });
+
+  it('is not submitted while extra time is on its way to the seat', () => {
+    run({ kind: 'extend', seat: ada.record.id, extraMinutes: 10 });
+    reconcile(deadlineMs);
+    expect(state.seats.flatMap(listKinds)).toEqual(['extend']);
+  });
+
+  it('is saved on all seats at once, but graded only in the free slots', () => {
+    run({ kind: 'collect', seat: null });
+    run({ kind: 'collect', seat: null });
+    run({ kind: 'cancel', seat: null });
+    expect(selectAdmissions(state.seats, 1, () => false)).toHaveLength(3);
+    for (const { jobs } of state.seats) jobs.shift();
+    expect(selectAdmissions(state.seats, 1, () => false).map(listKinds)).toEqual([['grade']]);
+  });
+
+  it('is graded before its seat returns to the course, even if the grading fails', () => {
+    assign({ kind: 'return-to-course' });
+    expect(listKinds()).toEqual(['submit', 'grade', 'return-to-course']);
+    setPhase('submitted');
+    reportJob('done');
+    failThreeTimes();
+    reconcile();
+    expect(listKinds()).toEqual([]);
+    run({ kind: 'retry', seat: null });
+    expect(listKinds()).toEqual(['grade', 'return-to-course']);
+    failThreeTimes();
+    run({ kind: 'skip-unchecked', seat: ada.record.id });
+    expect(listWork()).toEqual([
+      { kind: 'grade', skipsUnchecked: true },
+      { kind: 'return-to-course' },
+    ]);
+  });
+
+  it('cannot be left with a reset, and its submission cannot be stopped', () => {
+    expect([explain('stop'), explain('reset')]).toEqual([
+      null,
+      expect.stringMatching(/another lab/),
+    ]);
+    setPhase('submitted');
+    for (const name of ['stop', 'up', 'exam-give-up'] as const)
+      expect(explain(name)).toMatch(/has been submitted/);
+  });
+
+  it.each(['exam-report', 'exam-answer', 'exam-inspect'] as const)(
+    'withholds %s until the release',
+    (name) => {
+      setPhase('finished');
+      expect(explain(name)).toMatch(/not released/);
+      run({ kind: 'release', seat: null });
+      expect(explain(name)).toBeNull();
+    },
+  );
+});

@@ -7,7 +7,7 @@ import type { Course, Lesson } from '../../course/model/lesson.ts';
 import { getPrerequisites } from '../../course/progress/progress.ts';
 import { getCourseBox } from '../../lab/box/box.ts';
 import { IMAGE_FORMAT } from '../../lab/image/manifest.ts';
-import { type Image, listImages } from '../../lab/image/store.ts';
+import { findBestImage, type Image, listImages } from '../../lab/image/store.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import { vagrantDir } from '../../util/paths.ts';
 import { getLessonCheckpointName } from '../session/checkpoint-file.ts';
@@ -58,14 +58,9 @@ export function hashImageInputs(lab: Lab, { course, lesson, flavour }: ImageTarg
 export const fitsAccelerator = (lab: Lab, { manifest }: Image): boolean =>
   manifest.hardware.accelerator === lab.state.accelerator;
 
-/**
- * Returns an image that holds the target state for a lab, or null if this host has none. An image
- * whose memory the lab can use is preferred, and then the newest one.
- */
+/** Returns the best image that holds the target state for a lab, or null if this host has none. */
 export function findImage(lab: Lab, target: ImageTarget, images = listImages()): Image | null {
-  const inputs = hashImageInputs(lab, target);
-  const matches = images.filter(({ manifest }) => manifest.inputs === inputs);
-  return matches.findLast((image) => fitsAccelerator(lab, image)) ?? matches.at(-1) ?? null;
+  return findBestImage(images, hashImageInputs(lab, target), lab.state.accelerator);
 }
 
 /** Returns whether a lab can be cloned without a build. */

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Lesson } from '../../course/model/lesson.ts';
 import { getPrerequisites } from '../../course/progress/progress.ts';
 import type { Scenario } from '../../course/scenario/load.ts';
-import { type Image, listImages, removeImage } from '../../lab/image/store.ts';
+import { findBestImage, type Image, listImages, removeImage } from '../../lab/image/store.ts';
 import { formatLoginCommand, type Lab, readLab, updateLab } from '../../lab/state/lab.ts';
 import { HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -86,11 +86,11 @@ export async function ensureScenarioImage(
     const layer = layers[index];
     if (layer === undefined) return ensureImage(labName, base, context);
     const { steps, inputs } = layer;
-    const cached = listImages().findLast(
-      (image) => image.manifest.inputs === inputs && fitsAccelerator(lab, image),
-    );
-    if (cached !== undefined && !rebuild) return cached;
-    if (cached !== undefined) removeImage(cached.id);
+    const cached = findBestImage(listImages(), inputs, lab.state.accelerator);
+    if (cached !== null && fitsAccelerator(lab, cached)) {
+      if (!rebuild) return cached;
+      removeImage(cached.id);
+    }
     const parent = await ensureLayer(index - 1);
     const isLast = layer === layers.at(-1);
     const session = await startBuildMachines(labName, parent, context);

@@ -20,6 +20,7 @@ import { formatList } from '../../util/format-list.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { getHalabHome, getImagesDir, makeDir } from '../../util/paths.ts';
 import { tryParseJson, tryReadText } from '../../util/read-file.ts';
+import type { Accelerator } from '../state/accelerator.ts';
 import type { Lab } from '../state/lab.ts';
 import { getLabDir, labFiles, listLabNames } from '../state/layout.ts';
 import { getStash, listStashNames } from '../state/stashes.ts';
@@ -43,7 +44,12 @@ export interface Image {
   readonly manifest: ImageManifest;
   /** When the image was last stored or cloned, in milliseconds since the epoch. */
   readonly usedAtMs: number;
+  /** False if this host has built the image. */
+  readonly isImported: boolean;
 }
+
+/** An empty file marks an imported image, because the image's author controls the manifest. */
+const IMPORTED_FILE = 'imported';
 
 /** Serializes changes, so that an image cannot be removed while a lab starts to use it. */
 const withStoreLock = <T>(work: () => T): T =>
@@ -56,7 +62,7 @@ function readImage(id: string): Image | null {
   const manifest = manifestSchema.safeParse(tryParseJson(tryReadText(file) ?? '')).data;
   if (manifest === undefined) return null;
   const usedAtMs = statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  return { id, dir, manifest, usedAtMs };
+  return { id, dir, manifest, usedAtMs, isImported: existsSync(join(dir, IMPORTED_FILE)) };
 }
 
 const listImageIds = (): string[] =>
@@ -69,6 +75,22 @@ export const listImages = (): Image[] =>
   listImageIds()
     .flatMap((id) => readImage(id) ?? [])
     .sort((a, b) => a.manifest.createdAt.localeCompare(b.manifest.createdAt));
+
+/**
+ * Returns the best image with the given hash of inputs, or null if there is none. It prefers an
+ * image whose memory fits the accelerator, then a local build, and then the newest image.
+ * @param images The candidates, oldest first.
+ */
+export function findBestImage(
+  images: readonly Image[],
+  inputs: string,
+  accelerator: Accelerator,
+): Image | null {
+  const matches = images.filter(({ manifest }) => manifest.inputs === inputs);
+  const fitting = matches.filter(({ manifest }) => manifest.hardware.accelerator === accelerator);
+  const candidates = fitting.length > 0 ? fitting : matches;
+  return candidates.findLast(({ isImported }) => !isImported) ?? candidates.at(-1) ?? null;
+}
 
 /** Returns the names of the labs that have reserved an image, or whose VMs or stashes use it. */
 export const listLabsUsingImage = (id: string): string[] =>
@@ -171,7 +193,11 @@ const findStoredFile = ({ sha256, bytes }: ImageFile): string | null =>
  * that another image has already are shared with that image.
  * @throws HalabError if a lab uses a damaged or unreadable image with the same id.
  */
-export const storeImage = (manifest: ImageManifest, filesDir: string): Image =>
+export const storeImage = (
+  manifest: ImageManifest,
+  filesDir: string,
+  { isImported = false } = {},
+): Image =>
   withStoreLock(() => {
     const id = getImageId(manifest);
     const existing = readImage(id);
@@ -187,11 +213,12 @@ export const storeImage = (manifest: ImageManifest, filesDir: string): Image =>
       writeFileSync(join(newDir, MANIFEST_FILE), `${JSON.stringify(manifest, null, 2)}\n`, {
         flush: true,
       });
+      if (isImported) writeFileSync(join(newDir, IMPORTED_FILE), '', { flush: true });
       renameDurably(newDir, dir);
     } finally {
       rmSync(newDir, { recursive: true, force: true });
     }
-    return { id, dir, manifest, usedAtMs: Date.now() };
+    return { id, dir, manifest, usedAtMs: Date.now(), isImported };
   });
 
 /**

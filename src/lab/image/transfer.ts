@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Emit } from '../../util/events.ts';
+import { halabCommand } from '../../util/halab-command.ts';
 import { hashFile } from '../../util/hash-file.ts';
 import { withLock } from '../../util/lock.ts';
 import { getImagesDir, makeDir } from '../../util/paths.ts';
@@ -13,7 +14,7 @@ import {
   toPercentSteps,
 } from '../transfer/transfer.ts';
 import { unpackImageFile, writeImageFile } from './archive.ts';
-import { assertImageIntact, type Image, listImages, storeImage } from './store.ts';
+import { assertImageIntact, findBestImage, type Image, listImages, storeImage } from './store.ts';
 
 /** The name of an image file if the user gives only a directory. */
 const DEFAULT_FILE_NAME = 'halab-images.tar.gz';
@@ -94,7 +95,7 @@ export const importImages = (
           recreateArgs: 'image export FILE',
           risk: 'The VMs run the software in the images',
           movesFile: false,
-          store: (file) => unpackAndStore(file, reportProgress, options.signal),
+          store: (file) => unpackAndStore(file, emit, reportProgress, options.signal),
         },
         { ...options, emit, reportProgress },
       ),
@@ -103,6 +104,7 @@ export const importImages = (
 
 async function unpackAndStore(
   file: string,
+  emit: Emit,
   reportProgress: ReportProgress,
   signal: AbortSignal | undefined,
 ): Promise<Image[]> {
@@ -112,8 +114,31 @@ async function unpackAndStore(
     makeDir(unpackDir);
     const onProgress = toPercentSteps(reportProgress, 'unpacking and verifying');
     const manifests = await unpackImageFile(file, unpackDir, { signal, onProgress });
-    return manifests.map((manifest) => storeImage(manifest, unpackDir));
+    const earlier = listImages();
+    const images = manifests.map((manifest) =>
+      storeImage(manifest, unpackDir, { isImported: true }),
+    );
+    reportDisplacedImages(earlier, listImages(), emit);
+    return images;
   } finally {
     rmSync(unpackDir, { recursive: true, force: true });
+  }
+}
+
+/** An image can claim the inputs of any lesson, even if its label names another course. */
+function reportDisplacedImages(
+  before: readonly Image[],
+  after: readonly Image[],
+  emit: Emit,
+): void {
+  for (const { id, manifest } of after) {
+    const { accelerator } = manifest.hardware;
+    const previous = findBestImage(before, manifest.inputs, accelerator);
+    const isBest = findBestImage(after, manifest.inputs, accelerator)?.id === id;
+    if (!isBest || previous === null || previous.id === id) continue;
+    const { start } = previous.manifest;
+    const label = start === null ? '' : ` (${start.course}/${start.lesson})`;
+    const text = `New labs with the accelerator ${accelerator} now use the imported image ${id} instead of ${previous.id}${label}. To undo this: ${halabCommand(null, `image remove ${id}`)}`;
+    emit({ type: 'note', code: 'image-displaced', text });
   }
 }

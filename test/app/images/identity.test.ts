@@ -10,8 +10,10 @@ import {
 import { loadLabCourse } from '../../../src/app/session/course-cache.ts';
 import type { Lesson } from '../../../src/course/model/lesson.ts';
 import type { ImageManifest } from '../../../src/lab/image/manifest.ts';
-import type { Image } from '../../../src/lab/image/store.ts';
+import { type Image, removeImage } from '../../../src/lab/image/store.ts';
+import { exportImages, importImages } from '../../../src/lab/image/transfer.ts';
 import { createStubLab, type LabState } from '../../../src/lab/state/lab.ts';
+import { getHalabHome } from '../../../src/util/paths.ts';
 import {
   createSmallImage,
   storeSmallImage,
@@ -84,7 +86,8 @@ describe('hashImageInputs', () => {
 const kvm = { accelerator: 'kvm', machineType: 'pc-i440fx-7.2' } as const;
 function createImage(id: string, lesson: Lesson | null, rest: Partial<ImageManifest> = {}): Image {
   const inputs = hashImageInputs(createLab(), toTarget(lesson));
-  return { id, dir: '', usedAtMs: 0, manifest: createSmallImage(id, { inputs, ...rest }).manifest };
+  const { manifest } = createSmallImage(id, { inputs, ...rest });
+  return { id, dir: '', usedAtMs: 0, isImported: false, manifest };
 }
 
 describe('findImage', () => {
@@ -94,6 +97,40 @@ describe('findImage', () => {
     expect(find(createImage('old', third), createImage('new', third), foreign)).toBe('new');
     expect(find(foreign, createImage('other', second))).toBe('kvm');
     expect(find(createImage('other', second))).toBeUndefined();
+  });
+});
+
+describe('an imported image with the inputs of another image', () => {
+  const getInputs = () => hashImageInputs(createLab(), toTarget(third));
+  const findId = () => findImage(createLab(), toTarget(third))?.id;
+
+  async function importImage(year: number) {
+    const image = storeSmallImage('imported', {
+      inputs: getInputs(),
+      hardware: { accelerator: 'tcg', machineType: `pc-i440fx-${year}` },
+      createdAt: `${year}-01-01T00:00:00.000Z`,
+    });
+    const { file } = await exportImages([image], getHalabHome(), () => {});
+    removeImage(image.id);
+    const notes: unknown[] = [];
+    await importImages(file, (event) => event.type === 'note' && notes.push(event.code));
+    return { id: image.id, hasWarned: notes.includes('image-displaced') };
+  }
+
+  it('does not displace a local build', async () => {
+    const local = storeSmallImage('local', { inputs: getInputs() });
+    expect((await importImage(9999)).hasWarned).toBe(false);
+    expect(findId()).toBe(local.id);
+  });
+
+  it('displaces an earlier import with a warning', async () => {
+    expect((await importImage(2020)).hasWarned).toBe(false);
+    expect(await importImage(9999)).toEqual({ id: findId(), hasWarned: true });
+  });
+
+  it('displaces a local build for another accelerator with a warning', async () => {
+    storeSmallImage('local', { inputs: getInputs(), hardware: kvm });
+    expect(await importImage(2020)).toEqual({ id: findId(), hasWarned: true });
   });
 });
 

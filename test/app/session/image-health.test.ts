@@ -8,7 +8,13 @@ const valid = {
   units: { node1: ['pacemaker.service'] },
 };
 const readHealth = (health: unknown) =>
-  readImageHealth({ id: 'id', dir: '', usedAtMs: 0, ...createSmallImage('one', { health }) });
+  readImageHealth({
+    id: 'id',
+    dir: '',
+    usedAtMs: 0,
+    isImported: false,
+    ...createSmallImage('one', { health }),
+  });
 
 it('returns a valid record', () => {
   expect(readHealth(valid)).toEqual(valid);

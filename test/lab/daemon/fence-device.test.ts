@@ -73,6 +73,12 @@ it.each(['halab_storage', 'node2', 'halab_node', 'halab_node22', '', '__proto__'
   },
 );
 
+it('logs no event for a plug name that imitates a log message', async () => {
+  const { send, events } = createDevice();
+  await send(buildRequest(Action.off, 'halab_node2\nDomain has been shut off'));
+  expect(events).toEqual([]);
+});
+
 it.each([Action.null, 7, 255])('answers the action %i with a failure', async (action) => {
   expect(await createDevice().send(askNode2(action))).toEqual([buildReply(Reply.failure)]);
 });

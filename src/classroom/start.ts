@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { assertLessonFitsLab, getLesson } from '../course/progress/pick.ts';
 import { defaultCourse } from '../lab/state/layout.ts';
+import { removeUnfinishedWrites } from '../util/durable-file.ts';
 import { HalabError, usageError } from '../util/errors.ts';
 import type { Emit } from '../util/events.ts';
 import { halabCommand } from '../util/halab-command.ts';
@@ -57,7 +58,10 @@ export interface RunningClassroom {
 /** Runs `work` while no other process runs or deletes the classroom. */
 export const withClassroomLock = <T>(purpose: string, work: () => Promise<T>): Promise<T> =>
   // A lab name cannot contain a dot.
-  withLock('classroom.hub', purpose, work);
+  withLock('classroom.hub', purpose, () => {
+    removeUnfinishedWrites(getClassroomDir());
+    return work();
+  });
 
 export const getHubLogFile = (): string => join(getClassroomDir(), 'hub.log');
 

@@ -6,6 +6,7 @@ import {
   fchownSync,
   fsyncSync,
   openSync,
+  readdirSync,
   realpathSync,
   renameSync,
   rmSync,
@@ -13,7 +14,7 @@ import {
   writeFileSync,
   writeSync,
 } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 
 /**
  * Creates or replaces a file. It has its old or its new content at every moment, even after a power
@@ -38,6 +39,15 @@ export function writeFileDurably(
     throw Object.assign(error as Error, { path: files.at(-1) });
   }
   for (const dir of new Set(files.map((file) => dirname(file)))) flushToDisk(dir);
+}
+
+/**
+ * Deletes the temporary files that `writeFileDurably` has left in a directory because its process
+ * was killed. The caller must hold a lock that keeps all writers out.
+ */
+export function removeUnfinishedWrites(dir: string): void {
+  for (const name of existsSync(dir) ? readdirSync(dir) : [])
+    if (/\.[0-9a-f]{8}\.tmp$/.test(name)) rmSync(join(dir, name));
 }
 
 function writeReplacement(

@@ -83,7 +83,7 @@ function readCopy<Schema extends z.core.$ZodType>(file: string, spec: StateFileS
   if (format < spec.format) return content;
   throw new HalabError(`A newer halab version wrote the file that stores ${spec.description}.`, {
     reason: `${file} has format version ${format}, but this halab supports only versions up to ${spec.format}.`,
-    next: 'Upgrade halab, or select another lab with the option "--lab NAME".',
+    next: 'Upgrade halab, then run the command again.',
     exitCode: ExitCode.usage,
   });
 }

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import {
   ApiException,
   AppsV1Api,
@@ -25,6 +26,12 @@ import {
 
 const SEAT_PORT = 8615;
 const SEAT_LABEL = 'halab/seat';
+/** On a volume claim, the SHA-256 of the key of the seat that owns the claim. */
+const KEY_ANNOTATION = 'halab/key-sha256';
+/** On a pod and its template, the SHA-256 of that template without the API server's defaults. */
+const TEMPLATE_ANNOTATION = 'halab/template-sha256';
+const POD_SECURITY_LABEL = 'pod-security.kubernetes.io/enforce';
+const CONTROLLER_WAIT = { timeoutMs: 20_000, intervalMs: 1000 };
 
 /** The file that the Helm chart gives the hub. The API server validates the Kubernetes objects. */
 const configSchema = z.object({
@@ -48,79 +55,207 @@ type Config = z.infer<typeof configSchema>;
 /**
  * Creates a spawner that runs each seat in a pod. The hub must run in the same cluster.
  * @param args The arguments of `halab` that run a seat.
- * @throws HalabError if the API server refuses to create a seat.
+ * @throws HalabError if the namespace does not enforce Pod Security "restricted", or if the API
+ * server refuses to create a seat.
  */
 export async function createKubernetesSpawner(
   config: Config,
   args: readonly string[],
-): Promise<Spawner> {
+): Promise<KubernetesSpawner> {
   const { namespace } = config;
   const kubeConfig = new KubeConfig();
   kubeConfig.loadFromCluster();
   const core = kubeConfig.makeApiClient(CoreV1Api);
-  const apps = kubeConfig.makeApiClient(AppsV1Api);
+  await assertRestricted(core, namespace);
   const owner = await callApi(core.readNamespacedConfigMap({ namespace, name: config.owner }));
-  const locate = ({ number }: SeatIdentity) => ({
-    namespace,
-    name: `${config.namePrefix}${number}`,
-  });
-  const describe = (seat: SeatIdentity): V1ObjectMeta => ({
-    ...locate(seat),
-    labels: { ...config.podTemplate.metadata.labels, [SEAT_LABEL]: String(seat.number) },
-    ownerReferences: [
-      { apiVersion: 'v1', kind: 'ConfigMap', name: config.owner, uid: owner.metadata?.uid ?? '' },
-    ],
-  });
-  const readSet = (seat: SeatIdentity) =>
-    callApi(apps.readNamespacedStatefulSet(locate(seat)), 404);
-  const readPod = (seat: SeatIdentity) =>
-    callApi(core.readNamespacedPod({ namespace, name: `${locate(seat).name}-0` }), 404);
-  // Replacing the whole object also gives a resumed seat the pod template of the latest upgrade.
-  const scale = (seat: SeatIdentity, replicas: number) => {
-    const body = buildStatefulSet(config, describe(seat), args, replicas);
-    return callApi(apps.replaceNamespacedStatefulSet({ ...locate(seat), body }));
-  };
-  const create = async (seat: SeatIdentity, dryRun: { dryRun?: 'All' } = {}): Promise<void> => {
-    const metadata = describe(seat);
-    const request = { namespace, ...dryRun };
-    const secret = { metadata, stringData: { key: seat.key } };
-    await callApi(core.createNamespacedSecret({ ...request, body: secret }), 409);
-    const claim = { metadata, spec: config.volumeClaim };
-    await callApi(core.createNamespacedPersistentVolumeClaim({ ...request, body: claim }), 409);
-    const body = buildStatefulSet(config, metadata, args, 1);
-    await callApi(apps.createNamespacedStatefulSet({ ...request, body }), 409);
-  };
-  await create({ number: 0, key: '' }, { dryRun: 'All' });
-  return {
-    async start(seat) {
-      const set = await readSet(seat);
-      if (set === null) await create(seat);
-      else if (set.spec?.replicas === 0) await scale(seat, 1);
-      return locatePod(await readPod(seat));
-    },
-    async stop(seat) {
-      const set = await readSet(seat);
-      if (set !== null && set.spec?.replicas !== 0) await scale(seat, 0);
-      // A start that follows at once must not take the change back before Kubernetes has seen it.
-      const isStopping = async (): Promise<true | null> => {
-        const pod = await readPod(seat);
-        return pod === null || pod.metadata?.deletionTimestamp !== undefined || null;
-      };
-      await waitFor(isStopping, { timeoutMs: 20_000, intervalMs: 1000 });
-    },
-    async remove(seat) {
-      const names = locate(seat);
-      await callApi(apps.deleteNamespacedStatefulSet(names), 404);
-      await callApi(core.deleteNamespacedSecret(names), 404);
-      await callApi(core.deleteNamespacedPersistentVolumeClaim(names), 404);
-      // The next seat with this number must not get the claim, which stays until the pod is gone.
-      const isGone = async (): Promise<true | null> =>
-        (await callApi(core.readNamespacedPersistentVolumeClaim(names), 404)) === null || null;
-      if ((await waitFor(isGone, { timeoutMs: 20_000, intervalMs: 1000 })) === null)
-        throw new HalabError(`Kubernetes has not deleted the volume claim ${names.name} yet.`);
-    },
-  };
+  const spawner = new KubernetesSpawner(kubeConfig, config, args, owner.metadata?.uid ?? '');
+  await spawner.create({ number: 0, key: '' }, { dryRun: 'All' });
+  return spawner;
 }
+
+async function assertRestricted(core: CoreV1Api, name: string): Promise<void> {
+  const { metadata } = await callApi(core.readNamespace({ name }));
+  if (metadata?.labels?.[POD_SECURITY_LABEL] === 'restricted') return;
+  throw new HalabError(`The namespace ${name} does not enforce Pod Security "restricted".`, {
+    exitCode: ExitCode.usage,
+    reason: 'An attacker who takes over the hub could create privileged pods there.',
+    next: `Use the namespace only for this classroom, and run: kubectl label --overwrite namespace ${name} ${POD_SECURITY_LABEL}=restricted`,
+  });
+}
+
+class KubernetesSpawner implements Spawner {
+  private readonly core: CoreV1Api;
+  private readonly apps: AppsV1Api;
+  private readonly config: Config;
+  private readonly args: readonly string[];
+  private readonly ownerUid: string;
+
+  constructor(kubeConfig: KubeConfig, config: Config, args: readonly string[], ownerUid: string) {
+    this.core = kubeConfig.makeApiClient(CoreV1Api);
+    this.apps = kubeConfig.makeApiClient(AppsV1Api);
+    this.config = config;
+    this.args = args;
+    this.ownerUid = ownerUid;
+  }
+
+  /** Also replaces a pod that does not run, if its template is outdated. */
+  async start(seat: SeatIdentity) {
+    if (!(await this.apply(seat))) {
+      const { namespace, name } = this.locate(seat);
+      return {
+        problem: `The volume claim ${name} holds the work of another seat with the same number. Restore the hub's matching state, or delete that work: kubectl --namespace ${namespace} delete statefulset,secret,pvc ${name}`,
+      };
+    }
+    const pod = await this.readPod(seat);
+    const isRunning = pod?.status?.containerStatuses?.[0]?.state?.running !== undefined;
+    if (pod !== null && !isRunning && this.isOutdated(seat, pod)) await this.replacePod(seat, pod);
+    return locatePod(pod);
+  }
+
+  /**
+   * Replaces a seat's pod with one of the current template, and keeps its storage. Returns while
+   * the old pod still saves its VMs. Starts a stopped seat, and ignores storage of another key.
+   */
+  async restart(seat: SeatIdentity): Promise<void> {
+    const pod = await this.readPod(seat);
+    if ((await this.apply(seat)) && pod !== null) await this.replacePod(seat, pod);
+  }
+
+  async stop(seat: SeatIdentity): Promise<void> {
+    if ((await this.checkClaim(seat)) === 'other-key') return;
+    const set = await this.readSet(seat);
+    if (set !== null && set.spec?.replicas !== 0) await this.replaceSet(seat, 0);
+    // A start that follows at once must not take the change back before Kubernetes has seen it.
+    const isStopping = async (): Promise<true | null> => {
+      const pod = await this.readPod(seat);
+      return pod === null || pod.metadata?.deletionTimestamp !== undefined || null;
+    };
+    await waitFor(isStopping, CONTROLLER_WAIT);
+  }
+
+  async remove(seat: SeatIdentity): Promise<void> {
+    if ((await this.checkClaim(seat)) === 'other-key') return;
+    const names = this.locate(seat);
+    await this.deleteSetAndSecret(seat);
+    await callApi(this.core.deleteNamespacedPersistentVolumeClaim(names), 404);
+    // The next seat with this number needs the claim's name, which is taken until the pod is gone.
+    const isGone = async () => (await this.checkClaim(seat)) === 'missing' || null;
+    if ((await waitFor(isGone, CONTROLLER_WAIT)) === null)
+      throw new HalabError(`Kubernetes has not deleted the volume claim ${names.name} yet.`);
+  }
+
+  /** Returns the numbers of all seats that have a volume claim, in ascending order. */
+  async list(): Promise<number[]> {
+    const { namespace, podTemplate } = this.config;
+    const labels = Object.entries(podTemplate.metadata.labels).map((label) => label.join('='));
+    const request = { namespace, labelSelector: [...labels, SEAT_LABEL].join(',') };
+    const { items } = await callApi(this.core.listNamespacedPersistentVolumeClaim(request));
+    return items
+      .map(({ metadata }) => Number(metadata?.labels?.[SEAT_LABEL]))
+      .sort((a, b) => a - b);
+  }
+
+  /** Creates those objects of a seat that are missing. */
+  async create(seat: SeatIdentity, options: { dryRun?: 'All' } = {}): Promise<void> {
+    const metadata = this.describe(seat);
+    const request = { namespace: this.config.namespace, ...options };
+    const annotations = { [KEY_ANNOTATION]: hashText(seat.key) };
+    const claim = { metadata: { ...metadata, annotations }, spec: this.config.volumeClaim };
+    await callApi(
+      this.core.createNamespacedPersistentVolumeClaim({ ...request, body: claim }),
+      409,
+    );
+    const secret = { metadata, stringData: { key: seat.key } };
+    await callApi(this.core.createNamespacedSecret({ ...request, body: secret }), 409);
+    const body = this.buildSet(seat, 1);
+    await callApi(this.apps.createNamespacedStatefulSet({ ...request, body }), 409);
+  }
+
+  /**
+   * Gives a seat its objects, with one replica of the current template.
+   * @returns False, without any change, if the volume claim belongs to another key.
+   */
+  private async apply(seat: SeatIdentity): Promise<boolean> {
+    const claim = await this.checkClaim(seat);
+    if (claim === 'other-key') return false;
+    // A Secret without a claim may hold another key, and the hub may not read Secrets.
+    if (claim === 'missing') await this.deleteSetAndSecret(seat);
+    const set = await this.readSet(seat);
+    if (set === null) await this.create(seat);
+    else if (set.spec?.replicas !== 1 || this.isOutdated(seat, set.spec.template))
+      await this.replaceSet(seat, 1);
+    return true;
+  }
+
+  /** Deletes a pod with its grace period. The StatefulSet controller then creates the next pod. */
+  private async replacePod(seat: SeatIdentity, { metadata }: V1Pod): Promise<void> {
+    if (metadata?.deletionTimestamp !== undefined) return;
+    const { namespace, name } = this.locate(seat);
+    // A controller that has not seen the new template would create the pod from the old one.
+    const isObserved = async () => {
+      const set = await this.readSet(seat);
+      return set?.status?.observedGeneration === set?.metadata?.generation || null;
+    };
+    if ((await waitFor(isObserved, CONTROLLER_WAIT)) === null)
+      throw new HalabError(`Kubernetes has not processed the StatefulSet ${name} yet.`, {
+        next: `kubectl --namespace ${namespace} describe statefulset ${name}`,
+      });
+    await callApi(this.core.deleteNamespacedPod({ namespace, name: `${name}-0` }), 404);
+  }
+
+  private isOutdated(seat: SeatIdentity, pod: V1PodTemplateSpec): boolean {
+    return getTemplateHash(pod) !== getTemplateHash(this.buildSet(seat, 1).spec?.template);
+  }
+
+  private async checkClaim(seat: SeatIdentity): Promise<'missing' | 'same-key' | 'other-key'> {
+    const names = this.locate(seat);
+    const claim = await callApi(this.core.readNamespacedPersistentVolumeClaim(names), 404);
+    if (claim === null) return 'missing';
+    const keyHash = claim.metadata?.annotations?.[KEY_ANNOTATION];
+    return keyHash === hashText(seat.key) ? 'same-key' : 'other-key';
+  }
+
+  private async deleteSetAndSecret(seat: SeatIdentity): Promise<void> {
+    await callApi(this.apps.deleteNamespacedStatefulSet(this.locate(seat)), 404);
+    await callApi(this.core.deleteNamespacedSecret(this.locate(seat)), 404);
+  }
+
+  private readSet(seat: SeatIdentity) {
+    return callApi(this.apps.readNamespacedStatefulSet(this.locate(seat)), 404);
+  }
+
+  private readPod(seat: SeatIdentity) {
+    const { namespace, name } = this.locate(seat);
+    return callApi(this.core.readNamespacedPod({ namespace, name: `${name}-0` }), 404);
+  }
+
+  private replaceSet(seat: SeatIdentity, replicas: number) {
+    const body = this.buildSet(seat, replicas);
+    return callApi(this.apps.replaceNamespacedStatefulSet({ ...this.locate(seat), body }));
+  }
+
+  private buildSet(seat: SeatIdentity, replicas: number): V1StatefulSet {
+    return buildStatefulSet(this.config, this.describe(seat), this.args, replicas);
+  }
+
+  private locate({ number }: SeatIdentity) {
+    return { namespace: this.config.namespace, name: `${this.config.namePrefix}${number}` };
+  }
+
+  private describe(seat: SeatIdentity): V1ObjectMeta {
+    const { owner, podTemplate } = this.config;
+    return {
+      ...this.locate(seat),
+      labels: { ...podTemplate.metadata.labels, [SEAT_LABEL]: String(seat.number) },
+      ownerReferences: [{ apiVersion: 'v1', kind: 'ConfigMap', name: owner, uid: this.ownerUid }],
+    };
+  }
+}
+
+const hashText = (text: string): string => createHash('sha256').update(text).digest('hex');
+
+const getTemplateHash = (template: V1PodTemplateSpec | undefined): string | undefined =>
+  template?.metadata?.annotations?.[TEMPLATE_ANNOTATION];
 
 /** @throws HalabError (exit 2) if the file is missing or invalid. */
 export function readConfig(file: string): Config {
@@ -180,6 +315,10 @@ export function buildStatefulSet(
     containers: [seatContainer, ...otherContainers],
     volumes: [...(template.spec?.volumes ?? []), volume],
   };
+  const annotations = {
+    ...template.metadata?.annotations,
+    [TEMPLATE_ANNOTATION]: hashText(JSON.stringify([template.metadata, spec])),
+  };
   return {
     metadata,
     spec: {
@@ -187,10 +326,10 @@ export function buildStatefulSet(
       serviceName: name,
       // With the default policy, a pod that never became ready would block every later change.
       podManagementPolicy: 'Parallel',
-      // Stopping a seat also updates its template, which must not restart the pod.
+      // A new template must not restart the pod of a learner who is working.
       updateStrategy: { type: 'OnDelete' },
       selector: { matchLabels: labels },
-      template: { metadata: { ...template.metadata, labels }, spec },
+      template: { metadata: { ...template.metadata, labels, annotations }, spec },
     },
   };
 }

@@ -165,7 +165,9 @@ async function testFaults(board: Page, onNode1: Learner, onNode2: Learner): Prom
 
 async function testClassroom(): Promise<void> {
   await prepareNamespace();
-  await step('helm install', () => installChart('install'));
+  await step('helm install, with a node selector that no node matches', () =>
+    installChart('install', 'seat.nodeSelector.pool=missing'),
+  );
   const links = JSON.parse(
     await kubectl('exec', 'deployment/class-hub', '--', 'halab', 'classroom', 'links', '--json'),
   );
@@ -173,13 +175,18 @@ async function testClassroom(): Promise<void> {
   try {
     const board = await openPage(browser, links.instructor);
     const learners: Learner[] = [];
-    await step('two learners get a seat each', async () => {
+    await step('two learners join, and are told why their seats are pending', async () => {
       for (const [index, name] of ['Ada', 'Ben'].entries())
         learners.push({
           name,
           page: await join(browser, links.join, name),
           pod: `class-seat-${index + 1}-0`,
         });
+      for (const { page } of learners)
+        await page.getByText('Kubernetes has no server for the seat').waitFor();
+    });
+    await step('helm upgrade repairs the pending seats', async () => {
+      await installChart('upgrade');
       for (const { page } of learners) await typeCommand(page, 'node1', 'sudo crm_mon -1');
     });
     const nodes = await Promise.all(learners.map(({ pod }) => readPod(pod, '.spec.nodeName')));

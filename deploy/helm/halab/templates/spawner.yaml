@@ -12,15 +12,21 @@ kind: ServiceAccount
 metadata:
   name: {{ .Release.Name }}-hub
 ---
+# RBAC cannot limit these rights by label or by name prefix, so the release needs a namespace of its
+# own. The hub checks that the namespace enforces Pod Security "restricted".
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ .Release.Name }}-hub
 rules:
   - { apiGroups: [apps], resources: [statefulsets], verbs: [get, create, update, delete] }
-  - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, create, delete] }
+  - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, list, create, delete] }
   - { apiGroups: [""], resources: [secrets], verbs: [create, delete] }
-  - { apiGroups: [""], resources: [pods], verbs: [get] }
+  - { apiGroups: [""], resources: [pods], verbs: [get, delete] }
+  - apiGroups: [""]
+    resources: [namespaces]
+    resourceNames: [{{ .Release.Namespace | quote }}]
+    verbs: [get]
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [{{ .Release.Name }}-spawner]

@@ -11,7 +11,8 @@ image:
 classroom:
   seats: 30
   course: pacemaker
-  # The lesson at which new seats begin. The container image must have its lab image.
+  # The id or number of the lesson at which new seats begin. The container image must have its lab
+  # image.
   firstLesson: ""
   warmSeats: 3
   # The number of seats that may start, reset or suspend at the same time.
@@ -23,27 +24,48 @@ oidc:
   clientId: ""
   # A Secret with the key "client-secret".
   secretName: ""
+  # The users and groups that may take a seat. If both lists are empty, every account may.
+  users: []
+  groups: []
+  # Whether learners may also sign in with the class code and their personal codes.
+  allowCodes: false
+
+# The address ranges (CIDR) of the proxies in front of the hub. The hub ignores X-Forwarded-For from
+# all other addresses.
+trustedProxies: []
 
 # A Secret of type kubernetes.io/tls. Without one, the hub creates a self-signed certificate. With
 # an Ingress, the Ingress uses the Secret. With an HTTPRoute, the Gateway provides TLS.
 tlsSecretName: ""
 
 service:
+  # An Ingress or an HTTPRoute needs ClusterIP.
   type: ClusterIP
+  # Only for the types NodePort and LoadBalancer. Local preserves the clients' addresses, but only
+  # the hub's node answers. With Cluster, all nodes answer, and the hub sees the nodes' addresses.
+  externalTrafficPolicy: Local
   # Only for the types NodePort and LoadBalancer. 0 selects a free port.
   nodePort: 0
 
 ingress:
   enabled: false
   className: ""
-  annotations: {}
+  annotations:
+    # A request can take 30 minutes. Other controllers than ingress-nginx need their own setting.
+    nginx.ingress.kubernetes.io/proxy-read-timeout: "1800"
 
 httpRoute:
   enabled: false
+  # The Gateways, such as [{ name: public, namespace: gateways }]. An HTTPRoute needs at least one.
   parentRefs: []
 
 networkPolicy:
   enabled: true
+  # The NetworkPolicy peers that may reach the hub's web port. If the list is empty, everybody may.
+  # With an Ingress or an HTTPRoute, the list must select the proxy.
+  webFrom: []
+  # The peers that may read the hub's metrics. If the list is empty, nobody may.
+  metricsFrom: []
 
 hub:
   storageClassName: ""

@@ -56,6 +56,9 @@ spec:
             {{- if $isBehindProxy }}
             - --no-tls
             {{- end }}
+            {{- range .Values.trustedProxies }}
+            - {{ printf "--trusted-proxy=%s" . | quote }}
+            {{- end }}
             {{- if $hasCertificate }}
             - --cert=/etc/halab/tls/tls.crt
             - --key=/etc/halab/tls/tls.key
@@ -63,6 +66,15 @@ spec:
             {{- with .Values.oidc.issuer }}
             - {{ printf "--oidc-issuer=%s" . | quote }}
             - {{ printf "--oidc-client-id=%s" (required "oidc.issuer needs oidc.clientId" $.Values.oidc.clientId) | quote }}
+            {{- end }}
+            {{- range .Values.oidc.users }}
+            - {{ printf "--oidc-users=%s" . | quote }}
+            {{- end }}
+            {{- range .Values.oidc.groups }}
+            - {{ printf "--oidc-groups=%s" . | quote }}
+            {{- end }}
+            {{- if .Values.oidc.allowCodes }}
+            - --oidc-allow-codes
             {{- end }}
           {{- with .Values.oidc.secretName }}
           env:
@@ -105,6 +117,9 @@ metadata:
   labels: {{- include "halab.labels" (list . "hub") | nindent 4 }}
 spec:
   type: {{ .Values.service.type }}
+  {{- if ne .Values.service.type "ClusterIP" }}
+  externalTrafficPolicy: {{ .Values.service.externalTrafficPolicy }}
+  {{- end }}
   selector: {{- include "halab.labels" (list . "hub") | nindent 4 }}
   ports:
     - name: web

@@ -13,4 +13,21 @@ spec:
         - podSelector:
             matchLabels: {{- include "halab.labels" (list . "hub") | nindent 14 }}
       ports: [{ port: seat }]
+---
+# Egress stays open, because the chart knows neither the API server's address nor the OIDC provider's.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ .Release.Name }}-hub
+spec:
+  podSelector:
+    matchLabels: {{- include "halab.labels" (list . "hub") | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - from: {{ toJson .Values.networkPolicy.webFrom }}
+      ports: [{ port: web }]
+    {{- with .Values.networkPolicy.metricsFrom }}
+    - from: {{ toJson . }}
+      ports: [{ port: metrics }]
+    {{- end }}
 {{- end }}

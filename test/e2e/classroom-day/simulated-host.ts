@@ -4,6 +4,8 @@ import type { ImageContext } from '../../../src/app/images/context.ts';
 import { observe as observeRecording } from '../../../src/cluster/observe.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
 
+export * from '../../../src/app/session/preflight.ts';
+
 /** seat-main.ts fills this in. */
 export const host = {
   context: {} as ImageContext,

@@ -1,7 +1,7 @@
 import { defineConfig } from 'vitest/config';
 import { getHalabHome } from '../../../src/util/paths.ts';
 
-const vmSuites = ['test/e2e/web/{classroom,exam,faults,incident,lesson}.browser.ts'];
+const vmSuites = ['test/e2e/web/{classroom,classroom-exam,exam,faults,incident,lesson}.browser.ts'];
 const leakSuite = 'test/e2e/web/memory-leaks.browser.ts';
 
 // Tests the built page in a real browser. These tests are separate because `npm test` needs none.

@@ -39,7 +39,7 @@ async function assignPorts(lab: Lab, engine: Engine): Promise<Lab> {
 export async function ensureFreePorts(lab: Lab, run: Runner): Promise<void> {
   const current = readLab(lab.state.name);
   const updated = await assignPorts(current, createEngine(current, run));
-  if (updated === current) return;
-  writeVagrantConfig(updated);
+  if (updated !== current) writeVagrantConfig(updated);
+  // The file also depends on the lab's path and the user ID, which may differ in a restored backup.
   writeSshConfig(updated);
 }

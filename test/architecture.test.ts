@@ -137,7 +137,9 @@ describe('import cycles', () => {
 describe('portability to macOS', () => {
   /** Code that runs only on Linux, or that inspects the host and so handles each platform. */
   const linuxOnly = [
+    'classroom/backup.ts',
     'classroom/seat/',
+    'classroom/spawners/accounts.ts',
     'lab/host/',
     'lab/box/work-dir.ts',
     'util/linux-processes.ts',

@@ -1,13 +1,4 @@
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readlinkSync,
-  rmdirSync,
-  rmSync,
-  symlinkSync,
-} from 'node:fs';
+import { existsSync, readdirSync, readlinkSync, rmdirSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { buildCourseImages } from '../app/actions/build-course-images.ts';
 import { defaultFlavour, findImage } from '../app/images/identity.ts';
@@ -15,19 +6,20 @@ import { loadLabCourse } from '../app/session/course-cache.ts';
 import { createCourseStubLab, readCourseTopology } from '../course/load/course-topology.ts';
 import { getCourseDir } from '../course/model/courses.ts';
 import { getLesson } from '../course/progress/pick.ts';
+import { listImages } from '../lab/image/store.ts';
 import { defaultTopology } from '../lab/state/topology.ts';
 import { flushToDisk } from '../util/durable-file.ts';
 import { HalabError, usageError } from '../util/errors.ts';
 import type { Emit } from '../util/events.ts';
 import { DEFAULT_LAB_NAME } from '../util/halab-command.ts';
 import { runLocally } from '../util/local-runner.ts';
-import { mainScript } from '../util/paths.ts';
+import { mainScript, makeDir } from '../util/paths.ts';
+import { runStep } from '../util/step.ts';
 import { assertSeatsFit, getSeatLimits, readHostResources, type SeatLimits } from './capacity.ts';
 import { type ClassroomState, getClassroomDir, type Placement } from './hub/state.ts';
 import { publishSharedContent } from './shared-content.ts';
-import { confineToOwnAccount, shareHubAccount } from './spawners/accounts.ts';
-import { createLocalSpawner, getSeatDir, getSharedDir } from './spawners/local.ts';
-import type { SeatIdentity } from './spawners/spawner.ts';
+import { confineToOwnAccount, removeGroup, shareHubAccount } from './spawners/accounts.ts';
+import { createLocalSpawner, getSeatDir, getSharedDir, listSeatNumbers } from './spawners/local.ts';
 
 // Decides where a classroom's seats run, and prepares that place.
 
@@ -52,7 +44,7 @@ export function choosePlacement(id: string, options: PlacementOptions): Placemen
   return { kind, dir: resolve(parent, `seats-${id}`) };
 }
 
-type LocalPlacement = Exclude<Placement, { kind: 'kubernetes' }>;
+export type LocalPlacement = Exclude<Placement, { kind: 'kubernetes' }>;
 
 export interface PrepareContext {
   readonly seats: number;
@@ -76,7 +68,9 @@ export async function prepareSpawner(state: ClassroomState, context: PrepareCont
     return createKubernetesSpawner(config, buildSeatArgs(course, config.hasKvm));
   }
   linkSeatDir(placement);
-  mkdirSync(placement.dir, { recursive: true });
+  makeDir(dirname(placement.dir), 0o755);
+  // The shared content may hold private exams. Only the seats' accounts get access later.
+  makeDir(placement.dir, 0o700);
   const host = readHostResources(placement.dir);
   const limits = getSeatLimits(readCourseTopology(getCourseDir(course)));
   // The seats that exist already have taken their part of the disk.
@@ -85,7 +79,7 @@ export async function prepareSpawner(state: ClassroomState, context: PrepareCont
   if (placement.kind === 'own-accounts') await assertAccountsWork(state.id, placement);
   // Seats have no box, so they build any missing image from that of the course's first lesson.
   const [built] = await buildCourseImages(['1', firstLesson], { course }, context);
-  publishSharedContent(getSharedDir(placement.dir));
+  publishSharedContent(getSharedDir(placement.dir), listImages(), [course]);
   // The image's saved memory fits only the accelerator under which it was built.
   const usesKvm = built?.image.manifest.hardware.accelerator === 'kvm';
   return createHostSpawner(state, placement, { usesKvm, limits });
@@ -123,11 +117,13 @@ interface SeatAccess {
 /** The access of a seat that runs no VMs, because it is only tested or removed. */
 const defaultAccess: SeatAccess = { usesKvm: false, limits: getSeatLimits(defaultTopology) };
 
+const getGroup = (id: string): string => `halab-${id}`;
+
 function confine(id: string, placement: LocalPlacement, number: number, access: SeatAccess) {
   const dir = getSeatDir(placement.dir, number);
   if (placement.kind === 'shared-account') return shareHubAccount(dir);
-  const account = `halab-${id}-${number}`;
-  return confineToOwnAccount({ account, dir, ...access });
+  const group = getGroup(id);
+  return confineToOwnAccount({ account: `${group}-${number}`, group, dir, ...access });
 }
 
 function createHostSpawner(
@@ -144,7 +140,6 @@ function createHostSpawner(
 
 /** Sets up a seat number 0, runs halab in it, and removes it again. */
 async function assertAccountsWork(id: string, placement: LocalPlacement): Promise<void> {
-  chmodSync(placement.dir, 0o711);
   const trial = confine(id, placement, 0, defaultAccess);
   try {
     await trial.prepare();
@@ -158,7 +153,7 @@ async function assertAccountsWork(id: string, placement: LocalPlacement): Promis
     if (!(error instanceof HalabError)) throw error;
     throw new HalabError('halab cannot give each seat a Unix account of its own on this host.', {
       reason: `${error.message} ${error.reason ?? ''}`,
-      next: 'Install Node.js and halab where all users can read them. The host must allow useradd, loop devices and cgroups. If you trust all learners, you can add --shared-account instead.',
+      next: 'Install Node.js and halab where all users can read them. Keep them and --seat-dir out of /tmp and /var/tmp. The host must allow useradd, loop devices, mount namespaces and cgroups. If you trust all learners, you can add --shared-account instead.',
     });
   } finally {
     await trial.remove();
@@ -174,21 +169,67 @@ export function linkSeatDir({ kind, dir }: LocalPlacement): void {
   flushToDisk(getClassroomDir());
 }
 
-type SeatInventory = Pick<ClassroomState, 'id' | 'course' | 'placement'> & {
-  readonly seats: readonly SeatIdentity[];
-};
+type SeatInventory = Pick<ClassroomState, 'id' | 'course' | 'placement'>;
 
-/** Finds the seats on this host by their directories. The course and the keys are left empty. */
+/** Returns whether any seat has storage on this host, even one that the state does not list. */
+export const hasLocalSeats = ({ placement }: SeatInventory): boolean =>
+  placement.kind !== 'kubernetes' && listSeatNumbers(placement.dir).length > 0;
+
+/** Finds the seats on this host by their directories. The course is left empty. */
 export const findLinkedSeats = (): SeatInventory[] =>
   (['own-accounts', 'shared-account'] as const).flatMap((kind) => {
     const dir = existsSync(getSeatLink(kind)) ? readlinkSync(getSeatLink(kind)) : '';
     const id = /\/seats-(\w+)$/.exec(dir)?.[1];
     if (id === undefined) return [];
-    const seats = readdirSync(dir)
-      .filter((name) => /^\d+$/.test(name))
-      .map((name) => ({ number: Number(name), key: '' }));
-    return { id, course: '', placement: { kind, dir }, seats };
+    return { id, course: '', placement: { kind, dir } };
   });
+
+/**
+ * Saves and stops all seats of a classroom that runs on this host, `parallel` at a time. Their
+ * records stay as they are, so the next start resumes them.
+ * @throws HalabError that names each seat that has failed, after all other seats have stopped.
+ */
+export async function stopLocalSeats(
+  state: SeatInventory,
+  parallel: number,
+  emit: Emit,
+): Promise<void> {
+  const { placement } = state;
+  if (placement.kind === 'kubernetes') return;
+  const spawner = createHostSpawner(state, placement, defaultAccess);
+  const remaining = await spawner.list();
+  const count = remaining.length;
+  const failures: string[] = [];
+  const step = { step: 'stop-seats', title: 'Saving the seats to disk' };
+  await runStep(emit, step, async (reportProgress) => {
+    const stopNext = async (): Promise<void> => {
+      for (let number = remaining.shift(); number !== undefined; number = remaining.shift()) {
+        reportProgress(`seat ${count - remaining.length} of ${count}`);
+        await spawner
+          .stopByNumber(number)
+          .catch((error) =>
+            failures.push(
+              error instanceof HalabError
+                ? `${error.message} ${error.reason ?? ''}`
+                : `Seat ${number}: ${error}`,
+            ),
+          );
+      }
+    };
+    await Promise.all(Array.from({ length: parallel }, stopNext));
+    if (failures.length > 0)
+      throw new HalabError(`Cannot save ${failures.length} of ${count} seats.`, {
+        reason: failures.join('\n'),
+        next: 'Check the free space of the host and of those seats with df. Then run the same command again.',
+      });
+  });
+}
+
+/** Unmounts the disks of all seats, which must be stopped. The next start mounts them again. */
+export async function unmountLocalSeats(id: string, placement: LocalPlacement): Promise<void> {
+  for (const number of listSeatNumbers(placement.dir))
+    await confine(id, placement, number, defaultAccess).unmount();
+}
 
 /**
  * Deletes all seats of a classroom that runs on this host, with their accounts and files.
@@ -199,8 +240,9 @@ export async function removeLocalSeats(state: SeatInventory): Promise<void> {
   if (placement.kind === 'kubernetes') return;
   const spawner = createHostSpawner(state, placement, defaultAccess);
   // A killed start may have left the trial seat behind.
-  for (const seat of [{ number: 0, key: '' }, ...state.seats]) await spawner.remove(seat);
+  for (const number of [0, ...(await spawner.list())]) await spawner.removeByNumber(number);
   rmSync(placement.dir, { recursive: true, force: true });
+  if (placement.kind === 'own-accounts') await removeGroup(getGroup(state.id));
   rmSync(getSeatLink(placement.kind), { force: true });
   if (dirname(placement.dir) === SYSTEM_SEAT_DIR && isEmptyDir(SYSTEM_SEAT_DIR))
     rmdirSync(SYSTEM_SEAT_DIR);

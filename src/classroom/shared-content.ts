@@ -10,7 +10,7 @@ import {
   symlinkSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { getAddedCoursesDir } from '../course/model/courses.ts';
+import { getAddedCoursesDir, listCourses } from '../course/model/courses.ts';
 import { MANIFEST_FILE } from '../lab/image/manifest.ts';
 import { linkOrCopy, listImages, listLabsUsingImage, removeImage } from '../lab/image/store.ts';
 import { getHalabHome, getImagesDir, makeDir } from '../util/paths.ts';
@@ -22,10 +22,15 @@ const IMAGES = 'images';
 const COURSES = 'courses';
 
 /**
- * Makes this user's lab images and added courses readable for all users in `sharedDir`. Images are
+ * Makes lab images and added courses readable for every user who can reach `sharedDir`. Images are
  * hard links where possible. Images that are already there stay, because seats may use them.
+ * @param courses The names of the courses to publish. Built-in courses need no copy.
  */
-export function publishSharedContent(sharedDir: string, images = listImages()): void {
+export function publishSharedContent(
+  sharedDir: string,
+  images = listImages(),
+  courses = listCourses(),
+): void {
   makeDir(join(sharedDir, IMAGES));
   for (const { id, dir } of images)
     createDirOnce(join(sharedDir, IMAGES, id), (newDir) => {
@@ -33,8 +38,10 @@ export function publishSharedContent(sharedDir: string, images = listImages()): 
     });
   rmSync(join(sharedDir, COURSES), { recursive: true, force: true });
   makeDir(join(sharedDir, COURSES));
-  if (existsSync(getAddedCoursesDir()))
-    cpSync(getAddedCoursesDir(), join(sharedDir, COURSES), { recursive: true });
+  for (const name of courses) {
+    const dir = join(getAddedCoursesDir(), name);
+    if (existsSync(dir)) cpSync(dir, join(sharedDir, COURSES, name), { recursive: true });
+  }
   for (const entry of ['', ...readdirSync(sharedDir, { recursive: true, encoding: 'utf8' })]) {
     const path = join(sharedDir, entry);
     chmodSync(path, statSync(path).isDirectory() ? 0o755 : 0o644);

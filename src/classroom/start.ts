@@ -25,12 +25,13 @@ import { createLogger } from './log.ts';
 import {
   choosePlacement,
   findLinkedSeats,
+  hasLocalSeats,
   type PlacementOptions,
   prepareSpawner,
   removeLocalSeats,
+  stopLocalSeats,
 } from './placement.ts';
 import { linkSharedContent } from './shared-content.ts';
-import type { Spawner } from './spawners/spawner.ts';
 
 /** The options of `halab classroom start`. Its help describes them. */
 export interface ClassroomRequest extends AddressOptions, PlacementOptions {
@@ -94,8 +95,11 @@ export async function startClassroom(
     state,
     selfSignedPem: isSelfSigned ? listenAddress.pem : null,
     async stop(stopEmit) {
-      await hub.close();
-      if (!isOnKubernetes) await stopSeats(state, spawner, request.parallel, stopEmit);
+      try {
+        await hub.close();
+      } finally {
+        await stopLocalSeats(state, request.parallel, stopEmit);
+      }
     },
   };
 }
@@ -118,7 +122,7 @@ async function loadOrCreateState(request: ClassroomRequest): Promise<ClassroomSt
   assertLessonFitsLab(course, lesson);
   const placement = choosePlacement(id, request);
   const settings = { id, course: courseName, placement, firstLesson: lesson.id };
-  if (saved !== null && saved.seats.length > 0) {
+  if (saved !== null && (saved.seats.length > 0 || hasLocalSeats(saved))) {
     assertSameSettings(saved, settings);
     if (saved.seats.filter(({ learner }) => learner !== null).length > request.seats)
       throw usageError(
@@ -145,21 +149,6 @@ function assertSameSettings(
     `The classroom already has seats for the course "${saved.course}" (${saved.placement.kind}${where}), and that cannot be changed.`,
     `Start it with the same --course, --shared-account and --seat-dir as before, or delete it: ${halabCommand(null, 'classroom destroy')}`,
   );
-}
-
-/** Stops the seats' processes. Their records stay as they are, so the next start resumes them. */
-function stopSeats(state: ClassroomState, spawner: Spawner, parallel: number, emit: Emit) {
-  const step = { step: 'stop-seats', title: 'Saving the seats to disk' };
-  return runStep(emit, step, async (reportProgress) => {
-    const remaining = [...state.seats];
-    const stopNext = async (): Promise<void> => {
-      for (let seat = remaining.shift(); seat !== undefined; seat = remaining.shift()) {
-        reportProgress(`seat ${state.seats.length - remaining.length} of ${state.seats.length}`);
-        await spawner.stop(seat);
-      }
-    };
-    await Promise.all(Array.from({ length: parallel }, stopNext));
-  });
 }
 
 /**

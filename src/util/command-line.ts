@@ -41,13 +41,16 @@ export const isRunningProgram = (pid: number, program: string): boolean =>
   getProcessIdentity(pid) !== null && mentionsProgram(readCommandLine(pid), program);
 
 /**
- * Finds the current user's running processes whose command line contains the name of the given
- * program.
+ * Finds a user's running processes whose command line contains the name of the given program.
+ * @param uid The default is the current user.
  */
-export function findProcesses(program: string): { pid: number; args: string[] }[] {
+export function findProcesses(
+  program: string,
+  uid = process.getuid?.(),
+): { pid: number; args: string[] }[] {
   const processes = isLinux()
-    ? listUserPids().map((pid) => ({ pid, args: readProcessArgs(pid) }))
-    : listWithPs('-x', '-U', String(process.getuid?.()));
+    ? listUserPids(uid).map((pid) => ({ pid, args: readProcessArgs(pid) }))
+    : listWithPs('-x', '-U', String(uid));
   return processes.filter(
     ({ pid, args }) => mentionsProgram(args, program) && getProcessIdentity(pid) !== null,
   );

@@ -14,11 +14,9 @@ export const readProcessEnv = (pid: number): string[] => readNulSeparated(`/proc
 
 const readNulSeparated = (file: string): string[] => tryReadText(file)?.split('\0') ?? [];
 
-/** Lists the PIDs of all processes that the current user owns. */
-export const listUserPids = (): number[] =>
+/** Lists the PIDs of all processes that a user owns. The default is the current user. */
+export const listUserPids = (uid = process.getuid?.()): number[] =>
   readdirSync('/proc')
     .filter((entry) => /^\d+$/.test(entry))
-    .filter(
-      (entry) => statSync(`/proc/${entry}`, { throwIfNoEntry: false })?.uid === process.getuid?.(),
-    )
+    .filter((entry) => statSync(`/proc/${entry}`, { throwIfNoEntry: false })?.uid === uid)
     .map(Number);

@@ -2,23 +2,29 @@
 //   node --import tsx test/e2e/seat-limits.ts
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { chmodSync, mkdtempSync, readFileSync, rmdirSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { confineToOwnAccount } from '../../src/classroom/spawners/accounts.ts';
+import { confineToOwnAccount, removeGroup } from '../../src/classroom/spawners/accounts.ts';
 import { runLocally } from '../../src/util/local-runner.ts';
 import { waitFor } from '../../src/util/wait.ts';
 import { log } from './log.ts';
 
-const dir = mkdtempSync('/var/tmp/halab-limits-');
-chmodSync(dir, 0o711);
+const dir = mkdtempSync('/var/lib/halab-limits-');
+const group = `halab-limits-${process.pid}`;
 const limits = { memoryMiB: 128, cpus: 1, tasks: 64, diskMiB: 64 };
 const getAccount = (name: string): string => `halab-${name}-${process.pid}`;
-const createSeat = (name: string) =>
-  confineToOwnAccount({ account: getAccount(name), dir: join(dir, name), usesKvm: false, limits });
+const createSeat = (name: string, memoryMiB = limits.memoryMiB) =>
+  confineToOwnAccount({
+    account: getAccount(name),
+    group,
+    dir: join(dir, name),
+    usesKvm: false,
+    limits: { ...limits, memoryMiB },
+  });
 const [attacker, neighbour] = [createSeat('attacker'), createSeat('neighbour')];
 
 const runAs = (seat: typeof attacker, script: string) =>
-  runLocally(seat.wrap(['bash', '-c', script]), { timeoutMs: 120_000 });
+  runLocally(seat.wrap(['bash']), { input: script, timeoutMs: 120_000 });
 
 async function expectNeighbourWorks(attack: string): Promise<void> {
   const { exitCode, stderr } = await runAs(neighbour, 'dd if=/dev/zero of=file bs=20M count=1');
@@ -31,9 +37,7 @@ async function countProcesses(): Promise<number> {
   return stdout.split('\n').filter((state) => /^[^Z]/.test(state)).length;
 }
 
-try {
-  await Promise.all([attacker.prepare(), neighbour.prepare()]);
-
+async function testLimits(): Promise<void> {
   const filled = await runAs(attacker, 'dd if=/dev/zero of=file bs=1M count=200');
   assert.match(filled.stderr, /No space left on device/);
   await expectNeighbourWorks('a full disk');
@@ -43,12 +47,9 @@ try {
   await expectNeighbourWorks('a memory hog');
 
   // This bomb stops by itself at 512 processes, in case the limit does not work.
-  const [program = '', ...args] = attacker.wrap([
-    'bash',
-    '-c',
-    'f() { (($1)) && { f $(($1 - 1)) & f $(($1 - 1)) & }; sleep 60; }; f 7',
-  ]);
-  const bomb = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe'] });
+  const [program = '', ...args] = attacker.wrap(['bash']);
+  const bomb = spawn(program, args, { stdio: ['pipe', 'ignore', 'pipe'] });
+  bomb.stdin.end('f() { (($1)) && { f $(($1 - 1)) & f $(($1 - 1)) & }; sleep 60; }; f 7');
   let errors = '';
   bomb.stderr.on('data', (text) => {
     errors += text;
@@ -59,12 +60,47 @@ try {
   await expectNeighbourWorks('a fork bomb');
   await attacker.killProcesses();
   assert.equal(await countProcesses(), 0);
+}
 
+async function testTemporaryDirectories(): Promise<void> {
+  for (const file of ['/tmp', '/var/tmp', '/dev/shm'].map((tmp) => join(tmp, group))) {
+    await runAs(attacker, `echo kept > ${file}`);
+    assert.ok(!existsSync(file), `The host sees ${file}.`);
+    assert.match((await runAs(neighbour, `cat ${file}`)).stderr, /No such file/);
+    await attacker.prepare();
+    assert.equal((await runAs(attacker, `cat ${file}`)).stdout, 'kept');
+  }
+  log("ok: a seat's temporary files are private, and outlive its process");
+}
+
+async function testAccess(): Promise<void> {
+  const account = getAccount('attacker');
+  assert.match((await runAs(attacker, `mkdir ~${account}/.ssh`)).stderr, /Permission denied/);
+  assert.match((await runLocally(['chage', '--list', account])).stdout, /Account expires.*1970/);
+  log("ok: a seat's account is expired, and cannot add an SSH key");
+  const stranger = await runLocally(['runuser', '-u', 'nobody', '--', 'stat', `${dir}/attacker`]);
+  assert.match(stranger.stderr, /Permission denied/);
+  log("ok: other users cannot enter the seats' directory");
   assert.match((await runAs(attacker, `ls ${dir}/neighbour/home`)).stderr, /Permission denied/);
   log("ok: a seat cannot read another seat's files");
+}
+
+try {
+  // The next start must replace this limit.
+  await createSeat('attacker', 1024).prepare();
+  await Promise.all([attacker.prepare(), neighbour.prepare()]);
+  await testLimits();
+  if (existsSync('/run/systemd/system')) {
+    assert.equal((await runLocally(['systemctl', 'daemon-reload'])).exitCode, 0);
+    log('after systemctl daemon-reload:');
+    await testLimits();
+  }
+  await testTemporaryDirectories();
+  await testAccess();
 } finally {
   await Promise.all([attacker.remove(), neighbour.remove()]);
   rmdirSync(dir);
+  await removeGroup(group);
 }
 assert.ok(!readFileSync('/etc/passwd', 'utf8').includes(`-${process.pid}:`));
 log('ok: the accounts are removed');

@@ -14,6 +14,8 @@ export interface Confinement {
   wrap(command: readonly string[]): string[];
   /** Ends what the seat's process has left running, if that can be done. */
   killProcesses(): Promise<void>;
+  /** Brings the directory of a stopped seat into a state that can be copied. */
+  unmount(): Promise<void>;
   /** Ends the seat's VMs, and deletes its directory. */
   remove(): Promise<void>;
 }
@@ -32,15 +34,19 @@ async function runOrThrow(message: string, command: readonly string[], env = {})
 
 interface OwnAccount {
   readonly account: string;
+  /** The group of all seats. No other user but root can enter the parent of `dir`. */
+  readonly group: string;
   readonly dir: string;
   readonly usesKvm: boolean;
   readonly limits: SeatLimits;
 }
 
 /** Gives a seat a Unix account, with limits on memory, CPU, processes and disk. Needs root. */
-export function confineToOwnAccount({ account, dir, usesKvm, limits }: OwnAccount): Confinement {
+export function confineToOwnAccount(options: OwnAccount): Confinement {
+  const { account, group, dir, usesKvm, limits } = options;
   const script = loadShellScript('classroom/spawners/scripts/seat-account.sh', {
     account,
+    group,
     dir,
     memory_mib: limits.memoryMiB,
     cpus: limits.cpus,
@@ -51,11 +57,23 @@ export function confineToOwnAccount({ account, dir, usesKvm, limits }: OwnAccoun
   const buildCommand = (...args: string[]): string[] => ['bash', '-c', script, 'bash', ...args];
   return {
     prepare: () => runOrThrow(`Cannot set up the account ${account}.`, buildCommand('prepare')),
-    wrap: (command) => buildCommand('run', ...command),
+    wrap: (command) => [
+      'unshare',
+      '--mount',
+      '--propagation=slave',
+      ...buildCommand('run', ...command),
+    ],
     killProcesses: () =>
       runOrThrow(`Cannot end the processes of ${account}.`, buildCommand('kill')),
+    unmount: () => runOrThrow(`Cannot unmount the disk of ${account}.`, buildCommand('unmount')),
     remove: () => runOrThrow(`Cannot remove the account ${account}.`, buildCommand('remove')),
   };
+}
+
+/** Deletes the group of a classroom's seats, if it exists. */
+export async function removeGroup(group: string): Promise<void> {
+  if ((await runLocally(['getent', 'group', group])).exitCode === 0)
+    await runOrThrow(`Cannot remove the group ${group}.`, ['groupdel', group]);
 }
 
 /** Runs a seat under the hub's own account, without any limit. */
@@ -63,6 +81,7 @@ export const shareHubAccount = (dir: string): Confinement => ({
   prepare: async () => makeDir(getSeatHome(dir)),
   wrap: (command) => [...command],
   killProcesses: async () => {},
+  unmount: async () => {},
   async remove() {
     const destroy = [process.execPath, mainScript, 'destroy', '--all', '--yes'];
     if (existsSync(getSeatHome(dir)))

@@ -1,12 +1,21 @@
 import { spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { chmodSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod/mini';
 import { findFreePorts } from '../../lab/ssh/ports.ts';
+import { findProcesses } from '../../util/command-line.ts';
+import { writeFileDurably } from '../../util/durable-file.ts';
+import { HalabError } from '../../util/errors.ts';
 import { printNotesToStderr } from '../../util/events.ts';
 import { makeDir } from '../../util/paths.ts';
-import { getProcessIdentity, isProcessAlive, sendSignal } from '../../util/process.ts';
+import {
+  getProcessIdentity,
+  isProcessAlive,
+  sendSignal,
+  terminateProcess,
+} from '../../util/process.ts';
 import { readStateFile, writeStateFile } from '../../util/state-file.ts';
 import { waitFor } from '../../util/wait.ts';
 import { type Confinement, getSeatHome } from './accounts.ts';
@@ -17,6 +26,8 @@ const HOST = '127.0.0.1';
 const RESTART_INTERVAL_MS = 5000;
 /** The only variables of the hub that a seat inherits. Others may hold secrets. */
 const INHERITED_VARIABLES = ['PATH', 'LANG', 'TZ', 'HALAB_TIMEOUT_SCALE'];
+
+const KEY_HASH_FILE = 'key.sha256';
 
 const processFile = {
   description: "a seat's process",
@@ -32,41 +43,88 @@ export interface LocalSpawnerOptions {
   confine(number: number): Confinement;
 }
 
+export interface LocalSpawner extends Spawner {
+  /** Lists the numbers of all seats that have storage, in ascending order. */
+  list(): Promise<number[]>;
+  /** Kills only the seat's process. Its VMs keep running, and the next `start` takes them over. */
+  restart(seat: SeatIdentity): Promise<void>;
+  /**
+   * @throws HalabError if the seat has not saved its VMs. The seat and the VMs have then ended
+   * nevertheless, so the next call succeeds.
+   */
+  stop(seat: SeatIdentity): Promise<void>;
+  /** Stops the seat with this number, whatever its key is. Throws like `stop`. */
+  stopByNumber(number: number): Promise<void>;
+  /** Removes the seat with this number, whatever its key is. */
+  removeByNumber(number: number): Promise<void>;
+}
+
 export const getSeatDir = (dir: string, number: number): string => join(dir, String(number));
 
 export const getSharedDir = (dir: string): string => join(dir, 'shared');
 
+/** Lists the numbers of the seats that have a directory in `dir`, in ascending order. */
+export const listSeatNumbers = (dir: string): number[] =>
+  (existsSync(dir) ? readdirSync(dir) : [])
+    .filter((name) => /^[1-9]\d*$/.test(name))
+    .map(Number)
+    .sort((a, b) => a - b);
+
 /** Creates a spawner that runs each seat as a process on this host. The seats outlive the hub. */
-export function createLocalSpawner(options: LocalSpawnerOptions): Spawner {
-  const getDir = ({ number }: SeatIdentity): string => getSeatDir(options.dir, number);
-  const confine = (seat: SeatIdentity) => options.confine(seat.number);
-  const getProcessFile = (seat: SeatIdentity): string => join(getDir(seat), 'process.json');
-  const readProcess = (seat: SeatIdentity) =>
-    readStateFile(getProcessFile(seat), processFile, printNotesToStderr);
-  const endProcess = async (seat: SeatIdentity, signal: NodeJS.Signals): Promise<void> => {
-    const known = readProcess(seat);
+export function createLocalSpawner({ dir, command, confine }: LocalSpawnerOptions): LocalSpawner {
+  const getDir = (number: number): string => getSeatDir(dir, number);
+  const getProcessFile = (number: number): string => join(getDir(number), 'process.json');
+  const readProcess = (number: number) =>
+    readStateFile(getProcessFile(number), processFile, printNotesToStderr);
+  const endProcess = async (number: number, signal: NodeJS.Signals): Promise<void> => {
+    const known = readProcess(number);
     if (known === null || !isProcessAlive(known)) return;
     sendSignal(known.pid, signal);
     const wait = { timeoutMs: STOP_TIMEOUT_SECONDS * 1000, intervalMs: 100 };
     const hasEnded = await waitFor(() => (isProcessAlive(known) ? null : true), wait);
-    if (hasEnded === null && signal !== 'SIGKILL') await endProcess(seat, 'SIGKILL');
+    if (hasEnded === null && signal !== 'SIGKILL') await endProcess(number, 'SIGKILL');
   };
+  const stopByNumber = async (number: number): Promise<void> => {
+    if (readProcess(number) === null) return;
+    await endProcess(number, 'SIGTERM');
+    const home = getSeatHome(getDir(number));
+    // A seat powers off its VMs once it has saved them.
+    const unsavedPids = findVmPids(home);
+    await Promise.all(unsavedPids.map(terminateProcess));
+    await confine(number).killProcesses();
+    if (unsavedPids.length > 0)
+      throw new HalabError(`Seat ${number} did not save its VMs, so halab powered them off.`, {
+        reason: `They will boot from their disks. The seat's log is ${join(home, 'seat.log')}.`,
+      });
+  };
+  const removeByNumber = async (number: number): Promise<void> => {
+    await endProcess(number, 'SIGKILL');
+    await confine(number).remove();
+  };
+  const ifOwned =
+    (work: (number: number) => Promise<void>) =>
+    async ({ number, key }: SeatIdentity): Promise<void> => {
+      if (!belongsToOtherKey(getDir(number), key)) await work(number);
+    };
   return {
-    async start(seat) {
-      const known = readProcess(seat);
+    async start({ number, key }) {
+      if (belongsToOtherKey(getDir(number), key))
+        return {
+          problem: `The storage of seat ${number} belongs to another seat with that number. The instructor must remove this seat, and its learner must join again.`,
+        };
+      const known = readProcess(number);
       if (known !== null && isProcessAlive(known)) return { host: HOST, port: known.port };
       if (known !== null && Math.abs(Date.now() - known.spawnedAtMs) < RESTART_INTERVAL_MS)
         return { problem: "The seat's process has exited. halab will start it again." };
-      makeDir(getDir(seat));
-      chmodSync(getDir(seat), 0o711);
-      await confine(seat).prepare();
+      recordKey(getDir(number), key);
+      await confine(number).prepare();
       const [port = 0] = await findFreePorts(1);
-      const command = confine(seat).wrap([...options.command, '--port', String(port)]);
-      const pid = await spawnDetached(command, buildEnvironment(options.dir, getDir(seat), seat));
+      const wrapped = confine(number).wrap([...command, '--port', String(port)]);
+      const pid = await spawnDetached(wrapped, buildEnvironment(dir, getDir(number), key));
       const { started = '' } = getProcessIdentity(pid) ?? {};
       try {
         const record = { pid, started, port, spawnedAtMs: Date.now() };
-        writeStateFile(getProcessFile(seat), processFile, record);
+        writeStateFile(getProcessFile(number), processFile, record);
       } catch (error) {
         // Without the record, the next call would start a second process for this seat.
         sendSignal(pid, 'SIGKILL');
@@ -74,20 +132,37 @@ export function createLocalSpawner(options: LocalSpawnerOptions): Spawner {
       }
       return { host: HOST, port };
     },
-    async stop(seat) {
-      if (readProcess(seat) === null) return;
-      await endProcess(seat, 'SIGTERM');
-      await confine(seat).killProcesses();
-    },
-    async remove(seat) {
-      await endProcess(seat, 'SIGKILL');
-      await confine(seat).remove();
-    },
+    list: async () => listSeatNumbers(dir),
+    restart: ifOwned((number) => endProcess(number, 'SIGKILL')),
+    stop: ifOwned(stopByNumber),
+    remove: ifOwned(removeByNumber),
+    stopByNumber,
+    removeByNumber,
   };
 }
 
+const hashKey = (key: string): string => createHash('sha256').update(key).digest('hex');
+
+function recordKey(seatDir: string, key: string): void {
+  const file = join(seatDir, KEY_HASH_FILE);
+  makeDir(seatDir);
+  if (!existsSync(file)) writeFileDurably(file, hashKey(key));
+}
+
+/** A directory without a hash belongs to nobody, because the hash is written before any data. */
+function belongsToOtherKey(seatDir: string, key: string): boolean {
+  const file = join(seatDir, KEY_HASH_FILE);
+  return existsSync(file) && readFileSync(file, 'utf8') !== hashKey(key);
+}
+
+/** Finds the QEMU processes of the labs in a HALAB_HOME, by the path of their kernel. */
+const findVmPids = (home: string): number[] =>
+  (existsSync(home) ? findProcesses('qemu-system', statSync(home).uid) : [])
+    .filter(({ args }) => args.some((arg) => arg.startsWith(`${home}/`)))
+    .map(({ pid }) => pid);
+
 /** The key is in the environment, because other users can read a process's arguments. */
-const buildEnvironment = (dir: string, seatDir: string, { key }: SeatIdentity) => ({
+const buildEnvironment = (dir: string, seatDir: string, key: string) => ({
   ...Object.fromEntries(INHERITED_VARIABLES.map((name) => [name, process.env[name]])),
   HOME: getSeatHome(seatDir),
   HALAB_HOME: getSeatHome(seatDir),

@@ -71,6 +71,7 @@ async function pack() {
 async function assertNoFileIsMissing() {
   const parts = [
     'completion',
+    'deploy/systemd',
     'lessons',
     'scenarios',
     'vagrant',

@@ -1,3 +1,4 @@
+import { fstatSync } from 'node:fs';
 import { renderUnicodeCompact } from 'uqr';
 import {
   countFittingSeats,
@@ -61,8 +62,17 @@ export async function runClassroomStartCommand(
   return ExitCode.success;
 }
 
+/** Returns whether standard output goes to systemd's journal (systemd.exec(5), $JOURNAL_STREAM). */
+function printsToJournal(): boolean {
+  const { dev, ino } = fstatSync(1, { bigint: true });
+  return process.env.JOURNAL_STREAM === `${dev}:${ino}`;
+}
+
 function printWelcome({ state, selfSignedPem }: RunningClassroom, isReachable: boolean): void {
-  print(formatLinks(state));
+  // Other users may read the journal, and the links contain secrets.
+  const isService = printsToJournal();
+  if (isService) print(`To see the links, run: ${halabCommand(null, 'classroom links')}`);
+  else print(formatLinks(state));
   if (selfSignedPem !== null) print(formatCertificateNotice(getFingerprint(selfSignedPem)));
   if (!isReachable)
     printParagraphs('Only this host can connect. To let learners in, add --listen ADDRESS.');
@@ -71,7 +81,7 @@ function printWelcome({ state, selfSignedPem }: RunningClassroom, isReachable: b
       'Warning: all seats share one Unix account and have no limits. A learner who breaks out of a VM can reach the other seats and this hub. To give each seat an account of its own, run halab as root.',
     );
   printParagraphs(`The hub logs to ${getHubLogFile()}`);
-  printParagraphs('Press Ctrl-C to save all seats to disk and stop the classroom.');
+  if (!isService) printParagraphs('Press Ctrl-C to save all seats to disk and stop the classroom.');
 }
 
 function formatLinks(state: ClassroomState): string {

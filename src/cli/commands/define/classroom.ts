@@ -66,6 +66,17 @@ export function defineClassroomCommands(program: Command, bind: Bind): void {
     .option('--course <course>', 'a name from "halab courses"', defaultCourse)
     .addOption(jsonOption())
     .action(bind(async () => (await load()).runClassroomPlanCommand));
+  const loadBackup = () => import('../classroom-backup.ts');
+  classroom
+    .command('backup')
+    .description('write a stopped classroom, with its seats, images and secrets, to a file')
+    .argument('<file>', 'the archive to create, such as class.tar.gz')
+    .action(bind(async () => (await loadBackup()).runClassroomBackupCommand));
+  classroom
+    .command('restore')
+    .description('restore a classroom from a backup; this needs no network')
+    .argument('<file>', 'an archive from "halab classroom backup"')
+    .action(bind(async () => (await loadBackup()).runClassroomRestoreCommand));
   classroom
     .command('destroy')
     .description('delete the classroom, with all seats and results')

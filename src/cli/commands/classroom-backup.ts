@@ -1,0 +1,34 @@
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { backUpClassroom, restoreClassroom } from '../../classroom/backup.ts';
+import { ExitCode } from '../../util/errors.ts';
+import { formatBytes } from '../../util/format-size.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import type { GlobalOptions } from '../context.ts';
+import { createInterruptSignal } from '../interrupt.ts';
+import { printParagraphs } from '../terminal/print.ts';
+import { withProgress } from '../with-progress.ts';
+
+export async function runClassroomBackupCommand(
+  _global: GlobalOptions,
+  file: string,
+): Promise<ExitCode> {
+  const signal = createInterruptSignal();
+  await withProgress({ labName: null }, (emit) => backUpClassroom(resolve(file), emit, signal));
+  printParagraphs(
+    `Wrote ${file} (${formatBytes(statSync(file).size)}). It contains the secrets of the class, so keep it private.`,
+  );
+  return ExitCode.success;
+}
+
+export async function runClassroomRestoreCommand(
+  _global: GlobalOptions,
+  file: string,
+): Promise<ExitCode> {
+  const signal = createInterruptSignal();
+  await withProgress({ labName: null }, (emit) => restoreClassroom(resolve(file), emit, signal));
+  printParagraphs(
+    `Restored the classroom. Start its service, or run "${halabCommand(null, 'classroom start')}" with the same options as before.`,
+  );
+  return ExitCode.success;
+}

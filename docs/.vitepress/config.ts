@@ -60,6 +60,7 @@ export default defineConfig({
       { text: 'Lessons', items: courses },
       createSection('Instructors', [
         'instructors/classroom',
+        'instructors/operations',
         'instructors/kubernetes',
         'instructors/workshop',
         'help/boxes',

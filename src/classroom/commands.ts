@@ -44,7 +44,7 @@ export const commandSchema = z.discriminatedUnion('kind', [
   }),
   z.object({ kind: z.literal('drill'), seat: target, lesson: z.string(), drill: z.string() }),
   z.object({
-    kind: z.enum(['suspend', 'resume', 'cancel', 'retry', 'collect', 'release']),
+    kind: z.enum(['suspend', 'resume', 'cancel', 'retry', 'collect', 'release', 'replace-code']),
     seat: target,
   }),
   z.object({
@@ -54,7 +54,7 @@ export const commandSchema = z.discriminatedUnion('kind', [
   }),
   z.object({ kind: z.literal('message'), seat: target, text: createTextSchema(1, 1000) }),
   z.object({
-    kind: z.enum(['lower-hand', 'restart', 'skip-unchecked', 'replace-code', 'remove']),
+    kind: z.enum(['lower-hand', 'restart', 'skip-unchecked', 'remove']),
     seat: z.string(),
   }),
   z.object({ kind: z.literal('replace-link'), link: z.enum(['instructor', 'projector', 'join']) }),

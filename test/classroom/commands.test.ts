@@ -120,6 +120,32 @@ describe("the class's assignment", () => {
     expect([state.current, ...state.seats.flatMap(listKinds)]).toEqual([null]);
   });
 
+  it('is not given again to a learner who has moved on', () => {
+    assign(exam);
+    reportJob('done');
+    run({ kind: 'assign', seat: ada.record.id, assignment: { kind: 'return-to-course' } });
+    assign(exam);
+    expect(listKinds()).toEqual(['return-to-course']);
+  });
+
+  it('reaches a failed seat when it is repeated, but not after the collection', () => {
+    assign(exam);
+    failThreeTimes();
+    assign(exam);
+    expect(listKinds()).toEqual(['exam']);
+    failThreeTimes();
+    run({ kind: 'collect', seat: null });
+    run({ kind: 'retry', seat: null });
+    expect(listKinds()).toEqual([]);
+  });
+
+  it('interrupts the preparation of an exam that it replaces', () => {
+    assign(exam);
+    reportJob('running');
+    assign(incident);
+    expect(listKinds()).toEqual(['incident']);
+  });
+
   it('is tried three times, and again on request, always with the same seed', () => {
     assign(incident);
     const work = listWork();
@@ -219,9 +245,20 @@ describe('an exam', () => {
     failThreeTimes();
     run({ kind: 'skip-unchecked', seat: ada.record.id });
     expect(listWork()).toEqual([
-      { kind: 'grade', skipsUnchecked: true },
+      { kind: 'grade', skipsUnchecked: true, isFinal: false },
       { kind: 'return-to-course' },
     ]);
+  });
+
+  it('stays collected if the instructor skips a grading that has failed', () => {
+    setPhase('submitted');
+    reconcile();
+    reportJob('done');
+    reportJob('running');
+    run({ kind: 'collect', seat: null });
+    failThreeTimes();
+    run({ kind: 'skip-unchecked', seat: ada.record.id });
+    expect(listWork()).toEqual([{ kind: 'grade', skipsUnchecked: true, isFinal: true }]);
   });
 
   it('cannot be left with a reset, and its submission cannot be stopped', () => {

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { Agent, get } from 'node:http';
+import { Agent, get, request } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { findClientAddress, parseTrustedProxies } from '../../src/classroom/hub/client-address.ts';
@@ -91,8 +91,24 @@ it('replaces each link and code, and closes its connections', async () => {
   await expectSignOut(instructor, 'type/2/api/seat', () =>
     instructor.command({ kind: 'replace-link', link: 'instructor' }),
   );
-  for (const request of old)
-    await expect(hub.anonymous().signIn({ ...request, name: 'Eve' })).rejects.toThrow('is wrong');
+  for (const secret of old)
+    await expect(hub.anonymous().signIn({ ...secret, name: 'Eve' })).rejects.toThrow('is wrong');
+});
+
+it('refuses a command whose body arrives after the link has been replaced', async () => {
+  const instructor = await hub.signInInstructor();
+  const command = { kind: 'replace-link', link: 'instructor' } as const;
+  const body = JSON.stringify(command);
+  const headers = { ...instructor.headers, 'content-length': body.length, expect: '100-continue' };
+  const held = request(`${instructor.url}${instructor.path}api/commands`, {
+    method: 'POST',
+    headers,
+  });
+  await once(held, 'continue');
+  const { newLink } = await instructor.command(command);
+  const [response] = await once(held.end(body), 'response');
+  expect(response.resume().statusCode).toBe(400);
+  expect(newLink).toContain(hub.state.instructorToken);
 });
 
 it('sends the projector no name, and gives it no access to the board', async () => {

@@ -57,14 +57,11 @@ export const gradeWork = (
     ? gradeIncident(session, content, options)
     : gradeCluster(session, listCriteria(content), options);
 
-/** Combines two gradings of the same work. A criterion is unknown only if neither has decided it. */
-export const mergeResults = (earlier: Results, later: Results): Results =>
-  Object.fromEntries(
-    Object.entries(later).map(([id, result]) => [
-      id,
-      isUnknown(result) ? (earlier[id] ?? result) : result,
-    ]),
-  );
+/** Combines two gradings of the same work. The later one only decides what was unknown. */
+export function mergeResults(earlier: Results, later: Results): Results {
+  const decided = Object.entries(earlier).filter(([, result]) => !isUnknown(result));
+  return decided.length === 0 ? later : { ...earlier, ...later, ...Object.fromEntries(decided) };
+}
 
 /**
  * Grades the cluster that the learner has built. Reboots all nodes and evaluates every criterion.

@@ -1,4 +1,4 @@
-import { isUnknown } from '../../course/checks/verdict.ts';
+import { isPassed, isUnknown } from '../../course/checks/verdict.ts';
 import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';
@@ -11,10 +11,12 @@ import {
   getDeadline,
 } from '../attempts/exam-attempt.ts';
 import type { PrepareOptions } from '../incidents/prepare.ts';
+import { listHealthChecks } from '../incidents/requirements.ts';
 import { internalCheckpoints } from '../session/checkpoint-file.ts';
-import { restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
+import { deleteCheckpoints, restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
 import { openSession, openSessionWithoutRecovery } from '../session/open.ts';
 import { tryPowerOn } from '../session/power.ts';
+import { waitWhileBusy } from '../session/wait-while-busy.ts';
 import {
   advanceExam,
   assertCanSubmit,
@@ -37,13 +39,13 @@ const { submitted } = internalCheckpoints;
  * @throws HalabError if that part is not the current one, or a VM or the client does not run.
  */
 export async function handInPart(labName: string, partNumber: number, emit: Emit): Promise<void> {
-  const at = new Date().toISOString();
   const attempt = readOpenExamAttempt(labName, emit);
   const part = getCurrentPart(attempt);
   if (part === undefined || getDeadline(attempt) === null) return;
   assertIsCurrentPart(labName, attempt, partNumber);
   await assertCanSubmit(await openSession(labName, emit), part);
-  stopClock(labName, { at, isFinal: false }, emit);
+  // The learner can stall that check from inside a VM, so it counts against the clock.
+  stopClock(labName, { at: new Date().toISOString(), isFinal: false }, emit);
 }
 
 /**
@@ -68,9 +70,10 @@ export function stopClock(
   saveExam(labName, changeCurrentPart(attempt, change), emit);
 }
 
-/** Sets the time that the open exam has in addition to its usual length. */
+/** Raises the open exam's total extra time. It never shrinks, because the learner may have used it. */
 export function setExtraTime(labName: string, extraMinutes: number, emit: Emit): void {
   const attempt = readOpenExamAttempt(labName, emit);
+  if (extraMinutes <= (attempt.extraMinutes ?? 0)) return;
   const minutes = attempt.minutes - (attempt.extraMinutes ?? 0) + extraMinutes;
   saveExam(labName, { ...attempt, minutes, extraMinutes }, emit);
 }
@@ -84,7 +87,10 @@ export const saveSubmittedWork = (labName: string, emit: Emit): Promise<void> =>
     if (getCurrentPart(readExamAttempt(labName, emit))?.stoppedAt == null) return;
     const { checkpoints } = await openSessionWithoutRecovery(labName, emit, { isLocked: true });
     if ((await checkpoints()).some(({ name }) => name === submitted)) return;
-    await saveCurrentWork(await openSession(labName, emit, { isLocked: true }), submitted, emit);
+    const session = await openSession(labName, emit, { isLocked: true });
+    // Opening the session has resumed a suspended lab, whose checkpoint now only takes space.
+    await deleteCheckpoints(session, [internalCheckpoints.suspended]);
+    await saveCurrentWork(session, submitted, emit);
   });
 
 /**
@@ -128,6 +134,14 @@ async function gradeCompletely(
     power === 'off' ? [name] : [],
   );
   await tryPowerOn(session, stopped, signal);
+  // The grading of an incident expects a cluster that has finished starting.
+  if ('ticket' in content)
+    await waitWhileBusy(
+      session,
+      listHealthChecks(content.cluster),
+      (all) => all.every(isPassed),
+      signal,
+    );
   const results = mergeResults(
     part.provisionalResults ?? {},
     await gradeWork(session, content, options),

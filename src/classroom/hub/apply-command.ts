@@ -2,11 +2,19 @@ import { isDeepStrictEqual } from 'node:util';
 import { usageError } from '../../util/errors.ts';
 import type { Command } from '../commands.ts';
 import type { Catalog } from '../protocol.ts';
+import type { Work } from '../seat/protocol.ts';
 import { assignSeat, planWork, seedAssignment } from './assignments.ts';
 import { findNamed } from './catalog.ts';
 import { createCode, createToken } from './codes.ts';
 import { hasGradingFailed, hasOpenExam, queueSubmission } from './exams.ts';
-import { enqueue, enqueueFirst, hasJob, isAssignedWork, isExamWork } from './queue.ts';
+import {
+  enqueue,
+  enqueueFirst,
+  hasAssignmentFailed,
+  hasJob,
+  isAssignedWork,
+  isExamWork,
+} from './queue.ts';
 import { type ClassroomState, createLearnerCredentials, type SeatRecord } from './state.ts';
 
 type CommandOf<Kind> = Extract<Command, { kind: Kind }>;
@@ -27,7 +35,9 @@ export function applyCommand(state: ClassroomState, catalog: Catalog, command: C
       return;
     case 'replace-link':
       state[`${command.link}Token`] = createToken();
-      if (command.link === 'instructor') state.boardKey = createToken();
+      // The board shows the projector's link, which in turn shows every new class code.
+      if (command.link === 'instructor')
+        Object.assign(state, { boardKey: createToken(), projectorToken: createToken() });
       if (command.link === 'join') state.joinCode = createCode(2);
       return;
     case 'assign':
@@ -74,10 +84,28 @@ function assign(state: ClassroomState, catalog: Catalog, command: CommandOf<'ass
     if (work.kind === 'exam') state.isJoiningOpen = false;
   }
   for (const seat of selectSeats(state, command.seat)) {
+    if (seat.learner === null && work.kind !== 'reset') continue;
     const hasAssignment = !startsOver && isDeepStrictEqual(seat.current?.assignment, assignment);
-    if (!hasAssignment && (seat.learner !== null || work.kind === 'reset'))
+    const isForClass = command.seat === null;
+    // The class shares one incident, even if a seat was given another of the same level before.
+    const isDone = isForClass
+      ? seat.classSeed === seeded.seed || (hasAssignment && work.kind !== 'incident')
+      : hasAssignment;
+    if (!isDone || (hasAssignment && hasAssignmentFailed(seat)))
       assignSeat(state, catalog, seat, seeded);
+    if (isForClass) seat.classSeed = seeded.seed;
   }
+}
+
+/** Removes work from a seat's jobs, and from what a retry would repeat. */
+function callOff(seat: SeatRecord, matches: (work: Work) => boolean): void {
+  const failed = seat.failure?.undone ?? [];
+  const pending = [...seat.jobs.map(({ work }) => work), ...failed];
+  if (pending.filter(matches).some(isAssignedWork))
+    Object.assign(seat, { current: null, classSeed: null });
+  seat.jobs = seat.jobs.filter(({ work }) => !matches(work));
+  const undone = failed.filter((work) => !matches(work));
+  seat.failure = seat.failure === null || undone.length === 0 ? null : { ...seat.failure, undone };
 }
 
 /** Applies the commands that also concern the seats of the warm pool. */
@@ -87,10 +115,10 @@ function changeSeat(state: ClassroomState, seat: SeatRecord, { kind }: SeatComma
       queueResume(state, seat);
       return;
     case 'cancel':
-      if (seat.jobs.some(({ work }) => isAssignedWork(work))) seat.current = null;
-      seat.jobs = seat.jobs.filter(({ work }) => isExamWork(work) || work.kind === 'start');
+      callOff(seat, (work) => !isExamWork(work) && work.kind !== 'start');
       return;
     case 'retry':
+      if (hasAssignmentFailed(seat)) seat.isReleased = false;
       for (const work of seat.failure?.undone ?? []) enqueue(state, seat, work);
       seat.failure = null;
       return;
@@ -128,8 +156,7 @@ function changeLearner(state: ClassroomState, seat: SeatRecord, command: SeatCom
       enqueue(state, seat, { kind: 'drill', lesson: command.lesson, drill: command.drill });
       return;
     case 'extend':
-      if (hasOpenExam(seat))
-        enqueueFirst(state, seat, { kind: 'extend', extraMinutes: command.extraMinutes });
+      if (isInExam) extendExam(state, seat, command.extraMinutes);
       return;
     case 'collect':
       collectExam(state, seat, now);
@@ -142,17 +169,25 @@ function changeLearner(state: ClassroomState, seat: SeatRecord, command: SeatCom
   }
 }
 
+function extendExam(state: ClassroomState, seat: SeatRecord, extraMinutes: number): void {
+  const add = hasJob(seat, 'exam') ? enqueue : enqueueFirst;
+  add(state, seat, { kind: 'extend', extraMinutes });
+}
+
 function collectExam(state: ClassroomState, seat: SeatRecord, at: string): void {
-  const kept = seat.jobs.filter(({ work, isAdmitted }) => isAdmitted || work.kind !== 'exam');
-  if (kept.length < seat.jobs.length) Object.assign(seat, { jobs: kept, current: null });
-  if (hasOpenExam(seat) || hasJob(seat, 'exam'))
-    queueSubmission(state, seat, { at, isFinal: true });
+  // The exam may begin before the seat learns that it has been called off.
+  const mayBegin = seat.jobs.some(({ work, isAdmitted }) => isAdmitted && work.kind === 'exam');
+  callOff(seat, ({ kind }) => kind === 'exam');
+  if (mayBegin || hasOpenExam(seat)) queueSubmission(state, seat, { at, isFinal: true });
 }
 
 function skipUnchecked(state: ClassroomState, seat: SeatRecord): void {
   if (!hasGradingFailed(seat) || hasJob(seat, 'grade')) return;
-  enqueue(state, seat, { kind: 'grade', skipsUnchecked: true });
-  for (const work of seat.failure?.undone.filter(isAssignedWork) ?? []) enqueue(state, seat, work);
+  const undone = seat.failure?.undone ?? [];
+  const isFinal = undone.some((work) => work.kind === 'submit' && work.isFinal);
+  for (const work of undone.filter(({ kind }) => kind === 'extend')) enqueue(state, seat, work);
+  enqueue(state, seat, { kind: 'grade', skipsUnchecked: true, isFinal });
+  for (const work of undone.filter(isAssignedWork)) enqueue(state, seat, work);
   seat.failure = null;
 }
 

@@ -63,7 +63,10 @@ export function assignSeat(
   seat.current = seeded;
   seat.isReleased = false;
   seat.failure = null;
-  seat.jobs = seat.jobs.filter((job) => job.isAdmitted || isExamWork(job.work));
+  // An exam whose preparation ran to its end would be graded although nobody has seen it.
+  seat.jobs = seat.jobs.filter(
+    (job) => (job.isAdmitted && job.work.kind !== 'exam') || isExamWork(job.work),
+  );
   if (hasOpenExam(seat))
     queueSubmission(state, seat, { at: new Date().toISOString(), isFinal: true });
   enqueue(state, seat, work);

@@ -36,7 +36,7 @@ const SAVE_INTERVAL_MS = 15_000;
 /** After this time without contact, a seat's job no longer blocks the queue. */
 const STALL_MS = 120_000;
 /** Nor does a job that takes longer than this, because its seat may hang or lie. */
-const MAX_SLOT_MS = 20 * 60_000;
+const MAX_SLOT_MS = 60 * 60_000;
 
 export interface ClassroomOptions {
   readonly state: ClassroomState;
@@ -127,6 +127,7 @@ export class Classroom {
       record.learner = createLearner(name, subject);
       queueResume(state, record);
       if (state.current === null) return;
+      record.classSeed = state.current.seed;
       // The seats of the pool are at the class's lesson, unless their reset has failed.
       const isThere =
         record.failure === null &&

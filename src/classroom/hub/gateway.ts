@@ -13,6 +13,7 @@ import type { Classroom, TakenSeat } from './classroom.ts';
 import { isWorkHandedIn } from './exams.ts';
 import { readBody, sendError } from './http.ts';
 import { explainRefusal, queuedActions } from './policy.ts';
+import { hasJob } from './queue.ts';
 import type { Session } from './sessions.ts';
 
 // All seats share the hub's origin in the browser, so the gateway is not a transparent proxy. It
@@ -53,7 +54,11 @@ export function createGateway(classroom: Classroom): Hono<DeskEnv> {
         const isSecond = c.req.query('second') === 'true';
         const path = `/terminals/${c.req.param('machine')}?columns=${columns}&rows=${rows}&role=${role}&second=${isSecond}`;
         relay(page, seat, path, (isKeyboardInput) => {
-          const mayType = role !== 'watch' && session.isValid() && !isWorkHandedIn(seat.record);
+          const mayType =
+            role !== 'watch' &&
+            session.isValid() &&
+            !isWorkHandedIn(seat.record) &&
+            !hasJob(seat.record, 'exam');
           if (isKeyboardInput && !mayType) return false;
           if (isKeyboardInput) seat.usedAtMs = Date.now();
           return true;

@@ -2,7 +2,7 @@ import type { ActionName } from '../../web/protocol.ts';
 import type { Catalog } from '../protocol.ts';
 import type { Role, Work } from '../seat/protocol.ts';
 import { isWorkHandedIn } from './exams.ts';
-import { isAssignedWork } from './queue.ts';
+import { hasAssignmentFailed, hasJob, isAssignedWork } from './queue.ts';
 import type { SeatRecord } from './state.ts';
 
 /** These would let a learner retake an exam. */
@@ -30,13 +30,20 @@ export function explainRefusal(
   if (role !== 'learner') return 'Only the learner can use these buttons.';
   if (INSTRUCTOR_ACTIONS.includes(name)) return 'The instructor starts incidents and exams.';
   if (isWorkHandedIn(seat)) return 'Your work has been submitted. Wait until it has been graded.';
+  // Otherwise a learner could rehearse a neighbour's tasks before their own clock starts.
+  if (hasJob(seat, 'exam')) return 'Your exam begins soon. Wait until your lab is ready.';
   const [job] = seat.jobs;
   if (job?.isAdmitted && job.work.kind !== 'extend')
     return 'The instructor is running something on your seat. Wait until it has ended.';
-  const isReviewOpen = seat.isReleased && seat.learner?.exam?.phase === 'finished';
+  const isReviewOpen =
+    seat.isReleased &&
+    seat.learner?.activity?.kind === 'exam' &&
+    seat.learner?.exam?.phase === 'finished';
   if (REVIEW_ACTIONS.includes(name) && !isReviewOpen)
     return 'The instructor has not released the reports yet.';
   if (name === 'reset' || name === 'exam-inspect') {
+    if (hasAssignmentFailed(seat))
+      return 'An earlier job on your seat has failed. Ask the instructor.';
     if (seat.jobs.some(({ work }) => isAssignedWork(work) || work.kind === 'inspect'))
       return 'Your seat is already waiting in the queue.';
     if (seat.learner?.activity?.kind !== (name === 'reset' ? 'lesson' : 'exam'))

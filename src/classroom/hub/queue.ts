@@ -20,8 +20,8 @@ export function enqueue(state: ClassroomState, seat: SeatRecord, work: Work): vo
 
 /** Adds a job ahead of a seat's waiting jobs. Extra time that was granted earlier stays first. */
 export function enqueueFirst(state: ClassroomState, seat: SeatRecord, work: Work): void {
-  const index = seat.jobs.findLastIndex((job) => job.isAdmitted || job.work.kind === 'extend');
-  seat.jobs.splice(index + 1, 0, createJob(state, work));
+  const index = seat.jobs.findIndex((job) => !job.isAdmitted && job.work.kind !== 'extend');
+  seat.jobs.splice(index === -1 ? seat.jobs.length : index, 0, createJob(state, work));
 }
 
 export const hasJob = ({ jobs }: SeatRecord, ...kinds: Work['kind'][]): boolean =>
@@ -30,6 +30,9 @@ export const hasJob = ({ jobs }: SeatRecord, ...kinds: Work['kind'][]): boolean 
 /** Returns whether work takes a seat to a lesson, an incident or an exam. */
 export const isAssignedWork = ({ kind }: Work): boolean =>
   ['reset', 'return-to-course', 'incident', 'exam'].includes(kind);
+
+export const hasAssignmentFailed = ({ failure }: SeatRecord): boolean =>
+  failure?.undone.some(isAssignedWork) === true;
 
 /** Returns whether a score depends on work, so that nothing may cancel or replace it. */
 export const isExamWork = ({ kind }: Work): boolean => ['extend', 'submit', 'grade'].includes(kind);

@@ -57,7 +57,9 @@ export function enforceDeadline(
   const { progress, link } = seat;
   const step = link?.status?.job?.text ?? progress.step;
   if (step !== progress.step) Object.assign(progress, { step, stepStartedAtMs: nowMs });
-  const isStuck = nowMs - progress.stepStartedAtMs > MAX_STEP_MINUTES * 60_000;
+  // A step of a grading hides its progress from the learner, and waits longer on a busy host.
+  const isStuck =
+    job.work.kind !== 'grade' && nowMs - progress.stepStartedAtMs > MAX_STEP_MINUTES * 60_000;
   if (!isStuck && nowMs - progress.startedAtMs <= MAX_JOB_MINUTES * 60_000) return false;
   const summary = isStuck
     ? `The seat made no progress for ${MAX_STEP_MINUTES} minutes.`
@@ -69,13 +71,13 @@ export function enforceDeadline(
 /** Sends a seat's first job to the end of the queue, or gives it up and records the failure. */
 function failJob(state: ClassroomState, seat: SeatRecord, text: string): void {
   const { work, failures } = seat.jobs.shift() as QueuedJob;
-  if (
-    isAssignedWork(work) &&
-    seat.jobs.some((next) => isAssignedWork(next.work) || next.work.kind === 'submit')
-  )
-    return;
+  if (isAssignedWork(work) && seat.jobs.some((next) => isAssignedWork(next.work))) return;
   if ((isAssignedWork(work) || isExamWork(work)) && failures + 1 < MAX_ATTEMPTS) {
-    seat.jobs.unshift({ ...createJob(state, work), failures: failures + 1 });
+    // A seat refuses an assignment until its exam has been graded.
+    const index = isAssignedWork(work)
+      ? seat.jobs.findLastIndex((job) => job.work.kind === 'grade') + 1
+      : 0;
+    seat.jobs.splice(index, 0, { ...createJob(state, work), failures: failures + 1 });
     return;
   }
   // The later jobs would replace the VMs that have yet to be graded.

@@ -72,6 +72,8 @@ const seatSchema = z.object({
   failure: z.nullable(z.object({ undone: z.array(workSchema), text: z.string() })),
   /** What the seat has been given last. */
   current: z.nullable(seededAssignmentSchema),
+  /** The seed of the class's latest assignment that has reached the seat. */
+  classSeed: z.nullable(z.int()),
   /** Whether the instructor has released the report of the seat's exam or incident. */
   isReleased: z.boolean(),
 });
@@ -160,6 +162,7 @@ export const createSeatRecord = (number: number): SeatRecord => ({
   jobs: [],
   failure: null,
   current: null,
+  classSeed: null,
   isReleased: false,
 });
 

@@ -9,7 +9,7 @@ import type {
 } from '../protocol.ts';
 import { type Activity, keepsDeskOpen, type Result, type Work } from '../seat/protocol.ts';
 import { hasGradingFailed, isWorkHandedIn } from './exams.ts';
-import { isAssignedWork } from './queue.ts';
+import { hasAssignmentFailed, hasJob } from './queue.ts';
 import type { SeatLink } from './seat-link.ts';
 import { type ClassroomState, getLinks, type Learner } from './state.ts';
 import type { SeatSupervisor } from './supervisor.ts';
@@ -53,7 +53,7 @@ export function describePhase(
   }
   if (job === undefined && hasGradingFailed(record))
     return { phase: 'failed', detail: 'The grading did not finish. The instructor can repeat it.' };
-  if (status?.deskId != null)
+  if (status?.deskId != null && !hasJob(record, 'exam'))
     return { phase: 'ready', detail: job === undefined ? '' : place === 0 ? `${title}.` : waiting };
   if (job !== undefined) return { phase: 'queued', detail: waiting };
   if (record.process !== 'running')
@@ -84,7 +84,7 @@ export const buildSeatView = (
   isReportWithheld:
     getCurrentExam(seat.record.learner)?.phase === 'finished' && !seat.record.isReleased,
   isHandedIn: isWorkHandedIn(seat.record),
-  hasFailedJob: seat.record.failure?.undone.some(isAssignedWork) === true,
+  hasFailedJob: hasAssignmentFailed(seat.record),
   tab: seat.tab,
   message: seat.record.learner?.message ?? null,
   instructor: seat.sockets.type > 0 ? 'type' : seat.sockets.watch > 0 ? 'watch' : null,

@@ -144,7 +144,7 @@ function listExamActions(row: BoardRow | null): Action[] {
     {
       title: 'Give extra time',
       effect:
-        'This sets the total extra time of an exam that has begun. Give it before the clock runs out.',
+        'This raises the total extra time of the current exam. Give it before the clock runs out.',
       choices: EXTRA_MINUTES.map((extraMinutes) => ({
         title: `${extraMinutes} minutes`,
         command: { kind: 'extend', seat, extraMinutes },
@@ -209,13 +209,18 @@ const listAccessActions = (seat: Target): Action[] =>
         ),
         createAction(
           'Replace your link',
-          'Every open board is signed out, and this page shows the new link.',
+          'Every open board and projector view is signed out, and this page shows the new link. If somebody else has seen the board, also replace the class code and all personal codes.',
           { kind: 'replace-link', link: 'instructor' },
         ),
         createAction("Replace the projector's link", 'Every open projector view is signed out.', {
           kind: 'replace-link',
           link: 'projector',
         }),
+        createAction(
+          'Replace all personal codes',
+          'All learners are signed out, and keep their work. Each needs their new code from you, unless they use an account.',
+          { kind: 'replace-code', seat },
+        ),
       ]
     : [
         createAction(

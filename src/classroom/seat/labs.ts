@@ -89,7 +89,8 @@ export async function runLabWork(
         return runLabWork(settings, { kind: 'start' }, context);
       return startAttempt(settings, work, context);
     case 'extend':
-      return setExtraTime(examLab, work.extraMinutes, emit);
+      if (isInExam) setExtraTime(examLab, work.extraMinutes, emit);
+      return;
     case 'submit':
       if (!isInExam) return;
       stopClock(examLab, work, emit);
@@ -97,6 +98,8 @@ export async function runLabWork(
       // The gradings of other seats need the CPU time.
       return abandonLab(examLab, examOptions.emit, settings.deps.actions);
     case 'grade':
+      if (isInExam && work.isFinal)
+        stopClock(examLab, { at: new Date().toISOString(), isFinal: true }, emit);
       if (!isWaitingForGrade(settings)) return runLabWork(settings, { kind: 'start' }, context);
       return gradeSavedWork(examLab, work.skipsUnchecked, examOptions);
     case 'inspect':

@@ -29,7 +29,11 @@ export const workSchema = z.discriminatedUnion('kind', [
   /** Stops the exam's clock at the time `at`, and saves the work. `isFinal` skips the later parts. */
   z.object({ kind: z.literal('submit'), at: z.iso.datetime(), isFinal: z.boolean() }),
   /** Grades the saved work, and then starts the next part or ends the exam. */
-  z.object({ kind: z.literal('grade'), skipsUnchecked: z.boolean() }),
+  z.object({
+    kind: z.literal('grade'),
+    skipsUnchecked: z.boolean(),
+    isFinal: z.optional(z.boolean()),
+  }),
   /** Brings back the VMs of a part of the finished exam. */
   z.object({ kind: z.literal('inspect'), part: count }),
   /** Leaves an incident or an exam, and resumes the course's lab. */

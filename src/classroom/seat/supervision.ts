@@ -28,6 +28,8 @@ export const superviseIncidents = (
   exams: {
     ...incidents.exams,
     async read() {
+      // Releasing the cause of a later incident must not release the exam.
+      if ((await incidents.readAttempt()) !== null) return null;
       const exam = await incidents.exams.read();
       return exam?.phase === 'finished' && !isReleased() ? null : exam;
     },

@@ -50,9 +50,10 @@ it('counts a late collection as punctual, even if a VM is off', async () => {
   expect(readStatus().result).toMatchObject({ score: 80, outcome: 'passed', seconds: 1800 });
 });
 
-it('adds the extra time once', () => {
+it('adds the extra time once, and never takes it away', () => {
   setExtraTime('test', 10, emit);
   setExtraTime('test', 10, emit);
+  setExtraTime('test', 5, emit);
   expect(readStatus().deadline).toBe('2026-01-01T10:40:00.000Z');
 });
 
@@ -91,11 +92,15 @@ it('reveals neither the report nor a cause to a learner who gives up before the 
     () => isReleased,
   );
   await incidents.exams.giveUp();
+  expect(await incidents.exams.read()).toBeNull();
+  isReleased = true;
+  expect(await incidents.exams.read()).toMatchObject({ phase: 'finished' });
+  isReleased = false;
   await incidents.start({ name: 'ban' }, emit, options.signal);
   await incidents.giveUp();
   const readPage = async () =>
     JSON.stringify([await incidents.exams.read(), await incidents.readAttempt()]);
   expect(await readPage()).not.toMatch(/\bban\b|survives a crash/);
   isReleased = true;
-  expect(await readPage()).toMatch(/survives a crash.*forgotten ban/);
+  expect(await readPage()).toMatch(/^\[null,.*forgotten ban/);
 });

@@ -58,6 +58,8 @@ const seatsDir = join(disk, 'seats');
 console.log(`After a failure, the logs are in ${vmsDir}.`);
 mkdirSync(disk);
 execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=4g', 'tmpfs', disk]);
+// Wrong work is graded by waiting, and the load of this test would stretch that tenfold.
+process.env.HALAB_TIMEOUT_SCALE = '1';
 process.env.HALAB_HOME = join(disk, 'hub');
 mkdirSync(join(getSharedDir(seatsDir), 'images'), { recursive: true });
 for (const dir of [getAddedCoursesDir(), join(getSharedDir(seatsDir), 'courses')])
@@ -190,7 +192,10 @@ await runPeriod('The lesson', 0.2, async () => {
   await waitForEmptyQueue();
   await forAll((number) =>
     insist(async () =>
-      assert((await act(number, 'check', { lesson: 'base', task: 'build' })).passed),
+      assert(
+        (await act(number, 'check', { lesson: 'base', task: 'build' })).passed,
+        'The task has failed.',
+      ),
     ),
   );
   await assign({ kind: 'reset', lesson: 'base' });
@@ -216,7 +221,7 @@ const isRight = (number: number): boolean => number % 5 !== 0;
 await runPeriod('The exam', 0.2, async () => {
   await assign({ kind: 'exam', exam: 'short' });
   await forAll(async (number) => {
-    await insist(() => assert(readAttempts(number).exam));
+    await insist(() => assert(readAttempts(number).exam, `Seat ${number} has no exam.`));
     if (isRight(number)) await insist(typeCommand(number, 'name-cluster'));
   });
   await assign({ kind: 'exam', exam: 'short' });
@@ -243,7 +248,7 @@ await runPeriod('The submissions', 0.1, () =>
 await runPeriod('The full disk', 0, async () => {
   const filler = join(disk, 'filler');
   spawnSync('dd', ['if=/dev/zero', `of=${filler}`, 'bs=1M']);
-  assert(getFreeBytes(disk) < 1_000_000);
+  assert(getFreeBytes(disk) < 1_000_000, 'The disk is not full.');
   await killHub();
   assert.equal((await exportResults(await signInInstructor())).length, seatCount);
   await sendTwice({ kind: 'collect', seat: null });

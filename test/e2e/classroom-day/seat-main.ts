@@ -55,6 +55,11 @@ function createLab(name: string, state: Partial<LabState>) {
   const shop = simulateShop(memory, () =>
     executedScripts.node1?.includes('name-cluster') ? [] : ['test-name'],
   );
+  const { respond } = memory;
+  memory.respond = (machine, script) => {
+    if (script.startsWith('systemctl poweroff')) power[machine] = 'off';
+    return respond(machine, script);
+  };
   return { memory, context, shop };
 }
 

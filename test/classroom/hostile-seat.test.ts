@@ -141,6 +141,24 @@ it('slows down a seat that sends large messages to a page that reads them all', 
   expect(performance.now() - startedAtMs).toBeGreaterThan(1500);
 });
 
+it("queues a learner's reset instead of passing it on", async () => {
+  const { jobCount, seats } = hub.state;
+  const activity = {
+    kind: 'lesson',
+    title: '',
+    task: '',
+    failingCheck: null,
+    hintsUsed: 0,
+    hintCount: 0,
+    expectedMinutes: null,
+  };
+  seat.sendStatus({ report: { activity, health: { sign: 'good', text: '' }, results: [] } });
+  await until(() => expect(seats[0]?.learner?.activity).toEqual(activity));
+  const response = await learner.post('api/actions/reset', { lesson: 'drbd', forget: true });
+  expect([response.status, hub.state.jobCount]).toEqual([202, jobCount + 1]);
+  await until(() => expect(seats[0]?.jobs).toEqual([]));
+});
+
 it('answers the learner if the seat responds with status 101', async () => {
   seat.respond = ({ socket }) =>
     socket?.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: x\r\n\r\n');

@@ -57,7 +57,7 @@ const disk = join(vmsDir, 'disk');
 const seatsDir = join(disk, 'seats');
 console.log(`After a failure, the logs are in ${vmsDir}.`);
 mkdirSync(disk);
-execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=4g', 'tmpfs', disk]);
+execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=1g', 'tmpfs', disk]);
 // Wrong work is graded by waiting, and the load of this test would stretch that tenfold.
 process.env.HALAB_TIMEOUT_SCALE = '1';
 process.env.HALAB_HOME = join(disk, 'hub');

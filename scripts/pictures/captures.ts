@@ -153,7 +153,7 @@ export async function captureBoard({ course, lesson, browser }: CaptureContext):
   await getButton(ben, /^Hint/).click();
   await ben.getByLabel('Your question').fill('Which agent do I need?');
   await getButton(ben, 'Raise hand').click();
-  await waitForRow(board, 'Ben', /1 of \d.*IPaddr2.*Which agent/);
+  await waitForRow(board, 'Ben', /1 of \d.*Which agent.*IPaddr2/);
   const table = await board.getByRole('table').boundingBox();
   assert(table !== null);
   const margin = table.x;

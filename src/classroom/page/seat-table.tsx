@@ -149,7 +149,12 @@ function SeatStatus({ row }: { row: BoardRow }) {
       {row.isStuck && <strong>Seems stuck. </strong>}
       <StatusIcon name={isReady ? (health?.sign ?? 'unknown') : phaseIcons[phase]} /> {detail}{' '}
       {isReady && <span class="muted">{health?.text}</span>}
-      {isReady && activity?.failingCheck && ` · ${activity.failingCheck}`}
+      {isReady && activity?.failingCheck && (
+        <>
+          {' '}
+          · <strong>Check:</strong> {activity.failingCheck}
+        </>
+      )}
     </>
   );
 }

@@ -12,7 +12,7 @@ const write = (name: string, text = '') => writeFileSync(join(getClassroomDir(),
 const listFilesAsHub = () =>
   withClassroomLock('running the classroom', async () => readdirSync(getClassroomDir()));
 
-it('does not suggest --lab for a classroom that a newer halab has written', () => {
+it('does not suggest --lab for a classroom that a newer halab version has written', () => {
   write('classroom.json', '{ "format": 99 }');
   expect(readClassroomState).toThrow(
     expect.objectContaining({ next: expect.not.stringContaining('--lab') }),

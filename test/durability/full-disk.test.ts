@@ -53,9 +53,11 @@ describe.each([
 
   it.runIf(canMount)('saves all of a file or reports a failure, whatever space is free', () => {
     const outcomes: string[][] = runScenario(prefix, 'write-in-steps');
-    expect(outcomes.map((steps) => [...new Set(steps)])).toEqual(
-      Array(6).fill(['refused', 'saved']),
-    );
+    expect(outcomes.map((steps) => [...new Set(steps)])).toEqual([
+      ...Array(5).fill(['refused', 'saved']),
+      // The classroom's state has reserved space.
+      ['saved'],
+    ]);
   });
 
   it.runIf(canMount).each(['valid', 'corrupt'])(

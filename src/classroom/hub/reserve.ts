@@ -25,6 +25,7 @@ export function withReservedSpace(dir: string, write: () => void): void {
     // A file system that compresses would store zeros in no space.
     if (missingBytes > 0) appendFileSync(file, randomBytes(missingBytes), { mode: 0o600 });
   } catch (error) {
-    if (!isDiskFull(error)) throw error;
+    // The write has succeeded, and a smaller reserve must not make it look like a failure.
+    if (!isDiskFull(error) && (error as NodeJS.ErrnoException).code !== 'EFBIG') throw error;
   }
 }

@@ -14,6 +14,7 @@ import {
   hasJob,
   isAssignedWork,
   isExamWork,
+  removeFailedWork,
 } from './queue.ts';
 import { type ClassroomState, createLearnerCredentials, type SeatRecord } from './state.ts';
 
@@ -104,8 +105,7 @@ function callOff(seat: SeatRecord, matches: (work: Work) => boolean): void {
   if (pending.filter(matches).some(isAssignedWork))
     Object.assign(seat, { current: null, classSeed: null });
   seat.jobs = seat.jobs.filter(({ work }) => !matches(work));
-  const undone = failed.filter((work) => !matches(work));
-  seat.failure = seat.failure === null || undone.length === 0 ? null : { ...seat.failure, undone };
+  removeFailedWork(seat, matches);
 }
 
 /** Applies the commands that also concern the seats of the warm pool. */

@@ -34,6 +34,13 @@ export const isAssignedWork = ({ kind }: Work): boolean =>
 export const hasAssignmentFailed = ({ failure }: SeatRecord): boolean =>
   failure?.undone.some(isAssignedWork) === true;
 
+/** Removes work from what a retry would repeat, and clears the failure if nothing is left. */
+export function removeFailedWork(seat: SeatRecord, matches: (work: Work) => boolean): void {
+  if (seat.failure === null) return;
+  const undone = seat.failure.undone.filter((work) => !matches(work));
+  seat.failure = undone.length === 0 ? null : { ...seat.failure, undone };
+}
+
 /** Returns whether a score depends on work, so that nothing may cancel or replace it. */
 export const isExamWork = ({ kind }: Work): boolean => ['extend', 'submit', 'grade'].includes(kind);
 

@@ -1,6 +1,6 @@
-import { MAX_RESULTS, type SeatStatus, type Work } from '../seat/protocol.ts';
+import { MAX_RESULTS, type SeatStatus } from '../seat/protocol.ts';
 import { findDueSubmission, hasOpenExam, isWorkHandedIn, queueSubmission } from './exams.ts';
-import { createJob, enqueue, isAssignedWork, isExamWork } from './queue.ts';
+import { createJob, enqueue, isAssignedWork, isExamWork, removeFailedWork } from './queue.ts';
 import type { ClassroomState, Learner, QueuedJob, SeatRecord } from './state.ts';
 import type { SeatSupervisor } from './supervisor.ts';
 
@@ -32,16 +32,10 @@ export function collectEndedJob(
     return job;
   }
   record.jobs.shift();
-  record.failure = removeFromFailure(record.failure, job.work);
+  // A start follows every failed job, and must not hide that failure from the instructor.
+  removeFailedWork(record, ({ kind }) => isAssignedWork(job.work) || kind === job.work.kind);
   if (job.work.kind === 'suspend' && record.jobs.length === 0) record.process = 'stopped';
   return job;
-}
-
-/** A start follows every failed job, and must not hide that failure from the instructor. */
-function removeFromFailure(failure: SeatRecord['failure'], done: Work): SeatRecord['failure'] {
-  if (failure === null || isAssignedWork(done)) return null;
-  const undone = failure.undone.filter(({ kind }) => kind !== done.kind);
-  return undone.length === 0 ? null : { ...failure, undone };
 }
 
 /** Fails a seat's first job if it has missed its deadline. Returns whether it has. */

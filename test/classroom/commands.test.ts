@@ -162,6 +162,36 @@ describe("the class's assignment", () => {
   });
 });
 
+describe('a seat that has yet to reach its assignment', () => {
+  const explain = (name: ActionName) =>
+    explainRefusal(
+      { role: 'learner', name, lesson: undefined },
+      { lessons: [], lastLesson: null, seat: ada.record },
+    );
+
+  it("refuses the learner's actions while an exam waits, but not while an incident waits", () => {
+    assign(incident);
+    expect(explain('hint')).toBeNull();
+    assign(exam);
+    expect(explain('hint')).toMatch(/exam begins soon/);
+  });
+
+  it("refuses the learner's reset after a failure, until the instructor cancels", () => {
+    Object.assign(ada.record.learner ?? {}, { activity: { kind: 'lesson' } });
+    assign(exam);
+    failThreeTimes();
+    expect(explain('reset')).toMatch(/has failed/);
+    run({ kind: 'cancel', seat: ada.record.id });
+    expect(explain('reset')).toBeNull();
+  });
+
+  it('gets extra time after its queued exam has begun', () => {
+    assign(exam);
+    run({ kind: 'extend', seat: ada.record.id, extraMinutes: 10 });
+    expect(listWork()).toMatchObject([{ kind: 'exam' }, { kind: 'extend', extraMinutes: 10 }]);
+  });
+});
+
 describe('the deadline of a job', () => {
   it.each([
     ['no progress', () => 'Cloning', 21],

@@ -95,6 +95,12 @@ it('replaces each link and code, and closes its connections', async () => {
     await expect(hub.anonymous().signIn({ ...secret, name: 'Eve' })).rejects.toThrow('is wrong');
 });
 
+it("replaces the projector's link together with the instructor's link", async () => {
+  const { projectorToken } = hub.state;
+  await (await hub.signInInstructor()).command({ kind: 'replace-link', link: 'instructor' });
+  await expect(hub.anonymous().signIn({ projectorToken })).rejects.toThrow('is wrong');
+});
+
 it('refuses a command whose body arrives after the link has been replaced', async () => {
   const instructor = await hub.signInInstructor();
   const command = { kind: 'replace-link', link: 'instructor' } as const;

@@ -113,6 +113,11 @@ it.each([
   expect(await (await signIn(login)).text()).toMatch(expected);
 });
 
+it('marks an account as verified on the board', async () => {
+  const rows = (await hub.signInInstructor()).followBoard();
+  await until(() => expect(rows[1]?.isVerified).toBe(true));
+});
+
 it('accepts no code, and no join link', async () => {
   const { joinCode, joinToken, seats } = hub.state;
   const returnCode = seats[0]?.learner?.returnCode ?? '';

@@ -94,6 +94,13 @@ describe('the queue', () => {
     expect(seat.jobs).toHaveLength(1);
   });
 
+  it('hides an open desk while an exam waits', () => {
+    const seat = new SeatSupervisor(createSeat(1, { kind: 'exam', exam: 'one-hour', seed: 1 }));
+    seat.link = new SeatLink(seat.record);
+    seat.link.status = { deskId: 'open' } as SeatStatus;
+    expect(describePhase(seat, 1).phase).toBe('queued');
+  });
+
   it('tells a waiting learner their place', () => {
     const seat = new SeatSupervisor({ ...createSeat(1, start), process: 'stopped' });
     const detail = 'Number 7 in the queue: starting the lab.';
@@ -163,6 +170,16 @@ describe("a learner's record", () => {
         { kind: 'incident', score: 0 },
       ],
     });
+  });
+
+  it("gets an exam's result even if the seat has returned to the course", () => {
+    const learner = createLearner('Ada', null);
+    const graded = { ...result, kind: 'exam', score: 1 } as const;
+    recordStatus(learner, {
+      report,
+      exam: { seed: 1, phase: 'finished', deadline: null, result: graded },
+    });
+    expect(learner.results).toEqual([graded]);
   });
 
   it.each([

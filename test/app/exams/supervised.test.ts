@@ -1,4 +1,5 @@
 import '../../support/shop-mocks.ts';
+import { pino } from 'pino';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { createIncidentActions } from '../../../src/app/actions/incident-actions.ts';
 import { chooseExam, readExamAttempt, startExam } from '../../../src/app/exams/exams.ts';
@@ -9,11 +10,17 @@ import {
   setExtraTime,
   stopClock,
 } from '../../../src/app/exams/supervised.ts';
+import { defaultSeatLabs, runLabWork } from '../../../src/classroom/seat/labs.ts';
 import { buildExamStatus } from '../../../src/classroom/seat/report.ts';
+import { Seat } from '../../../src/classroom/seat/seat.ts';
 import { superviseIncidents } from '../../../src/classroom/seat/supervision.ts';
+import { world } from '../../support/shop-mocks.ts';
 import { emit, failing, listScripts, memory } from '../../support/simulated-shop.ts';
+import { until } from '../../support/wait.ts';
 
 const options = { emit, signal: new AbortController().signal, installMissing: false };
+const labNames = { course: 'course', incidents: 'test' };
+const seatSettings = { ...defaultSeatLabs, labNames, course: 'shop', accelerator: 'tcg' } as const;
 const passMinutes = (minutes: number) => vi.setSystemTime(Date.now() + minutes * 60_000);
 const readStatus = () => buildExamStatus(readExamAttempt('test', emit));
 const grade = (skipsUnchecked = false) => gradeSavedWork('test', skipsUnchecked, options);
@@ -48,6 +55,59 @@ it('counts a late collection as punctual, even if a VM is off', async () => {
   await submit(false);
   await grade();
   expect(readStatus().result).toMatchObject({ score: 80, outcome: 'passed', seconds: 1800 });
+});
+
+it('waits for a cluster that is still starting before it grades an incident', async () => {
+  await submit(false);
+  await grade();
+  memory.executedScripts.node1 = [...(memory.executedScripts.node1 ?? []), 'pcs-clear'];
+  await submit(true);
+  const { simulate, sleptMs } = world;
+  world.simulate = (state, commands) => {
+    failing.splice(0, failing.length, ...(world.sleptMs < sleptMs + 40_000 ? commands : []));
+    return simulate(state, commands);
+  };
+  await grade();
+  expect(readExamAttempt('test', emit).parts[1]?.results?.repair?.status).toBe('passed');
+});
+
+it('keeps a verdict of the first grading when it grades again', async () => {
+  await submit(false);
+  await grade();
+  memory.executedScripts.node1 = [...(memory.executedScripts.node1 ?? []), 'pcs-clear'];
+  await submit(true);
+  failing.push('rejoin-node');
+  await expect(grade()).rejects.toThrow('could not check');
+  failing.splice(0, 1, 'test-placement');
+  await expect(grade()).rejects.toThrow('could not check');
+  await grade(true);
+  expect(readStatus().result).toMatchObject({ score: 86, uncheckedScore: 5 });
+});
+
+it("only stops the clock on the learner's submission, and leaves the grading to the queue", async () => {
+  const { exams } = superviseIncidents(createIncidentActions('test', false, 'shop'), () => false);
+  await exams.submit(1, emit, options.signal);
+  expect(readStatus()).toMatchObject({ phase: 'submitted', result: { score: 0 } });
+});
+
+it('powers off every VM once a seat has saved the work', async () => {
+  await runLabWork(
+    seatSettings,
+    { kind: 'submit', at: new Date().toISOString(), isFinal: false },
+    { ...options, mode: 'incidents', firstLesson: 'base', setMode: () => {} },
+  );
+  expect(Object.values(memory.power)).toEqual(['off', 'off', 'off']);
+});
+
+it('opens no desk when a seat restarts while the clock is stopped', async () => {
+  await submit(false);
+  const seat = new Seat(seatSettings, pino({ enabled: false }));
+  const job = { id: crypto.randomUUID(), work: { kind: 'start' }, firstLesson: 'base' } as const;
+  seat.followOrders({ job, isReleased: false });
+  await until(async () => expect((await seat.readStatus()).job?.state).toBe('done'));
+  const { deskId } = await seat.readStatus();
+  await seat.desk?.close();
+  expect(deskId).toBeNull();
 });
 
 it('adds the extra time once, and never takes it away', () => {

@@ -1,0 +1,53 @@
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { createSeatRecord, writeClassroomState } from '../../src/classroom/hub/state.ts';
+import { stopLocalSeats } from '../../src/classroom/placement.ts';
+import {
+  type ClassroomRequest,
+  loadOrCreateState,
+  startClassroom,
+} from '../../src/classroom/start.ts';
+import { runClassroomStartCommand } from '../../src/cli/commands/classroom.ts';
+import type { GlobalOptions } from '../../src/cli/context.ts';
+import { findFreePorts } from '../../src/lab/ssh/ports.ts';
+import { createInMemoryLab } from '../support/in-memory-lab.ts';
+
+vi.mock('../../src/classroom/hub/server.ts', () => ({
+  startHub: async () => ({ close: () => Promise.reject(new Error('The disk is full.')) }),
+}));
+vi.mock('../../src/classroom/placement.ts', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  prepareSpawner: vi.fn(),
+  stopLocalSeats: vi.fn(),
+}));
+// The page's sources stand in for the built page, so that the tests need no build.
+vi.mock('../../src/util/paths.ts', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  distDir: `${import.meta.dirname}/../../src`,
+}));
+
+const request = { seats: 1, port: 0, tls: true, kubernetes: 'config.json' } as ClassroomRequest;
+const start = (change: Partial<ClassroomRequest> = {}) =>
+  startClassroom({ ...request, ...change }, () => {}, new AbortController().signal);
+
+beforeEach(() => createInMemoryLab().remove);
+
+it('needs the OpenID Connect provider only for a new classroom', async () => {
+  const [closedPort] = await findFreePorts(1);
+  const oidc = { oidcIssuer: `http://127.0.0.1:${closedPort}`, oidcClientId: 'halab' };
+  await expect(start(oidc)).rejects.toThrow('Cannot use the OpenID Connect provider');
+  writeClassroomState({ ...(await loadOrCreateState(request)), seats: [createSeatRecord(1)] });
+  expect((await start(oidc)).state.seats).toHaveLength(1);
+});
+
+it('stops the seats even if the hub cannot save its state', async () => {
+  await expect((await start()).stop(() => {})).rejects.toThrow('The disk is full.');
+  expect(stopLocalSeats).toHaveBeenCalledOnce();
+});
+
+it('handles SIGHUP before it starts the hub', async () => {
+  const on = vi.spyOn(process, 'on').mockReturnValue(process);
+  onTestFinished(() => on.mockRestore());
+  const running = runClassroomStartCommand({} as GlobalOptions, { ...request, listen: 'invalid' });
+  await expect(running).rejects.toThrow('not an IP address');
+  expect(on).toHaveBeenCalledWith('SIGHUP', expect.any(Function));
+});

@@ -13,7 +13,7 @@ import type { IncidentContext } from '../terminal/guide/incidents.ts';
 import { runGuide, runIncidentGuide } from '../terminal/guide/index.ts';
 import type { GuideOptions } from '../terminal/guide/options.ts';
 import { ensureLabRunning, printSetupPreview } from '../terminal/guide/setup.ts';
-import { printCurrentTask } from './learn.ts';
+import { runLearnCommand } from './learn.ts';
 
 /**
  * Starts or resumes the guided course in the terminal, or shows the incident menu in a lab for
@@ -35,7 +35,7 @@ export async function runGuideCommand(global: GlobalOptions): Promise<ExitCode> 
     return ExitCode.success;
   }
   await ensureLabRunning(actions, options);
-  return printCurrentTask(global);
+  return runLearnCommand(global, undefined);
 }
 
 async function openIncidents(labName: string, options: GuideOptions): Promise<IncidentContext> {

@@ -9,6 +9,7 @@ import {
   getCurrentTask,
   getLessonStatus,
   getPendingDrills,
+  isTaskDone,
   type Progress,
 } from '../../course/progress/progress.ts';
 import { isWalkedThrough, markTaskShown } from '../../course/progress/walk-through.ts';
@@ -29,7 +30,8 @@ import { renderVerdicts } from '../terminal/render/verdicts.ts';
 
 /**
  * Prints a lesson's introduction. If the lab exists, the command also prepares the VMs for the
- * lesson and prints the lesson's next task. A skipped lesson is only printed.
+ * lesson and prints the lesson's next task. A skipped lesson is only printed. Once the learner has
+ * solved a task of the lesson, the introduction appears only if `lessonArg` names the lesson.
  */
 export async function runLearnCommand(
   global: GlobalOptions,
@@ -39,9 +41,16 @@ export async function runLearnCommand(
   const courseState = await openCourseState(labName);
   if (lessonArg === undefined) await endFinishedChallenge(labName, courseState.progress());
   const lesson = pickLesson(labName, courseState.course, courseState.progress(), lessonArg);
-  print(renderLesson(courseState.course, lesson, labName));
+  const progress = courseState.progress();
+  if (
+    lessonArg === undefined &&
+    lesson.tasks.some(({ id }) => isTaskDone(progress, lesson.id, id))
+  ) {
+    print(renderText(`You are in the lesson "${lesson.title}".`));
+    print(`Read its introduction: ${halabCommand(labName, `learn ${lesson.id}`)}`);
+  } else print(renderLesson(courseState.course, lesson, labName));
   print('');
-  if (getLessonStatus(courseState.course, courseState.progress(), lesson.id) === 'skipped') {
+  if (getLessonStatus(courseState.course, progress, lesson.id) === 'skipped') {
     print(renderText('You skipped this lesson, and the VMs already have its solution.'));
     print(`To take it now: ${halabCommand(labName, `reset ${lesson.id}`)}`);
   } else if (labExists(labName)) await beginAndPrintNextStep(labName, courseState, lesson);
@@ -63,19 +72,6 @@ async function endFinishedChallenge(labName: string, { challenge }: Progress): P
   await withProgress({ labName }, async (emit) =>
     endChallenge(await openSession(labName, emit), emit),
   );
-}
-
-/** Like `halab learn`, but omits the introduction of a lesson that the learner has started. */
-export async function printCurrentTask(global: GlobalOptions): Promise<ExitCode> {
-  const labName = getLabName(global);
-  const courseState = await openCourseState(labName);
-  const lesson = pickLesson(labName, courseState.course, courseState.progress(), undefined);
-  if (getLessonStatus(courseState.course, courseState.progress(), lesson.id) !== 'started')
-    return runLearnCommand(global, undefined);
-  print(renderText(`You are in the lesson "${lesson.title}".`));
-  print(`Read its introduction: ${halabCommand(labName, 'learn')}\n`);
-  await beginAndPrintNextStep(labName, courseState, lesson);
-  return ExitCode.success;
 }
 
 /**

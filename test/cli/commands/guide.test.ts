@@ -1,6 +1,8 @@
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, assert, beforeEach, expect, it, vi } from 'vitest';
+import { openCourseState } from '../../../src/app/session/course-state.ts';
 import { defaultSessionDeps } from '../../../src/app/session/session.ts';
 import { runGuideCommand } from '../../../src/cli/commands/guide.ts';
+import { markTaskDone } from '../../../src/course/progress/progress.ts';
 import { labExists } from '../../../src/lab/state/lab.ts';
 import { createImageLab, type ImageLab } from '../../app/images/in-memory-images.ts';
 
@@ -34,11 +36,16 @@ it("only says what it would do, even if npm's own setting says yes", async () =>
   expect(labExists('new')).toBe(false);
 });
 
-it('prints the introduction only until the lesson has started', async () => {
+it('prints the introduction only until a task is solved', async () => {
   expect(await run('test', true)).toContain('This lesson takes');
+  const { course, update } = await openCourseState('test');
+  const [lesson] = course.lessons;
+  assert(lesson?.tasks[0]);
+  const { id } = lesson.tasks[0];
+  update((progress) => markTaskDone(progress, lesson.id, id, '', new Date()));
   vi.mocked(process.stdout.write).mockClear();
   const output = await run('test', true);
-  expect(output).toMatch(/test learn.*Task 1/s);
+  expect(output).toMatch(/test learn.*Task 2/s);
   expect(output).not.toContain('This lesson takes');
 });
 

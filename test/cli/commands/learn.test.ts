@@ -8,6 +8,7 @@ import { runSolutionCommand } from '../../../src/cli/commands/solution.ts';
 import { checkSchema } from '../../../src/course/checks/index.ts';
 import type { Course, Lesson } from '../../../src/course/model/lesson.ts';
 import { assertLessonStarted } from '../../../src/course/progress/pick.ts';
+import { markTaskDone } from '../../../src/course/progress/progress.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 
 const mocks = vi.hoisted(() => ({ memory: null as unknown, course: null as unknown }));
@@ -169,4 +170,22 @@ it('prints the summary of a lesson once, after its last drill', async () => {
   expect(await runDrill('first')).toContain('To see the next step');
   expect(await runDrill('last')).toContain('Names matter.');
   expect(await runDrill('last')).not.toContain('Names matter.');
+});
+
+it('omits the introduction after the first task, unless the lesson is named', async () => {
+  const tasks = lesson.tasks.flatMap((task) => [task, { ...task, id: 'second' }]);
+  mocks.course = {
+    ...course,
+    lessons: [{ ...lesson, tasks, text: { ...lesson.text, intro: 'INTRO' } }],
+  };
+  const readOutput = async (name?: string) => {
+    output = '';
+    await runLearnCommand(global, name);
+    return output;
+  };
+  expect(await readOutput()).toContain('INTRO');
+  courseState.update((progress) => markTaskDone(progress, 'late', 'task', '', new Date()));
+  expect(await readOutput()).not.toContain('INTRO');
+  expect(output).toContain('learn late');
+  expect(await readOutput('late')).toContain('INTRO');
 });

@@ -12,8 +12,10 @@ import { ExitCode } from '../../util/errors.ts';
 import { formatBytes } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
-import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { type GlobalOptions, getLabName, print, printJson, printNotice } from '../context.ts';
 import { renderStatus } from '../terminal/render/lab.ts';
+
+const NOTICE_DELAY_MS = 3000;
 
 /**
  * Prints the state of the lab's VMs, the current lesson and the disk usage. It does not modify the
@@ -32,7 +34,9 @@ export async function runStatusCommand(
     else print(`There is no lab named "${labName}" yet. To create it: ${command}`);
     return ExitCode.success;
   }
-  const report = await collectStatus(labName);
+  const notice = 'Waiting for the VMs to respond. This takes longer while a VM boots.';
+  const timer = options.json ? undefined : setTimeout(printNotice, NOTICE_DELAY_MS, notice);
+  const report = await collectStatus(labName).finally(() => clearTimeout(timer));
   if (options.json) printJson(toJson(report));
   else print(formatStatus(report));
   return ExitCode.success;

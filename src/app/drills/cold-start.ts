@@ -19,7 +19,7 @@ import { throwIfAborted } from '../../util/interruption.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 import { runStep } from '../../util/step.ts';
-import { internalCheckpoints } from '../session/checkpoint-file.ts';
+import { internalCheckpoints, type JournalExcerpt } from '../session/checkpoint-file.ts';
 import { deleteCheckpoints, saveCurrentWork, withSavedWork } from '../session/checkpoints.ts';
 import { restartFromDisks } from '../session/power.ts';
 import { describeRestartLoop } from '../session/resource-failures.ts';
@@ -31,7 +31,7 @@ import { type TrialContext, testNextNode, tryRunSteps } from './cold-start-servi
 /** The evidence of a cold-start trial that has not passed. */
 export interface ColdStartFailure {
   /** The journal lines that report a problem. Machines without such lines are left out. */
-  readonly logs: readonly { readonly machine: string; readonly text: string }[];
+  readonly logs: readonly JournalExcerpt[];
   /** False if the state of the VMs could not be saved for `startInspection`. */
   readonly canInspect: boolean;
 }
@@ -47,6 +47,8 @@ interface Context extends TrialContext {
   /** The working cluster, whose members and DRBD connections must come back. */
   readonly before: ClusterState;
   readonly emit: Emit;
+  /** Is called for each machine that does not shut down in time. */
+  readonly onPowerCut: (machine: string) => void;
 }
 
 const OVERLOAD_TEXT =
@@ -124,8 +126,8 @@ const toStartVerdict = (finding: Finding): Verdict => ({
   expected: message('cold-start.expected-start'),
 });
 
-async function restart({ session, signal }: Context): Promise<Verdict[]> {
-  const hasBooted = await restartFromDisks(session, session.lab.machines, signal);
+async function restart({ session, signal, onPowerCut }: Context): Promise<Verdict[]> {
+  const hasBooted = await restartFromDisks(session, session.lab.machines, signal, onPowerCut);
   return hasBooted ? [] : [toStartVerdict(failed(message('cold-start.not-booted')))];
 }
 
@@ -153,16 +155,17 @@ async function startCluster({ session, trial, before, signal }: Context): Promis
 async function saveEvidence(session: Session, emit: Emit): Promise<ColdStartFailure> {
   const script = loadShellScript('app/drills/scripts/read-errors.sh');
   const names = session.lab.machines.map(({ name }) => name);
-  const logs = await forEachMachine(names, async (machine) => {
+  const excerpts = await forEachMachine(names, async (machine) => {
     const { exitCode, stdout, stderr } = await session.shell.runAsRoot(machine, script, {
       timeoutMs: 30_000,
     });
     const text = exitCode === 0 ? stdout : `halab could not read the journal: ${stderr}`;
     return { machine, text: stripControlChars(text).trim() };
   });
+  const logs = excerpts.filter(({ text }) => text !== '');
   const saved = await warnOnFailure(
-    saveCurrentWork(session, internalCheckpoints.failedColdStart, emit),
+    saveCurrentWork(session, internalCheckpoints.failedColdStart, emit, { logs }),
     (text) => emit({ type: 'note', code: 'failure-not-saved', text }),
   );
-  return { logs: logs.filter(({ text }) => text !== ''), canInspect: saved !== null };
+  return { logs, canInspect: saved !== null };
 }

@@ -101,13 +101,17 @@ export async function runDrill(
   if (drill.fault !== undefined) return runFaultDrill(session, drill, options);
   const { emit, signal } = options;
   const { state: before } = await waitForStartState(session, drill, signal);
+  const sentences = ['All machines were shut down and booted from their disks.'];
+  const onPowerCut = (machine: string) =>
+    sentences.push(`${machine} did not finish its shutdown in time, so halab cut its power.`);
+  const outcome = await runColdStart({ session, trial: drill, before, emit, signal, onPowerCut });
   const result = {
     drill: drill.id,
     title: drill.title,
-    fault: 'All machines were shut down and booted from their disks.',
+    fault: sentences.join(' '),
     outage: null,
     answers: {},
-    ...(await runColdStart({ session, trial: drill, before, emit, signal })),
+    ...outcome,
   };
   logDrillResult(session.lab, result);
   return result;

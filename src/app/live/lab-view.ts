@@ -160,7 +160,7 @@ export function buildLabView(input: LabViewInput, now: Date): LabView {
     pausedReason: input.pausedReason,
     isLabDaemonDown: poll?.isLabDaemonDown === true,
     isInspecting: labState.isInspecting === true,
-    hasFailedColdStart: input.hasFailedColdStart === true,
+    failedColdStartLogs: input.failedColdStartLogs ?? null,
     stateWarnings: input.stateWarnings ?? [],
     machines: machines.map((machine) => buildMachineView(machine, state, input)),
     networks: labState.topology.networks,

@@ -2,7 +2,11 @@ import { type Lab, labFiles, readLab, runsIncidents } from '../../lab/state/lab.
 import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { readAttemptFile } from '../attempts/attempt-file.ts';
-import { internalCheckpoints, readCheckpointFile } from '../session/checkpoint-file.ts';
+import {
+  internalCheckpoints,
+  type JournalExcerpt,
+  readCheckpointFile,
+} from '../session/checkpoint-file.ts';
 import { readProgress } from '../session/progress-file.ts';
 
 /** What the live view needs from a lab's state files. */
@@ -12,12 +16,12 @@ export interface StateSummary {
    * server's stderr, where other readers report this.
    */
   readonly stateWarnings: readonly string[];
-  /** True if a checkpoint holds the state in which the last cold start failed. */
-  readonly hasFailedColdStart: boolean;
+  /** The journal excerpts of the last failed cold start, or null if no checkpoint holds one. */
+  readonly failedColdStartLogs: readonly JournalExcerpt[] | null;
 }
 
 export function readStateSummary(lab: Lab): StateSummary {
-  let hasFailedColdStart = false;
+  let failedColdStartLogs: StateSummary['failedColdStartLogs'] = null;
   const warnings: string[] = [];
   const emit: Emit = (event) => {
     if (event.type === 'note') warnings.push(event.text);
@@ -25,9 +29,10 @@ export function readStateSummary(lab: Lab): StateSummary {
   const readers = [
     () => readLab(lab.state.name, emit),
     () => {
-      hasFailedColdStart = readCheckpointFile(lab, emit).some(
-        ({ name }) => name === internalCheckpoints.failedColdStart,
-      );
+      failedColdStartLogs =
+        readCheckpointFile(lab, emit).find(
+          ({ name }) => name === internalCheckpoints.failedColdStart,
+        )?.logs ?? null;
     },
     () =>
       runsIncidents(lab.state)
@@ -42,5 +47,5 @@ export function readStateSummary(lab: Lab): StateSummary {
       warnings.push(error.message);
     }
   }
-  return { stateWarnings: warnings, hasFailedColdStart };
+  return { stateWarnings: warnings, failedColdStartLogs };
 }

@@ -16,7 +16,7 @@ const updateTypeByField = {
   otherAddresses: 'cluster',
   position: 'course',
   stateWarnings: 'course',
-  hasFailedColdStart: 'activity',
+  failedColdStartLogs: 'activity',
   isInspecting: 'activity',
   steps: 'activity',
   drill: 'activity',

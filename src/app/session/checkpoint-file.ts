@@ -38,6 +38,11 @@ export const savedHealthSchema = z.object({
 /** The cluster's health when its VMs were saved. A restore waits until it is as healthy again. */
 export type SavedHealth = z.infer<typeof savedHealthSchema>;
 
+const journalExcerptSchema = z.object({ machine: z.string(), text: z.string() });
+
+/** The lines of a machine's journal that report a problem. */
+export type JournalExcerpt = z.infer<typeof journalExcerptSchema>;
+
 const checkpointSchema = savedHealthSchema.extend({
   name: z.string(),
   /** The lesson whose start this checkpoint holds, or null if the learner saved it. */
@@ -49,6 +54,8 @@ const checkpointSchema = savedHealthSchema.extend({
   mayBeUnstable: z.boolean().optional(),
   /** Hash of the inputs that produced a lesson's start, or null if the learner saved it. */
   builtFrom: z.string().nullable(),
+  /** Set if the checkpoint holds a failed cold start. */
+  logs: z.array(journalExcerptSchema).optional(),
 });
 
 /** A consistent set of snapshots of all VMs in a lab, with the cluster's health at that time. */

@@ -36,7 +36,10 @@ import { openLabImage, setIdentities } from './restore-image.ts';
 import type { Session } from './session.ts';
 
 /** The name and origin of a checkpoint that is about to be saved. */
-type CheckpointRequest = Pick<Checkpoint, 'name' | 'lesson' | 'builtFrom' | 'mayBeUnstable'>;
+type CheckpointRequest = Pick<
+  Checkpoint,
+  'name' | 'lesson' | 'builtFrom' | 'mayBeUnstable' | 'logs'
+>;
 
 /**
  * Saves a snapshot of every VM as one checkpoint. The VMs are paused during the save. The save is
@@ -74,9 +77,18 @@ async function pruneFailedColdStart(session: Session, emit: Emit): Promise<void>
  * name. The caller must hold the lab lock.
  * @throws HalabError under the same conditions as `saveCheckpoint`.
  */
-export async function saveCurrentWork(session: Session, name: string, emit: Emit): Promise<void> {
+export async function saveCurrentWork(
+  session: Session,
+  name: string,
+  emit: Emit,
+  evidence: Pick<Checkpoint, 'logs'> = {},
+): Promise<void> {
   await deleteCheckpoints(session, [name]);
-  await saveCheckpoint(session, { name, lesson: null, builtFrom: null, mayBeUnstable: true }, emit);
+  await saveCheckpoint(
+    session,
+    { name, lesson: null, builtFrom: null, mayBeUnstable: true, ...evidence },
+    emit,
+  );
 }
 
 /**

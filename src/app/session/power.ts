@@ -21,6 +21,7 @@ export async function powerOff({ engine, connections }: Session, machine: string
 /**
  * Stops all of the given VMs before any starts again, so that nothing survives in the memory of a
  * peer. The nodes stop first and start last, because they may use the storage of the other VMs.
+ * @param onPowerCut Is called for each VM that does not shut down in time.
  * @returns False if a VM does not boot in time.
  * @throws HalabError if a VM cannot be controlled, or the signal aborts.
  */
@@ -28,23 +29,25 @@ export async function restartFromDisks(
   session: Session,
   machines: readonly Machine[],
   signal?: AbortSignal,
+  onPowerCut?: (machine: string) => void,
 ): Promise<boolean> {
   const nodes = machines.filter(({ role }) => role === 'node').map(({ name }) => name);
   const others = machines.filter(({ role }) => role !== 'node').map(({ name }) => name);
   // An NFS client shuts down slowly once its server is gone. A failure here only costs that time.
   const script = loadShellScript('app/session/scripts/release-nfs-mounts.sh');
   await Promise.all(others.map((name) => session.shell.runAsRoot(name, script)));
-  await shutDown(session, nodes, signal);
-  await shutDown(session, others, signal);
+  for (const group of [nodes, others])
+    for (const name of await shutDown(session, group, signal)) onPowerCut?.(name);
   return (await tryPowerOn(session, others, signal)) && tryPowerOn(session, nodes, signal);
 }
 
+/** Returns the VMs whose power had to be cut. */
 async function shutDown(session: Session, machines: readonly string[], signal?: AbortSignal) {
   const { shell, engine, connections } = session;
   // Ignore the result: the connection may close before it arrives.
   await Promise.all(machines.map((name) => shell.runAsRoot(name, 'systemctl poweroff --no-block')));
   await Promise.all(machines.map((name) => connections.closeAll(name)));
-  await waitUntilOff(engine, machines, { timeoutMs: SHUTDOWN_TIMEOUT_MS, signal });
+  return waitUntilOff(engine, machines, { timeoutMs: SHUTDOWN_TIMEOUT_MS, signal });
 }
 
 /**

@@ -50,13 +50,14 @@ export async function shutDownLab(
 
 /**
  * Waits for machines that are shutting down, and powers off those that outlast the timeout.
+ * @returns The machines that had to be powered off.
  * @throws HalabError (exit 130) if the signal aborts.
  */
 export async function waitUntilOff(
   engine: Engine,
   machines: readonly string[],
   { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal?: AbortSignal | undefined },
-): Promise<void> {
+): Promise<readonly string[]> {
   let stillOn = machines;
   const pollAllOff = async (): Promise<true | null> => {
     const states = await engine.getStates();
@@ -66,6 +67,7 @@ export async function waitUntilOff(
   await waitFor(pollAllOff, { timeoutMs, intervalMs: 1000, signal });
   throwIfAborted(signal);
   await forEachMachine(stillOn, (machine) => engine.powerOff(machine));
+  return stillOn;
 }
 
 /**

@@ -4,7 +4,7 @@ import { useAction } from './actions.ts';
 import { ErrorPanel } from './error-panel.tsx';
 
 /** Shows the log lines of a failed cold start. */
-export function ColdStartEvidence({ logs }: ColdStartFailure) {
+export function ColdStartEvidence({ logs }: Pick<ColdStartFailure, 'logs'>) {
   return (
     <>
       {logs.map(({ machine, text }) => (

@@ -125,7 +125,8 @@ function DrillOutcome({
       )}
       <Verdicts verdicts={outage === null ? verdicts : [outage.verdict, ...verdicts]} />
       {overload !== null && <p>{overload}</p>}
-      {result.failure && <ColdStartEvidence {...result.failure} />}
+      {/* The lesson shows the journals of a saved failure, so that they survive a reload. */}
+      {result.failure?.canInspect === false && <ColdStartEvidence {...result.failure} />}
     </div>
   );
 }

@@ -9,7 +9,7 @@ import type { ActionView, CourseView, LessonView } from '../protocol.ts';
 import { ActionProgress } from './action-progress.tsx';
 import { BeginLesson } from './begin-lesson.tsx';
 import { Challenge } from './challenge.tsx';
-import { InspectionOffer } from './cold-start.tsx';
+import { ColdStartEvidence, InspectionOffer } from './cold-start.tsx';
 import { isDown } from './diagram-layout.ts';
 import { Drills } from './drills.tsx';
 import { LessonList } from './lesson-list.tsx';
@@ -113,7 +113,12 @@ export function LessonPane({ course, lesson, lab, action, nowMs, onShow }: Lesso
               isUnlocked={isOpen && current === undefined}
             />
           )}
-          {lab.hasFailedColdStart && !lab.isInspecting && hasColdStart && <InspectionOffer />}
+          {hasColdStart && lab.failedColdStartLogs !== null && (
+            <>
+              <ColdStartEvidence logs={lab.failedColdStartLogs} />
+              {!lab.isInspecting && <InspectionOffer />}
+            </>
+          )}
           {status === 'done' && (
             <LessonSummary course={course} lesson={lesson} onShow={show}>
               {lesson.challenge !== null && (

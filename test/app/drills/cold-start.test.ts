@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { getDrillStatus } from '../../../src/app/drills/drill-status.ts';
 import { runDrill } from '../../../src/app/drills/run.ts';
 import { resumeLab, suspendLab } from '../../../src/app/lifecycle/suspend.ts';
+import { readStateSummary } from '../../../src/app/live/state-summary.ts';
 import { endInspection, startInspection } from '../../../src/app/session/inspection.ts';
 import { openSession } from '../../../src/app/session/open.ts';
 import { checkSchema } from '../../../src/course/checks/index.ts';
@@ -188,4 +189,33 @@ it('has nothing to inspect after a pass', async () => {
   world.isServed = true;
   await run();
   await expect(startInspection(await open(), emit)).rejects.toMatchObject({ exitCode: 2 });
+});
+
+it('names only the machine whose shutdown hung', async () => {
+  const { respond } = memory;
+  memory.respond = (machine, script) => {
+    if (script.includes('poweroff') && machine !== 'node2') memory.power[machine] = 'off';
+    return respond(machine, script);
+  };
+  const { passed, fault } = await run();
+  expect(passed).toBe(true);
+  expect(fault.match(/node\d|storage/g)).toEqual(['node2']);
+});
+
+it('keeps the journal excerpts for the live view until the next trial', async () => {
+  const { respond } = memory;
+  memory.respond = (machine, script) => ({
+    ...respond(machine, script),
+    ...(script.includes('journalctl --all --boot') && {
+      stdout: machine === 'node1' ? 'ERROR' : '',
+    }),
+  });
+  world.isServed = false;
+  await run();
+  expect(readStateSummary(memory.lab).failedColdStartLogs).toEqual([
+    { machine: 'node1', text: 'ERROR' },
+  ]);
+  world.isServed = true;
+  await run();
+  expect(readStateSummary(memory.lab).failedColdStartLogs).toBeNull();
 });

@@ -332,12 +332,10 @@ it('shows a failed cold start, and offers the way there and back even after a re
   const { lab, deps, calls } = served.memory;
   const session = await createSession(lab, () => {}, deps);
   session.update(allTasksDone);
-  await saveCurrentWork(session, 'failed-cold-start', () => {});
+  const logs = [{ machine: 'node1', text: 'ERROR: [findif] failed' }];
+  await saveCurrentWork(session, 'failed-cold-start', () => {}, { logs });
   await open();
-  const failure = {
-    canInspect: true,
-    logs: [{ machine: 'node1', text: 'ERROR: [findif] failed' }],
-  };
+  const failure = { canInspect: true, logs };
   const failed = { ...result, passed: false, outage: null, failure };
   await page.route('**/api/actions/drill', (route) =>
     route.fulfill({ json: { result: failed, timeline: null } }),
@@ -346,6 +344,7 @@ it('shows a failed cold start, and offers the way there and back even after a re
   await page.getByText('[findif] failed').waitFor();
   await screenshot('cold-start-failed');
   await page.reload();
+  await page.getByText('[findif] failed').waitFor();
   await button(/^Inspect the machines/).click();
   await button('Return to your work').waitFor();
   await screenshot('cold-start');

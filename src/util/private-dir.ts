@@ -65,6 +65,8 @@ export function makeRunDir(dir: string): void {
 
 /** Removes a lab's runtime directory, and the shared parent too if no other lab uses it. */
 export function removeRunDir(dir: string): void {
+  // Another user who owns the parent could redirect the removal with a symlink.
+  if (!isOwnedDir(dirname(dir))) return;
   rmSync(dir, { recursive: true, force: true });
   try {
     rmdirSync(dirname(dir));

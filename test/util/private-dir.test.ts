@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { HalabError } from '../../src/util/errors.ts';
-import { ensurePrivateDir, makeRunDir } from '../../src/util/private-dir.ts';
+import { ensurePrivateDir, makeRunDir, removeRunDir } from '../../src/util/private-dir.ts';
 import { buildPrograms } from '../support/build-programs.ts';
 
 let parent: string;
@@ -125,4 +125,12 @@ it('creates a runtime directory while another process removes the shared parent'
     rmSync(built, { recursive: true });
   }
   expect(existsSync(dir)).toBe(false);
+});
+
+it('removes no runtime directory through a symlink', () => {
+  const kept = join(parent, 'target', '01234567');
+  mkdirSync(kept, { recursive: true });
+  symlinkSync(join(parent, 'target'), dir);
+  removeRunDir(join(dir, '01234567'));
+  expect(existsSync(kept)).toBe(true);
 });

@@ -147,8 +147,9 @@ export function createSshShell(
         return { ...unreached, stderr: unreachableReason, durationMs: getElapsedMs() };
       }
       // ssh fails if the control socket's directory is missing, and /tmp cleanup may have removed
-      // it from an idle lab (macOS does so after three days).
-      if (!isConnected(lab, machine) && existsSync(labFiles.sshConfig(lab))) makeRunDir(lab.runDir);
+      // it from an idle lab (macOS does so after three days). An existing socket proves nothing,
+      // because another user may have created the directory since.
+      if (existsSync(labFiles.sshConfig(lab))) makeRunDir(lab.runDir);
       const remainingMs = Math.max(1, getRemainingTimeout(timeoutMs, getElapsedMs()));
       // Log in as root, because sudo alone takes a second under emulation. The login shell reads
       // the script with a single cat: a second bash would double the startup time and read the

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
@@ -94,4 +94,15 @@ it('scales the timeouts of the real ssh by the current HALAB_TIMEOUT_SCALE', () 
   expect(readTimeouts(getInteractiveSshOptions())).toContain('serveralivecountmax 42');
   vi.unstubAllEnvs();
   expect(readTimeouts()).toEqual(['connecttimeout 10', 'serveralivecountmax 3']);
+});
+
+it('sends no script to a control socket in an untrusted directory', async () => {
+  process.env.HALAB_HOME = dir;
+  const lab = { ...writeLab(createLabState('one')), runDir: join(dir, 'link') };
+  writeFileSync(labFiles.sshConfig(lab), '');
+  symlinkSync(dir, lab.runDir);
+  writeFileSync(join(dir, 'ssh-node1-root'), '');
+  const run = vi.fn();
+  await expect(createSshShell(lab, run).runAsRoot('node1', 'true')).rejects.toThrow(lab.runDir);
+  expect(run).not.toHaveBeenCalled();
 });

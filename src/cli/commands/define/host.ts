@@ -135,7 +135,7 @@ function defineBoxCommand(program: Command, bind: Bind): void {
     .action(bind(async () => (await import('../box.ts')).runBoxServeCommand));
   box
     .command('remove')
-    .description('delete the boxes that halab has stored')
+    .description('delete the stored boxes and the downloaded Debian packages')
     .action(bind(async () => (await import('../box.ts')).runBoxRemoveCommand));
 }
 

@@ -50,13 +50,16 @@ export function watchPressure(read: () => Pressure): () => Pressure {
 
 /**
  * Returns a message saying that the host was overloaded, which may explain a timeout. The host
- * counts as overloaded if processes waited for CPU, memory or I/O for at least 40% of a minute.
- * Returns null if the host was not overloaded.
+ * counts as overloaded if processes waited for CPU, memory or I/O for at least `thresholdPercent`
+ * of a minute. Returns null if the host was not overloaded.
  */
-export function describeOverload(pressure: Pressure): string | null {
+export function describeOverload(
+  pressure: Pressure,
+  thresholdPercent = OVERLOAD_THRESHOLD_PERCENT,
+): string | null {
   const stalls = Object.entries(resources).flatMap(([resource, resourceName]) => {
     const percent = pressure[resource] ?? 0;
-    return percent < OVERLOAD_THRESHOLD_PERCENT
+    return percent < thresholdPercent
       ? []
       : [`for ${resourceName} ${Math.round(percent)}% of the time`];
   });

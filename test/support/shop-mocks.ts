@@ -8,6 +8,7 @@ import type { ClusterState } from '../../src/cluster/state.ts';
 export const world = {
   sleptMs: 0,
   context: {},
+  cpuStallPercent: 0,
   simulate: (state: ClusterState, _commands: readonly string[]) => state,
 };
 
@@ -31,6 +32,10 @@ vi.mock('../../src/cluster/observe.ts', async (importOriginal) => {
       ),
   };
 });
+vi.mock('../../src/util/pressure.ts', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  readPressure: () => ({ cpu: world.cpuStallPercent }),
+}));
 // The real module flushes every file to disk, which would take most of the time.
 vi.mock('../../src/util/durable-file.ts', async (importOriginal) => ({
   ...(await importOriginal<object>()),

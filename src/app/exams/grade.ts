@@ -9,6 +9,7 @@ import {
 import { type Criterion, type Exam, listCriteria } from '../../course/model/exam.ts';
 import type { Incident } from '../../course/model/incident.ts';
 import type { Lab } from '../../lab/state/lab.ts';
+import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
 import { runStep } from '../../util/step.ts';
 import type { CriterionResult } from '../attempts/exam-attempt.ts';
@@ -47,15 +48,30 @@ export const listGradingStages = ({ machines }: Lab, content: Exam | Incident): 
         })),
       ];
 
-/** Grades a part of either kind. */
-export const gradeWork = (
+/** The stall percentage from which a correct cluster may miss its own timeouts. */
+const SATURATED_PERCENT = 90;
+
+/** Grades a part of either kind. On a saturated host, a criterion that does not pass is unknown. */
+export async function gradeWork(
   session: Session,
   content: Exam | Incident,
   options: GradingOptions,
-): Promise<Results> =>
-  'ticket' in content
-    ? gradeIncident(session, content, options)
-    : gradeCluster(session, listCriteria(content), options);
+): Promise<Results> {
+  const getWorstPressure = watchPressure(readPressure);
+  const grading =
+    'ticket' in content
+      ? gradeIncident(session, content, options)
+      : gradeCluster(session, listCriteria(content), options);
+  const results = await grading.finally(getWorstPressure);
+  const overload = describeOverload(getWorstPressure(), SATURATED_PERCENT);
+  if (overload === null) return results;
+  // The failover of an incident has no result if its repair has failed.
+  const ids = 'ticket' in content ? ['repair', 'failover'] : Object.keys(results);
+  const unknown: CriterionResult = { status: 'unknown', evidence: overload };
+  return Object.fromEntries(
+    ids.map((id) => [id, results[id]?.status === 'passed' ? PASSED : unknown]),
+  );
+}
 
 /** Combines two gradings of the same work. The later one only decides what was unknown. */
 export function mergeResults(earlier: Results, later: Results): Results {

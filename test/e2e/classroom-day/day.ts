@@ -45,7 +45,12 @@ const [seatCount = 30, killCount = 50] = process.argv.slice(2).map(Number);
 const TIMEOUT_MS = 20 * 60_000;
 
 const here = 'test/e2e/classroom-day';
-const simulated = ['src/app/images/context', 'src/app/session/preflight', 'src/cluster/observe'];
+const simulated = [
+  'src/app/images/context',
+  'src/app/session/preflight',
+  'src/cluster/observe',
+  'src/util/pressure',
+];
 const programs = await buildPrograms(
   { hub: `${here}/hub-main`, seat: `${here}/seat-main` },
   Object.fromEntries(simulated.map((path) => [path, `${here}/simulated-host`])),

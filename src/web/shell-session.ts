@@ -1,9 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { buildSshCommand, describeSshError, getInteractiveSshOptions } from '../lab/ssh/ssh.ts';
 import type { Lab } from '../lab/state/lab.ts';
 import type { Shell } from '../lab/state/machine.ts';
 import { onAbort } from '../util/interruption.ts';
+import { makeRunDir } from '../util/private-dir.ts';
 import { shellQuote } from '../util/quote.ts';
 import { loadShellScript } from '../util/shell-script.ts';
 import { sleepUnlessAborted } from '../util/wait.ts';
@@ -72,6 +74,12 @@ export class ShellSession {
    * @returns An error message if the SSH connection failed, or null if the shell exited.
    */
   private async runShell(signal: AbortSignal): Promise<string | null> {
+    try {
+      // Another user may have created the directory of ssh's control socket.
+      if (existsSync(this.target.lab.runDir)) makeRunDir(this.target.lab.runDir);
+    } catch (error) {
+      return (error as Error).message;
+    }
     const initialSize = this.size;
     const ssh = startShell(this.target, initialSize);
     this.ssh = ssh;

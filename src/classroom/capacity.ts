@@ -43,7 +43,7 @@ export function getSeatLimits(topology: Topology): SeatLimits {
 const CPUS_PER_SEAT = 1;
 
 /** What the hub and the operating system need. The lab images take further disk space. */
-const hubResources: Resources = { memoryMiB: 1024, cpus: 1, diskMiB: 1024 };
+export const hubResources: Resources = { memoryMiB: 1024, cpus: 1, diskMiB: 1024 };
 
 /** Returns what a host needs to run a classroom with all of its seats in use. */
 export const planResources = (seats: number, seatLimits: Resources): Resources => ({

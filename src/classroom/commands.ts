@@ -35,12 +35,12 @@ export type Assignment = z.infer<typeof assignmentSchema>;
 const target = z.nullable(z.string());
 
 export const commandSchema = z.discriminatedUnion('kind', [
-  /** Without `startsOver`, a seat that already has the assignment stays as it is. */
+  /** A seat that has the assignment starts over only if `seed` is given and differs from its own. */
   z.object({
     kind: z.literal('assign'),
     seat: target,
     assignment: assignmentSchema,
-    startsOver: z.optional(z.boolean()),
+    seed: z.optional(z.int().check(z.positive())),
   }),
   z.object({ kind: z.literal('drill'), seat: target, lesson: z.string(), drill: z.string() }),
   z.object({

@@ -15,7 +15,13 @@ import { DEFAULT_LAB_NAME } from '../util/halab-command.ts';
 import { runLocally } from '../util/local-runner.ts';
 import { mainScript, makeDir } from '../util/paths.ts';
 import { runStep } from '../util/step.ts';
-import { assertSeatsFit, getSeatLimits, readHostResources, type SeatLimits } from './capacity.ts';
+import {
+  assertSeatsFit,
+  getSeatLimits,
+  hubResources,
+  readHostResources,
+  type SeatLimits,
+} from './capacity.ts';
 import { type ClassroomState, getClassroomDir, type Placement } from './hub/state.ts';
 import { publishSharedContent } from './shared-content.ts';
 import { confineToOwnAccount, removeGroup, shareHubAccount } from './spawners/accounts.ts';
@@ -67,12 +73,18 @@ export async function prepareSpawner(state: ClassroomState, context: PrepareCont
     if (state.seats.length === 0) await assertHasFirstImage(state, config.hasKvm);
     return createKubernetesSpawner(config, buildSeatArgs(course, config.hasKvm));
   }
+  const limits = getSeatLimits(readCourseTopology(getCourseDir(course)));
+  if (state.usesKvm !== undefined && hasLocalSeats(state) && isDiskNearlyFull(placement)) {
+    const text =
+      'The disk is nearly full, so halab starts the hub without checking the host or adding lab images. Seats may fail. Export the results, and then remove a learner or free other space.';
+    context.emit({ type: 'note', code: 'disk-nearly-full', text });
+    return createHostSpawner(state, placement, { usesKvm: state.usesKvm, limits });
+  }
   linkSeatDir(placement);
   makeDir(dirname(placement.dir), 0o755);
   // The shared content may hold private exams. Only the seats' accounts get access later.
   makeDir(placement.dir, 0o700);
   const host = readHostResources(placement.dir);
-  const limits = getSeatLimits(readCourseTopology(getCourseDir(course)));
   // The seats that exist already have taken their part of the disk.
   const diskMiB = host.diskMiB + state.seats.length * limits.diskMiB;
   assertSeatsFit(context.seats, { ...host, diskMiB }, limits);
@@ -81,9 +93,12 @@ export async function prepareSpawner(state: ClassroomState, context: PrepareCont
   const [built] = await buildCourseImages(['1', firstLesson], { course }, context);
   publishSharedContent(getSharedDir(placement.dir), listImages(), [course]);
   // The image's saved memory fits only the accelerator under which it was built.
-  const usesKvm = built?.image.manifest.hardware.accelerator === 'kvm';
-  return createHostSpawner(state, placement, { usesKvm, limits });
+  state.usesKvm = built?.image.manifest.hardware.accelerator === 'kvm';
+  return createHostSpawner(state, placement, { usesKvm: state.usesKvm, limits });
 }
+
+const isDiskNearlyFull = ({ dir }: LocalPlacement): boolean =>
+  [dir, getClassroomDir()].some((path) => readHostResources(path).diskMiB < hubResources.diskMiB);
 
 /** The hub's container has the same images as the seats' containers. */
 async function assertHasFirstImage(

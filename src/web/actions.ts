@@ -4,6 +4,7 @@ import type { LabActions } from '../app/actions/lab-actions.ts';
 import { messages } from '../app/live/messages.ts';
 import { renderReportPage } from '../app/live/report-page.ts';
 import { assertCourseLab } from '../app/session/incident-lab.ts';
+import { COLD_START_ID } from '../course/model/cold-start.ts';
 import { flavours } from '../course/model/flavours.ts';
 import type { Lesson, Task } from '../course/model/lesson.ts';
 import { levels } from '../course/model/levels.ts';
@@ -74,6 +75,8 @@ interface ActionRunnerOptions {
   readonly incidents?: IncidentActions | undefined;
   /** Called when an action starts or makes progress, and with null when it ends. */
   onProgress(action: ActionView | null): void;
+  /** Delays an action that boots, saves or restores VMs until the host has capacity for it. */
+  readonly waitForTurn?: ActionBody<void> | undefined;
 }
 
 interface RunningAction {
@@ -83,7 +86,7 @@ interface RunningAction {
 }
 
 /** The body of an action. It reports progress through `emit` and stops when `signal` aborts. */
-type ActionBody<T> = (emit: Emit, signal: AbortSignal) => Promise<T>;
+export type ActionBody<T> = (emit: Emit, signal: AbortSignal) => Promise<T>;
 
 /** Validates the page's requests and runs them through `LabActions`, one at a time. */
 export class ActionRunner {
@@ -130,9 +133,14 @@ export class ActionRunner {
   async stop(): Promise<boolean> {
     if (this.running === null) return false;
     this.running.stop.abort();
-    // The action's own request reports its result or error.
-    await this.running.ended.catch(() => {});
+    await this.waitForEnd();
     return true;
+  }
+
+  /** Waits until the running action, if any, has ended. */
+  async waitForEnd(): Promise<void> {
+    // The action's own request reports its result or error.
+    await this.running?.ended.catch(() => {});
   }
 
   private readonly handlers: {
@@ -172,13 +180,13 @@ export class ActionRunner {
     },
     'challenge-start': async (request, actions) => {
       const lesson = findUnlockedLesson(actions, request.lesson);
-      await this.runExclusive('challenge-start', messages.challenge.starting, (emit) =>
+      await this.runInTurn('challenge-start', messages.challenge.starting, (emit) =>
         actions.startChallenge(lesson, emit),
       );
       return { started: true };
     },
     'challenge-end': async (_, actions) => {
-      await this.runExclusive('challenge-end', messages.challenge.ending, actions.endChallenge);
+      await this.runInTurn('challenge-end', messages.challenge.ending, actions.endChallenge);
       return { ended: true };
     },
     drill: async (request, actions) => {
@@ -188,7 +196,10 @@ export class ActionRunner {
       const result = await this.runExclusive(
         'drill',
         messages.actions.drill(drill.title),
-        (emit, signal) => actions.runDrill(lesson, drill, emit, signal),
+        async (emit, signal) => {
+          if (drill.id === COLD_START_ID) await this.options.waitForTurn?.(emit, signal);
+          return actions.runDrill(lesson, drill, emit, signal);
+        },
       );
       return { result, timeline: buildTimelineView(result) };
     },
@@ -239,8 +250,13 @@ export class ActionRunner {
     },
     'incident-check': async ({ mayDisturb }) => {
       const incidents = this.getIncidents();
-      return this.runExclusive('incident-check', messages.actions.checkRepair, (emit, signal) =>
-        incidents.check(mayDisturb, emit, signal),
+      return this.runExclusive(
+        'incident-check',
+        messages.actions.checkRepair,
+        async (emit, signal) => {
+          if (mayDisturb) await this.options.waitForTurn?.(emit, signal);
+          return incidents.check(mayDisturb, emit, signal);
+        },
       );
     },
     'incident-give-up': async () => {
@@ -286,13 +302,13 @@ export class ActionRunner {
       return { html: renderReportPage(adaptAdvice(exam.report)) };
     },
     inspect: async ({ isInspecting }, actions) => {
-      await this.runExclusive('inspect', messages.coldStart.restoring(isInspecting), (emit) =>
+      await this.runInTurn('inspect', messages.coldStart.restoring(isInspecting), (emit) =>
         actions.setInspecting(isInspecting, emit),
       );
       return { restored: true };
     },
     up: async (_, actions) => {
-      await this.runExclusive('up', messages.actions.up, (emit, signal) =>
+      await this.runInTurn('up', messages.actions.up, (emit, signal) =>
         actions.bringUp(emit, signal),
       );
       return { up: true };
@@ -309,6 +325,13 @@ export class ActionRunner {
     const { incidents } = this.options;
     if (incidents !== undefined) return incidents;
     throw usageError('This lab is used for a course, so it has no incidents.', 'Reload the page.');
+  }
+
+  private runInTurn<T>(name: ActionName, title: string, work: ActionBody<T>): Promise<T> {
+    return this.runExclusive(name, title, async (emit, signal) => {
+      await this.options.waitForTurn?.(emit, signal);
+      return work(emit, signal);
+    });
   }
 
   private async runExclusive<T>(name: ActionName, title: string, work: ActionBody<T>): Promise<T> {

@@ -12,7 +12,7 @@ import { getCourseDir } from '../course/model/courses.ts';
 import type { Lab } from '../lab/state/lab.ts';
 import type { Shell } from '../lab/state/machine.ts';
 import { HalabError } from '../util/errors.ts';
-import { ActionRunner, isActionName, ServerBusyError } from './actions.ts';
+import { type ActionBody, ActionRunner, isActionName, ServerBusyError } from './actions.ts';
 import { Broadcaster } from './broadcaster.ts';
 import { createIncidentPublisher } from './incident-publisher.ts';
 import { limitBodySize } from './middleware.ts';
@@ -42,6 +42,8 @@ export interface DeskOptions {
   readonly shell: Shell;
   /** Returns the lab's actions. Called for each request, because the lab may have changed. */
   getActions(): Promise<LabActions>;
+  /** Present in a classroom, where heavy actions wait in the hub's queue. */
+  readonly waitForTurn?: ActionBody<void>;
   /** The clock for rate limiting, in milliseconds. Tests replace it. */
   readonly clock?: (() => number) | undefined;
 }
@@ -76,6 +78,7 @@ export function createDesk(options: DeskOptions, serveTerminal: ServeTerminal): 
   const runner = new ActionRunner({
     incidents,
     getActions: options.getActions,
+    waitForTurn: options.waitForTurn,
     onProgress: (action) => broadcaster.publish({ kind: 'action', action }),
   });
   const api = new Hono();

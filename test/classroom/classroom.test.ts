@@ -194,6 +194,27 @@ it('ends the process of a suspended seat, and resumes its VMs from the checkpoin
   await expectRow(2, { phase: 'ready', health: { sign: 'good' } });
 });
 
+it("holds a learner's heavy action until a slot is free, and lets them stop waiting", async () => {
+  // Ben's seat takes the only slot, and cannot finish its job.
+  process.kill(readSeatPid(2), 'SIGSTOP');
+  await instructor.command({
+    kind: 'assign',
+    seat: hub.getSeatId(2),
+    assignment: { kind: 'return-to-course' },
+  });
+  const waiting = { phase: 'ready', detail: expect.stringContaining('Number 1 in the queue') };
+  const stopped = ada.postForError('api/actions/inspect', { isInspecting: true });
+  await expectRow(1, waiting);
+  await ada.post('api/actions/stop');
+  expect(await stopped).toMatch(/interrupted/i);
+  await expectRow(1, { detail: '' });
+  const started = ada.postForError('api/actions/inspect', { isInspecting: true });
+  await expectRow(1, waiting);
+  process.kill(readSeatPid(2), 'SIGCONT');
+  expect(await started).toMatch(/cold start/);
+  for (const number of [1, 2]) await expectRow(number, { phase: 'ready', detail: '' });
+});
+
 it('exports the results, the metrics and an audit log', async () => {
   const { learners } = await (await instructor.get('results.json')).json();
   expect(learners[0]).toMatchObject({

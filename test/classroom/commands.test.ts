@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { applyCommand } from '../../src/classroom/hub/apply-command.ts';
 import { loadAnswer, loadCatalog } from '../../src/classroom/hub/catalog.ts';
+import { queueOutage } from '../../src/classroom/hub/exams.ts';
 import { listResults } from '../../src/classroom/hub/export.ts';
 import { explainRefusal } from '../../src/classroom/hub/policy.ts';
 import { selectAdmissions } from '../../src/classroom/hub/queue.ts';
@@ -51,8 +52,8 @@ beforeEach(() => {
 });
 
 const run = (command: Command) => applyCommand(state, catalog, command);
-const assign = (assignment: Assignment, startsOver = false) =>
-  run({ kind: 'assign', seat: null, assignment, startsOver });
+const assign = (assignment: Assignment, seed?: number) =>
+  run({ kind: 'assign', seat: null, assignment, seed });
 const listWork = (seat = ada.record) => seat.jobs.map(({ work }) => work);
 const listKinds = (seat = ada.record) => listWork(seat).map(({ kind }) => kind);
 const reconcile = (nowMs = Date.now()) =>
@@ -66,6 +67,7 @@ function reportJob(jobState: JobStatus['state'], text = ''): void {
     version: PROTOCOL_VERSION,
     deskId: null,
     isBusy: false,
+    needsTurn: false,
     job: { id, state: jobState, text },
     report: null,
     exam: null,
@@ -89,8 +91,11 @@ describe("the class's assignment", () => {
         assign(assignment);
         expect(state).toEqual(before);
       }
-      assign(assignment, true);
+      assign(assignment, 7);
       expect(state.seats.map(listKinds)).toEqual(Array(3).fill([assignment.kind]));
+      reportJob('done');
+      assign(assignment, 7);
+      expect(listKinds()).toEqual([]);
     },
   );
 
@@ -118,6 +123,13 @@ describe("the class's assignment", () => {
     expect(state.seats.map(listKinds)).toEqual([['incident', 'exam'], ['exam'], ['exam']]);
     run({ kind: 'cancel', seat: null });
     expect([state.current, ...state.seats.flatMap(listKinds)]).toEqual([null]);
+  });
+
+  it('does not move new seats once its reset is cancelled', () => {
+    assign({ kind: 'reset', lesson: 'quorum' });
+    expect(state.firstLesson).toBe('quorum');
+    run({ kind: 'cancel', seat: null });
+    expect(state.firstLesson).toBe('node-setup');
   });
 
   it('is not given again to a learner who has moved on', () => {
@@ -188,7 +200,26 @@ describe('a seat that has yet to reach its assignment', () => {
   it('gets extra time after its queued exam has begun', () => {
     assign(exam);
     run({ kind: 'extend', seat: ada.record.id, extraMinutes: 10 });
-    expect(listWork()).toMatchObject([{ kind: 'exam' }, { kind: 'extend', extraMinutes: 10 }]);
+    failThreeTimes();
+    assign(exam);
+    reportJob('done');
+    expect(listWork()).toEqual([{ kind: 'extend', extraMinutes: 10 }]);
+  });
+
+  it("gets the class's extra time with a later assignment of the same exam", () => {
+    assign(exam);
+    run({ kind: 'assign', seat: ada.record.id, assignment: incident });
+    run({ kind: 'extend', seat: null, extraMinutes: 10 });
+    expect(ada.record.extraMinutes).toBe(0);
+    run({ kind: 'assign', seat: ada.record.id, assignment: exam });
+    reportJob('done');
+    expect(listWork()).toEqual([{ kind: 'extend', extraMinutes: 10 }]);
+  });
+
+  it('is left out of a release while its exam is queued', () => {
+    assign(exam);
+    run({ kind: 'release', seat: null });
+    expect(ada.record.isReleased).toBe(false);
   });
 });
 
@@ -251,6 +282,12 @@ describe('an exam', () => {
     run({ kind: 'extend', seat: ada.record.id, extraMinutes: 10 });
     reconcile(deadlineMs);
     expect(state.seats.flatMap(listKinds)).toEqual(['extend']);
+  });
+
+  it('is not submitted if its deadline has passed while the hub was down', () => {
+    queueOutage(state, deadlineMs);
+    reconcile(deadlineMs);
+    expect(listWork()).toMatchObject([{ outage: { until: new Date(deadlineMs).toISOString() } }]);
   });
 
   it('is saved on all seats at once, but graded only in the free slots', () => {

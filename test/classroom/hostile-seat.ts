@@ -18,6 +18,7 @@ export class HostileSeat {
   status: SeatStatus = {
     deskId: crypto.randomUUID(),
     isBusy: false,
+    needsTurn: false,
     job: null,
     report: null,
     exam: null,

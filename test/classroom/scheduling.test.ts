@@ -116,6 +116,7 @@ describe('automatic jobs', () => {
     seat.link.status = {
       deskId: 'open',
       isBusy: false,
+      needsTurn: false,
       job: null,
       report,
       exam: null,

@@ -45,6 +45,8 @@ export const examAttemptSchema = z.object({
   minutes: z.int(),
   /** How many of those minutes an instructor has added. */
   extraMinutes: z.optional(z.int()),
+  /** The end of the latest outage of a classroom's hub whose time has been given back. */
+  outageEndedAt: z.optional(time),
   /** True if an instructor has collected the exam, so that no further part begins. */
   isCollected: z.optional(z.boolean()),
   passPercent: z.int(),

@@ -78,6 +78,24 @@ export function setExtraTime(labName: string, extraMinutes: number, emit: Emit):
   saveExam(labName, { ...attempt, minutes, extraMinutes }, emit);
 }
 
+/** Takes the time between two ISO 8601 times off a running clock. No period counts twice. */
+export function giveBackOutage(
+  labName: string,
+  { from, until }: { readonly from: string; readonly until: string },
+  emit: Emit,
+): void {
+  const attempt = readOpenExamAttempt(labName, emit);
+  const part = getCurrentPart(attempt);
+  if (part?.startedAt == null || part.stoppedAt !== null) return;
+  const lostSinceMs = Math.max(
+    ...[from, part.startedAt, attempt.outageEndedAt ?? from].map(Date.parse),
+  );
+  const lostMs = Date.parse(until) - lostSinceMs;
+  if (lostMs <= 0) return;
+  const startedAt = new Date(Date.parse(part.startedAt) + lostMs).toISOString();
+  saveExam(labName, { ...changeCurrentPart(attempt, { startedAt }), outageEndedAt: until }, emit);
+}
+
 /**
  * Saves the VMs of a part whose clock has stopped, unless they are saved already.
  * @throws HalabError if the lab is busy or cannot be saved.

@@ -1,9 +1,8 @@
-import { isDeepStrictEqual } from 'node:util';
 import { usageError } from '../../util/errors.ts';
 import type { Command } from '../commands.ts';
 import type { Catalog } from '../protocol.ts';
 import type { Work } from '../seat/protocol.ts';
-import { assignSeat, planWork, seedAssignment } from './assignments.ts';
+import { assignSeat, meetsRequest, planWork, seedAssignment } from './assignments.ts';
 import { findNamed } from './catalog.ts';
 import { createCode, createToken } from './codes.ts';
 import { hasGradingFailed, hasOpenExam, queueSubmission } from './exams.ts';
@@ -52,18 +51,26 @@ export function applyCommand(state: ClassroomState, catalog: Catalog, command: C
       );
   }
   const seats = selectSeats(state, command.seat);
-  // Learners who join later must not get what the instructor has called off.
-  const isCalledOff =
-    (command.kind === 'cancel' &&
-      seats.some(({ jobs }) =>
-        jobs.some(({ work }) => work.kind === state.current?.assignment.kind),
-      )) ||
-    (command.kind === 'collect' && state.current?.assignment.kind === 'exam');
-  if (isCalledOff && command.seat === null) state.current = null;
+  if (command.seat === null) changeClass(state, command);
   for (const seat of seats) {
     changeSeat(state, seat, command);
     changeLearner(state, seat, command);
   }
+}
+
+/** Applies a command to the class's assignment, which the learners who join later get. */
+function changeClass(state: ClassroomState, command: SeatCommand): void {
+  const { current, seats } = state;
+  if (current === null) return;
+  const { kind } = current.assignment;
+  if (command.kind === 'cancel' && seats.some((seat) => hasJob(seat, kind))) {
+    state.current = null;
+    if (kind === 'reset') state.firstLesson = state.previousFirstLesson ?? state.firstLesson;
+  }
+  if (kind !== 'exam') return;
+  if (command.kind === 'collect') state.current = null;
+  if (command.kind === 'extend' && command.extraMinutes > (current.extraMinutes ?? 0))
+    state.current = { ...current, extraMinutes: command.extraMinutes };
 }
 
 function selectSeats(state: ClassroomState, id: string | null): SeatRecord[] {
@@ -75,18 +82,18 @@ function selectSeats(state: ClassroomState, id: string | null): SeatRecord[] {
 }
 
 function assign(state: ClassroomState, catalog: Catalog, command: CommandOf<'assign'>): void {
-  const { assignment, startsOver } = command;
-  const seeded = seedAssignment(assignment, startsOver ? null : state.current);
+  const seeded = seedAssignment(command, state.current);
   const work = planWork(catalog, seeded, 0);
   if (command.seat === null && seeded !== state.current) {
     state.current = seeded;
-    if (work.kind === 'reset') state.firstLesson = work.lesson;
+    if (work.kind === 'reset')
+      Object.assign(state, { previousFirstLesson: state.firstLesson, firstLesson: work.lesson });
     // With a second seat, a learner could look up the solutions of the lessons.
     if (work.kind === 'exam') state.isJoiningOpen = false;
   }
   for (const seat of selectSeats(state, command.seat)) {
     if (seat.learner === null && work.kind !== 'reset') continue;
-    const hasAssignment = !startsOver && isDeepStrictEqual(seat.current?.assignment, assignment);
+    const hasAssignment = meetsRequest(seat.current, command);
     const isForClass = command.seat === null;
     // The class shares one incident, even if a seat was given another of the same level before.
     const isDone = isForClass
@@ -115,7 +122,7 @@ function changeSeat(state: ClassroomState, seat: SeatRecord, { kind }: SeatComma
       queueResume(state, seat);
       return;
     case 'cancel':
-      callOff(seat, (work) => !isExamWork(work) && work.kind !== 'start');
+      callOff(seat, (work) => !isExamWork(work) && work.kind !== 'start' && work.kind !== 'turn');
       return;
     case 'retry':
       if (hasAssignmentFailed(seat)) seat.isReleased = false;
@@ -156,7 +163,7 @@ function changeLearner(state: ClassroomState, seat: SeatRecord, command: SeatCom
       enqueue(state, seat, { kind: 'drill', lesson: command.lesson, drill: command.drill });
       return;
     case 'extend':
-      if (isInExam) extendExam(state, seat, command.extraMinutes);
+      extendExam(state, seat, command.extraMinutes);
       return;
     case 'collect':
       collectExam(state, seat, now);
@@ -165,13 +172,18 @@ function changeLearner(state: ClassroomState, seat: SeatRecord, command: SeatCom
       skipUnchecked(state, seat);
       return;
     case 'release':
-      seat.isReleased = true;
+      // A learner who is still in the exam could give up, and pass on the marking scheme.
+      if (!isInExam) seat.isReleased = true;
   }
 }
 
 function extendExam(state: ClassroomState, seat: SeatRecord, extraMinutes: number): void {
-  const add = hasJob(seat, 'exam') ? enqueue : enqueueFirst;
-  add(state, seat, { kind: 'extend', extraMinutes });
+  const isPending =
+    hasJob(seat, 'exam') || seat.failure?.undone.some(({ kind }) => kind === 'exam');
+  if (!isPending && !hasOpenExam(seat)) return;
+  seat.extraMinutes = Math.max(seat.extraMinutes, extraMinutes);
+  // A pending exam gets its extra time when it has begun.
+  if (!isPending) enqueueFirst(state, seat, { kind: 'extend', extraMinutes });
 }
 
 function collectExam(state: ClassroomState, seat: SeatRecord, at: string): void {

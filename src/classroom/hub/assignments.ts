@@ -10,14 +10,27 @@ import { hasOpenExam, queueSubmission } from './exams.ts';
 import { enqueue, isExamWork } from './queue.ts';
 import type { ClassroomState, SeatRecord, SeededAssignment } from './state.ts';
 
-/** Returns `current` if it is the same assignment, and otherwise draws a new seed. */
+interface AssignmentRequest {
+  readonly assignment: Assignment;
+  readonly seed?: number | undefined;
+}
+
+/** Returns whether `current` is what the instructor asks for. */
+export const meetsRequest = (
+  current: SeededAssignment | null,
+  { assignment, seed }: AssignmentRequest,
+): boolean =>
+  isDeepStrictEqual(current?.assignment, assignment) &&
+  (seed === undefined || seed === current?.seed);
+
+/** Returns `current` if it meets the request. Otherwise, draws a seed unless the request has one. */
 export const seedAssignment = (
-  assignment: Assignment,
+  request: AssignmentRequest,
   current: SeededAssignment | null,
 ): SeededAssignment =>
-  current !== null && isDeepStrictEqual(current.assignment, assignment)
+  current !== null && meetsRequest(current, request)
     ? current
-    : { assignment, seed: randomInt(1, 1_000_000_000) };
+    : { assignment: request.assignment, seed: request.seed ?? randomInt(1, 1_000_000_000) };
 
 /**
  * Returns the work that takes a seat to an assignment. All seats get the same incident, so that the
@@ -60,6 +73,8 @@ export function assignSeat(
   seeded: SeededAssignment,
 ): void {
   const work = planWork(catalog, seeded, seat.number);
+  const keptMinutes = seat.current?.seed === seeded.seed ? seat.extraMinutes : 0;
+  seat.extraMinutes = Math.max(keptMinutes, seeded.extraMinutes ?? 0);
   seat.current = seeded;
   seat.isReleased = false;
   seat.failure = null;

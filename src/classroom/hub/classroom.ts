@@ -8,9 +8,16 @@ import type { Spawner } from '../spawners/spawner.ts';
 import { applyCommand, queueResume } from './apply-command.ts';
 import { assignSeat } from './assignments.ts';
 import { createToken } from './codes.ts';
+import { queueOutage } from './exams.ts';
 import { readHostLoad } from './host-load.ts';
 import { enqueue, listWaitingSeats, selectAdmissions } from './queue.ts';
-import { collectEndedJob, enforceDeadline, queueAutomaticJob, recordStatus } from './reconcile.ts';
+import {
+  collectEndedJob,
+  enforceDeadline,
+  queueAutomaticJob,
+  recordStatus,
+  updateTurn,
+} from './reconcile.ts';
 import {
   type ClassroomState,
   createLearner,
@@ -75,7 +82,6 @@ export class Classroom {
   private timer: NodeJS.Timeout | undefined;
   private isUpdateDue = false;
   private updatedAtMs = Date.now();
-  private savedAtMs = Date.now();
   private savedPlan = '';
 
   /** @param storedSeats The numbers of the seats that have storage. */
@@ -91,6 +97,7 @@ export class Classroom {
 
   /** Reconnects to the seats that exist, and fills the warm pool. */
   start(): void {
+    queueOutage(this.state, Date.now());
     this.update();
   }
 
@@ -100,7 +107,7 @@ export class Classroom {
     clearTimeout(this.timer);
     for (const seat of this.seats.values()) seat.interrupt();
     await Promise.all(this.supervising);
-    writeClassroomState(this.state);
+    this.save();
   }
 
   listTakenSeats(): TakenSeat[] {
@@ -204,9 +211,9 @@ export class Classroom {
 
   private save(): void {
     this.hasSaveFailed = true;
+    this.state.savedAtMs = Date.now();
     writeClassroomState(this.state);
     this.hasSaveFailed = false;
-    this.savedAtMs = Date.now();
     this.savedPlan = this.describePlan();
   }
 
@@ -259,7 +266,7 @@ export class Classroom {
     this.fillPool();
     this.admitJobs(nowMs);
     const hadSaveFailed = this.hasSaveFailed;
-    const isSaveDue = hadSaveFailed || nowMs - this.savedAtMs >= SAVE_INTERVAL_MS;
+    const isSaveDue = hadSaveFailed || nowMs - this.state.savedAtMs >= SAVE_INTERVAL_MS;
     try {
       if (isSaveDue || this.describePlan() !== this.savedPlan) this.save();
       for (const seat of this.seats.values()) {
@@ -299,6 +306,7 @@ export class Classroom {
       seat.restart();
     }
     queueAutomaticJob(state, seat, { nowMs, idleMs });
+    updateTurn(state, seat);
   }
 
   private fillPool(): void {

@@ -42,3 +42,22 @@ export function findDueSubmission(seat: SeatRecord, nowMs: number) {
   const isDue = exam.deadline === null || Date.parse(exam.deadline) <= nowMs;
   return isDue && !hasGradingFailed(seat) ? { at: now, isFinal: false } : null;
 }
+
+/** A shorter gap may be only the interval at which the hub saves its state. */
+const MIN_OUTAGE_MS = 60_000;
+
+/** Gives open exams back the time since the hub last ran, in which nobody could reach a terminal. */
+export function queueOutage(state: ClassroomState, nowMs: number): void {
+  if (nowMs - state.savedAtMs < MIN_OUTAGE_MS) return;
+  const outage = {
+    from: new Date(state.savedAtMs).toISOString(),
+    until: new Date(nowMs).toISOString(),
+  };
+  for (const seat of state.seats) {
+    // A seat finishes its job without the hub, so a part may have begun meanwhile.
+    const [job] = seat.jobs;
+    const mayHaveBegun = job?.isAdmitted && ['exam', 'grade'].includes(job.work.kind);
+    if ((mayHaveBegun || seat.learner?.exam?.phase === 'working') && !hasJob(seat, 'submit'))
+      enqueueFirst(state, seat, { kind: 'extend', extraMinutes: 0, outage });
+  }
+}

@@ -33,7 +33,7 @@ export function explainRefusal(
   // Otherwise a learner could rehearse a neighbour's tasks before their own clock starts.
   if (hasJob(seat, 'exam')) return 'Your exam begins soon. Wait until your lab is ready.';
   const [job] = seat.jobs;
-  if (job?.isAdmitted && job.work.kind !== 'extend')
+  if (job?.isAdmitted && job.work.kind !== 'extend' && job.work.kind !== 'turn')
     return 'The instructor is running something on your seat. Wait until it has ended.';
   const isReviewOpen =
     seat.isReleased &&

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import { COLD_START_ID } from '../../course/model/cold-start.ts';
 import type { Work } from '../seat/protocol.ts';
 import type { ClassroomState, QueuedJob, SeatRecord } from './state.ts';
 
@@ -55,13 +56,14 @@ export const listWaitingSeats = (seats: readonly SeatRecord[]): SeatRecord[] =>
     );
 
 /**
- * A drill mostly waits for the cluster. Submitted work must be saved before it changes, and nobody
- * waits for a start while their exam's clock runs.
+ * A fault drill mostly waits for the cluster. Submitted work must be saved before it changes, and
+ * nobody waits for a start while their exam's clock runs.
  */
 function needsSlot({ jobs: [job], learner }: SeatRecord): boolean {
   const kind = job?.work.kind;
   if (kind === 'start') return learner?.exam?.phase !== 'working';
-  return kind !== 'drill' && kind !== 'submit' && kind !== 'extend';
+  if (job?.work.kind === 'drill') return job.work.drill === COLD_START_ID;
+  return kind !== 'submit' && kind !== 'extend';
 }
 
 /**

@@ -1,6 +1,13 @@
 import { MAX_RESULTS, type SeatStatus } from '../seat/protocol.ts';
 import { findDueSubmission, hasOpenExam, isWorkHandedIn, queueSubmission } from './exams.ts';
-import { createJob, enqueue, isAssignedWork, isExamWork, removeFailedWork } from './queue.ts';
+import {
+  createJob,
+  enqueue,
+  enqueueFirst,
+  isAssignedWork,
+  isExamWork,
+  removeFailedWork,
+} from './queue.ts';
 import type { ClassroomState, Learner, QueuedJob, SeatRecord } from './state.ts';
 import type { SeatSupervisor } from './supervisor.ts';
 
@@ -32,6 +39,9 @@ export function collectEndedJob(
     return job;
   }
   record.jobs.shift();
+  const { extraMinutes } = record;
+  if (job.work.kind === 'exam' && extraMinutes > 0)
+    enqueueFirst(state, record, { kind: 'extend', extraMinutes });
   // A start follows every failed job, and must not hide that failure from the instructor.
   removeFailedWork(record, ({ kind }) => isAssignedWork(job.work) || kind === job.work.kind);
   if (job.work.kind === 'suspend' && record.jobs.length === 0) record.process = 'stopped';
@@ -51,9 +61,10 @@ export function enforceDeadline(
   const { progress, link } = seat;
   const step = link?.status?.job?.text ?? progress.step;
   if (step !== progress.step) Object.assign(progress, { step, stepStartedAtMs: nowMs });
-  // A step of a grading hides its progress from the learner, and waits longer on a busy host.
+  // A grading hides its progress from the learner, and an action reports it only to the desk.
   const isStuck =
-    job.work.kind !== 'grade' && nowMs - progress.stepStartedAtMs > MAX_STEP_MINUTES * 60_000;
+    !['grade', 'turn'].includes(job.work.kind) &&
+    nowMs - progress.stepStartedAtMs > MAX_STEP_MINUTES * 60_000;
   if (!isStuck && nowMs - progress.startedAtMs <= MAX_JOB_MINUTES * 60_000) return false;
   const summary = isStuck
     ? `The seat made no progress for ${MAX_STEP_MINUTES} minutes.`
@@ -114,6 +125,18 @@ export function queueAutomaticJob(
     seat.usedAtMs = nowMs;
   if (record.learner !== null && nowMs - seat.usedAtMs >= idleMs)
     enqueue(state, record, { kind: 'suspend' });
+}
+
+/** Queues a turn for a desk that waits for one, and withdraws it if the learner stops waiting. */
+export function updateTurn(
+  state: ClassroomState,
+  { record, link, automaticJobs }: SeatSupervisor,
+): void {
+  if (link?.status == null || record.process !== 'running') return;
+  if (!link.status.needsTurn)
+    record.jobs = record.jobs.filter(({ work, isAdmitted }) => isAdmitted || work.kind !== 'turn');
+  else if (record.jobs.length === 0 && automaticJobs.turns.take())
+    enqueue(state, record, { kind: 'turn' });
 }
 
 /** Copies what a seat reports into its learner's record. */

@@ -54,7 +54,12 @@ const queuedJobSchema = z.extend(jobSchema, {
 export type QueuedJob = z.infer<typeof queuedJobSchema>;
 
 /** An assignment, and the seed that selects its incident or the values of its exam. */
-const seededAssignmentSchema = z.object({ assignment: assignmentSchema, seed: z.int() });
+const seededAssignmentSchema = z.object({
+  assignment: assignmentSchema,
+  seed: z.int(),
+  /** The extra time that the whole class has got for this exam. */
+  extraMinutes: z.optional(z.int()),
+});
 export type SeededAssignment = z.infer<typeof seededAssignmentSchema>;
 
 const seatSchema = z.object({
@@ -74,6 +79,8 @@ const seatSchema = z.object({
   current: z.nullable(seededAssignmentSchema),
   /** The seed of the class's latest assignment that has reached the seat. */
   classSeed: z.nullable(z.int()),
+  /** The extra time for the assigned exam, which may not have begun yet. */
+  extraMinutes: z.int(),
   /** Whether the instructor has released the report of the seat's exam or incident. */
   isReleased: z.boolean(),
 });
@@ -108,12 +115,18 @@ const stateSchema = z.object({
   isJoiningOpen: z.boolean(),
   /** The lesson at which new seats begin. */
   firstLesson: z.string(),
+  /** What `firstLesson` was before the class's latest reset, in case that reset is cancelled. */
+  previousFirstLesson: z.optional(z.string()),
   /** The value of `--at` at the last start. Only another value changes `firstLesson`. */
   requestedLesson: z.optional(z.string()),
   /** The last lesson that the class may work on, or null if there is no limit. */
   lastLesson: z.nullable(z.string()),
   /** The number of jobs that have ever been queued. */
   jobCount: z.int(),
+  /** When a running hub last saved this state, in milliseconds since the epoch. */
+  savedAtMs: z.number(),
+  /** Whether the images of the seats on this host use KVM. It is unset until they are prepared. */
+  usesKvm: z.optional(z.boolean()),
   seats: z.array(seatSchema),
   removedLearners: z.array(
     z.pick(learnerSchema, { name: true, subject: true, joinedAt: true, results: true }),
@@ -149,6 +162,7 @@ export const createClassroomState = (
   isJoiningOpen: true,
   lastLesson: null,
   jobCount: 0,
+  savedAtMs: Date.now(),
   seats: [],
   removedLearners: [],
 });
@@ -163,6 +177,7 @@ export const createSeatRecord = (number: number): SeatRecord => ({
   failure: null,
   current: null,
   classSeed: null,
+  extraMinutes: 0,
   isReleased: false,
 });
 

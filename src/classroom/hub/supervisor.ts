@@ -40,6 +40,7 @@ export class SeatSupervisor {
   readonly quota = new LearnerQuota();
   readonly automaticJobs = {
     starts: new TokenBucket(AUTOMATIC_JOB_LIMIT),
+    turns: new TokenBucket(AUTOMATIC_JOB_LIMIT),
     submissions: new TokenBucket(AUTOMATIC_JOB_LIMIT),
   };
   private isRestartDue = false;

@@ -25,6 +25,7 @@ const workTitles: Readonly<Record<Work['kind'], string>> = {
   suspend: 'Saving the lab to disk',
   reset: 'Resetting the lab',
   drill: 'Running a drill',
+  turn: 'Running the requested action',
   incident: 'Preparing an incident',
   exam: 'Preparing the exam',
   extend: 'Adding time to the exam',

@@ -157,7 +157,7 @@ function listExamActions(row: BoardRow | null): Action[] {
     ),
     createAction(
       'Release the reports',
-      "Learners see their exam's report and model answers, or the cause of an incident that they gave up. Wait until everybody has finished.",
+      "Learners see their exam's report and model answers, or the cause of an incident that they gave up. Wait until everybody has finished: an exam that is still open or being graded is left out.",
       { kind: 'release', seat },
     ),
     ...(row?.hasGradingFailed

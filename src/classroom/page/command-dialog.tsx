@@ -19,10 +19,12 @@ export function CommandDialog({ row, catalog, send, onClose }: CommandDialogProp
   const [text, setText] = useState('');
   const { title, effect, choices } = actions[actionIndex] as Action;
   const [startsOver, setStartsOver] = useState(false);
+  // A request that arrives twice has the same seed, so the seats start over only once.
+  const [seed] = useState(() => 1 + Math.floor(Math.random() * 999_999_999));
   const choice = choices[choiceIndex];
   const chosen = choice?.command ?? { kind: 'message', seat, text };
   const canStartOver = chosen.kind === 'assign' && chosen.assignment.kind !== 'return-to-course';
-  const command = canStartOver ? { ...chosen, startsOver } : chosen;
+  const command = canStartOver && startsOver ? { ...chosen, seed } : chosen;
   return (
     <ConfirmDialog
       title={row === null ? 'The whole class' : `Seat ${row.number}: ${row.name ?? 'warm seat'}`}

@@ -3,6 +3,7 @@ import type { IncidentActions } from '../../app/actions/incident-actions.ts';
 import { readAttemptFile } from '../../app/attempts/attempt-file.ts';
 import type { LabView } from '../../app/live/lab-view.ts';
 import { readLab } from '../../lab/state/lab.ts';
+import type { ActionBody } from '../../web/actions.ts';
 import { createDesk, type Desk } from '../../web/desk.ts';
 import { loadDeskOptions } from '../../web/open-desk.ts';
 import type { ServeTerminal } from '../../web/terminal.ts';
@@ -21,16 +22,21 @@ export interface SeatDesk extends Pick<Desk, 'api' | 'runner'> {
   close(): Promise<void>;
 }
 
+interface SeatHooks {
+  readonly waitForTurn: ActionBody<void>;
+  isReleased(): boolean;
+  /** Called if the lab can no longer be watched. */
+  onError(error: unknown): void;
+}
+
 /**
  * Opens the desk of one of a seat's labs.
- * @param onError Called if the lab can no longer be watched.
  * @throws HalabError if the lab does not exist or its course is invalid.
  */
 export async function openSeatDesk(
   { labNames, deps, course }: SeatSettings,
   mode: Mode,
-  isReleased: () => boolean,
-  onError: (error: unknown) => void,
+  { waitForTurn, isReleased, onError }: SeatHooks,
 ): Promise<SeatDesk> {
   // The seat's limits and images fit only the VMs of its own course.
   const options = await loadDeskOptions(labNames[mode], false, deps, course);
@@ -38,7 +44,7 @@ export async function openSeatDesk(
   const closing = new AbortController();
   const watching = watcher.watch(closing.signal).catch(onError);
   const desk = createDesk(
-    { ...options, incidents: incidents && superviseIncidents(incidents, isReleased) },
+    { ...options, waitForTurn, incidents: incidents && superviseIncidents(incidents, isReleased) },
     shareTerminals(closing.signal),
   );
   const readAttempt = incidents && createAttemptReader(incidents);

@@ -4,6 +4,7 @@ import { readAttemptFile } from '../../app/attempts/attempt-file.ts';
 import { getDeadline } from '../../app/attempts/exam-attempt.ts';
 import { inspectPart } from '../../app/exams/review.ts';
 import {
+  giveBackOutage,
   gradeSavedWork,
   saveSubmittedWork,
   setExtraTime,
@@ -57,7 +58,7 @@ export interface WorkContext {
  */
 export async function runLabWork(
   settings: SeatSettings,
-  work: Exclude<Work, { kind: 'drill' }>,
+  work: Exclude<Work, { kind: 'drill' | 'turn' }>,
   context: WorkContext,
 ): Promise<void> {
   const { emit, signal } = context;
@@ -89,8 +90,7 @@ export async function runLabWork(
         return runLabWork(settings, { kind: 'start' }, context);
       return startAttempt(settings, work, context);
     case 'extend':
-      if (isInExam) setExtraTime(examLab, work.extraMinutes, emit);
-      return;
+      return isInExam ? extendExam(examLab, work, emit) : undefined;
     case 'submit':
       if (!isInExam) return;
       stopClock(examLab, work, emit);
@@ -105,6 +105,11 @@ export async function runLabWork(
     case 'inspect':
       return inspectPart(examLab, work.part, examOptions);
   }
+}
+
+function extendExam(labName: string, work: Extract<Work, { kind: 'extend' }>, emit: Emit): void {
+  setExtraTime(labName, work.extraMinutes, emit);
+  if (work.outage !== undefined) giveBackOutage(labName, work.outage, emit);
 }
 
 /** Returns the seat's latest exam, open or finished, or null if there is none. */

@@ -5,7 +5,7 @@ import * as z from 'zod/mini';
 // the status has size limits, and the hub treats its texts as hostile.
 
 /** Increase this with each incompatible change. The hub restarts a seat with another version. */
-export const PROTOCOL_VERSION = 1;
+export const PROTOCOL_VERSION = 2;
 
 const name = z.string().check(z.regex(/^[a-z0-9][a-z0-9-]{0,254}$/));
 const count = z.int().check(z.nonnegative());
@@ -23,9 +23,16 @@ export const workSchema = z.discriminatedUnion('kind', [
   /** Puts the course's lab at the start of a lesson, and clears the progress from there on. */
   z.object({ kind: z.literal('reset'), lesson: name }),
   z.object({ kind: z.literal('drill'), lesson: name, drill: name }),
+  /** Lets the desk run the heavy action that the learner has asked for, such as a cold start. */
+  z.object({ kind: z.literal('turn') }),
   z.object({ kind: z.literal('incident'), incident: name, seed: z.int() }),
   z.object({ kind: z.literal('exam'), exam: name, seed: z.int() }),
-  z.object({ kind: z.literal('extend'), extraMinutes: count }),
+  /** Raises the exam's total extra time, or gives back the time in which the hub was down. */
+  z.object({
+    kind: z.literal('extend'),
+    extraMinutes: count,
+    outage: z.optional(z.object({ from: z.iso.datetime(), until: z.iso.datetime() })),
+  }),
   /** Stops the exam's clock at the time `at`, and saves the work. `isFinal` skips the later parts. */
   z.object({ kind: z.literal('submit'), at: z.iso.datetime(), isFinal: z.boolean() }),
   /** Grades the saved work, and then starts the next part or ends the exam. */
@@ -53,7 +60,8 @@ export const jobSchema = z.object({
 export type Job = z.infer<typeof jobSchema>;
 
 /** Returns whether the learner keeps the desk and the terminals while the seat does this work. */
-export const keepsDeskOpen = ({ kind }: Work): boolean => kind === 'drill' || kind === 'extend';
+export const keepsDeskOpen = ({ kind }: Work): boolean =>
+  ['drill', 'turn', 'extend'].includes(kind);
 
 export const ordersSchema = z.object({
   /** The job that the seat should run. The seat interrupts any other. */
@@ -138,6 +146,8 @@ export const seatStatusSchema = z.object({
   deskId: z.nullable(z.uuid()),
   /** True while the desk runs an action, such as a check. */
   isBusy: z.boolean(),
+  /** True while that action waits for the job `turn`. */
+  needsTurn: z.boolean(),
   /** The running or the latest job. */
   job: z.nullable(jobStatusSchema),
   /** The report of the open desk, or the last one of a closed desk. */

@@ -8,6 +8,7 @@ import { getUsedPercent } from '../../util/free-space.ts';
 import { onAbort } from '../../util/interruption.ts';
 import { getHalabHome } from '../../util/paths.ts';
 import { readStateFile, writeStateFile } from '../../util/state-file.ts';
+import { runStep } from '../../util/step.ts';
 import { formatStagePosition } from '../../util/time-format.ts';
 import type { Actions } from '../../web/protocol.ts';
 import { buildErrorView } from '../../web/views.ts';
@@ -25,6 +26,7 @@ import {
   type SeatStatus,
 } from './protocol.ts';
 import { buildExamStatus } from './report.ts';
+import { Turns } from './turns.ts';
 
 const fileSpec = {
   description: "the seat's state",
@@ -49,6 +51,7 @@ export class Seat {
   desk: SeatDesk | null = null;
   private readonly settings: SeatSettings;
   private readonly log: Logger;
+  private readonly turns = new Turns();
   private isStopping = false;
   private interruption = new AbortController();
   private orders: Orders = { job: null, isReleased: false };
@@ -74,6 +77,7 @@ export class Seat {
       version: PROTOCOL_VERSION,
       deskId: desk?.id ?? null,
       isBusy: desk !== null && desk.runner.runningTitle !== null,
+      needsTurn: this.turns.isWaiting,
       job,
       exam: exam && buildExamStatus(exam),
       diskPercent: getUsedPercent(getHalabHome()),
@@ -123,6 +127,7 @@ export class Seat {
 
   private async runJob({ id, work, firstLesson }: Job): Promise<void> {
     if (work.kind === 'drill') return this.runDrill(work);
+    if (work.kind === 'turn') return this.runTurn();
     if (!keepsDeskOpen(work)) await this.closeDesk();
     linkSharedContent();
     await runLabWork(this.settings, work, {
@@ -134,12 +139,30 @@ export class Seat {
     });
     if (keepsDeskOpen(work) || work.kind === 'suspend' || work.kind === 'submit') return;
     if (isWaitingForGrade(this.settings)) return;
-    const isReleased = (): boolean => this.orders.isReleased;
-    this.desk = await openSeatDesk(this.settings, this.file.mode, isReleased, (error) => {
-      this.log.error({ err: error }, 'cannot watch the lab');
-      // The hub starts a seat again when its desk is closed.
-      void this.closeDesk();
+    this.desk = await openSeatDesk(this.settings, this.file.mode, {
+      waitForTurn: (emit, signal) => this.waitForTurn(emit, signal),
+      isReleased: () => this.orders.isReleased,
+      onError: (error) => {
+        this.log.error({ err: error }, 'cannot watch the lab');
+        // The hub starts a seat again when its desk is closed.
+        void this.closeDesk();
+      },
     });
+  }
+
+  private async waitForTurn(emit: Emit, signal: AbortSignal): Promise<void> {
+    // The instructor's drill has had its turn, and nobody waits while their exam's clock runs.
+    if (this.orders.job?.work.kind === 'drill' || readExam(this.settings)?.endedAt === null) return;
+    const step = { step: 'wait-for-turn', title: "Waiting in the classroom's queue" };
+    await runStep(emit, step, () => this.turns.wait(signal));
+  }
+
+  /** Lets the desk's waiting action run, and holds the slot of the queue until it has ended. */
+  private async runTurn(): Promise<void> {
+    const runner = this.desk?.runner;
+    if (runner === undefined || !this.turns.grant()) return;
+    onAbort(this.interruption.signal, () => void runner.stop());
+    await runner.waitForEnd();
   }
 
   /** Runs a drill as an action of the desk, so that the learner can follow it there. */

@@ -44,8 +44,6 @@ export interface LocalSpawnerOptions {
 }
 
 export interface LocalSpawner extends Spawner {
-  /** Lists the numbers of all seats that have storage, in ascending order. */
-  list(): Promise<number[]>;
   /** Kills only the seat's process. Its VMs keep running, and the next `start` takes them over. */
   restart(seat: SeatIdentity): Promise<void>;
   /**

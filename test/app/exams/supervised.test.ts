@@ -1,9 +1,10 @@
 import '../../support/shop-mocks.ts';
 import { pino } from 'pino';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { createIncidentActions } from '../../../src/app/actions/incident-actions.ts';
 import { chooseExam, readExamAttempt, startExam } from '../../../src/app/exams/exams.ts';
 import {
+  giveBackOutage,
   gradeSavedWork,
   handInPart,
   saveSubmittedWork,
@@ -163,4 +164,34 @@ it('reveals neither the report nor a cause to a learner who gives up before the 
   expect(await readPage()).not.toMatch(/\bban\b|survives a crash/);
   isReleased = true;
   expect(await readPage()).toMatch(/^\[null,.*forgotten ban/);
+});
+
+it('gives back each minute of an outage once, and none from before the part began', () => {
+  for (const until of ['10:45', '10:45', '10:50'])
+    giveBackOutage(
+      'test',
+      { from: '2026-01-01T09:00:00Z', until: `2026-01-01T${until}:00Z` },
+      emit,
+    );
+  for (let count = 0; count < 2; count += 1)
+    giveBackOutage('test', { from: '2026-01-01T11:00:00Z', until: '2026-01-01T11:05:00Z' }, emit);
+  expect(readStatus().deadline).toBe('2026-01-01T11:25:00.000Z');
+});
+
+it('takes no points for a failure on a saturated host, and grades that work again', async () => {
+  onTestFinished(() => {
+    world.cpuStallPercent = 0;
+  });
+  world.cpuStallPercent = 97;
+  await submit(false);
+  await grade();
+  await submit(true);
+  await expect(grade()).rejects.toMatchObject({ reason: expect.stringContaining('overloaded') });
+  expect(readExamAttempt('test', emit).parts[1]?.provisionalResults).toMatchObject({
+    repair: { status: 'unknown' },
+    failover: { status: 'unknown' },
+  });
+  world.cpuStallPercent = 60;
+  await grade();
+  expect(readStatus().result).toMatchObject({ score: 80, uncheckedScore: 0 });
 });

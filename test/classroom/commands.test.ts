@@ -4,7 +4,7 @@ import { loadAnswer, loadCatalog } from '../../src/classroom/hub/catalog.ts';
 import { queueOutage } from '../../src/classroom/hub/exams.ts';
 import { listResults } from '../../src/classroom/hub/export.ts';
 import { explainRefusal } from '../../src/classroom/hub/policy.ts';
-import { selectAdmissions } from '../../src/classroom/hub/queue.ts';
+import { enqueue, selectAdmissions } from '../../src/classroom/hub/queue.ts';
 import {
   collectEndedJob,
   enforceDeadline,
@@ -130,6 +130,13 @@ describe("the class's assignment", () => {
     expect(state.firstLesson).toBe('quorum');
     run({ kind: 'cancel', seat: null });
     expect(state.firstLesson).toBe('node-setup');
+  });
+
+  it("interrupts a learner's own action", () => {
+    enqueue(state, ada.record, { kind: 'turn' });
+    reportJob('running');
+    assign(exam);
+    expect(listKinds()).toEqual(['exam']);
   });
 
   it('is not given again to a learner who has moved on', () => {
@@ -297,6 +304,15 @@ describe('an exam', () => {
     expect(selectAdmissions(state.seats, 1, () => false)).toHaveLength(3);
     for (const { jobs } of state.seats) jobs.shift();
     expect(selectAdmissions(state.seats, 1, () => false).map(listKinds)).toEqual([['grade']]);
+  });
+
+  it('is graded again on only one seat at a time', () => {
+    run({ kind: 'collect', seat: null });
+    for (const seat of state.seats)
+      seat.jobs = seat.jobs.slice(1).map((job) => ({ ...job, failures: 1 }));
+    expect(selectAdmissions(state.seats, 3, () => false)).toEqual([ada.record]);
+    reportJob('running');
+    expect(selectAdmissions(state.seats, 3, () => false)).toEqual([]);
   });
 
   it('is graded before its seat returns to the course, even if the grading fails', () => {

@@ -45,8 +45,8 @@ export const examAttemptSchema = z.object({
   minutes: z.int(),
   /** How many of those minutes an instructor has added. */
   extraMinutes: z.optional(z.int()),
-  /** The end of the latest outage of a classroom's hub whose time has been given back. */
-  outageEndedAt: z.optional(time),
+  /** The total time in which a classroom's hub was down, and when it last came back. */
+  outages: z.optional(z.object({ seconds: z.number(), endedAt: time })),
   /** True if an instructor has collected the exam, so that no further part begins. */
   isCollected: z.optional(z.boolean()),
   passPercent: z.int(),
@@ -107,13 +107,13 @@ export const findCurrentPartIndex = ({ parts }: ExamAttempt): number =>
   parts.findIndex(({ results }) => results === null);
 
 /** Returns the time that is left for the parts whose clock has not stopped. It can be negative. */
-export const getRemainingSeconds = ({ minutes, parts }: ExamAttempt): number =>
+export const getRemainingSeconds = ({ minutes, parts, outages }: ExamAttempt): number =>
   parts.reduce(
     (remaining, { startedAt, stoppedAt }) =>
       startedAt === null || stoppedAt === null
         ? remaining
         : remaining - Math.max(0, Date.parse(stoppedAt) - Date.parse(startedAt)) / 1000,
-    minutes * 60,
+    minutes * 60 + (outages?.seconds ?? 0),
   );
 
 export const getCurrentPart = (attempt: ExamAttempt): ExamPart | undefined =>

@@ -285,7 +285,7 @@ export async function advanceExam(
 async function gradePart(session: Session, content: Exam | Incident, options: PrepareOptions) {
   const results = await gradeWork(session, content, options);
   if (!Object.values(results).some(isUnknown)) return results;
-  const text = 'halab could not read everything from the VMs, so it repeats the grading once.';
+  const text = 'halab could not check everything, so it repeats the grading once.';
   options.emit({ type: 'note', code: 'grading-repeated', text });
   await restoreCheckpoint(session, SUBMITTED_CHECKPOINT, () => {});
   return mergeResults(results, await gradeWork(session, content, options));

@@ -48,7 +48,7 @@ export const listGradingStages = ({ machines }: Lab, content: Exam | Incident): 
         })),
       ];
 
-/** The stall percentage from which a correct cluster may miss its own timeouts. */
+/** The stall percentage at or above which a correct cluster may miss its own timeouts. */
 const SATURATED_PERCENT = 90;
 
 /** Grades a part of either kind. On a saturated host, a criterion that does not pass is unknown. */

@@ -78,7 +78,7 @@ export function setExtraTime(labName: string, extraMinutes: number, emit: Emit):
   saveExam(labName, { ...attempt, minutes, extraMinutes }, emit);
 }
 
-/** Takes the time between two ISO 8601 times off a running clock. No period counts twice. */
+/** Extends the deadline by an outage between two ISO 8601 times. No period counts twice. */
 export function giveBackOutage(
   labName: string,
   { from, until }: { readonly from: string; readonly until: string },
@@ -88,12 +88,12 @@ export function giveBackOutage(
   const part = getCurrentPart(attempt);
   if (part?.startedAt == null || part.stoppedAt !== null) return;
   const lostSinceMs = Math.max(
-    ...[from, part.startedAt, attempt.outageEndedAt ?? from].map(Date.parse),
+    ...[from, part.startedAt, attempt.outages?.endedAt ?? from].map(Date.parse),
   );
   const lostMs = Date.parse(until) - lostSinceMs;
   if (lostMs <= 0) return;
-  const startedAt = new Date(Date.parse(part.startedAt) + lostMs).toISOString();
-  saveExam(labName, { ...changeCurrentPart(attempt, { startedAt }), outageEndedAt: until }, emit);
+  const seconds = (attempt.outages?.seconds ?? 0) + lostMs / 1000;
+  saveExam(labName, { ...attempt, outages: { seconds, endedAt: until } }, emit);
 }
 
 /**

@@ -63,9 +63,12 @@ function changeClass(state: ClassroomState, command: SeatCommand): void {
   const { current, seats } = state;
   if (current === null) return;
   const { kind } = current.assignment;
-  if (command.kind === 'cancel' && seats.some((seat) => hasJob(seat, kind))) {
+  const pendingCount = seats.filter((seat) => hasJob(seat, kind)).length;
+  if (command.kind === 'cancel' && pendingCount > 0) {
     state.current = null;
-    if (kind === 'reset') state.firstLesson = state.previousFirstLesson ?? state.firstLesson;
+    // New seats begin where most of the class is.
+    if (kind === 'reset' && pendingCount > seats.length / 2)
+      state.firstLesson = state.previousFirstLesson ?? state.firstLesson;
   }
   if (kind !== 'exam') return;
   if (command.kind === 'collect') state.current = null;
@@ -122,7 +125,7 @@ function changeSeat(state: ClassroomState, seat: SeatRecord, { kind }: SeatComma
       queueResume(state, seat);
       return;
     case 'cancel':
-      callOff(seat, (work) => !isExamWork(work) && work.kind !== 'start' && work.kind !== 'turn');
+      callOff(seat, (work) => !isExamWork(work) && work.kind !== 'start');
       return;
     case 'retry':
       if (hasAssignmentFailed(seat)) seat.isReleased = false;
@@ -183,7 +186,8 @@ function extendExam(state: ClassroomState, seat: SeatRecord, extraMinutes: numbe
   if (!isPending && !hasOpenExam(seat)) return;
   seat.extraMinutes = Math.max(seat.extraMinutes, extraMinutes);
   // A pending exam gets its extra time when it has begun.
-  if (!isPending) enqueueFirst(state, seat, { kind: 'extend', extraMinutes });
+  if (hasOpenExam(seat) && !hasJob(seat, 'exam'))
+    enqueueFirst(state, seat, { kind: 'extend', extraMinutes });
 }
 
 function collectExam(state: ClassroomState, seat: SeatRecord, at: string): void {

@@ -78,9 +78,10 @@ export function assignSeat(
   seat.current = seeded;
   seat.isReleased = false;
   seat.failure = null;
-  // An exam whose preparation ran to its end would be graded although nobody has seen it.
+  // An exam whose preparation ran to its end would be graded although nobody has seen it. A
+  // learner's own action must not hold up the class.
   seat.jobs = seat.jobs.filter(
-    (job) => (job.isAdmitted && job.work.kind !== 'exam') || isExamWork(job.work),
+    (job) => (job.isAdmitted && !['exam', 'turn'].includes(job.work.kind)) || isExamWork(job.work),
   );
   if (hasOpenExam(seat))
     queueSubmission(state, seat, { at: new Date().toISOString(), isFinal: true });

@@ -57,7 +57,11 @@ export function queueOutage(state: ClassroomState, nowMs: number): void {
     // A seat finishes its job without the hub, so a part may have begun meanwhile.
     const [job] = seat.jobs;
     const mayHaveBegun = job?.isAdmitted && ['exam', 'grade'].includes(job.work.kind);
-    if ((mayHaveBegun || seat.learner?.exam?.phase === 'working') && !hasJob(seat, 'submit'))
+    if (
+      (mayHaveBegun || seat.learner?.exam?.phase === 'working') &&
+      !hasJob(seat, 'submit') &&
+      !hasGradingFailed(seat)
+    )
       enqueueFirst(state, seat, { kind: 'extend', extraMinutes: 0, outage });
   }
 }

@@ -66,6 +66,9 @@ function needsSlot({ jobs: [job], learner }: SeatRecord): boolean {
   return kind !== 'submit' && kind !== 'extend';
 }
 
+const repeatsGrading = ({ jobs: [job] }: SeatRecord): boolean =>
+  job?.work.kind === 'grade' && job.failures > 0;
+
 /**
  * Returns the seats whose next job may begin now.
  * @param isStalled Tells which seats cannot be reached. Their jobs must not block the queue.
@@ -75,10 +78,12 @@ export function selectAdmissions(
   slots: number,
   isStalled: (seat: SeatRecord) => boolean,
 ): SeatRecord[] {
-  const usedSlots = seats.filter(
-    (seat) => seat.jobs[0]?.isAdmitted === true && needsSlot(seat) && !isStalled(seat),
-  ).length;
-  const waiting = listWaitingSeats(seats);
+  const running = seats.filter((seat) => seat.jobs[0]?.isAdmitted && !isStalled(seat));
+  const queued = listWaitingSeats(seats);
+  // Too many gradings at once may be why one has failed, so they are repeated one at a time.
+  const repeating = [...running, ...queued].find(repeatsGrading);
+  const waiting = queued.filter((seat) => seat === repeating || !repeatsGrading(seat));
+  const usedSlots = running.filter(needsSlot).length;
   return [
     ...waiting.filter(needsSlot).slice(0, Math.max(0, slots - usedSlots)),
     ...waiting.filter((seat) => !needsSlot(seat)),

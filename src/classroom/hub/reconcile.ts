@@ -40,7 +40,10 @@ export function collectEndedJob(
   }
   record.jobs.shift();
   const { extraMinutes } = record;
-  if (job.work.kind === 'exam' && extraMinutes > 0)
+  // An exam can have begun although its job has failed. A start then follows.
+  const isExamOpened =
+    job.work.kind === 'exam' || (job.work.kind === 'start' && hasOpenExam(record));
+  if (isExamOpened && extraMinutes > 0)
     enqueueFirst(state, record, { kind: 'extend', extraMinutes });
   // A start follows every failed job, and must not hide that failure from the instructor.
   removeFailedWork(record, ({ kind }) => isAssignedWork(job.work) || kind === job.work.kind);

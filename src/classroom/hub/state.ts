@@ -57,7 +57,7 @@ export type QueuedJob = z.infer<typeof queuedJobSchema>;
 const seededAssignmentSchema = z.object({
   assignment: assignmentSchema,
   seed: z.int(),
-  /** The extra time that the whole class has got for this exam. */
+  /** The extra time that the whole class has been given for this exam. */
   extraMinutes: z.optional(z.int()),
 });
 export type SeededAssignment = z.infer<typeof seededAssignmentSchema>;

@@ -167,6 +167,7 @@ it('reveals neither the report nor a cause to a learner who gives up before the 
 });
 
 it('gives back each minute of an outage once, and none from before the part began', () => {
+  const { key } = readStatus().result;
   for (const until of ['10:45', '10:45', '10:50'])
     giveBackOutage(
       'test',
@@ -175,7 +176,7 @@ it('gives back each minute of an outage once, and none from before the part bega
     );
   for (let count = 0; count < 2; count += 1)
     giveBackOutage('test', { from: '2026-01-01T11:00:00Z', until: '2026-01-01T11:05:00Z' }, emit);
-  expect(readStatus().deadline).toBe('2026-01-01T11:25:00.000Z');
+  expect(readStatus()).toMatchObject({ deadline: '2026-01-01T11:25:00.000Z', result: { key } });
 });
 
 it('takes no points for a failure on a saturated host, and grades that work again', async () => {

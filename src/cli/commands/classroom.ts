@@ -128,7 +128,8 @@ export async function runClassroomPlanCommand(
   { seats, course, json }: { seats: number; course: string; json: boolean },
 ): Promise<ExitCode> {
   makeDir(getHalabHome());
-  const seatLimits = getSeatLimits(readCourseTopology(getCourseDir(course)));
+  const name = await (await import('./course.ts')).resolveCourseOption(course);
+  const seatLimits = getSeatLimits(readCourseTopology(getCourseDir(name)));
   const [needed, host] = [planResources(seats, seatLimits), readHostResources(getHalabHome())];
   const fittingSeats = countFittingSeats(host, seatLimits);
   if (json) {

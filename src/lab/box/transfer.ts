@@ -123,7 +123,7 @@ export async function exportBox(
       'Cannot export the Vagrant box, because it has not been built yet.',
       formatBuildCommand(box),
     );
-  return runStep(emit, { step: 'box-export', title: 'Copying the box' }, (reportProgress) =>
+  return runStep(emit, { step: 'box-export', title: 'Exporting the box' }, (reportProgress) =>
     exportFile(to, getSharedFileName(box), signal, async (partialFile) => {
       await verifyBox(box, signal);
       reportProgress('copying', 0.3);

@@ -67,7 +67,11 @@ export function defineClassroomCommands(program: Command, bind: Bind): void {
     .command('plan')
     .description('print the memory, CPUs and disk space that a class needs')
     .addOption(seatsOption())
-    .option('--course <course>', 'a name from "halab courses"', defaultCourse)
+    .option(
+      '--course <course>',
+      'a name from "halab courses", ./DIRECTORY or FILE.tar.gz',
+      defaultCourse,
+    )
     .addOption(jsonOption())
     .action(bind(async () => (await load()).runClassroomPlanCommand));
   const loadBackup = () => import('../classroom-backup.ts');

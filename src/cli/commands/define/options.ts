@@ -55,7 +55,7 @@ export function parseShard(text: string): { readonly index: number; readonly cou
   const [, index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
   if (index < 1 || index > count)
     throw new InvalidArgumentError(
-      '--shard must have the form INDEX/COUNT. For example, 1/2 tests the first of two parts.',
+      '--shard must have the form INDEX/COUNT, with an INDEX from 1 to COUNT. For example, 1/2 tests the first of two parts.',
     );
   return { index, count };
 }

@@ -113,11 +113,14 @@ async function passDrill(board: Page, { name, page }: Learner): Promise<void> {
   const lesson = (await loadSeatCourse('pacemaker')).lessons.find(({ id }) => id === 'virtual-ip');
   assert.ok(lesson);
   for (const [index, task] of lesson.tasks.entries()) {
-    await typeSolution(page, task.solution.crmsh);
+    // The address starts on node1, so that node is "active" before its standby and "idle" after it.
+    const steps = task.solution.crmsh.map(({ run }) => ({ on: ['node1'], run }));
+    await typeSolution(page, steps);
     await waitForRow(board, name, index + 1 < lesson.tasks.length ? `${index + 2}/` : 'Drills');
   }
   const responded = page.waitForResponse('**/api/actions/drill');
-  await getButton(page, 'Run the drill').last().click();
+  const drillIndex = lesson.drills.findIndex(({ id }) => id === 'power-cut');
+  await getButton(page, 'Run the drill').nth(drillIndex).click();
   const { result, error } = await (await responded).json();
   await takeScreenshot(page, 'kubernetes-drill');
   assert.equal(result?.passed, true, JSON.stringify(result ?? error));

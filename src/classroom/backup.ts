@@ -1,4 +1,12 @@
-import { existsSync, mkdtempSync, readdirSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+} from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import * as z from 'zod/mini';
@@ -67,6 +75,11 @@ export const backUpClassroom = (file: string, emit: Emit, signal: AbortSignal): 
         'halab cannot back up seats that run on Kubernetes.',
         "Back up the namespace and its volumes with your cluster's tools.",
       );
+    if (!isDirectory(dirname(file)) || isDirectory(file))
+      throw usageError(
+        `Cannot write the backup ${file}.`,
+        'Give the name of a file in a directory that exists.',
+      );
     await stopLocalSeats(state, Math.ceil(availableParallelism() / 2), emit);
     await unmountLocalSeats(state.id, placement);
     const manifest: Manifest = {
@@ -79,6 +92,8 @@ export const backUpClassroom = (file: string, emit: Emit, signal: AbortSignal): 
       writeArchive(file, manifest, signal),
     );
   });
+
+const isDirectory = (path: string): boolean => existsSync(path) && statSync(path).isDirectory();
 
 const writeArchive = (file: string, manifest: Manifest, signal: AbortSignal) =>
   withWorkDir(dirname(file), async (workDir) => {

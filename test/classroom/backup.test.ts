@@ -72,6 +72,14 @@ describe.runIf(process.platform === 'linux')('classroom backup and restore', () 
       expect(statSync(getPath(path)).mode & 0o077).toBe(0);
   });
 
+  it.each(['missing/class.tar.gz', '.'])('refuses to write a backup to %s', async (name) => {
+    vi.stubEnv('HALAB_HOME', halab.home);
+    expect(await halab.run('classroom', 'backup', getPath(name))).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('a directory that exists'),
+    });
+  });
+
   it("keeps a moved seat's images and SSH configuration usable", async () => {
     const prepareLab = async () => {
       const lab = readLab('default');

@@ -44,7 +44,10 @@ export async function shutDownLab(
     }
     await closeConnections(lab, run);
     const names = lab.machines.map(({ name }) => name);
-    await waitUntilOff(engine, names, { timeoutMs: SHUTDOWN_TIMEOUT_MS });
+    for (const name of await waitUntilOff(engine, names, { timeoutMs: SHUTDOWN_TIMEOUT_MS })) {
+      const text = `${name} did not finish its shutdown in time, so halab cut its power.`;
+      emit({ type: 'note', code: 'power-cut', text });
+    }
   });
 }
 

@@ -1,6 +1,8 @@
 // A hub whose seats have in-memory labs, in a process of its own so that its memory can be measured.
-// classroom.ts forks it with the number of seats and of processes that run them.
+// classroom.ts forks it with the number of seats, and the number of them that get their own process.
+
 import { fork } from 'node:child_process';
+import { setPriority } from 'node:os';
 import { join } from 'node:path';
 import { loadCatalog } from '../../src/classroom/hub/catalog.ts';
 import { startHub } from '../../src/classroom/hub/server.ts';
@@ -10,14 +12,18 @@ import type { SeatAddress, SeatIdentity } from '../../src/classroom/spawners/spa
 import { getHalabHome } from '../../src/util/paths.ts';
 
 const [seatProgram = '', seatCount, processCount] = process.argv.slice(2);
+const SHARED_PROCESSES = 10;
 const workers = new Map<number, ReturnType<typeof fork>>();
 const addresses = new Map<number, Promise<SeatAddress>>();
 
 function startSeat({ number, key }: SeatIdentity): Promise<SeatAddress> {
-  const index = number % Number(processCount);
+  const isShared = number > Number(processCount);
+  const index = isShared ? Number(processCount) + 1 + (number % SHARED_PROCESSES) : number;
   const env = { ...process.env, HALAB_HOME: join(getHalabHome(), `seat-${index}`) };
   const worker = workers.get(index) ?? fork(seatProgram, { env }).setMaxListeners(0);
   workers.set(index, worker);
+  // Real seats have CPUs of their own, so the crowd must not starve the hub and the measured seats.
+  if (isShared) setPriority(worker.pid as number, 10);
   worker.send(key);
   return new Promise((resolve) =>
     worker.on('message', (answer: { key: string; port: number }) => {

@@ -50,6 +50,14 @@ async function openBoard({ url, instructorToken, joinCode }: ClassroomState) {
   return { instructor, rows, countReady, joinClass };
 }
 
+/** Reconnects as the page does, because the hub gives up on a seat that answers too late. */
+const openDesk = (learner: HubClient): Promise<unknown> =>
+  new Promise((resolve) => {
+    const reconnect = () => setTimeout(() => resolve(openDesk(learner)), 1000);
+    const socket = learner.socket('api/events').once('close', reconnect);
+    socket.once('message', () => resolve(socket.off('close', reconnect)));
+  });
+
 /** Returns the ratio of a keystroke's echo through the gateway to one straight from the seat. */
 export async function benchClassroom({ print }: BenchOptions): Promise<number> {
   const programs = await buildPrograms({
@@ -89,9 +97,9 @@ async function benchInMemory(
     const learners = clients.slice(1);
     for (const learner of learners) learner.followSeat();
     const readyMs = joinMs + (await measureMs(() => until(() => countReady() === seats)));
-    await Promise.all(learners.map((learner) => once(learner.socket('api/events'), 'message')));
+    await Promise.all(learners.map(openDesk));
     const updatesMs: number[] = [];
-    // These learners are in different processes, so each hint changes only that process's rows.
+    // These learners share no lab, so each hint changes only one row.
     for (const [index, learner] of learners.slice(0, 10).entries()) {
       await learner.post('api/actions/hint', { lesson: 'node-setup', task: 'names' });
       updatesMs.push(
@@ -101,7 +109,7 @@ async function benchInMemory(
     const peakKiB = Number(
       /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${hub.pid}/status`, 'utf8'))?.[1],
     );
-    print(`In-memory labs, ${seats} desks in ${processes} processes:`);
+    print(`In-memory labs, ${seats} desks, ${processes} of them in a process of their own:`);
     print(
       `  all joined after ${(joinMs / 1000).toFixed(1)} s, all ready after ${(readyMs / 1000).toFixed(1)} s`,
     );

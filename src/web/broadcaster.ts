@@ -41,7 +41,7 @@ export class Broadcaster<Message> {
     const fingerprint = JSON.stringify(comparable);
     // Store it even if it is unchanged: a page that connects later sets its clock from the
     // timestamp.
-    this.latest.set(topic, JSON.stringify(message));
+    this.latest.set(topic, comparable === message ? fingerprint : JSON.stringify(message));
     if (this.fingerprints.get(topic) === fingerprint) return;
     this.fingerprints.set(topic, fingerprint);
     for (const [socket, subscriber] of this.subscribers) {

@@ -20,7 +20,7 @@ import type { Session } from './sessions.ts';
 // passes on WebSocket messages and parsed JSON. No header, page or script of a seat gets through.
 
 /** The gateway stops reading from one side while the other has this much left to send. */
-const MAX_BUFFERED_BYTES = 256 * 1024;
+const MAX_BUFFERED_BYTES = 64 * 1024;
 /** How far a seat may be ahead of its byte limit and still get a new socket. */
 const MAX_DEBT_MS = 2000;
 /** A terminal that is flooded with small writes stays well below this rate. */

@@ -76,7 +76,7 @@ describe.runIf(process.platform === 'linux')('classroom backup and restore', () 
     vi.stubEnv('HALAB_HOME', halab.home);
     expect(await halab.run('classroom', 'backup', getPath(name))).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('a directory that exists'),
+      output: expect.stringContaining('a directory that exists'),
     });
   });
 

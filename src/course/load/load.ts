@@ -32,6 +32,7 @@ import {
   type Diagnostic,
   formatDiagnostic,
   LessonError,
+  sortDiagnostics,
 } from '../yaml/diagnostic.ts';
 import { type ReadText, readText } from '../yaml/read-text.ts';
 import { createCachingParser, type ParseYaml, YamlFile } from '../yaml/yaml-file.ts';
@@ -149,18 +150,6 @@ function lintLessonProse(
   for (const { markdown, report } of texts) reportWideLines(markdown, expandLine, report);
   lintGlossary(dir, texts, variables, diagnostics);
   return diagnostics;
-}
-
-/**
- * Groups diagnostics by file, and sorts each group by line and column. The files stay in the order
- * in which they first appear in the input.
- */
-function sortDiagnostics(diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  const files = [...new Set(diagnostics.map(({ file }) => file))];
-  return diagnostics.toSorted(
-    (a, b) =>
-      files.indexOf(a.file) - files.indexOf(b.file) || a.line - b.line || a.column - b.column,
-  );
 }
 
 /**

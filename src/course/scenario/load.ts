@@ -16,7 +16,7 @@ import { loadCourse } from '../load/load.ts';
 import { type ClientSpec, clientKinds, storesRecords } from '../model/client.ts';
 import { getCourseDir, listCourses } from '../model/courses.ts';
 import type { Course } from '../model/lesson.ts';
-import { type Diagnostic, summarizeDiagnostics } from '../yaml/diagnostic.ts';
+import { type Diagnostic, sortDiagnostics, summarizeDiagnostics } from '../yaml/diagnostic.ts';
 import { readText } from '../yaml/read-text.ts';
 import { YamlFile } from '../yaml/yaml-file.ts';
 import { type GuestFile, hashHostInputs, readGuestFiles } from './files.ts';
@@ -77,7 +77,7 @@ export function loadScenario(source: string): Scenario {
   if (scenario !== null && diagnostics.length === 0) return { ...scenario, source };
   const count = diagnostics.length === 1 ? '1 error' : `${diagnostics.length} errors`;
   throw new HalabError(`The scenario ${source} has ${count}.`, {
-    reason: summarizeDiagnostics(diagnostics),
+    reason: summarizeDiagnostics(sortDiagnostics(diagnostics)),
     next: `Fix the file, then check it with: ${halabCommand(null, formatShellCommand(['scenario', 'lint', source]))}`,
     exitCode: ExitCode.usage,
   });

@@ -29,6 +29,18 @@ const escapeControlChars = (text: string): string =>
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 
+/**
+ * Groups diagnostics by file, and sorts each group by line and column. The files stay in the order
+ * in which they first appear in the input.
+ */
+export function sortDiagnostics(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+  const files = [...new Set(diagnostics.map(({ file }) => file))];
+  return diagnostics.toSorted(
+    (a, b) =>
+      files.indexOf(a.file) - files.indexOf(b.file) || a.line - b.line || a.column - b.column,
+  );
+}
+
 /** The number of diagnostics that an error message lists. `halab lesson lint` lists all of them. */
 const MAX_LISTED_DIAGNOSTICS = 30;
 

@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import { formatSuggestion } from '../model/suggest.ts';
+import { findNearest, formatSuggestion } from '../model/suggest.ts';
 
 /** A schema violation, with a message that states what was found and what was expected. */
 export interface SchemaError {
@@ -22,9 +22,21 @@ export function describeIssues(
   const misspelt = new Set(
     issues.filter(({ code }) => code === 'unrecognized_keys').map(({ path }) => path.join('.')),
   );
+  const suggested = new Set(issues.flatMap((issue) => listSuggestedPaths(issue, schema)));
   return issues
     .filter((issue) => !isSideEffect(issue, misspelt, data))
+    .filter(({ path }) => !suggested.has(path.join('.')) || getValueAt(data, path) !== undefined)
     .flatMap((issue) => describeIssue(issue, schema, data));
+}
+
+/** Lists the keys that the messages about unknown keys suggest, as paths joined with dots. */
+function listSuggestedPaths(issue: z.core.$ZodIssue, schema: z.ZodType): string[] {
+  if (issue.code !== 'unrecognized_keys') return [];
+  const allowedKeys = getAllowedKeys(schema, issue.path);
+  return issue.keys
+    .slice(0, MAX_REPORTED_KEYS)
+    .flatMap((key) => findNearest(key, allowedKeys) ?? [])
+    .map((key) => [...issue.path, key].join('.'));
 }
 
 /**

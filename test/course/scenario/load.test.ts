@@ -46,6 +46,14 @@ it('creates a keepalived pair in at most 30 lines, and overwrites nothing', () =
   expect(createScenario(join(dir, 'second.yaml'))).toEqual([join(dir, 'second.yaml')]);
 });
 
+it('lists each misspelt key once, in the order of the lines', () => {
+  writeFileSync(file, readFileSync(file, 'utf8').replace('title:', 'titel:'));
+  const reason = expect.stringMatching(/^.*:3:1: unknown key "titel".*\n.*:17:11: unknown key.*$/);
+  expect(() => loadWith('maxOutageSeconds', 'maxOutageSecond')).toThrow(
+    expect.objectContaining({ reason }),
+  );
+});
+
 it.each([
   ['service:', 'servce:', '16:1: unknown key "servce"'],
   ['on: nodes', 'on: lb-prod-03', '13:11: '],

@@ -107,6 +107,9 @@ const createInterruptedError = (isResumable: boolean): HalabError =>
     exitCode: ExitCode.interrupted,
   });
 
+const isMissing = (error: NodeJS.ErrnoException, path: string): boolean =>
+  error.code === 'ENOENT' && error.path === path;
+
 function createImportError(
   source: string,
   { name, storeDir, recreateArgs }: FileKind<unknown>,
@@ -118,7 +121,7 @@ function createImportError(
       next: `Copy the file again, or create a new one on the host that it came from: ${halabCommand(null, recreateArgs)}`,
     });
   return new HalabError(`Cannot import the ${name} file.`, {
-    reason: error.message,
+    reason: isMissing(error, source) ? `${source} does not exist.` : error.message,
     next: isDiskFull(error)
       ? `Free some space on the disk that holds ${storeDir}, then run the same command again.`
       : `Check that the path exists and is accessible: ${formatShellCommand(['ls', '-l', isUrl(source) ? storeDir : source])}`,
@@ -150,7 +153,9 @@ export async function exportFile(
     throwIfAborted(signal, () => createInterruptedError(false));
     if (error instanceof HalabError) throw error;
     throw new HalabError(`Cannot write ${file}.`, {
-      reason: (error as Error).message,
+      reason: isMissing(error as Error, partialFile)
+        ? `The directory ${dirname(file)} does not exist.`
+        : (error as Error).message,
       next: `Check that the directory exists and has free space: ${formatShellCommand(['df', '-h', dirname(file)])}`,
       cause: error,
     });

@@ -88,7 +88,7 @@ describe('importing a box file', () => {
   it.each([
     ['is truncated', () => truncateSync(file, 700), 'the box file is truncated'],
     ['is empty', () => writeFileSync(file, ''), 'the file is empty'],
-    ['is missing', () => rmSync(file), 'ENOENT'],
+    ['is missing', () => rmSync(file), 'does not exist'],
     [
       'was modified',
       () => writeSmallBox(file, { manifestImage: 'another image' }),

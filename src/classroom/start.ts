@@ -17,10 +17,12 @@ import { discoverProvider, type OidcSettings } from './hub/oidc.ts';
 import { startHub } from './hub/server.ts';
 import {
   type ClassroomState,
+  classroomExists,
   createClassroomId,
   createClassroomState,
   getClassroomDir,
   readClassroomState,
+  removeClassroomState,
   writeClassroomState,
 } from './hub/state.ts';
 import { createLogger } from './log.ts';
@@ -90,8 +92,15 @@ export async function startClassroom(
   const oidc = resolveOidc(request);
   // A class that has begun must be able to continue while the provider is down.
   if (oidc !== null && !readClassroomState()?.seats.length) await discoverProvider(oidc);
+  const isNew = !classroomExists();
   const state = await loadOrCreateState(request);
-  const spawner = await prepareSpawner(state, { ...request, emit, signal });
+  const spawner = await prepareSpawner(state, { ...request, emit, signal }).catch(async (error) => {
+    if (isNew) {
+      await removeLocalSeats(state);
+      removeClassroomState();
+    }
+    throw error;
+  });
   const isOnKubernetes = state.placement.kind === 'kubernetes';
   const log = createLogger(isOnKubernetes ? null : getHubLogFile());
   const hub = await startHub({

@@ -1,6 +1,10 @@
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { createSeatRecord, writeClassroomState } from '../../src/classroom/hub/state.ts';
-import { stopLocalSeats } from '../../src/classroom/placement.ts';
+import {
+  classroomExists,
+  createSeatRecord,
+  writeClassroomState,
+} from '../../src/classroom/hub/state.ts';
+import { prepareSpawner, stopLocalSeats } from '../../src/classroom/placement.ts';
 import {
   type ClassroomRequest,
   loadOrCreateState,
@@ -16,7 +20,7 @@ vi.mock('../../src/classroom/hub/server.ts', () => ({
 }));
 vi.mock('../../src/classroom/placement.ts', async (importOriginal) => ({
   ...(await importOriginal<object>()),
-  prepareSpawner: vi.fn(),
+  prepareSpawner: vi.fn(async () => ({})),
   stopLocalSeats: vi.fn(),
 }));
 // The page's sources stand in for the built page, so that the tests need no build.
@@ -37,6 +41,16 @@ it('needs the OpenID Connect provider only for a new classroom', async () => {
   await expect(start(oidc)).rejects.toThrow('Cannot use the OpenID Connect provider');
   writeClassroomState({ ...(await loadOrCreateState(request)), seats: [createSeatRecord(1)] });
   expect((await start(oidc)).state.seats).toHaveLength(1);
+});
+
+it.each([
+  ['creates no classroom', false],
+  ['keeps an existing classroom', true],
+])('%s if the seats cannot run', async (_, exists) => {
+  if (exists) await loadOrCreateState(request);
+  vi.mocked(prepareSpawner).mockRejectedValueOnce(new Error('The seats do not fit.'));
+  await expect(start()).rejects.toThrow('The seats do not fit.');
+  expect(classroomExists()).toBe(exists);
 });
 
 it('stops the seats even if the hub cannot save its state', async () => {

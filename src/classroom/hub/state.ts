@@ -1,5 +1,5 @@
 import { randomBytes, randomUUID } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod/mini';
 import { HalabError } from '../../util/errors.ts';
@@ -218,6 +218,11 @@ export function readClassroomState(): ClassroomState | null {
 /** @throws HalabError if the file cannot be written. It then keeps its previous content. */
 export const writeClassroomState = (state: ClassroomState): void =>
   withReservedSpace(getClassroomDir(), () => writeStateFile(getStateFile(), fileSpec, state));
+
+export function removeClassroomState(): void {
+  // A backup without its file would count as a classroom whose state is lost.
+  for (const file of [getBackupPath(getStateFile()), getStateFile()]) rmSync(file, { force: true });
+}
 
 /** The secrets are in the fragments of the links, which browsers do not send to any server. */
 export const getLinks = ({ url, ...state }: ClassroomState) => ({

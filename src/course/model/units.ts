@@ -20,8 +20,14 @@ export const listCourseChecks = (course: Course): CheckSpec[] =>
  * those units from the VMs. A check may name a unit directly, or name a cluster resource that runs
  * the unit. Each returned name includes its suffix, as in "apache2.service".
  */
-export const listCourseUnits = (course: Course): string[] =>
-  listCheckUnits(listCourseChecks(course));
+export function listCourseUnits(course: Course): readonly string[] {
+  const units = unitsByCourse.get(course) ?? listCheckUnits(listCourseChecks(course));
+  unitsByCourse.set(course, units);
+  return units;
+}
+
+/** Every poll and every view of a lab needs the units. */
+const unitsByCourse = new WeakMap<Course, readonly string[]>();
 
 /** Like `listCourseUnits`, for any checks. The checks of an incident belong to no lesson. */
 export const listCheckUnits = (checks: readonly CheckSpec[]): string[] => [

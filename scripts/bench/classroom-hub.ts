@@ -22,7 +22,7 @@ function startSeat({ number, key }: SeatIdentity): Promise<SeatAddress> {
   const env = { ...process.env, HALAB_HOME: join(getHalabHome(), `seat-${index}`) };
   const worker = workers.get(index) ?? fork(seatProgram, { env }).setMaxListeners(0);
   workers.set(index, worker);
-  // Real seats have CPUs of their own, so the crowd must not starve the hub and the measured seats.
+  // Real seats have CPUs of their own, so these must not starve the hub and the measured seats.
   if (isShared) setPriority(worker.pid as number, 10);
   worker.send(key);
   return new Promise((resolve) =>

@@ -1,5 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { loadShellScript } from '../../src/util/shell-script.ts';
 import { topologyViews } from '../app/live/topology-views.ts';
@@ -49,6 +51,18 @@ it('starts a new shell when the previous one exits', async () => {
   await expectStatuses(terminal, 'connected', 'connected');
   terminal.type('echo $((40 + 2))\n');
   await expectOutput(terminal, /42\r\n/);
+  terminal.socket.close();
+});
+
+it('refuses a socket directory that somebody has replaced', async () => {
+  const { runDir, dir } = served.memory.lab;
+  mkdirSync(dirname(runDir), { recursive: true });
+  rmSync(runDir, { recursive: true, force: true });
+  symlinkSync(dir, runDir);
+  const terminal = open();
+  await expectStatuses(terminal, `${runDir} is a symbolic link.`);
+  rmSync(runDir);
+  await expectStatuses(terminal, 'connected');
   terminal.socket.close();
 });
 

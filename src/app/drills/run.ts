@@ -14,6 +14,7 @@ import {
 import { injectFault } from '../../course/faults/inject.ts';
 import { revertDrillFaults } from '../../course/faults/revert.ts';
 import type { Drill, FaultDrill } from '../../course/model/lesson.ts';
+import { describePowerCut } from '../../lab/lifecycle/tear-down.ts';
 import { logEvent } from '../../lab/state/event-log.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
@@ -102,8 +103,7 @@ export async function runDrill(
   const { emit, signal } = options;
   const { state: before } = await waitForStartState(session, drill, signal);
   const sentences = ['All machines were shut down and booted from their disks.'];
-  const onPowerCut = (machine: string) =>
-    sentences.push(`${machine} did not finish its shutdown in time, so halab cut its power.`);
+  const onPowerCut = (machine: string) => sentences.push(describePowerCut(machine));
   const outcome = await runColdStart({ session, trial: drill, before, emit, signal, onPowerCut });
   const result = {
     drill: drill.id,

@@ -187,7 +187,7 @@ const listSeatActions = (seat: Target): Action[] => [
   ),
   createAction(
     'Cancel jobs',
-    'Waiting and running jobs end, except starts, gradings and the actions that learners are waiting for. A reset that has begun may have replaced the VMs already.',
+    'Waiting and running jobs end. Seat starts, gradings, cold starts, challenges and failover tests continue. A reset that has begun may have replaced the VMs already.',
     { kind: 'cancel', seat },
   ),
   ...(seat === null ? [] : [describeRestart(seat)]),

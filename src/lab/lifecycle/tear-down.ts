@@ -23,6 +23,9 @@ export interface TearDownOptions {
 /** How long a machine may take to shut down, even under emulation. */
 export const SHUTDOWN_TIMEOUT_MS = 60_000;
 
+export const describePowerCut = (machine: string): string =>
+  `${machine} did not finish its shutdown in time, so halab cut its power.`;
+
 /**
  * Shuts all machines down in parallel and keeps their disks. A machine that is still running after
  * 60 s is powered off.
@@ -45,8 +48,7 @@ export async function shutDownLab(
     await closeConnections(lab, run);
     const names = lab.machines.map(({ name }) => name);
     for (const name of await waitUntilOff(engine, names, { timeoutMs: SHUTDOWN_TIMEOUT_MS })) {
-      const text = `${name} did not finish its shutdown in time, so halab cut its power.`;
-      emit({ type: 'note', code: 'power-cut', text });
+      emit({ type: 'note', code: 'power-cut', text: describePowerCut(name) });
     }
   });
 }

@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join as joinPath } from 'node:path';
+import { basename, join as joinPath } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
-import { afterAll, expect, it, onTestFailed, onTestFinished } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { parseDocument } from 'yaml';
 import { chooseExam } from '../../../src/app/exams/exams.ts';
 import {
@@ -29,28 +30,62 @@ import {
 import { halab } from './real-lab.ts';
 import { takeScreenshot } from './screenshots.ts';
 
-// Two learners sit the first part of the one-hour exam on real VMs, with a shorter clock. Ada
-// submits the right solution. Ben makes a mistake, powers a node off, and is collected at his deadline.
+// Learners sit shortened versions of the one-hour exam on real VMs.
 
 if (classroomExists()) throw new Error('This test would delete the classroom in your HALAB_HOME.');
 
 const course = 'classroom-exam';
 const courseDir = joinPath(getAddedCoursesDir(), course);
-cpSync(getCourseDir('pacemaker'), courseDir, { recursive: true });
-for (const path of ['incidents', 'exams/three-hours.yaml'])
-  rmSync(joinPath(courseDir, path), { recursive: true });
-const examFile = joinPath(courseDir, 'exams', 'one-hour.yaml');
-const document = parseDocument(readFileSync(examFile, 'utf8'));
-document.set('minutes', 10);
-document.set('incidents', []);
-writeFileSync(examFile, String(document));
+const timeout = 60 * 60_000;
 
 const browser = await openBrowser();
-afterAll(async () => {
-  await browser.close();
-  await halab('classroom', 'destroy');
-  rmSync(courseDir, { recursive: true });
-});
+afterAll(() => browser.close());
+
+/** Adds a course whose exam lasts ten minutes and has the given easy incidents, and builds it. */
+async function addCourse(incidents: readonly string[]): Promise<void> {
+  const keptNames = [...incidents, 'clusters', 'tickets', 'one-hour'];
+  cpSync(getCourseDir('pacemaker'), courseDir, {
+    recursive: true,
+    filter: (path) =>
+      !/\/(exams|incidents)\/[^/]+\.yaml$/.test(path) ||
+      keptNames.includes(basename(path, '.yaml')),
+  });
+  onTestFinished(async () => {
+    await Promise.all(browser.contexts().map((context) => context.close()));
+    await halab('classroom', 'destroy');
+    rmSync(courseDir, { recursive: true });
+  });
+  const examFile = joinPath(courseDir, 'exams', 'one-hour.yaml');
+  const document = parseDocument(readFileSync(examFile, 'utf8'));
+  document.set('minutes', 10);
+  document.set(
+    'incidents',
+    incidents.map(() => ({ level: 'easy', points: 14 })),
+  );
+  writeFileSync(examFile, String(document));
+  await halab('image', 'build', '--course', course, '--incidents', 'node-setup');
+}
+
+const [port = 0] = await findFreePorts(1);
+
+async function startHub() {
+  const sizing = ['--seats', 2, '--warm', 0, '--parallel', 1];
+  const hub = await startHubProcess('--course', course, '--port', port, ...sizing);
+  onTestFinished(async () => void (hub.kill('SIGKILL') && (await once(hub, 'exit'))));
+  return hub;
+}
+
+async function openBoard() {
+  const links = getLinks(readClassroomState() as ClassroomState);
+  const board = await openPage(browser, links.instructor, 1366);
+  onTestFinished(() => takeScreenshot(board, 'classroom-exam-end'));
+  return { links, board };
+}
+
+async function submit(desk: Page): Promise<void> {
+  await getButton(desk, 'Submit').click();
+  await getButton(desk, 'Submit this part').click();
+}
 
 /** Types the solution for the values of a seat's exam, and returns that exam. */
 async function solve(desk: Page, seatIndex: number) {
@@ -69,25 +104,11 @@ async function solve(desk: Page, seatIndex: number) {
   return exam;
 }
 
-it('grades a submitted and a collected exam', { timeout: 60 * 60_000 }, async () => {
-  await halab('image', 'build', '--course', course, '--incidents', 'node-setup');
-  const [port = 0] = await findFreePorts(1);
-  const hub = await startHubProcess(
-    '--course',
-    course,
-    '--seats',
-    2,
-    '--warm',
-    0,
-    '--parallel',
-    1,
-    '--port',
-    port,
-  );
-  onTestFinished(async () => void (hub.kill('SIGKILL') && (await once(hub, 'exit'))));
-  const links = getLinks(readClassroomState() as ClassroomState);
-  const board = await openPage(browser, links.instructor, 1366);
-  onTestFailed(() => takeScreenshot(board, 'classroom-exam-failed'));
+// Ada submits the right solution. Ben makes a mistake, powers a node off, and misses his deadline.
+it('grades a submitted and a collected exam', { timeout }, async () => {
+  await addCourse([]);
+  const hub = await startHub();
+  const { links, board } = await openBoard();
   const [ada, ben] = [
     await join(browser, links.join, 'Ada'),
     await join(browser, links.join, 'Ben'),
@@ -102,8 +123,7 @@ it('grades a submitted and a collected exam', { timeout: 60 * 60_000 }, async ()
   await act(board, 'Ada', 'Give extra time', '60 minutes');
   await waitForRow(board, 'Ada', /6\d min left/);
   await takeScreenshot(ada, 'classroom-exam-working');
-  await getButton(ada, 'Submit').click();
-  await getButton(ada, 'Submit this part').click();
+  await submit(ada);
   for (const desk of [ada, ben]) {
     await desk.getByText('The work has been submitted').waitFor();
     expect(await desk.getByRole('tab').count()).toBe(0);
@@ -133,5 +153,42 @@ it('grades a submitted and a collected exam', { timeout: 60 * 60_000 }, async ()
   await getButton(ada, 'Restore the VMs').click();
   await ada.getByText('One moment, please').waitFor();
   await typeCommand(ada, 'node2', 'systemctl is-active pacemaker');
+  expect(pageErrors).toEqual([]);
+});
+
+it('grades an incident, and gives back the time of a stopped hub', { timeout }, async () => {
+  await addCourse(['maintenance-mode']);
+  const hub = await startHub();
+  const { links, board } = await openBoard();
+  const ada = await join(browser, links.join, 'Ada');
+  await act(board, null, 'Start an exam');
+  await ada.getByRole('heading', { name: 'Part 1 of 2' }).waitFor();
+  await submit(ada);
+  await ada.getByRole('heading', { name: 'Part 2 of 2' }).waitFor();
+  await typeCommand(ada, 'node1', 'sudo crm_mon -1 | grep DISABLED');
+  await takeScreenshot(ada, 'classroom-exam-incident');
+
+  const readDeadlineMs = () =>
+    Date.parse(readClassroomState()?.seats[0]?.learner?.exam?.deadline ?? '');
+  const deadlineMs = readDeadlineMs();
+  const outageMs = 70_000;
+  hub.kill('SIGTERM');
+  expect(await once(hub, 'exit')).toEqual([0, null]);
+  await sleep(outageMs);
+  await startHub();
+  await expect.poll(readDeadlineMs, { timeout: 300_000 }).toBeGreaterThan(deadlineMs + outageMs);
+
+  await ada.reload();
+  await typeCommand(ada, 'node1', 'sudo crm configure property maintenance-mode=false');
+  await typeCommand(
+    ada,
+    'node1',
+    'sleep 30; sudo crm_resource --cleanup; sudo crm_resource --wait',
+  );
+  await act(board, null, 'Collect the exam');
+  await ada.getByText('The exam is over').waitFor();
+  await act(board, null, 'Release the reports');
+  await ada.locator('.outcome').waitFor();
+  expect(await ada.getByRole('main').innerText()).toContain('You scored 14 of 80 points');
   expect(pageErrors).toEqual([]);
 });

@@ -105,6 +105,14 @@ it('cuts off no text of thirty learners at 1366x768', async () => {
   await expectAccessible(board);
 });
 
+it('marks duplicate names, and learners without an identity provider', async () => {
+  expect(await board.getByText(/unverified|duplicate name/).count()).toBe(0);
+  Object.assign(hub.state.seats[2]?.learner ?? {}, { name: 'LEARNER 2', subject: 'verified' });
+  await waitForRow(board, 'Learner 2', /unverified.*duplicate name/);
+  expect(await getRow(board, 'LEARNER 2').innerText()).not.toContain('unverified');
+  expect(await board.getByText('duplicate name').count()).toBe(2);
+});
+
 it('fits thirty seats on the projector', async () => {
   const projector = await openPage(browser, getLinks(hub.state).projector);
   await projector.setViewportSize({ width: 1366, height: 768 });

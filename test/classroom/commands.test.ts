@@ -4,7 +4,7 @@ import { loadAnswer, loadCatalog } from '../../src/classroom/hub/catalog.ts';
 import { queueOutage } from '../../src/classroom/hub/exams.ts';
 import { listResults } from '../../src/classroom/hub/export.ts';
 import { explainRefusal } from '../../src/classroom/hub/policy.ts';
-import { enqueue, selectAdmissions } from '../../src/classroom/hub/queue.ts';
+import { createJob, enqueue, selectAdmissions } from '../../src/classroom/hub/queue.ts';
 import {
   collectEndedJob,
   enforceDeadline,
@@ -223,6 +223,17 @@ describe('a seat that has yet to reach its assignment', () => {
     expect(listWork()).toEqual([{ kind: 'extend', extraMinutes: 10 }]);
   });
 
+  it.each([
+    ['cancel', 10],
+    ['collect', 0],
+  ] as const)('has, after %s, %d extra minutes in the next exam', (kind, minutes) => {
+    assign(exam);
+    run({ kind: 'extend', seat: null, extraMinutes: 10 });
+    run({ kind, seat: null });
+    assign(exam);
+    expect(ada.record.extraMinutes).toBe(minutes);
+  });
+
   it('is left out of a release while its exam is queued', () => {
     assign(exam);
     run({ kind: 'release', seat: null });
@@ -242,6 +253,13 @@ describe('the deadline of a job', () => {
     expect([minutes, listKinds()]).toEqual([expectedMinutes, []]);
     expect(ada.record.failure?.text).toContain(getStep(minutes));
   });
+});
+
+it('cancels a running turn, and keeps the places of the waiting ones', () => {
+  for (const seat of state.seats) enqueue(state, seat, { kind: 'turn' });
+  reportJob('running');
+  run({ kind: 'cancel', seat: null });
+  expect(state.seats.map(listKinds)).toEqual([[], ['turn'], ['turn']]);
 });
 
 it('gives a seat whose desk stays closed only a few starts', () => {
@@ -266,7 +284,7 @@ describe('an exam', () => {
     const deadline = phase === 'working' ? new Date(deadlineMs).toISOString() : null;
     for (const { learner } of state.seats)
       Object.assign(learner ?? {}, {
-        exam: { seed: 1, phase, deadline },
+        exam: { seed: 1, part: 1, phase, deadline },
         activity: { kind: 'exam' },
       });
   }
@@ -292,9 +310,40 @@ describe('an exam', () => {
   });
 
   it('is not submitted if its deadline has passed while the hub was down', () => {
-    queueOutage(state, deadlineMs);
+    queueOutage(state, Date.now(), deadlineMs);
     reconcile(deadlineMs);
     expect(listWork()).toMatchObject([{ outage: { until: new Date(deadlineMs).toISOString() } }]);
+  });
+
+  it('keeps the time that a seat has failed to add, but still has a deadline', () => {
+    queueOutage(state, deadlineMs - 30 * MINUTE_MS, deadlineMs);
+    failThreeTimes();
+    run({ kind: 'extend', seat: ada.record.id, extraMinutes: 5 });
+    reportJob('done');
+    ada.link = null;
+    reconcile(deadlineMs + 29 * MINUTE_MS);
+    expect(listKinds()).toEqual([]);
+    reconcile(deadlineMs + 30 * MINUTE_MS);
+    failThreeTimes();
+    failThreeTimes();
+    run({ kind: 'retry', seat: null });
+    expect(listKinds()).toEqual(['extend', 'submit', 'grade']);
+  });
+
+  it.each([{ kind: 'grade' }, { kind: 'exam', exam: 'one-hour', seed: 1 }] as const)(
+    'repeats $kind without a slot once the clock runs',
+    (work) => {
+      for (const seat of state.seats) seat.jobs = [{ ...createJob(state, work), failures: 1 }];
+      expect(selectAdmissions(state.seats, 0, () => false)).toHaveLength(3);
+    },
+  );
+
+  it('is not started again if it has begun although its job has failed', () => {
+    enqueue(state, ada.record, { kind: 'exam', exam: 'one-hour', seed: 1 });
+    failThreeTimes();
+    reconcile();
+    reportJob('done');
+    expect(ada.record.failure).toBeNull();
   });
 
   it('is saved on all seats at once, but graded only in the free slots', () => {
@@ -303,6 +352,7 @@ describe('an exam', () => {
     run({ kind: 'cancel', seat: null });
     expect(selectAdmissions(state.seats, 1, () => false)).toHaveLength(3);
     for (const { jobs } of state.seats) jobs.shift();
+    setPhase('submitted');
     expect(selectAdmissions(state.seats, 1, () => false).map(listKinds)).toEqual([['grade']]);
   });
 
@@ -310,6 +360,7 @@ describe('an exam', () => {
     run({ kind: 'collect', seat: null });
     for (const seat of state.seats)
       seat.jobs = seat.jobs.slice(1).map((job) => ({ ...job, failures: 1 }));
+    setPhase('submitted');
     expect(selectAdmissions(state.seats, 3, () => false)).toEqual([ada.record]);
     reportJob('running');
     expect(selectAdmissions(state.seats, 3, () => false)).toEqual([]);
@@ -328,7 +379,7 @@ describe('an exam', () => {
     failThreeTimes();
     run({ kind: 'skip-unchecked', seat: ada.record.id });
     expect(listWork()).toEqual([
-      { kind: 'grade', skipsUnchecked: true, isFinal: false },
+      { kind: 'grade', skippedPart: 1, isFinal: false },
       { kind: 'return-to-course' },
     ]);
   });
@@ -341,7 +392,7 @@ describe('an exam', () => {
     run({ kind: 'collect', seat: null });
     failThreeTimes();
     run({ kind: 'skip-unchecked', seat: ada.record.id });
-    expect(listWork()).toEqual([{ kind: 'grade', skipsUnchecked: true, isFinal: true }]);
+    expect(listWork()).toEqual([{ kind: 'grade', skippedPart: 1, isFinal: true }]);
   });
 
   it('cannot be left with a reset, and its submission cannot be stopped', () => {

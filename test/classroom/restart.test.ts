@@ -6,7 +6,13 @@ import { Hono } from 'hono';
 import { pino } from 'pino';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { watchCertificate } from '../../src/classroom/address.ts';
-import { createSeatRecord, writeClassroomState } from '../../src/classroom/hub/state.ts';
+import { loadCatalog } from '../../src/classroom/hub/catalog.ts';
+import { Classroom, type ClassroomOptions } from '../../src/classroom/hub/classroom.ts';
+import {
+  createLearner,
+  createSeatRecord,
+  writeClassroomState,
+} from '../../src/classroom/hub/state.ts';
 import { type ClassroomRequest, loadOrCreateState } from '../../src/classroom/start.ts';
 import { runLocally } from '../../src/util/local-runner.ts';
 import { getHalabHome } from '../../src/util/paths.ts';
@@ -27,6 +33,23 @@ it("keeps the class's lesson through a restart, unless --at has changed", async 
   });
   expect((await load('virtual-ip')).firstLesson).toBe('drbd');
   expect((await load('fencing')).firstLesson).toBe('fencing');
+});
+
+it('gives an exam back the time in which the host of a running hub has slept', async () => {
+  const state = await loadOrCreateState({ kubernetes: 'config.json' } as ClassroomRequest);
+  const catalog = await loadCatalog(state.course);
+  const exam = { phase: 'working', deadline: new Date(Date.now() + 600_000).toISOString() };
+  const learner = Object.assign(createLearner('Ada', null), { exam });
+  state.seats.push({ ...createSeatRecord(1), learner, process: 'running' });
+  const spawner = { start: async () => ({ problem: 'The seat is asleep too.' }) };
+  const options = { state, catalog, spawner, log: pino({ enabled: false }) };
+  const classroom = new Classroom(options as unknown as ClassroomOptions, []);
+  vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout'], now: state.savedAtMs });
+  classroom.start();
+  vi.setSystemTime(Date.now() + 3_600_000);
+  vi.advanceTimersByTime(3000);
+  await classroom.stop().finally(vi.useRealTimers);
+  expect(state.seats[0]?.jobs).toMatchObject([{ work: { kind: 'extend' } }]);
 });
 
 it('serves a renewed certificate without a restart, but not a half-written one', async () => {

@@ -178,7 +178,7 @@ describe("a learner's record", () => {
     const graded = { ...result, kind: 'exam', score: 1 } as const;
     recordStatus(learner, {
       report,
-      exam: { seed: 1, phase: 'finished', deadline: null, result: graded },
+      exam: { seed: 1, phase: 'finished', part: 0, deadline: null, result: graded },
     });
     expect(learner.results).toEqual([graded]);
   });

@@ -115,10 +115,11 @@ const scoreObjectives = (
       const earned = status === 'passed' ? points : 0;
       return { description, points: earned, maxPoints: points, status, explanation };
     });
+    const fate = results === null ? 'you did not reach' : 'was skipped';
     // An incident's title and lesson reveal its cause, and the learner may repeat the exam.
     const subject =
       startedAt === null
-        ? { title: `Part ${index + 1}: an incident that you did not reach`, lesson: null }
+        ? { title: `Part ${index + 1}: an incident that ${fate}`, lesson: null }
         : { title, lesson };
     return { ...subject, ...sumPoints(scored), criteria: scored };
   });

@@ -34,9 +34,9 @@ export interface ReachedPart {
 
 export const listReachedParts = (lab: Lab, { parts }: ExamAttempt): ReachedPart[] =>
   parts
-    .filter(({ startedAt }) => startedAt !== null)
     .map(({ incident, objectives }, index) => ({
       part: index + 1,
       title: incident === null ? 'Build the cluster' : objectives.map(({ title }) => title).join(),
       canInspect: hasStash(lab, getPartStash(index + 1).name),
-    }));
+    }))
+    .filter((_, index) => parts[index]?.startedAt !== null);

@@ -114,20 +114,22 @@ export const saveSubmittedWork = (labName: string, emit: Emit): Promise<void> =>
 /**
  * Grades the saved work, and then starts the next part or ends the exam. Does nothing unless the
  * exam is open and its clock has stopped.
- * @param skipsUnchecked Keeps the results so far instead of grading. The other criteria stay unknown.
+ * @param skippedPart A part, counted from 1, that is neither graded nor prepared again. It keeps its
+ * results so far, and its other criteria stay unknown.
  * @throws HalabError if a criterion could not be checked, the lab fails or the signal aborts.
  */
 export const gradeSavedWork = (
   labName: string,
-  skipsUnchecked: boolean,
+  skippedPart: number | undefined,
   options: PrepareOptions,
 ): Promise<void> =>
   withLock(labName, 'grading the exam', async () => {
     let attempt = readExamAttempt(labName, options.emit);
     if (attempt.endedAt !== null || getDeadline(attempt) !== null) return;
     const part = getCurrentPart(attempt);
-    if (part?.stoppedAt != null) {
-      const results = skipsUnchecked
+    const isSkipped = skippedPart === findCurrentPartIndex(attempt) + 1;
+    if (part !== undefined && (isSkipped || part.stoppedAt !== null)) {
+      const results = isSkipped
         ? (part.provisionalResults ?? listUnknownResults(part))
         : await gradeCompletely(labName, attempt, part, options);
       const graded = changeCurrentPart(attempt, { results, provisionalResults: undefined });
@@ -172,9 +174,9 @@ async function gradeCompletely(
   });
 }
 
-const listUnknownResults = ({ objectives }: ExamPart): ExamPart['results'] =>
-  Object.fromEntries(
-    objectives
-      .flatMap(({ criteria }) => criteria)
-      .map(({ id }) => [id, { status: 'unknown', evidence: 'The grading did not finish.' }]),
-  );
+function listUnknownResults({ objectives, startedAt }: ExamPart): ExamPart['results'] {
+  const evidence =
+    startedAt === null ? 'halab could not prepare this part.' : 'The grading did not finish.';
+  const criteria = objectives.flatMap((objective) => objective.criteria);
+  return Object.fromEntries(criteria.map(({ id }) => [id, { status: 'unknown', evidence }]));
+}

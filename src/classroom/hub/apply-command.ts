@@ -13,6 +13,7 @@ import {
   hasJob,
   isAssignedWork,
   isExamWork,
+  listFailedExtensions,
   removeFailedWork,
 } from './queue.ts';
 import { type ClassroomState, createLearnerCredentials, type SeatRecord } from './state.ts';
@@ -124,9 +125,12 @@ function changeSeat(state: ClassroomState, seat: SeatRecord, { kind }: SeatComma
     case 'resume':
       queueResume(state, seat);
       return;
-    case 'cancel':
-      callOff(seat, (work) => !isExamWork(work) && work.kind !== 'start');
+    case 'cancel': {
+      // A desk that waits for a turn would only ask again, from the end of the queue.
+      const kept = seat.jobs[0]?.isAdmitted ? ['start'] : ['start', 'turn'];
+      callOff(seat, (work) => !isExamWork(work) && !kept.includes(work.kind));
       return;
+    }
     case 'retry':
       if (hasAssignmentFailed(seat)) seat.isReleased = false;
       for (const work of seat.failure?.undone ?? []) enqueue(state, seat, work);
@@ -194,6 +198,7 @@ function collectExam(state: ClassroomState, seat: SeatRecord, at: string): void 
   // The exam may begin before the seat learns that it has been called off.
   const mayBegin = seat.jobs.some(({ work, isAdmitted }) => isAdmitted && work.kind === 'exam');
   callOff(seat, ({ kind }) => kind === 'exam');
+  if (seat.current === null) seat.extraMinutes = 0;
   if (mayBegin || hasOpenExam(seat)) queueSubmission(state, seat, { at, isFinal: true });
 }
 
@@ -201,8 +206,8 @@ function skipUnchecked(state: ClassroomState, seat: SeatRecord): void {
   if (!hasGradingFailed(seat) || hasJob(seat, 'grade')) return;
   const undone = seat.failure?.undone ?? [];
   const isFinal = undone.some((work) => work.kind === 'submit' && work.isFinal);
-  for (const work of undone.filter(({ kind }) => kind === 'extend')) enqueue(state, seat, work);
-  enqueue(state, seat, { kind: 'grade', skipsUnchecked: true, isFinal });
+  for (const work of listFailedExtensions(seat)) enqueue(state, seat, work);
+  enqueue(state, seat, { kind: 'grade', skippedPart: seat.learner?.exam?.part, isFinal });
   for (const work of undone.filter(isAssignedWork)) enqueue(state, seat, work);
   seat.failure = null;
 }

@@ -73,7 +73,9 @@ export function assignSeat(
   seeded: SeededAssignment,
 ): void {
   const work = planWork(catalog, seeded, seat.number);
-  const keptMinutes = seat.current?.seed === seeded.seed ? seat.extraMinutes : 0;
+  const replacesCancelled = seat.current === null && work.kind === 'exam';
+  const keptMinutes =
+    replacesCancelled || seat.current?.seed === seeded.seed ? seat.extraMinutes : 0;
   seat.extraMinutes = Math.max(keptMinutes, seeded.extraMinutes ?? 0);
   seat.current = seeded;
   seat.isReleased = false;

@@ -8,7 +8,7 @@ import type { Spawner } from '../spawners/spawner.ts';
 import { applyCommand, queueResume } from './apply-command.ts';
 import { assignSeat } from './assignments.ts';
 import { createToken } from './codes.ts';
-import { queueOutage } from './exams.ts';
+import { MIN_OUTAGE_MS, queueOutage } from './exams.ts';
 import { readHostLoad } from './host-load.ts';
 import { enqueue, listWaitingSeats, selectAdmissions } from './queue.ts';
 import {
@@ -81,7 +81,7 @@ export class Classroom {
   private readonly stopping = new AbortController();
   private timer: NodeJS.Timeout | undefined;
   private isUpdateDue = false;
-  private updatedAtMs = Date.now();
+  private updatedAtMs: number;
   private savedPlan = '';
 
   /** @param storedSeats The numbers of the seats that have storage. */
@@ -91,13 +91,13 @@ export class Classroom {
     );
     this.options = options;
     this.state = options.state;
+    this.updatedAtMs = this.state.savedAtMs;
     this.catalog = options.catalog;
     this.board.publish({ kind: 'catalog', catalog: this.catalog });
   }
 
   /** Reconnects to the seats that exist, and fills the warm pool. */
   start(): void {
-    queueOutage(this.state, Date.now());
     this.update();
   }
 
@@ -261,6 +261,7 @@ export class Classroom {
     this.timer = setTimeout(() => this.update(), UPDATE_INTERVAL_MS);
     for (const record of this.state.seats)
       if (!this.seats.has(record.number)) this.supervise(new SeatSupervisor(record));
+    if (nowMs - this.updatedAtMs >= MIN_OUTAGE_MS) this.discountOutage(nowMs);
     for (const seat of this.seats.values()) this.updateSeat(seat, nowMs);
     this.updatedAtMs = nowMs;
     this.fillPool();
@@ -279,6 +280,13 @@ export class Classroom {
       if (!hadSaveFailed) this.options.log.error({ err: error }, 'cannot save the classroom');
     }
     this.publish();
+  }
+
+  /** The time in which the hub was down, or its host asleep, counts against no exam, job or task. */
+  private discountOutage(nowMs: number): void {
+    queueOutage(this.state, this.updatedAtMs, nowMs);
+    for (const seat of this.seats.values()) seat.progress = null;
+    this.updatedAtMs = nowMs;
   }
 
   private updateSeat(seat: SeatSupervisor, nowMs: number): void {

@@ -1,4 +1,10 @@
-import { enqueueFirst, hasJob, isAssignedWork } from './queue.ts';
+import {
+  enqueueFirst,
+  hasJob,
+  isAssignedWork,
+  listFailedExtensions,
+  removeFailedWork,
+} from './queue.ts';
 import type { ClassroomState, SeatRecord } from './state.ts';
 
 // The rules by which the hub collects and grades exams. They do no I/O.
@@ -14,6 +20,19 @@ export const hasGradingFailed = ({ failure }: SeatRecord): boolean =>
 export const isWorkHandedIn = (seat: SeatRecord): boolean =>
   seat.learner?.exam?.phase === 'submitted' || hasJob(seat, 'submit') || hasGradingFailed(seat);
 
+function retryExtensions(state: ClassroomState, seat: SeatRecord): void {
+  for (const work of listFailedExtensions(seat)) enqueueFirst(state, seat, work);
+  removeFailedWork(seat, ({ kind }) => kind === 'extend');
+}
+
+/** Returns the most time that a seat has failed to add to its clock, for example on a full disk. */
+const sumOwedMs = (seat: SeatRecord): number =>
+  listFailedExtensions(seat).reduce(
+    (sumMs, { extraMinutes, outage }) =>
+      sumMs + (outage ? Date.parse(outage.until) - Date.parse(outage.from) : extraMinutes * 60_000),
+    0,
+  );
+
 /**
  * Has a seat stop the clock and save the work at once, and grade that work in its turn.
  * @param submission `at` is an ISO 8601 time. With `isFinal`, no further part begins.
@@ -24,9 +43,10 @@ export function queueSubmission(
   submission: { readonly at: string; readonly isFinal: boolean },
 ): void {
   if (seat.jobs.some(({ work }) => work.kind === 'submit' && work.isFinal)) return;
+  retryExtensions(state, seat);
   seat.jobs = seat.jobs.filter(({ isAdmitted, work }) => isAdmitted || work.kind !== 'start');
   if (!seat.jobs.some(({ isAdmitted, work }) => !isAdmitted && work.kind === 'grade'))
-    enqueueFirst(state, seat, { kind: 'grade', skipsUnchecked: false });
+    enqueueFirst(state, seat, { kind: 'grade' });
   enqueueFirst(state, seat, { kind: 'submit', ...submission });
 }
 
@@ -39,20 +59,16 @@ export function findDueSubmission(seat: SeatRecord, nowMs: number) {
     ({ work }) => isAssignedWork(work) && !(work.kind === 'exam' && work.seed === exam.seed),
   );
   if (isLeaving) return { at: now, isFinal: true };
-  const isDue = exam.deadline === null || Date.parse(exam.deadline) <= nowMs;
+  const isDue = exam.deadline === null || Date.parse(exam.deadline) + sumOwedMs(seat) <= nowMs;
   return isDue && !hasGradingFailed(seat) ? { at: now, isFinal: false } : null;
 }
 
 /** A shorter gap may be only the interval at which the hub saves its state. */
-const MIN_OUTAGE_MS = 60_000;
+export const MIN_OUTAGE_MS = 60_000;
 
-/** Gives open exams back the time since the hub last ran, in which nobody could reach a terminal. */
-export function queueOutage(state: ClassroomState, nowMs: number): void {
-  if (nowMs - state.savedAtMs < MIN_OUTAGE_MS) return;
-  const outage = {
-    from: new Date(state.savedAtMs).toISOString(),
-    until: new Date(nowMs).toISOString(),
-  };
+/** Gives open exams back a period in which the hub did not run, so that nobody had a terminal. */
+export function queueOutage(state: ClassroomState, fromMs: number, untilMs: number): void {
+  const outage = { from: new Date(fromMs).toISOString(), until: new Date(untilMs).toISOString() };
   for (const seat of state.seats) {
     // A seat finishes its job without the hub, so a part may have begun meanwhile.
     const [job] = seat.jobs;
@@ -61,7 +77,10 @@ export function queueOutage(state: ClassroomState, nowMs: number): void {
       (mayHaveBegun || seat.learner?.exam?.phase === 'working') &&
       !hasJob(seat, 'submit') &&
       !hasGradingFailed(seat)
-    )
+    ) {
+      // A seat ignores an outage that is older than the last one that it has recorded.
+      retryExtensions(state, seat);
       enqueueFirst(state, seat, { kind: 'extend', extraMinutes: 0, outage });
+    }
   }
 }

@@ -35,6 +35,9 @@ export const isAssignedWork = ({ kind }: Work): boolean =>
 export const hasAssignmentFailed = ({ failure }: SeatRecord): boolean =>
   failure?.undone.some(isAssignedWork) === true;
 
+export const listFailedExtensions = ({ failure }: SeatRecord) =>
+  failure?.undone.filter((work) => work.kind === 'extend') ?? [];
+
 /** Removes work from what a retry would repeat, and clears the failure if nothing is left. */
 export function removeFailedWork(seat: SeatRecord, matches: (work: Work) => boolean): void {
   if (seat.failure === null) return;
@@ -55,19 +58,27 @@ export const listWaitingSeats = (seats: readonly SeatRecord[]): SeatRecord[] =>
         (a.jobs[0]?.position ?? 0) - (b.jobs[0]?.position ?? 0),
     );
 
-/**
- * A fault drill mostly waits for the cluster. Submitted work must be saved before it changes, and
- * nobody waits for a start while their exam's clock runs.
- */
-function needsSlot({ jobs: [job], learner }: SeatRecord): boolean {
-  const kind = job?.work.kind;
-  if (kind === 'start') return learner?.exam?.phase !== 'working';
-  if (job?.work.kind === 'drill') return job.work.drill === COLD_START_ID;
-  return kind !== 'submit' && kind !== 'extend';
+/** Returns whether work only has to open the desk of an exam whose clock is already running. */
+export function resumesExam({ learner }: SeatRecord, work: Work): boolean {
+  if (learner?.exam?.phase !== 'working') return false;
+  if (work.kind === 'exam') return work.seed === learner.exam.seed;
+  return work.kind === 'start' || work.kind === 'grade';
 }
 
-const repeatsGrading = ({ jobs: [job] }: SeatRecord): boolean =>
-  job?.work.kind === 'grade' && job.failures > 0;
+/**
+ * A fault drill mostly waits for the cluster. Submitted work must be saved before it changes, and
+ * nobody waits for their desk while their exam's clock runs.
+ */
+function needsSlot(seat: SeatRecord): boolean {
+  const { work } = seat.jobs[0] as QueuedJob;
+  if (work.kind === 'drill') return work.drill === COLD_START_ID;
+  return work.kind !== 'submit' && work.kind !== 'extend' && !resumesExam(seat, work);
+}
+
+function repeatsGrading(seat: SeatRecord): boolean {
+  const { work, failures } = seat.jobs[0] as QueuedJob;
+  return work.kind === 'grade' && failures > 0 && needsSlot(seat);
+}
 
 /**
  * Returns the seats whose next job may begin now.

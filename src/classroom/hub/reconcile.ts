@@ -1,4 +1,5 @@
-import { MAX_RESULTS, type SeatStatus } from '../seat/protocol.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { MAX_RESULTS, type SeatStatus, type Work } from '../seat/protocol.ts';
 import { findDueSubmission, hasOpenExam, isWorkHandedIn, queueSubmission } from './exams.ts';
 import {
   createJob,
@@ -6,7 +7,9 @@ import {
   enqueueFirst,
   isAssignedWork,
   isExamWork,
+  listFailedExtensions,
   removeFailedWork,
+  resumesExam,
 } from './queue.ts';
 import type { ClassroomState, Learner, QueuedJob, SeatRecord } from './state.ts';
 import type { SeatSupervisor } from './supervisor.ts';
@@ -45,10 +48,16 @@ export function collectEndedJob(
     job.work.kind === 'exam' || (job.work.kind === 'start' && hasOpenExam(record));
   if (isExamOpened && extraMinutes > 0)
     enqueueFirst(state, record, { kind: 'extend', extraMinutes });
-  // A start follows every failed job, and must not hide that failure from the instructor.
-  removeFailedWork(record, ({ kind }) => isAssignedWork(job.work) || kind === job.work.kind);
+  removeFailedWork(record, (failed) => makesUpFor(record, job.work, failed));
   if (job.work.kind === 'suspend' && record.jobs.length === 0) record.process = 'stopped';
   return job;
+}
+
+/** A start follows every failed job, and must not hide that failure from the instructor. */
+function makesUpFor(seat: SeatRecord, done: Work, failed: Work): boolean {
+  if (done.kind === 'extend') return isDeepStrictEqual(done, failed);
+  if (done.kind === 'start' && failed.kind === 'exam') return resumesExam(seat, failed);
+  return isAssignedWork(done) || done.kind === failed.kind;
 }
 
 /** Fails a seat's first job if it has missed its deadline. Returns whether it has. */
@@ -97,7 +106,9 @@ function failJob(state: ClassroomState, seat: SeatRecord, text: string): void {
       !isAssignedWork(work) &&
       (isAssignedWork(old) || (isExamWork(old) && !isGrading && old.kind !== work.kind)),
   );
-  seat.failure = { undone: [work, ...blocked, ...earlier], text };
+  // A retry must extend the clock before it stops it.
+  const extensions = isExamWork(work) ? listFailedExtensions(seat) : [];
+  seat.failure = { undone: [...extensions, work, ...blocked, ...earlier], text };
 }
 
 /** Queues a submission that is due, a start if the desk is closed, or an idle seat's suspension. */

@@ -53,7 +53,10 @@ export function describePhase(
     return { phase: 'working', detail: `${title}. ${step ?? ''}`.trim() };
   }
   if (job === undefined && hasGradingFailed(record))
-    return { phase: 'failed', detail: 'The grading did not finish. The instructor can repeat it.' };
+    return {
+      phase: 'failed',
+      detail: 'halab could not grade or prepare a part of the exam. The instructor can try again.',
+    };
   if (status?.deskId != null && !hasJob(record, 'exam'))
     return { phase: 'ready', detail: job === undefined ? '' : place === 0 ? `${title}.` : waiting };
   if (job !== undefined) return { phase: 'queued', detail: waiting };

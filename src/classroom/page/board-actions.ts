@@ -144,7 +144,7 @@ function listExamActions(row: BoardRow | null): Action[] {
     {
       title: 'Give extra time',
       effect:
-        'This raises the total extra time of the current exam. Give it before the clock runs out.',
+        'This raises the total extra time of the current exam. A learner who has that much already gets no more. Give it before the clock runs out.',
       choices: EXTRA_MINUTES.map((extraMinutes) => ({
         title: `${extraMinutes} minutes`,
         command: { kind: 'extend', seat, extraMinutes },
@@ -164,7 +164,7 @@ function listExamActions(row: BoardRow | null): Action[] {
       ? [
           createAction(
             'Skip what could not be checked',
-            'The exam continues, and this part is not graded again. The result lists its unchecked points separately.',
+            'The exam continues, and halab no longer tries to grade or prepare this part. The result lists its unchecked points separately.',
             { kind: 'skip-unchecked', seat: row.id },
           ),
         ]
@@ -187,7 +187,7 @@ const listSeatActions = (seat: Target): Action[] => [
   ),
   createAction(
     'Cancel jobs',
-    'Waiting and running jobs end. Seat starts, gradings, cold starts, challenges and failover tests continue. A reset that has begun may have replaced the VMs already.',
+    'Waiting and running jobs end, except starts and gradings. A cold start or a test that a learner has asked for ends only if it is running. A reset that has begun may have replaced the VMs already.',
     { kind: 'cancel', seat },
   ),
   ...(seat === null ? [] : [describeRestart(seat)]),

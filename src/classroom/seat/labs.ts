@@ -101,7 +101,7 @@ export async function runLabWork(
       if (isInExam && work.isFinal)
         stopClock(examLab, { at: new Date().toISOString(), isFinal: true }, emit);
       if (!isWaitingForGrade(settings)) return runLabWork(settings, { kind: 'start' }, context);
-      return gradeSavedWork(examLab, work.skipsUnchecked, examOptions);
+      return gradeSavedWork(examLab, work.skippedPart, examOptions);
     case 'inspect':
       return inspectPart(examLab, work.part, examOptions);
   }

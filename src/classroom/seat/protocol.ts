@@ -5,7 +5,7 @@ import * as z from 'zod/mini';
 // the status has size limits, and the hub treats its texts as hostile.
 
 /** Increase this with each incompatible change. The hub restarts a seat with another version. */
-export const PROTOCOL_VERSION = 2;
+export const PROTOCOL_VERSION = 3;
 
 const name = z.string().check(z.regex(/^[a-z0-9][a-z0-9-]{0,254}$/));
 const count = z.int().check(z.nonnegative());
@@ -38,7 +38,8 @@ export const workSchema = z.discriminatedUnion('kind', [
   /** Grades the saved work, and then starts the next part or ends the exam. */
   z.object({
     kind: z.literal('grade'),
-    skipsUnchecked: z.boolean(),
+    /** A part, counted from 1, that the seat must neither grade nor prepare again. */
+    skippedPart: z.optional(count),
     isFinal: z.optional(z.boolean()),
   }),
   /** Brings back the VMs of a part of the finished exam. */
@@ -123,6 +124,8 @@ export const examStatusSchema = z.object({
   seed: z.int(),
   /** `submitted` means that the clock has stopped until the work is graded. */
   phase: z.enum(['working', 'submitted', 'finished']),
+  /** The first part that has not been graded, counted from 1, or 0 if there is none. */
+  part: count,
   /** Null unless the clock runs. */
   deadline: z.nullable(z.iso.datetime()),
   result: resultSchema,

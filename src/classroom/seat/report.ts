@@ -141,6 +141,7 @@ export function buildExamStatus(exam: ExamAttempt): ExamStatus {
   return {
     seed,
     phase: endedAt === null ? openPhase : 'finished',
+    part: findCurrentPartIndex(exam) + 1,
     deadline,
     result: {
       kind: 'exam',

@@ -3,6 +3,7 @@ import { pino } from 'pino';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { createIncidentActions } from '../../../src/app/actions/incident-actions.ts';
 import { chooseExam, readExamAttempt, startExam } from '../../../src/app/exams/exams.ts';
+import { listReachedParts } from '../../../src/app/exams/submitted-work.ts';
 import {
   giveBackOutage,
   gradeSavedWork,
@@ -24,7 +25,7 @@ const labNames = { course: 'course', incidents: 'test' };
 const seatSettings = { ...defaultSeatLabs, labNames, course: 'shop', accelerator: 'tcg' } as const;
 const passMinutes = (minutes: number) => vi.setSystemTime(Date.now() + minutes * 60_000);
 const readStatus = () => buildExamStatus(readExamAttempt('test', emit));
-const grade = (skipsUnchecked = false) => gradeSavedWork('test', skipsUnchecked, options);
+const grade = (skippedPart?: number) => gradeSavedWork('test', skippedPart, options);
 
 async function submit(isFinal: boolean, at = new Date().toISOString()): Promise<void> {
   stopClock('test', { at, isFinal }, emit);
@@ -81,7 +82,7 @@ it('keeps a verdict of the first grading when it grades again', async () => {
   await expect(grade()).rejects.toThrow('could not check');
   failing.splice(0, 1, 'test-placement');
   await expect(grade()).rejects.toThrow('could not check');
-  await grade(true);
+  await grade(2);
   expect(readStatus().result).toMatchObject({ score: 86, uncheckedScore: 5 });
 });
 
@@ -142,8 +143,22 @@ it.each([
     await expect(grade()).rejects.toThrow('could not check');
   expect(readStatus().phase).toBe('submitted');
   failing.length = 0;
-  await grade(isSkipped);
+  await grade(isSkipped ? 2 : undefined);
   expect(readStatus()).toMatchObject({ phase: 'finished', result: expected });
+});
+
+it('skips only the named incident if it cannot be prepared, and takes no points', async () => {
+  await submit(false);
+  failing.push('test-symptom');
+  await expect(grade()).rejects.toThrow('could not be prepared');
+  const { part } = readStatus();
+  for (let count = 0; count < 2; count += 1)
+    await expect(grade(part)).rejects.toThrow('could not be prepared');
+  failing.length = 0;
+  await grade(part);
+  expect(readStatus()).toMatchObject({ phase: 'working', part: 3, result: { uncheckedScore: 11 } });
+  const reached = listReachedParts(memory.lab, readExamAttempt('test', emit));
+  expect(reached).toMatchObject([{ part: 1 }, { part: 3 }]);
 });
 
 it('reveals neither the report nor a cause to a learner who gives up before the release', async () => {

@@ -132,7 +132,8 @@ describe('a seat', () => {
     await once(impostor.listen(0, '127.0.0.1'), 'listening');
     const { port } = impostor.address() as AddressInfo;
     const withoutKey = await callSeat({ ca: pem }, port);
-    const asHub = await callSeat({ ...getHubTlsOptions(createSeatKey()), ca: pem }, port);
+    // EPROTO means that the handshake has failed before the hub looked at the certificate.
+    const asHub = await callSeat(getHubTlsOptions(createSeatKey()), port);
     impostor.close();
     expect([withoutKey, asHub]).toEqual([200, 'EPROTO']);
   });

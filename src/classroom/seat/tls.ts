@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import type { ConnectionOptions, TlsOptions } from 'node:tls';
+import { type ConnectionOptions, createSecureContext, type TlsOptions } from 'node:tls';
 
 // The hub and a seat authenticate each other with TLS and a pre-shared key (RFC 7905). Each seat
 // has its own key, so neither side depends on the network to keep others out.
@@ -20,8 +20,11 @@ export const getSeatTlsOptions = (key: string): TlsOptions => ({
   pskCallback: () => Buffer.from(key, 'hex'),
 });
 
+/** Without a shared context, each of the hub's connections would allocate its own. */
+const hubContext = createSecureContext(pskOnly);
+
 export const getHubTlsOptions = (key: string): ConnectionOptions => ({
-  ...pskOnly,
+  secureContext: hubContext,
   pskCallback: () => ({ identity: 'hub', psk: Buffer.from(key, 'hex') }),
   // There is no certificate whose host name could be checked.
   checkServerIdentity: () => undefined,

@@ -338,6 +338,15 @@ describe('an exam', () => {
     },
   );
 
+  it('counts extra time once, however often it has failed', () => {
+    for (let count = 0; count < 2; count += 1) {
+      run({ kind: 'extend', seat: ada.record.id, extraMinutes: 10 });
+      failThreeTimes();
+    }
+    reconcile(deadlineMs + 10 * MINUTE_MS);
+    expect(listKinds()).toContain('submit');
+  });
+
   it('is not started again if it has begun although its job has failed', () => {
     enqueue(state, ada.record, { kind: 'exam', exam: 'one-hour', seed: 1 });
     failThreeTimes();

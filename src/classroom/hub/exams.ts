@@ -26,12 +26,13 @@ function retryExtensions(state: ClassroomState, seat: SeatRecord): void {
 }
 
 /** Returns the most time that a seat has failed to add to its clock, for example on a full disk. */
-const sumOwedMs = (seat: SeatRecord): number =>
-  listFailedExtensions(seat).reduce(
-    (sumMs, { extraMinutes, outage }) =>
-      sumMs + (outage ? Date.parse(outage.until) - Date.parse(outage.from) : extraMinutes * 60_000),
-    0,
-  );
+function sumOwedMs(seat: SeatRecord): number {
+  const extensions = listFailedExtensions(seat);
+  const extraMs = Math.max(0, ...extensions.map(({ extraMinutes }) => extraMinutes)) * 60_000;
+  return extensions
+    .flatMap(({ outage }) => outage ?? [])
+    .reduce((sumMs, { from, until }) => sumMs + Date.parse(until) - Date.parse(from), extraMs);
+}
 
 /**
  * Has a seat stop the clock and save the work at once, and grade that work in its turn.

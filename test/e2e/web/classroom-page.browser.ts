@@ -77,6 +77,16 @@ it('restores a terminal after a reload, and shows it to the instructor', async (
   await board.getByRole('link', { name: 'Board' }).click();
 });
 
+it.each([1280, 1366, 1440, 1920])('draws an underscore in a window of %d px', async (width) => {
+  await learner.setViewportSize({ width, height: 900 });
+  const draw = async (text: string): Promise<Buffer> => {
+    await typeCommand(learner, 'node1', String.raw`printf '\033[2J\033[H${text}\n\n\n'`);
+    const { x = 0, y = 0 } = (await getTerminalRows(learner).boundingBox()) ?? {};
+    return learner.screenshot({ clip: { x, y, width: 50, height: 30 } });
+  };
+  expect((await draw('a b')).equals(await draw('a_b'))).toBe(false);
+});
+
 it("keeps 30 terminal rows at 1366x768 beside the instructor's message", async () => {
   await learner.setViewportSize({ width: 1366, height: 768 });
   await learner.reload();

@@ -1,6 +1,7 @@
 // Tests the classroom's systemd unit in one emulated Debian 13 VM with cgroup v2, swap and no
-// network: the seats' limits, a crash of the hub, a reboot, and a backup and restore. The seats have
-// in-memory labs. The test needs a Node.js from nodejs.org or NodeSource, which it copies to the VM.
+// network: the seats' limits, a crash of the hub, a reboot, a backup and restore, and a reload. The
+// seats have in-memory labs. The test needs a Node.js from nodejs.org or NodeSource, which it copies
+// to the VM.
 //
 //   npm run build && halab box build && node --import tsx test/e2e/systemd.ts
 

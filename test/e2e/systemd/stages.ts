@@ -2,7 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { execSync } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:tls';
 import {
   type ClassroomState,
   getLinks,
@@ -16,14 +18,21 @@ import { log } from '../log.ts';
 const HUB_URL = 'http://127.0.0.1:8614';
 const SIGN_IN_FILE = '/root/learner.json';
 const SEAT_DIR = '/var/lib/halab/seats-*/1';
+const SERVICE_DIR = `${getHalabHome()}/service`;
 
 const run = (command: string): string => execSync(command, { encoding: 'utf8' }).trim();
 const readState = () => readClassroomState() as ClassroomState;
 const readSeatPid = (): number => JSON.parse(run(`cat ${SEAT_DIR}/process.json`)).pid;
 const readProgress = (): string => run(`cat ${SEAT_DIR}/home/labs/test/progress.json`);
+const writeOptions = (options: string): void =>
+  writeFileSync(`${SERVICE_DIR}/classroom.env`, `OPTIONS=--seats 1 --warm 0 ${options}\n`);
 
-async function until(what: string, isTrue: () => boolean | Promise<boolean>): Promise<void> {
-  const wait = { timeoutMs: 300_000, intervalMs: 2000 };
+async function until(
+  what: string,
+  isTrue: () => boolean | Promise<boolean>,
+  timeoutMs = 300_000,
+): Promise<void> {
+  const wait = { timeoutMs, intervalMs: 2000 };
   assert.ok(await waitFor(async () => (await isTrue()) || null, wait), `Timed out: ${what}`);
 }
 
@@ -60,8 +69,8 @@ function assertLimits(): string {
 
 async function startClass(): Promise<void> {
   run(`chmod +x ${mainScript} && ln -s ${mainScript} /usr/local/bin/halab`);
-  run(`install -d -m 700 ${getHalabHome()}/service`);
-  writeFileSync(`${getHalabHome()}/service/classroom.env`, 'OPTIONS=--seats 1 --warm 0\n');
+  run(`install -d -m 700 ${SERVICE_DIR}`);
+  writeOptions('');
   run(`cp ${packageRoot}/deploy/systemd/halab-classroom.service /etc/systemd/system/`);
   run('systemctl enable --now halab-classroom');
   await waitForHub();
@@ -111,6 +120,35 @@ async function testRestore(): Promise<void> {
   log('ok: a backup restores into an empty HALAB_HOME, with another user ID for the seat');
 }
 
+/** Returns the common name in the hub's certificate, or null if the hub does not answer. */
+function readCertificateName(): Promise<unknown> {
+  const socket = connect({ host: '127.0.0.1', port: 8614, rejectUnauthorized: false });
+  return once(socket, 'secureConnect')
+    .then(
+      () => socket.getPeerCertificate().subject.CN,
+      () => null,
+    )
+    .finally(() => socket.destroy());
+}
+
+async function testReload(): Promise<void> {
+  const [cert, key] = [`${SERVICE_DIR}/cert.pem`, `${SERVICE_DIR}/key.pem`];
+  const writeCertificate = (name: string) =>
+    run(`openssl req -x509 -newkey ed25519 -noenc -subj /CN=${name} -out ${cert} -keyout ${key}`);
+  const readHubPid = () => run('systemctl show --value -p MainPID halab-classroom');
+  writeCertificate('old');
+  writeOptions(`--cert ${cert} --key ${key}`);
+  run('systemctl restart halab-classroom');
+  await until('the first certificate', async () => (await readCertificateName()) === 'old');
+  const pid = readHubPid();
+  writeCertificate('new');
+  run('systemctl reload halab-classroom');
+  // After a minute, the hub would read the files without a signal.
+  await until('the new certificate', async () => (await readCertificateName()) === 'new', 20_000);
+  assert.equal(readHubPid(), pid);
+  log('ok: systemctl reload loads a renewed certificate into the running hub');
+}
+
 function testJournal(): void {
   const journal = run('journalctl');
   assert.match(journal, /halab classroom links/);
@@ -129,5 +167,6 @@ if (process.argv[2] === 'before-reboot') {
   await assertClassContinues(['saved']);
   log('ok: a reboot saves the seat, and the learner continues with the same cookie and progress');
   await testRestore();
+  await testReload();
   testJournal();
 }

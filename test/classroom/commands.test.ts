@@ -59,11 +59,11 @@ const listKinds = (seat = ada.record) => listWork(seat).map(({ kind }) => kind);
 const reconcile = (nowMs = Date.now()) =>
   queueAutomaticJob(state, ada, { nowMs, idleMs: Number.POSITIVE_INFINITY });
 
-/** Admits Ada's first job, and has her seat report its state with the desk closed. */
-function reportJob(jobState: JobStatus['state'], text = ''): void {
-  const { id } = Object.assign(ada.record.jobs[0] ?? { id: '' }, { isAdmitted: true });
-  ada.link = new SeatLink(ada.record);
-  ada.link.status = {
+/** Admits a seat's first job, and has the seat report its state with the desk closed. */
+function reportJob(jobState: JobStatus['state'], text = '', seat = ada): void {
+  const { id } = Object.assign(seat.record.jobs[0] ?? { id: '' }, { isAdmitted: true });
+  seat.link = new SeatLink(seat.record);
+  seat.link.status = {
     version: PROTOCOL_VERSION,
     deskId: null,
     isBusy: false,
@@ -73,7 +73,11 @@ function reportJob(jobState: JobStatus['state'], text = ''): void {
     exam: null,
     diskPercent: 0,
   };
-  collectEndedJob(state, ada, 0);
+  collectEndedJob(state, seat, 0);
+}
+
+function finishJobs(seats = state.seats): void {
+  for (const seat of seats) reportJob('done', '', new SeatSupervisor(seat));
 }
 
 function failThreeTimes(): void {
@@ -132,6 +136,15 @@ describe("the class's assignment", () => {
     expect(state.firstLesson).toBe('node-setup');
   });
 
+  it('returns a learner with an incident of their own to the course again', () => {
+    assign({ kind: 'return-to-course' });
+    finishJobs();
+    run({ kind: 'assign', seat: ada.record.id, assignment: incident });
+    reportJob('done');
+    assign({ kind: 'return-to-course' });
+    expect(state.seats.map(listKinds)).toEqual([['return-to-course'], [], []]);
+  });
+
   it("interrupts a learner's own action", () => {
     enqueue(state, ada.record, { kind: 'turn' });
     reportJob('running');
@@ -178,6 +191,117 @@ describe("the class's assignment", () => {
     expect(ada.record.failure?.text).toBe('No space left');
     run({ kind: 'retry', seat: null });
     expect(listWork()).toEqual(work);
+  });
+});
+
+describe('a cancellation', () => {
+  const reset = { kind: 'reset', lesson: 'drbd' } as const;
+  const cancel = (seat: string | null = null) => run({ kind: 'cancel', seat });
+  const addWarmSeat = () =>
+    state.seats[state.seats.push(createSeatRecord(state.seats.length + 1)) - 1];
+
+  it('leaves the class in its incident after two wrong commands', () => {
+    assign(incident);
+    finishJobs();
+    const { current } = state;
+    assign(reset);
+    assign(exam);
+    cancel();
+    expect([state.current, ada.record.current]).toEqual([current, current]);
+    expect(state.firstLesson).toBe('node-setup');
+    assign(incident);
+    expect(state.seats.flatMap(listKinds)).toEqual([]);
+  });
+
+  it.each(['running', 'failed', 'done'] as const)(
+    'lets the same incident reach only the seat whose wrong job is %s',
+    (jobState) => {
+      assign(incident);
+      const work = listWork();
+      finishJobs();
+      assign(reset);
+      reportJob(jobState);
+      cancel();
+      assign(incident);
+      expect(state.seats.map(listWork)).toEqual([work, [], []]);
+    },
+  );
+
+  it('keeps an assignment that most of the class has reached', () => {
+    assign(incident);
+    const work = listWork();
+    finishJobs(state.seats.slice(1));
+    cancel();
+    assign(incident);
+    expect(state.seats.map(listWork)).toEqual([work, [], []]);
+  });
+
+  it('does not return to an exam that the cancelled command has collected', () => {
+    assign(exam);
+    finishJobs();
+    assign(incident);
+    cancel();
+    expect([state.current, ada.record.current]).toEqual([null, null]);
+  });
+
+  it.each([false, true])("of a learner's own reset keeps the class's (begun: %s)", (hasBegun) => {
+    assign(reset);
+    finishJobs();
+    enqueue(state, ada.record, reset);
+    if (hasBegun) reportJob('running');
+    cancel(ada.record.id);
+    assign(reset);
+    expect(listKinds()).toEqual([]);
+  });
+
+  it('lets a warm seat follow the reset that the learners have finished', () => {
+    const warm = addWarmSeat();
+    assign(reset);
+    finishJobs(state.seats.slice(0, 3));
+    cancel();
+    expect([state.firstLesson, listWork(warm)]).toEqual(['drbd', [reset]]);
+  });
+
+  it('takes a warm seat back if only that seat has finished the reset', () => {
+    const [ahead, waiting] = [addWarmSeat(), addWarmSeat()];
+    assign(reset);
+    finishJobs(state.seats.slice(3, 4));
+    cancel();
+    expect([ahead, waiting].map(listWork)).toEqual([[{ ...reset, lesson: 'node-setup' }], []]);
+  });
+});
+
+describe("an instructor's drill", () => {
+  const startDrill = () =>
+    run({ kind: 'drill', seat: ada.record.id, lesson: 'virtual-ip', drill: 'power-cut' });
+
+  it('may take three hours, because it reports its progress only to the desk', () => {
+    startDrill();
+    reportJob('running');
+    const isOverdue = (minutes: number) => enforceDeadline(state, ada, minutes * MINUTE_MS);
+    expect([0, 180, 181].map(isOverdue)).toEqual([false, false, true]);
+  });
+
+  it('is retried only for one seat, which resumes first', () => {
+    startDrill();
+    reportJob('failed');
+    run({ kind: 'suspend', seat: ada.record.id });
+    reportJob('done');
+    run({ kind: 'retry', seat: null });
+    expect(listKinds()).toEqual([]);
+    run({ kind: 'retry', seat: ada.record.id });
+    expect(listKinds()).toEqual(['start', 'drill']);
+  });
+
+  it('does not hide a reset that has failed before', () => {
+    assign({ kind: 'reset', lesson: 'virtual-ip' });
+    failThreeTimes();
+    startDrill();
+    reportJob('failed', 'The drill failed.');
+    expect(ada.record.failure).toMatchObject({
+      undone: [{ kind: 'reset' }],
+      text: 'No space left',
+    });
   });
 });
 

@@ -2,21 +2,28 @@ import { usageError } from '../../util/errors.ts';
 import type { Command } from '../commands.ts';
 import type { Catalog } from '../protocol.ts';
 import type { Work } from '../seat/protocol.ts';
-import { assignSeat, meetsRequest, planWork, seedAssignment } from './assignments.ts';
+import { assignSeat, meetsRequest, omitExam, planWork, seedAssignment } from './assignments.ts';
 import { findNamed } from './catalog.ts';
 import { createCode, createToken } from './codes.ts';
 import { hasGradingFailed, hasOpenExam, queueSubmission } from './exams.ts';
 import {
   enqueue,
   enqueueFirst,
+  hasAssignedJob,
   hasAssignmentFailed,
   hasJob,
   isAssignedWork,
   isExamWork,
   listFailedExtensions,
   removeFailedWork,
+  removeJobs,
 } from './queue.ts';
-import { type ClassroomState, createLearnerCredentials, type SeatRecord } from './state.ts';
+import {
+  type ClassroomState,
+  createLearnerCredentials,
+  type SeatRecord,
+  type SeededAssignment,
+} from './state.ts';
 
 type CommandOf<Kind> = Extract<Command, { kind: Kind }>;
 type SeatCommand = Exclude<Extract<Command, { seat: unknown }>, { kind: 'assign' }>;
@@ -52,7 +59,7 @@ export function applyCommand(state: ClassroomState, catalog: Catalog, command: C
       );
   }
   const seats = selectSeats(state, command.seat);
-  if (command.seat === null) changeClass(state, command);
+  if (command.seat === null) changeClass(state, catalog, command);
   for (const seat of seats) {
     changeSeat(state, seat, command);
     changeLearner(state, seat, command);
@@ -60,21 +67,40 @@ export function applyCommand(state: ClassroomState, catalog: Catalog, command: C
 }
 
 /** Applies a command to the class's assignment, which the learners who join later get. */
-function changeClass(state: ClassroomState, command: SeatCommand): void {
-  const { current, seats } = state;
-  if (current === null) return;
-  const { kind } = current.assignment;
-  const pendingCount = seats.filter((seat) => hasJob(seat, kind)).length;
-  if (command.kind === 'cancel' && pendingCount > 0) {
-    state.current = null;
-    // New seats begin where most of the class is.
-    if (kind === 'reset' && pendingCount > seats.length / 2)
-      state.firstLesson = state.previousFirstLesson ?? state.firstLesson;
-  }
-  if (kind !== 'exam') return;
+function changeClass(state: ClassroomState, catalog: Catalog, command: SeatCommand): void {
+  const { current } = state;
+  if (command.kind === 'cancel' && isMostlyPending(state)) revertAssignment(state, catalog);
+  if (current?.assignment.kind !== 'exam') return;
   if (command.kind === 'collect') state.current = null;
   if (command.kind === 'extend' && command.extraMinutes > (current.extraMinutes ?? 0))
     state.current = { ...current, extraMinutes: command.extraMinutes };
+}
+
+const isPending = (seat: SeatRecord): boolean =>
+  (hasAssignedJob(seat) || hasAssignmentFailed(seat)) && seat.current?.seed !== seat.reached?.seed;
+
+/** Returns whether most learners, or else most warm seats, still await the class's assignment. */
+function isMostlyPending(state: ClassroomState): boolean {
+  const all = selectSeats(state, null);
+  const taken = all.filter(({ learner }) => learner !== null);
+  const seats = taken.length > 0 ? taken : all;
+  const pending = seats.filter(
+    (seat) => isPending(seat) && seat.current?.seed === state.current?.seed,
+  );
+  return pending.length > seats.length / 2;
+}
+
+/** Restores the previous assignment, so that new learners begin where most of the class is. */
+function revertAssignment(state: ClassroomState, catalog: Catalog): void {
+  const cancelledLesson = state.firstLesson;
+  Object.assign(state, state.previous);
+  if (state.firstLesson === cancelledLesson) return;
+  const assignment = { kind: 'reset', lesson: state.firstLesson } as const;
+  for (const seat of selectSeats(state, null).filter(({ learner }) => learner === null)) {
+    const hasBegun = !hasAssignedJob(seat) || seat.jobs[0]?.isAdmitted;
+    callOff(seat, isAssignedWork);
+    if (hasBegun) assignSeat(state, catalog, seat, seedAssignment({ assignment }, null));
+  }
 }
 
 function selectSeats(state: ClassroomState, id: string | null): SeatRecord[] {
@@ -89,9 +115,10 @@ function assign(state: ClassroomState, catalog: Catalog, command: CommandOf<'ass
   const seeded = seedAssignment(command, state.current);
   const work = planWork(catalog, seeded, 0);
   if (command.seat === null && seeded !== state.current) {
+    if (!isMostlyPending(state))
+      state.previous = { current: omitExam(state.current), firstLesson: state.firstLesson };
     state.current = seeded;
-    if (work.kind === 'reset')
-      Object.assign(state, { previousFirstLesson: state.firstLesson, firstLesson: work.lesson });
+    if (work.kind === 'reset') state.firstLesson = work.lesson;
     // With a second seat, a learner could look up the solutions of the lessons.
     if (work.kind === 'exam') state.isJoiningOpen = false;
   }
@@ -99,42 +126,53 @@ function assign(state: ClassroomState, catalog: Catalog, command: CommandOf<'ass
     if (seat.learner === null && work.kind !== 'reset') continue;
     const hasAssignment = meetsRequest(seat.current, command);
     const isForClass = command.seat === null;
-    // The class shares one incident, even if a seat was given another of the same level before.
-    const isDone = isForClass
-      ? seat.classSeed === seeded.seed || (hasAssignment && work.kind !== 'incident')
-      : hasAssignment;
+    const isDone = isForClass ? hasClassAssignment(seat, command, seeded) : hasAssignment;
     if (!isDone || (hasAssignment && hasAssignmentFailed(seat)))
       assignSeat(state, catalog, seat, seeded);
     if (isForClass) seat.classSeed = seeded.seed;
   }
 }
 
+/** Returns whether a seat has the class's assignment, or has had it and has moved on. */
+function hasClassAssignment(
+  { current, classSeed }: SeatRecord,
+  request: CommandOf<'assign'>,
+  { assignment, seed }: SeededAssignment,
+): boolean {
+  if (assignment.kind === 'return-to-course') return meetsRequest(current, request);
+  if (classSeed === seed) return true;
+  // The class shares one incident, even if a seat was given another of the same level before.
+  return meetsRequest(current, assignment.kind === 'incident' ? { assignment, seed } : request);
+}
+
 /** Removes work from a seat's jobs, and from what a retry would repeat. */
 function callOff(seat: SeatRecord, matches: (work: Work) => boolean): void {
-  const failed = seat.failure?.undone ?? [];
-  const pending = [...seat.jobs.map(({ work }) => work), ...failed];
-  if (pending.filter(matches).some(isAssignedWork))
-    Object.assign(seat, { current: null, classSeed: null });
-  seat.jobs = seat.jobs.filter(({ work }) => !matches(work));
+  const wasPending = isPending(seat);
+  removeJobs(seat, ({ work }) => matches(work));
   removeFailedWork(seat, matches);
+  if (!wasPending || isPending(seat)) return;
+  if (seat.classSeed === seat.current?.seed) seat.classSeed = null;
+  seat.current = seat.reached;
 }
 
 /** Applies the commands that also concern the seats of the warm pool. */
-function changeSeat(state: ClassroomState, seat: SeatRecord, { kind }: SeatCommand): void {
-  switch (kind) {
+function changeSeat(state: ClassroomState, seat: SeatRecord, command: SeatCommand): void {
+  const isForClass = command.seat === null;
+  switch (command.kind) {
     case 'resume':
       queueResume(state, seat);
       return;
     case 'cancel': {
+      // A warm seat must still reach the lesson at which new learners begin.
+      if (isForClass && seat.learner === null) return;
       // A desk that waits for a turn would only ask again, from the end of the queue.
       const kept = seat.jobs[0]?.isAdmitted ? ['start'] : ['start', 'turn'];
       callOff(seat, (work) => !isExamWork(work) && !kept.includes(work.kind));
       return;
     }
     case 'retry':
-      if (hasAssignmentFailed(seat)) seat.isReleased = false;
-      for (const work of seat.failure?.undone ?? []) enqueue(state, seat, work);
-      seat.failure = null;
+      // A cluster that has failed a drill is a normal result, and its learner may have moved on.
+      retry(state, seat, ({ kind }) => !isForClass || kind !== 'drill');
       return;
     case 'remove':
       if (seat.learner !== null) {
@@ -143,6 +181,15 @@ function changeSeat(state: ClassroomState, seat: SeatRecord, { kind }: SeatComma
       }
       Object.assign(seat, { learner: null, process: 'removed', jobs: [] });
   }
+}
+
+function retry(state: ClassroomState, seat: SeatRecord, matches: (work: Work) => boolean): void {
+  if (hasAssignmentFailed(seat)) seat.isReleased = false;
+  for (const work of seat.failure?.undone.filter(matches) ?? []) {
+    if (work.kind === 'drill') queueResume(state, seat);
+    enqueue(state, seat, work);
+  }
+  removeFailedWork(seat, matches);
 }
 
 function changeLearner(state: ClassroomState, seat: SeatRecord, command: SeatCommand): void {
@@ -185,9 +232,9 @@ function changeLearner(state: ClassroomState, seat: SeatRecord, command: SeatCom
 }
 
 function extendExam(state: ClassroomState, seat: SeatRecord, extraMinutes: number): void {
-  const isPending =
+  const awaitsExam =
     hasJob(seat, 'exam') || seat.failure?.undone.some(({ kind }) => kind === 'exam');
-  if (!isPending && !hasOpenExam(seat)) return;
+  if (!awaitsExam && !hasOpenExam(seat)) return;
   seat.extraMinutes = Math.max(seat.extraMinutes, extraMinutes);
   // A pending exam gets its extra time when it has begun.
   if (hasOpenExam(seat) && !hasJob(seat, 'exam'))
@@ -198,7 +245,7 @@ function collectExam(state: ClassroomState, seat: SeatRecord, at: string): void 
   // The exam may begin before the seat learns that it has been called off.
   const mayBegin = seat.jobs.some(({ work, isAdmitted }) => isAdmitted && work.kind === 'exam');
   callOff(seat, ({ kind }) => kind === 'exam');
-  if (seat.current === null) seat.extraMinutes = 0;
+  if (seat.current?.assignment.kind !== 'exam') seat.extraMinutes = 0;
   if (mayBegin || hasOpenExam(seat)) queueSubmission(state, seat, { at, isFinal: true });
 }
 

@@ -7,7 +7,7 @@ import type { Catalog } from '../protocol.ts';
 import type { Work } from '../seat/protocol.ts';
 import { findNamed } from './catalog.ts';
 import { hasOpenExam, queueSubmission } from './exams.ts';
-import { enqueue, isExamWork } from './queue.ts';
+import { enqueue, isExamWork, removeJobs } from './queue.ts';
 import type { ClassroomState, SeatRecord, SeededAssignment } from './state.ts';
 
 interface AssignmentRequest {
@@ -65,6 +65,10 @@ export function planWork(
   }
 }
 
+/** Returns an assignment unless it is an exam, to which nobody can return once it is replaced. */
+export const omitExam = (seeded: SeededAssignment | null): SeededAssignment | null =>
+  seeded?.assignment.kind === 'exam' ? null : seeded;
+
 /** Gives a seat an assignment in place of its waiting work. An open exam is collected first. */
 export function assignSeat(
   state: ClassroomState,
@@ -73,7 +77,8 @@ export function assignSeat(
   seeded: SeededAssignment,
 ): void {
   const work = planWork(catalog, seeded, seat.number);
-  const replacesCancelled = seat.current === null && work.kind === 'exam';
+  // Outside an exam, a seat has extra time only if its exam has been cancelled.
+  const replacesCancelled = seat.current?.assignment.kind !== 'exam' && work.kind === 'exam';
   const keptMinutes =
     replacesCancelled || seat.current?.seed === seeded.seed ? seat.extraMinutes : 0;
   seat.extraMinutes = Math.max(keptMinutes, seeded.extraMinutes ?? 0);
@@ -82,8 +87,9 @@ export function assignSeat(
   seat.failure = null;
   // An exam whose preparation ran to its end would be graded although nobody has seen it. A
   // learner's own action must not hold up the class.
-  seat.jobs = seat.jobs.filter(
-    (job) => (job.isAdmitted && !['exam', 'turn'].includes(job.work.kind)) || isExamWork(job.work),
+  removeJobs(
+    seat,
+    (job) => !isExamWork(job.work) && (!job.isAdmitted || ['exam', 'turn'].includes(job.work.kind)),
   );
   if (hasOpenExam(seat))
     queueSubmission(state, seat, { at: new Date().toISOString(), isFinal: true });

@@ -10,7 +10,7 @@ import { assignSeat } from './assignments.ts';
 import { createToken } from './codes.ts';
 import { MIN_OUTAGE_MS, queueOutage } from './exams.ts';
 import { readHostLoad } from './host-load.ts';
-import { enqueue, listWaitingSeats, selectAdmissions } from './queue.ts';
+import { enqueue, hasAssignedJob, listWaitingSeats, selectAdmissions } from './queue.ts';
 import {
   collectEndedJob,
   enforceDeadline,
@@ -139,8 +139,9 @@ export class Classroom {
       const isThere =
         record.failure === null &&
         ['reset', 'return-to-course'].includes(state.current.assignment.kind);
-      if (isThere) record.current = state.current;
-      else assignSeat(state, this.catalog, record, state.current);
+      if (!isThere) return assignSeat(state, this.catalog, record, state.current);
+      record.current = state.current;
+      if (!hasAssignedJob(record)) record.reached = state.current;
     });
     this.options.log.info({ seat: record.number }, 'learner joined');
     return seat as TakenSeat;

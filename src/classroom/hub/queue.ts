@@ -32,8 +32,23 @@ export const hasJob = ({ jobs }: SeatRecord, ...kinds: Work['kind'][]): boolean 
 export const isAssignedWork = ({ kind }: Work): boolean =>
   ['reset', 'return-to-course', 'incident', 'exam'].includes(kind);
 
+export const hasAssignedJob = ({ jobs }: SeatRecord): boolean =>
+  jobs.some(({ work }) => isAssignedWork(work));
+
 export const hasAssignmentFailed = ({ failure }: SeatRecord): boolean =>
   failure?.undone.some(isAssignedWork) === true;
+
+/** Records that a job has ended halfway. A learner's own reset does not leave the assignment. */
+export function recordInterruption(seat: SeatRecord, work: Work): void {
+  if (isAssignedWork(work) && !isDeepStrictEqual(seat.current, seat.reached)) seat.reached = null;
+}
+
+/** Removes jobs from a seat, which interrupts the one that is running. */
+export function removeJobs(seat: SeatRecord, matches: (job: QueuedJob) => boolean): void {
+  const [first] = seat.jobs;
+  if (first?.isAdmitted && matches(first)) recordInterruption(seat, first.work);
+  seat.jobs = seat.jobs.filter((job) => !matches(job));
+}
 
 export const listFailedExtensions = ({ failure }: SeatRecord) =>
   failure?.undone.filter((work) => work.kind === 'extend') ?? [];

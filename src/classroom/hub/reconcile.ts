@@ -1,13 +1,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MAX_RESULTS, type SeatStatus, type Work } from '../seat/protocol.ts';
+import { omitExam } from './assignments.ts';
 import { findDueSubmission, hasOpenExam, isWorkHandedIn, queueSubmission } from './exams.ts';
 import {
   createJob,
   enqueue,
   enqueueFirst,
+  hasAssignedJob,
+  hasAssignmentFailed,
   isAssignedWork,
   isExamWork,
   listFailedExtensions,
+  recordInterruption,
   removeFailedWork,
   resumesExam,
 } from './queue.ts';
@@ -42,6 +46,8 @@ export function collectEndedJob(
     return job;
   }
   record.jobs.shift();
+  if (isAssignedWork(job.work))
+    record.reached = hasAssignedJob(record) ? null : omitExam(record.current);
   const { extraMinutes } = record;
   // An exam can have begun although its job has failed. A start then follows.
   const isExamOpened =
@@ -73,9 +79,9 @@ export function enforceDeadline(
   const { progress, link } = seat;
   const step = link?.status?.job?.text ?? progress.step;
   if (step !== progress.step) Object.assign(progress, { step, stepStartedAtMs: nowMs });
-  // A grading hides its progress from the learner, and an action reports it only to the desk.
+  // A grading hides its progress from the learner, and the others report it only to the desk.
   const isStuck =
-    !['grade', 'turn'].includes(job.work.kind) &&
+    !['grade', 'drill', 'turn'].includes(job.work.kind) &&
     nowMs - progress.stepStartedAtMs > MAX_STEP_MINUTES * 60_000;
   if (!isStuck && nowMs - progress.startedAtMs <= MAX_JOB_MINUTES * 60_000) return false;
   const summary = isStuck
@@ -88,7 +94,10 @@ export function enforceDeadline(
 /** Sends a seat's first job to the end of the queue, or gives it up and records the failure. */
 function failJob(state: ClassroomState, seat: SeatRecord, text: string): void {
   const { work, failures } = seat.jobs.shift() as QueuedJob;
-  if (isAssignedWork(work) && seat.jobs.some((next) => isAssignedWork(next.work))) return;
+  recordInterruption(seat, work);
+  if (isAssignedWork(work) && hasAssignedJob(seat)) return;
+  // The result of a drill must not hide why the seat has missed its assignment.
+  if (work.kind === 'drill' && hasAssignmentFailed(seat)) return;
   if ((isAssignedWork(work) || isExamWork(work)) && failures + 1 < MAX_ATTEMPTS) {
     // A seat refuses an assignment until its exam has been graded.
     const index = isAssignedWork(work)

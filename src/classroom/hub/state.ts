@@ -77,6 +77,11 @@ const seatSchema = z.object({
   failure: z.nullable(z.object({ undone: z.array(workSchema), text: z.string() })),
   /** What the seat has been given last. */
   current: z.nullable(seededAssignmentSchema),
+  /**
+   * The assignment that the seat's lab is at, which becomes `current` again after a cancellation.
+   * It is null after an interrupted job, and for an exam, which a new assignment ends at once.
+   */
+  reached: z.nullable(seededAssignmentSchema),
   /** The seed of the class's latest assignment that has reached the seat. */
   classSeed: z.nullable(z.int()),
   /** The extra time for the assigned exam, which may not have begun yet. */
@@ -115,8 +120,10 @@ const stateSchema = z.object({
   isJoiningOpen: z.boolean(),
   /** The lesson at which new seats begin. */
   firstLesson: z.string(),
-  /** What `firstLesson` was before the class's latest reset, in case that reset is cancelled. */
-  previousFirstLesson: z.optional(z.string()),
+  /** The values before the class's latest assignment, in case that assignment is cancelled. */
+  previous: z.optional(
+    z.object({ current: z.nullable(seededAssignmentSchema), firstLesson: z.string() }),
+  ),
   /** The value of `--at` at the last start. Only another value changes `firstLesson`. */
   requestedLesson: z.optional(z.string()),
   /** The last lesson that the class may work on, or null if there is no limit. */
@@ -176,6 +183,7 @@ export const createSeatRecord = (number: number): SeatRecord => ({
   jobs: [],
   failure: null,
   current: null,
+  reached: null,
   classSeed: null,
   extraMinutes: 0,
   isReleased: false,

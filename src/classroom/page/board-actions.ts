@@ -182,7 +182,7 @@ const describeRestart = (seat: string): Action =>
 const listSeatActions = (seat: Target): Action[] => [
   createAction(
     'Retry failed jobs',
-    'Each job that has failed is queued again, with the same incident or exam.',
+    'Each job that has failed is queued again, with the same incident or exam. A drill is repeated only if you act on one seat.',
     { kind: 'retry', seat },
   ),
   createAction(

@@ -178,6 +178,8 @@ export interface ClassView {
   readonly invitation: Invitation | null;
   readonly projectorUrl: string;
   readonly assignment: Assignment | null;
+  /** Tells one incident from the next, even if both have the same assignment. */
+  readonly seed: number | null;
   /** Null if the seats run on other hosts. */
   readonly host: HostLoad | null;
   readonly hasSaveFailed: boolean;

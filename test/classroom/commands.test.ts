@@ -227,6 +227,42 @@ describe('a cancellation', () => {
     },
   );
 
+  it('remembers that a learner has moved on from the assignment of the class', () => {
+    assign(incident);
+    finishJobs();
+    run({ kind: 'assign', seat: ada.record.id, assignment: { kind: 'incident', level: 'hard' } });
+    reportJob('done');
+    assign(reset);
+    cancel();
+    assign(incident);
+    expect(state.seats.flatMap(listKinds)).toEqual([]);
+  });
+
+  it('on one seat lets the assignment of the class reach that seat again', () => {
+    assign(incident);
+    finishJobs();
+    run({ kind: 'assign', seat: ada.record.id, assignment: reset });
+    reportJob('running');
+    cancel(ada.record.id);
+    assign(incident);
+    expect(state.seats.map(listKinds)).toEqual([['incident'], [], []]);
+  });
+
+  it.each(['cancel', 'collect'] as const)(
+    'of a waiting exam by %s leaves nothing of it',
+    (kind) => {
+      assign(incident);
+      finishJobs();
+      assign(exam);
+      run({ kind: 'extend', seat: null, extraMinutes: 30 });
+      run({ kind, seat: null });
+      assign(incident);
+      expect(state.seats.flatMap(listKinds)).toEqual([]);
+      assign(exam);
+      expect(ada.record.extraMinutes).toBe(0);
+    },
+  );
+
   it('keeps an assignment that most of the class has reached', () => {
     assign(incident);
     const work = listWork();
@@ -262,12 +298,13 @@ describe('a cancellation', () => {
     expect([state.firstLesson, listWork(warm)]).toEqual(['drbd', [reset]]);
   });
 
-  it('takes a warm seat back if only that seat has finished the reset', () => {
+  it('takes the warm seats back to the lesson of the class', () => {
     const [ahead, waiting] = [addWarmSeat(), addWarmSeat()];
     assign(reset);
     finishJobs(state.seats.slice(3, 4));
     cancel();
-    expect([ahead, waiting].map(listWork)).toEqual([[{ ...reset, lesson: 'node-setup' }], []]);
+    for (const seat of [ahead, waiting])
+      expect(listWork(seat)).toEqual([{ ...reset, lesson: 'node-setup' }]);
   });
 });
 

@@ -2,14 +2,21 @@ import { usageError } from '../../util/errors.ts';
 import type { Command } from '../commands.ts';
 import type { Catalog } from '../protocol.ts';
 import type { Work } from '../seat/protocol.ts';
-import { assignSeat, meetsRequest, omitExam, planWork, seedAssignment } from './assignments.ts';
+import {
+  assignSeat,
+  isPending,
+  meetsRequest,
+  omitExam,
+  planWork,
+  recordArrival,
+  seedAssignment,
+} from './assignments.ts';
 import { findNamed } from './catalog.ts';
 import { createCode, createToken } from './codes.ts';
 import { hasGradingFailed, hasOpenExam, queueSubmission } from './exams.ts';
 import {
   enqueue,
   enqueueFirst,
-  hasAssignedJob,
   hasAssignmentFailed,
   hasJob,
   isAssignedWork,
@@ -69,15 +76,17 @@ export function applyCommand(state: ClassroomState, catalog: Catalog, command: C
 /** Applies a command to the class's assignment, which the learners who join later get. */
 function changeClass(state: ClassroomState, catalog: Catalog, command: SeatCommand): void {
   const { current } = state;
-  if (command.kind === 'cancel' && isMostlyPending(state)) revertAssignment(state, catalog);
-  if (current?.assignment.kind !== 'exam') return;
+  const isExam = current?.assignment.kind === 'exam';
+  const callsOff = command.kind === 'cancel' || (command.kind === 'collect' && isExam);
+  if (callsOff && isMostlyPending(state)) {
+    revertAssignment(state, catalog);
+    return;
+  }
+  if (!isExam) return;
   if (command.kind === 'collect') state.current = null;
   if (command.kind === 'extend' && command.extraMinutes > (current.extraMinutes ?? 0))
     state.current = { ...current, extraMinutes: command.extraMinutes };
 }
-
-const isPending = (seat: SeatRecord): boolean =>
-  (hasAssignedJob(seat) || hasAssignmentFailed(seat)) && seat.current?.seed !== seat.reached?.seed;
 
 /** Returns whether most learners, or else most warm seats, still await the class's assignment. */
 function isMostlyPending(state: ClassroomState): boolean {
@@ -96,11 +105,9 @@ function revertAssignment(state: ClassroomState, catalog: Catalog): void {
   Object.assign(state, state.previous);
   if (state.firstLesson === cancelledLesson) return;
   const assignment = { kind: 'reset', lesson: state.firstLesson } as const;
-  for (const seat of selectSeats(state, null).filter(({ learner }) => learner === null)) {
-    const hasBegun = !hasAssignedJob(seat) || seat.jobs[0]?.isAdmitted;
-    callOff(seat, isAssignedWork);
-    if (hasBegun) assignSeat(state, catalog, seat, seedAssignment({ assignment }, null));
-  }
+  for (const seat of selectSeats(state, null))
+    if (seat.learner === null)
+      assignSeat(state, catalog, seat, seedAssignment({ assignment }, null));
 }
 
 function selectSeats(state: ClassroomState, id: string | null): SeatRecord[] {
@@ -129,7 +136,10 @@ function assign(state: ClassroomState, catalog: Catalog, command: CommandOf<'ass
     const isDone = isForClass ? hasClassAssignment(seat, command, seeded) : hasAssignment;
     if (!isDone || (hasAssignment && hasAssignmentFailed(seat)))
       assignSeat(state, catalog, seat, seeded);
+    else if (work.kind !== 'exam' && seat.current?.assignment.kind !== 'exam')
+      seat.extraMinutes = 0;
     if (isForClass) seat.classSeed = seeded.seed;
+    recordArrival(seat);
   }
 }
 
@@ -150,9 +160,7 @@ function callOff(seat: SeatRecord, matches: (work: Work) => boolean): void {
   const wasPending = isPending(seat);
   removeJobs(seat, ({ work }) => matches(work));
   removeFailedWork(seat, matches);
-  if (!wasPending || isPending(seat)) return;
-  if (seat.classSeed === seat.current?.seed) seat.classSeed = null;
-  seat.current = seat.reached;
+  if (wasPending && !isPending(seat)) Object.assign(seat, seat.reached);
 }
 
 /** Applies the commands that also concern the seats of the warm pool. */

@@ -7,7 +7,7 @@ import type { Catalog } from '../protocol.ts';
 import type { Work } from '../seat/protocol.ts';
 import { findNamed } from './catalog.ts';
 import { hasOpenExam, queueSubmission } from './exams.ts';
-import { enqueue, isExamWork, removeJobs } from './queue.ts';
+import { enqueue, hasAssignedJob, hasAssignmentFailed, isExamWork, removeJobs } from './queue.ts';
 import type { ClassroomState, SeatRecord, SeededAssignment } from './state.ts';
 
 interface AssignmentRequest {
@@ -68,6 +68,17 @@ export function planWork(
 /** Returns an assignment unless it is an exam, to which nobody can return once it is replaced. */
 export const omitExam = (seeded: SeededAssignment | null): SeededAssignment | null =>
   seeded?.assignment.kind === 'exam' ? null : seeded;
+
+/** Returns whether a seat has yet to reach its assignment. A learner's own reset does not count. */
+export const isPending = (seat: SeatRecord): boolean =>
+  (hasAssignedJob(seat) || hasAssignmentFailed(seat)) &&
+  seat.current?.seed !== seat.reached.current?.seed;
+
+/** Records that a seat's lab is at its assignment, unless that is still pending. */
+export function recordArrival(seat: SeatRecord): void {
+  if (!isPending(seat))
+    seat.reached = { current: omitExam(seat.current), classSeed: seat.classSeed };
+}
 
 /** Gives a seat an assignment in place of its waiting work. An open exam is collected first. */
 export function assignSeat(

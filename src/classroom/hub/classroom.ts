@@ -6,11 +6,11 @@ import type { BoardMessage, BoardRow, Catalog, ProjectorView } from '../protocol
 import type { Work } from '../seat/protocol.ts';
 import type { Spawner } from '../spawners/spawner.ts';
 import { applyCommand, queueResume } from './apply-command.ts';
-import { assignSeat } from './assignments.ts';
+import { assignSeat, recordArrival } from './assignments.ts';
 import { createToken } from './codes.ts';
 import { MIN_OUTAGE_MS, queueOutage } from './exams.ts';
 import { readHostLoad } from './host-load.ts';
-import { enqueue, hasAssignedJob, listWaitingSeats, selectAdmissions } from './queue.ts';
+import { enqueue, listWaitingSeats, selectAdmissions } from './queue.ts';
 import {
   collectEndedJob,
   enforceDeadline,
@@ -139,9 +139,9 @@ export class Classroom {
       const isThere =
         record.failure === null &&
         ['reset', 'return-to-course'].includes(state.current.assignment.kind);
-      if (!isThere) return assignSeat(state, this.catalog, record, state.current);
-      record.current = state.current;
-      if (!hasAssignedJob(record)) record.reached = state.current;
+      if (isThere) record.current = state.current;
+      else assignSeat(state, this.catalog, record, state.current);
+      recordArrival(record);
     });
     this.options.log.info({ seat: record.number }, 'learner joined');
     return seat as TakenSeat;
@@ -347,6 +347,7 @@ export class Classroom {
         invitation: buildInvitation(state),
         projectorUrl: getLinks(state).projector,
         assignment: state.current?.assignment ?? null,
+        seed: state.current?.seed ?? null,
         host: readHostLoad(state.placement),
         hasSaveFailed: this.hasSaveFailed,
         orphanedSeats: this.orphanedSeats,

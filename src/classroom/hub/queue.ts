@@ -40,7 +40,8 @@ export const hasAssignmentFailed = ({ failure }: SeatRecord): boolean =>
 
 /** Records that a job has ended halfway. A learner's own reset does not leave the assignment. */
 export function recordInterruption(seat: SeatRecord, work: Work): void {
-  if (isAssignedWork(work) && !isDeepStrictEqual(seat.current, seat.reached)) seat.reached = null;
+  if (isAssignedWork(work) && seat.current?.seed !== seat.reached.current?.seed)
+    seat.reached = { current: null, classSeed: null };
 }
 
 /** Removes jobs from a seat, which interrupts the one that is running. */

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MAX_RESULTS, type SeatStatus, type Work } from '../seat/protocol.ts';
-import { omitExam } from './assignments.ts';
+import { recordArrival } from './assignments.ts';
 import { findDueSubmission, hasOpenExam, isWorkHandedIn, queueSubmission } from './exams.ts';
 import {
   createJob,
@@ -46,8 +46,8 @@ export function collectEndedJob(
     return job;
   }
   record.jobs.shift();
-  if (isAssignedWork(job.work))
-    record.reached = hasAssignedJob(record) ? null : omitExam(record.current);
+  // With another assignment waiting, the lab is now at neither the old one nor the new one.
+  if (hasAssignedJob(record)) recordInterruption(record, job.work);
   const { extraMinutes } = record;
   // An exam can have begun although its job has failed. A start then follows.
   const isExamOpened =
@@ -55,6 +55,7 @@ export function collectEndedJob(
   if (isExamOpened && extraMinutes > 0)
     enqueueFirst(state, record, { kind: 'extend', extraMinutes });
   removeFailedWork(record, (failed) => makesUpFor(record, job.work, failed));
+  if (isAssignedWork(job.work)) recordArrival(record);
   if (job.work.kind === 'suspend' && record.jobs.length === 0) record.process = 'stopped';
   return job;
 }

@@ -77,13 +77,13 @@ const seatSchema = z.object({
   failure: z.nullable(z.object({ undone: z.array(workSchema), text: z.string() })),
   /** What the seat has been given last. */
   current: z.nullable(seededAssignmentSchema),
-  /**
-   * The assignment that the seat's lab is at, which becomes `current` again after a cancellation.
-   * It is null after an interrupted job, and for an exam, which a new assignment ends at once.
-   */
-  reached: z.nullable(seededAssignmentSchema),
   /** The seed of the class's latest assignment that has reached the seat. */
   classSeed: z.nullable(z.int()),
+  /** The values of those two fields that describe the seat's lab. A cancellation restores them. */
+  reached: z.object({
+    current: z.nullable(seededAssignmentSchema),
+    classSeed: z.nullable(z.int()),
+  }),
   /** The extra time for the assigned exam, which may not have begun yet. */
   extraMinutes: z.int(),
   /** Whether the instructor has released the report of the seat's exam or incident. */
@@ -183,8 +183,8 @@ export const createSeatRecord = (number: number): SeatRecord => ({
   jobs: [],
   failure: null,
   current: null,
-  reached: null,
   classSeed: null,
+  reached: { current: null, classSeed: null },
   extraMinutes: 0,
   isReleased: false,
 });

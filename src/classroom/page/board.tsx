@@ -69,9 +69,7 @@ export function Board() {
       {view.assignment !== null && (
         <p class="assignment">The class works on: {describeAssignment(view.assignment, catalog)}</p>
       )}
-      {view.assignment?.kind === 'incident' && (
-        <Answer key={JSON.stringify(view.assignment)} seat={null} />
-      )}
+      {view.assignment?.kind === 'incident' && <Answer key={view.seed} seat={null} />}
       <Warnings view={view} />
       <ErrorText text={error} />
       {response?.hasChanged === false && (

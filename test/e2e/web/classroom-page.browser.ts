@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { join as joinPath } from 'node:path';
 import { AxeBuilder } from '@axe-core/playwright';
 import type { Page } from 'playwright-core';
@@ -48,6 +49,9 @@ it('shows a name and a note as text, and leaves both off the projector', async (
   await getButton(learner, 'Raise hand').click();
   await waitForRow(board, markup, `Hand raised for 0 min ${markup}?`);
   expect(await board.locator('table img').count()).toBe(0);
+  const at = new Date(Date.now() - 7 * 60_000).toISOString();
+  Object.assign(hub.state.seats[0]?.learner?.hand ?? {}, { at });
+  await waitForRow(board, markup, 'Hand raised for 7 min');
   const opened = board.context().waitForEvent('page');
   await board.getByRole('link', { name: 'Projector view' }).click();
   const projector = await opened;
@@ -115,6 +119,11 @@ it('cuts off no text of thirty learners at 1366x768', async () => {
   await expectAccessible(board);
 });
 
+it("shows the server's load, memory and disk use", async () => {
+  const figures = `load [\\d.]+ on ${availableParallelism()} CPUs · memory [1-9]\\d*% · disk [1-9]\\d*%`;
+  expect(await board.getByText(/^Server:/).innerText()).toMatch(new RegExp(figures));
+});
+
 it('marks duplicate names, and learners without an identity provider', async () => {
   expect(await board.getByText(/unverified|duplicate name/).count()).toBe(0);
   Object.assign(hub.state.seats[2]?.learner ?? {}, { name: 'LEARNER 2', subject: 'verified' });
@@ -123,12 +132,31 @@ it('marks duplicate names, and learners without an identity provider', async () 
   expect(await board.getByText('duplicate name').count()).toBe(2);
 });
 
+it('warns of a missing image, and shows the answer to the latest incident only', async () => {
+  await getButton(board, 'Act on the whole class').click();
+  await board.getByLabel('Action').selectOption({ label: 'Start an incident' });
+  await board.getByText('A lab image for this is missing').waitFor();
+  await board.keyboard.press('Escape');
+  const assignment = { kind: 'incident', level: 'easy' } as const;
+  const cause = board.locator('.answer').getByText(/^The cause:/);
+  const causes = [];
+  for (const seed of [1, 2]) {
+    Object.assign(hub.state, { current: { assignment, seed } });
+    await cause.waitFor({ state: 'detached' });
+    await board.getByText('The answer to the incident').click();
+    causes.push(await cause.innerText());
+  }
+  expect(new Set(causes).size).toBe(2);
+});
+
 it('fits thirty seats on the projector', async () => {
   const projector = await openPage(browser, getLinks(hub.state).projector);
   await projector.setViewportSize({ width: 1366, height: 768 });
   await projector.getByRole('listitem').nth(29).waitFor();
   await takeScreenshot(projector, 'classroom-projector');
   expect(await projector.evaluate('document.documentElement.scrollHeight')).toBe(768);
+  const fontSize = `parseFloat(getComputedStyle(document.querySelector('li')).fontSize)`;
+  expect(await projector.evaluate(fontSize)).toBeGreaterThanOrEqual(20);
   await projector.close();
 });
 

@@ -25,7 +25,10 @@ export class HubClient {
   /** @throws Error with the hub's message if it refuses. */
   async signIn(request: SignInRequest): Promise<HubClient> {
     const response = await this.post('api/sign-in', request);
-    const { path, error } = await response.json();
+    // Node.js itself answers a request that arrives too slowly, with 408 and no body.
+    const { path, error } = await response.json().catch(() => {
+      throw new Error(`The hub has answered with status ${response.status} and no JSON.`);
+    });
     if (!response.ok) throw new Error(error.message);
     const [cookie = ''] = (response.headers.get('set-cookie') ?? '').split(';');
     return new HubClient(this.url, path, { cookie });

@@ -31,6 +31,8 @@ export type { Assignment, Command };
 
 export interface CommandResponse {
   readonly hasChanged: boolean;
+  /** After a cancellation, the numbers of the seats whose VMs a job had begun to replace. */
+  readonly interruptedSeats: readonly number[] | null;
   /** The instructor's new link, if the command has replaced it. */
   readonly newLink: string | null;
 }

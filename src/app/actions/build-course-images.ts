@@ -73,7 +73,12 @@ async function buildOnLab(lessonNames: readonly string[], context: BuildContext)
   if (context.withIncidents) targets.push(...(await listAttemptImageTargets(lab, course)));
   const needsBox = targets.some((target) => findBuildRoute(lab, target).parent === null);
   await ensureHostReady(lab, { ...context, needsBox });
-  const plan = createPlan(lab, listBuildStages(lab, targets));
+  const stages = listBuildStages(lab, targets);
+  if (stages.length > 0) {
+    const text = 'halab builds the missing lab images now. Labs start from them in seconds.';
+    context.emit({ type: 'note', code: 'image-missing', text });
+  }
+  const plan = createPlan(lab, stages);
   const imageContext = createImageContext(announcePlan(plan, context));
   await markPendingClone(lab, null, imageContext);
   const built: { lesson: string; image: Image }[] = [];

@@ -36,7 +36,7 @@ export function listBuildStages(lab: Lab, targets: readonly ImageTarget[]): LabS
     const hasParent = checkpoint !== null || isBuilt({ ...target, lesson: null });
     built.add(hashImageInputs(lab, target));
     const save = {
-      title: `Save the lab image "${lesson.id}"`,
+      title: `Save the lab image for "${lesson.id}"`,
       seconds: 20 + estimateScriptSeconds(lesson.start?.steps ?? []),
       stepIds: [`begin-${lesson.id}`, 'image-save'],
     };

@@ -35,6 +35,9 @@ export const isAssignedWork = ({ kind }: Work): boolean =>
 export const hasAssignedJob = ({ jobs }: SeatRecord): boolean =>
   jobs.some(({ work }) => isAssignedWork(work));
 
+export const isReplacingVms = ({ jobs: [job] }: SeatRecord): boolean =>
+  job?.isAdmitted === true && isAssignedWork(job.work);
+
 export const hasAssignmentFailed = ({ failure }: SeatRecord): boolean =>
   failure?.undone.some(isAssignedWork) === true;
 

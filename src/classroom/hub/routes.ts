@@ -26,6 +26,7 @@ import { formatResultsCsv, listResults } from './export.ts';
 import { createGateway, type DeskEnv, guardSocket } from './gateway.ts';
 import { readBody, sendError } from './http.ts';
 import { createOidcRoutes, type OidcSettings } from './oidc.ts';
+import { isReplacingVms } from './queue.ts';
 import { type Area, findSession, getSessionPath, requireSameOrigin } from './sessions.ts';
 import { createSignInRoutes } from './sign-in.ts';
 import { getLinks } from './state.ts';
@@ -196,10 +197,14 @@ function createInstructorRoutes(
       const command = await readBody(c, commandSchema);
       const seat = state.seats.find(({ id }) => 'seat' in command && id === command.seat);
       audit(c, { ...command, ...(seat && { seat: seat.number, learner: seat.learner?.name }) });
+      const replacing = state.seats.filter(isReplacingVms);
       const hasChanged = classroom.runCommand(command);
+      const interrupted = replacing.filter((record) => !isReplacingVms(record));
       const isSignedOut = command.kind === 'replace-link' && command.link === 'instructor';
       return c.json<CommandResponse>({
         hasChanged,
+        interruptedSeats:
+          command.kind === 'cancel' ? interrupted.map(({ number }) => number) : null,
         newLink: isSignedOut ? getLinks(state).instructor : null,
       });
     })

@@ -55,6 +55,7 @@ export function Board() {
   if (catalog === null || view === null) return <p class="connecting">Connecting …</p>;
   const send = async (command: Command) => setResponse(await post('api/commands', command));
   const rows = Object.values(state.rows).filter((row) => row !== null);
+  const notice = response && describeResponse(response);
   return (
     <main class="board">
       <header>
@@ -72,9 +73,9 @@ export function Board() {
       {view.assignment?.kind === 'incident' && <Answer key={view.seed} seat={null} />}
       <Warnings view={view} />
       <ErrorText text={error} />
-      {response?.hasChanged === false && (
+      {notice !== null && (
         <p role="status">
-          <mark>Nothing has changed: that was done already, or it applies to no seat.</mark>
+          <mark>{notice}</mark>
         </p>
       )}
       <SeatTable rows={rows} send={send} onAct={setTarget} />
@@ -89,6 +90,14 @@ export function Board() {
       <ConnectionNotice connection={connection} />
     </main>
   );
+}
+
+function describeResponse({ hasChanged, interruptedSeats }: CommandResponse): string | null {
+  if (!hasChanged) return 'Nothing has changed: that was done already, or it applies to no seat.';
+  if (interruptedSeats === null) return null;
+  return interruptedSeats.length === 0
+    ? 'The jobs are cancelled.'
+    : `The jobs are cancelled. These seats had begun, so their VMs may have been replaced: ${interruptedSeats.join(', ')}.`;
 }
 
 function describeClass(rows: readonly BoardRow[], { maxSeats }: ClassView): string {

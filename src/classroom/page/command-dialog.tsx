@@ -50,7 +50,8 @@ export function CommandDialog({ row, catalog, send, onClose }: CommandDialogProp
       {choice?.hasImages === false && (
         <p class="note">
           A lab image for this is missing, so each seat would build its own, which takes many
-          minutes. The guide says how to build the images before the class.
+          minutes. Run <code>halab image build</code> on the server before you start the hub. Add{' '}
+          <code>--incidents</code> for incidents and exams.
         </p>
       )}
       {canStartOver && (

@@ -202,5 +202,5 @@ export function summarizeHealth(view: LabView): Report['health'] {
     const problem = cells.find((cell) => cell.sign === sign);
     if (problem !== undefined) return { sign, text: problem.text };
   }
-  return { sign: 'good', text: 'No problems' };
+  return { sign: 'good', text: 'The lab is healthy' };
 }

@@ -92,18 +92,16 @@ function CurrentTask({ lesson, task, checks, isBusy }: CurrentTaskProps) {
   });
   const error = check.error ?? hint.error;
   const { response } = check;
+  const isCoveredByRefusal =
+    response?.passed === false &&
+    checks?.every((live) => response.verdicts.some((verdict) => isSameVerdict(live, verdict)));
   const resultRef = useReveal(response);
   const hintRef = useReveal<HTMLElement>(hint.response && task.hints.length);
   const endRef = useReveal(error ?? solution.error ?? solution.response);
   return (
     <>
       <div class="current-task">
-        <h3>{messages.liveChecks}</h3>
-        {checks === null ? (
-          <p class="muted">{messages.checksPending}</p>
-        ) : (
-          <Verdicts verdicts={checks} />
-        )}
+        {!isCoveredByRefusal && <LiveChecks checks={checks} />}
         {/* Screen readers only announce changes in a live region that already exists. */}
         <div aria-live="polite">
           {response?.passed === false && (
@@ -153,6 +151,20 @@ function CurrentTask({ lesson, task, checks, isBusy }: CurrentTaskProps) {
     </>
   );
 }
+
+const isSameVerdict = (a: FormattedVerdict, b: FormattedVerdict): boolean =>
+  a.expectation === b.expectation && a.status === b.status && a.evidence === b.evidence;
+
+const LiveChecks = ({ checks }: Pick<CurrentTaskProps, 'checks'>) => (
+  <>
+    <h3>{messages.liveChecks}</h3>
+    {checks === null ? (
+      <p class="muted">{messages.checksPending}</p>
+    ) : (
+      <Verdicts verdicts={checks} />
+    )}
+  </>
+);
 
 /** Summarises a task's check results. Shows one status icon per check, and how many checks pass. */
 function CheckSummary({ checks }: { checks: readonly FormattedVerdict[] }) {

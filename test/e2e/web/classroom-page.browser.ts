@@ -3,7 +3,8 @@ import { join as joinPath } from 'node:path';
 import { AxeBuilder } from '@axe-core/playwright';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { getLinks } from '../../../src/classroom/hub/state.ts';
+import { createJob } from '../../../src/classroom/hub/queue.ts';
+import { createLearner, createSeatRecord, getLinks } from '../../../src/classroom/hub/state.ts';
 import { distDir } from '../../../src/util/paths.ts';
 import { buildSeatProgram, TestHub } from '../../classroom/test-hub.ts';
 import { openBrowser } from './browser.ts';
@@ -112,7 +113,7 @@ it('cuts off no text of thirty learners at 1366x768', async () => {
   for (let number = 2; number <= 30; number += 1) await hub.join(`Learner ${number}`);
   await board.setViewportSize({ width: 1366, height: 768 });
   await waitForRow(board, 'Learner 30', 'in the queue');
-  await waitForRow(board, 'Learner 8', /No problems.*node/);
+  await waitForRow(board, 'Learner 8', /The lab is healthy.*node/);
   await takeScreenshot(board, 'classroom-thirty');
   const listClipped = `[...document.querySelectorAll('html, td')].filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.textContent)`;
   expect(await board.evaluate(listClipped)).toEqual([]);
@@ -147,6 +148,18 @@ it('warns of a missing image, and shows the answer to the latest incident only',
     causes.push(await cause.innerText());
   }
   expect(new Set(causes).size).toBe(2);
+});
+
+it('confirms a cancellation, and names the seats whose reset had begun', async () => {
+  const work = { kind: 'reset', lesson: 'node-setup' } as const;
+  const job = { ...createJob(hub.state, work), isAdmitted: true };
+  // Without a process, the seat cannot finish the job before it is cancelled.
+  const seat = { ...createSeatRecord(31), learner: createLearner('Zoe', null), jobs: [job] };
+  hub.state.seats.push(seat);
+  await act(board, 'Zoe', 'Cancel jobs');
+  expect(await board.getByText(/^The jobs are cancelled/).innerText()).toMatch(/replaced: 31\.$/);
+  await act(board, 'Zoe', 'Remove the learner');
+  await getRow(board, 'Zoe').waitFor({ state: 'detached' });
 });
 
 it('fits thirty seats on the projector', async () => {

@@ -165,7 +165,7 @@ it("keeps one learner's desk usable during another's fork bomb and terminal floo
 
 it('resets a seat to a lesson', async () => {
   await act(board, 'Ada', 'Reset to a lesson', `1. ${lesson?.title}`);
-  await waitForRow(board, 'Ada', /1\/\d.*No problems/);
+  await waitForRow(board, 'Ada', /1\/\d.*The lab is healthy/);
   await typeCommand(getDesk('Ada'), 'node2', '! grep -w storage /etc/hosts');
 });
 
@@ -224,7 +224,7 @@ it("starts an incident, and resumes another learner's seat in a new browser", as
 
 it('returns from the incident to the course, and exports the results', async () => {
   await act(board, 'Ada', 'Return to the course');
-  await waitForRow(board, 'Ada', /1\/\d.*No problems/);
+  await waitForRow(board, 'Ada', /1\/\d.*The lab is healthy/);
   const downloaded = board.waitForEvent('download');
   await board.getByRole('link', { name: 'Export CSV' }).click();
   const csv = readFileSync(await (await downloaded).path(), 'utf8');

@@ -142,6 +142,7 @@ it('shows check results, hints and, after confirmation, the solution', async () 
   await open();
   await button('Check').click();
   await page.getByText('The task is not done yet. The checks found:').waitFor();
+  await expect.poll(() => page.locator('.current-task .verdicts').count()).toBe(1);
   await button('Hint (3 left)').click();
   await page.getByRole('heading', { name: 'Hint 1' }).waitFor();
   await button('Hint (2 left)').waitFor();
@@ -170,6 +171,7 @@ it('shows an unknown verdict differently from a failed one, with its evidence', 
   await unknown.getByText('node2 is unreachable.').scrollIntoViewIfNeeded();
   expect(await unknown.locator('.icon.unknown').count()).toBe(1);
   expect(await page.locator('.check-result .icon.bad').count()).toBe(1);
+  await page.getByRole('heading', { name: 'Checks (updated live)' }).waitFor();
   await screenshot('unknown');
 });
 

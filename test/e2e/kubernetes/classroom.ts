@@ -203,6 +203,11 @@ async function testClassroom(): Promise<void> {
     );
     await testFaults(board, onNode1, onNode2);
     assert.deepEqual(pageErrors, []);
+  } catch (error) {
+    const pages = browser.contexts().flatMap((context) => context.pages());
+    for (const [index, page] of pages.entries())
+      await takeScreenshot(page, `kubernetes-failure-${index}`);
+    throw error;
   } finally {
     await browser.close();
   }

@@ -94,8 +94,8 @@ describe('the course cache', () => {
   it('never serves or stores a course with a missing or invalid file', async () => {
     await read();
     edit('names/lesson.yaml', 'minutes', 'minuets');
-    await expect(read()).rejects.toThrow('has 2 errors');
-    await expect(read()).rejects.toThrow('has 2 errors');
+    await expect(read()).rejects.toThrow('has 1 error');
+    await expect(read()).rejects.toThrow('has 1 error');
     edit('names/lesson.yaml', 'minuets', 'minutes');
     await read();
     rmSync(join(courseDir, 'names/lesson.md'));

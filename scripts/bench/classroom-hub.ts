@@ -5,6 +5,7 @@ import { fork } from 'node:child_process';
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
 import { loadCatalog } from '../../src/classroom/hub/catalog.ts';
+import { parseTrustedProxies } from '../../src/classroom/hub/client-address.ts';
 import { startHub } from '../../src/classroom/hub/server.ts';
 import { createClassroomState } from '../../src/classroom/hub/state.ts';
 import { createLogger } from '../../src/classroom/log.ts';
@@ -57,7 +58,8 @@ await startHub({
   parallelJobs: 10,
   idleMs: Number.POSITIVE_INFINITY,
   oidc: null,
-  trustedProxies: [],
+  // The clients share their connections, as those behind a proxy do.
+  trustedProxies: parseTrustedProxies(['127.0.0.1']),
   pageDir: getHalabHome(),
 });
 process.send?.(state);

@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { formatUrlHost } from '../../util/local-addresses.ts';
 import { ConnectionPool } from '../../web/connection-pool.ts';
 import { type Listener, listen } from '../../web/listen.ts';
@@ -12,6 +13,11 @@ import { writeClassroomState } from './state.ts';
 
 /** A proxy answers with 502 if the hub closes an idle connection first. Most wait 60 to 120 s. */
 const PROXY_KEEP_ALIVE_MS = 130_000;
+/**
+ * How far the heap may grow between two full garbage collections. On a host with much memory, V8
+ * allows 300%, and the hub then holds mostly garbage.
+ */
+const HEAP_GROWTH_PERCENT = 30;
 
 export interface HubOptions extends ClassroomOptions {
   readonly listenAddress: ListenAddress;
@@ -37,6 +43,7 @@ export interface Hub extends Pick<Listener, 'setCertificate'> {
  */
 export async function startHub(options: HubOptions): Promise<Hub> {
   const { state, listenAddress, metricsPort, oidc, trustedProxies, pageDir, log } = options;
+  setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
   state.acceptsCodes = oidc?.allowsCodes ?? true;
   const classroom = new Classroom(options, await options.spawner.list());
   const metrics = createMetrics(() => classroom.rows);

@@ -7,7 +7,14 @@ import type { Catalog } from '../protocol.ts';
 import type { Work } from '../seat/protocol.ts';
 import { findNamed } from './catalog.ts';
 import { hasOpenExam, queueSubmission } from './exams.ts';
-import { enqueue, hasAssignedJob, hasAssignmentFailed, isExamWork, removeJobs } from './queue.ts';
+import {
+  enqueue,
+  hasAssignedJob,
+  hasAssignmentFailed,
+  hasReachedAssignment,
+  isExamWork,
+  removeJobs,
+} from './queue.ts';
 import type { ClassroomState, SeatRecord, SeededAssignment } from './state.ts';
 
 interface AssignmentRequest {
@@ -69,10 +76,9 @@ export function planWork(
 export const omitExam = (seeded: SeededAssignment | null): SeededAssignment | null =>
   seeded?.assignment.kind === 'exam' ? null : seeded;
 
-/** Returns whether a seat has yet to reach its assignment. A learner's own reset does not count. */
+/** Returns whether a job has yet to take a seat to its assignment, or has failed to. */
 export const isPending = (seat: SeatRecord): boolean =>
-  (hasAssignedJob(seat) || hasAssignmentFailed(seat)) &&
-  seat.current?.seed !== seat.reached.current?.seed;
+  (hasAssignedJob(seat) || hasAssignmentFailed(seat)) && !hasReachedAssignment(seat);
 
 /** Records that a seat's lab is at its assignment, unless that is still pending. */
 export function recordArrival(seat: SeatRecord): void {

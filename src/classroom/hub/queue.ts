@@ -41,9 +41,13 @@ export const isReplacingVms = ({ jobs: [job] }: SeatRecord): boolean =>
 export const hasAssignmentFailed = ({ failure }: SeatRecord): boolean =>
   failure?.undone.some(isAssignedWork) === true;
 
-/** Records that a job has ended halfway. A learner's own reset does not leave the assignment. */
+/** Returns whether a seat's lab has reached its assignment. A learner's own reset keeps that so. */
+export const hasReachedAssignment = ({ current, reached }: SeatRecord): boolean =>
+  current?.seed === reached.current?.seed;
+
+/** Records that a job has ended halfway. */
 export function recordInterruption(seat: SeatRecord, work: Work): void {
-  if (isAssignedWork(work) && seat.current?.seed !== seat.reached.current?.seed)
+  if (isAssignedWork(work) && !hasReachedAssignment(seat))
     seat.reached = { current: null, classSeed: null };
 }
 

@@ -80,7 +80,7 @@ export function enforceDeadline(
   const { progress, link } = seat;
   const step = link?.status?.job?.text ?? progress.step;
   if (step !== progress.step) Object.assign(progress, { step, stepStartedAtMs: nowMs });
-  // A grading hides its progress from the learner, and the others report it only to the desk.
+  // A grading reports no steps. A drill and a turn report theirs only to the desk.
   const isStuck =
     !['grade', 'drill', 'turn'].includes(job.work.kind) &&
     nowMs - progress.stepStartedAtMs > MAX_STEP_MINUTES * 60_000;

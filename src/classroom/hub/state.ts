@@ -79,7 +79,7 @@ const seatSchema = z.object({
   current: z.nullable(seededAssignmentSchema),
   /** The seed of the class's latest assignment that has reached the seat. */
   classSeed: z.nullable(z.int()),
-  /** The values of those two fields that describe the seat's lab. A cancellation restores them. */
+  /** The `current` and `classSeed` that the seat's lab has reached. A cancellation restores them. */
   reached: z.object({
     current: z.nullable(seededAssignmentSchema),
     classSeed: z.nullable(z.int()),

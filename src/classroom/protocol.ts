@@ -10,6 +10,7 @@ import type { Activity, ExamStatus, Report, Role } from './seat/protocol.ts';
 // |-------------------------|------------|---------------------------------------------|
 // | POST /api/sign-in       | anyone     | SignInRequest, answered with SignInResponse |
 // | GET  /api/sign-in       | anyone     | SignInOptions                               |
+// | POST /api/sign-in/check | anyone     | Refuses a `{ joinToken }` that is not valid |
 // | /desk/SECRET/           | learner    | The desk                                    |
 // |   WebSocket api/seat    |            | SeatView                                    |
 // |   POST api/hand         |            | `{ note: string | null }`                   |

@@ -1,4 +1,5 @@
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { startHub } from '../../src/classroom/hub/server.ts';
 import {
   classroomExists,
   createSeatRecord,
@@ -12,11 +13,12 @@ import {
 } from '../../src/classroom/start.ts';
 import { runClassroomStartCommand } from '../../src/cli/commands/classroom.ts';
 import type { GlobalOptions } from '../../src/cli/context.ts';
+import { buildProgram } from '../../src/cli/program.ts';
 import { findFreePorts } from '../../src/lab/ssh/ports.ts';
 import { createInMemoryLab } from '../support/in-memory-lab.ts';
 
 vi.mock('../../src/classroom/hub/server.ts', () => ({
-  startHub: async () => ({ close: () => Promise.reject(new Error('The disk is full.')) }),
+  startHub: vi.fn(async () => ({ close: () => Promise.reject(new Error('The disk is full.')) })),
 }));
 vi.mock('../../src/classroom/placement.ts', async (importOriginal) => ({
   ...(await importOriginal<object>()),
@@ -41,6 +43,19 @@ it('needs the OpenID Connect provider only for a new classroom', async () => {
   await expect(start(oidc)).rejects.toThrow('Cannot use the OpenID Connect provider');
   writeClassroomState({ ...(await loadOrCreateState(request)), seats: [createSeatRecord(1)] });
   expect((await start(oidc)).state.seats).toHaveLength(1);
+});
+
+it.each([
+  ['refuses codes by default', [], false],
+  ['accepts codes on request', ['--oidc-allow-codes'], true],
+])('with OpenID Connect, %s', async (_, flags, allowsCodes) => {
+  writeClassroomState({ ...(await loadOrCreateState(request)), seats: [createSeatRecord(1)] });
+  const program = buildProgram('0', async (_load, _global, [options]) => {
+    await start({ ...(options as ClassroomRequest), port: 0 });
+  });
+  const args = 'classroom start --seats=1 --oidc-issuer=https://example.org --oidc-client-id=halab';
+  await program.parseAsync([...args.split(' '), ...flags], { from: 'user' });
+  expect(vi.mocked(startHub).mock.lastCall?.[0].oidc?.allowsCodes).toBe(allowsCodes);
 });
 
 it.each([

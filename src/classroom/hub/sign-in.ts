@@ -88,6 +88,10 @@ export function createSignInRoutes(deps: SignInDeps): Hono {
         acceptsCodes: state.acceptsCodes,
       }),
     )
+    .post('/check', requireContentLength, limitBodySize, async (c) => {
+      const { joinToken } = await readBody(c, z.object({ joinToken: z.string() }));
+      return isEqualConstantTime(joinToken, state.joinToken) ? c.json({}) : refuseLink(c);
+    })
     .post('/', requireContentLength, limitBodySize, async (c) => {
       const request = await readBody(
         c,

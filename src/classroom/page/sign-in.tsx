@@ -9,11 +9,18 @@ export const DESK_PATH_KEY = 'halab-desk-path';
 /** Lets a learner join or return. The links of the board and the projector lead straight on. */
 export function SignIn() {
   const [link] = useState(() => new URLSearchParams(location.hash.slice(1)));
+  const [joinToken, setJoinToken] = useState(link.get('join'));
   const [options, setOptions] = useState<SignInOptions | null>(null);
   const { error, post } = useHubRequest();
   const signIn = async (request: SignInRequest): Promise<void> => {
     const response = await post<SignInResponse>('/api/sign-in', request);
     if (response !== null) location.replace(response.path);
+  };
+  const loadOptions = async (): Promise<void> => {
+    // With a replaced link, the form asks for the class code instead.
+    if (joinToken !== null && (await post('/api/sign-in/check', { joinToken })) === null)
+      setJoinToken(null);
+    setOptions(await (await fetch('/api/sign-in')).json());
   };
   useEffect(() => {
     // Opening another link in this tab changes only the fragment.
@@ -22,7 +29,7 @@ export function SignIn() {
     if (instructorToken !== null) void signIn({ instructorToken });
     const projectorToken = link.get('projector');
     if (projectorToken !== null) void signIn({ projectorToken });
-    void fetch('/api/sign-in').then(async (response) => setOptions(await response.json()));
+    void loadOptions();
   }, []);
   const deskPath = localStorage.getItem(DESK_PATH_KEY);
   return (
@@ -39,7 +46,7 @@ export function SignIn() {
         </p>
       )}
       <ErrorText text={error} />
-      {options?.acceptsCodes && <CodeForms joinToken={link.get('join')} signIn={signIn} />}
+      {options?.acceptsCodes && <CodeForms joinToken={joinToken} signIn={signIn} />}
     </main>
   );
 }

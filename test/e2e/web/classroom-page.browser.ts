@@ -125,6 +125,23 @@ it("shows the server's load, memory and disk use", async () => {
   expect(await board.getByText(/^Server:/).innerText()).toMatch(new RegExp(figures));
 });
 
+it("warns when a seat's disk is nearly full", async () => {
+  const page = await openPage(browser, 'about:blank');
+  // The seats share this host's disk, so the test changes their figures on the way to the page.
+  await page.routeWebSocket('**/api/board', (socket) =>
+    socket.connectToServer().onMessage((data) => {
+      const message = JSON.parse(String(data));
+      if (message.row) message.row.diskPercent = message.number === 2 ? 85 : 84;
+      socket.send(JSON.stringify(message));
+    }),
+  );
+  await page.goto(getLinks(hub.state).instructor);
+  await getRow(page, 'Learner 30').waitFor();
+  const warnings = await page.getByText(/^The seat's disk/).allInnerTexts();
+  expect(warnings).toEqual(["The seat's disk is 85% full."]);
+  await page.close();
+});
+
 it('marks duplicate names, and learners without an identity provider', async () => {
   expect(await board.getByText(/unverified|duplicate name/).count()).toBe(0);
   Object.assign(hub.state.seats[2]?.learner ?? {}, { name: 'LEARNER 2', subject: 'verified' });
@@ -179,6 +196,16 @@ it('signs a learner out, and offers the next user of that browser no seat', asyn
   await getButton(learner, 'Sign out everywhere').click();
   await learner.getByLabel('Class code').waitFor();
   expect(await learner.getByText('Continue at your seat').count()).toBe(0);
+});
+
+it('says at once that a join link has been replaced, and asks for the class code', async () => {
+  const oldLink = getLinks(hub.state).join;
+  await (await hub.signInInstructor()).command({ kind: 'replace-link', link: 'join' });
+  const page = await openPage(browser, oldLink);
+  await page.getByLabel('Your name').waitFor();
+  await takeScreenshot(page, 'classroom-replaced-link');
+  expect(await page.getByRole('main').innerText()).toMatch(/has been replaced.*Class code/s);
+  await page.close();
 });
 
 it("replaces the instructor's link, and leads back to the board", async () => {

@@ -94,6 +94,16 @@ interface Learner {
   readonly pod: string;
 }
 
+async function suspendSeat(board: Page, { name, pod }: Learner): Promise<void> {
+  await act(board, name, 'Suspend');
+  await kubectl('wait', '--for=delete', 'pod', pod, '--timeout=10m');
+}
+
+async function resumeSeat({ page }: Learner): Promise<void> {
+  await getButton(page, 'Resume').click();
+  await typeCommand(page, 'node1', 'true');
+}
+
 /** Tries from inside a seat's pod what a learner who has broken out of a VM would try. */
 async function attackFromPod(attacker: Learner, victim: Learner): Promise<void> {
   const runNode = (script: string) => kubectl('exec', attacker.pod, '--', 'node', '-e', script);
@@ -158,10 +168,8 @@ async function testFaults(board: Page, onNode1: Learner, onNode2: Learner): Prom
     await typeCommand(onNode1.page, 'node1', '[ "$kept" = 42 ]');
   });
   await step('a suspended seat has no pod, and resumes with the upgraded template', async () => {
-    await act(board, onNode1.name, 'Suspend');
-    await kubectl('wait', '--for=delete', 'pod', onNode1.pod, '--timeout=10m');
-    await getButton(onNode1.page, 'Resume').click();
-    await typeCommand(onNode1.page, 'node1', 'true');
+    await suspendSeat(board, onNode1);
+    await resumeSeat(onNode1);
     assert.equal(await readPod(onNode1.pod, '.spec.containers[0].resources.limits.cpu'), '2');
   });
 }
@@ -198,9 +206,12 @@ async function testClassroom(): Promise<void> {
     await step('a seat reaches neither the API nor another seat', () =>
       attackFromPod(onNode1, onNode2),
     );
-    await step('a learner solves a lesson and passes its failover drill', () =>
-      passDrill(board, onNode1),
-    );
+    await step('a learner solves a lesson and passes its failover drill', async () => {
+      // Two emulated labs saturate two cores, and a resource agent then misses its timeout.
+      await suspendSeat(board, onNode2);
+      await passDrill(board, onNode1);
+      await resumeSeat(onNode2);
+    });
     await testFaults(board, onNode1, onNode2);
     assert.deepEqual(pageErrors, []);
   } catch (error) {

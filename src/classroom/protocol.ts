@@ -6,25 +6,24 @@ import type { Activity, ExamStatus, Report, Role } from './seat/protocol.ts';
 
 // The API between the hub and its page. This file contains only types, because the page imports it.
 //
-// | Path                    | Who        | Purpose                                     |
-// |-------------------------|------------|---------------------------------------------|
-// | POST /api/sign-in       | anyone     | SignInRequest, answered with SignInResponse |
-// | GET  /api/sign-in       | anyone     | SignInOptions                               |
-// | POST /api/sign-in/check | anyone     | Refuses a `{ joinToken }` that is not valid |
-// | /desk/SECRET/           | learner    | The desk                                    |
-// |   WebSocket api/seat    |            | SeatView                                    |
-// |   POST api/hand         |            | `{ note: string | null }`                   |
-// |   POST api/resume       |            | Starts a suspended seat                     |
-// |   POST api/tab          |            | The selected TerminalTab                    |
-// |   POST api/sign-out     |            | Ends the sign-ins; the board has it too     |
-// | /projector/SECRET/      | projector  | The projector view                          |
-// |   WebSocket api/class   |            | ProjectorView                               |
-// | /board/SECRET/          | instructor | The board                                   |
-// |   WebSocket api/board   |            | BoardMessage                                |
-// |   POST api/commands     |            | Command, answered with CommandResponse      |
-// |   POST api/answer       |            | `{ seat }`, answered with `{ markdown }`    |
-// |   GET results.csv, json |            | The export                                  |
-// |   watch/N/, type/N/     |            | The desk of seat N, with its `api/seat`     |
+// | Path                    | Who        | Purpose                                      |
+// |-------------------------|------------|----------------------------------------------|
+// | POST /api/sign-in       | anyone     | SignInRequest, answered with SignInResponse  |
+// |   POST options          |            | `{ joinToken }`, answered with SignInOptions |
+// | /desk/SECRET/           | learner    | The desk                                     |
+// |   WebSocket api/seat    |            | SeatView                                     |
+// |   POST api/hand         |            | `{ note: string | null }`                    |
+// |   POST api/resume       |            | Starts a suspended seat                      |
+// |   POST api/tab          |            | The selected TerminalTab                     |
+// |   POST api/sign-out     |            | Ends the sign-ins; the board has it too      |
+// | /projector/SECRET/      | projector  | The projector view                           |
+// |   WebSocket api/class   |            | ProjectorView                                |
+// | /board/SECRET/          | instructor | The board                                    |
+// |   WebSocket api/board   |            | BoardMessage                                 |
+// |   POST api/commands     |            | Command, answered with CommandResponse       |
+// |   POST api/answer       |            | `{ seat }`, answered with `{ markdown }`     |
+// |   GET results.csv, json |            | The export                                   |
+// |   watch/N/, type/N/     |            | The desk of seat N, with its `api/seat`      |
 //
 // Each desk also has the routes of web/protocol.ts. An error is `{ error: ErrorView }`.
 
@@ -54,6 +53,8 @@ export interface SignInOptions {
   readonly courseTitle: string;
   readonly hasOidc: boolean;
   readonly acceptsCodes: boolean;
+  /** Whether the page was opened with the current join link. */
+  readonly isLinkValid: boolean;
 }
 
 /**

@@ -51,10 +51,12 @@ describe('requests that would be expensive', () => {
     expect((await hub.anonymous().get(`assets/${'%ffa'.repeat(3000)}`)).status).toBe(414);
   });
 
-  it('rejects a sign-in with a chunked body', async () => {
+  it.each(['sign-in', 'sign-in/options'])('rejects a chunked or large body at %s', async (path) => {
     const { url, headers } = hub.anonymous();
     const chunked = { method: 'POST', headers, body: new Blob(['{}']).stream(), duplex: 'half' };
-    expect((await fetch(`${url}/api/sign-in`, chunked)).status).toBe(411);
+    expect((await fetch(`${url}/api/${path}`, chunked)).status).toBe(411);
+    const large = { joinToken: 'x'.repeat(100_000) };
+    expect((await hub.anonymous().post(`api/${path}`, large)).status).toBe(413);
   });
 });
 

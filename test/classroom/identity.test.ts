@@ -95,6 +95,15 @@ it('replaces each link and code, and closes its connections', async () => {
     await expect(hub.anonymous().signIn({ ...secret, name: 'Eve' })).rejects.toThrow('is wrong');
 });
 
+it('tells the sign-in page whether its join link is the current one', async () => {
+  const isLinkValid = async (joinToken: string | null) =>
+    (await (await hub.anonymous().post('api/sign-in/options', { joinToken })).json()).isLinkValid;
+  const old = hub.state.joinToken;
+  await (await hub.signInInstructor()).command({ kind: 'replace-link', link: 'join' });
+  const tokens = [hub.state.joinToken, old, null];
+  expect(await Promise.all(tokens.map(isLinkValid))).toEqual([true, false, false]);
+});
+
 it("replaces the projector's link together with the instructor's link", async () => {
   const { projectorToken } = hub.state;
   await (await hub.signInInstructor()).command({ kind: 'replace-link', link: 'instructor' });

@@ -41,7 +41,7 @@ export const isReplacingVms = ({ jobs: [job] }: SeatRecord): boolean =>
 export const hasAssignmentFailed = ({ failure }: SeatRecord): boolean =>
   failure?.undone.some(isAssignedWork) === true;
 
-/** Returns whether a seat's lab has reached its assignment. A learner's own reset keeps that so. */
+/** Returns whether a seat's lab has reached its assignment. A learner's reset does not undo that. */
 export const hasReachedAssignment = ({ current, reached }: SeatRecord): boolean =>
   current?.seed === reached.current?.seed;
 

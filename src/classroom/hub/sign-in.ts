@@ -81,18 +81,17 @@ export function createSignInRoutes(deps: SignInDeps): Hono {
       'Get the current link, and open it.',
     );
   return new Hono()
-    .get('/', (c) =>
-      c.json<SignInOptions>({
+    .use(requireContentLength, limitBodySize)
+    .post('/options', async (c) => {
+      const { joinToken } = await readBody(c, z.object({ joinToken: z.nullable(z.string()) }));
+      return c.json<SignInOptions>({
         courseTitle: catalog.courseTitle,
         hasOidc,
         acceptsCodes: state.acceptsCodes,
-      }),
-    )
-    .post('/check', requireContentLength, limitBodySize, async (c) => {
-      const { joinToken } = await readBody(c, z.object({ joinToken: z.string() }));
-      return isEqualConstantTime(joinToken, state.joinToken) ? c.json({}) : refuseLink(c);
+        isLinkValid: joinToken !== null && isEqualConstantTime(joinToken, state.joinToken),
+      });
     })
-    .post('/', requireContentLength, limitBodySize, async (c) => {
+    .post('/', async (c) => {
       const request = await readBody(
         c,
         requestSchema,

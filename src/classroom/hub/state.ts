@@ -30,7 +30,7 @@ const learnerSchema = z.object({
   /** Signs the learner's cookies. Replacing it ends their sign-ins. */
   sessionKey: z.string(),
   returnCode: z.string(),
-  /** The learner's OpenID Connect subject, or null if they have used the join code. */
+  /** The learner's OpenID Connect subject, or null if they have used the class code. */
   subject: z.nullable(z.string()),
   joinedAt: z.iso.datetime(),
   hand: z.nullable(noteSchema),

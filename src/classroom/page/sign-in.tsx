@@ -6,31 +6,31 @@ import { ErrorText } from './notices.tsx';
 /** The key in localStorage of the path of the desk that this browser has used last. */
 export const DESK_PATH_KEY = 'halab-desk-path';
 
+const REFUSED_LINK = 'This link is wrong, or has been replaced. Enter the class code instead.';
+
 /** Lets a learner join or return. The links of the board and the projector lead straight on. */
 export function SignIn() {
   const [link] = useState(() => new URLSearchParams(location.hash.slice(1)));
-  const [joinToken, setJoinToken] = useState(link.get('join'));
+  const joinToken = link.get('join');
   const [options, setOptions] = useState<SignInOptions | null>(null);
   const { error, post } = useHubRequest();
   const signIn = async (request: SignInRequest): Promise<void> => {
     const response = await post<SignInResponse>('/api/sign-in', request);
     if (response !== null) location.replace(response.path);
   };
-  const loadOptions = async (): Promise<void> => {
-    // With a replaced link, the form asks for the class code instead.
-    if (joinToken !== null && (await post('/api/sign-in/check', { joinToken })) === null)
-      setJoinToken(null);
-    setOptions(await (await fetch('/api/sign-in')).json());
+  const followLink = async (): Promise<void> => {
+    setOptions(await post<SignInOptions>('/api/sign-in/options', { joinToken }));
+    const instructorToken = link.get('instructor');
+    if (instructorToken !== null) await signIn({ instructorToken });
+    const projectorToken = link.get('projector');
+    if (projectorToken !== null) await signIn({ projectorToken });
   };
   useEffect(() => {
     // Opening another link in this tab changes only the fragment.
     addEventListener('hashchange', () => location.reload());
-    const instructorToken = link.get('instructor');
-    if (instructorToken !== null) void signIn({ instructorToken });
-    const projectorToken = link.get('projector');
-    if (projectorToken !== null) void signIn({ projectorToken });
-    void loadOptions();
+    void followLink();
   }, []);
+  const isLinkRefused = joinToken !== null && options?.acceptsCodes && !options.isLinkValid;
   const deskPath = localStorage.getItem(DESK_PATH_KEY);
   return (
     <main class="card">
@@ -45,8 +45,10 @@ export function SignIn() {
           <a href="/oidc/start">Sign in with your organisation's account</a>
         </p>
       )}
-      <ErrorText text={error} />
-      {options?.acceptsCodes && <CodeForms joinToken={joinToken} signIn={signIn} />}
+      <ErrorText text={error ?? (isLinkRefused ? REFUSED_LINK : null)} />
+      {options?.acceptsCodes && (
+        <CodeForms joinToken={isLinkRefused ? null : joinToken} signIn={signIn} />
+      )}
     </main>
   );
 }

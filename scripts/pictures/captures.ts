@@ -154,6 +154,8 @@ export async function captureBoard({ course, lesson, browser }: CaptureContext):
   await ben.getByLabel('Your question').fill('Which agent do I need?');
   await getButton(ben, 'Raise hand').click();
   await waitForRow(board, 'Ben', /1 of \d.*Which agent.*IPaddr2/);
+  // The load average stays high for minutes after a lab has started.
+  await board.locator('mark', { hasText: /^load / }).waitFor({ state: 'detached' });
   const table = await board.getByRole('table').boundingBox();
   assert(table !== null);
   const margin = table.x;

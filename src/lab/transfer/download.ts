@@ -145,9 +145,11 @@ async function downloadRemainder(
   assertFreeSpace(dirname(file), (totalBytes ?? 0) - existingBytes, 'download the file');
   // A resumed response need not repeat the version (RFC 9110, 206 Partial Content).
   if (offset === 0) saveResumeToken(file, response);
-  const sizeBytes = await writeBody(body, file, offset ?? 0, (bytes) =>
-    reportProgress(...formatProgress(bytes, totalBytes)),
-  );
+  const sizeBytes = await writeBody(body, file, offset ?? 0, (bytes) => {
+    // A body without a declared size may never end, so it gets only half of the free space.
+    if (bytes > (totalBytes ?? 0)) assertFreeSpace(dirname(file), bytes, 'download the file');
+    reportProgress(...formatProgress(bytes, totalBytes));
+  });
   if (totalBytes !== null && sizeBytes !== totalBytes)
     throw new TransferError(
       `the download ended after ${sizeBytes} bytes, but the file should have ${totalBytes} bytes`,

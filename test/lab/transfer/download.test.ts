@@ -22,6 +22,7 @@ import { exportBox, importBox } from '../../../src/lab/box/transfer.ts';
 import { downloadFile } from '../../../src/lab/transfer/download.ts';
 import { createBoxServer, parseRange } from '../../../src/lab/transfer/serve.ts';
 import type { WorkEvent } from '../../../src/util/events.ts';
+import * as freeSpace from '../../../src/util/free-space.ts';
 import { hashFile } from '../../../src/util/hash-file.ts';
 import { getBoxesDir } from '../../../src/util/paths.ts';
 import { sha256, writeSmallBox } from '../box/small-box.ts';
@@ -42,6 +43,7 @@ afterEach(() => {
     server.close();
   }
   vi.unstubAllEnvs();
+  vi.restoreAllMocks();
   rmSync(dir, { recursive: true, force: true });
 });
 
@@ -222,6 +224,27 @@ describe('downloading a box', () => {
     );
     await expect(importBox(url, quiet, { allowPlainHttp: true })).rejects.toThrow('disk space');
     expect(readdirSync(getBoxesDir())).toEqual([]);
+  });
+
+  it.each([
+    ['has no size', 200, {}],
+    ['is longer than its range', 206, { 'content-range': 'bytes 0-0/1' }],
+  ])('stops an endless response that %s before the disk is full', async (_, status, headers) => {
+    const chunk = Buffer.alloc(2 ** 16);
+    const url = await listen(
+      createServer((_, response) => {
+        response.writeHead(status, headers).on('drain', () => response.write(chunk));
+        response.write(chunk);
+      }),
+    );
+    const file = join(dir, 'endless');
+    const diskBytes = 10e6;
+    vi.spyOn(freeSpace, 'assertFreeSpace').mockImplementation((_, neededBytes) => {
+      const usedBytes = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+      if (neededBytes > diskBytes - usedBytes) throw new Error('There is not enough disk space.');
+    });
+    const reportProgress = () => expect(statSync(file).size).toBeLessThan(diskBytes);
+    await expect(downloadFile({ url, file, reportProgress })).rejects.toThrow('disk space');
   });
 
   it.skipIf(!existsSync('/dev/full'))('reports a full disk', async () => {

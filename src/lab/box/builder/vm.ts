@@ -204,7 +204,7 @@ async function runVm(
     initrd: join(workDir, 'initrd'),
     // With norandmaps, an emulating QEMU can reuse the code that it translated for another process.
     cmdline:
-      'quiet panic=-1 mitigations=off norandmaps init_on_alloc=0 lsm=capability cgroup_disable=memory HALAB_TASK=build',
+      'quiet panic=-1 mitigations=off norandmaps init_on_alloc=0 lsm=capability cgroup_disable=memory',
     consoleLog: log,
     disks: disks.map((name) => ({ file: join(workDir, name), format: 'raw', backingFiles: [] })),
     nics: [],

@@ -25,8 +25,8 @@ objectives:
     lesson: first-cluster
     text: |
       Create a cluster named `{{cluster}}` from both nodes, with a Corosync token timeout of
-      {{token}} ms. The cluster must start at boot. If one node fails, the other must keep quorum,
-      without the help of a third machine.
+      {{token}} ms instead of the default 3000. The cluster must start at boot. If one node fails,
+      the other must keep quorum, without the help of a third machine.
     criteria:
       - id: members
         description: Both nodes start the cluster at boot and join it.

@@ -281,6 +281,11 @@ export async function createUser(
     await run('npm install --global --offline "./$(npm pack --ignore-scripts --silent)"');
     await run('useradd --create-home student');
   });
+  return createStudentShell(sandbox, network);
+}
+
+/** Returns the shell of the ordinary user. `network` is the prefix that enters a namespace. */
+export function createStudentShell(sandbox: ShellTarget, network: string[] = []) {
   const user = ['setpriv', '--reuid=student', '--regid=student', '--init-groups', '--reset-env'];
   return createShell(sandbox, {
     wrapper: [...network, ...user, 'env', '--chdir=/home/student', 'LANG=C.UTF-8'],

@@ -13,6 +13,7 @@ import { copyHostFile, copyNpmSettings, ensureRoot } from '../host/root.ts';
 import {
   cloneDir,
   createShell,
+  createStudentShell,
   MINUTE_SECONDS,
   runRequiredStep,
   type Shell,
@@ -26,6 +27,7 @@ const project = fileURLToPath(new URL('../../../', import.meta.url));
 /** The sandbox's directory for the disk image, the SSH key and the console log. */
 export const vmDir = '/var/lib/halab-kvm';
 const scriptsDir = '/root/kvm';
+const HALAB_HOME = '/home/student/.local/share/halab/';
 
 export const sandboxEnvironment = {
   HOME: '/root',
@@ -37,6 +39,10 @@ export interface EmulatedHost {
   readonly root: Shell;
   /** The shell of the ordinary user. */
   readonly student: Shell;
+  /** The sandbox, which has the same programs and the same user as the emulated host. */
+  readonly sandbox: { readonly root: Shell; readonly student: Shell };
+  /** Replaces the user's halab home on one side with that of the other side. */
+  copyHomeTo(destination: 'host' | 'sandbox'): Promise<void>;
   /** Closes a user's SSH connection. The user's next command logs in again. */
   logOut(user: 'root' | 'student'): Promise<void>;
   /** Waits until the host accepts a login and systemd has finished the boot. */
@@ -51,11 +57,21 @@ export function connectToHost(sandbox: ShellTarget): EmulatedHost {
       timeoutScale: TIMEOUT_SCALE,
     });
   const root = createUserShell('root');
+  const sandboxRoot = createShell(sandbox);
   return {
     root,
     student: createUserShell('student'),
+    sandbox: { root: sandboxRoot, student: createStudentShell(sandbox) },
+    async copyHomeTo(destination) {
+      const paths = [HALAB_HOME, `root@kvm-host:${HALAB_HOME}`];
+      if (destination === 'sandbox') paths.reverse();
+      const options = '--archive --hard-links --sparse --whole-file --delete';
+      await sandboxRoot.run(`rsync ${options} -e 'ssh -F ${vmDir}/ssh_config' ${paths.join(' ')}`, {
+        timeoutSeconds: 20 * MINUTE_SECONDS,
+      });
+    },
     async logOut(user) {
-      await createShell(sandbox).run(`ssh -F ${vmDir}/ssh_config -O exit ${user}@kvm-host`);
+      await sandboxRoot.run(`ssh -F ${vmDir}/ssh_config -O exit ${user}@kvm-host`);
     },
     async waitForBoot() {
       await retry(() => root.run('true', { timeoutSeconds: 15 }));

@@ -180,71 +180,67 @@ async function destroyLabs({ root, student }: EmulatedHost) {
   });
 }
 
-/** Adds the user to the group kvm or removes them, and ends their session so that it applies. */
-async function setKvmAccess(host: EmulatedHost, hasAccess: boolean) {
-  await host.root.run(`usermod --groups '${hasAccess ? 'kvm' : ''}' student`);
-  await host.student.run('true');
-  await host.logOut('student');
-  await host.student.run('test -w /dev/kvm', { code: hasAccess ? 0 : 1 });
-}
-
 /**
- * Takes one lab from emulation to KVM and back. Emulation inside the emulated host is very slow, so
- * the VMs boot that way only twice, and run no cluster.
+ * Takes one lab from emulation to KVM and back. An emulated VM does not finish its boot on the
+ * emulated host, so the lab's files move to the sandbox for the parts without KVM.
  */
 async function followHost(host: EmulatedHost) {
-  const { student } = host;
-  const verySlow = { timeoutSeconds: 15 * MINUTE_SECONDS };
-  const halab = (args: string, matches = /^/) => student.halab(args, { ...verySlow, matches });
-  const readProgress = async () => JSON.stringify(await student.readJson('lessons', verySlow));
-  const assertLab = async (accelerator: string, text: string) => {
-    await student.run(`${listVmsCommand} --list-full | grep -c -e '-accel ${accelerator}'`, {
+  const { root, student: withoutKvm } = host.sandbox;
+  const withKvm = host.student;
+  const readProgress = async (shell: Shell) => JSON.stringify(await shell.readJson('lessons'));
+  const assertLab = async (shell: Shell, accelerator: string, text: string) => {
+    await shell.run(`${listVmsCommand} --list-full | grep -c -e '-accel ${accelerator}'`, {
       matches: /^2$/m,
     });
-    await halab('shell node1 -- cat file', new RegExp(`^${text}$`, 'm'));
-    if ((await readProgress()) !== progress) throw new TestFailure('The progress has changed.');
+    await shell.halab('shell node1 -- cat file', { matches: new RegExp(`^${text}$`, 'm') });
+    if ((await readProgress(shell)) !== progress)
+      throw new TestFailure('The progress has changed.');
   };
   let progress = '';
 
-  await runRequiredStep('without access to /dev/kvm, up first says how to get it', async () => {
-    await setKvmAccess(host, false);
-    await halab(`up ${labOptions}`, /usermod --append --groups kvm student.*Creating node1/s);
+  await runRequiredStep('without KVM, up says so before it creates the VMs', async () => {
+    await root.run('apt-get install --yes qemu-utils');
+    await root.run('[ ! -e /dev/kvm ] || mount --bind /dev/null /dev/kvm');
+    const matches = /KVM is not usable.*Creating node1/s;
+    await withoutKvm.halab(`up ${labOptions}`, { timeoutSeconds: 10 * MINUTE_SECONDS, matches });
   });
   await runRequiredStep('solve a task, save a checkpoint and write a file', async () => {
-    const before = await readProgress();
-    await halab('solution names --run');
-    await halab('check names');
-    progress = await readProgress();
+    const before = await readProgress(withoutKvm);
+    await withoutKvm.halab('solution names --run', slow);
+    await withoutKvm.halab('check names', slow);
+    progress = await readProgress(withoutKvm);
     if (progress === before) throw new TestFailure(`The task is not recorded: ${progress}`);
-    await halab("shell node1 -- 'echo saved > file'");
-    await halab('checkpoint save emulated');
-    await halab("shell node1 -- 'echo later > file'");
-    await assertLab('tcg', 'later');
+    await withoutKvm.halab("shell node1 -- 'echo saved > file'");
+    await withoutKvm.halab('checkpoint save emulated', slow);
+    await withoutKvm.halab("shell node1 -- 'echo later > file'");
+    await assertLab(withoutKvm, 'tcg', 'later');
   });
-  await runRequiredStep('with access, up starts the same lab under KVM', async () => {
-    await halab('down');
-    await setKvmAccess(host, true);
-    await halab('up', /now uses KVM instead of software emulation/);
-    await assertLab('kvm', 'later');
+  await runRequiredStep('with KVM, up accelerates the same lab', async () => {
+    await withoutKvm.halab('down', slow);
+    await host.copyHomeTo('host');
+    await withKvm.halab('up', { ...slow, matches: /now uses KVM instead of software emulation/ });
+    await assertLab(withKvm, 'kvm', 'later');
   });
   await runRequiredStep('the emulated checkpoint boots from its disks under KVM', async () => {
-    await halab('checkpoint restore emulated', /saved\s+under\s+software\s+emulation/);
-    await assertLab('kvm', 'saved');
-    await halab("shell node1 -- 'echo accelerated > file'");
+    const matches = /saved\s+under\s+software\s+emulation/;
+    await withKvm.halab('checkpoint restore emulated --yes', { ...slow, matches });
+    await assertLab(withKvm, 'kvm', 'saved');
+    await withKvm.halab("shell node1 -- 'echo accelerated > file'");
   });
-  await runRequiredStep('without access again, up emulates the same lab', async () => {
-    await halab('down');
-    await setKvmAccess(host, false);
-    await halab('up', /now uses software emulation instead of KVM/);
-    await assertLab('tcg', 'accelerated');
+  await runRequiredStep('without KVM again, up emulates the same lab', async () => {
+    await withKvm.halab('down', slow);
+    await host.copyHomeTo('sandbox');
+    const matches = /now uses software emulation instead of KVM/;
+    await withoutKvm.halab('up', { ...slow, matches });
+    await assertLab(withoutKvm, 'tcg', 'accelerated');
   });
   await runStep('the emulated checkpoint resumes with its memory again', async () => {
-    const output = await halab('checkpoint restore emulated');
+    const output = await withoutKvm.halab('checkpoint restore emulated --yes', slow);
     if (output.includes('saved disks')) throw new TestFailure(output);
-    await assertLab('tcg', 'saved');
+    await assertLab(withoutKvm, 'tcg', 'saved');
   });
+  await runStep('destroy the emulated lab', withoutKvm.halabStep('destroy --all --yes', slow));
   await destroyLabs(host);
-  await setKvmAccess(host, true);
 }
 
 /** The stages by name, in the order in which they run. */

@@ -24,7 +24,13 @@ const isOutOfDate = (output, inputs) =>
 if (isOutOfDate('dist/main.js', ['src', 'scripts/build', 'package-lock.json', 'tsconfig.json']))
   runNpm('Building halab', ['run', '--silent', 'build']);
 
+// npm runs a script in the clone's root, and sets INIT_CWD to the directory where it was started.
+// Every descendant of npm inherits that variable, so it counts only for the scripts that run halab.
+const { INIT_CWD, npm_lifecycle_event: script, npm_package_name: packageName } = process.env;
+const isNpmScript = packageName === 'halab' && ['start', 'smoke', 'laptop-speed'].includes(script);
+
 const halab = spawn(process.execPath, [join(root, 'dist', 'main.js'), ...process.argv.slice(2)], {
+  cwd: isNpmScript ? INIT_CWD : undefined,
   stdio: 'inherit',
 });
 // The terminal already sends Ctrl-C to halab, and a second SIGINT would make it skip its cleanup.

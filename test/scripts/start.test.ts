@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -8,7 +8,7 @@ import { packageRoot } from '../../src/util/paths.ts';
 
 let clone = '';
 beforeEach(() => {
-  clone = mkdtempSync(join(tmpdir(), 'halab-start-'));
+  clone = realpathSync(mkdtempSync(join(tmpdir(), 'halab-start-')));
   for (const file of ['scripts/start.mjs', 'scripts/install.mjs'])
     cpSync(join(packageRoot, file), join(clone, file));
   mkdirSync(join(clone, 'node_modules'));
@@ -19,9 +19,12 @@ beforeEach(() => {
 afterEach(() => rmSync(clone, { recursive: true }));
 
 /** Runs start.mjs in a clone whose built halab is the given JavaScript. */
-function startWith(mainSource: string) {
+function startWith(mainSource: string, env: NodeJS.ProcessEnv = {}) {
   writeFileSync(join(clone, 'dist', 'main.js'), mainSource);
-  const child = spawn(process.execPath, [join(clone, 'scripts', 'start.mjs')]);
+  const child = spawn(process.execPath, [join(clone, 'scripts', 'start.mjs')], {
+    cwd: clone,
+    env: { ...process.env, ...env },
+  });
   return { child, exitCode: once(child, 'exit').then(([code]) => code) };
 }
 
@@ -44,3 +47,22 @@ it.each([
   );
   expect(await exitCode).toBe(expected);
 });
+
+it.each([
+  ['halab', 'start', 'scripts'],
+  ['halab', 'smoke', 'scripts'],
+  ['halab', 'laptop-speed', 'scripts'],
+  ['halab', 'test', '.'],
+  ['another-package', 'start', '.'],
+])(
+  'under the npm script %s:%s, typed in scripts, runs halab in "%s"',
+  async (name, script, dir) => {
+    const { child, exitCode } = startWith('console.log(process.cwd())', {
+      INIT_CWD: join(clone, 'scripts'),
+      npm_package_name: name,
+      npm_lifecycle_event: script,
+    });
+    const [output] = await once(child.stdout, 'data');
+    expect([String(output).trim(), await exitCode]).toEqual([join(clone, dir), 0]);
+  },
+);

@@ -46,7 +46,7 @@ const TIMEOUT_SECONDS = 90;
 
 /** Messages that show that the test has failed, with their meaning. */
 const failures: readonly (readonly [pattern: RegExp, meaning: string])[] = [
-  [/KVM internal error.*/, 'KVM failed to run the test guest'],
+  [/KVM internal error.*/, 'a test VM failed to run'],
   [/failed to set MSR .*/, 'QEMU cannot set up a virtual CPU with KVM on this host'],
   [
     /(?:ioctl\(KVM_CREATE_VM\) failed: 16 |failed to initialize kvm: Device or resource busy).*/,
@@ -175,10 +175,14 @@ export function ruleOutAccelerator(facts: AcceleratorFacts, arch: Arch): Acceler
     : fail(`${facts.user} has no permission to open /dev/kvm`);
 }
 
-/** Describes a result in a sentence without its full stop, such as "KVM is not usable: ...". */
+/** Describes a result in a sentence without its full stop, such as "KVM works: ...". */
 export function describeAcceleratorResult({ accelerator, status, reason }: AcceleratorResult) {
-  const verdicts = { usable: 'works', unusable: 'is not usable', unknown: 'may not work' };
-  return `${accelerators[accelerator].title} ${verdicts[status]}: ${reason}`;
+  const verdicts = {
+    usable: 'works:',
+    unusable: 'is not usable, because',
+    unknown: 'may not work:',
+  };
+  return `${accelerators[accelerator].title} ${verdicts[status]} ${reason}`;
 }
 
 const cacheEntrySchema = z.object({ key: z.string(), result: resultSchema });

@@ -11,7 +11,7 @@ export interface Finding {
   readonly status: 'ok' | 'missing' | 'too-old' | 'warning' | 'unknown';
   /** One line that describes what the check found, such as "Vagrant 2.3.4". */
   readonly found: string;
-  /** What a lab requires, such as "Vagrant 2.3 or newer". */
+  /** What a lab requires, such as "Vagrant 2.3 or newer". Empty if `found` says it all. */
   readonly needed: string;
   /** Null if there is nothing to fix or no known fix. */
   readonly fix: Fix | null;

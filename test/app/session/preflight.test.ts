@@ -74,7 +74,7 @@ it('says why a requested KVM does not work', async () => {
   vi.mocked(testAccelerator).mockResolvedValue(result);
   const lab = createStubLab('test', { requestedAccelerator: 'kvm' });
   await expect(findAccelerator(lab, { emit: vi.fn() })).rejects.toMatchObject({
-    reason: 'KVM is not usable: no access.',
+    reason: 'KVM is not usable, because no access.',
     next: expect.stringContaining('up --accelerator auto'),
   });
 });

@@ -36,7 +36,7 @@ describe('evaluateGuestOutput', () => {
   test('rejects a kernel that causes a KVM internal error', () => {
     expect(evaluateGuestOutput(readRecorded('kvm-internal-error.txt'), 'kernel')).toEqual({
       status: 'unusable',
-      reason: 'KVM failed to run the test guest ("KVM internal error. Suberror: 1")',
+      reason: 'a test VM failed to run ("KVM internal error. Suberror: 1")',
     });
   });
 

@@ -75,7 +75,9 @@ test("quotes QEMU's error and gives advice if HVF does not work", async () => {
     { ...mac, recording: { ...mac.recording, kvm } },
     'acceleration',
   );
-  expect(finding?.found).toContain('Hypervisor.framework is not usable: no host-arm-cpu.sme');
+  expect(finding?.found).toContain(
+    'Hypervisor.framework is not usable, because no host-arm-cpu.sme',
+  );
   expect(finding?.fix?.explanation).toContain('newest QEMU');
 });
 

@@ -51,13 +51,13 @@ function renderHeadline(finding: Finding, text: string, style: Style): string {
 }
 
 function renderFinding(finding: Finding, style: Style): string {
-  const label = finding.status === 'ok' ? '' : `${findingLabels[finding.status]}: `;
+  const isPlain = finding.status === 'ok' || (finding.status === 'warning' && !finding.needed);
+  const label = isPlain ? '' : `${findingLabels[finding.status]}: `;
   const line = renderHeadline(finding, `${label}${finding.found}`, style);
   if (finding.status === 'ok') return line;
-  const lines = [
-    line,
-    wrap(stripControlChars(`Expected: ${finding.needed}.`), style.width, '    '),
-  ];
+  const lines = [line];
+  if (finding.needed !== '')
+    lines.push(wrap(stripControlChars(`Expected: ${finding.needed}.`), style.width, '    '));
   if (finding.fix !== null) {
     lines.push(wrap(stripControlChars(`Fix: ${finding.fix.explanation}`), style.width, '    '));
     for (const command of finding.fix.commands)

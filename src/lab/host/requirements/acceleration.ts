@@ -5,11 +5,7 @@ import { createManualFix, type Finding, type Fix } from '../findings.ts';
 import { isInstalled, type RequirementCheck } from '../requirement.ts';
 import { createRetryFix } from '../timeouts.ts';
 
-const base = {
-  id: 'acceleration',
-  title: 'Hardware acceleration',
-  needed: 'hardware virtualisation (optional, for speed)',
-};
+const base = { id: 'acceleration', title: 'Hardware acceleration', needed: '' };
 
 /**
  * Reports whether the VMs can use hardware acceleration. A lab also works without acceleration, but
@@ -30,7 +26,7 @@ export const checkAcceleration: RequirementCheck = async ({ run, options, facts,
   return {
     ...base,
     status: 'warning',
-    found: `${found}. Software emulation works but is 3 to 5 times slower`,
+    found: `${found}. Software emulation works but is 3 to 5 times slower.`,
     fix: isNativeArch(facts, arch) ? createAccelerationFix(facts) : null,
   };
 };
@@ -69,5 +65,5 @@ export function describeAccelerationFix(findings: readonly Finding[]): string | 
   );
   if (fixes.length === 0) return null;
   const later = 'You can also do this later. The lab uses acceleration from its next start.';
-  return [`${acceleration.found}.`, ...fixes, later].join('\n');
+  return [acceleration.found, ...fixes, later].join('\n');
 }

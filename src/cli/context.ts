@@ -1,6 +1,7 @@
 import { describeActiveFaults } from '../app/session/active-faults.ts';
 import { assertValidLabName, type Lab } from '../lab/state/lab.ts';
-import { detectStyle, wrap } from './terminal/style.ts';
+import { renderText } from './terminal/render/text.ts';
+import { detectStyle } from './terminal/style.ts';
 
 /** Options that every command accepts. */
 export interface GlobalOptions {
@@ -20,17 +21,20 @@ export function getLabName({ lab }: GlobalOptions): string {
   return lab;
 }
 
-/** Prints a line of human-readable output to stdout and appends a newline. */
+/** Prints text to stdout as it is, and appends a newline. Use `printText` for prose. */
 export const print = (text: string): void => {
   process.stdout.write(`${text}\n`);
 };
+
+/** Prints prose to stdout, wrapped to the terminal width. */
+export const printText = (text: string): void => print(renderText(text));
 
 /**
  * Prints a notice to stderr, wrapped to the terminal width. Notices go to stderr so that stdout
  * contains only the command's result.
  */
 export const printNotice = (text: string): void => {
-  process.stderr.write(`${wrap(text, detectStyle(process.stderr).width)}\n`);
+  process.stderr.write(`${renderText(text, detectStyle(process.stderr))}\n`);
 };
 
 /**

@@ -28,6 +28,7 @@ import {
 } from '../../lab/state/lab.ts';
 import { defaultCourse } from '../../lab/state/layout.ts';
 import { listMachineCounts } from '../../lab/state/topology.ts';
+import type { ImportConsent } from '../../lab/transfer/transfer.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import { type Emit, printNotesToStderr } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -47,7 +48,7 @@ import { createPlan, listCreationStages } from '../session/stages.ts';
 import { describeMissingIncident, describeMissingScenario } from '../session/startup.ts';
 
 /** Requested settings of a lab. An omitted setting keeps the lab's current or default value. */
-export interface LabSettings {
+export interface LabSettings extends ImportConsent {
   /** Applies only to a new lab. The default is "course". */
   readonly purpose?: LabPurpose;
   /** Name of a course that is built in or has been added. */
@@ -64,8 +65,6 @@ export interface LabSettings {
   readonly box?: string;
   /** Expected SHA-256 checksum of that box, in hex. */
   readonly sha256?: string;
-  /** Whether the user has agreed to download that box over plain HTTP without a checksum. */
-  readonly allowPlainHttp?: boolean;
 }
 
 /** Progress reporting and cancellation for a long operation. */
@@ -200,10 +199,9 @@ export async function importRequestedBox(
   settings: LabSettings,
   { emit, signal }: OperationContext,
 ): Promise<Box | null> {
-  const { box: location, sha256, allowPlainHttp } = settings;
-  if (location === undefined) return null;
+  if (settings.box === undefined) return null;
   const { addons } = planLab(labName, settings).state.topology;
-  return importBox(resolveBoxSource(location, addons), emit, { signal, sha256, allowPlainHttp });
+  return importBox(resolveBoxSource(settings.box, addons), emit, { ...settings, signal });
 }
 
 /**

@@ -34,7 +34,7 @@ import { writeFailoverTimes } from './write-failover-times.ts';
 
 export interface SmokeSettings
   extends SolveMode,
-    Pick<LabSettings, 'box' | 'sha256' | 'allowPlainHttp'> {
+    Pick<LabSettings, 'box' | 'sha256' | 'allowPlainHttp' | 'allowReplacement'> {
   readonly course: string;
   /** The default is all machines of the course's topology. */
   readonly machines?: number;

@@ -25,7 +25,9 @@ import { listImages } from '../../lab/image/store.ts';
 import { ensureServedFile } from '../../lab/image/transfer.ts';
 import { type Arch, archNames, getDefaultArch } from '../../lab/state/arch.ts';
 import { listLabNames } from '../../lab/state/lab.ts';
+import { UntrustedArchiveError } from '../../lab/transfer/read-tar.ts';
 import { createBoxServer } from '../../lab/transfer/serve.ts';
+import { describeTampering } from '../../lab/transfer/transfer.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import { formatBytes } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -34,9 +36,10 @@ import { Interrupted, onAbort } from '../../util/interruption.ts';
 import { listenOn } from '../../util/listen.ts';
 import { formatUrlHost, listExternalAddresses } from '../../util/local-addresses.ts';
 import { withLock } from '../../util/lock.ts';
+import { getBoxesDir } from '../../util/paths.ts';
 import { formatShellCommand } from '../../util/quote.ts';
-import { withDownloadConsent } from '../confirm-download.ts';
-import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { withImportConsent } from '../confirm-import.ts';
+import { type GlobalOptions, getLabName, print, printJson, printText } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
 import { renderVagrantBoxInfo } from '../terminal/render/lab.ts';
 import { withProgress } from '../with-progress.ts';
@@ -74,10 +77,7 @@ export async function runBoxBuildCommand(
     }),
   );
   if (options.json) printJson(box);
-  else
-    print(
-      `Box file: ${box.file}\nTo start a lab from this box, run: ${formatUpCommand(labName, box)}`,
-    );
+  else printBox(labName, box);
   return ExitCode.success;
 }
 
@@ -147,7 +147,10 @@ async function readManifest(file: string, signal: AbortSignal): Promise<BoxManif
     if (signal.aborted) throw new Interrupted();
     throw new HalabError('Cannot read the box file.', {
       reason: `${file}: ${(error as Error).message}`,
-      next: `To build a new box: ${halabCommand(null, 'box build --force')}`,
+      next:
+        error instanceof UntrustedArchiveError && !file.startsWith(getBoxesDir())
+          ? describeTampering('box')
+          : `To build a new box: ${halabCommand(null, 'box build --force')}`,
       cause: error,
     });
   }
@@ -169,7 +172,7 @@ export async function runBoxExportCommand(
   if (options.json) printJson(copy);
   else
     print(
-      `${copy.sha256}  ${copy.file}\nTo import this file on another host, run there: ${halabCommand(null, formatShellCommand(['box', 'import', basename(copy.file), '--sha256', copy.sha256]))}`,
+      `${copy.sha256}  ${copy.file}\nTo import this file on another host, run there:\n  ${halabCommand(null, formatShellCommand(['box', 'import', basename(copy.file), '--sha256', copy.sha256]))}`,
     );
   return ExitCode.success;
 }
@@ -188,28 +191,27 @@ export async function runBoxImportCommand(
   const selected = selectBox(options);
   const source = resolveBoxSource(location, selected.addons);
   const signal = createInterruptSignal();
-  const box = await withDownloadConsent(global, (allowPlainHttp) =>
+  const box = await withImportConsent(global, (consent) =>
     withProgress({ labName: null, json }, (emit) =>
-      importBox(source, emit, { signal, sha256, allowPlainHttp }),
+      importBox(source, emit, { signal, sha256, ...consent }),
     ),
   );
   if (course !== undefined) assertBoxHasAddons(box, course, selected.addons);
   if (json) printJson(box);
-  else
-    print(
-      `Box file: ${box.file}\nTo start a lab from this box, run: ${formatUpCommand(labName, { ...selected, ...box })}`,
-    );
+  else printBox(labName, { ...selected, ...box });
   return ExitCode.success;
 }
 
 /**
- * Returns the `halab up` command line that creates a lab from the given Vagrant box (VM image). The
- * command line omits the `--box` option if this version of halab uses that image by default.
+ * Prints the path of a box, and the `halab up` command line that creates a lab from the box. The
+ * command line omits the `--box` option if this version of halab uses that box by default.
  */
-function formatUpCommand(labName: string, box: Box): string {
+function printBox(labName: string, box: Box): void {
   const args = ['up', ...listCourseArguments(box)];
   if (!isCurrentBox(box) || box.arch !== getDefaultArch()) args.push('--box', box.file);
-  return halabCommand(labName, formatShellCommand(args));
+  const command = halabCommand(labName, formatShellCommand(args));
+  print(`Box file: ${box.file}`);
+  printText(`To start a lab from this box, run: ${command}`);
 }
 
 /** Returns the `--course` option of `halab up` for a box that was selected or built for a course. */
@@ -253,7 +255,7 @@ export async function runBoxServeCommand(
     halabCommand(null, 'box serve --address ADDRESS --port PORT'),
   );
   const what = imageFile === null ? 'a box' : 'a box or the lab images';
-  print(
+  printText(
     isLoopback(address)
       ? `Only this host can download the boxes. To allow other hosts, add "--address 0.0.0.0". To import ${what}, run:`
       : `To import ${what} on another host, run there:`,
@@ -263,7 +265,7 @@ export async function runBoxServeCommand(
       print(
         `  ${halabCommand(null, `${command} http://${host}:${port}/${name} --sha256 ${sha256}`)}`,
       );
-  print('Press Ctrl-C to stop.');
+  printText('Press Ctrl-C to stop.');
   await new Promise<void>((resolve) => onAbort(signal, resolve));
   server.close();
   server.closeAllConnections();
@@ -294,9 +296,9 @@ export async function runBoxRemoveCommand(): Promise<ExitCode> {
       `Delete the labs first: ${halabCommand(null, 'destroy --all')}`,
     );
   }
-  print(`Removed the boxes and freed ${formatBytes(await removeBoxes())}.`);
+  printText(`Removed the boxes and freed ${formatBytes(await removeBoxes())}.`);
   if (listImages().length > 0)
-    print(
+    printText(
       `halab kept the lab images. To delete them too: ${halabCommand(null, 'image remove --all')}`,
     );
   return ExitCode.success;

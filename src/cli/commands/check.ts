@@ -3,7 +3,7 @@ import { openCourseState } from '../../app/session/course-state.ts';
 import { isChallenge } from '../../course/model/challenge.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { type GlobalOptions, getLabName, print, printJson, printText } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
 import { renderCommonMistakes, renderVerdicts } from '../terminal/render/verdicts.ts';
 import { withProgress } from '../with-progress.ts';
@@ -42,8 +42,8 @@ export async function runCheckCommand(
       : 'The task is done. To see the next step';
     print('');
     if (finishesLesson) printLessonEnd(labName, await openCourseState(labName), lesson);
-    else if (result.passed) print(`${done}: ${halabCommand(labName, 'learn')}`);
-    else print(`The task is not done yet. For a hint: ${halabCommand(labName, 'hint')}`);
+    else if (result.passed) printText(`${done}: ${halabCommand(labName, 'learn')}`);
+    else printText(`The task is not done yet. For a hint: ${halabCommand(labName, 'hint')}`);
   }
   return result.passed ? ExitCode.success : ExitCode.failed;
 }

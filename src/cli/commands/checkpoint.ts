@@ -8,10 +8,9 @@ import { formatLoginCommand, readLab, runsScenario } from '../../lab/state/lab.t
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';
-import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { type GlobalOptions, getLabName, print, printJson, printText } from '../context.ts';
 import { confirm } from '../terminal/prompt.ts';
 import { renderCheckpoints } from '../terminal/render/lab.ts';
-import { renderText } from '../terminal/render/text.ts';
 import { withProgress } from '../with-progress.ts';
 
 /**
@@ -24,7 +23,7 @@ export async function runCheckpointSaveCommand(
 ): Promise<ExitCode> {
   const labName = getLabName(global);
   await withProgress({ labName }, (emit) => saveNamedCheckpoint(labName, name, emit));
-  print(
+  printText(
     `Saved the checkpoint. To restore it later: ${halabCommand(labName, `checkpoint restore ${name}`)}`,
   );
   return ExitCode.success;
@@ -46,10 +45,8 @@ export async function runCheckpointListCommand(
     return ExitCode.success;
   }
   if (checkpoints.length === 0) {
-    print(
-      renderText(
-        `There are no checkpoints yet. halab saves one when you begin a lesson. To save one now: ${halabCommand(labName, 'checkpoint save NAME')}`,
-      ),
+    printText(
+      `There are no checkpoints yet. halab saves one when you begin a lesson. To save one now: ${halabCommand(labName, 'checkpoint save NAME')}`,
     );
     return ExitCode.success;
   }
@@ -65,10 +62,8 @@ export async function runCheckpointListCommand(
     ),
   );
   print('');
-  print(
-    renderText(
-      'Each checkpoint contains the memory and disks of all machines, saved at the same instant.',
-    ),
+  printText(
+    'Each checkpoint contains the memory and disks of all machines, saved at the same instant.',
   );
   return ExitCode.success;
 }
@@ -91,7 +86,7 @@ export async function runCheckpointRestoreCommand(
     if (!(await confirm(question, false))) throw usageError('Nothing was changed.');
   }
   await withProgress({ labName }, (emit) => restoreNamedCheckpoint(labName, name, emit));
-  print(
+  printText(
     runsScenario(lab.state)
       ? `Restored the checkpoint. Log in to a VM: ${formatLoginCommand(lab)}`
       : `Restored the checkpoint. Your course progress was not changed. To reset both your progress and the VMs to the start of the lesson: ${halabCommand(labName, 'reset')}`,
@@ -109,6 +104,6 @@ export async function runCheckpointDeleteCommand(
 ): Promise<ExitCode> {
   const labName = getLabName(global);
   await withProgress({ labName }, (emit) => deleteNamedCheckpoint(labName, name, emit));
-  print(`Deleted the checkpoint "${name}".`);
+  printText(`Deleted the checkpoint "${name}".`);
   return ExitCode.success;
 }

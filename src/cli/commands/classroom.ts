@@ -29,11 +29,11 @@ import { waitForAbort } from '../../util/interruption.ts';
 import { getHalabHome, makeDir } from '../../util/paths.ts';
 import { getFingerprint } from '../../web/certificate.ts';
 import { formatCertificateNotice } from '../certificate-notice.ts';
-import { type GlobalOptions, print, printJson, printNotice } from '../context.ts';
+import { type GlobalOptions, print, printJson, printNotice, printText } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
 import { requireConsent } from '../require-consent.ts';
 import { printParagraphs } from '../terminal/print.ts';
-import { getStdoutStyle } from '../terminal/render/text.ts';
+import { getStdoutStyle, renderText } from '../terminal/render/text.ts';
 import { renderTable } from '../terminal/style.ts';
 import { withProgress } from '../with-progress.ts';
 
@@ -73,7 +73,7 @@ function printsToJournal(): boolean {
 function printWelcome({ state, selfSignedPem }: RunningClassroom, isReachable: boolean): void {
   // Other users may read the journal, and the links contain secrets.
   const isService = printsToJournal();
-  if (isService) print(`To see the links, run: ${halabCommand(null, 'classroom links')}`);
+  if (isService) printText(`To see the links, run: ${halabCommand(null, 'classroom links')}`);
   else print(formatLinks(state));
   if (selfSignedPem !== null) print(formatCertificateNotice(getFingerprint(selfSignedPem)));
   if (!isReachable)
@@ -100,7 +100,7 @@ This read-only view is for the projector:
 
     ${projector}
 
-Learners ${invitation}:
+${renderText(`Learners ${invitation}:`)}
 
     ${join}
 
@@ -158,7 +158,7 @@ export async function runClassroomPlanCommand(
 
 export async function runClassroomDestroyCommand(global: GlobalOptions): Promise<ExitCode> {
   if (!classroomExists()) {
-    print('There is no classroom, so there is nothing to delete.');
+    printText('There is no classroom, so there is nothing to delete.');
     return ExitCode.success;
   }
   await requireConsent(
@@ -167,7 +167,7 @@ export async function runClassroomDestroyCommand(global: GlobalOptions): Promise
     halabCommand(null, 'classroom destroy --yes'),
   );
   await withProgress({ labName: null }, destroyClassroom);
-  print('Deleted the classroom. halab kept the lab images for future classes.');
+  printText('Deleted the classroom. halab kept the lab images for future classes.');
   return ExitCode.success;
 }
 

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { loadHandout, renderHandout } from '../../app/handout/handout.ts';
 import { ExitCode } from '../../util/errors.ts';
-import { type GlobalOptions, print } from '../context.ts';
+import { type GlobalOptions, printText } from '../context.ts';
 
 export async function runCourseExportCommand(
   _global: GlobalOptions,
@@ -14,6 +14,6 @@ export async function runCourseExportCommand(
   const file = output ?? `${course}${solutions ? '-solutions' : ''}.html`;
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, page);
-  print(`Wrote ${file}. Open it in a browser to print it or to save it as a PDF.`);
+  printText(`Wrote ${file}. Open it in a browser to print it or to save it as a PDF.`);
   return ExitCode.success;
 }

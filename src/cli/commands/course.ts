@@ -17,7 +17,7 @@ import { LessonError } from '../../course/yaml/diagnostic.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';
-import { type GlobalOptions, print, printNotice } from '../context.ts';
+import { type GlobalOptions, print, printNotice, printText } from '../context.ts';
 import { renderScripts } from '../terminal/render/course.ts';
 
 /**
@@ -38,9 +38,19 @@ export async function resolveCourseOption(text: string): Promise<string> {
 
 async function addCourseWithMessage(source: string): Promise<{ name: string; message: string }> {
   const existingNames = listCourses();
-  const name = await addCourse(source);
+  const unused: string[] = [];
+  const name = await addCourse(source, (path) => unused.push(path));
+  reportUnusedFiles(unused);
   const verb = existingNames.includes(name) ? 'Replaced' : 'Added';
   return { name, message: `${verb} the course "${name}".` };
+}
+
+/** Names the first five paths that were left out of a course, apart from hidden ones like .git. */
+function reportUnusedFiles(paths: readonly string[]): void {
+  const names = paths.filter((path) => !/(^|\/)\./.test(path)).sort();
+  if (names.length === 0) return;
+  const more = names.length > 5 ? ` and ${names.length - 5} more` : '';
+  printNotice(`Left out, because halab does not use them: ${names.slice(0, 5).join(', ')}${more}.`);
 }
 
 /** Adds a course from a directory or an archive. No code from the course runs on the host. */
@@ -49,11 +59,11 @@ export async function runCourseAddCommand(
   source: string,
 ): Promise<ExitCode> {
   const { name, message } = await addCourseWithMessage(source);
-  print(message);
-  print(
+  printText(message);
+  printText(
     `To review the scripts that the course runs on the VMs: ${halabCommand(null, `course show ${name}`)}`,
   );
-  print(`To start the course in a separate lab: ${halabCommand(name, `up --course ${name}`)}`);
+  printText(`To start the course in a separate lab: ${halabCommand(name, `up --course ${name}`)}`);
   return ExitCode.success;
 }
 
@@ -90,7 +100,7 @@ export async function runCourseRemoveCommand(
   name: string,
 ): Promise<ExitCode> {
   removeCourse(name);
-  print(`Removed the course "${name}".`);
+  printText(`Removed the course "${name}".`);
   return ExitCode.success;
 }
 
@@ -100,8 +110,8 @@ export async function runCourseRemoveCommand(
  */
 export async function runCourseNewCommand(_global: GlobalOptions, dir: string): Promise<ExitCode> {
   createCourse(dir);
-  print(`Created ${join(dir, 'course.yaml')}. Edit it to give the course a title.`);
-  print(
+  printText(`Created ${join(dir, 'course.yaml')}. Edit it to give the course a title.`);
+  printText(
     `Then create the first lesson: ${halabCommand(null, formatShellCommand(['lesson', 'new', 'LESSON', dir]))}`,
   );
   return ExitCode.success;
@@ -112,14 +122,16 @@ export async function runCourseNewCommand(_global: GlobalOptions, dir: string): 
  * @throws LessonError if the course has lint errors.
  */
 export async function runCoursePackCommand(_global: GlobalOptions, dir = '.'): Promise<ExitCode> {
-  const archive = await packCourse(dir);
+  const unused: string[] = [];
+  const archive = await packCourse(dir, (path) => unused.push(path));
   const problems = lintCourse(dir);
   if (problems.length > 0) throw new LessonError(dir, problems);
   // Unpack the archive as a recipient would, so that an archive they would reject is never written.
   const { name } = await unpackCourse(archive);
   const file = `${name}.tar.gz`;
   writeFileSync(file, archive);
-  print(
+  reportUnusedFiles(unused.filter((path) => path !== file));
+  printText(
     `Created ${file}. Other users can add the course with this command: ${halabCommand(null, `course add ${file}`)}`,
   );
   return ExitCode.success;

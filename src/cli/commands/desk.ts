@@ -13,8 +13,9 @@ import { type ListenAddress, parseListenAddress } from '../../web/listen-address
 import { loadDeskOptions } from '../../web/open-desk.ts';
 import { startWebServer } from '../../web/server.ts';
 import { formatCertificateNotice } from '../certificate-notice.ts';
-import { type GlobalOptions, getLabName, print } from '../context.ts';
+import { type GlobalOptions, getLabName, print, printText } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
+import { renderText } from '../terminal/render/text.ts';
 
 interface DeskOptions {
   readonly port?: number;
@@ -44,10 +45,10 @@ export async function runDeskCommand(
   const server = await startWebServer({ ...deskOptions, pageDir, listenAddress });
   print(
     listenAddress.pem === null
-      ? `Open this address in your browser. It grants access to the lab, so keep it private:\n\n    ${server.url}\n`
+      ? `${renderText('Open this address in your browser. It grants access to the lab, so keep it private:')}\n\n    ${server.url}\n`
       : formatRemoteAccessNotice(server.url, getFingerprint(listenAddress.pem)),
   );
-  print('The web UI is available while this command runs. Press Ctrl-C to stop.');
+  printText('The web UI is available while this command runs. Press Ctrl-C to stop.');
   const { stdout, platform, env } = process;
   const opener = findBrowserOpener({ isTerminal: stdout.isTTY === true, platform, env });
   if (opener !== null && options.open !== false && options.listen === undefined)
@@ -56,7 +57,7 @@ export async function runDeskCommand(
     await deskOptions.watcher.watch(interrupted);
     const runningAction = server.getRunningAction();
     if (runningAction !== null)
-      print(
+      printText(
         `Waiting for the current action to stop: ${runningAction}. Press Ctrl-C again to exit immediately.`,
       );
     await server.close(null);
@@ -95,8 +96,8 @@ Other hosts can now open the lab at this address:
 
     ${address}
 
-Anyone who has this address gets root shells on the lab's VMs and can run drills,
-reset the lab, shut it down and start it.
+Anyone who has this address gets root shells on the lab's VMs and can run
+drills, reset the lab, shut it down and start it.
 Remote users can access only the lab, and nothing else on this host.
 Share the address only with people whom you would trust at your keyboard.
 

@@ -6,7 +6,7 @@ import { hasLabData } from '../../lab/state/layout.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';
-import { type GlobalOptions, getLabName, print, printNotice } from '../context.ts';
+import { type GlobalOptions, getLabName, printNotice, printText } from '../context.ts';
 import { confirm } from '../terminal/prompt.ts';
 import { withProgress } from '../with-progress.ts';
 
@@ -26,11 +26,11 @@ export async function runDestroyCommand(
     );
   const labNames = options.all ? listLabNames() : [getLabName(global)];
   if (!options.all && !hasLabData(global.lab)) {
-    print(`There is no lab named "${global.lab}", so there is nothing to delete.`);
+    printText(`There is no lab named "${global.lab}", so there is nothing to delete.`);
     return ExitCode.success;
   }
   if (labNames.length === 0) {
-    print('There are no labs to delete.');
+    printText('There are no labs to delete.');
     return ExitCode.success;
   }
   const subject = `the ${labNames.length === 1 ? 'lab' : 'labs'} "${labNames.join('", "')}"`;
@@ -46,11 +46,11 @@ export async function runDestroyCommand(
     if (!(await confirm(question, false))) throw usageError('Nothing was deleted.');
   }
   await withProgress({ labName: null }, (emit) => destroyLabs(labNames, emit));
-  print(
+  printText(
     `Deleted ${subject}. halab kept the base box (the VM image) for future labs.\nTo delete the box too: ${halabCommand(null, 'box remove')}`,
   );
   if (listImages().length > 0)
-    print(
+    printText(
       `halab also kept the lab images. To delete them: ${halabCommand(null, 'image remove --all')}`,
     );
   return ExitCode.success;

@@ -11,7 +11,14 @@ import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { getPackageVersion } from '../../util/paths.ts';
 import { isInteractive } from '../../util/tty.ts';
-import { type GlobalOptions, getLabName, print, printActiveFaults, printJson } from '../context.ts';
+import {
+  type GlobalOptions,
+  getLabName,
+  print,
+  printActiveFaults,
+  printJson,
+  printText,
+} from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
 import { confirm } from '../terminal/prompt.ts';
 import { renderFindings } from '../terminal/render/findings.ts';
@@ -52,16 +59,16 @@ export async function runDoctorCommand(
   if (labFindings.length > 0) print(`\nLab "${labName}":\n${renderFindings(labFindings)}`);
   if (!ready) {
     if (!options.fix && findings.some(isInstallable))
-      print(`\nTo install what is missing, run: ${halabCommand(labName, 'doctor --fix')}`);
+      printText(`\nTo install what is missing, run: ${halabCommand(labName, 'doctor --fix')}`);
   } else if (findings.some(({ status }) => status === 'unknown')) {
-    print('\nNo problems were found on this host, but some requirements could not be checked.');
+    printText('\nNo problems were found on this host, but some requirements could not be checked.');
   } else if (
     pendingStartup !== null &&
     (pendingStartup.phase === 'starting' || runsIncidents(lab.state))
   ) {
-    print(`\nThis host can run a lab. ${formatPendingStartup(pendingStartup)}`);
+    printText(`\nThis host can run a lab. ${formatPendingStartup(pendingStartup)}`);
   } else {
-    print(`\nThis host can run a lab. To start, run: ${halabCommand(labName)}`);
+    printText(`\nThis host can run a lab. To start, run: ${halabCommand(labName)}`);
   }
   return exitCode;
 }
@@ -77,7 +84,7 @@ async function runSelfTestCommand(
   if (findings.some(isBlocking)) {
     if (json) printJson({ ready: false, findings, selfTest: null });
     else
-      print(
+      printText(
         `\nThe self-test cannot run yet. Try: ${halabCommand(null, 'doctor --fix --self-test')}`,
       );
     return ExitCode.error;

@@ -12,10 +12,9 @@ import { type ActiveFault, labExists, readLab } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
-import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { type GlobalOptions, getLabName, print, printJson, printText } from '../context.ts';
 import { createInterruptSignal, wasInterrupted } from '../interrupt.ts';
 import { renderFaults } from '../terminal/render/lab.ts';
-import { renderText } from '../terminal/render/text.ts';
 import { withProgress } from '../with-progress.ts';
 
 interface FaultOptions {
@@ -76,7 +75,7 @@ async function injectAndWatch(
   );
   const expectation = describeExpectation(session.lab.machines, injection);
   // Print this before waiting, so that the learner knows what to look for in the meantime.
-  if (!json) print(renderText(formatActiveFaultMessage(labName, injection.fault, expectation)));
+  if (!json) printText(formatActiveFaultMessage(labName, injection.fault, expectation));
   const outcome = options.watch
     ? await withProgress({ labName, json }, (emit) =>
         watchForOutcome(session, injection, { emit, signal }),
@@ -89,12 +88,10 @@ async function injectAndWatch(
     return signal.aborted ? ExitCode.interrupted : exitCode;
   }
   if (outcome !== null)
-    print(renderText(`${isUnexpected ? 'Not as expected' : 'Observed'}: ${outcome.message}`));
+    printText(`${isUnexpected ? 'Not as expected' : 'Observed'}: ${outcome.message}`);
   if (!wasInterrupted()) return exitCode;
-  print(
-    renderText(
-      'You interrupted halab while it waited for the cluster to react. halab has not undone the injected fault.',
-    ),
+  printText(
+    'You interrupted halab while it waited for the cluster to react. halab has not undone the injected fault.',
   );
   return ExitCode.interrupted;
 }
@@ -178,15 +175,13 @@ function printFaultKinds(labName: string, json: boolean): ExitCode {
   }
   print(renderFaults(kinds));
   print('');
-  print(renderText('The expected effects assume a Pacemaker or Heartbeat cluster.'));
+  printText('The expected effects assume a Pacemaker or Heartbeat cluster.');
   print('');
   const labels = activeFaults.map((fault) => `${fault.kind} on ${formatFaultTarget(fault)}`);
-  print(
-    renderText(
-      labels.length === 0
-        ? `No faults are active. To inject one: ${halabCommand(labName, 'fault KIND [MACHINE]')}`
-        : `Active faults: ${labels.join(', ')}. To undo them: ${halabCommand(labName, 'fault --undo')}`,
-    ),
+  printText(
+    labels.length === 0
+      ? `No faults are active. To inject one: ${halabCommand(labName, 'fault KIND [MACHINE]')}`
+      : `Active faults: ${labels.join(', ')}. To undo them: ${halabCommand(labName, 'fault --undo')}`,
   );
   return ExitCode.success;
 }
@@ -202,9 +197,9 @@ async function revertAndPrint(
   );
   if (json) printJson(reverted);
   else if (reverted.length === 0)
-    print('No active fault matches your command, so there is nothing to undo.');
+    printText('No active fault matches your command, so there is nothing to undo.');
   else
-    print(
+    printText(
       `halab has undone the injected faults. To see the state of the cluster: ${halabCommand(labName, 'watch --once')}`,
     );
   return ExitCode.success;

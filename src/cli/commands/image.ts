@@ -21,8 +21,8 @@ import { ExitCode, usageError } from '../../util/errors.ts';
 import { formatBytes } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';
-import { withDownloadConsent } from '../confirm-download.ts';
-import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { withImportConsent } from '../confirm-import.ts';
+import { type GlobalOptions, getLabName, print, printJson, printText } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
 import { getStdoutStyle, renderText } from '../terminal/render/text.ts';
 import { renderTable } from '../terminal/style.ts';
@@ -62,10 +62,8 @@ export async function runImageBuildCommand(
   // Lessons that begin in the same state share an image, which is listed under the first of them.
   for (const { lesson, image } of json ? [] : built)
     if (image.manifest.start?.lesson !== lesson)
-      print(
-        renderText(
-          `The image for ${lesson} is listed as "${describeImage(image)}", because both start in the same state. To export or remove it, use its id, ${image.id}.`,
-        ),
+      printText(
+        `The image for ${lesson} is listed as "${describeImage(image)}", because both start in the same state. To export or remove it, use its id, ${image.id}.`,
       );
   return ExitCode.success;
 }
@@ -145,7 +143,9 @@ export async function runImageListCommand(
   const images = listImages();
   if (json) printJson(images.map(toJson));
   else if (images.length === 0)
-    print(`This host has no lab images. To build one: ${halabCommand(null, 'image build LESSON')}`);
+    printText(
+      `This host has no lab images. To build one: ${halabCommand(null, 'image build LESSON')}`,
+    );
   else {
     const total = `Images share common files, and use ${formatBytes(measureImageBytes(images))} together. The limit is ${formatBytes(getImageBudgetBytes())} (HALAB_IMAGE_BUDGET_GB).`;
     print(`${renderImages(images)}\n\n${renderText(total)}`);
@@ -173,13 +173,13 @@ export async function runImageRemoveCommand(
   const images = all ? pruneImages(0) : selectImages(names);
   for (const image of images) {
     if (!all) removeImage(image.id);
-    print(`Removed ${image.id} (${describeImage(image)}).`);
+    printText(`Removed ${image.id} (${describeImage(image)}).`);
   }
   for (const image of all ? listImages() : [])
-    print(
+    printText(
       `Kept ${image.id}, because these labs use it: ${listLabsUsingImage(image.id).join(', ')}.`,
     );
-  print(`Freed ${formatBytes(bytesBefore - measureBytes())}.`);
+  printText(`Freed ${formatBytes(bytesBefore - measureBytes())}.`);
   return ExitCode.success;
 }
 
@@ -203,7 +203,7 @@ export async function runImageExportCommand(
   if (json) printJson({ ...result, images: images.map(({ id }) => id) });
   else
     print(
-      `${result.sha256}  ${result.file}\nTo import this file on another host, run there: ${halabCommand(null, formatShellCommand(['image', 'import', basename(result.file), '--sha256', result.sha256]))}`,
+      `${result.sha256}  ${result.file}\nTo import this file on another host, run there:\n  ${halabCommand(null, formatShellCommand(['image', 'import', basename(result.file), '--sha256', result.sha256]))}`,
     );
   return ExitCode.success;
 }
@@ -216,9 +216,9 @@ export async function runImageImportCommand(
 ): Promise<ExitCode> {
   const labName = getLabName(global);
   const signal = createInterruptSignal();
-  const images = await withDownloadConsent(global, (allowPlainHttp) =>
+  const images = await withImportConsent(global, (consent) =>
     withProgress({ labName: null, json }, async (emit) => {
-      const imported = await importImages(source, emit, { signal, sha256, allowPlainHttp });
+      const imported = await importImages(source, emit, { signal, sha256, ...consent });
       enforceImageBudget(imported, emit);
       return imported;
     }),

@@ -1,14 +1,13 @@
 import { installHalabCommand, uninstallHalabCommand } from '../../app/actions/cli-installation.ts';
 import { ExitCode } from '../../util/errors.ts';
-import { type GlobalOptions, print } from '../context.ts';
-import { renderText } from '../terminal/render/text.ts';
+import { type GlobalOptions, printText } from '../context.ts';
 
 /** Installs the `halab` command on the user's PATH, or uninstalls it with `--remove`. */
 export async function runInstallCliCommand(
   _global: GlobalOptions,
   { remove }: { remove: boolean },
 ): Promise<ExitCode> {
-  print(renderText(remove ? formatRemoval(uninstallHalabCommand()) : installHalabCommand()));
+  printText(remove ? formatRemoval(uninstallHalabCommand()) : installHalabCommand());
   return ExitCode.success;
 }
 

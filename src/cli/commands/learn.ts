@@ -16,7 +16,7 @@ import { isWalkedThrough, markTaskShown } from '../../course/progress/walk-throu
 import { formatLoginCommand, labExists, readLab, readLabOrStub } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { type GlobalOptions, getLabName, print } from '../context.ts';
+import { type GlobalOptions, getLabName, print, printText } from '../context.ts';
 import {
   renderChallengeOffer,
   renderDebriefs,
@@ -25,7 +25,6 @@ import {
   renderLessonEnd,
   renderTask,
 } from '../terminal/render/lesson.ts';
-import { renderText } from '../terminal/render/text.ts';
 import { renderVerdicts } from '../terminal/render/verdicts.ts';
 
 /**
@@ -46,19 +45,17 @@ export async function runLearnCommand(
     lessonArg === undefined &&
     lesson.tasks.some(({ id }) => isTaskDone(progress, lesson.id, id))
   ) {
-    print(renderText(`You are in the lesson "${lesson.title}".`));
-    print(`Read its introduction: ${halabCommand(labName, `learn ${lesson.id}`)}`);
+    printText(`You are in the lesson "${lesson.title}".`);
+    printText(`Read its introduction: ${halabCommand(labName, `learn ${lesson.id}`)}`);
   } else print(renderLesson(courseState.course, lesson, labName));
   print('');
   if (getLessonStatus(courseState.course, progress, lesson.id) === 'skipped') {
-    print(renderText('You skipped this lesson, and the VMs already have its solution.'));
-    print(`To take it now: ${halabCommand(labName, `reset ${lesson.id}`)}`);
+    printText('You skipped this lesson, and the VMs already have its solution.');
+    printText(`To take it now: ${halabCommand(labName, `reset ${lesson.id}`)}`);
   } else if (labExists(labName)) await beginAndPrintNextStep(labName, courseState, lesson);
   else
-    print(
-      renderText(
-        `There are no VMs to practise on yet. To create them: ${halabCommand(labName, 'up')}`,
-      ),
+    printText(
+      `There are no VMs to practise on yet. To create them: ${halabCommand(labName, 'up')}`,
     );
   return ExitCode.success;
 }
@@ -87,24 +84,22 @@ async function beginAndPrintNextStep(
   const { beginLesson } = await import('../../app/lessons/begin-lesson.ts');
   const { withProgress } = await import('../with-progress.ts');
   for (const faultNotice of describeActiveFaults(readLab(labName).state, new Date()))
-    print(renderText(faultNotice));
+    printText(faultNotice);
   const result = await withProgress({ labName }, (emit) =>
     beginLesson(labName, courseState, lesson, emit),
   );
   if (result.status === 'postponed') {
     const command = halabCommand(labName, 'learn');
-    print(
-      renderText(
-        `The lesson cannot begin yet, because a drill, or the saving or restoring of a checkpoint, has not finished. Wait for it to finish, then run: ${command}`,
-      ),
+    printText(
+      `The lesson cannot begin yet, because a drill, or the saving or restoring of a checkpoint, has not finished. Wait for it to finish, then run: ${command}`,
     );
     return;
   }
   if (result.status === 'prerequisites-unmet') {
     const command = halabCommand(labName, `reset ${lesson.id}`);
-    print(renderText('The cluster does not meet the prerequisites of this lesson:'));
+    printText('The cluster does not meet the prerequisites of this lesson:');
     print(renderVerdicts(result.verdicts));
-    print(renderText(`To reset the VMs to the start of the lesson: ${command}\n`));
+    printText(`To reset the VMs to the start of the lesson: ${command}\n`);
   }
   printNextStep(labName, courseState, lesson);
 }
@@ -120,13 +115,13 @@ export function printNextStep(labName: string, courseState: CourseState, lesson:
   if (task !== null) {
     const shown = courseState.update((latest) => markTaskShown(latest, lesson, task));
     print(`${renderTask(lesson, task, isWalkedThrough(shown, lesson, task))}\n`);
-    print(`Log in to a VM: ${formatLoginCommand(readLabOrStub(labName))}`);
-    print(`Check your work: ${halabCommand(labName, 'check')}`);
-    print(`Get a hint: ${halabCommand(labName, 'hint')}`);
+    printText(`Log in to a VM: ${formatLoginCommand(readLabOrStub(labName))}`);
+    printText(`Check your work: ${halabCommand(labName, 'check')}`);
+    printText(`Get a hint: ${halabCommand(labName, 'hint')}`);
     if (isChallenge(task)) print(`End the challenge: ${halabCommand(labName, 'challenge end')}`);
   } else if (drill !== undefined) {
     print(`${renderDrillIntroduction(lesson, drill)}\n`);
-    print(`Run the drill: ${halabCommand(labName, 'drill')}`);
+    printText(`Run the drill: ${halabCommand(labName, 'drill')}`);
   } else {
     for (const debrief of renderDebriefs(lesson, lesson.drills)) print(`${debrief}\n`);
     printLessonEnd(labName, courseState, lesson);
@@ -142,9 +137,9 @@ export function printLessonEnd(labName: string, courseState: CourseState, lesson
   const hasChallenge = canStartChallenge(course, progress, lesson);
   if (hasChallenge) {
     print(`\n${renderChallengeOffer(lesson)}`);
-    print(`To take it before the next lesson: ${halabCommand(labName, 'challenge start')}`);
+    printText(`To take it before the next lesson: ${halabCommand(labName, 'challenge start')}`);
   }
   if (getCurrentLesson(course, progress) === null) return;
   const lead = hasChallenge ? 'To skip it and continue the course' : '\nTo continue the course';
-  print(`${lead}: ${halabCommand(labName, 'learn')}`);
+  printText(`${lead}: ${halabCommand(labName, 'learn')}`);
 }

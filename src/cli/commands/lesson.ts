@@ -10,7 +10,7 @@ import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { packageRoot } from '../../util/paths.ts';
 import { formatShellCommand } from '../../util/quote.ts';
-import { type GlobalOptions, print, printJson } from '../context.ts';
+import { type GlobalOptions, print, printJson, printText } from '../context.ts';
 
 /**
  * Validates the lesson files of the course in `dir` and prints any errors. If `dir` is omitted, the
@@ -26,7 +26,7 @@ export async function runLessonLintCommand(
   let isValid = true;
   for (const course of courses) {
     const problems = lintCourse(course);
-    if (problems.length === 0) print(`${course}: no problems.`);
+    if (problems.length === 0) printText(`${course}: no problems.`);
     else isValid = false;
     for (const problem of problems) print(formatDiagnostic(problem));
   }
@@ -40,11 +40,11 @@ export async function runLessonNewCommand(
   dir = '.',
 ): Promise<ExitCode> {
   const lessonDir = createLesson(dir, id);
-  print(
+  printText(
     `Created ${lessonDir} and added it to the end of course.yaml. Fill in the parts marked TODO.`,
   );
   print(`Authoring guide: ${join(packageRoot, 'docs', 'authors', 'writing-a-course.md')}`);
-  print(
+  printText(
     `Then check the lesson for errors: ${halabCommand(null, formatShellCommand(['lesson', 'lint', ...(dir === '.' ? [] : [dir])]))}`,
   );
   return ExitCode.success;

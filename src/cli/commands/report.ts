@@ -4,8 +4,7 @@ import { readLab } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';
-import { type GlobalOptions, getLabName, print, printActiveFaults } from '../context.ts';
-import { renderText } from '../terminal/render/text.ts';
+import { type GlobalOptions, getLabName, print, printActiveFaults, printText } from '../context.ts';
 import { withProgress } from '../with-progress.ts';
 
 /**
@@ -28,16 +27,12 @@ export async function runReportCommand(
   printActiveFaults(lab);
   const unreachable = await withProgress({ labName }, (emit) => writeReport(lab, archive, emit));
   if (unreachable.length > 0)
-    print(
-      renderText(
-        `The report has no data from these VMs, because they did not respond: ${unreachable.join(', ')}.`,
-      ),
+    printText(
+      `The report has no data from these VMs, because they did not respond: ${unreachable.join(', ')}.`,
     );
   print(`Wrote ${archive}`);
-  print(
-    renderText(
-      'halab removed the passwords and private keys that it recognised. The archive contains host names and addresses, so review it before you share it.',
-    ),
+  printText(
+    'halab removed the passwords and private keys that it recognised. The archive contains host names and addresses, so review it before you share it.',
   );
   return ExitCode.success;
 }

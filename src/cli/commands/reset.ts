@@ -7,7 +7,7 @@ import { readLab } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';
-import { type GlobalOptions, getLabName, print } from '../context.ts';
+import { type GlobalOptions, getLabName, printText } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
 import { confirmReset } from '../terminal/confirm-reset.ts';
 import { withProgress } from '../with-progress.ts';
@@ -45,7 +45,7 @@ export async function runResetCommand(
   await withProgress({ labName }, (emit) =>
     resetLesson(session, lesson, { emit, signal, flavour: options.flavour, forget }),
   );
-  print(
+  printText(
     `The VMs have been reset to the start of the lesson "${lesson.title}".\nTo continue: ${halabCommand(labName, 'learn')}`,
   );
   return ExitCode.success;

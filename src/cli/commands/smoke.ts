@@ -8,7 +8,7 @@ import { planIncidentSmoke } from '../../app/smoke/run-incidents.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
 import { Interrupted } from '../../util/interruption.ts';
-import { withDownloadConsent } from '../confirm-download.ts';
+import { withImportConsent } from '../confirm-import.ts';
 import type { GlobalOptions } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
 import { openReports, type ReportTarget } from '../smoke-reports.ts';
@@ -16,7 +16,7 @@ import { renderError } from '../terminal/render/error.ts';
 import { withProgress } from '../with-progress.ts';
 import { resolveCourseOption } from './course.ts';
 
-interface SmokeOptions extends Omit<SmokeSettings, 'allowPlainHttp'> {
+interface SmokeOptions extends Omit<SmokeSettings, 'allowPlainHttp' | 'allowReplacement'> {
   readonly reporter: readonly ReportTarget[];
   readonly incidents: boolean;
   readonly exams: boolean;
@@ -39,9 +39,9 @@ export async function runSmokeCommand(
   const labName = global.lab === DEFAULT_LAB_NAME ? 'smoke' : global.lab;
   const planSeededSmoke = exams ? planExamSmoke : planIncidentSmoke;
   const planSmoke = incidents || exams ? planSeededSmoke : planLessonSmoke;
-  const labs = await withDownloadConsent(global, (allowPlainHttp) =>
+  const labs = await withImportConsent(global, (consent) =>
     withProgress({ labName: null, json: true }, (emit) =>
-      planSmoke(labName, lessonIds, { ...settings, course, allowPlainHttp }, { emit, signal }),
+      planSmoke(labName, lessonIds, { ...settings, course, ...consent }, { emit, signal }),
     ),
   );
   // Check all labs before the first one starts.

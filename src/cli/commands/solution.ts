@@ -5,7 +5,7 @@ import { markSolutionShown } from '../../course/progress/progress.ts';
 import { labExists } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { type GlobalOptions, getLabName, print } from '../context.ts';
+import { type GlobalOptions, getLabName, print, printText } from '../context.ts';
 import { renderSolution } from '../terminal/render/lesson.ts';
 
 /** Prints the solution of a task. With `--run`, runs the solution on the VMs instead. */
@@ -32,6 +32,6 @@ export async function runSolutionCommand(
   const { solveTask } = await import('../../app/lessons/tasks.ts');
   const { withProgress } = await import('../with-progress.ts');
   await withProgress({ labName }, (emit) => solveTask(labName, task, flavour, emit));
-  print(`The solution has run. To check the result: ${halabCommand(labName, 'check')}`);
+  printText(`The solution has run. To check the result: ${halabCommand(labName, 'check')}`);
   return ExitCode.success;
 }

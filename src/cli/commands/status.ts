@@ -12,7 +12,14 @@ import { ExitCode } from '../../util/errors.ts';
 import { formatBytes } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
-import { type GlobalOptions, getLabName, print, printJson, printNotice } from '../context.ts';
+import {
+  type GlobalOptions,
+  getLabName,
+  print,
+  printJson,
+  printNotice,
+  printText,
+} from '../context.ts';
 import { renderStatus } from '../terminal/render/lab.ts';
 
 const NOTICE_DELAY_MS = 3000;
@@ -31,7 +38,7 @@ export async function runStatusCommand(
       ? incidentCommand(labName, 'start')
       : halabCommand(labName, 'up');
     if (options.json) printJson({ lab: labName, exists: false });
-    else print(`There is no lab named "${labName}" yet. To create it: ${command}`);
+    else printText(`There is no lab named "${labName}" yet. To create it: ${command}`);
     return ExitCode.success;
   }
   const notice = 'Waiting for the VMs to respond. This takes longer while a VM boots.';

@@ -5,12 +5,12 @@ import type { Session } from '../../app/session/session.ts';
 import { getLesson } from '../../course/progress/pick.ts';
 import { getPrerequisites } from '../../course/progress/progress.ts';
 import { formatLoginCommand, runsIncidents, runsScenario } from '../../lab/state/lab.ts';
+import type { ImportConsent } from '../../lab/transfer/transfer.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { withDownloadConsent } from '../confirm-download.ts';
-import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
+import { withImportConsent } from '../confirm-import.ts';
+import { type GlobalOptions, getLabName, printJson, printText } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
-import { renderText } from '../terminal/render/text.ts';
 import { withProgress } from '../with-progress.ts';
 
 /**
@@ -19,7 +19,7 @@ import { withProgress } from '../with-progress.ts';
  */
 export async function runUpCommand(
   global: GlobalOptions,
-  { json, ...settings }: Omit<LabSettings, 'purpose' | 'allowPlainHttp'> & { json: boolean },
+  { json, ...settings }: Omit<LabSettings, 'purpose' | keyof ImportConsent> & { json: boolean },
 ): Promise<ExitCode> {
   const labName = getLabName(global);
   if (settings.sha256 !== undefined && settings.box === undefined)
@@ -32,23 +32,19 @@ export async function runUpCommand(
     const { resolveCourseOption } = await import('./course.ts');
     settings.course = await resolveCourseOption(settings.course);
   }
-  const lab = await withDownloadConsent(global, (allowPlainHttp) =>
+  const lab = await withImportConsent(global, (consent) =>
     withProgress({ labName, json }, (emit) =>
-      startLab(
-        labName,
-        { ...settings, allowPlainHttp },
-        { installMissing: global.yes, emit, signal },
-      ),
+      startLab(labName, { ...settings, ...consent }, { installMissing: global.yes, emit, signal }),
     ),
   );
   // Opening a session reverts the faults that a killed drill left behind.
   const session = await withProgress({ labName, json }, (emit) => openSession(labName, emit));
   if (json) printJson({ lab: labName, machines: lab.machines });
   else {
-    if (settings.at !== undefined) print(describeStart(session, settings.at));
-    print(`Log in to a VM: ${formatLoginCommand(lab)}`);
+    if (settings.at !== undefined) printText(describeStart(session, settings.at));
+    printText(`Log in to a VM: ${formatLoginCommand(lab)}`);
     if (!runsScenario(lab.state))
-      print(
+      printText(
         runsIncidents(lab.state)
           ? `Show the current incident: ${incidentCommand(labName, 'show')}`
           : `Start the guided course: ${halabCommand(labName)}`,
@@ -62,6 +58,6 @@ function describeStart({ lab, course }: Session, lessonName: string): string {
   const lesson = getLesson(course, lessonName);
   const skipped = getPrerequisites(course, lesson).map(({ id }) => id);
   const start = `The lab is at the start of "${lesson.title}".`;
-  if (skipped.length === 0) return renderText(start);
-  return `${renderText(`${start} These lessons are marked as skipped: ${skipped.join(', ')}.`)}\nTake a skipped lesson later: ${halabCommand(lab.state.name, 'reset LESSON')}`;
+  if (skipped.length === 0) return start;
+  return `${start} These lessons are marked as skipped: ${skipped.join(', ')}.\nTake a skipped lesson later: ${halabCommand(lab.state.name, 'reset LESSON')}`;
 }

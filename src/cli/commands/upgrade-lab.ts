@@ -5,7 +5,7 @@ import { ExitCode, usageError } from '../../util/errors.ts';
 import { printNotesToStderr } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';
-import { type GlobalOptions, getLabName, print } from '../context.ts';
+import { type GlobalOptions, getLabName, printText } from '../context.ts';
 import { confirm } from '../terminal/prompt.ts';
 import { withProgress } from '../with-progress.ts';
 import { runUpCommand } from './up.ts';
@@ -23,16 +23,16 @@ export async function runUpgradeLabCommand(global: GlobalOptions): Promise<ExitC
       "An upgrade deletes the lab's VMs and needs confirmation, but there is no terminal to prompt in.",
       halabCommand(labName, 'upgrade-lab --yes'),
     );
-  print(
+  printText(
     isForIncidents
       ? 'halab keeps your solved incidents, but discards an open incident or exam.'
       : 'halab keeps your finished lessons.',
   );
-  if (lesson !== null) print(`The lesson "${lesson.title}" starts again on new VMs.`);
+  if (lesson !== null) printText(`The lesson "${lesson.title}" starts again on new VMs.`);
   const question = `Delete the VMs and checkpoints of the lab "${labName}"?`;
   if (!global.yes && !(await confirm(question, false))) throw usageError('Nothing was changed.');
   await withProgress({ labName }, (emit) => upgradeLab(labName, emit));
   if (!isForIncidents) return runUpCommand(global, { json: false });
-  print(`Start an incident: ${incidentCommand(labName, 'start')}`);
+  printText(`Start an incident: ${incidentCommand(labName, 'start')}`);
   return ExitCode.success;
 }

@@ -2,8 +2,7 @@ import { messages } from '../../app/live/messages.ts';
 import { openCourseState } from '../../app/session/course-state.ts';
 import { readLab } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
-import { type GlobalOptions, getLabName, print } from '../context.ts';
-import { renderText } from '../terminal/render/text.ts';
+import { type GlobalOptions, getLabName, printText } from '../context.ts';
 
 /** Prints the walk-through setting of a lab, after changing it if `setting` is given. */
 export async function runWalkThroughCommand(
@@ -16,12 +15,10 @@ export async function runWalkThroughCommand(
   const { isWalkThrough } = (await openCourseState(labName)).update((progress) =>
     setting === undefined ? progress : { ...progress, isWalkThrough: setting === 'on' },
   );
-  print(
-    renderText(
-      isWalkThrough
-        ? `The walk-through is on, so every task shows its commands. ${messages.walkThrough.explanation}`
-        : 'The walk-through is off, so some tasks state only a goal.',
-    ),
+  printText(
+    isWalkThrough
+      ? `The walk-through is on, so every task shows its commands. ${messages.walkThrough.explanation}`
+      : 'The walk-through is off, so some tasks state only a goal.',
   );
   return ExitCode.success;
 }

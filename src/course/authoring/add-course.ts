@@ -20,7 +20,7 @@ import { loadGlossary } from '../load/glossary.ts';
 import { loadCourse } from '../load/load.ts';
 import { getAddedCoursesDir, getCourseDir, listBuiltInCourses } from '../model/courses.ts';
 import { LessonError, summarizeDiagnostics } from '../yaml/diagnostic.ts';
-import { packCourse, unpackCourse } from './archive.ts';
+import { createSizeError, type OnUnused, packCourse, unpackCourse } from './archive.ts';
 
 /**
  * Installs a course from a directory or an archive. If the user installed a course with the same
@@ -29,13 +29,13 @@ import { packCourse, unpackCourse } from './archive.ts';
  * @throws HalabError (exit 2) if the source is not a valid course or needs a newer halab version.
  * Nothing is changed in that case.
  */
-export async function addCourse(source: string): Promise<string> {
+export async function addCourse(source: string, onUnused?: OnUnused): Promise<string> {
   const stats = statSync(source, { throwIfNoEntry: false });
   if (stats === undefined) throw usageError(`${source} does not exist.`);
-  const archive = stats.isDirectory() ? await packCourse(source) : readArchive(source);
+  const archive = stats.isDirectory() ? await packCourse(source, onUnused) : readArchive(source);
   // Validate the source too, so that diagnostics point to the author's files.
   if (stats.isDirectory()) assertValidCourse(source);
-  const { name, files } = await unpackCourse(archive);
+  const { name, files } = await unpackCourse(archive, onUnused);
   if (listBuiltInCourses().includes(name))
     throw usageError(
       `The course cannot be added, because "${name}" is the name of a built-in course.`,
@@ -83,6 +83,7 @@ function readArchive(file: string): Buffer {
     return readRegularFile(file);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== undefined) throw error;
+    if (statSync(file).isFile()) throw createSizeError(`${file}: ${(error as Error).message}.`);
     throw usageError(`${file} is not a course archive: ${(error as Error).message}.`);
   }
 }

@@ -25,6 +25,9 @@ export interface CourseFiles {
   readonly files: ReadonlyMap<string, Buffer>;
 }
 
+/** Receives the path, within the course, of a file or directory that halab leaves out. */
+export type OnUnused = (path: string) => void;
+
 /** The limit on the unpacked size: ten times the size of the largest course. */
 const MAX_UNPACKED_BYTES = 32 * 1024 * 1024;
 /** Allows for the maximum number of lessons and incidents, plus other files of the author. */
@@ -48,7 +51,7 @@ const isCourseFile = (path: string): boolean =>
  * before loading an untrusted directory, because the loader follows links and quotes what it reads.
  * @throws HalabError (exit 2) if such a file is a symbolic link or is too large.
  */
-export async function packCourse(dir: string): Promise<Buffer> {
+export async function packCourse(dir: string, onUnused?: OnUnused): Promise<Buffer> {
   const realDir = realpathSync(dir);
   const name = basename(realDir);
   assertCourseName(name);
@@ -62,7 +65,10 @@ export async function packCourse(dir: string): Promise<Buffer> {
         const stats = entry as Stats;
         const relativePath = path.slice(name.length + 1);
         const isDirectoryName = !stats.isFile() && /^([a-z][a-z0-9-]*)?$/.test(relativePath);
-        if (!isDirectoryName && !isCourseFile(relativePath)) return false;
+        if (!isDirectoryName && !isCourseFile(relativePath)) {
+          onUnused?.(relativePath);
+          return false;
+        }
         if (stats.isSymbolicLink())
           problem ??= `${JSON.stringify(path)} is a link, but a course may contain only files and directories.`;
         if (stats.size > MAX_UNPACKED_BYTES)
@@ -81,10 +87,10 @@ export async function packCourse(dir: string): Promise<Buffer> {
  * Unpacks a course archive in memory, without writing to disk.
  * @throws HalabError (exit 2) if the archive is damaged, too large, or has an unsafe entry.
  */
-export async function unpackCourse(archive: Buffer): Promise<CourseFiles> {
+export async function unpackCourse(archive: Buffer, onUnused?: OnUnused): Promise<CourseFiles> {
   const entries = await parseTar(decompress(archive));
   if (entries.length > MAX_ENTRIES)
-    throw createArchiveError(
+    throw createSizeError(
       `The archive has ${entries.length} files and directories; the limit is ${MAX_ENTRIES}.`,
     );
   const files = new Map<string, Buffer>();
@@ -106,6 +112,7 @@ export async function unpackCourse(archive: Buffer): Promise<CourseFiles> {
   const relativeFiles = [...files].map(
     ([file, content]) => [file.slice(name.length + 1), content] as const,
   );
+  for (const [file] of relativeFiles) if (!isCourseFile(file)) onUnused?.(file);
   return { name, files: new Map(relativeFiles.filter(([file]) => isCourseFile(file))) };
 }
 
@@ -123,6 +130,13 @@ const createArchiveError = (reason: string): Error =>
     `Ask the course author to create the archive with: ${halabCommand(null, 'course pack DIR')}`,
   );
 
+/** Returns the error for an archive that exceeds a limit, which `reason` names in a sentence. */
+export const createSizeError = (reason: string): Error =>
+  usageError(
+    `The course is too large. ${reason}`,
+    'The course author must make the course smaller, by removing or shrinking files.',
+  );
+
 /** Decompresses a tar.gz, and aborts as soon as the output exceeds the size limit. */
 function decompress(archive: Buffer): Buffer {
   try {
@@ -134,7 +148,7 @@ function decompress(archive: Buffer): Buffer {
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
     if (code === 'ERR_BUFFER_TOO_LARGE')
-      throw createArchiveError(
+      throw createSizeError(
         `The archive is larger than ${MAX_UNPACKED_BYTES / 1024 / 1024} MiB when unpacked, which is the limit for a course.`,
       );
     if (!code.startsWith('Z_')) throw error;

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { Header, type ReadEntry } from 'tar';
 import * as z from 'zod';
+import { halabCommand } from '../../util/halab-command.ts';
 import { readByteRange, tryParseJson } from '../../util/read-file.ts';
 import { findQcow2Problem } from '../image/qcow2.ts';
 import { archNames } from '../state/arch.ts';
@@ -12,6 +13,7 @@ import {
   InvalidArchiveError,
   readTarFile,
   TAR_BLOCK_BYTES,
+  UntrustedArchiveError,
 } from '../transfer/read-tar.ts';
 
 // A box file is an uncompressed tar archive of five files. It is not trusted, and Vagrant unpacks
@@ -76,18 +78,18 @@ export async function readBoxFile(
     const { offsetBytes, sizeBytes } = getEntry(name);
     const text = sizeBytes > MAX_JSON_BYTES ? '' : readByteRange(file, offsetBytes, sizeBytes);
     const parsed = schema.safeParse(tryParseJson(text.toString()));
-    if (!parsed.success) throw new InvalidArchiveError(`the box's ${name} is invalid.`);
+    if (!parsed.success) throw new UntrustedArchiveError(`the box's ${name} is invalid.`);
     return parsed.data;
   };
   const manifest = readJson('manifest.json', manifestSchema);
   const damaged = boxFiles.find((name) => getEntry(name).sha256 !== manifest.sha256[name]);
   if (damaged !== undefined)
-    throw new InvalidArchiveError(
+    throw new UntrustedArchiveError(
       `the box is damaged: the SHA-256 of ${damaged} does not match the manifest.`,
     );
   readJson('metadata.json', metadataSchema);
   const problem = findQcow2Problem(file, getEntry('box.img').offsetBytes);
-  if (problem !== null) throw new InvalidArchiveError(`the box's disk ${problem}.`);
+  if (problem !== null) throw new UntrustedArchiveError(`the box's disk ${problem}.`);
   return manifest;
 }
 
@@ -98,10 +100,12 @@ async function readEntries(file: string, options: ArchiveOptions): Promise<Map<s
   const onEntry = (entry: ReadEntry): void => {
     const { path, type, size: sizeBytes } = entry;
     if (type !== 'File' || !entryNames.includes(path) || entries.has(path))
-      throw new InvalidArchiveError(`the box has an unexpected entry: ${formatEntryPath(entry)}.`);
+      throw new UntrustedArchiveError(
+        `the box has an unexpected entry: ${formatEntryPath(entry)}.`,
+      );
     if (!readByteRange(file, endBytes, TAR_BLOCK_BYTES).equals(encodeExpectedHeader(entry)))
-      throw new InvalidArchiveError(
-        `the box is compressed, or halab did not write the tar header of ${path}.`,
+      throw new UntrustedArchiveError(
+        `the box has been repacked or compressed. halab accepts only unchanged boxes from "${halabCommand(null, 'box export')}".`,
       );
     const offsetBytes = endBytes + TAR_BLOCK_BYTES;
     endBytes = offsetBytes + entry.startBlockSize;
@@ -115,7 +119,7 @@ async function readEntries(file: string, options: ArchiveOptions): Promise<Map<s
   // Two blocks of zeros end a tar archive.
   const extraBytes = statSync(file).size - endBytes - 2 * TAR_BLOCK_BYTES;
   if (extraBytes < 0) throw new InvalidArchiveError('the box file is truncated.');
-  if (extraBytes > 0) throw new InvalidArchiveError('the box file has data after its end.');
+  if (extraBytes > 0) throw new UntrustedArchiveError('the box file has data after its end.');
   return entries;
 }
 

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
-import { usageError } from '../../util/errors.ts';
+import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
+import { halabCommand } from '../../util/halab-command.ts';
 import { hashFile } from '../../util/hash-file.ts';
 import { formatUrlHost } from '../../util/local-addresses.ts';
 import { withLock } from '../../util/lock.ts';
@@ -10,7 +11,7 @@ import { type ReportProgress, runStep } from '../../util/step.ts';
 import { getDefaultArch, getHostArch } from '../state/arch.ts';
 import { defaultBoxPort } from '../state/layout.ts';
 import { isUrl } from '../transfer/download.ts';
-import { InvalidArchiveError } from '../transfer/read-tar.ts';
+import { UntrustedArchiveError } from '../transfer/read-tar.ts';
 import {
   copyAndFlush,
   exportFile,
@@ -34,6 +35,18 @@ import {
 
 /** Imports boxes from other hosts and exports them. */
 
+/** Thrown instead of replacing a box with a different build whose checksum was not given. */
+export class BoxReplacementError extends HalabError {
+  declare readonly next: string;
+
+  constructor({ name }: Box) {
+    super(`The file would replace this host's box ${name} with a different build.`, {
+      next: `Add --sha256 HASH, with the checksum that "${halabCommand(null, 'box export')}" printed. To replace the box without a checksum, add --yes.`,
+      exitCode: ExitCode.usage,
+    });
+  }
+}
+
 /**
  * Returns the location from which to import a Vagrant box. If `source` is an IP address or
  * HOST:PORT, it refers to a host that runs `halab box serve`. The result is then the download URL
@@ -50,6 +63,7 @@ export function resolveBoxSource(source: string, addons: readonly string[] = [])
 /**
  * Imports a Vagrant box from a file or URL into halab's box directory. The box is copied first, and
  * then the copy is verified, so a later change to the source cannot bypass the verification.
+ * @throws BoxReplacementError unless `sha256` or `allowReplacement` permits a replacement.
  * @throws HalabError if the box is invalid or cannot be fetched or stored.
  */
 export const importBox = (source: string, emit: Emit, options: ImportOptions = {}): Promise<Box> =>
@@ -64,8 +78,7 @@ export const importBox = (source: string, emit: Emit, options: ImportOptions = {
         storeDir: getBoxesDir(),
         recreateArgs: 'box build --force',
         movesFile: true,
-        store: (file, reportProgress) =>
-          verifyAndStoreBox(file, emit, reportProgress, options.signal),
+        store: (file, reportProgress) => verifyAndStoreBox(file, emit, reportProgress, options),
       },
       emit,
       options,
@@ -94,7 +107,7 @@ async function verifyAndStoreBox(
   tempFile: string,
   emit: Emit,
   reportProgress: ReportProgress,
-  signal: AbortSignal | undefined,
+  { signal, sha256, allowReplacement = false }: ImportOptions,
 ): Promise<Box> {
   const onProgress = toPercentSteps(reportProgress, 'verifying checksums');
   const manifest = await readBoxFile(tempFile, { signal, onProgress });
@@ -102,11 +115,14 @@ async function verifyAndStoreBox(
   const earlier = findBuiltBox(box.name);
   // A box's name has only the start of the hash, and labs refer to their box by name.
   if (earlier !== null && earlier.hash !== box.hash)
-    throw new InvalidArchiveError(`the box claims the name of another box, ${box.name}.`);
+    throw new UntrustedArchiveError(`the box claims the name of another box, ${box.name}.`);
   const isKnown =
     earlier !== null && (await hashFile(box.file, signal)) === (await hashFile(tempFile, signal));
+  const isReplacement = !isKnown && earlier !== null;
+  if (isReplacement && sha256 === undefined && !allowReplacement)
+    throw new BoxReplacementError(box);
   if (!isKnown) storeBoxFile(box, tempFile);
-  if (!isKnown && earlier !== null)
+  if (isReplacement)
     emit({
       type: 'note',
       code: 'box-replaced',

@@ -24,6 +24,7 @@ import {
   InvalidArchiveError,
   readTarFile,
   TAR_BLOCK_BYTES,
+  UntrustedArchiveError,
 } from '../transfer/read-tar.ts';
 import {
   IMAGE_FORMAT,
@@ -151,7 +152,7 @@ class Unpacker {
   readonly onEnd = (): void => void this.finish();
   readonly onBytes = (bytes: number): void => {
     if (bytes > this.maxBytes)
-      throw new InvalidArchiveError('the archive is larger than its index says.');
+      throw new UntrustedArchiveError('the archive is larger than its index says.');
   };
 
   /** Returns the manifests. Throws unless all their files have been unpacked. */
@@ -180,7 +181,7 @@ class Unpacker {
     }
     const file = this.missing.get(entry.path);
     if (file === undefined || entry.type !== 'File' || entry.size !== file.bytes)
-      throw new InvalidArchiveError(
+      throw new UntrustedArchiveError(
         `the archive has an entry that its index does not list: ${formatEntryPath(entry)}.`,
       );
     const fd = openSync(join(this.dir, file.sha256), 'wx', 0o600);
@@ -188,7 +189,7 @@ class Unpacker {
     const hash = createHash('sha256');
     entry.on('end', () => {
       if (hash.digest('hex') !== file.sha256)
-        throw new InvalidArchiveError(
+        throw new UntrustedArchiveError(
           'the archive is damaged: a file does not match its checksum.',
         );
       fsyncSync(fd);
@@ -209,7 +210,7 @@ class Unpacker {
         `the images have format version ${format}, but this halab version uses ${IMAGE_FORMAT}.`,
       );
     const index = indexSchema.safeParse(json);
-    if (!index.success) throw new InvalidArchiveError(`${INDEX_FILE} in the archive is invalid.`);
+    if (!index.success) throw new UntrustedArchiveError(`${INDEX_FILE} in the archive is invalid.`);
     this.manifests = index.data.images;
     for (const file of this.manifests.flatMap(listImageFiles)) this.missing.set(file.sha256, file);
     const totalBytes = sumBytes(this.missing.values());
@@ -228,16 +229,16 @@ const createNoIndexError = (): InvalidArchiveError =>
 function assertFilesSafe(manifest: ImageManifest, dir: string): void {
   const getSize = ({ sha256 }: ImageFile): number => statSync(join(dir, sha256)).size;
   if (listImageFiles(manifest).some((file) => getSize(file) !== file.bytes))
-    throw new InvalidArchiveError('the manifests give different sizes for the same file.');
+    throw new UntrustedArchiveError('the manifests give different sizes for the same file.');
   for (const { sha256 } of listQcow2Files(manifest)) {
     const problem = findQcow2Problem(join(dir, sha256));
-    if (problem !== null) throw new InvalidArchiveError(`a disk in the archive ${problem}.`);
+    if (problem !== null) throw new UntrustedArchiveError(`a disk in the archive ${problem}.`);
   }
   for (const { name, memoryMiB, memory } of manifest.machines) {
     if (memory === null) continue;
     const ramBytes = readVirtualSizeBytes(join(dir, memory.ram.sha256));
     const hasRamSize = ramBytes === BigInt(memoryMiB) << 20n;
     if (!hasRamSize || getSize(memory.devices) > MAX_DEVICE_STATE_BYTES)
-      throw new InvalidArchiveError(`the saved memory of ${name} has the wrong size.`);
+      throw new UntrustedArchiveError(`the saved memory of ${name} has the wrong size.`);
   }
 }

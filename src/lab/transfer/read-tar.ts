@@ -8,6 +8,9 @@ import { stripControlChars } from '../../util/sanitize.ts';
 /** Thrown for an invalid box or image file. The message is written to follow "FILE: ". */
 export class InvalidArchiveError extends Error {}
 
+/** Thrown for a wrong checksum, or for content that an incomplete copy cannot explain. */
+export class UntrustedArchiveError extends InvalidArchiveError {}
+
 export const CHUNK_BYTES = 1024 * 1024;
 export const TAR_BLOCK_BYTES = 512;
 const GZIP_MAGIC = Buffer.from([0x1f, 0x8b]);
@@ -85,11 +88,11 @@ const createStrictParser = (): Parser =>
       );
     })
     .on('ignoredEntry', (entry: ReadEntry) => {
-      throw new InvalidArchiveError(`the entry ${formatEntryPath(entry)} is not a regular file.`);
+      throw new UntrustedArchiveError(`the entry ${formatEntryPath(entry)} is not a regular file.`);
     })
     .on('meta', (records: string) => {
       if (records.includes('size='))
-        throw new InvalidArchiveError(
+        throw new UntrustedArchiveError(
           'a pax header in the archive overrides the size of an entry.',
         );
     });

@@ -12,7 +12,7 @@ import { formatShellCommand } from '../../util/quote.ts';
 import { type ReportProgress, runStep, type Step } from '../../util/step.ts';
 import { downloadFile, hashUrl, isUrl } from './download.ts';
 import { PlainHttpError } from './http-client.ts';
-import { CHUNK_BYTES, InvalidArchiveError } from './read-tar.ts';
+import { CHUNK_BYTES, InvalidArchiveError, UntrustedArchiveError } from './read-tar.ts';
 
 // Imports and exports box files and image files.
 
@@ -29,12 +29,18 @@ export function toPercentSteps(
   };
 }
 
-export interface ImportOptions {
+/** What the user has agreed to for a file whose checksum is not given. */
+export interface ImportConsent {
+  /** Whether the file may be downloaded over plain HTTP. */
+  readonly allowPlainHttp?: boolean | undefined;
+  /** Whether a box may replace a different build with the same name. */
+  readonly allowReplacement?: boolean | undefined;
+}
+
+export interface ImportOptions extends ImportConsent {
   readonly signal?: AbortSignal | undefined;
   /** The hex SHA-256 that the file must have. */
   readonly sha256?: string | undefined;
-  /** Whether the user has agreed to a download over plain HTTP without `sha256`. */
-  readonly allowPlainHttp?: boolean | undefined;
 }
 
 interface FileKind<Stored> extends Omit<Step<Stored>, 'step'> {
@@ -94,7 +100,9 @@ async function fetchAndStore<Stored>(
     }
     const actual = sha256 === undefined ? undefined : await hashFile(file, signal);
     if (actual !== sha256?.toLowerCase())
-      throw new InvalidArchiveError(`the file's SHA-256 is ${actual}, but ${sha256} was expected.`);
+      throw new UntrustedArchiveError(
+        `the file's SHA-256 is ${actual}, but ${sha256} was expected.`,
+      );
     return await kind.store(file, reportProgress);
   } catch (error) {
     isResumable = isUrl(source) && existsSync(file) && !(error instanceof InvalidArchiveError);
@@ -117,6 +125,10 @@ const createInterruptedError = (isResumable: boolean): HalabError =>
 const isMissing = (error: NodeJS.ErrnoException, path: string): boolean =>
   error.code === 'ENOENT' && error.path === path;
 
+/** Returns the advice that follows an UntrustedArchiveError. */
+export const describeTampering = (kind: 'box' | 'image'): string =>
+  `Do not trust this file, because it may have been tampered with. Ask someone you trust for the file and the checksum from "${halabCommand(null, `${kind} export`)}".`;
+
 function createImportError(
   source: string,
   { name, storeDir, recreateArgs }: Pick<FileKind<unknown>, 'name' | 'storeDir' | 'recreateArgs'>,
@@ -125,7 +137,10 @@ function createImportError(
   if (error instanceof InvalidArchiveError)
     return new HalabError(`halab cannot use this ${name} file.`, {
       reason: `${source}: ${error.message}`,
-      next: `Copy the file again, or create a new one on the host that it came from: ${halabCommand(null, recreateArgs)}`,
+      next:
+        error instanceof UntrustedArchiveError
+          ? describeTampering(name)
+          : `Copy the file again, or create a new one on the host that it came from: ${halabCommand(null, recreateArgs)}`,
     });
   return new HalabError(`Cannot import the ${name} file.`, {
     reason: isMissing(error, source) ? `${source} does not exist.` : error.message,

@@ -344,6 +344,33 @@ describe('a malicious course directory', () => {
   });
 });
 
+it.each([
+  ['packed', () => Buffer.alloc(17 * 1024 * 1024)],
+  ['unpacked', () => buildArchive(entry('friday/big', Buffer.alloc(40 * 1024 * 1024)))],
+])('asks for a smaller course if the %s archive is too large', async (_, create) => {
+  const file = join(sandbox, 'friday.tar.gz');
+  writeFileSync(file, create());
+  expect((await halab.run('course', 'add', file)).output).toMatch(/too large.*course smaller/);
+});
+
+describe('the note about unused files', () => {
+  it('names the unused entries of an archive', async () => {
+    const file = join(sandbox, 'friday.tar.gz');
+    writeFileSync(file, buildArchive(...validEntries(), entry('friday/names/files/x', 'x')));
+    expect(await halab.run('course', 'add', file)).toEqual({
+      code: 0,
+      output: expect.stringContaining('Left out, because halab does not use them: names/files/x.'),
+    });
+  });
+
+  it('names at most five files of a directory, and no hidden ones', async () => {
+    writeFileSync(join(course, '.gitignore'), '');
+    expect((await halab.run('course', 'add', course)).output).not.toContain('Left out');
+    for (const name of 'abcdefg') writeFileSync(join(course, name), '');
+    expect((await halab.run('course', 'add', course)).output).toContain('a, b, c, d, e and 2 more');
+  });
+});
+
 describe('an added course', () => {
   it('can be listed, used after its archive is deleted, and removed', async () => {
     const file = join(sandbox, 'friday.tar.gz');

@@ -82,7 +82,7 @@ describe('importing a box file', () => {
     await importFile();
     expect([getNotes(), isBoxAdded(box)]).toEqual([[], true]);
     writeSmallBox(file, { inputHash: box.hash, image: 'another build' });
-    await importFile();
+    await importBox(file, (event) => events.push(event), { allowReplacement: true });
     expect(getNotes()).toEqual([
       expect.stringContaining(`replaced a different build of ${box.name}`),
     ]);

@@ -67,10 +67,11 @@ async function expectRefused(importFile: Import, content: Buffer, reason: string
   const source = writeSource(content);
   const before = describeFiles();
   const error = await importFile(source, () => {}).catch((thrown: unknown) => thrown);
+  const mayBeInnocent = /truncated|lacks|does not start with|twice|are free/.test(reason);
   expect(error).toBeInstanceOf(HalabError);
   expect(error).toMatchObject({
     reason: expect.stringContaining(reason),
-    next: expect.stringContaining('halab '),
+    next: expect.stringMatching(mayBeInnocent ? /^(?!.*tampered).*halab / : /tampered with/),
   });
   expect((error as HalabError).reason).not.toMatch(/\p{Cc}/u);
   expect(describeFiles()).toEqual(before);
@@ -138,7 +139,7 @@ describe('a box file', () => {
 
   const metadata = 'metadata.json is invalid';
   const manifest = 'manifest.json is invalid';
-  const header = 'tar header';
+  const header = 'accepts only unchanged boxes from "halab box export"';
   const corpus: HostileFile[] = [
     ['a directory as its provider', () => withMetadata({ provider: getCanaryDir() }), metadata],
     ['a relative path as its provider', () => withMetadata({ provider: '../../..' }), metadata],
@@ -208,7 +209,7 @@ describe('a box file', () => {
     [
       'compression that could hide any size',
       () => gzipSync(createBox({ files: { vmlinuz: Buffer.alloc(8 * MIB) } })),
-      'is compressed',
+      'repacked or compressed',
     ],
     [
       'a file that claims 7 GiB',
@@ -219,7 +220,9 @@ describe('a box file', () => {
   ];
 
   it('is imported if the test does not alter it', async () => {
-    const box = await importBox(writeSource(replaceKernel(kernel)), () => {});
+    const box = await importBox(writeSource(replaceKernel(kernel)), () => {}, {
+      allowReplacement: true,
+    });
     expect(readFileSync(box.file)).toEqual(replaceKernel(kernel));
   });
 

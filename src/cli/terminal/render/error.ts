@@ -2,6 +2,7 @@ import { inspect } from 'node:util';
 import { HalabError } from '../../../util/errors.ts';
 import { stripControlChars } from '../../../util/sanitize.ts';
 import { detectStyle, type Style, wrap } from '../style.ts';
+import { renderText } from './text.ts';
 
 /**
  * Renders an error with its message, its reason and the suggested next step. An error that is not a
@@ -35,8 +36,7 @@ export function renderError(
   ];
   if (error.reason !== undefined && error.reason.trim() !== '')
     lines.push(wrap(stripControlChars(error.reason.trimEnd()), style.width, '  '));
-  if (error.next !== undefined)
-    lines.push(wrap(stripControlChars(`Next: ${error.next}`), style.width, '  '));
+  if (error.next !== undefined) lines.push(renderText(`Next: ${error.next}`, style, '  '));
   if (options.verbose === true) lines.push(stripControlChars(inspect(error)));
   return lines.join('\n');
 }

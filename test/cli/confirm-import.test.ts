@@ -4,7 +4,7 @@ import type { Server } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { confirm } from '../../src/cli/terminal/prompt.ts';
 import { getCurrentBox, isBoxBuilt } from '../../src/lab/box/box.ts';
 import { createBoxServer } from '../../src/lab/transfer/serve.ts';
@@ -82,4 +82,42 @@ it.each([true, false])('asks about a redirect to plain HTTP (answer: %s)', async
   expect([code, requestCount, isBoxBuilt(getCurrentBox())]).toEqual(
     answer ? [0, 1, true] : [2, 0, false],
   );
+});
+
+it('says that a file with the wrong checksum must not be trusted', async () => {
+  const { output } = await halab.run('box', 'import', httpUrl, '--sha256', '0'.repeat(64));
+  expect(output).toContain('Do not trust this file, because it may have been tampered with.');
+});
+
+describe('a box that differs from the stored build of the same name', () => {
+  const isReplaced = (): boolean => readFileSync(getCurrentBox().file).equals(content);
+  const getFile = (): string => join(halab.home, 'served');
+  beforeEach(() => {
+    writeSmallBox(getCurrentBox().file, { inputHash: getCurrentBox().hash, image: 'earlier' });
+  });
+
+  it.each(['box import', 'up --box', 'smoke --box'])(
+    'is refused by "%s" if there is no terminal',
+    async (command) => {
+      expect(await halab.run(...command.split(' '), getFile())).toEqual({
+        code: 2,
+        output: expect.stringMatching(/would replace.*--sha256 HASH.*--yes/),
+      });
+      expect(isReplaced()).toBe(false);
+    },
+  );
+
+  it.each(['--yes', '--sha256'])('is imported with %s', async (option) => {
+    const args = option === '--yes' ? [option] : [option, sha256(content)];
+    expect((await halab.run('box', 'import', getFile(), ...args)).code).toBe(0);
+    expect(isReplaced()).toBe(true);
+  });
+
+  it.each([true, false])('needs its own answer after a download (answer: %s)', async (answer) => {
+    vi.mocked(isInteractive).mockReturnValue(true);
+    vi.mocked(confirm).mockResolvedValueOnce(true).mockResolvedValueOnce(answer);
+    const { code } = await halab.run('box', 'import', httpUrl);
+    expect(confirm).toHaveBeenLastCalledWith(expect.stringContaining('Replace the box?'), false);
+    expect([code, isReplaced()]).toEqual(answer ? [0, true] : [2, false]);
+  });
 });

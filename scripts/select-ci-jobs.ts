@@ -1,12 +1,15 @@
-// Prints the tool and the jobs that .ci/run tests for this commit, as "FLAVOUR JOB [JOB]".
+// Prints the tool and the jobs that .ci/run tests for this commit, as "FLAVOUR JOB...".
 import { packageRoot } from '../src/util/paths.ts';
-import { readSeed, selectJobs } from './ci/jobs.ts';
+import { listCourseJobs, readRecentChanges, readSeed, selectJobs } from './ci/jobs.ts';
 
-const { flavour, changed, skipped, sampled } = selectJobs(packageRoot, readSeed(packageRoot));
-for (const job of skipped)
-  console.error(`${job} has changed, but is too slow for CI. Run: HALAB_CI_JOB=${job} .ci/run`);
-if (changed === undefined && skipped.length === 0)
+const seed = readSeed(packageRoot);
+const changes = readRecentChanges(packageRoot);
+const { selected, omitted } = selectJobs(listCourseJobs(), changes, Math.floor(seed / 2));
+if (changes.flat().length === 0)
+  console.error('The history shows no change. In a shallow clone, run: git fetch --unshallow');
+if (omitted.length > 0)
   console.error(
-    'The history shows no changed lesson or incident. In a shallow clone, run: git fetch --unshallow',
+    `Recent changes also concern these jobs, which do not fit into CI: ${omitted.join(' ')}\n` +
+      "To run some of them: HALAB_CI_JOBS='JOB...' .ci/run",
   );
-console.log([flavour, changed, sampled].filter(Boolean).join(' '));
+console.log(seed % 2 === 0 ? 'pcs' : 'crmsh', ...selected);

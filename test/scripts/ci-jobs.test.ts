@@ -1,89 +1,125 @@
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { selectJobs } from '../../scripts/ci/jobs.ts';
-import { packageRoot } from '../../src/util/paths.ts';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import {
+  BUDGET_MINUTES,
+  listCourseJobs,
+  readRecentChanges,
+  selectJobs,
+} from '../../scripts/ci/jobs.ts';
 
-let root = '';
-const git = (...args: string[]) => execFileSync('git', args, { cwd: root, stdio: 'pipe' });
+const jobs = listCourseJobs();
+const defaultLesson = 'lesson:pacemaker/virtual-ip';
 
-/** Changes files below lessons/, and commits them. */
-function commit(...files: string[]): void {
-  for (const file of files) appendFileSync(join(root, 'lessons', file), '\n');
-  git('add', 'lessons');
-  git('-c', 'user.name=Test', '-c', 'user.email=test@example.com', 'commit', '-m', 'change');
+/** Selects the jobs for commits that each changed one file, newest commit first. */
+const select = (...files: string[]) =>
+  selectJobs(
+    jobs,
+    files.map((file) => [file]),
+    0,
+  );
+
+/** Lists the jobs that a change to a file concerns, whether they fit into the budget or not. */
+function listConcerned(file: string): string[] {
+  const { selected, omitted } = select(file);
+  return [...selected, ...omitted];
 }
-const listChanged = () => new Set([0, 2, 4, 6].map((seed) => selectJobs(root, seed).changed));
 
-beforeAll(() => {
-  root = mkdtempSync(join(tmpdir(), 'halab-ci-jobs-'));
-  cpSync(join(packageRoot, 'lessons'), join(root, 'lessons'), { recursive: true });
-  git('init');
-  commit();
-});
-afterAll(() => rmSync(root, { recursive: true }));
+describe('selectJobs', () => {
+  it.each([
+    ['pacemaker/drbd-fencing/lesson.yaml', 'pacemaker/drbd-fencing'],
+    ['pacemaker/files/create-wiki-group.sh', 'pacemaker/active-active'],
+    ['heartbeat/dopd/lesson.md', 'heartbeat/dopd'],
+    ['load-balancing/vrrp/lesson.yaml', 'load-balancing/vrrp'],
+  ])('after a change to %s, begins with the lesson %s', (file, lesson) => {
+    expect(select('src/main.ts', `lessons/${file}`).selected[0]).toBe(`lesson:${lesson}`);
+  });
 
-it.each([
-  [['pacemaker/drbd-fencing/lesson.yaml'], ['lesson:pacemaker/drbd-fencing']],
-  [['pacemaker/files/create-wiki-group.sh'], ['lesson:pacemaker/active-active']],
-  [['heartbeat/dopd/lesson.md'], ['lesson:heartbeat/dopd']],
-  [['pacemaker/incidents/split-brain.yaml'], ['incident:pacemaker/split-brain']],
-  [
-    ['pacemaker/drbd/lesson.yaml', 'load-balancing/vrrp/lesson.yaml'],
-    ['lesson:pacemaker/drbd', 'lesson:load-balancing/vrrp'],
-  ],
-])('after a change to %j, selects from %j', (files, jobs) => {
-  commit(...files);
-  expect(listChanged()).toEqual(new Set(jobs));
-});
+  it('runs only the default lesson if the changes concern no job', () => {
+    const files = ['README.md', 'lessons/pacemaker/incidents/deleted.yaml'];
+    expect(select(...files)).toEqual({ selected: [defaultLesson], omitted: [] });
+  });
 
-it('selects a lesson whose named check includes a changed file of another course', () => {
-  commit('pacemaker/files/describe-drbd-fencing.sh');
-  const jobs = Array.from({ length: 16 }, (_, index) => selectJobs(root, 2 * index).changed);
-  expect(jobs).toContain('lesson:heartbeat/dopd');
-  expect(jobs).not.toContain('lesson:heartbeat/haresources');
-});
+  it.each([
+    ['src/main.ts', ['web-ui', 'package']],
+    ['src/web/page/main.tsx', ['web-ui', 'package', 'memory-leaks']],
+    ['test/e2e/host.ts', ['host:debian13']],
+    ['lessons/pacemaker/incidents/split-brain.yaml', ['incident:pacemaker/split-brain']],
+    [
+      'lessons/pacemaker/node-setup/lesson.yaml',
+      ['lesson:pacemaker/node-setup', 'hints:pacemaker/node-setup'],
+    ],
+    ['lessons/pacemaker/virtual-ip/lesson.md', ['as-printed:pacemaker/virtual-ip']],
+  ])('after a change to %s, adds %j to the default lesson', (file, added) => {
+    expect(listConcerned(file)).toEqual([defaultLesson, ...added]);
+  });
 
-it('selects an incident of the course whose clusters changed', () => {
-  commit('heartbeat/incidents/clusters.yaml');
-  for (const job of listChanged()) expect(job).toMatch(/^incident:heartbeat\/(?!clusters|tickets)/);
-});
+  it('finds a lesson whose named check includes a changed file of another course', () => {
+    const concerned = listConcerned('lessons/pacemaker/files/describe-drbd-fencing.sh');
+    expect(concerned).toContain('lesson:heartbeat/dopd');
+    expect(concerned).not.toContain('lesson:heartbeat/haresources');
+  });
 
-it('names the slow lessons that have changed since the selected one', () => {
-  commit('pacemaker/quorum/lesson.yaml');
-  commit('heartbeat/dopd/lesson.yaml');
-  commit('production/gfs2/lesson.yaml');
-  expect(selectJobs(root, 0)).toMatchObject({
-    changed: 'lesson:heartbeat/dopd',
-    skipped: ['lesson:production/gfs2'],
+  it('finds the incidents of the course whose clusters changed', () => {
+    const [, ...incidents] = listConcerned('lessons/heartbeat/incidents/clusters.yaml');
+    expect(incidents.length).toBeGreaterThan(1);
+    for (const job of incidents) expect(job).toMatch(/^incident:heartbeat\/(?!clusters|tickets)/);
+  });
+
+  it('names a changed lesson that is too slow, and runs an earlier one', () => {
+    expect(select('lessons/production/gfs2/lesson.md', 'lessons/heartbeat/dopd/lesson.md')).toEqual(
+      {
+        selected: ['lesson:heartbeat/dopd'],
+        omitted: ['lesson:production/gfs2'],
+      },
+    );
+  });
+
+  it('prefers newer changes, and gives extra jobs only the time that is left', () => {
+    const courseJobs = [
+      { name: 'oldest', paths: ['d'], minutes: 10 },
+      { name: 'older', paths: ['c'], minutes: 10 },
+      { name: 'lesson', paths: ['b'], minutes: BUDGET_MINUTES - 12, hasDrill: true },
+      { name: 'long extra', paths: ['a'], minutes: 3, isExtra: true },
+      { name: 'short extra', paths: ['a'], minutes: 2, isExtra: true },
+    ];
+    expect(selectJobs(courseJobs, [['a'], ['b'], ['c'], ['d']], 0)).toEqual({
+      selected: ['lesson', 'older', 'short extra'],
+      omitted: ['oldest', 'long extra'],
+    });
+  });
+
+  it('keeps to the budget if one commit changed every lesson, and varies the lesson', () => {
+    const changes = [jobs.flatMap(({ paths }) => paths)];
+    const lessons = [0, 20, 40].map((seed) => {
+      const { selected } = selectJobs(jobs, changes, seed);
+      const chosen = jobs.filter(({ name }) => selected.includes(name));
+      const total = chosen.reduce((sum, { minutes }) => sum + minutes, 0);
+      expect(total).toBeLessThanOrEqual(BUDGET_MINUTES);
+      expect(chosen.find(({ name }) => name === selected[0])?.hasDrill).toBe(true);
+      return selected[0];
+    });
+    expect(new Set(lessons).size).toBe(3);
   });
 });
 
-it('ignores other files, deleted incidents and the lessons that always run', () => {
-  commit('pacemaker/web-server/lesson.yaml');
-  git('rm', 'lessons/pacemaker/incidents/port-in-use.yaml');
-  commit('pacemaker/glossary.yaml', 'pacemaker/node-setup/lesson.yaml');
-  expect(listChanged()).toEqual(new Set(['lesson:pacemaker/web-server']));
-});
-
-it.each([
-  [1, undefined],
-  [2, 'lesson:pacemaker/drbd'],
-])('in a clone of depth %i, finds the change %s', (depth, changed) => {
-  commit('pacemaker/drbd/lesson.yaml');
-  git('clone', `--depth=${depth}`, `file://${root}`, `clone${depth}`);
-  const selection = selectJobs(join(root, `clone${depth}`), 1);
-  expect(selection).toEqual({ flavour: 'crmsh', changed, skipped: [], sampled: 'host:debian13' });
-});
-
-it('samples every kind of job, but neither the changed one nor the production course', () => {
-  commit('pacemaker/drbd/lesson.yaml');
-  const jobs = Array.from({ length: 150 }, (_, index) => selectJobs(root, 2 * index).sampled);
-  expect(new Set(jobs.map((job) => job?.split(':')[0]))).toEqual(
-    new Set(['host', 'lesson', 'hints', 'as-printed', 'incident']),
-  );
-  expect(jobs).not.toContain('lesson:pacemaker/drbd');
-  expect(jobs.join()).not.toContain('production/');
+describe('readRecentChanges', () => {
+  it.each([
+    [1, [[]]],
+    [3, [['c'], ['b'], []]],
+  ])('in a clone of depth %i, returns %j', (depth, changes) => {
+    const root = mkdtempSync(join(tmpdir(), 'halab-ci-jobs-'));
+    onTestFinished(() => rmSync(root, { recursive: true }));
+    const git = (...args: string[]) => execFileSync('git', args, { cwd: root, stdio: 'pipe' });
+    git('init');
+    for (const file of ['a', 'b', 'c']) {
+      writeFileSync(join(root, file), file);
+      git('add', file);
+      git('-c', 'user.name=Test', '-c', 'user.email=test@example.com', 'commit', '-m', file);
+    }
+    git('clone', `--depth=${depth}`, `file://${root}`, 'clone');
+    expect(readRecentChanges(join(root, 'clone'))).toEqual(changes);
+  });
 });

@@ -211,7 +211,7 @@ const swapLesson = (
  * Estimates how many seconds one lab needs to test the given lessons. The estimate includes booting
  * the VMs and running the solutions of prerequisite lessons.
  */
-function estimateShardSeconds(course: Course, lessons: readonly Lesson[]): number {
+export function estimateShardSeconds(course: Course, lessons: readonly Lesson[]): number {
   const prerequisites = new Set(lessons.flatMap((lesson) => getPrerequisites(course, lesson)));
   const prerequisiteTasks = [...prerequisites]
     .filter((lesson) => !lessons.includes(lesson))

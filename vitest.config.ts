@@ -45,15 +45,23 @@ export default defineConfig({
     server: { deps: { inline: ['@actions/workflow-parser', 'marked-terminal'] } },
     coverage: { include: ['src/**/*.{ts,tsx}'], reporter: ['text-summary', 'html'] },
     // Reloading all modules for every file took a third of the run time, so most files share them.
+    isolate: false,
     projects: [
-      { extends: true, test: { name: 'isolated', include: isolatedFiles, exclude: skippedFiles } },
+      {
+        extends: true,
+        test: {
+          name: 'isolated',
+          include: isolatedFiles,
+          exclude: skippedFiles,
+          setupFiles: ['test/support/reset-modules.ts'],
+        },
+      },
       {
         extends: true,
         test: {
           name: 'shared',
           include: ['test/**/*.test.ts'],
           exclude: [...isolatedFiles, ...skippedFiles],
-          isolate: false,
         },
       },
     ],

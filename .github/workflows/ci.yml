@@ -32,6 +32,17 @@ jobs:
         run: npm run typecheck && npm run lint
       - run: npm test
 
+  sweeps:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm run test:full
+
   lab:
     strategy:
       fail-fast: false

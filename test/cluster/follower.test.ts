@@ -8,7 +8,13 @@ import { findCommonMistakes } from '../../src/course/checks/common-mistakes.ts';
 import { evaluateCheck } from '../../src/course/checks/index.ts';
 import type { Shell } from '../../src/lab/state/machine.ts';
 import { courseChecks } from '../fixtures/course.ts';
-import { machines, recordedNames, recordedRaw, recordedState } from '../fixtures/load.ts';
+import {
+  machines,
+  recordedNames,
+  recordedRaw,
+  recordedState,
+  sampleStates,
+} from '../fixtures/load.ts';
 
 /** Returns crmadmin's XML output for a controller in the given state. */
 const controller = (name: string, state: string): string =>
@@ -54,26 +60,29 @@ function getRoles(name: string): { dc: string; follower: string } {
 }
 
 describe('a follower node that skips its Pacemaker queries', () => {
-  it.each(healthyStates)("inherits the DC's status and gets the same verdicts in %s", (name) => {
-    const original = recordedState(name);
-    const roles = getRoles(name);
-    const { follower } = roles;
-    const inherited = parseObservation(asFollower(recordedRaw(name), follower));
-    const [machineState, dc] = [inherited.machines[follower], inherited.machines[roles.dc]];
-    if (!machineState?.reachable || !dc?.reachable)
-      throw new Error('expected both nodes to be reachable');
-    expect(machineState.pacemaker).toEqual(dc.pacemaker);
-    expect(machineState.cib).toEqual(dc.cib);
-    expect(machineState.problems).toEqual([]);
-    expect(getBusyReason(inherited)).toBe(getBusyReason(original));
-    expect(findAgreedDc(inherited)).toBe(findAgreedDc(original));
-    expect(findCommonMistakes({ state: inherited, machines })).toEqual(
-      findCommonMistakes({ state: original, machines }),
-    );
-    const evaluateAll = (state: ClusterState) =>
-      courseChecks.map((check) => evaluateCheck(check, state, machines));
-    expect(evaluateAll(inherited)).toEqual(evaluateAll(original));
-  });
+  it.each(sampleStates(healthyStates))(
+    "inherits the DC's status and gets the same verdicts in %s",
+    (name) => {
+      const original = recordedState(name);
+      const roles = getRoles(name);
+      const { follower } = roles;
+      const inherited = parseObservation(asFollower(recordedRaw(name), follower));
+      const [machineState, dc] = [inherited.machines[follower], inherited.machines[roles.dc]];
+      if (!machineState?.reachable || !dc?.reachable)
+        throw new Error('expected both nodes to be reachable');
+      expect(machineState.pacemaker).toEqual(dc.pacemaker);
+      expect(machineState.cib).toEqual(dc.cib);
+      expect(machineState.problems).toEqual([]);
+      expect(getBusyReason(inherited)).toBe(getBusyReason(original));
+      expect(findAgreedDc(inherited)).toBe(findAgreedDc(original));
+      expect(findCommonMistakes({ state: inherited, machines })).toEqual(
+        findCommonMistakes({ state: original, machines }),
+      );
+      const evaluateAll = (state: ClusterState) =>
+        courseChecks.map((check) => evaluateCheck(check, state, machines));
+      expect(evaluateAll(inherited)).toEqual(evaluateAll(original));
+    },
+  );
 
   it('is tested with more than 20 states', () => expect(healthyStates.length).toBeGreaterThan(20));
 

@@ -2,14 +2,14 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { listCourseScripts } from '../../scripts/lint/lesson-shell.ts';
 import { getCourseDir } from '../../src/course/model/courses.ts';
+import { loadCourseScripts } from '../fixtures/course-scripts.ts';
 
 // The production course builds every cluster on its first lesson, which has a task for the delay.
 it.each(['pacemaker', 'load-balancing'])(
   'delays the start of Corosync wherever the course %s creates a fence device',
   (course) => {
-    const scripts = listCourseScripts(course);
+    const scripts = loadCourseScripts(course);
     const listFiles = (pattern: RegExp) =>
       scripts.filter(({ run }) => pattern.test(run)).map(({ file }) => file);
     const fencing = listFiles(/(create fence |primitive fence stonith:)fence_virt/);

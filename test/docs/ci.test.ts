@@ -77,6 +77,12 @@ it("halab's own workflow tests every major version of Node.js in `engines`", () 
   expect([...tested]).toEqual(readYaml('package.json').engines.node.match(/\d+(?=\.\d+\.)/g));
 });
 
+it("halab's own workflow runs the full sweeps", () => {
+  const { steps } = readYaml('.github/workflows/ci.yml').jobs.sweeps;
+  const [, script = ''] = runScript(steps.at(-1).run);
+  expect(readYaml('package.json').scripts[script]).toContain('TEST_SWEEPS=full npm test');
+});
+
 describe('the GitHub action', () => {
   const { inputs, runs } = readYaml('action.yml');
   const [, install, box, , smoke] = runs.steps;

@@ -2,11 +2,12 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { checkScripts, listCourseScripts } from '../../scripts/lint/lesson-shell.ts';
+import { checkScripts } from '../../scripts/lint/lesson-shell.ts';
 import { packageRoot } from '../../src/util/paths.ts';
+import { loadCourseScripts } from '../fixtures/course-scripts.ts';
 
 it('names the file of each lesson, cluster, incident and exam', () => {
-  const files = [...new Set(listCourseScripts('production').map(({ file }) => file))];
+  const files = [...new Set(loadCourseScripts('production').map(({ file }) => file))];
   for (const name of ['gfs2/lesson', 'incidents/clusters', 'incidents/extra-votes', 'exams/ex436'])
     expect(files).toContain(`lessons/production/${name}.yaml`);
   expect(files.filter((file) => !existsSync(join(packageRoot, file)))).toEqual([]);

@@ -1,8 +1,9 @@
-import { mkdirSync, mkdtempSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { build, type Plugin } from 'vite';
+import type { Plugin } from 'vite';
 import { stubAliases } from '../../scripts/stubs/aliases.ts';
+import { getRunCachePath } from './run-cache.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -13,8 +14,12 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const preserveImportMetaUrl: Plugin = {
   name: 'at-home',
   enforce: 'pre',
-  transform: (code, id) =>
-    code.replaceAll('import.meta.url', JSON.stringify(pathToFileURL(id).href)),
+  transform: {
+    // The filter runs in native code, which spares thousands of modules a call into JavaScript.
+    filter: { code: 'import.meta.url' },
+    handler: (code, id) =>
+      code.replaceAll('import.meta.url', JSON.stringify(pathToFileURL(id).href)),
+  },
 };
 
 const replaceModules = (replacements: Readonly<Record<string, string>>): Plugin => ({
@@ -31,7 +36,7 @@ const replaceModules = (replacements: Readonly<Record<string, string>>): Plugin 
 /**
  * Bundles modules from the current source (dist may be stale) into Node programs, for tests that
  * need real processes that start quickly. The output is inside the project, whose package.json
- * marks .js files as ES modules.
+ * marks .js files as ES modules. A test run builds each set of programs once, and then copies it.
  * @param modules Project-relative paths without the extension, by program name.
  * @param replacements Modules to import in the place of others, both named in the same way. A
  * replacement can import its original.
@@ -44,10 +49,43 @@ export async function buildPrograms(
   const cache = join(root, 'node_modules', '.cache');
   mkdirSync(cache, { recursive: true });
   const outDir = mkdtempSync(join(cache, 'halab-test-'));
+  const stored = getRunCachePath(['programs', modules, replacements]);
+  if (stored !== null && existsSync(stored)) {
+    cpSync(stored, outDir, { recursive: true });
+    return outDir;
+  }
+  await bundle(modules, replacements, outDir);
+  if (stored !== null) storeCopy(outDir, stored);
+  return outDir;
+}
+
+/** Copies a directory so that other workers see all of it or nothing. */
+function storeCopy(dir: string, target: string): void {
+  const partial = `${target}.${process.pid}`;
+  cpSync(dir, partial, { recursive: true });
+  try {
+    renameSync(partial, target);
+  } catch (error) {
+    // Another worker may have stored the same programs in the meantime.
+    if (!existsSync(target)) throw error;
+    rmSync(partial, { recursive: true });
+  }
+}
+
+async function bundle(
+  modules: Readonly<Record<string, string>>,
+  replacements: Readonly<Record<string, string>>,
+  outDir: string,
+): Promise<void> {
+  // Most callers find their programs in the cache, and need not load Vite.
+  const { build } = await import('vite');
   await build({
     configFile: false,
     logLevel: 'error',
-    plugins: [preserveImportMetaUrl, replaceModules(replacements)],
+    plugins: [
+      preserveImportMetaUrl,
+      Object.keys(replacements).length > 0 && replaceModules(replacements),
+    ],
     // As in scripts/build/cli.ts: loading 190 syntax highlighting languages would dominate startup.
     resolve: {
       alias: stubAliases,
@@ -68,5 +106,4 @@ export async function buildPrograms(
       },
     },
   });
-  return outDir;
 }

@@ -17,6 +17,8 @@ declare module 'vitest' {
 export default function setup(project: TestProject): () => void {
   const shared = mkdtempSync(join(tmpdir(), 'halab-shared-'));
   project.provide('shared', shared);
+  // In watch mode, the results that run-cache.ts has stored may be older than the source.
+  project.onTestsRerun(() => rmSync(join(shared, 'results'), { recursive: true, force: true }));
   const macDir =
     process.env.TEST_AS_ON === 'darwin' ? mkdtempSync(join(tmpdir(), 'halab-mac-')) : null;
   project.provide('macEnvironment', macDir === null ? null : createMacEnvironment(macDir));

@@ -1,3 +1,4 @@
+import './file-lock-mocks.ts';
 import { rmSync, writeFileSync } from 'node:fs';
 import { vi } from 'vitest';
 import type { observe } from '../../src/cluster/observe.ts';

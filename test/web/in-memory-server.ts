@@ -1,5 +1,4 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -91,13 +90,12 @@ export async function serveInMemory(options: InMemoryServerOptions = {}): Promis
 /** Creates a directory with an `ssh` that runs a shell on the host instead of on a VM. */
 export function writeFakeSsh(binDir: string): void {
   mkdirSync(binDir);
-  const ssh = fileURLToPath(new URL('fake-ssh.ts', import.meta.url));
-  const tsxLoader = createRequire(ssh).resolve('tsx');
+  const ssh = fileURLToPath(new URL('fake-ssh.mjs', import.meta.url));
   // Skip the host's and the user's shell profiles, whose effects and run time are unpredictable.
   writeFakeExecutable(binDir, 'shell', 'exec bash --noprofile --norc');
   writeFakeExecutable(
     binDir,
     'ssh',
-    `SHELL="${join(binDir, 'shell')}" exec "${process.execPath}" --import "${tsxLoader}" "${ssh}" "$@"`,
+    `SHELL="${join(binDir, 'shell')}" exec "${process.execPath}" "${ssh}" "$@"`,
   );
 }

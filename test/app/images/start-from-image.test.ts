@@ -1,3 +1,4 @@
+import '../../support/file-lock-mocks.ts';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
@@ -26,6 +27,7 @@ import { withLock } from '../../../src/util/lock.ts';
 import { getHalabHome } from '../../../src/util/paths.ts';
 import { getRamPath } from '../../lab/image/small-image.ts';
 import { expectPlanFollowed } from '../../support/plan.ts';
+import { sampleCrashPoints } from '../../support/sample.ts';
 import { until } from '../../support/wait.ts';
 import { createImageLab, type ImageLab, readImageScripts } from './in-memory-images.ts';
 import { course, first, second, third } from './small-course.ts';
@@ -326,9 +328,9 @@ describe('an interrupted `up --at`', () => {
 
   it('is finished by a plain `up` after a failure at each step', async () => {
     await up('third');
-    const stepCount = fake.memory.calls.filter(isStep).length;
-    expect(stepCount).toBeGreaterThan(10);
-    for (let failingStep = 1; failingStep <= stepCount; failingStep++) {
+    const steps = fake.memory.calls.filter(isStep);
+    expect(steps.length).toBeGreaterThan(10);
+    for (const failingStep of sampleCrashPoints(steps)) {
       fake.memory.remove();
       createLab();
       let step = 0;

@@ -1,4 +1,3 @@
-import { fileURLToPath } from 'node:url';
 import { noActivity } from '../../../src/app/live/activity.ts';
 import {
   buildLabView,
@@ -7,7 +6,6 @@ import {
   type LabViewInput,
 } from '../../../src/app/live/lab-view.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
-import { loadCourse } from '../../../src/course/load/load.ts';
 import {
   createEmptyProgress,
   markTaskDone,
@@ -15,12 +13,11 @@ import {
   resetLessonProgress,
 } from '../../../src/course/progress/progress.ts';
 import { createStubLab } from '../../../src/lab/state/lab.ts';
+import { loadBuiltInCourse } from '../../fixtures/built-in-course.ts';
 
 export const lab = createStubLab('default', { complete: true });
-const loadTrack = (track: string) =>
-  loadCourse(fileURLToPath(new URL(`../../../lessons/${track}`, import.meta.url)), lab);
-const course = loadTrack('pacemaker');
-export const heartbeatCourse = loadTrack('heartbeat');
+const course = loadBuiltInCourse('pacemaker', lab);
+export const heartbeatCourse = loadBuiltInCourse('heartbeat', lab);
 
 /** The time of every test view. `ago` returns a time that many seconds earlier. */
 const at = new Date('2026-12-20T14:03:12.000Z');

@@ -1,3 +1,4 @@
+import '../../support/file-lock-mocks.ts';
 import { rmSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -38,6 +39,7 @@ import { labFiles, readLab, updateLab } from '../../../src/lab/state/lab.ts';
 import { HalabError } from '../../../src/util/errors.ts';
 import type { Emit } from '../../../src/util/events.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
+import { sampleCrashPoints } from '../../support/sample.ts';
 
 // Injects a crash, a failure or a Ctrl-C at every step of the commands that change checkpoints and
 // progress. Sleeping takes no real time, and locks are mocked; lock.test.ts covers crashes of a
@@ -214,16 +216,19 @@ interface Scenario {
 }
 
 /**
- * Runs the scenario once per crash point, each time in a new lab, and calls `act` from that point
- * on.
+ * Runs the scenario once without a crash. Then runs it once per sampled crash point, each time in a
+ * new lab, and calls `act` from that point on.
  * @returns The number of crash points.
  */
 async function runAtEveryCrashPoint(
   { lab, work, after }: Scenario,
   act: (point: string, isFirst: boolean, signal: AbortController) => void,
 ): Promise<number> {
-  for (let number = 1; ; number++) {
-    if (number > 1) memory.remove();
+  const points: string[] = [];
+  // The first run appends the numbers of the other runs.
+  const numbers = [Infinity];
+  for (const number of numbers) {
+    if (number !== Infinity) memory.remove();
     events = [];
     await lab();
     events = [];
@@ -232,6 +237,7 @@ async function runAtEveryCrashPoint(
     let where = '';
     const at = (point: string): void => {
       seen += 1;
+      if (number === Infinity) points.push(point);
       if (seen === number) where = point;
       if (seen >= number) act(point, seen === number, controller);
     };
@@ -248,16 +254,19 @@ async function runAtEveryCrashPoint(
     memory.onCrashPoint = () => {};
     world.write = () => {};
     const title = `crash point ${number} (${where.split('\n')[0]})`;
-    if (seen < number) {
+    if (number === Infinity) {
       if (error !== undefined)
         throw new Error('failed although nothing was injected', { cause: error });
       await after(undefined);
-      return number - 1;
+      numbers.push(...sampleCrashPoints(points));
+      continue;
     }
+    expect(seen, 'the crash point was reached').toBeGreaterThanOrEqual(number);
     await after(error).catch((cause: unknown) => {
       throw new Error(`${title}: ${(cause as Error).message}`, { cause });
     });
   }
+  return points.length;
 }
 
 /** Simulates kill -9: from the crash point on, every call throws, including cleanup. */

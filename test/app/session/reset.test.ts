@@ -1,7 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   assertCheckpointName,
@@ -19,17 +18,14 @@ import {
 } from '../../../src/app/session/reset.ts';
 import { findResetRoute } from '../../../src/app/session/reset-route.ts';
 import type { Session } from '../../../src/app/session/session.ts';
-import { loadCourse } from '../../../src/course/load/load.ts';
 import type { Lesson } from '../../../src/course/model/lesson.ts';
 import type { Engine } from '../../../src/lab/engine/engine.ts';
 import { createStubLab, type Lab, labFiles } from '../../../src/lab/state/lab.ts';
 import type { Emit } from '../../../src/util/events.ts';
+import { loadBuiltInCourse } from '../../fixtures/built-in-course.ts';
 import { machines as labMachines, recordedState } from '../../fixtures/load.ts';
 
-const course = loadCourse(
-  fileURLToPath(new URL('../../../lessons/pacemaker', import.meta.url)),
-  createStubLab('test'),
-);
+const course = loadBuiltInCourse('pacemaker');
 const [machines, cluster, address] = course.lessons as readonly [Lesson, Lesson, Lesson];
 const ids = (lessons: readonly Lesson[]): string[] => lessons.map(({ id }) => id);
 

@@ -1,18 +1,14 @@
-import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import {
   distributeAmongLabs,
   selectLessons,
   splitIntoShards,
 } from '../../../src/app/smoke/sharding.ts';
-import { loadCourse } from '../../../src/course/load/load.ts';
 import type { Lesson } from '../../../src/course/model/lesson.ts';
 import { createStubLab } from '../../../src/lab/state/lab.ts';
+import { loadBuiltInCourse } from '../../fixtures/built-in-course.ts';
 
-const course = loadCourse(
-  fileURLToPath(new URL('../../../lessons/pacemaker', import.meta.url)),
-  createStubLab('test'),
-);
+const course = loadBuiltInCourse('pacemaker');
 const selectIds = (...named: string[]): string[] =>
   selectLessons(course, named).map(({ id }) => id);
 
@@ -92,10 +88,7 @@ describe('the lessons of a smoke run', () => {
   });
 
   it('exclude those that need more VMs than the lab has', () => {
-    const small = loadCourse(
-      fileURLToPath(new URL('../../../lessons/pacemaker', import.meta.url)),
-      createStubLab('test', { machineCount: 2 }),
-    );
+    const small = loadBuiltInCourse('pacemaker', createStubLab('test', { machineCount: 2 }));
     const [large] = course.lessons.filter(({ machines }) => machines === 3);
     if (large === undefined) throw new Error('every lesson fits a lab of two');
     const ids = selectLessons(small, []).map(({ id }) => id);

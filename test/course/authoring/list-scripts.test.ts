@@ -1,15 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import {
-  listExamScripts,
-  listIncidentScripts,
-  listScripts,
-} from '../../../src/course/authoring/list-scripts.ts';
-import { createCourseStubLab } from '../../../src/course/load/course-topology.ts';
-import { readAllVariants } from '../../../src/course/load/exams.ts';
-import { loadCourse } from '../../../src/course/load/load.ts';
-import { getCourseDir, listBuiltInCourses } from '../../../src/course/model/courses.ts';
-import { createStubLab } from '../../../src/lab/state/lab.ts';
+import { listScripts } from '../../../src/course/authoring/list-scripts.ts';
+import { listBuiltInCourses } from '../../../src/course/model/courses.ts';
+import { loadBuiltInCourse } from '../../fixtures/built-in-course.ts';
+import { loadCourseScripts } from '../../fixtures/course-scripts.ts';
 
 /**
  * Parses each argument as a script without running it (set -n). One process handles all of them,
@@ -44,7 +38,7 @@ it.runIf(isLinux)('the syntax check reports invalid scripts and runs nothing', (
 });
 
 it('lists the commands of the last hint, with their input', () => {
-  const { lessons } = loadCourse(getCourseDir('heartbeat'), createStubLab('test'));
+  const { lessons } = loadBuiltInCourse('heartbeat');
   const hinted = lessons.flatMap(listScripts).filter(({ label }) => label.endsWith('last hint'));
   expect(hinted).toContainEqual({
     label: 'fetch, last hint',
@@ -58,7 +52,7 @@ it('lists the commands of the last hint, with their input', () => {
 
 describe.runIf(isLinux).each(
   listBuiltInCourses()
-    .flatMap((name) => loadCourse(getCourseDir(name), createCourseStubLab('test', name)).lessons)
+    .flatMap((name) => loadBuiltInCourse(name).lessons)
     .map((lesson) => [lesson.id, lesson] as const),
 )('the scripts of %s', (_, lesson) => {
   const scripts = listScripts(lesson);
@@ -74,17 +68,10 @@ describe.runIf(isLinux).each(
 it.runIf(isLinux).each(listBuiltInCourses())(
   'the incidents and exams of %s have valid scripts',
   (name) => {
-    const lab = createCourseStubLab('test', name);
-    const courseDir = getCourseDir(name);
-    const lessonIds = loadCourse(courseDir, lab).lessons.map(({ id }) => id);
-    const { incidents, exams } = readAllVariants({
-      courseDir,
-      topology: lab.state.topology,
-      lessonIds,
-      variables: lab.variables,
-    });
-    const groups = [...listIncidentScripts(incidents), ...listExamScripts(exams)];
-    const scripts = [...new Set(groups.flatMap((group) => group.scripts.map(({ run }) => run)))];
+    const located = loadCourseScripts(name).filter(({ file }) =>
+      /\/(incidents|exams)\//.test(file),
+    );
+    const scripts = [...new Set(located.map(({ run }) => run))];
     const results = checkSyntax(scripts).map((result, index) => ({
       ...result,
       run: scripts[index],

@@ -1,12 +1,10 @@
 import { expect, it } from 'vitest';
 import { evaluateCheck } from '../../../src/course/checks/index.ts';
 import { formatVerdict } from '../../../src/course/checks/verdict.ts';
-import { loadCourse } from '../../../src/course/load/load.ts';
-import { getCourseDir } from '../../../src/course/model/courses.ts';
-import { createStubLab } from '../../../src/lab/state/lab.ts';
+import { loadBuiltInCourse } from '../../fixtures/built-in-course.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 
-const { lessons } = loadCourse(getCourseDir('heartbeat'), createStubLab('test'));
+const { lessons } = loadBuiltInCourse('heartbeat');
 
 /** Returns the evidence of each check of a task that does not pass in a recorded state. */
 function formatFailures(path: string, name: string): string {

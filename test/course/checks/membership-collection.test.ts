@@ -3,7 +3,7 @@ import { getBusyReason } from '../../../src/cluster/idle.ts';
 import { findCommonMistakes } from '../../../src/course/checks/common-mistakes.ts';
 import { evaluateCheck, needsMembership } from '../../../src/course/checks/index.ts';
 import { courseChecks as checks } from '../../fixtures/course.ts';
-import { machines, recordedNames, recordedState } from '../../fixtures/load.ts';
+import { machines, recordedNames, recordedState, sampleStates } from '../../fixtures/load.ts';
 import { editState } from './state-builder.ts';
 
 const withoutMembership = (name: string) =>
@@ -27,7 +27,7 @@ describe('collecting the Corosync membership', () => {
     },
   );
 
-  it.each(recordedNames())(
+  it.each(sampleStates(recordedNames()))(
     'does not affect the busy reason or the common mistakes in %s',
     (name) => {
       const [collected, omitted] = [recordedState(name), withoutMembership(name)];

@@ -13,11 +13,9 @@ import {
 } from '../../../src/course/checks/index.ts';
 import { formatVerdict } from '../../../src/course/checks/verdict.ts';
 import { createCourseStubLab } from '../../../src/course/load/course-topology.ts';
-import { loadCourse } from '../../../src/course/load/load.ts';
-import { getCourseDir } from '../../../src/course/model/courses.ts';
 import { listCourseChecks } from '../../../src/course/model/units.ts';
-import { createStubLab } from '../../../src/lab/state/lab.ts';
 import type { Machine } from '../../../src/lab/state/machine.ts';
+import { loadBuiltInCourse } from '../../fixtures/built-in-course.ts';
 import {
   CHECK_STATE_COURSES,
   getCheckFixtures,
@@ -25,7 +23,14 @@ import {
 } from '../../fixtures/check-states.ts';
 import { courseChecks } from '../../fixtures/course.ts';
 import { FAILOVER_FIXTURES } from '../../fixtures/failover-states.ts';
-import { machines, recordedNames, recordedRaw, recordedState } from '../../fixtures/load.ts';
+import {
+  machines,
+  recordedNames,
+  recordedRaw,
+  recordedState,
+  sampleStates,
+} from '../../fixtures/load.ts';
+import { isFullSweep } from '../../support/sample.ts';
 
 // Calling these pure functions again for each variant of a state would take most of the time.
 const { memoize } = vi.hoisted(() => ({
@@ -88,20 +93,20 @@ function pickChecks(checks: readonly CheckSpec[], state: ClusterState, lab: read
     const on = check.command?.on ?? expected.data.on;
     return [`${expected.code} ${on} ${code}`, { check, status }] as const;
   });
-  return [...new Map(entries).values()]
-    .filter(({ status }) => status !== 'unknown')
-    .map(({ check, status }) => {
+  return [...new Map(entries)]
+    .filter(([, { status }]) => status !== 'unknown')
+    .map(([result, { check, status }]) => {
       const commands = [
         ...getRequiredCommands([check], lab),
         ...getFollowUpCommands([check], state, lab),
       ];
-      return { check, status, runs: commands.map(({ run }) => run) };
+      return { check, status, result, runs: commands.map(({ run }) => run) };
     });
 }
 
 const checksByFixtureSet: Record<string, readonly CheckSpec[]> = {
   'pacemaker-3.0.0': courseChecks,
-  'heartbeat-3.0.6': listCourseChecks(loadCourse(getCourseDir('heartbeat'), createStubLab('test'))),
+  'heartbeat-3.0.6': listCourseChecks(loadBuiltInCourse('heartbeat')),
   [FAILOVER_FIXTURES]: [{ failover: {} }],
   ...Object.fromEntries(
     CHECK_STATE_COURSES.map((course) => [
@@ -111,45 +116,66 @@ const checksByFixtureSet: Record<string, readonly CheckSpec[]> = {
   ),
 };
 
-// This test takes nearly four minutes on a slow host, and twice as long beside a lab.
+/** All recorded states, with the sampled ones first. */
+const states = Object.keys(checksByFixtureSet)
+  .flatMap((versions) => {
+    const names = recordedNames(versions);
+    const sampled = sampleStates(names, versions);
+    return names.map((name) => ({ versions, name, isSampled: sampled.includes(name) }));
+  })
+  .toSorted((a, b) => Number(b.isSampled) - Number(a.isSampled));
+
+// The full sweep takes nearly four minutes on a slow host, and twice as long beside a lab. The
+// sample tries each distinct result of a check with each timeout once, in the sampled states. It
+// uses the other states only for the kinds of check that the sampled states do not cover.
 it('gives the same status or "unknown" whichever machine or section times out', () => {
   const mistakes = new Map<string, string>();
   const covered = new Set<string>();
-  for (const [versions, checks] of Object.entries(checksByFixtureSet))
-    for (const name of recordedNames(versions)) {
-      const raw = recordedRaw(name, versions);
-      const complete = recordedState(name, versions);
-      const course = CHECK_STATE_COURSES.find((other) => getCheckFixtures(other) === versions);
-      const lab = course
-        ? createCourseStubLab('test', course).machines
-        : machines.filter((machine) => machine.name in raw.responses);
-      const recorded = checks.filter(
-        ({ command }) => !command || raw.commands?.includes(command.run),
-      );
-      const picked = pickChecks(recorded, complete, lab);
-      for (const [machine, response] of Object.entries(raw.responses))
-        for (const [part, timedOut] of listTimeouts(response, raw.token)) {
-          const run = raw.commands?.[Number(/^command\.(\d+)$/.exec(part)?.[1])];
-          const affected = picked.filter(({ runs }) => run === undefined || runs.includes(run));
-          if (affected.length === 0) continue;
-          const state = replaceResponse(raw, complete, machine, timedOut);
-          for (const { check, status } of affected) {
-            const verdict = evaluateCheck(check, state, lab);
-            if (verdict.status === status) continue;
-            const kind = getCheckKind(check);
-            const { evidence } = formatVerdict(verdict, 'default');
-            // A recording may lack the output of another task's command on another machine.
-            const isNamed = evidence.includes(machine) || verdict.code === 'command.not-run';
-            const isExplained = isNamed && evidence.includes('try again');
-            if (verdict.status === 'unknown' && isExplained) covered.add(`${kind} ${status}`);
-            else
-              mistakes.set(
-                `${kind} ${verdict.code}`,
-                `${name}, ${part} on ${machine}: ${status} became ${verdict.status}: ${evidence}`,
-              );
-          }
+  const tried = new Set<string>();
+  const isUncovered = (check: CheckSpec, status: string): boolean =>
+    !covered.has(`${getCheckKind(check)} ${status}`);
+  for (const { versions, name, isSampled } of states) {
+    const checks = (checksByFixtureSet[versions] ?? []).filter(
+      (check) => isSampled || isUncovered(check, 'passed') || isUncovered(check, 'failed'),
+    );
+    if (checks.length === 0) continue;
+    const raw = recordedRaw(name, versions);
+    const complete = recordedState(name, versions);
+    const course = CHECK_STATE_COURSES.find((other) => getCheckFixtures(other) === versions);
+    const lab = course
+      ? createCourseStubLab('test', course).machines
+      : machines.filter((machine) => machine.name in raw.responses);
+    const recorded = checks.filter(
+      ({ command }) => !command || raw.commands?.includes(command.run),
+    );
+    const picked = pickChecks(recorded, complete, lab).filter(
+      ({ check, status, result }) =>
+        isFullSweep || isUncovered(check, status) || !tried.has(result),
+    );
+    for (const { result } of picked) tried.add(result);
+    for (const [machine, response] of Object.entries(raw.responses))
+      for (const [part, timedOut] of listTimeouts(response, raw.token)) {
+        const run = raw.commands?.[Number(/^command\.(\d+)$/.exec(part)?.[1])];
+        const affected = picked.filter(({ runs }) => run === undefined || runs.includes(run));
+        if (affected.length === 0) continue;
+        const state = replaceResponse(raw, complete, machine, timedOut);
+        for (const { check, status } of affected) {
+          const verdict = evaluateCheck(check, state, lab);
+          if (verdict.status === status) continue;
+          const kind = getCheckKind(check);
+          const { evidence } = formatVerdict(verdict, 'default');
+          // A recording may lack the output of another task's command on another machine.
+          const isNamed = evidence.includes(machine) || verdict.code === 'command.not-run';
+          const isExplained = isNamed && evidence.includes('try again');
+          if (verdict.status === 'unknown' && isExplained) covered.add(`${kind} ${status}`);
+          else
+            mistakes.set(
+              `${kind} ${verdict.code}`,
+              `${name}, ${part} on ${machine}: ${status} became ${verdict.status}: ${evidence}`,
+            );
         }
-    }
+      }
+  }
   expect(Object.fromEntries(mistakes)).toEqual({});
   const required = kindNames.flatMap((kind) => [`${kind} passed`, `${kind} failed`]);
   expect(required.filter((entry) => !covered.has(entry))).toEqual([]);

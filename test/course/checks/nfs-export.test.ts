@@ -1,14 +1,11 @@
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { findCommonMistakes } from '../../../src/course/checks/common-mistakes.ts';
 import { evaluateCheck } from '../../../src/course/checks/index.ts';
 import { formatVerdict } from '../../../src/course/checks/verdict.ts';
-import { loadCourse } from '../../../src/course/load/load.ts';
-import { createStubLab } from '../../../src/lab/state/lab.ts';
-import { lessonsDir } from '../../../src/util/paths.ts';
+import { loadBuiltInCourse } from '../../fixtures/built-in-course.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 
-const course = loadCourse(join(lessonsDir, 'pacemaker'), createStubLab('test'));
+const course = loadBuiltInCourse('pacemaker');
 const lesson = course.lessons.find(({ id }) => id === 'nfs-export');
 
 /** Returns the evidence of each check of a task that does not pass in a recorded state. */

@@ -1,10 +1,7 @@
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { ReachableMachine } from '../../../src/cluster/state.ts';
 import { getRelevantMachines } from '../../../src/course/checks/index.ts';
-import { loadCourse } from '../../../src/course/load/load.ts';
-import { createStubLab } from '../../../src/lab/state/lab.ts';
-import { lessonsDir } from '../../../src/util/paths.ts';
+import { loadBuiltInCourse } from '../../fixtures/built-in-course.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 import {
   type Draft,
@@ -53,7 +50,7 @@ const device = (overrides: object): Edit =>
   editMachine('node2', ({ corosyncConf }) => Object.assign(corosyncConf?.device ?? {}, overrides));
 
 describe('the finished quorum lesson', () => {
-  const { lessons } = loadCourse(join(lessonsDir, 'pacemaker'), createStubLab('test'));
+  const { lessons } = loadBuiltInCourse('pacemaker');
   const tasks = lessons.find(({ id }) => id === 'quorum')?.tasks ?? [];
   // The task "alone" loses quorum on purpose, and the next task restores it.
   it.each(tasks.filter(({ id }) => id !== 'alone').map((task) => [task.id, task] as const))(

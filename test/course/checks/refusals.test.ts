@@ -3,11 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { getRefusalPath, recordRefusals } from '../../../src/app/session/record-refusals.ts';
-import type { CheckSpec } from '../../../src/course/checks/index.ts';
+import { type CheckSpec, getCheckKind } from '../../../src/course/checks/index.ts';
 import { listBuiltInCourses } from '../../../src/course/model/courses.ts';
 import { createStubLab } from '../../../src/lab/state/lab.ts';
 import { recordedRaw } from '../../fixtures/load.ts';
 import { loadRefusals, replayRefusal } from '../../fixtures/refusals.ts';
+import { sampleCases } from '../../support/sample.ts';
 
 const recordedLessons = listBuiltInCourses()
   .flatMap((course) => loadRefusals(course).map((entry) => ({ course, ...entry })))
@@ -16,7 +17,10 @@ const recordedLessons = listBuiltInCourses()
 it.each(recordedLessons)(
   'still refuses the recorded states of $course $lesson',
   ({ checks, stored }) => {
-    const verdicts = checks.flatMap(({ check, id }) => replayRefusal(check, stored[id]) ?? []);
+    const recorded = checks.filter(({ id }) => id in stored);
+    const verdicts = sampleCases(recorded, ({ check }) => getCheckKind(check)).flatMap(
+      ({ check, id }) => replayRefusal(check, stored[id]) ?? [],
+    );
     expect(verdicts, 'All states of this lesson are outdated. Record them again.').not.toEqual([]);
     expect(verdicts.filter(({ status }) => status !== 'failed')).toEqual([]);
   },

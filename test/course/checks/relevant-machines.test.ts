@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { evaluateCheck, getRelevantMachines } from '../../../src/course/checks/index.ts';
 import { courseChecks } from '../../fixtures/course.ts';
-import { machines, recordedNames, recordedState } from '../../fixtures/load.ts';
+import { machines, recordedNames, recordedState, sampleStates } from '../../fixtures/load.ts';
 
 const getMachineNames = (checks: Parameters<typeof getRelevantMachines>[0]): string[] =>
   getRelevantMachines(checks, machines).map(({ name }) => name);
@@ -38,18 +38,21 @@ describe('getRelevantMachines', () => {
     courseChecks.filter((check) => getMachineNames([check]).includes('storage')),
   ];
 
-  it.each(recordedNames())('omits no machine that affects a verdict in %s', (name) => {
-    expect(nodeChecks.length).toBeGreaterThan(100);
-    const state = recordedState(name);
-    const { storage: _, ...nodes } = state.machines;
-    const withoutStorage = { ...state, machines: nodes };
-    const changed = nodeChecks.filter(
-      (check) =>
-        evaluateCheck(check, withoutStorage, machines).status !==
-        evaluateCheck(check, state, machines).status,
-    );
-    expect(changed).toEqual([]);
-  });
+  it.each(sampleStates(recordedNames()))(
+    'omits no machine that affects a verdict in %s',
+    (name) => {
+      expect(nodeChecks.length).toBeGreaterThan(100);
+      const state = recordedState(name);
+      const { storage: _, ...nodes } = state.machines;
+      const withoutStorage = { ...state, machines: nodes };
+      const changed = nodeChecks.filter(
+        (check) =>
+          evaluateCheck(check, withoutStorage, machines).status !==
+          evaluateCheck(check, state, machines).status,
+      );
+      expect(changed).toEqual([]);
+    },
+  );
 
   it('includes the storage machine for some checks of the course', () =>
     expect(storageChecks.length).toBeGreaterThan(10));

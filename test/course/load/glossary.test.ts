@@ -12,6 +12,7 @@ import { lintCourse, loadCourse } from '../../../src/course/load/load.ts';
 import { formatDiagnostic, LessonError } from '../../../src/course/yaml/diagnostic.ts';
 import { createStubLab } from '../../../src/lab/state/lab.ts';
 import { lessonsDir, packageRoot } from '../../../src/util/paths.ts';
+import { loadBuiltInCourse } from '../../fixtures/built-in-course.ts';
 
 const valid = fileURLToPath(new URL('../../fixtures/lessons/valid', import.meta.url));
 const lab = createStubLab('test');
@@ -208,7 +209,7 @@ describe('lines', () => {
 });
 
 describe('the glossary of the built-in course', () => {
-  const course = loadCourse(join(lessonsDir, 'pacemaker'), lab);
+  const course = loadBuiltInCourse('pacemaker', lab);
   const ids = course.lessons.map(({ id }) => id);
   const entries = loadGlossary(join(lessonsDir, 'pacemaker'), ids, lab.variables);
 

@@ -13,6 +13,7 @@ import { listCourseUnits } from '../../../src/course/model/units.ts';
 import { formatDiagnostic, LessonError } from '../../../src/course/yaml/diagnostic.ts';
 import { createStubLab } from '../../../src/lab/state/lab.ts';
 import { lessonsDir } from '../../../src/util/paths.ts';
+import { loadBuiltInCourse } from '../../fixtures/built-in-course.ts';
 
 const fixtures = fileURLToPath(new URL('../../fixtures/lessons/', import.meta.url));
 const threeVmLab = createStubLab('test');
@@ -222,8 +223,8 @@ describe('the built-in courses', () => {
   });
 
   it('can share a lesson and its glossary terms', () => {
-    const [first] = loadCourse(getCourseDir('pacemaker'), threeVmLab).lessons;
-    const classic = loadCourse(getCourseDir('heartbeat'), threeVmLab);
+    const [first] = loadBuiltInCourse('pacemaker', threeVmLab).lessons;
+    const classic = loadBuiltInCourse('heartbeat', threeVmLab);
     expect(classic.lessons[0]).toEqual(first);
     const ids = classic.lessons.map(({ id }) => id);
     const entries = loadGlossary(getCourseDir('heartbeat'), ids, threeVmLab.variables);

@@ -1,6 +1,4 @@
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { loadCourse } from '../../../src/course/load/load.ts';
 import {
   assertLessonStarted,
   getLessonOrCurrent,
@@ -14,10 +12,9 @@ import {
   resetLessonProgress,
   selectLesson,
 } from '../../../src/course/progress/progress.ts';
-import { createStubLab } from '../../../src/lab/state/lab.ts';
-import { lessonsDir } from '../../../src/util/paths.ts';
+import { loadBuiltInCourse } from '../../fixtures/built-in-course.ts';
 
-const course = loadCourse(join(lessonsDir, 'pacemaker'), createStubLab('test'));
+const course = loadBuiltInCourse('pacemaker');
 const at = new Date('2026-11-30T08:00:00.000Z');
 
 describe('looking up a lesson', () => {
@@ -88,7 +85,7 @@ it('names the lab in the commands that errors suggest', () => {
 });
 
 it('suggests a larger lab for the same course', () => {
-  const classic = loadCourse(join(lessonsDir, 'heartbeat'), createStubLab('test'));
+  const classic = loadBuiltInCourse('heartbeat');
   const advice = classic.lessons
     .filter(({ machines }) => machines === 3)
     .map((lesson) => suggestLargerLab(classic, lesson));

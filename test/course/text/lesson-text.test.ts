@@ -7,6 +7,7 @@ import { expandHalabInCourse } from '../../../src/course/model/halab-placeholder
 import { splitLessonText } from '../../../src/course/text/lesson-text.ts';
 import { createStubLab } from '../../../src/lab/state/lab.ts';
 import { listMachineCounts } from '../../../src/lab/state/topology.ts';
+import { loadBuiltInCourse } from '../../fixtures/built-in-course.ts';
 
 const lab = createStubLab('test');
 
@@ -75,8 +76,8 @@ describe.each(listBuiltInCourses())('the built-in course %s', (name) => {
   it.each(listMachineCounts(topology))(
     'ends each lesson with "In production" for %i VMs',
     (machineCount) => {
-      const { lessons } = loadCourse(
-        getCourseDir(name),
+      const { lessons } = loadBuiltInCourse(
+        name,
         createStubLab('test', { topology, machineCount }),
       );
       const others = lessons.filter(({ text }) => !text.summary.startsWith('## In production\n'));

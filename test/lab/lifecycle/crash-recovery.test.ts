@@ -2,13 +2,14 @@ import { existsSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { labFiles, readLab } from '../../../src/lab/state/lab.ts';
+import { sampleCrashPoints } from '../../support/sample.ts';
 import { createFakeHost, type FakeHost } from './fake-host.ts';
 
 type Action = 'up' | 'down' | 'destroy';
 
 const crash = new Error('simulated crash');
 
-/** Runs an action, and crashes or aborts it at the nth point. Returns that point's name, if any. */
+/** Runs an action, and crashes or aborts it at the nth point. Returns the points that it reached. */
 async function interrupt(host: FakeHost, action: Action, cause: string, pointNumber: number) {
   const points: string[] = [];
   const controller = new AbortController();
@@ -23,7 +24,7 @@ async function interrupt(host: FakeHost, action: Action, cause: string, pointNum
   // Work on the other machine must run into the crash too.
   await setImmediate();
   host.onCrashPoint = () => {};
-  return points[pointNumber - 1];
+  return points;
 }
 
 const summarize = ({ lab, power, isPrepared, created, provisioned }: FakeHost) => ({
@@ -54,16 +55,20 @@ it.each([
   ['destroy', 'a crash', 'up', 20],
   ['destroy', 'a crash', 'destroy', 2],
 ] as const)('completes "%s" after %s at any point of "%s"', async (next, cause, action, count) => {
-  for (let number = 1; ; number++) {
+  const run = async (number: number): Promise<string[]> => {
     const host = createFakeHost();
     try {
       if (action !== 'up') await host.up();
-      const point = await interrupt(host, action, cause, number);
-      if (point === undefined) return expect(number).toBeGreaterThan(count);
+      const points = await interrupt(host, action, cause, number);
       await host[next]();
-      expect(summarize(host), point).toMatchObject(outcomes[next]);
+      expect(summarize(host), points[number - 1]).toMatchObject(outcomes[next]);
+      return points;
     } finally {
       host.remove();
     }
-  }
+  };
+  const points = await run(Infinity);
+  expect(points.length).toBeGreaterThanOrEqual(count);
+  for (const number of sampleCrashPoints(points))
+    expect((await run(number)).length).toBeGreaterThanOrEqual(number);
 });

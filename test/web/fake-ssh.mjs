@@ -1,4 +1,5 @@
 // A fake ssh for the in-memory server. Runs its last argument on the host in a pseudo-terminal.
+// It is plain JavaScript, because a TypeScript loader would slow down the start of every terminal.
 
 import { spawn } from '@lydell/node-pty';
 
@@ -12,8 +13,7 @@ terminal.onData((bytes) => {
   if (!process.stdout.write(bytes)) terminal.pause();
 });
 process.stdout.on('drain', () => terminal.resume());
-// node-pty accepts a Buffer, although its type declarations allow only strings.
-process.stdin.on('data', (bytes) => terminal.write(bytes as unknown as string));
+process.stdin.on('data', (bytes) => terminal.write(bytes));
 terminal.onExit(({ exitCode }) => process.exit(exitCode));
 process.on('SIGHUP', () => {
   terminal.kill();

@@ -1,4 +1,3 @@
-import { reportForeignMachines } from '../../lab/lifecycle/recover-state.ts';
 import { destroyLab, shutDownLab } from '../../lab/lifecycle/tear-down.ts';
 import { withEventLog } from '../../lab/state/event-log.ts';
 import { readLab } from '../../lab/state/lab.ts';
@@ -28,7 +27,6 @@ export async function destroyLabs(labNames: readonly string[], emit: Emit): Prom
   const errors: HalabError[] = [];
   for (const labName of labNames) {
     try {
-      reportForeignMachines(labName, emit);
       await withLock(labName, 'deleting the lab', () =>
         destroyLab(labName, { run: runLocally, emit: withEventLog(labName, emit) }),
       );

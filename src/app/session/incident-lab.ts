@@ -33,11 +33,6 @@ export function getIncidentLabName(labOption: string): string {
  */
 export function assertNotCourseLab(labName: string): void {
   if (!labExists(labName) || isIncidentLab(labName)) return;
-  if (labName === DEFAULT_INCIDENT_LAB_NAME)
-    throw usageError(
-      `The lab "${labName}" is not marked as a lab for incidents, so halab does not replace its VMs. An older halab version may have created it.`,
-      `Select another lab with "--lab NAME", or delete this lab with its progress: ${halabCommand(labName, 'destroy')}`,
-    );
   throw usageError(
     `The lab "${labName}" is used for a ${runsScenario(readLab(labName).state) ? 'scenario' : 'course'}, and an incident or an exam would replace its VMs.`,
     `Run the command again with another lab, such as --lab ${labName.slice(0, 21)}-incidents`,

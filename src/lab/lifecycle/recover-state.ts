@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parse } from 'yaml';
 import * as z from 'zod';
-import type { Emit } from '../../util/events.ts';
 import { decodeUtf8, readRegularFile } from '../../util/read-file.ts';
 import {
   assertNotCopied,
@@ -10,7 +9,6 @@ import {
   getLabDir,
   hasValidState,
   type Lab,
-  parseOldSettings,
   readLab,
 } from '../state/lab.ts';
 import { defaultTopology } from '../state/topology.ts';
@@ -22,10 +20,6 @@ const removalSchema = z.object({
   machineCount: z.number().int().positive(),
 });
 
-/** Up to format 4, a lab could use these hypervisors, which keep the VMs outside its directory. */
-const foreignSchema = z.object({ provider: z.enum(['libvirt', 'virtualbox', 'vmware']) });
-const hypervisorTitles = { libvirt: 'libvirt', virtualbox: 'VirtualBox', vmware: 'VMware' };
-
 /**
  * Loads a lab in order to destroy it. If the state file is corrupt or comes from another
  * halab version, returns a minimal lab with just enough state to remove the machines.
@@ -35,22 +29,6 @@ const hypervisorTitles = { libvirt: 'libvirt', virtualbox: 'VirtualBox', vmware:
 export function loadLabForRemoval(name: string): Lab {
   if (hasValidState(name)) return readLab(name);
   return createStubLab(name, removalSchema.safeParse(readRawState(name)).data);
-}
-
-/**
- * Returns the settings of a lab from an older halab version, or null for any other lab.
- * @throws HalabError if the lab directory was copied or renamed from another lab.
- */
-export const readOldSettings = (name: string) => parseOldSettings(readRawState(name));
-
-/** Tells the user if an older halab version created VMs that halab cannot remove. */
-export function reportForeignMachines(name: string, emit: Emit): void {
-  if (hasValidState(name)) return;
-  const { data } = foreignSchema.safeParse(readRawState(name));
-  if (data === undefined) return;
-  const title = hypervisorTitles[data.provider];
-  const text = `The lab "${name}" was created with ${title}, which this halab version cannot control. Remove its VMs in ${title} yourself. Their names begin with "halab".`;
-  emit({ type: 'note', code: 'foreign-machines', text });
 }
 
 /** Returns the unvalidated content of lab.json, or undefined if it is missing or not JSON. */

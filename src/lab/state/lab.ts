@@ -8,7 +8,7 @@ import { printNotesToStderr } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { makeDir } from '../../util/paths.ts';
 import { formatShellCommand } from '../../util/quote.ts';
-import { getFormatVersion, readStateFile, writeStateFile } from '../../util/state-file.ts';
+import { readStateFile, writeStateFile } from '../../util/state-file.ts';
 import { acceleratorNames } from './accelerator.ts';
 import { archNames, getDefaultArch } from './arch.ts';
 import { defaultCourse, getLabDir, hasLabData, isLabName, labExists, labFiles } from './layout.ts';
@@ -60,21 +60,18 @@ const activeFaultSchema = z.object({
 
 /**
  * What a lab was created for. The purpose never changes, and decides which commands may replace the
- * lab's VMs. The default is "course", because no command deletes such a lab without confirmation.
+ * lab's VMs.
  */
-const purposeSchema = z._default(
-  z.enum([
-    'course',
-    'incidents',
-    'lesson-smoke',
-    'incident-smoke',
-    'image-build',
-    'self-test',
-    'scenario',
-    'playground',
-  ]),
+const purposeSchema = z.enum([
   'course',
-);
+  'incidents',
+  'lesson-smoke',
+  'incident-smoke',
+  'image-build',
+  'self-test',
+  'scenario',
+  'playground',
+]);
 export type LabPurpose = z.infer<typeof purposeSchema>;
 
 /** Returns whether a lab runs incidents and exams instead of lessons. */
@@ -132,18 +129,6 @@ export const labStateSchema = z.object({
     z.object({ operation: z.enum(['saving', 'restoring']), name: z.string() }),
   ),
 });
-
-/** Returns the user's settings from the content of an older lab.json, or null for other content. */
-export function parseOldSettings(content: unknown) {
-  if (!isUpgradable(getFormatVersion(content))) return null;
-  const { course, machineCount, memory, cpus, purpose, requestedAccelerator } =
-    labStateSchema.shape;
-  const schema = z.object({ course, machineCount, memory, cpus, purpose, requestedAccelerator });
-  return schema.safeParse(content).data ?? null;
-}
-
-/** Returns whether `halab upgrade-lab` can convert a lab.json of this format. */
-const isUpgradable = (format: number): boolean => format >= 4 && format < STATE_FORMAT;
 
 const getStateFile = (name: string): string => labFiles.state({ dir: getLabDir(name) });
 
@@ -331,11 +316,6 @@ export function assertNotCopied(name: string, stored: { name: string; dir?: stri
 }
 
 function createFormatError(file: string, name: string, format: number): HalabError {
-  if (isUpgradable(format))
-    return new HalabError(`The lab "${name}" was created by an older halab version.`, {
-      reason: "This halab version cannot run the lab's VMs. Your progress is intact.",
-      next: `Replace the VMs and keep your progress: ${halabCommand(name, 'upgrade-lab')}. Or delete the lab: ${halabCommand(name, 'destroy')}`,
-    });
   const isNewer = format > STATE_FORMAT;
   const destroyCommand = halabCommand(name, 'destroy');
   const upCommand = halabCommand(name, 'up');

@@ -120,13 +120,7 @@ it.each(['incident start', 'exam start'])('keeps the VMs of the last exam after 
 
 it('does not give a course lab to the incidents of the web UI or a classroom', () => {
   createLearnerLab('incident');
-  expect(() => ensureIncidentLab('incident')).toThrow('is not marked as a lab for incidents');
-});
-
-it('says how to replace an incident lab whose state has no purpose', () => {
-  const lab = createLearnerLab('incident');
-  writeFileSync(labFiles.state(lab), JSON.stringify({ ...lab.state, purpose: undefined }));
-  return expectRefused(lab, '--yes incident start', 'halab --lab incident destroy');
+  expect(() => ensureIncidentLab('incident')).toThrow('is used for a course');
 });
 
 it('lets only "destroy" replace a lab whose state is missing', async () => {

@@ -58,10 +58,6 @@ export function defineLabCommands(program: Command, bind: Bind): void {
     .option('--all', 'delete all labs', false)
     .action(bind(async () => (await import('../destroy.ts')).runDestroyCommand));
   program
-    .command('upgrade-lab')
-    .description('replace the VMs of a lab from an older halab version, keeping your progress')
-    .action(bind(async () => (await import('../upgrade-lab.ts')).runUpgradeLabCommand));
-  program
     .command('status')
     .description('show the VMs, the current lesson and disk usage')
     .addOption(jsonOption())

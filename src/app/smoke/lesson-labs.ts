@@ -30,7 +30,6 @@ import type { SmokeContext, SmokeLab } from './orchestrate.ts';
 import { buildSkippedResults, type SolveMode } from './plan.ts';
 import { runLessons } from './run-lessons.ts';
 import { distributeAmongLabs, type Shard, selectLessons } from './sharding.ts';
-import { writeFailoverTimes } from './write-failover-times.ts';
 
 export interface SmokeSettings
   extends SolveMode,
@@ -45,8 +44,6 @@ export interface SmokeSettings
   /** Number of labs that run lessons in parallel. */
   readonly labs: number;
   readonly shard?: Shard;
-  /** File to which the measured failover times are written. */
-  readonly times?: string;
 }
 
 interface LabRunContext extends SmokeContext {
@@ -141,17 +138,7 @@ async function runOnLab(
       return session;
     },
     images,
-    onResult: async (result) => {
-      context.onResult(result);
-      // Write each measurement at once, so that an interrupted run keeps what it has measured.
-      if (settings.times !== undefined && result.outageSeconds !== undefined)
-        await writeFailoverTimes(
-          settings.times,
-          await createSession(readLab(labName), emit),
-          [result],
-          settings.flavour,
-        );
-    },
+    onResult: context.onResult,
     onFailure: () => saveFailureReport(labName, emit),
   });
 }

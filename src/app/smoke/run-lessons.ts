@@ -49,7 +49,7 @@ export interface RunOptions extends SolveMode {
   readonly rebuild: () => Promise<Session>;
   /** Null or absent if lessons must not start from lab images. */
   readonly images?: ImageSource | null;
-  readonly onResult: (result: SmokeResult) => void | Promise<void>;
+  readonly onResult: (result: SmokeResult) => void;
   /** Called on the first failure, before anything changes the VMs again. */
   readonly onFailure: () => Promise<void>;
   readonly signal?: AbortSignal | undefined;
@@ -82,7 +82,7 @@ export async function runLessons(
       solved = new Set([...reached.solved, lesson.id]);
     }
     if (reached !== null && (await runLesson(session, lesson, options, runCase))) continue;
-    await reportSkipped(lesson, results, options);
+    reportSkipped(lesson, results, options);
     solved = null;
   }
   return results;
@@ -106,7 +106,7 @@ const createCaseRunner =
     const result = { lesson: lesson.id, name, seconds, ...outcome };
     const isFirstFailure = !result.passed && haveAllPassed(results);
     results.push(result);
-    await onResult(result);
+    onResult(result);
     if (isFirstFailure) await onFailure();
     return result.passed;
   };
@@ -131,11 +131,11 @@ async function captureOutcome(work: () => Promise<CaseOutcome>): Promise<Outcome
 }
 
 /** Reports a "skipped" result for each of the lesson's test cases that did not run. */
-async function reportSkipped(
+function reportSkipped(
   lesson: Lesson,
   results: SmokeResult[],
   { by, flavour, onResult }: RunOptions,
-): Promise<void> {
+): void {
   const failedCase = results.findLast(({ passed }) => !passed)?.name ?? '';
   for (const skipped of buildSkippedResults(
     lesson,
@@ -144,7 +144,7 @@ async function reportSkipped(
     `"${failedCase}" failed`,
   )) {
     results.push(skipped);
-    await onResult(skipped);
+    onResult(skipped);
   }
 }
 

@@ -1,7 +1,7 @@
 import { assertCanReplaceLab } from '../../app/lifecycle/temporary-lab.ts';
-import { formatOutageTable } from '../../app/smoke/failover-times.ts';
 import { planLessonSmoke, type SmokeSettings } from '../../app/smoke/lesson-labs.ts';
 import { executeSmokeRun } from '../../app/smoke/orchestrate.ts';
+import { formatOutageTable } from '../../app/smoke/outage-table.ts';
 import { haveAllPassed } from '../../app/smoke/results.ts';
 import { planExamSmoke } from '../../app/smoke/run-exams.ts';
 import { planIncidentSmoke } from '../../app/smoke/run-incidents.ts';

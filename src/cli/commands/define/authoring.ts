@@ -17,7 +17,7 @@ const formats = ['tap', 'junit', 'json'] as const;
 const defaultReporters: readonly ReportTarget[] = [{ format: 'tap', file: null }];
 
 /** The options that apply only to tests of lessons. */
-const lessonOptions = ['by', 'machines', 'box', 'memory', 'labs', 'shard', 'times'];
+const lessonOptions = ['by', 'machines', 'box', 'memory', 'labs', 'shard'];
 
 /** Parses one `--reporter FORMAT[:FILE]` value and appends it to the reporters given so far. */
 export function parseReporter(
@@ -167,7 +167,6 @@ function defineSmokeCommand(program: Command, bind: Bind): void {
         'run only one part of the lessons; for example, 1/2 runs the first of two parts',
       ).argParser(parseShard),
     )
-    .option('--times <file>', 'write the measured outage times to a Markdown file')
     .addOption(
       new Option('--incidents', 'test the named incidents (default: all) instead of lessons')
         .default(false)

@@ -4,9 +4,9 @@ import {
   buildFailoverTimesPage,
   drawComparisonChart,
   drawOutageChart,
-  formatOutageTable,
-} from '../../../src/app/smoke/failover-times.ts';
-import type { SmokeResult } from '../../../src/app/smoke/results.ts';
+} from '../../scripts/docs/failover-times.ts';
+import { formatOutageTable } from '../../src/app/smoke/outage-table.ts';
+import type { SmokeResult } from '../../src/app/smoke/results.ts';
 
 const drill = (lesson: string, id: string, outageSeconds: number): SmokeResult => ({
   lesson,
@@ -26,12 +26,6 @@ const drill = (lesson: string, id: string, outageSeconds: number): SmokeResult =
   },
 });
 
-/** The recorded output of software-versions.sh on a node. */
-const software = readFileSync(
-  new URL('../../fixtures/smoke/software.txt', import.meta.url),
-  'utf8',
-);
-
 const environmentOn = (day: string) => ({
   at: new Date(`2026-11-${day}T12:00:00Z`),
   halab: '1.2.3',
@@ -39,7 +33,7 @@ const environmentOn = (day: string) => ({
   processor: 'a processor',
   cores: 2,
   accelerator: 'KVM',
-  software,
+  software: ['corosync: 3.1.9-2', 'pacemaker: 3.0.0-2'],
 });
 
 const getTableLines = (page: string): string[] =>
@@ -69,24 +63,8 @@ describe('the failover times page', () => {
     ]);
   });
 
-  it('lists software versions, and keeps those that a later run does not see', () => {
-    const getVersions = (page: string) => page.match(/(?<=^- )[^*\n]*: .*/gm);
-    const facts = software.trim().split('\n');
-    expect(getVersions(first)).toEqual(facts);
-    const context = { previousPage: first, courses, name: 'times' };
-    const newer = 'kernel: 6.12.122\nDRBD in the kernel: 8.4.11\n';
-    const second = buildFailoverTimesPage([], { ...environmentOn('23'), software: newer }, context);
-    expect(getVersions(second)).toEqual([
-      ...facts.map((fact) => (fact.startsWith('kernel: ') ? 'kernel: 6.12.122' : fact)),
-      'DRBD in the kernel: 8.4.11',
-    ]);
-    // The node is unreachable.
-    const third = buildFailoverTimesPage(
-      [],
-      { ...environmentOn('24'), software: '' },
-      { ...context, previousPage: second },
-    );
-    expect(getVersions(third)).toEqual(getVersions(second));
+  it('lists the software versions', () => {
+    expect(first).toContain('\n- corosync: 3.1.9-2\n- pacemaker: 3.0.0-2\n');
   });
 
   it('has a chart of its rows', () => {
@@ -174,7 +152,7 @@ describe('the failover times page', () => {
 
 it('the committed chart matches the committed page', () => {
   const read = (name: string): string =>
-    readFileSync(new URL(`../../../docs/learners/${name}`, import.meta.url), 'utf8');
+    readFileSync(new URL(`../../docs/learners/${name}`, import.meta.url), 'utf8');
   expect(read('failover-times.svg')).toBe(drawOutageChart(read('failover-times.md')));
 });
 

@@ -1,51 +1,16 @@
-import type { Flavour } from '../../course/model/flavours.ts';
-import type { Drill, OutageSpec } from '../../course/model/lesson.ts';
-import { OUTAGE_PHASES, type OutageBreakdown } from '../../util/events.ts';
-import { drawTimeline, type TimelineRow } from '../drills/timeline.ts';
-import type { SmokeResult } from './results.ts';
-
-const columns = ['lesson', 'drill', 'outage', ...OUTAGE_PHASES];
+import { drawTimeline, type TimelineRow } from '../../src/app/drills/timeline.ts';
+import { buildOutageRows, outageColumns } from '../../src/app/smoke/outage-table.ts';
+import type { SmokeResult } from '../../src/app/smoke/results.ts';
+import type { Flavour } from '../../src/course/model/flavours.ts';
+import type { Drill, OutageSpec } from '../../src/course/model/lesson.ts';
+import { OUTAGE_PHASES, type OutageBreakdown } from '../../src/util/events.ts';
 
 /** The page's table also says when each drill was measured, and has a note about the drill. */
-const pageColumns = [...columns, 'measured', 'note'];
+const pageColumns = [...outageColumns, 'measured', 'note'];
 const NOTE_INDEX = pageColumns.indexOf('note');
 
 /** The note for a drill whose service stays down until halab reverts the fault. */
 const PERSISTS_NOTE = 'persists';
-
-/**
- * Builds one table row for each outage that a failure drill measured. The columns are the lesson,
- * the drill, the total outage in seconds, and the seconds spent in each phase of the failover.
- */
-function buildRows(results: readonly SmokeResult[]): string[][] {
-  return results.flatMap(({ lesson, drill, outageSeconds, breakdown }) => {
-    if (drill === undefined || outageSeconds === undefined) return [];
-    const seconds = [outageSeconds, ...OUTAGE_PHASES.map((phase) => breakdown?.[phase] ?? null)];
-    const cells = seconds.map((value) => (value === null ? '-' : value.toFixed(1)));
-    return [[lesson, drill, ...cells]];
-  });
-}
-
-/** Formats the measured outages as a plain-text table, in seconds. Returns "" if there are none. */
-export function formatOutageTable(results: readonly SmokeResult[]): string {
-  const lines = buildRows(results);
-  if (lines.length === 0) return '';
-  const table = [columns, ...lines];
-  const widths = columns.map((_, index) =>
-    Math.max(...table.map((line) => line[index]?.length ?? 0)),
-  );
-  return table
-    .map((line) =>
-      line
-        .map((cell, index) =>
-          index < 2 ? cell.padEnd(widths[index] ?? 0) : cell.padStart(widths[index] ?? 0),
-        )
-        .join('  ')
-        .trimEnd(),
-    )
-    .map((line) => `${line}\n`)
-    .join('');
-}
 
 /**
  * Parses the Markdown page that lists failover times, and returns the rows of the results table.
@@ -209,26 +174,8 @@ export interface MeasurementEnvironment {
   readonly cores: number;
   /** Either "software emulation" or "KVM". */
   readonly accelerator: string;
-  /** The software versions on a node, one "name: version" per line. */
-  readonly software: string;
-}
-
-/**
- * Extracts the software versions from the Markdown page that lists failover times. The result has
- * one "name: version" entry per line.
- */
-const parseSoftwareVersions = (page: string): string =>
-  (/^<!-- software -->\n\n((?:- .*\n)*)/m.exec(page)?.[1] ?? '').replaceAll(/^- /gm, '');
-
-/**
- * Merges lists of software versions. Each line has the form "name: version". If a name occurs
- * twice, the later line wins. The lists come from different test runs, because no single run uses
- * all the software. For example, only some lessons load DRBD, and the Heartbeat course does not run
- * Corosync.
- */
-function mergeVersions(...texts: readonly string[]): string[] {
-  const lines = texts.flatMap((text) => text.split('\n')).filter((line) => line.includes(': '));
-  return [...new Map(lines.map((line) => [line.slice(0, line.indexOf(': ')), line])).values()];
+  /** The versions of the box's packages, each as "name: version". */
+  readonly software: readonly string[];
 }
 
 /**
@@ -258,22 +205,24 @@ export function buildFailoverTimesPage(
     .join(', ');
   const lines = mergeRows(
     parseRows(previousPage ?? ''),
-    buildRows(results).map((row) => [...row, measured]),
+    buildOutageRows(results).map((row) => [...row, measured]),
     courses.flatMap(({ lessons }) => lessons.map(({ id }) => id)),
   ).map((row) => annotateRow(row, courses));
   const align = pageColumns.map((_, index) =>
-    index < 2 || index >= columns.length ? '---' : '---:',
+    index < 2 || index >= outageColumns.length ? '---' : '---:',
   );
-  const software = mergeVersions(parseSoftwareVersions(previousPage ?? ''), environment.software);
   const table = formatMarkdownTable([pageColumns, align, ...lines]);
   const comparisons = findComparisons(table, courses);
   return `# Failover times
 
 This page shows how long a client could not reach the service during each drill. It is generated
-from real runs, so do not edit it by hand. To measure on your own host, run:
+from real runs, so do not edit it by hand. To measure on your own host, run these commands in a
+clone of halab:
 
-    halab smoke --times docs/learners/failover-times.md
+    npm run smoke -- --flavour pcs --reporter json:smoke.json
+    node --import tsx scripts/record-failover-times.ts smoke.json pcs kvm
 
+Replace kvm with the accelerator that ran the VMs: kvm, hvf or tcg.
 A run of selected lessons updates only their rows.
 
 ## Test environment
@@ -281,11 +230,9 @@ A run of selected lessons updates only their rows.
 Last updated on ${day} by halab ${environment.halab}: ${environment.cores} cores of ${environment.processor}.
 Each row names its own date, configuration tool and host.
 
-${software.length === 0 ? 'The software versions are unknown because the node was unreachable.' : 'The most recently seen software versions on the nodes:'}
+The box had these packages at the last update:
 
-<!-- software -->
-
-${software.map((fact) => `- ${fact}\n`).join('')}
+${environment.software.map((version) => `- ${version}\n`).join('')}
 Under software emulation, starting, stopping and promoting a resource takes about ten times as long
 as on real hardware. Timers are not affected: the token and consensus timeouts, and the intervals
 and timeouts of operations.

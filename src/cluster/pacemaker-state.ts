@@ -23,10 +23,12 @@ export interface CorosyncConf {
   /** Null if no quorum device is configured. */
   readonly device: QuorumDevice | null;
   /**
-   * Why the file cannot produce a working cluster although it parses. The text starts with
-   * "corosync.conf" and has no final full stop. Null if no defect is known.
+   * A mistake in the quorum section, or null if none is known. The text starts with "corosync.conf"
+   * and has no final full stop.
    */
   readonly defect: string | null;
+  /** Why `corosync -t` rejects the file, in the same form as `defect`. Null if it does not. */
+  readonly rejection: string | null;
   readonly nodes: readonly {
     readonly name: string;
     readonly nodeId: number;

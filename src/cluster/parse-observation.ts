@@ -1,7 +1,7 @@
 import { quoteFirstLine } from '../util/excerpt.ts';
 import type { RawObservation, RawResponse } from './collect.ts';
 import { parseSections, type Section } from './collector-script.ts';
-import type { PacemakerStatus } from './pacemaker-state.ts';
+import type { CorosyncConf, PacemakerStatus } from './pacemaker-state.ts';
 import { parseDrbdJson, parseDrbdText } from './parse/drbd.ts';
 import { parseDevices, parseExports, parseHosts, parseMounts } from './parse/system.ts';
 import { parseUnits } from './parse/units.ts';
@@ -10,6 +10,10 @@ import { showsEarlyRejoin } from './stacks/pacemaker/early-rejoin.ts';
 import { parseCib } from './stacks/pacemaker/parse/cib.ts';
 import { parseQuorum } from './stacks/pacemaker/parse/corosync.ts';
 import { parseCorosyncConf } from './stacks/pacemaker/parse/corosync-conf.ts';
+import {
+  describeRejection,
+  REJECTION_EXIT_CODES,
+} from './stacks/pacemaker/parse/corosync-validation.ts';
 import { parseFencings } from './stacks/pacemaker/parse/fencing.ts';
 import { parseControllerState, parseCrmMon } from './stacks/pacemaker/parse/pacemaker.ts';
 import type {
@@ -136,6 +140,13 @@ function parseMachine(
     }
   }
 
+  const parseRejection = (): string | null =>
+    sections.get('corosync.test')?.exitCode === 0
+      ? null
+      : parseSection('corosyncConf.rejection', 'corosync.test', describeRejection, null, (code) =>
+          REJECTION_EXIT_CODES.includes(code),
+        );
+
   const text = (section: string): string => sections.get(section)?.text ?? '';
   const machine: ReachableMachine = {
     name,
@@ -163,7 +174,12 @@ function parseMachine(
       null,
       (code) => code === 0 || code === 2,
     ),
-    corosyncConf: parseSection('corosyncConf', 'corosync.conf', parseCorosyncConf, null),
+    corosyncConf: parseSection<CorosyncConf | null>(
+      'corosyncConf',
+      'corosync.conf',
+      (conf) => ({ ...parseCorosyncConf(conf), rejection: parseRejection() }),
+      null,
+    ),
     pacemaker: parseSection<PacemakerStatus | null>(
       'pacemaker',
       'crm_mon',

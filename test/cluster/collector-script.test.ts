@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -159,6 +159,34 @@ describe.skipIf(process.platform !== 'linux')('the collector script', () => {
     expect(sections.has('command.1')).toBe(false);
     expect(sections.get('command.2')?.exitCode).toBe(137);
     expect(sections.has('clock.end')).toBe(true);
+  });
+
+  describe('the test of corosync.conf', () => {
+    /** Runs the collector on a corosync.conf, while `corosync -t` would exit with `exitCode`. */
+    const testConf = (conf: string | null, exitCode: number): number | undefined => {
+      tool('unshare', `exit ${exitCode}`);
+      if (conf !== null) writeFileSync(join(tools, 'corosync.conf'), conf);
+      const flags = { membership: false, follower: false, fencing: false };
+      const input = buildCollectorScript('t', { units: [], commands: [], ...flags }, limits)
+        .replaceAll('/etc/corosync', tools)
+        .replace('/run/halab-corosync-passed', join(tools, 'cache'));
+      const env = { ...process.env, PATH: `${tools}:${process.env.PATH}` };
+      const output = execFileSync('bash', { input, env, encoding: 'utf8' });
+      return parseSections(output, 't').get('corosync.test')?.exitCode;
+    };
+
+    it('is skipped without that file', () => {
+      expect(testConf(null, 8)).toBeUndefined();
+    });
+
+    it('is not repeated after a success until the file changes', () => {
+      expect([testConf('a\n', 0), testConf('a\n', 8), testConf('b\n', 8)]).toEqual([0, 0, 8]);
+      expect(statSync(join(tools, 'cache')).mode & 0o077).toBe(0);
+    });
+
+    it('is repeated after a failure', () => {
+      expect([testConf('a\n', 8), testConf('a\n', 0)]).toEqual([8, 0]);
+    });
   });
 
   describe('the cached crm_mon status', () => {

@@ -255,7 +255,7 @@ function checkCorosyncConf(
   const parseProblem = problems.find(({ part }) => part === 'corosyncConf');
   const defect =
     parseProblem === undefined
-      ? corosyncConf?.defect
+      ? (corosyncConf?.rejection ?? corosyncConf?.defect)
       : `corosync.conf cannot be read: ${parseProblem.message}`;
   if (defect == null) return null;
   return createWarning(

@@ -8,6 +8,7 @@ import { defineCheck } from './check.ts';
 import { nodesSchema } from './machine-selector.ts';
 import { checkEachMachine, requireMachine } from './machines.ts';
 import { defineMessages, type Message, type Strings } from './messages.ts';
+import { reportUnreadable } from './unknown.ts';
 import { type Finding, isFinding, misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({
@@ -81,8 +82,10 @@ export const corosyncConfCheck = defineCheck(schema, {
       const conf = requireCorosyncConf(machine);
       if (isFinding(conf)) return conf;
       checksums.add(conf.sha256);
-      const error = findConfError(conf, spec, machine, machines);
-      return error === null ? null : misconfigured(error);
+      // Corosync rejects some mistakes in the node list too, but its messages are less clear.
+      const error = findNodeListError(conf, spec, machine, machines);
+      if (error !== null) return misconfigured(error);
+      return checkConfIsValid(machine, conf) ?? checkTwoNode(name, conf, spec);
     });
     if (problem !== null) return problem;
     if (checksums.size > 1) return misconfigured(message('corosync-conf.differs', { nodes }));
@@ -91,7 +94,7 @@ export const corosyncConfCheck = defineCheck(schema, {
 });
 
 /**
- * Returns a machine's parsed corosync.conf. If the file is missing or invalid, returns a failed
+ * Returns a machine's parsed corosync.conf. If the file is missing or unparsable, returns a failed
  * check result that is marked as permanent, because waiting cannot fix it.
  */
 export function requireCorosyncConf({
@@ -99,22 +102,35 @@ export function requireCorosyncConf({
   corosyncConf,
   problems,
 }: ReachableMachine): CorosyncConf | Finding {
-  if (corosyncConf !== null) {
-    const error = corosyncConf.defect;
-    return error === null
-      ? corosyncConf
-      : misconfigured(message('corosync-conf.invalid', { machine, error }));
-  }
+  if (corosyncConf !== null) return corosyncConf;
   const problem = problems.find(({ part }) => /^corosync[.-]?conf$/i.test(part));
   if (problem === undefined) return misconfigured(message('corosync-conf.missing', { machine }));
   return misconfigured(message('corosync-conf.unparsable', { machine, error: problem.message }));
 }
 
 /**
- * Checks the node list and the two_node setting in a machine's corosync.conf. Returns a message
- * about the first error, or null if both are correct.
+ * Checks that Corosync accepts a machine's corosync.conf, and that its quorum section works.
+ * Returns null if so, and an unknown result if `corosync -t` could not run.
  */
-function findConfError(
+export function checkConfIsValid(
+  { name: machine, problems }: ReachableMachine,
+  conf: CorosyncConf,
+): Finding | null {
+  const error = conf.rejection ?? conf.defect;
+  if (error !== null) return misconfigured(message('corosync-conf.invalid', { machine, error }));
+  const problem = problems.find(({ part }) => part === 'corosyncConf.rejection');
+  if (problem === undefined) return null;
+  return reportUnreadable({ machine, part: problem.part, reason: problem.message });
+}
+
+function checkTwoNode(machine: string, { twoNode }: CorosyncConf, spec: Spec): Finding | null {
+  if (spec['two-node'] === undefined || twoNode === spec['two-node']) return null;
+  const code = twoNode ? 'corosync-conf.two-node-set' : 'corosync-conf.two-node-missing';
+  return misconfigured(message(code, { machine }));
+}
+
+/** Returns a message about the first error in the node list of corosync.conf, or null. */
+function findNodeListError(
   conf: CorosyncConf,
   spec: Spec,
   machineState: ReachableMachine,
@@ -142,12 +158,8 @@ function findConfError(
   const extra = listed.filter((name) => !spec.nodes.some((node) => node === name));
   if (extra.length > 0) return message('corosync-conf.extra-nodes', { machine, nodes: extra });
   const duplicate = listed.find((name, index) => listed.indexOf(name) !== index);
-  if (duplicate !== undefined)
-    return message('corosync-conf.duplicate-node', { machine, node: duplicate });
-  if (spec['two-node'] === undefined || conf.twoNode === spec['two-node']) return null;
-  return message(conf.twoNode ? 'corosync-conf.two-node-set' : 'corosync-conf.two-node-missing', {
-    machine,
-  });
+  if (duplicate === undefined) return null;
+  return message('corosync-conf.duplicate-node', { machine, node: duplicate });
 }
 
 /** Returns an address that is in one of a node's further networks, but is not the node's own. */

@@ -4,7 +4,7 @@ import type { ReachableMachine } from '../../cluster/state.ts';
 import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { getClusterView } from './cluster-view.ts';
-import { requireCorosyncConf, resolveOnMachine } from './corosync-conf.ts';
+import { checkConfIsValid, requireCorosyncConf, resolveOnMachine } from './corosync-conf.ts';
 import { nonNodeSchema } from './machine-selector.ts';
 import {
   type CheckContext,
@@ -149,6 +149,8 @@ function checkQuorumDeviceConfig(
   const node = machine.name;
   const conf = requireCorosyncConf(machine);
   if (isFinding(conf)) return conf;
+  const invalid = checkConfIsValid(machine, conf);
+  if (invalid !== null) return invalid;
   if (conf.device === null)
     return misconfigured(message('quorum.no-device', { node, twoNode: conf.twoNode }));
   const { model, host } = conf.device;

@@ -10,6 +10,7 @@ const partNames: Readonly<Record<string, string>> = {
   exports: 'NFS exports',
   units: 'state of the systemd units',
   corosync: 'Corosync membership',
+  'corosyncConf.rejection': 'result of "corosync -t"',
   controller: 'Pacemaker status',
   pacemaker: 'Pacemaker status',
   'pacemaker.dcState': 'Pacemaker status',

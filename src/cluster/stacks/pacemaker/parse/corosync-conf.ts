@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
 import type { CorosyncConf, QuorumDevice } from '../../../pacemaker-state.ts';
-import { type ConfValues, findQuorumDefect, findStartupError } from './corosync-validation.ts';
+import { type ConfValues, findQuorumDefect } from './corosync-validation.ts';
 import { escapeInvisible } from './escape-invisible.ts';
 
 /**
  * Parses corosync.conf with the same rules as Corosync 3.1 (exec/coroparse.c). Like Corosync, it
  * reads one line at a time and treats the text as bytes, not as Unicode. Sections with the same
- * name are merged, and the last value of a key wins.
- * @throws With Corosync's own error message if Corosync could not parse the file.
+ * name are merged, and the last value of a key wins. The values are left to `corosync -t`.
+ * @throws With Corosync's own error message if a line or the nesting of the sections is invalid.
  */
-export function parseCorosyncConf(text: string): CorosyncConf {
+export function parseCorosyncConf(text: string): Omit<CorosyncConf, 'rejection'> {
   const { values, nodes } = parseLines(text);
   const nodesWithLinks = nodes.map((node) => ({
     node,
@@ -30,7 +30,7 @@ export function parseCorosyncConf(text: string): CorosyncConf {
         addresses,
       };
     }),
-    defect: findStartupError({ values, nodes }) ?? findQuorumDefect({ values, nodes }),
+    defect: findQuorumDefect(values),
     sha256: createHash('sha256').update(text).digest('hex'),
   };
 }
@@ -84,7 +84,6 @@ function parseLines(text: string): Parsed {
           : ` (the line contains ${characterName ?? 'a zero-width character'}, which is invisible: retype the line)`;
       return createParserError(index + 1, `${reason}${hint}`);
     };
-    if (raw.length > 510) throw createLineError('Line too long');
     const line = raw.replace(/\r$/, '').replace(new RegExp(`[${WHITESPACE}]+$`), '');
     if (new RegExp(`^[${WHITESPACE}]*(#|$)`).test(line)) continue;
     const path = open.join('.');
@@ -96,8 +95,6 @@ function parseLines(text: string): Parsed {
       if (trimWhitespace(line.slice(brace + 1)) !== '')
         throw createLineError("Extra characters after opening bracket '{'");
       open.push(name);
-      const requiredKey = REQUIRED_KEYS[open.join('.')];
-      if (requiredKey !== undefined) values.delete([...open, requiredKey].join('.'));
       if (open.join('.') === 'nodelist') nodeIndex = 0;
     } else if (colon !== -1) {
       const key = trimWhitespace(line.slice(0, colon), ':{');
@@ -105,10 +102,8 @@ function parseLines(text: string): Parsed {
       const fullKey = [...open, key].join('.');
       if (fullKey.length < 3 || !/^[\w./:-]*$/.test(fullKey))
         throw createLineError(
-          `Can't store key "${escapeInvisible(fullKey)}" into icmap, returned error is CS_ERR_INVALID_PARAM`,
+          `Can't store key "${escapeInvisible(fullKey)}" into icmap, returned error is CS_ERR_NAME_TOO_LONG`,
         );
-      const problem = validateValue(fullKey, value);
-      if (problem !== null) throw createLineError(problem);
       if (path === 'nodelist.node') {
         nodes[nodeIndex] ??= new Map();
         nodes[nodeIndex]?.set(key, value);
@@ -118,9 +113,6 @@ function parseLines(text: string): Parsed {
         throw createLineError("Extra characters before or after closing bracket '}'");
       if (open.length === 0) throw createLineError('Unexpected closing brace');
       if (path === 'nodelist.node') nodeIndex += 1;
-      const requiredKey = REQUIRED_KEYS[path];
-      if (requiredKey !== undefined && !values.has(`${path}.${requiredKey}`))
-        throw createLineError(`No ${requiredKey} key in ${open.at(-1)} directive`);
       open.pop();
     } else throw createLineError('Line is not opening or closing section or key value');
   }
@@ -130,66 +122,3 @@ function parseLines(text: string): Parsed {
 
 const createParserError = (line: number, reason: string): Error =>
   new Error(`parser error: /etc/corosync/corosync.conf:${line}: ${reason}`);
-
-/** The key that each of these sections must contain. */
-const REQUIRED_KEYS: Readonly<Record<string, string>> = {
-  'logging.logger_subsys': 'subsys',
-  'logging.logging_daemon': 'name',
-};
-
-/**
- * The numeric keys and the maximum of each one's integer type (main_config_parser_cb in
- * exec/coroparse.c).
- */
-const NUMERIC_KEYS: readonly [keys: RegExp, max: number][] = [
-  [
-    /^quorum\.(two_node|expected_votes_tracking|allow_downscale|wait_for_all|auto_tie_breaker|last_man_standing)$/,
-    2 ** 8 - 1,
-  ],
-  [/^quorum\.(expected_votes|votes|last_man_standing_window|leaving_timeout)$/, 2 ** 32 - 1],
-  [/^quorum\.device\.(timeout|sync_timeout|votes)$/, 2 ** 32 - 1],
-  [/^quorum\.device\.master_wins$/, 2 ** 8 - 1],
-  [/^nodelist\.node\.(nodeid|quorum_votes)$/, 2 ** 32 - 1],
-  [
-    /^totem\.(version|nodeid|threads|token|token_coefficient|token_retransmit|token_warning|hold|token_retransmits_before_loss_const|join|send_join|consensus|merge|downcheck|fail_recv_const|seqno_unchanged_const|heartbeat_failures_allowed|max_network_delay|window_size|max_messages|miss_count_const|knet_pmtud_interval|knet_mtu|knet_compression_threshold|netmtu|rrp_\w+)$/,
-    2 ** 32 - 1,
-  ],
-  [/^totem\.interface\.(linknumber|ttl|knet_link_priority)$/, 2 ** 8 - 1],
-  [/^totem\.interface\.mcastport$/, 2 ** 16 - 1],
-  [
-    /^totem\.interface\.(knet_ping_interval|knet_ping_timeout|knet_ping_precision|knet_pong_count)$/,
-    2 ** 32 - 1,
-  ],
-];
-
-/** The keys that accept only certain values, with Corosync's error message for any other value. */
-const ENUM_KEYS: Readonly<Record<string, readonly [allowed: string, message: string]>> = {
-  'totem.ip_version': ['ipv4 ipv6 ipv6-4 ipv4-6', 'Invalid ip_version type'],
-  'totem.crypto_cipher': [
-    'none aes256 aes192 aes128',
-    'Invalid cipher type. Should be none, aes256, aes192 or aes128',
-  ],
-  'totem.crypto_hash': [
-    'none md5 sha1 sha256 sha384 sha512',
-    'Invalid hash type. Should be none, md5, sha1, sha256, sha384 or sha512',
-  ],
-  'totem.crypto_model': ['nss openssl gcrypt', 'Invalid crypto model.'],
-  'system.qb_ipc_type': ['native shm socket', 'Invalid system.qb_ipc_type'],
-  'system.sched_rr': ['yes no', 'Invalid system.sched_rr value'],
-  'system.move_to_root_cgroup': ['yes no auto', 'Invalid system.move_to_root_cgroup'],
-  'system.allow_knet_handle_fallback': ['yes no', 'Invalid system.allow_knet_handle_fallback'],
-};
-
-function validateValue(key: string, value: string): string | null {
-  if (/^uidgid\.(?!(uid|gid)$)/.test(key)) return 'uidgid: Only uid and gid are allowed items';
-  if (/^totem\.interface\.member\.(?!memberaddr$)/.test(key))
-    return 'Only memberaddr is allowed in member section';
-  const max = NUMERIC_KEYS.find(([keys]) => keys.test(key))?.[1];
-  // strtoll(3) must consume the entire value.
-  const isNumber = /^\s*[+-]?\d+$/.test(value) && Number(value) >= 0 && Number(value) <= (max ?? 0);
-  if (max !== undefined && !isNumber)
-    return `Value of key "${key}" is expected to be integer in range (0..${max}), but "${escapeInvisible(value)}" was given`;
-  const [allowed, message] = (Object.hasOwn(ENUM_KEYS, key) ? ENUM_KEYS[key] : undefined) ?? [];
-  if (allowed === undefined || message === undefined) return null;
-  return allowed.split(' ').includes(value) ? null : message;
-}

@@ -5,6 +5,7 @@
 #   query_timeout_seconds          how long to wait for one answer from a controller
 #   enabled_units                  the units that start at boot
 #   output, code                   the results of the last capture
+#   lines                          the result of the last print_file
 # shellcheck disable=SC2154
 
 # Prints the crm_mon section for the CIB in output, and sets output to the status.
@@ -39,9 +40,29 @@ print_pacemaker_status() {
   ) 2> /dev/null
 }
 
+# Prints the section with the result of "corosync -t", for the corosync.conf in lines. The node
+# remembers the last file that passed, so that a poll normally starts no process for this test.
+print_corosync_test() {
+  local file=/run/halab-corosync-passed inputs
+  inputs="${lines[*]}$(< /etc/hosts)."
+  if [ -e "$file" ] && [ "$(< "$file")" = "$inputs" ]; then
+    end_section corosync.test 0
+    return
+  fi
+  # The test would log "exiting" while Corosync runs, so it gets /dev/null instead of the logs. It
+  # sends no DNS query either, which could take longer than a poll.
+  # shellcheck disable=SC2016
+  RES_OPTIONS=attempts:0 run corosync.test unshare --mount sh -c '
+    for log in /dev/log /var/log/corosync/*.log; do mount --bind /dev/null "$log" 2> /dev/null; done
+    exec corosync -t'
+  # corosync.conf may contain the cluster's key.
+  ((code != 0)) || (umask 077 && echo "$inputs" > "$file") 2> /dev/null
+}
+
 collect_pacemaker() {
   local dc
   print_file corosync.conf /etc/corosync/corosync.conf
+  [ ! -e /etc/corosync/corosync.conf ] || print_corosync_test
   if [ -n "$membership" ] && is_running corosync; then run quorum corosync-quorumtool -s; fi
 
   # The last of these lines tells whether Pacemaker's latest run ended with its own fencing.

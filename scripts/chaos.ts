@@ -21,8 +21,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { openSession } from '../src/app/session/open.ts';
 import { runSolution } from '../src/app/session/solve.ts';
-import { auditCluster } from '../src/cluster/audit/audit.ts';
-import { findUnexplainedFencing } from '../src/cluster/audit/fencing.ts';
 import { getBusyReason } from '../src/cluster/idle.ts';
 import { observe } from '../src/cluster/observe.ts';
 import type { MachineState } from '../src/cluster/state.ts';
@@ -43,6 +41,8 @@ import { runLocally } from '../src/util/local-runner.ts';
 import { mainScript } from '../src/util/paths.ts';
 import { waitFor } from '../src/util/wait.ts';
 import { log } from '../test/e2e/log.ts';
+import { auditCluster } from './audit/audit.ts';
+import { findUnexplainedFencing } from './audit/fencing.ts';
 import { assertLabNamed, assertLabNamesFree } from './protect-labs.ts';
 
 const { values } = parseArgs({

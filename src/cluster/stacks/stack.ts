@@ -16,6 +16,4 @@ export interface Stack {
   getMembers(node: StackNode): string[];
   /** Returns a sentence that explains why the stack is busy on `node`, or null if it is idle. */
   getBusyReason(node: StackNode, nodes: readonly StackNode[]): string | null;
-  /** Returns one sentence for each violated invariant of an idle cluster. */
-  audit(nodes: readonly StackNode[]): string[];
 }

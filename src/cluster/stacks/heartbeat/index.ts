@@ -1,5 +1,5 @@
 import type { Stack } from '../stack.ts';
-import { findGroupsHeldTwice, getActiveNodes, getHeartbeatBusyReason } from './status.ts';
+import { getActiveNodes, getHeartbeatBusyReason } from './status.ts';
 
 const unit = 'heartbeat.service';
 
@@ -12,5 +12,4 @@ export const heartbeat: Stack = {
   },
   getMembers: (node) => getActiveNodes(node.heartbeat),
   getBusyReason: (node) => getHeartbeatBusyReason(node, node.units[unit]?.active === 'active'),
-  audit: findGroupsHeldTwice,
 };

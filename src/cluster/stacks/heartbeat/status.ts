@@ -25,22 +25,6 @@ export const findGroupHolders = <Node extends NodeWithHeartbeat>(
     return held === 'all' || held === (name === preferredNode ? 'local' : 'foreign');
   });
 
-/**
- * Detects a Heartbeat split brain, in which a resource group is active on both nodes at once.
- * Returns an empty array if there is no split brain. Otherwise it returns one message for each
- * preferred node (in haresources) that has an affected group.
- */
-export function findGroupsHeldTwice(nodes: readonly NodeWithHeartbeat[]): string[] {
-  const groups = nodes.flatMap(({ heartbeat }) => heartbeat?.haresources?.groups ?? []);
-  const preferredNodes = groups
-    .filter((group) => findGroupHolders(group, nodes).length > 1)
-    .map(({ preferredNode }) => preferredNode);
-  return [...new Set(preferredNodes)].map(
-    (preferredNode) =>
-      `Split brain: both nodes are running the same Heartbeat resources, which normally run only on ${preferredNode}.`,
-  );
-}
-
 /** Returns the IP address of an IPaddr or IPaddr2 resource, or null for any other resource. */
 export const getResourceAddress = ({
   script,

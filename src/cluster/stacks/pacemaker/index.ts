@@ -1,5 +1,4 @@
 import type { Stack } from '../stack.ts';
-import { auditPacemaker } from './audit.ts';
 import { getPacemakerBusyReason } from './busy-reason.ts';
 
 /** The stack of Pacemaker 2 or 3 on Corosync 3. */
@@ -12,5 +11,4 @@ export const pacemaker: Stack = {
   getMembers: (node) =>
     (node.pacemaker?.nodes ?? []).filter(({ online }) => online).map(({ name }) => name),
   getBusyReason: getPacemakerBusyReason,
-  audit: auditPacemaker,
 };

@@ -1,5 +1,6 @@
-import { stacks } from '../stacks/index.ts';
-import type { ClusterState, ReachableMachine } from '../state.ts';
+import { findGroupHolders } from '../../src/cluster/stacks/heartbeat/status.ts';
+import type { ClusterState, ReachableMachine } from '../../src/cluster/state.ts';
+import { auditPacemaker } from './pacemaker.ts';
 
 /**
  * Searches an idle cluster for conditions that must never occur. For example, an IP address must
@@ -11,10 +12,27 @@ import type { ClusterState, ReachableMachine } from '../state.ts';
 export function auditCluster(state: ClusterState, device: string): string[] {
   const machines = Object.values(state.machines).filter((machine) => machine.reachable);
   return [
-    ...stacks.flatMap((stack) => stack.audit(machines)),
+    ...auditPacemaker(machines),
+    ...findGroupsHeldTwice(machines),
     ...findDuplicateAddresses(machines, device),
     ...findDivergedDrbd(machines),
   ];
+}
+
+/**
+ * Detects a Heartbeat split brain, in which a resource group is active on both nodes at once.
+ * Returns an empty array if there is no split brain. Otherwise it returns one message for each
+ * preferred node (in haresources) that has an affected group.
+ */
+function findGroupsHeldTwice(nodes: readonly ReachableMachine[]): string[] {
+  const groups = nodes.flatMap(({ heartbeat }) => heartbeat?.haresources?.groups ?? []);
+  const preferredNodes = groups
+    .filter((group) => findGroupHolders(group, nodes).length > 1)
+    .map(({ preferredNode }) => preferredNode);
+  return [...new Set(preferredNodes)].map(
+    (preferredNode) =>
+      `Split brain: both nodes are running the same Heartbeat resources, which normally run only on ${preferredNode}.`,
+  );
 }
 
 function findDuplicateAddresses(

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findUnexplainedFencing } from '../../../src/cluster/audit/fencing.ts';
+import { findUnexplainedFencing } from '../../../scripts/audit/fencing.ts';
 import type { FenceEvent } from '../../../src/lab/engine/engine.ts';
 
 const fenceEvent = (

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { auditCluster } from '../../../src/cluster/audit/audit.ts';
+import { auditCluster } from '../../../scripts/audit/audit.ts';
 import { editState, getMachine } from '../../course/checks/state-builder.ts';
 import { recordedState } from '../../fixtures/load.ts';
 

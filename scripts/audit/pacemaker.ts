@@ -1,4 +1,4 @@
-import type { StackNode } from '../../state.ts';
+import type { StackNode } from '../../src/cluster/state.ts';
 
 /**
  * Searches an idle Pacemaker cluster for inconsistencies: resources that are active on several

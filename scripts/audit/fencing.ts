@@ -1,4 +1,4 @@
-import { type FenceEvent, formatFenceEvent } from '../../lab/engine/engine.ts';
+import { type FenceEvent, formatFenceEvent } from '../../src/lab/engine/engine.ts';
 
 /**
  * A fault that justifies fencing each of `nodes` once between `from` and `until`. Times are in

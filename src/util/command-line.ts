@@ -34,13 +34,6 @@ const mentionsProgram = (args: readonly string[], program: string): boolean =>
   );
 
 /**
- * Returns true if the process is alive (not a zombie) and its command line contains the name of the
- * given program.
- */
-export const isRunningProgram = (pid: number, program: string): boolean =>
-  getProcessIdentity(pid) !== null && mentionsProgram(readCommandLine(pid), program);
-
-/**
  * Finds a user's running processes whose command line contains the name of the given program.
  * @param uid The default is the current user.
  */

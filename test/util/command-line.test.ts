@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { findProcesses, isRunningProgram, readCommandLine } from '../../src/util/command-line.ts';
+import { findProcesses, readCommandLine } from '../../src/util/command-line.ts';
 import { writeFakeExecutable } from '../support/fake-executable.ts';
 
 let dir = '';
@@ -39,32 +39,26 @@ describe.each(['linux', 'darwin'] as const)('on %s', (system) => {
     const args = ['x'.repeat(3000), 'unix:/tmp/a.qmp,server=on'];
     const pid = await startScript('bin', ...args);
     expect(readCommandLine(pid)).toEqual(expect.arrayContaining(args));
-    expect([isRunningProgram(pid, program), isRunningProgram(pid, 'qemu-system')]).toEqual([
-      true,
-      false,
-    ]);
+    expect(findProcesses('qemu-system').map((found) => found.pid)).not.toContain(pid);
     expect(findProcesses(program)).toEqual([{ pid, args: readCommandLine(pid) }]);
     child.kill();
     await once(child, 'exit');
     expect(readCommandLine(pid)).toEqual([]);
-    expect(isRunningProgram(pid, program)).toBe(false);
     expect(findProcesses(program)).toEqual([]);
   });
 
   it.runIf(system === 'darwin').each(['kill -INT $$', 'echo "out of memory" >&2; exit 1'])(
     'does not take a process for dead if ps ends with: %s',
     async (body) => {
-      const pid = await startScript('bin');
+      await startScript('bin');
       writeFakeExecutable(dir, 'ps', body);
       vi.stubEnv('PATH', `${dir}:${process.env.PATH}`);
       expect(() => findProcesses(program)).toThrow('Cannot list the processes');
-      expect(() => isRunningProgram(pid, program)).toThrow('Cannot list the processes');
     },
   );
 
   it('finds a process whose path contains many spaces', async () => {
     const pid = await startScript('Macintosh HD 2/Ada King/Application Support/My own tools');
-    expect(isRunningProgram(pid, program)).toBe(true);
     expect(findProcesses(program)).toMatchObject([{ pid }]);
   });
 });

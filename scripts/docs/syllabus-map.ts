@@ -1,9 +1,9 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { listBuiltInCourses } from '../../src/course/model/courses.ts';
-import { type Syllabus, type SyllabusSection, syllabi } from '../../src/course/model/syllabus.ts';
 import { lessonsDir } from '../../src/util/paths.ts';
 import { readYaml } from './read-yaml.ts';
+import { type Syllabus, type SyllabusSection, syllabi } from './syllabus.ts';
 
 /** A task or an exam, with its name in Markdown and its syllabus tags. */
 export interface Tagged {
@@ -93,7 +93,7 @@ function renderSyllabus(
 export const renderSyllabusMap = (tasks: readonly Tagged[], exams: readonly Tagged[]): string =>
   `# Syllabus map
 
-<!-- Generated from src/course/model/syllabi.json and the lessons by: npx vitest run test/docs -u -->
+<!-- Generated from scripts/docs/syllabi.json and the lessons by: npx vitest run test/docs -u -->
 
 This page maps three public syllabi to the tasks that practise them. The wording of the objectives
 and the mapping are halab's own, and the publishers have not reviewed them.

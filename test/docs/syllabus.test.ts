@@ -1,16 +1,11 @@
 import { expect, it } from 'vitest';
+import { type Syllabus, syllabi, syllabusTags } from '../../scripts/docs/syllabus.ts';
 import {
   getCoveragePercent,
   listExams,
   listTasks,
   renderSyllabusMap,
 } from '../../scripts/docs/syllabus-map.ts';
-import {
-  type Syllabus,
-  syllabi,
-  syllabusTags,
-  syllabusTagsSchema,
-} from '../../src/course/model/syllabus.ts';
 
 const tasks = listTasks();
 const exams = listExams();
@@ -51,8 +46,9 @@ it('gives each objective its own tag', () => {
   expect([...new Set(syllabusTags)]).toEqual(syllabusTags);
 });
 
-it('rejects an unknown tag and suggests the nearest one', () => {
-  expect(syllabusTagsSchema.safeParse(['cfs/drbd', 'ex436/fencng']).error?.issues).toMatchObject([
-    { path: [1], message: expect.stringContaining('"ex436/fencing"') },
-  ]);
+it('knows every tag of the built-in tasks and exams', () => {
+  const unknown = [...tasks, ...exams].flatMap(({ name, tags }) =>
+    tags.filter((tag) => !syllabusTags.includes(tag)).map((tag) => `${name}: ${tag}`),
+  );
+  expect(unknown).toEqual([]);
 });

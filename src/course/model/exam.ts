@@ -9,7 +9,6 @@ import {
 } from './incident.ts';
 import { idSchema, LESSON_FORMAT, stepSchema, textSchema } from './lesson.ts';
 import { levels } from './levels.ts';
-import { syllabusTagsSchema } from './syllabus.ts';
 import { valuesSchema } from './values-schema.ts';
 
 // The schema of the files in a course's `exams` directory. See docs/authors/exams.md.
@@ -30,7 +29,7 @@ const objectiveSchema = z.strictObject({
   title: textSchema,
   /** The lesson that teaches this objective. */
   lesson: idSchema,
-  syllabus: syllabusTagsSchema.optional(),
+  syllabus: z.array(z.string()).optional(),
   /** The requirements, in Markdown. They say what to achieve, and not how. */
   text: textSchema,
   criteria: z.array(criterionSchema).min(1),

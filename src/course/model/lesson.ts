@@ -13,7 +13,6 @@ import { type FaultName, faultNames, getFaultKind, parameterNames } from '../fau
 import { CHALLENGE_ID } from './challenge.ts';
 import { COLD_START_ID } from './cold-start.ts';
 import type { Flavour } from './flavours.ts';
-import { syllabusTagsSchema } from './syllabus.ts';
 import { ACTIVE_NODE } from './template.ts';
 
 /** The newest format of course.yaml, lesson.yaml and glossary.yaml that halab can read. */
@@ -37,7 +36,7 @@ const taskSchema = z.strictObject({
   timeout: seconds.default(30),
   exercise: z.boolean().default(false),
   wait: z.boolean().optional(),
-  syllabus: syllabusTagsSchema.optional(),
+  syllabus: z.array(z.string()).optional(),
   checks: z.array(checkSchema).min(1),
   hints: z.array(text).min(1),
   undo: z.array(step.extend({ description: text, redo: text.optional() })).default([]),

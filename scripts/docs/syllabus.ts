@@ -1,5 +1,3 @@
-import * as z from 'zod';
-import { findNearest } from './suggest.ts';
 import syllabiFile from './syllabi.json' with { type: 'json' };
 
 /** A public list of objectives, in halab's own words. */
@@ -28,12 +26,3 @@ export const syllabi: readonly Syllabus[] = syllabiFile;
 export const syllabusTags = syllabi
   .flatMap(({ sections }) => sections)
   .flatMap(({ objectives }) => objectives.map(({ tag }) => tag));
-
-/** The schema of the `syllabus` key. It is no enum, whose error message would list every tag. */
-export const syllabusTagsSchema = z.array(
-  z.string().superRefine((tag, context) => {
-    if (syllabusTags.includes(tag)) return;
-    const example = findNearest(tag, syllabusTags) ?? syllabusTags[0];
-    context.addIssue(`expected a tag from the syllabus map, such as "${example}"`);
-  }),
-);

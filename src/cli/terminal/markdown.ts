@@ -42,6 +42,11 @@ function getMarkedTerminalOptions(style: Style): object {
     em: (text: string) => paintWords(text, style.italic),
     // Without colour, only the backticks show where a command ends.
     codespan: (text: string) => (style.color ? paintWords(text, style.code) : `\`${text}\``),
+    // Lessons use HTML comments as markers. Only a block of HTML can contain visible text.
+    html: (html: string) => {
+      const visible = decodeEntities(html.replace(/<!--[\s\S]*?-->|<[^>]*>/g, '')).trim();
+      return visible === '' ? '' : `${wrap(visible, style.width)}\n\n`;
+    },
     del: unchanged,
     link: unchanged,
     href: unchanged,
@@ -49,11 +54,12 @@ function getMarkedTerminalOptions(style: Style): object {
 }
 
 /**
- * Returns custom Markdown renderers for links, lists, tables, quotes, code and HTML. They replace
- * the renderers of marked-terminal 7.3, whose options cannot produce the layout that halab needs.
+ * Returns custom Markdown renderers for links, lists, tables, quotes and code. They replace the
+ * renderers of marked-terminal 7.3, whose options cannot produce the layout that halab needs.
  */
 function getRendererOverrides(style: Style): RendererObject {
   return {
+    // The library would append an invented URL to a host name such as www.halab.test.
     link: (link) => isBareHostName(link) && link.text,
     // The library does not wrap list items, and prints their `**` and backticks literally.
     list: (list) => `${renderList(list, style)}\n\n`,
@@ -69,11 +75,6 @@ function getRendererOverrides(style: Style): RendererObject {
     // The library colours code only through cli-highlight, which is left out of the bundle because
     // it loads slowly.
     code: ({ text }) => `${text.replace(/.+/g, (line) => `    ${style.code(line)}`)}\n\n`,
-    // The library prints HTML literally, including the comments that lessons use as markers.
-    html: ({ text, block }) => {
-      const visible = decodeEntities(text.replace(/<!--[\s\S]*?-->|<[^>]*>/g, '')).trim();
-      return block && visible !== '' ? `${wrap(visible, style.width)}\n\n` : '';
-    },
   };
 }
 

@@ -97,7 +97,7 @@ export const startLab = (
     const target = await findImageTarget(lab, settings.at);
     const needsBox = target === null || findBuildRoute(lab, target).parent === null;
     await ensureHostReady(lab, { ...context, needsBox });
-    return startMachines(lab, context, settings.at);
+    return startFromTarget(lab, target, context, settings.at);
   });
 
 /**
@@ -147,8 +147,10 @@ async function findImageTarget(lab: Lab, at: string | undefined): Promise<ImageT
 }
 
 /** Describes the work of `startMachines`. The plan is empty if the VMs only have to boot. */
-export async function planStart(lab: Lab, at?: string): Promise<Plan> {
-  const target = await findImageTarget(lab, at);
+export const planStart = async (lab: Lab): Promise<Plan> =>
+  planTarget(lab, await findImageTarget(lab, undefined));
+
+function planTarget(lab: Lab, target: ImageTarget | null): Plan {
   if (target !== null) return createPlan(lab, listStartStages(lab, [target]));
   return createPlan(lab, lab.state.complete ? [] : listCreationStages(lab));
 }
@@ -163,8 +165,16 @@ export async function startMachines(
   at?: string,
 ): Promise<Lab> {
   assertCanCreateMachines(lab.state.name);
-  const target = await findImageTarget(lab, at);
-  const context = announcePlan(await planStart(lab, at), options);
+  return startFromTarget(lab, await findImageTarget(lab, at), options, at);
+}
+
+async function startFromTarget(
+  lab: Lab,
+  target: ImageTarget | null,
+  options: OperationContext,
+  at: string | undefined,
+): Promise<Lab> {
+  const context = announcePlan(planTarget(lab, target), options);
   // Select the lesson first, so that `halab reset` leads there too if this is interrupted.
   if (at !== undefined) {
     const courseState = await loadCourseState(lab, context.emit);

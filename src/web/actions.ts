@@ -1,8 +1,8 @@
 import * as z from 'zod/mini';
 import type { IncidentActions } from '../app/actions/incident-actions.ts';
 import type { LabActions } from '../app/actions/lab-actions.ts';
+import { renderReportPage } from '../app/exams/report-page.ts';
 import { messages } from '../app/live/messages.ts';
-import { renderReportPage } from '../app/live/report-page.ts';
 import { assertCourseLab } from '../app/session/incident-lab.ts';
 import { COLD_START_ID } from '../course/model/cold-start.ts';
 import { flavours } from '../course/model/flavours.ts';

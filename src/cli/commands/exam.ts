@@ -12,6 +12,8 @@ import {
   startExam,
   submitPart,
 } from '../../app/exams/exams.ts';
+import { examMessages } from '../../app/exams/messages.ts';
+import { renderReportPage } from '../../app/exams/report-page.ts';
 import { assertCanInspect, inspectPart, loadModelAnswer } from '../../app/exams/review.ts';
 import {
   buildExamView,
@@ -19,8 +21,6 @@ import {
   type ExamView,
   listExams,
 } from '../../app/exams/views.ts';
-import { messages } from '../../app/live/messages.ts';
-import { renderReportPage } from '../../app/live/report-page.ts';
 import { examCommand, getIncidentLabName } from '../../app/session/incident-lab.ts';
 import type { Flavour } from '../../course/model/flavours.ts';
 import { formatLoginCommand, readLabOrStub } from '../../lab/state/lab.ts';
@@ -94,7 +94,7 @@ export async function runExamSubmitCommand(
   if (view.phase === 'working')
     await requireConsent(
       global,
-      `${messages.exams.confirmSubmit(view)} ${messages.exams.confirmSubmitDetail}`,
+      `${examMessages.confirmSubmit(view)} ${examMessages.confirmSubmitDetail}`,
       examCommand(labName, 'submit --yes'),
     );
   const signal = createInterruptSignal();
@@ -112,7 +112,7 @@ export async function runExamGiveUpCommand(
   readOpenExamAttempt(labName, printNotesToStderr);
   await requireConsent(
     global,
-    `${messages.exams.confirmGiveUp} ${messages.exams.confirmGiveUpDetail}`,
+    `${examMessages.confirmGiveUp} ${examMessages.confirmGiveUpDetail}`,
     examCommand(labName, 'give-up --yes'),
   );
   return printExam(labName, await giveUpExam(labName, printNotesToStderr), json);
@@ -158,14 +158,14 @@ export async function runExamInspectCommand(
   assertCanInspect(labName, part, printNotesToStderr);
   await requireConsent(
     global,
-    `${messages.exams.confirmInspect(part)} ${messages.exams.confirmInspectDetail}`,
+    `${examMessages.confirmInspect(part)} ${examMessages.confirmInspectDetail}`,
     examCommand(labName, `inspect ${part} --yes`),
   );
   const signal = createInterruptSignal();
   await withProgress({ labName }, (emit) =>
     inspectPart(labName, part, { emit, signal, installMissing: false }),
   );
-  printParagraphs(messages.exams.inspecting(part));
+  printParagraphs(examMessages.inspecting(part));
   print(`To log in:            ${formatLoginCommand(readLabOrStub(labName))}`);
   print(`For the model answer: ${examCommand(labName, `answer ${part}`)}`);
   return ExitCode.success;
@@ -184,7 +184,7 @@ function printView(labName: string, view: ExamView): void {
   if (view.phase === 'finished') {
     print(`\n${renderExamReport(view.report, style)}\n`);
     for (const { part, title, canInspect } of view.reachedParts) {
-      print(style.bold(messages.exams.partTitle(part, title)));
+      print(style.bold(examMessages.partTitle(part, title)));
       if (canInspect) print(`To inspect your VMs:  ${examCommand(labName, `inspect ${part}`)}`);
       print(`For the model answer: ${examCommand(labName, `answer ${part}`)}\n`);
     }
@@ -195,7 +195,7 @@ function printView(labName: string, view: ExamView): void {
   }
   print(`\n${renderOpenExam(view, Date.now(), style)}\n`);
   if (view.phase === 'submitted') {
-    printParagraphs(messages.exams.submitted);
+    printParagraphs(examMessages.submitted);
     print(`To continue after an interruption: ${examCommand(labName, 'submit')}`);
     return;
   }

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import { examMessages } from '../../app/exams/messages.ts';
 import type { ExamSummary } from '../../app/exams/views.ts';
 import { messages } from '../../app/live/messages.ts';
 import type { Actions } from '../protocol.ts';
@@ -16,7 +17,7 @@ interface ExamListProps {
 export function ExamList({ exams, isBusy, onStart }: ExamListProps) {
   const [unconfirmed, setUnconfirmed] = useState<StartRequest | null>(null);
   if (exams.length === 0) return null;
-  const text = messages.exams;
+  const text = examMessages;
   return (
     <article>
       <h2>{text.title}</h2>

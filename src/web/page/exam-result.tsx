@@ -1,5 +1,5 @@
+import { examMessages } from '../../app/exams/messages.ts';
 import type { ExamReport, ObjectiveReport } from '../../app/exams/report.ts';
-import { messages } from '../../app/live/messages.ts';
 import { useAction } from './actions.ts';
 import { download } from './download.ts';
 import { ErrorPanel } from './error-panel.tsx';
@@ -14,7 +14,7 @@ export function ExamResult({ report }: { readonly report: ExamReport }) {
       download(`data:text/html,${encodeURIComponent(response.html)}`, 'exam-report.html');
   };
   const hasPassed = report.outcome === 'passed';
-  const text = messages.exams;
+  const text = examMessages;
   return (
     <article>
       <h1>{report.title}</h1>
@@ -46,7 +46,7 @@ function Scores({
           <th scope="col">
             {title}
             {points < maxPoints && lessonTitle !== null && (
-              <small>{messages.exams.review(lessonTitle)}</small>
+              <small>{examMessages.review(lessonTitle)}</small>
             )}
           </th>
           <th scope="col">{`${points} / ${maxPoints}`}</th>

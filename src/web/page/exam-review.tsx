@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
+import { examMessages } from '../../app/exams/messages.ts';
 import type { ReachedPart } from '../../app/exams/submitted-work.ts';
-import { messages } from '../../app/live/messages.ts';
 import { type Flavour, flavours } from '../../course/model/flavours.ts';
 import { useAction } from './actions.ts';
 import { ConfirmDialog } from './confirm-dialog.tsx';
@@ -26,7 +26,7 @@ export function ExamReview({ parts, isBusy }: ExamReviewProps) {
     setShown(request);
     if (request !== null) void answer.run(request);
   };
-  const text = messages.exams;
+  const text = examMessages;
   return (
     <section>
       <h2>{text.reviewTitle}</h2>

@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { examMessages } from '../../app/exams/messages.ts';
 import type { ExamView } from '../../app/exams/views.ts';
 import { messages } from '../../app/live/messages.ts';
 import { useAction } from './actions.ts';
@@ -35,7 +36,7 @@ export function Exam({ exam, isBusy, nowMs }: ExamProps) {
         <ExamReview parts={exam.reachedParts} isBusy={isBusy} />
       </>
     );
-  const text = messages.exams;
+  const text = examMessages;
   const isWorking = exam.phase === 'working';
   return (
     <article>

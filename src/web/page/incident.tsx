@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { examMessages } from '../../app/exams/messages.ts';
 import type { LabView } from '../../app/live/lab-view.ts';
 import { messages } from '../../app/live/messages.ts';
 import { formatDuration } from '../../util/time-format.ts';
@@ -117,7 +118,7 @@ function useStartActions(action: ActionView | null) {
   let preparingText: string | null = null;
   if (incident.isBusy || action?.name === 'incident-start')
     preparingText = messages.incidents.preparing;
-  if (exam.isBusy || action?.name === 'exam-start') preparingText = messages.exams.preparing;
+  if (exam.isBusy || action?.name === 'exam-start') preparingText = examMessages.preparing;
   return {
     startIncident(request: Actions['incident-start']['request']): void {
       exam.clear();
@@ -146,7 +147,7 @@ function Clock({
   if (attempt?.result === null)
     return render(messages.incidents.elapsed, (nowMs - Date.parse(attempt.startedAt)) / 1000);
   if (exam?.phase === 'working')
-    return render(messages.exams.timeLeft, (Date.parse(exam.deadline) - nowMs) / 1000);
-  if (exam?.phase === 'submitted') return render(messages.exams.timeLeft, exam.remainingSeconds);
+    return render(examMessages.timeLeft, (Date.parse(exam.deadline) - nowMs) / 1000);
+  if (exam?.phase === 'submitted') return render(examMessages.timeLeft, exam.remainingSeconds);
   return <span />;
 }

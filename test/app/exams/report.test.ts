@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { CriterionResult, ExamAttempt } from '../../../src/app/attempts/exam-attempt.ts';
 import { buildExamReport } from '../../../src/app/exams/report.ts';
-import { renderReportPage } from '../../../src/app/live/report-page.ts';
+import { renderReportPage } from '../../../src/app/exams/report-page.ts';
 import { renderExamReport } from '../../../src/cli/terminal/render/exam.ts';
 import { detectStyle } from '../../../src/cli/terminal/style.ts';
 

@@ -1,6 +1,6 @@
+import { examMessages } from '../../../app/exams/messages.ts';
 import type { ExamReport, ObjectiveReport } from '../../../app/exams/report.ts';
 import type { ExamSummary, OpenExamView } from '../../../app/exams/views.ts';
-import { messages } from '../../../app/live/messages.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { formatDuration, formatTimeOfDay } from '../../../util/time-format.ts';
 import { renderMarkdown } from '../markdown.ts';
@@ -17,7 +17,7 @@ export const renderExams = (exams: readonly ExamSummary[], style: Style): string
 
 /** Renders the tasks of an open exam. The clock comes last, so that it stays on the screen. */
 export function renderOpenExam(view: OpenExamView, nowMs: number, style: Style): string {
-  const heading = `## ${view.title}: ${messages.exams.part(view).toLowerCase()}`;
+  const heading = `## ${view.title}: ${examMessages.part(view).toLowerCase()}`;
   if (view.phase === 'submitted') {
     const clock = `The clock has stopped with ${formatDuration(view.remainingSeconds)} left.`;
     return renderMarkdown(`${heading}\n\n${clock}`, style);
@@ -41,7 +41,7 @@ export function renderExamReport(report: ExamReport, style: Style): string {
       .map((objective) => renderMissedObjective(objective, report, style)),
     renderTable(['Objective', 'Points'], rows, style),
     wrap(summary, style.width),
-    wrap(messages.exams.selfAssessment, style.width),
+    wrap(examMessages.selfAssessment, style.width),
   ].join('\n\n');
 }
 
@@ -61,6 +61,6 @@ function renderMissedObjective(
       ]),
     ...(lessonTitle === null
       ? []
-      : [`  ${messages.exams.review(lessonTitle)}: ${halabCommand(null, `learn ${lesson}`)}`]),
+      : [`  ${examMessages.review(lessonTitle)}: ${halabCommand(null, `learn ${lesson}`)}`]),
   ].join('\n');
 }

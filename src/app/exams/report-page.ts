@@ -1,6 +1,6 @@
 import { html } from 'hono/html';
-import type { ExamReport, ObjectiveReport } from '../exams/report.ts';
-import { messages } from './messages.ts';
+import { examMessages } from './messages.ts';
+import type { ExamReport, ObjectiveReport } from './report.ts';
 
 /**
  * Renders a report as a printable HTML page that needs no other file. The texts come from a course
@@ -24,10 +24,10 @@ export const renderReportPage = (report: ExamReport): string =>
 <p>${new Date(report.endedAt).toLocaleDateString('sv-SE')}</p>
 <p><strong>${report.summary}</strong></p>
 ${report.objectives.map((objective) => renderObjective(objective, report))}
-${report.review.length > 0 && html`<h2>${messages.exams.lessonsToReview}</h2>`}
+${report.review.length > 0 && html`<h2>${examMessages.lessonsToReview}</h2>`}
 ${report.review.map(renderLesson)}
 <p>To repeat this exam: <code>halab exam start ${report.startArgs}</code></p>
-<p>${messages.exams.selfAssessment}</p>
+<p>${examMessages.selfAssessment}</p>
 </html>
 `.toString();
 

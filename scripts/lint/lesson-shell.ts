@@ -81,8 +81,8 @@ const listEmbeddedScripts = (script: LocatedScript): LocatedScript[] =>
 const PREAMBLE = '#!/bin/bash\nexport record since\n';
 const getPreamble = (run: string): string => (run.startsWith('#!') ? '' : PREAMBLE);
 
-/** A finding in the output of `shellcheck --format=json1`. */
-interface Finding {
+/** A warning in the output of `shellcheck --format=json1`. */
+interface ShellWarning {
   readonly file: string;
   readonly line: number;
   readonly code: number;
@@ -91,18 +91,18 @@ interface Finding {
 
 /**
  * Runs ShellCheck on scripts. A script that occurs several times is checked only at its first place.
- * @returns One text for each finding, with the file, the script's label and the offending line.
+ * @returns One text for each warning, with the file, the script's label and the offending line.
  * @throws Error if ShellCheck cannot run.
  */
 export function checkScripts(scripts: readonly LocatedScript[]): string[] {
   const all = scripts.flatMap((script) => [script, ...listEmbeddedScripts(script)]);
   const unique = [...new Map(all.toReversed().map((script) => [script.run, script])).values()];
-  const findings = runShellCheck(
+  const warnings = runShellCheck(
     unique.map(({ run }) => getPreamble(run) + run.replaceAll(ACTIVE_NODE, 'node1')),
   );
   return unique.flatMap(({ file, label, run }, index) =>
-    findings
-      .filter((finding) => finding.file === String(index))
+    warnings
+      .filter((warning) => warning.file === String(index))
       .map(({ line, code, message }) => {
         const offset = line - getPreamble(run).split('\n').length;
         const text = run.split('\n')[offset]?.trim() ?? '';
@@ -111,8 +111,8 @@ export function checkScripts(scripts: readonly LocatedScript[]): string[] {
   );
 }
 
-/** Checks all texts in one process. The `file` of a finding is the index of its text. */
-function runShellCheck(texts: readonly string[]): Finding[] {
+/** Checks all texts in one process. The `file` of a warning is the index of its text. */
+function runShellCheck(texts: readonly string[]): ShellWarning[] {
   const cwd = mkdtempSync(join(tmpdir(), 'halab-shellcheck-'));
   try {
     for (const [index, text] of texts.entries()) writeFileSync(join(cwd, String(index)), text);
@@ -121,7 +121,7 @@ function runShellCheck(texts: readonly string[]): Finding[] {
       cwd,
       reject: false,
     });
-    // Exit code 1 means that there are findings.
+    // Exit code 1 means that there are warnings.
     if (result.failed && result.exitCode !== 1)
       throw new Error(`ShellCheck did not run: ${result.stderr || result.code || result.signal}`);
     return JSON.parse(result.stdout).comments;

@@ -83,8 +83,8 @@ function createHostActions(labName: string) {
     async diagnoseHost(course): Promise<HostDiagnosis> {
       const lab = planLab(labName, { course });
       lastAssessment = { ...(await assessHost(lab)), lab };
-      const { findings, plan } = lastAssessment;
-      return { findings, fixSummary: plan === null ? null : describePlan(plan) };
+      const { results, plan } = lastAssessment;
+      return { results, fixSummary: plan === null ? null : describePlan(plan) };
     },
     async applyFix(emit, signal) {
       if (lastAssessment?.plan == null)

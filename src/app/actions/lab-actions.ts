@@ -1,7 +1,7 @@
 import type { FormattedVerdict } from '../../course/checks/verdict.ts';
 import type { Course, Drill, Lesson, Task } from '../../course/model/lesson.ts';
 import type { Progress } from '../../course/progress/progress.ts';
-import type { Finding } from '../../lab/host/findings.ts';
+import type { DoctorResult } from '../../lab/host/doctor-result.ts';
 import type { Machine } from '../../lab/state/machine.ts';
 import type { Topology } from '../../lab/state/topology.ts';
 import type { Emit } from '../../util/events.ts';
@@ -19,7 +19,7 @@ export type LabStatus =
 
 /** Result of checking the host's requirements, with the fixes that are available. */
 export interface HostDiagnosis {
-  readonly findings: readonly Finding[];
+  readonly results: readonly DoctorResult[];
   /**
    * Describes what `applyFix` would do, for a confirmation prompt. Null if halab can fix nothing.
    */
@@ -76,8 +76,8 @@ export interface LabActions {
   getCliInstallOffer(): CliInstallOffer | null;
   /** Checks whether the host can run a new lab of the given course. */
   diagnoseHost(course: string): Promise<HostDiagnosis>;
-  /** Applies the fixes that the last `diagnoseHost` call proposed and returns the new findings. */
-  applyFix(emit: Emit, signal: AbortSignal): Promise<readonly Finding[]>;
+  /** Applies the fixes that the last `diagnoseHost` call proposed and returns the new results. */
+  applyFix(emit: Emit, signal: AbortSignal): Promise<readonly DoctorResult[]>;
   getLabStatus(): Promise<LabStatus>;
   /** Lists the courses that a new lab can use, with the default course first. */
   listCourses(): Promise<readonly CourseChoice[]>;

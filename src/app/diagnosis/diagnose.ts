@@ -1,6 +1,6 @@
 import type { ClusterState, ReachableMachine } from '../../cluster/state.ts';
 import type { PowerState } from '../../lab/engine/engine.ts';
-import type { Finding } from '../../lab/host/findings.ts';
+import type { DoctorResult } from '../../lab/host/doctor-result.ts';
 import type { Machine } from '../../lab/state/machine.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { buildLinkViews } from '../live/links.ts';
@@ -25,9 +25,9 @@ const MAX_CLOCK_OFFSET_SECONDS = 5;
 
 /**
  * Examines the collected facts about a lab's machines and cluster. Returns one warning, with a
- * suggested fix, for each problem. Returns a single "ok" finding if there are no problems.
+ * suggested fix, for each problem. Returns a single "ok" result if there are no problems.
  */
-export function diagnoseLabFacts(facts: LabFacts): Finding[] {
+export function diagnoseLabFacts(facts: LabFacts): DoctorResult[] {
   const machineProblems = facts.machines.flatMap((machine) => [
     ...diagnoseMachine(machine.name, facts),
     ...diagnoseLinks(machine, facts),
@@ -57,7 +57,7 @@ function createWarning(
   needed: string,
   explanation: string,
   ...commands: string[]
-): Finding {
+): DoctorResult {
   return {
     id,
     title,
@@ -69,14 +69,14 @@ function createWarning(
 }
 
 /**
- * Reports only the machines of a lab for incidents that are not running. Any other finding could
+ * Reports only the machines of a lab for incidents that are not running. Any other result could
  * reveal the cause of the incident.
  */
 export function diagnoseIncidentLab({
   labName,
   machines,
   power,
-}: Pick<LabFacts, 'labName' | 'machines' | 'power'>): Finding[] {
+}: Pick<LabFacts, 'labName' | 'machines' | 'power'>): DoctorResult[] {
   const problems = machines.flatMap(({ name }) => {
     const powerState = power[name] ?? 'absent';
     if (powerState !== 'absent') return diagnosePower(labName, name, powerState);
@@ -96,7 +96,7 @@ export function diagnoseIncidentLab({
   ];
 }
 
-function diagnosePower(labName: string, name: string, powerState: PowerState): Finding[] {
+function diagnosePower(labName: string, name: string, powerState: PowerState): DoctorResult[] {
   if (powerState === 'absent')
     return [
       createWarning(
@@ -135,7 +135,10 @@ function diagnosePower(labName: string, name: string, powerState: PowerState): F
   return [];
 }
 
-function diagnoseMachine(name: string, { labName, power, state, vitals }: LabFacts): Finding[] {
+function diagnoseMachine(
+  name: string,
+  { labName, power, state, vitals }: LabFacts,
+): DoctorResult[] {
   const powerProblems = diagnosePower(labName, name, power[name] ?? 'absent');
   if (powerProblems.length > 0) return powerProblems;
   const machine = state.machines[name];
@@ -154,7 +157,7 @@ function diagnoseMachine(name: string, { labName, power, state, vitals }: LabFac
   return diagnoseGuest(labName, machine, vitals[name]);
 }
 
-const diagnoseLinks = (machine: Machine, { labName, state }: LabFacts): Finding[] =>
+const diagnoseLinks = (machine: Machine, { labName, state }: LabFacts): DoctorResult[] =>
   buildLinkViews(machine, state.machines[machine.name], [])
     .filter((link) => link.state === 'down')
     .map(({ device, network }) =>
@@ -173,7 +176,7 @@ function diagnoseGuest(
   labName: string,
   machine: ReachableMachine,
   vitals: Vitals | UnreadableVitals | undefined,
-): Finding[] {
+): DoctorResult[] {
   const isUnreadable = vitals !== undefined && 'unreadable' in vitals;
   return [
     ...(isUnreadable ? [reportUnreadableVitals(labName, machine, vitals)] : []),
@@ -183,14 +186,14 @@ function diagnoseGuest(
     checkClock(labName, machine),
     checkCorosyncConf(labName, machine),
     ...checkUnits(labName, machine),
-  ].filter((finding) => finding !== null);
+  ].filter((result) => result !== null);
 }
 
 const reportUnreadableVitals = (
   labName: string,
   { name }: ReachableMachine,
   { unreadable }: UnreadableVitals,
-): Finding =>
+): DoctorResult =>
   createWarning(
     'vitals',
     name,
@@ -205,7 +208,7 @@ function checkFreeSpace(
   labName: string,
   { name }: ReachableMachine,
   { freeMiB }: Vitals,
-): Finding | null {
+): DoctorResult | null {
   if (freeMiB >= MIN_FREE_MIB) return null;
   return createWarning(
     'disk',
@@ -223,7 +226,7 @@ function checkPackages(
   labName: string,
   { name }: ReachableMachine,
   { missingPackages }: Vitals,
-): Finding | null {
+): DoctorResult | null {
   if (missingPackages.length === 0) return null;
   return createWarning(
     'packages',
@@ -235,7 +238,10 @@ function checkPackages(
   );
 }
 
-function checkClock(labName: string, { name, clockOffsetMs }: ReachableMachine): Finding | null {
+function checkClock(
+  labName: string,
+  { name, clockOffsetMs }: ReachableMachine,
+): DoctorResult | null {
   const offsetSeconds = Math.round(clockOffsetMs / 1000);
   if (Math.abs(offsetSeconds) <= MAX_CLOCK_OFFSET_SECONDS) return null;
   return createWarning(
@@ -251,7 +257,7 @@ function checkClock(labName: string, { name, clockOffsetMs }: ReachableMachine):
 function checkCorosyncConf(
   labName: string,
   { name, corosyncConf, problems }: ReachableMachine,
-): Finding | null {
+): DoctorResult | null {
   const parseProblem = problems.find(({ part }) => part === 'corosyncConf');
   const defect =
     parseProblem === undefined
@@ -269,7 +275,7 @@ function checkCorosyncConf(
   );
 }
 
-const checkUnits = (labName: string, { name, units }: ReachableMachine): Finding[] =>
+const checkUnits = (labName: string, { name, units }: ReachableMachine): DoctorResult[] =>
   Object.entries(units)
     .filter(([, { active }]) => active === 'failed')
     .map(([unit]) =>
@@ -288,12 +294,12 @@ const checkUnits = (labName: string, { name, units }: ReachableMachine): Finding
  * unclean nodes and blocked resources. Pacemaker's status is taken from a node with quorum, if there
  * is one, because a node without quorum considers the healthy majority unclean.
  */
-function diagnoseCluster({ labName, state }: LabFacts): Finding[] {
+function diagnoseCluster({ labName, state }: LabFacts): DoctorResult[] {
   const nodes = Object.values(state.machines).filter((machine) => machine.reachable);
-  const findings: Finding[] = [];
+  const results: DoctorResult[] = [];
   const hashes = new Set(nodes.flatMap(({ corosyncConf }) => corosyncConf?.sha256 ?? []));
   if (hashes.size > 1) {
-    findings.push(
+    results.push(
       createWarning(
         'corosync-conf-differs',
         'Cluster',
@@ -309,7 +315,7 @@ function diagnoseCluster({ labName, state }: LabFacts): Finding[] {
     );
   }
   for (const { name } of nodes.filter(({ pacemaker }) => pacemaker?.quorate === false)) {
-    findings.push(
+    results.push(
       createWarning(
         'quorum',
         'Cluster',
@@ -324,10 +330,10 @@ function diagnoseCluster({ labName, state }: LabFacts): Finding[] {
   const reporter =
     nodes.find(({ pacemaker }) => pacemaker?.quorate) ??
     nodes.find(({ pacemaker }) => pacemaker !== null);
-  if (reporter?.pacemaker == null) return findings;
+  if (reporter?.pacemaker == null) return results;
   const { pacemaker, name } = reporter;
   for (const node of pacemaker.nodes.filter(({ unclean }) => unclean)) {
-    findings.push(
+    results.push(
       createWarning(
         'unclean',
         'Cluster',
@@ -340,7 +346,7 @@ function diagnoseCluster({ labName, state }: LabFacts): Finding[] {
     );
   }
   for (const resource of pacemaker.resources.filter(({ blocked }) => blocked)) {
-    findings.push(
+    results.push(
       createWarning(
         'blocked',
         'Cluster',
@@ -359,5 +365,5 @@ function diagnoseCluster({ labName, state }: LabFacts): Finding[] {
       ),
     );
   }
-  return findings;
+  return results;
 }

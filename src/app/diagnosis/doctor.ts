@@ -1,6 +1,6 @@
 import { observe } from '../../cluster/observe.ts';
 import { createEngine } from '../../lab/engine/create-engine.ts';
-import { createManualFix, type Finding } from '../../lab/host/findings.ts';
+import { createManualFix, type DoctorResult } from '../../lab/host/doctor-result.ts';
 import { createSshShell } from '../../lab/ssh/ssh.ts';
 import { type Lab, runsIncidents } from '../../lab/state/lab.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -15,7 +15,7 @@ import { readVitals } from './vitals.ts';
  * Lists the problems of a lab without repairing any. The VMs and the cluster are examined only if
  * the host meets its requirements and the VMs have been created.
  */
-export async function diagnoseLab(lab: Lab, isHostReady: boolean): Promise<Finding[]> {
+export async function diagnoseLab(lab: Lab, isHostReady: boolean): Promise<DoctorResult[]> {
   const canReachMachines = isHostReady && lab.state.complete;
   return [...diagnoseOverdueFaults(lab), ...(canReachMachines ? await diagnoseMachines(lab) : [])];
 }
@@ -24,7 +24,7 @@ export async function diagnoseLab(lab: Lab, isHostReady: boolean): Promise<Findi
  * Returns a warning for each overdue fault. An injected fault can have a scheduled end time. The
  * fault is overdue if the lab's state file still lists it as active after that time.
  */
-const diagnoseOverdueFaults = ({ state }: Lab): Finding[] =>
+const diagnoseOverdueFaults = ({ state }: Lab): DoctorResult[] =>
   findOverdueFaults(state, new Date()).map(({ kind, machine, until }) => ({
     id: `fault-${kind}-${machine}`,
     title: machine,
@@ -39,7 +39,7 @@ const diagnoseOverdueFaults = ({ state }: Lab): Finding[] =>
     },
   }));
 
-const createDaemonFinding = (labName: string): Finding => ({
+const createDaemonResult = (labName: string): DoctorResult => ({
   id: 'daemon',
   title: 'Virtual switch and fence device',
   status: 'warning',
@@ -55,14 +55,14 @@ const createDaemonFinding = (labName: string): Finding => ({
  * Queries the power state and health of each VM once, and returns the problems found with the
  * virtual switch, the VMs and the cluster. The VMs of a lab for incidents are not contacted.
  */
-async function diagnoseMachines(lab: Lab): Promise<Finding[]> {
+async function diagnoseMachines(lab: Lab): Promise<DoctorResult[]> {
   const shell = createSshShell(lab, runLocally);
   const engine = createEngine(lab, runLocally);
-  const daemonFindings = engine.isPrepared() ? [] : [createDaemonFinding(lab.state.name)];
+  const daemonResults = engine.isPrepared() ? [] : [createDaemonResult(lab.state.name)];
   if (runsIncidents(lab.state)) {
     const facts = { labName: lab.state.name, machines: lab.machines };
     return [
-      ...daemonFindings,
+      ...daemonResults,
       ...diagnoseIncidentLab({ ...facts, power: await engine.getStates() }),
     ];
   }
@@ -72,7 +72,7 @@ async function diagnoseMachines(lab: Lab): Promise<Finding[]> {
     readVitals(shell, lab.machines),
   ]);
   return [
-    ...daemonFindings,
+    ...daemonResults,
     ...diagnoseLabFacts({ labName: lab.state.name, machines: lab.machines, power, state, vitals }),
     ...(await diagnoseFailover(lab, shell, state)),
   ];

@@ -6,7 +6,7 @@ import { isFencingEnabled } from '../../course/checks/cluster-options.ts';
 import { evaluateCheck, getFollowUpCommands } from '../../course/checks/index.ts';
 import { getReachableMachines } from '../../course/checks/machines.ts';
 import { formatVerdict } from '../../course/checks/verdict.ts';
-import type { Finding } from '../../lab/host/findings.ts';
+import type { DoctorResult } from '../../lab/host/doctor-result.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import type { Machine, Shell } from '../../lab/state/machine.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -15,33 +15,33 @@ const check = { failover: {} };
 
 /**
  * Looks for obstacles to a takeover from any one node, without disturbing the cluster. Returns
- * one finding, or none if the cluster has no resources yet.
+ * one result, or none if the cluster has no resources yet.
  * @param earlierState A recent observation, which shows whether there are resources.
  */
 export async function diagnoseFailover(
   { machines, state: { name: labName } }: Lab,
   shell: Shell,
   earlierState: ClusterState,
-): Promise<Finding[]> {
+): Promise<DoctorResult[]> {
   if (!hasResources(earlierState)) return [];
   const state = parseObservation(await collectForFailoverCheck(shell, machines));
-  return [createFailoverFinding(state, machines, labName)];
+  return [createFailoverResult(state, machines, labName)];
 }
 
 /** Evaluates the `failover` check on a state that contains the output of all its commands. */
-export function createFailoverFinding(
+export function createFailoverResult(
   state: ClusterState,
   machines: readonly Machine[],
   labName: string,
-): Finding {
+): DoctorResult {
   const { status, evidence } = formatVerdict(evaluateCheck(check, state, machines), labName);
-  const finding = { id: 'failover', title: 'Failover' };
+  const result = { id: 'failover', title: 'Failover' };
   if (status === 'passed') {
     const found = `${describeProtection(state)}. ${evidence}`;
-    return { ...finding, status: 'ok', found, needed: '', fix: null };
+    return { ...result, status: 'ok', found, needed: '', fix: null };
   }
   return {
-    ...finding,
+    ...result,
     status: status === 'failed' ? 'warning' : 'unknown',
     found: evidence,
     needed: 'the cluster must survive the loss of any one node',

@@ -15,7 +15,7 @@ import { runStep } from '../../util/step.ts';
 import type { CriterionResult } from '../attempts/exam-attempt.ts';
 import { isClientStopped } from '../incidents/client.ts';
 import type { GradingOptions } from '../incidents/failover-tests.ts';
-import { inspectRepair, runTestsOrExplain } from '../incidents/grade.ts';
+import { evaluateRepair, runTestsOrExplain } from '../incidents/grade.ts';
 import type { Grade } from '../incidents/requirements.ts';
 import { evaluateChecks } from '../incidents/steps.ts';
 import { powerOff, restartFromDisks, tryPowerOn } from '../session/power.ts';
@@ -35,7 +35,7 @@ const PASSED: CriterionResult = { status: 'passed', evidence: '' };
 export const listGradingStages = ({ machines }: Lab, content: Exam | Incident): LabStage[] =>
   'ticket' in content
     ? [
-        { title: 'Inspect the cluster', seconds: 25, stepIds: ['grade-repair'] },
+        { title: 'Check the cluster', seconds: 25, stepIds: ['grade-repair'] },
         { title: 'Grade the failover', seconds: 120, stepIds: ['grade-failover'] },
       ]
     : [
@@ -187,9 +187,9 @@ export async function gradeIncident(
       return { status: 'failed', evidence: 'The client was stopped during the grading.' };
     return { status: grade.status, evidence: grade.message };
   };
-  const inspection = { step: 'grade-repair', title: 'Inspecting the cluster' };
+  const evaluation = { step: 'grade-repair', title: 'Checking the cluster' };
   const repair = await toResult(
-    await runStep(emit, inspection, () => inspectRepair(session, incident, options)),
+    await runStep(emit, evaluation, () => evaluateRepair(session, incident, options)),
   );
   return runStep<Results>(
     emit,

@@ -28,7 +28,7 @@ import { openSession } from '../session/open.ts';
 import { defaultSessionDeps } from '../session/session.ts';
 import { type ClientReport, readClientReport } from './client.ts';
 import type { GradingOptions } from './failover-tests.ts';
-import { inspectRepair, planRepairTests, testRepair } from './grade.ts';
+import { evaluateRepair, planRepairTests, testRepair } from './grade.ts';
 import {
   ensureIncidentLab,
   type PrepareOptions,
@@ -221,7 +221,7 @@ async function gradeAttempt(
   const { lab, incident, attempt } = current;
   const { emit } = options;
   const session = await openSession(lab.state.name, emit, { isLocked: true });
-  let grade = await inspectRepair(session, incident, options);
+  let grade = await evaluateRepair(session, incident, options);
   if (grade.status === 'passed') {
     // Read the report now, because the failover tests cause downtime of their own.
     const report = await readClientReport(session.shell, incident.cluster.clientMachine, {

@@ -21,7 +21,7 @@ const GRADING_CHECKPOINT = internalCheckpoints.grading;
  * cluster's requirements.
  * @throws HalabError (exit 130) if the signal aborts.
  */
-export function inspectRepair(
+export function evaluateRepair(
   session: Session,
   incident: Incident,
   { emit, signal }: GradingOptions,
@@ -30,7 +30,7 @@ export function inspectRepair(
   const checks = requirements.map(({ check }) => check);
   const failure = ({ status }: Grade) => (status === 'passed' ? null : 'not passed');
   const estimateSeconds = adaptEstimate(session.lab.state.accelerator, 25);
-  const step = { step: 'inspect', title: 'Inspecting the cluster', estimateSeconds, failure };
+  const step = { step: 'evaluate', title: 'Checking the cluster', estimateSeconds, failure };
   return runStep(emit, step, async () => {
     const { passed, verdicts, state } = await evaluateChecks(session, checks, signal);
     const grade = gradeVerdicts(

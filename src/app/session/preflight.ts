@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { getAddedBoxDir, getCourseBox, isBoxAdded, isBoxBuilt } from '../../lab/box/box.ts';
 import { describeAcceleratorResult, testAccelerator } from '../../lab/host/accelerator.ts';
 import { checkHost } from '../../lab/host/check-host.ts';
+import { type DoctorResult, isBlocking } from '../../lab/host/doctor-result.ts';
 import { readHostFacts } from '../../lab/host/facts.ts';
-import { type Finding, isBlocking } from '../../lab/host/findings.ts';
 import { type FixPlan, planFix } from '../../lab/host/fix.ts';
 import { identifyOs } from '../../lab/host/os.ts';
 import type { HostCheckOptions } from '../../lab/host/requirement.ts';
@@ -27,7 +27,7 @@ import { isInteractive } from '../../util/tty.ts';
 
 /** Result of checking the host against a lab's requirements, with a plan to fix what is missing. */
 export interface HostAssessment {
-  readonly findings: readonly Finding[];
+  readonly results: readonly DoctorResult[];
   /** Null if halab has nothing to install. */
   readonly plan: FixPlan | null;
 }
@@ -88,16 +88,16 @@ export async function assessHost(
   needsBox = !isClone(lab),
 ): Promise<HostAssessment> {
   const options = buildHostCheckOptions(lab, needsBox);
-  const findings = await checkHost(createAbortableRunner(signal), { ...options, signal }).finally(
+  const results = await checkHost(createAbortableRunner(signal), { ...options, signal }).finally(
     () => {
       if (signal?.aborted === true) throw new Interrupted();
     },
   );
-  return { findings, plan: planFix(findings, identifyOs(readHostFacts(options.dataDir))) };
+  return { results, plan: planFix(results, identifyOs(readHostFacts(options.dataDir))) };
 }
 
 /**
- * Installs the software of a plan, checks the host again, and returns the new findings.
+ * Installs the software of a plan, checks the host again, and returns the new results.
  * @throws HalabError if the installation fails. For optional software, a failure only emits a note.
  */
 export async function fixHost(
@@ -105,7 +105,7 @@ export async function fixHost(
   plan: FixPlan,
   emit: Emit,
   signal: AbortSignal,
-): Promise<readonly Finding[]> {
+): Promise<readonly DoctorResult[]> {
   const { installSoftware } = await import('../../lab/host/install.ts');
   const user = { isRoot: process.getuid?.() === 0, hasTerminal: isInteractive() };
   try {
@@ -116,15 +116,15 @@ export async function fixHost(
     const text = [error.message, error.reason, outcome].filter(Boolean).join('\n');
     emit({ type: 'note', code: 'optional-packages-skipped', text });
   }
-  return runStep(emit, recheckStep, async () => (await assessHost(lab, signal)).findings);
+  return runStep(emit, recheckStep, async () => (await assessHost(lab, signal)).results);
 }
 
-const recheckStep: Step<readonly Finding[]> = {
+const recheckStep: Step<readonly DoctorResult[]> = {
   step: 'verify',
   title: 'Checking the host again',
   outcome: () => 'nothing is missing',
-  failure(findings) {
-    const missing = findings.filter(isBlocking).map(({ title }) => title);
+  failure(results) {
+    const missing = results.filter(isBlocking).map(({ title }) => title);
     return missing.length === 0 ? null : `still missing: ${formatList(missing)}`;
   },
 };
@@ -140,20 +140,20 @@ export async function ensureHostReady(
   options: { installMissing: boolean; needsBox?: boolean; emit: Emit; signal: AbortSignal },
 ): Promise<void> {
   if (lab.state.complete) return;
-  let { findings, plan } = await assessHost(lab, options.signal, options.needsBox);
+  let { results, plan } = await assessHost(lab, options.signal, options.needsBox);
   if (options.installMissing && plan !== null)
-    findings = await fixHost(lab, plan, options.emit, options.signal);
-  const advice = describeAccelerationFix(findings);
+    results = await fixHost(lab, plan, options.emit, options.signal);
+  const advice = describeAccelerationFix(results);
   if (advice !== null && lab.state.requestedAccelerator !== 'tcg')
     options.emit({ type: 'note', code: 'acceleration-possible', text: advice });
-  const missing = findings.filter(isBlocking);
+  const missing = results.filter(isBlocking);
   if (missing.length === 0) {
-    for (const { title, status, found } of findings) {
+    for (const { title, status, found } of results) {
       if (status !== 'unknown') continue;
       const text = `The host requirement "${title}" could not be checked: ${found}. Continuing anyway.`;
       options.emit({ type: 'note', code: 'host-check-timeout', text });
     }
-    const text = describeLowMemory(findings);
+    const text = describeLowMemory(results);
     if (text !== null) options.emit({ type: 'note', code: 'memory-scarce', text });
     return;
   }

@@ -9,7 +9,7 @@ import { withLock } from '../../util/lock.ts';
 import { waitFor } from '../../util/wait.ts';
 import { loadCatalog } from '../attempts/catalog.ts';
 import { runFailoverTests } from '../incidents/failover-tests.ts';
-import { inspectRepair } from '../incidents/grade.ts';
+import { evaluateRepair } from '../incidents/grade.ts';
 import { type PrepareOptions, prepareIncident } from '../incidents/prepare.ts';
 import type { Grade } from '../incidents/requirements.ts';
 import { runIncidentSteps } from '../incidents/steps.ts';
@@ -70,8 +70,8 @@ async function testIncident(labName: string, incident: Incident, options: Seeded
     await verifyEvidence(session, incident),
   ]);
   await runCase('the grading refuses the broken cluster', async () => {
-    let grade = await inspectRepair(session, incident, options);
-    if (grade.status === 'unknown') grade = await inspectRepair(session, incident, options);
+    let grade = await evaluateRepair(session, incident, options);
+    if (grade.status === 'unknown') grade = await evaluateRepair(session, incident, options);
     if (grade.status !== 'failed') throw new HalabError(describeGrade(grade));
     return [true, describeGrade(grade)];
   });
@@ -107,7 +107,7 @@ function listFixes({ wrongFixes, repair, otherRepairs }: Incident, flavour: Flav
   return [
     ...wrongFixes.map((fix) => ({ ...fix, name: `the grading refuses: ${fix.description}` })),
     ...otherFlavours.map((other) => ({
-      name: `the ${other} repair passes the inspection`,
+      name: `the ${other} repair passes the checks`,
       steps: repair[other],
       refusedBy: null,
       skipsFailoverTests: true,
@@ -150,17 +150,17 @@ export async function gradeFix(
 ): Promise<Grade> {
   const { signal } = options;
   await runIncidentSteps(session, steps, 'The fix', signal);
-  const inspect = async (): Promise<Grade> => {
+  const evaluate = async (): Promise<Grade> => {
     await session.waitForIdle(30);
-    return inspectRepair(session, incident, options);
+    return evaluateRepair(session, incident, options);
   };
   const poll = async (): Promise<Grade | null> => {
-    const grade = await inspect();
+    const grade = await evaluate();
     return grade.status === 'passed' || isExpected(grade, refusedBy) ? grade : null;
   };
   const grade =
     (await waitFor(poll, { timeoutMs: FIX_TIMEOUT_MS, intervalMs: 3000, signal })) ??
-    (await inspect());
+    (await evaluate());
   if (grade.status !== 'passed' || skipsFailoverTests) return grade;
   return runFailoverTests(session, incident, options);
 }

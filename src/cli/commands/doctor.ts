@@ -4,7 +4,7 @@ import { planSelfTestLab, runSelfTest } from '../../app/diagnosis/self-test.ts';
 import { createImageContext } from '../../app/images/context.ts';
 import { assessHost, fixHost } from '../../app/session/preflight.ts';
 import { findPendingStartup, formatPendingStartup } from '../../app/session/startup.ts';
-import { type Finding, isBlocking, isInstallable } from '../../lab/host/findings.ts';
+import { type DoctorResult, isBlocking, isInstallable } from '../../lab/host/doctor-result.ts';
 import { describePlan } from '../../lab/host/fix.ts';
 import { type Lab, labExists, readLabOrStub, runsIncidents } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
@@ -21,7 +21,7 @@ import {
 } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
 import { confirm } from '../terminal/prompt.ts';
-import { renderFindings } from '../terminal/render/findings.ts';
+import { renderDoctorResults } from '../terminal/render/doctor.ts';
 import { renderSelfTest } from '../terminal/render/self-test.ts';
 import { withProgress } from '../with-progress.ts';
 
@@ -43,24 +43,24 @@ export async function runDoctorCommand(
   if (options.selfTest) return runSelfTestCommand(global, options, signal);
   const labName = getLabName(global);
   const lab = readLabOrStub(labName);
-  const findings = await checkAndFixHost(lab, global, options, signal);
-  const ready = !findings.some(isBlocking);
+  const results = await checkAndFixHost(lab, global, options, signal);
+  const ready = !results.some(isBlocking);
   // Print this before contacting the VMs, which may fail.
   if (!options.json) printActiveFaults(lab);
-  const labFindings = await diagnoseLab(lab, ready);
+  const labResults = await diagnoseLab(lab, ready);
   const pendingStartup = labExists(labName) ? findPendingStartup(lab) : null;
   const exitCode = ready ? ExitCode.success : ExitCode.error;
   if (options.json) {
     const { activeFaults, pendingCheckpoint } = lab.state;
     const startup = pendingStartup?.phase ?? null;
-    printJson({ ready, findings, labFindings, startup, activeFaults, pendingCheckpoint });
+    printJson({ ready, results, labResults, startup, activeFaults, pendingCheckpoint });
     return exitCode;
   }
-  if (labFindings.length > 0) print(`\nLab "${labName}":\n${renderFindings(labFindings)}`);
+  if (labResults.length > 0) print(`\nLab "${labName}":\n${renderDoctorResults(labResults)}`);
   if (!ready) {
-    if (!options.fix && findings.some(isInstallable))
+    if (!options.fix && results.some(isInstallable))
       printText(`\nTo install what is missing, run: ${halabCommand(labName, 'doctor --fix')}`);
-  } else if (findings.some(({ status }) => status === 'unknown')) {
+  } else if (results.some(({ status }) => status === 'unknown')) {
     printText('\nNo problems were found on this host, but some requirements could not be checked.');
   } else if (
     pendingStartup !== null &&
@@ -80,9 +80,9 @@ async function runSelfTestCommand(
   signal: AbortSignal,
 ): Promise<ExitCode> {
   const { json } = options;
-  const findings = await checkAndFixHost(planSelfTestLab(), global, options, signal);
-  if (findings.some(isBlocking)) {
-    if (json) printJson({ ready: false, findings, selfTest: null });
+  const results = await checkAndFixHost(planSelfTestLab(), global, options, signal);
+  if (results.some(isBlocking)) {
+    if (json) printJson({ ready: false, results, selfTest: null });
     else
       printText(
         `\nThe self-test cannot run yet. Try: ${halabCommand(null, 'doctor --fix --self-test')}`,
@@ -94,7 +94,7 @@ async function runSelfTestCommand(
   );
   const ready = selfTest.results.every(({ status }) => status === 'passed');
   const cpu = `${cpus().length} ${process.arch} CPUs (${cpus()[0]?.model ?? 'unknown'})`;
-  const host = { version: getPackageVersion(), cpu, findings };
+  const host = { version: getPackageVersion(), cpu, hostResults: results };
   if (json) printJson({ ready, ...host, selfTest });
   else print(`\n${renderSelfTest(selfTest, host)}`);
   return ready ? ExitCode.success : ExitCode.error;
@@ -109,20 +109,20 @@ async function checkAndFixHost(
   { lab: labName, yes }: GlobalOptions,
   options: DoctorOptions,
   signal: AbortSignal,
-): Promise<readonly Finding[]> {
+): Promise<readonly DoctorResult[]> {
   const { json } = options;
-  const { findings, plan } = await assessHost(lab, signal);
-  if (!json) print(renderFindings(findings));
-  if (!options.fix || plan === null) return findings;
+  const { results, plan } = await assessHost(lab, signal);
+  if (!json) print(renderDoctorResults(results));
+  if (!options.fix || plan === null) return results;
   if (!yes && !isInteractive())
     throw usageError(
       'Installing packages needs confirmation, but there is no terminal to prompt in.',
       halabCommand(labName, 'doctor --fix --yes'),
     );
-  if (!yes && !(await confirm(describePlan(plan)))) return findings;
-  const newFindings = await withProgress({ labName, json }, (emit) =>
+  if (!yes && !(await confirm(describePlan(plan)))) return results;
+  const newResults = await withProgress({ labName, json }, (emit) =>
     fixHost(lab, plan, emit, signal),
   );
-  if (!json) print(`\n${renderFindings(newFindings)}`);
-  return newFindings;
+  if (!json) print(`\n${renderDoctorResults(newResults)}`);
+  return newResults;
 }

@@ -4,7 +4,7 @@ import { defineCheck } from './check.ts';
 import { getClusterView } from './cluster-view.ts';
 import { defineMessages } from './messages.ts';
 import { findResources, formatSelector, type Selector, selectorSchema } from './selector.ts';
-import { failed, isFinding, passed } from './verdict.ts';
+import { failed, isCheckResult, passed } from './verdict.ts';
 
 const message = defineMessages({
   'absent.expected': (selector: Selector) =>
@@ -21,7 +21,7 @@ export const absentCheck = defineCheck(selectorSchema, {
   describe: (selector) => message('absent.expected', selector),
   evaluate(selector, context) {
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     const ids = findResources(view, selector).map(({ id }) => id);
     if (ids.length > 0) return failed(message('absent.still-configured', { ids }));
     const orphan = view.status.resources.find(

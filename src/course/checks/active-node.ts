@@ -7,7 +7,7 @@ import { ipSchema } from './machine-selector.ts';
 import { type CheckContext, findAddressHolders, getNodeNames } from './machines.ts';
 import { defineMessages, type Message } from './messages.ts';
 import { findResources, formatSelector, type Selector, selectorSchema } from './selector.ts';
-import { type Finding, isFinding } from './verdict.ts';
+import { type CheckResult, isCheckResult } from './verdict.ts';
 
 /** Identifies the active node by a resource that it runs or by an IP address that it has. */
 export const activeNodeSchema = z.union([selectorSchema, z.strictObject({ address: ipSchema })]);
@@ -43,7 +43,7 @@ export function findActiveNode(
           ),
         ]
       : findNodesRunning(criterion, { state, machines });
-  if (isFinding(nodes)) return { node: null, reason: nodes };
+  if (isCheckResult(nodes)) return { node: null, reason: nodes };
   const [node, ...others] = nodes;
   if (node === undefined) return { node: null, reason: message('active-node.none', { criterion }) };
   if (others.length === 0) return { node };
@@ -52,11 +52,11 @@ export function findActiveNode(
 
 /**
  * Returns the names of the nodes that run a resource matching the selector. If the Pacemaker status
- * is unavailable, returns a `Finding` (a check result) that explains why.
+ * is unavailable, returns a `CheckResult` that explains why.
  */
-function findNodesRunning(selector: Selector, context: CheckContext): string[] | Finding {
+function findNodesRunning(selector: Selector, context: CheckContext): string[] | CheckResult {
   const view = getClusterView(context);
-  if (isFinding(view)) return view;
+  if (isCheckResult(view)) return view;
   const nodes = findResources(view, selector).flatMap(({ id }) => getActiveNodes(view.status, id));
   return [...new Set(nodes)];
 }

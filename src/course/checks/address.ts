@@ -18,7 +18,7 @@ import {
   resolveMachineNames,
 } from './machines.ts';
 import { defineMessages, type Strings, withRelated } from './messages.ts';
-import { type Finding, failed, isFinding, passed, unknown } from './verdict.ts';
+import { type CheckResult, failed, isCheckResult, passed, unknown } from './verdict.ts';
 
 const schema = z.strictObject({
   ip: ipSchema,
@@ -86,14 +86,14 @@ const message = defineMessages({
 /** Checks which machine has an IP address and, optionally, whether the cluster added it. */
 export const addressCheck = defineCheck(schema, {
   describe: (spec) => message('address.expected', spec),
-  // No other machine may have the address, so all of them are inspected.
+  // No other machine may have the address, so all of them are checked.
   getMachines: (_, machines) => resolveMachineNames('all', machines),
   evaluate(spec, context) {
     const { ip, on, managed } = spec;
     const { state, machines } = context;
     if (on !== 'one-node' && on !== 'nowhere') {
       const machine = requireMachine(state, on);
-      if (isFinding(machine)) return machine;
+      if (isCheckResult(machine)) return machine;
     }
     const unread = checkStateWasRead(state, resolveMachineNames('all', machines), 'addresses');
     if (unread !== null) return unread;
@@ -111,7 +111,7 @@ export const addressCheck = defineCheck(schema, {
   },
 });
 
-function evaluateAbsentAddress(ip: string, holders: Holder[]): Finding {
+function evaluateAbsentAddress(ip: string, holders: Holder[]): CheckResult {
   if (holders.length > 0) return failed(message('address.still-present', { ip, holders }));
   return passed(message('address.absent', { ip }));
 }
@@ -120,7 +120,7 @@ function evaluateAbsentAddress(ip: string, holders: Holder[]): Finding {
  * Returns a failure if the IP address is assigned more than once, on several machines or on several
  * interfaces of one machine. Returns null if it is assigned once.
  */
-function checkAddressIsUnique({ ip, machine }: Holder, holders: Holder[]): Finding | null {
+function checkAddressIsUnique({ ip, machine }: Holder, holders: Holder[]): CheckResult | null {
   if (holders.length === 1) return null;
   if (holders.some((other) => other.machine !== machine)) {
     return failed(message('address.conflict', { ip, holders }));
@@ -137,7 +137,7 @@ function checkAddressPlacement(
   holder: Holder,
   { on }: Spec,
   { state, machines }: CheckContext,
-): Finding | null {
+): CheckResult | null {
   if (on !== 'one-node' && holder.machine !== on) {
     return failed(message('address.wrong-machine', { ...holder, wanted: on }));
   }
@@ -145,7 +145,7 @@ function checkAddressPlacement(
     return failed(message('address.not-on-node', holder));
   }
   const machine = requireMachine(state, holder.machine);
-  const wanted = isFinding(machine)
+  const wanted = isCheckResult(machine)
     ? undefined
     : findClusterInterface(machine, machines, holder.ip);
   if (wanted === undefined || wanted === holder.device) return null;
@@ -172,7 +172,7 @@ function findAddressResources(ip: string, { state }: CheckContext): CibResource[
  * Verifies that an IP address was assigned by the cluster and not by hand. On the machine that has
  * the address, either Heartbeat or exactly one healthy Pacemaker resource must manage it.
  */
-function evaluateManagedAddress(holder: Holder, context: CheckContext): Finding {
+function evaluateManagedAddress(holder: Holder, context: CheckContext): CheckResult {
   const { ip, machine } = holder;
   const owners = findAddressResources(ip, context);
   const [owner] = owners;
@@ -183,7 +183,7 @@ function evaluateManagedAddress(holder: Holder, context: CheckContext): Finding 
   if (heartbeatFailure !== undefined) return heartbeatFailure ?? success;
   const notManaged = failed(message('address.not-managed', holder));
   const view = getClusterView(context);
-  if (isFinding(view)) {
+  if (isCheckResult(view)) {
     if (!isPacemakerRunning(context)) return notManaged;
     return withRelated({ ...view, ...message('address.owner-unknown', holder) }, view);
   }
@@ -219,7 +219,7 @@ function evaluateManagedAddress(holder: Holder, context: CheckContext): Finding 
  * Verifies that an IP address was added manually. The check fails if Heartbeat manages the address,
  * or if a Pacemaker resource is configured for the address.
  */
-function evaluateManualAddress(holder: Holder, context: CheckContext): Finding {
+function evaluateManualAddress(holder: Holder, context: CheckContext): CheckResult {
   if (isAddressHeldByHeartbeat(holder.ip, holder.machine, context)) {
     return failed(message('address.held-by-heartbeat', holder));
   }

@@ -4,7 +4,7 @@ import { defineCheck } from './check.ts';
 import { nodesOrAllSchema } from './machine-selector.ts';
 import { checkEachMachine, requireMachine, resolveNodeNames } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
-import { isFinding, misconfigured, passed } from './verdict.ts';
+import { isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const message = defineMessages({
   'authkeys.expected': ({ nodes }: { nodes: string[] }) =>
@@ -31,7 +31,7 @@ export const authkeysCheck = defineCheck(z.strictObject({ nodes: nodesOrAllSchem
     const checksums = new Set<string>();
     const problem = checkEachMachine(context, nodes, (node) => {
       const machine = requireMachine(state, node);
-      if (isFinding(machine)) return machine;
+      if (isCheckResult(machine)) return machine;
       const authkeys = machine.heartbeat?.authkeys ?? null;
       if (authkeys === null) return misconfigured(message('authkeys.missing', { node }));
       const { mode, method } = authkeys;

@@ -3,14 +3,14 @@ import type { GuestCommand } from '../../cluster/collect.ts';
 import type { Machine } from '../../lab/state/machine.ts';
 import type { CheckContext } from './machines.ts';
 import type { Message } from './messages.ts';
-import type { Finding } from './verdict.ts';
+import type { CheckResult } from './verdict.ts';
 
 /** A kind of check. `Spec` is the parsed value of the kind's key in lesson.yaml. */
 export interface CheckKind<Spec> {
   /** Returns a message that states what the check requires. It does not depend on cluster state. */
   readonly describe: (spec: Spec, machines: readonly Machine[]) => Message;
   /** Evaluates the check against one snapshot of the cluster state. It must be a pure function. */
-  readonly evaluate: (spec: Spec, context: CheckContext) => Finding;
+  readonly evaluate: (spec: Spec, context: CheckContext) => CheckResult;
   /** Returns the machines whose state the check reads. The cluster nodes are always included. */
   readonly getMachines?: (spec: Spec, machines: readonly Machine[]) => readonly string[];
   /** Returns the extra shell commands to run on the VMs, because the check reads their output. */

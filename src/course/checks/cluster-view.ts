@@ -9,7 +9,7 @@ import { normalizeProperties } from './cluster-options.ts';
 import { buildHostMap, type HostMap } from './host-names.ts';
 import { type CheckContext, getReachableNodes, reportNoNodeReachable } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
-import { type Finding, failed, unknown } from './verdict.ts';
+import { type CheckResult, failed, unknown } from './verdict.ts';
 
 /** The Pacemaker status and configuration as one node reports them. */
 export interface NodeView {
@@ -45,9 +45,9 @@ const message = defineMessages({
  * Returns the Pacemaker status and configuration as reported by the most reliable node. Nodes with
  * quorum are preferred, because an isolated node knows nothing about the others. Among equally
  * reliable nodes, the designated controller (DC) is preferred. If no node reports a status, or if
- * the nodes contradict each other, returns a `Finding` (a check result) that explains the problem.
+ * the nodes contradict each other, returns a `CheckResult` that explains the problem.
  */
-export function getClusterView(context: CheckContext): ClusterView | Finding {
+export function getClusterView(context: CheckContext): ClusterView | CheckResult {
   const views = getNodeViews(context);
   if (views.length === 0) return explainMissingView(context);
   // Until a DC is elected, crm_mon shows every node as offline and every resource as stopped.
@@ -101,7 +101,7 @@ export function getNodeViews(context: CheckContext): NodeView[] {
  */
 const getConfigVersion = ({ version }: Cib): string => version.split('.').slice(0, 2).join('.');
 
-function explainMissingView(context: CheckContext): Finding {
+function explainMissingView(context: CheckContext): CheckResult {
   const nodes = getReachableNodes(context);
   if (nodes.length === 0) return reportNoNodeReachable(context);
   for (const { name, problems } of nodes) {

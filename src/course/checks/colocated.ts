@@ -6,7 +6,7 @@ import { hasSameNames } from './machines.ts';
 import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
 import { type Endpoint, getColocations, isCloned, type Relation } from './relations.ts';
 import { formatSelector, requireResource, selectorSchema } from './selector.ts';
-import { isFinding, misconfigured, passed } from './verdict.ts';
+import { isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({
   resource: selectorSchema,
@@ -63,11 +63,11 @@ export const colocatedCheck = defineCheck(schema, {
   describe: (spec) => message('colocated.expected', spec),
   evaluate(spec, context) {
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     const dependent = requireResource(view, spec.resource);
-    if (isFinding(dependent)) return misconfigured(dependent);
+    if (isCheckResult(dependent)) return misconfigured(dependent);
     const primary = requireResource(view, spec.with);
-    if (isFinding(primary)) return misconfigured(primary);
+    if (isCheckResult(primary)) return misconfigured(primary);
     const pair: Pair = { dependent: dependent.id, primary: primary.id, role: spec.role ?? null };
     const relations = getColocations(view.cib);
     const from = { id: dependent.id, qualifier: null };

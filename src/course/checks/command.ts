@@ -4,14 +4,14 @@ import { summarizeOutput } from '../../util/excerpt.ts';
 import { formatList } from '../../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { placementSchema } from './machine-selector.ts';
-import { checkEachMachine, getInspectedMachines, requireMachine } from './machines.ts';
+import { checkEachMachine, getCheckedMachines, requireMachine } from './machines.ts';
 import { defineMessages, type Message, type Strings, toMessage } from './messages.ts';
 import { isValidPattern, testPattern } from './pattern.ts';
 import {
-  type Finding,
+  type CheckResult,
   failed,
   findWorst,
-  isFinding,
+  isCheckResult,
   passed,
   undecidable,
   unknown,
@@ -69,10 +69,10 @@ const message = defineMessages({
     `The output from ${machine} could not be checked, because matching the regular expression ${pattern} takes too long. This is a bug in the lesson.`,
 });
 
-/** The result of the command on one machine. Only a match has no finding. */
+/** The result of the command on one machine. Only a match has no check result. */
 type Result =
   | { readonly kind: 'match'; readonly machine: string; readonly output: string }
-  | { readonly kind: 'mismatch' | 'down' | 'undecided'; readonly finding: Finding };
+  | { readonly kind: 'mismatch' | 'down' | 'undecided'; readonly checkResult: CheckResult };
 
 /**
  * Checks a command's exit code and output on the selected machines.
@@ -84,10 +84,10 @@ export const commandCheck = defineCheck(schema, {
   describe: ({ description }) => message('command.expected', { description }),
   // One machine can decide the result, whatever the others would have answered.
   handlesMissingEvidence: true,
-  getMachines: getInspectedMachines,
-  getCommands: (spec, machines) => [{ run: spec.run, on: getInspectedMachines(spec, machines) }],
+  getMachines: getCheckedMachines,
+  getCommands: (spec, machines) => [{ run: spec.run, on: getCheckedMachines(spec, machines) }],
   evaluate(spec, { state, machines }) {
-    const names = getInspectedMachines(spec, machines);
+    const names = getCheckedMachines(spec, machines);
     const results = names.map((name) => getResult(spec, name, state));
     const matches = results.filter((result) => result.kind === 'match');
     const others = results.filter((result) => result.kind !== 'match');
@@ -100,11 +100,11 @@ export const commandCheck = defineCheck(schema, {
       })),
     };
     const matched = passed(message('command.matched', match));
-    const worst = findWorst(others.map(({ finding }) => finding));
+    const worst = findWorst(others.map(({ checkResult }) => checkResult));
     if (spec.on !== 'nowhere' && spec.on !== 'one-node') {
       const mismatch = checkEachMachine({ state, machines }, names, (name) => {
         const result = results[names.indexOf(name)];
-        return result?.kind === 'mismatch' ? result.finding : null;
+        return result?.kind === 'mismatch' ? result.checkResult : null;
       });
       return mismatch ?? worst ?? matched;
     }
@@ -112,11 +112,11 @@ export const commandCheck = defineCheck(schema, {
       return failed(message('command.unwanted-match', match));
     }
     if (matches.length > 1) return failed(message('command.several-matches', match));
-    const undecided = others.find(({ kind }) => kind === 'undecided')?.finding;
+    const undecided = others.find(({ kind }) => kind === 'undecided')?.checkResult;
     if (undecided !== undefined) return undecided;
     if (matches.length === 1) return matched;
     const noMatch = message('command.no-match', {
-      results: others.map(({ finding }) => toMessage(finding)),
+      results: others.map(({ checkResult }) => toMessage(checkResult)),
     });
     if (worst !== undefined && others.every(({ kind }) => kind === 'down')) return worst;
     return spec.on === 'nowhere' ? passed(noMatch) : failed(noMatch);
@@ -124,12 +124,15 @@ export const commandCheck = defineCheck(schema, {
 });
 
 function getResult({ run, matches, exit }: Spec, name: string, state: ClusterState): Result {
-  const undecided = (reason: Message): Result => ({ kind: 'undecided', finding: unknown(reason) });
+  const undecided = (reason: Message): Result => ({
+    kind: 'undecided',
+    checkResult: unknown(reason),
+  });
   const machine = requireMachine(state, name);
-  if (isFinding(machine)) {
+  if (isCheckResult(machine)) {
     const polled = state.machines[name];
     const isDown = polled?.reachable === false && polled.down !== undefined;
-    return { kind: isDown ? 'down' : 'undecided', finding: machine };
+    return { kind: isDown ? 'down' : 'undecided', checkResult: machine };
   }
   const result = machine.commandOutputs[run];
   if (result === undefined) return undecided(message('command.not-run', { machine: name }));
@@ -139,12 +142,12 @@ function getResult({ run, matches, exit }: Spec, name: string, state: ClusterSta
     exitCode === exit && (matches === undefined || testPattern(matches, result.output));
   if (isMatch === null) {
     const reason = message('command.pattern-timed-out', { machine: name, pattern: matches ?? '' });
-    return { kind: 'undecided', finding: undecidable(reason) };
+    return { kind: 'undecided', checkResult: undecidable(reason) };
   }
   const output = summarizeOutput(result.output);
   if (isMatch) return { kind: 'match', machine: name, output };
   return {
     kind: 'mismatch',
-    finding: failed(message('command.mismatch', { machine: name, output, exitCode })),
+    checkResult: failed(message('command.mismatch', { machine: name, output, exitCode })),
   };
 }

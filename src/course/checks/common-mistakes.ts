@@ -6,7 +6,7 @@ import { getAgentUnits } from '../agents/index.ts';
 import { isFencingEnabled, isInMaintenanceMode } from './cluster-options.ts';
 import { type ClusterView, getClusterView } from './cluster-view.ts';
 import { type CheckContext, getReachableMachines, getReachableNodes } from './machines.ts';
-import { isFinding } from './verdict.ts';
+import { isCheckResult } from './verdict.ts';
 
 /**
  * Finds common cluster configuration mistakes, such as disabled fencing. The search is the same for
@@ -18,7 +18,7 @@ import { isFinding } from './verdict.ts';
 export function findCommonMistakes(context: CheckContext): string[] {
   const nodes = getReachableNodes(context);
   const view = getClusterView(context);
-  const inConfiguration = isFinding(view)
+  const inConfiguration = isCheckResult(view)
     ? []
     : [
         ...findDisabledFencing(view, nodes),

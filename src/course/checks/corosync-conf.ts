@@ -9,7 +9,7 @@ import { nodesSchema } from './machine-selector.ts';
 import { checkEachMachine, requireMachine } from './machines.ts';
 import { defineMessages, type Message, type Strings } from './messages.ts';
 import { reportUnreadable } from './unknown.ts';
-import { type Finding, isFinding, misconfigured, passed } from './verdict.ts';
+import { type CheckResult, isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({
   nodes: nodesSchema,
@@ -78,9 +78,9 @@ export const corosyncConfCheck = defineCheck(schema, {
     const checksums = new Set<string>();
     const problem = checkEachMachine(context, nodes, (name) => {
       const machine = requireMachine(state, name);
-      if (isFinding(machine)) return machine;
+      if (isCheckResult(machine)) return machine;
       const conf = requireCorosyncConf(machine);
-      if (isFinding(conf)) return conf;
+      if (isCheckResult(conf)) return conf;
       checksums.add(conf.sha256);
       // Corosync rejects some mistakes in the node list too, but its messages are less clear.
       const error = findNodeListError(conf, spec, machine, machines);
@@ -101,7 +101,7 @@ export function requireCorosyncConf({
   name: machine,
   corosyncConf,
   problems,
-}: ReachableMachine): CorosyncConf | Finding {
+}: ReachableMachine): CorosyncConf | CheckResult {
   if (corosyncConf !== null) return corosyncConf;
   const problem = problems.find(({ part }) => /^corosync[.-]?conf$/i.test(part));
   if (problem === undefined) return misconfigured(message('corosync-conf.missing', { machine }));
@@ -115,7 +115,7 @@ export function requireCorosyncConf({
 export function checkConfIsValid(
   { name: machine, problems }: ReachableMachine,
   conf: CorosyncConf,
-): Finding | null {
+): CheckResult | null {
   const error = conf.rejection ?? conf.defect;
   if (error !== null) return misconfigured(message('corosync-conf.invalid', { machine, error }));
   const problem = problems.find(({ part }) => part === 'corosyncConf.rejection');
@@ -123,7 +123,7 @@ export function checkConfIsValid(
   return reportUnreadable({ machine, part: problem.part, reason: problem.message });
 }
 
-function checkTwoNode(machine: string, { twoNode }: CorosyncConf, spec: Spec): Finding | null {
+function checkTwoNode(machine: string, { twoNode }: CorosyncConf, spec: Spec): CheckResult | null {
   if (spec['two-node'] === undefined || twoNode === spec['two-node']) return null;
   const code = twoNode ? 'corosync-conf.two-node-set' : 'corosync-conf.two-node-missing';
   return misconfigured(message(code, { machine }));

@@ -10,7 +10,7 @@ import {
   reportNoNodeReachable,
 } from './machines.ts';
 import { defineMessages, type Message, type Strings } from './messages.ts';
-import { type Finding, failed, passed, unknown } from './verdict.ts';
+import { type CheckResult, failed, passed, unknown } from './verdict.ts';
 
 const schema = z
   .strictObject({
@@ -132,7 +132,7 @@ function hasWantedPrimary(primaries: readonly string[], { primary }: Spec): bool
 function checkDrbdOnNode(
   { name: node, drbd, problems }: ReachableMachine,
   spec: Spec,
-): Finding | null {
+): CheckResult | null {
   const problem = problems.find(({ part }) => part === 'drbd');
   if (problem !== undefined)
     return unknown(message('drbd.unreadable', { node, error: problem.message }));

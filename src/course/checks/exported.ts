@@ -5,12 +5,12 @@ import { buildHostMap, normalizeExportClient, normalizeMountSource } from './hos
 import { formatSinglePlacement, singlePlacementSchema } from './machine-selector.ts';
 import {
   checkStateWasRead,
-  getInspectedMachines,
+  getCheckedMachines,
   getReachableMachines,
   requireMachine,
 } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
-import { failed, isFinding, passed } from './verdict.ts';
+import { failed, isCheckResult, passed } from './verdict.ts';
 
 const schema = z.strictObject({
   path: z.string().startsWith('/'),
@@ -55,16 +55,16 @@ const message = defineMessages({
  */
 export const exportedCheck = defineCheck(schema, {
   describe: (spec) => message('exported.expected', spec),
-  getMachines: getInspectedMachines,
+  getMachines: getCheckedMachines,
   evaluate(spec, context) {
     const { path, to, options = [], on } = spec;
     const { state, machines } = context;
     if (on !== 'one-node' && on !== 'nowhere') {
       const machine = requireMachine(state, on);
-      if (isFinding(machine)) return machine;
+      if (isCheckResult(machine)) return machine;
     }
-    const inspected = getInspectedMachines(spec, machines);
-    const unread = checkStateWasRead(state, inspected, 'exports');
+    const checked = getCheckedMachines(spec, machines);
+    const unread = checkStateWasRead(state, checked, 'exports');
     if (unread !== null) return unread;
     const hostMap = buildHostMap(context);
     const allEntries = getReachableMachines(state).flatMap(({ name, exports }) =>
@@ -79,7 +79,7 @@ export const exportedCheck = defineCheck(schema, {
     if (servers.length === 0) {
       return (on === 'nowhere' ? passed : failed)(message('exported.nowhere', { path }));
     }
-    const [server, ...others] = servers.filter((name) => inspected.includes(name));
+    const [server, ...others] = servers.filter((name) => checked.includes(name));
     if (on === 'nowhere' || server === undefined || others.length > 0) {
       return failed(message('exported.wrong-servers', { path, servers, on }));
     }

@@ -20,7 +20,14 @@ import { type CheckContext, getNodeNames } from './machines.ts';
 import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
 import { getMetaAttribute } from './meta.ts';
 import { checkMonitor } from './monitor.ts';
-import { type Finding, failed, isFinding, misconfigured, passed, unknown } from './verdict.ts';
+import {
+  type CheckResult,
+  failed,
+  isCheckResult,
+  misconfigured,
+  passed,
+  unknown,
+} from './verdict.ts';
 
 const schema = z.strictObject({
   /** Also require that each node has been fenced at least once, which proves that fencing works. */
@@ -106,7 +113,7 @@ export const fencingCheck = defineCheck(schema, {
   needsFencingHistory: true,
   evaluate({ proven }, context) {
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     const { cib, status } = view;
     const allDevices = cib.resources.filter(({ agent }) => isFenceAgent(agent));
     if (allDevices.length === 0) return misconfigured(message('fencing.no-device'));
@@ -158,7 +165,7 @@ export const fencingCheck = defineCheck(schema, {
         status.fencings,
         mayBeUnlogged ? undefined : context.state.fenceEvents,
       );
-      if (isFinding(proof)) return proof;
+      if (isCheckResult(proof)) return proof;
       proofs.push(proof);
     }
     return passed(message('fencing.proven', { ids, proofs }));
@@ -166,7 +173,7 @@ export const fencingCheck = defineCheck(schema, {
 });
 
 /** Checks what fence_scsi(8) and fence_mpath(8) need. Returns null for any other agent. */
-function checkReservationDevice(device: CibResource, { cib }: ClusterView): Finding | null {
+function checkReservationDevice(device: CibResource, { cib }: ClusterView): CheckResult | null {
   const { id, agent, parameters } = device;
   if (!usesReservations(agent)) return null;
   if (getMetaAttribute(device, 'provides', cib)?.toLowerCase() !== 'unfencing')
@@ -241,7 +248,7 @@ function findProofOfFencing(
   node: string,
   history: readonly Fencing[],
   deviceLog: ClusterState['fenceEvents'],
-): Proof | Finding {
+): Proof | CheckResult {
   const attempts = history.filter(({ target, action }) => target === node && action !== 'on');
   const successes = attempts.filter(
     ({ status, by }) => status === 'success' && by !== null && by !== node,

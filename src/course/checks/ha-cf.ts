@@ -13,7 +13,7 @@ import {
   resolveNodeNames,
 } from './machines.ts';
 import { defineMessages, type Message, type Strings } from './messages.ts';
-import { isFinding, misconfigured, passed } from './verdict.ts';
+import { isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({
   nodes: nodesOrAllSchema,
@@ -99,7 +99,7 @@ export const haCfCheck = defineCheck(schema, {
     const files: NodeFile[] = [];
     const problem = checkEachMachine(context, nodes, (node) => {
       const machine = requireMachine(context.state, node);
-      if (isFinding(machine)) return machine;
+      if (isCheckResult(machine)) return machine;
       const haCf = machine.heartbeat?.haCf ?? null;
       if (haCf === null) return misconfigured(message('ha-cf.missing', { node }));
       const error =

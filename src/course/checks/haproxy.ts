@@ -8,7 +8,7 @@ import { checkEachMachine, resolveMachineNames } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { loadScriptCommand } from './script-command.ts';
 import { requireScriptOutput } from './script-output.ts';
-import { type Finding, failed, isFinding, misconfigured, passed } from './verdict.ts';
+import { type CheckResult, failed, isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const STATES = {
   up: 'in service',
@@ -128,7 +128,7 @@ export const haproxyCheck = defineCheck(schema, {
     const nodes = resolveMachineNames(spec.on, context.machines);
     const problem = checkEachMachine(context, nodes, (node) => {
       const result = requireScriptOutput(context.state, node, getCommand(spec));
-      if (isFinding(result)) return result;
+      if (isCheckResult(result)) return result;
       if (result.output === '') return failed(message('haproxy.not-running', { node }));
       const lines = result.output.split('\n');
       const [file] = readRecords(lines, 'changed');
@@ -188,7 +188,7 @@ function selectBackends(spec: Spec, servers: readonly Server[]): readonly Server
   return selected.length > 0 ? selected : servers;
 }
 
-function checkServers(spec: Spec, node: string, servers: readonly Server[]): Finding | null {
+function checkServers(spec: Spec, node: string, servers: readonly Server[]): CheckResult | null {
   const weights: { machine: string; weight: number; share: number }[] = [];
   for (const { machine, state: wanted, weight: share } of spec.servers) {
     const matches = servers.filter((server) => server.machine === machine);
@@ -210,7 +210,7 @@ function checkTrial(
   node: string,
   servers: readonly Server[],
   lines: readonly string[],
-): Finding | null {
+): CheckResult | null {
   const { 'health-check': wanted, redispatch: url = '' } = spec;
   for (const { machine, address, checkStatus } of servers) {
     if (wanted === undefined || !spec.servers.some((server) => server.machine === machine))

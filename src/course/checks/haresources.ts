@@ -19,7 +19,7 @@ import {
   requireMachine,
 } from './machines.ts';
 import { defineMessages, type Message, type Strings } from './messages.ts';
-import { type Finding, failed, isFinding, misconfigured, passed } from './verdict.ts';
+import { type CheckResult, failed, isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({
   ip: ipSchema,
@@ -90,7 +90,7 @@ export const haresourcesCheck = defineCheck(schema, {
     const contents = new Set<string>();
     const problem = checkEachMachine(context, nodes, (node) => {
       const machine = requireMachine(context.state, node);
-      if (isFinding(machine)) return machine;
+      if (isCheckResult(machine)) return machine;
       const file = machine.heartbeat?.haresources ?? null;
       if (file === null) return misconfigured(message('haresources.missing', { node }));
       contents.add(JSON.stringify(file.groups));
@@ -172,7 +172,7 @@ export const checkHeartbeatAddress = (
   ip: string,
   node: string,
   context: CheckContext,
-): Finding | null | undefined =>
+): CheckResult | null | undefined =>
   checkHolding(
     { kind: 'address', resource: ip, node },
     (group) => getGroupAddresses(group).includes(ip),
@@ -201,7 +201,7 @@ export const checkHeartbeatMount = (
   target: string,
   node: string,
   context: CheckContext,
-): Finding | null | undefined =>
+): CheckResult | null | undefined =>
   checkHolding(
     { kind: 'mount', resource: target, node },
     ({ resources }) =>
@@ -216,7 +216,7 @@ function checkHolding(
   holding: Holding,
   listsResource: (group: ResourceGroup) => boolean,
   context: CheckContext,
-): Finding | null | undefined {
+): CheckResult | null | undefined {
   const nodes = getReachableNodes(context);
   const findGroup = ({ heartbeat }: ReachableMachine): ResourceGroup | undefined =>
     heartbeat?.haresources?.groups.find(listsResource);

@@ -23,7 +23,7 @@ import { type CheckContext, hasSameNames } from './machines.ts';
 import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
 import { getMetaAttribute } from './meta.ts';
 import { parseBoolean } from './settings.ts';
-import { type Finding, failed } from './verdict.ts';
+import { type CheckResult, failed } from './verdict.ts';
 
 /** A failed resource action from Pacemaker's history. */
 export type FailedAction = Strings<'operation' | 'node' | 'reason'>;
@@ -134,7 +134,10 @@ const message = defineMessages({
  * Returns a failure if a resource is orphaned, blocked, in maintenance mode, unmanaged or failed.
  * Returns null otherwise. A resource that is merely stopped passes this check.
  */
-export function checkManagedAndHealthy(resource: CibResource, view: ClusterView): Finding | null {
+export function checkManagedAndHealthy(
+  resource: CibResource,
+  view: ClusterView,
+): CheckResult | null {
   const { id } = resource;
   const { status, cib } = view;
   if (isInMaintenanceMode(cib)) return failed(message('health.cluster-maintenance'));
@@ -233,7 +236,7 @@ export function findFailedAction(
  * Checks that a resource is running on at least one node. Returns null if it is, or a failure that
  * gives the most likely reason why it is stopped.
  */
-export function checkStarted(resource: CibResource, view: ClusterView): Finding | null {
+export function checkStarted(resource: CibResource, view: ClusterView): CheckResult | null {
   if (getActiveNodes(view.status, resource.id).length > 0) return null;
   return failed(explainStopped(resource, view));
 }
@@ -335,7 +338,7 @@ export function checkLocationIsCertain(
   { id }: CibResource,
   view: ClusterView,
   { state }: CheckContext,
-): Finding | null {
+): CheckResult | null {
   const { status, reportedBy } = view;
   const busy = getInstances(status, id).find(
     ({ pending, role }) => pending !== null || role === 'Starting' || role === 'Stopping',

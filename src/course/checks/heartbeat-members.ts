@@ -5,7 +5,7 @@ import { defineCheck } from './check.ts';
 import { nodesOrAllSchema } from './machine-selector.ts';
 import { hasSameNames, requireMachine, resolveNodeNames } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
-import { failed, isFinding, passed } from './verdict.ts';
+import { failed, isCheckResult, passed } from './verdict.ts';
 
 const message = defineMessages({
   'heartbeat-members.expected': ({ nodes }: { nodes: string[] }) =>
@@ -38,7 +38,7 @@ export const heartbeatMembersCheck = defineCheck(z.strictObject({ nodes: nodesOr
     const nodes = resolveNodeNames(spec.nodes, machines);
     for (const node of nodes) {
       const machine = requireMachine(state, node);
-      if (isFinding(machine)) return machine;
+      if (isCheckResult(machine)) return machine;
       const { units, heartbeat } = machine;
       if (units['heartbeat.service']?.active !== 'active')
         return failed(message('heartbeat-members.not-running', { node }));

@@ -5,12 +5,12 @@ import { ipSchema, machineSelectorSchema } from './machine-selector.ts';
 import {
   checkEachMachine,
   checkStateWasRead,
-  getInspectedMachines,
+  getCheckedMachines,
   requireMachine,
   resolveMachineNames,
 } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
-import { isFinding, misconfigured, passed } from './verdict.ts';
+import { isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({
   name: z.string().min(1),
@@ -42,12 +42,12 @@ const message = defineMessages({
 export const hostsCheck = defineCheck(schema, {
   describe: ({ name, ip, on }, machines) =>
     message('hosts.expected', { name, ip, machines: resolveMachineNames(on, machines) }),
-  getMachines: getInspectedMachines,
+  getMachines: getCheckedMachines,
   evaluate({ name, ip, on }, context) {
     const machines = resolveMachineNames(on, context.machines);
     const problem = checkEachMachine(context, machines, (machine) => {
       const machineState = requireMachine(context.state, machine);
-      if (isFinding(machineState)) return machineState;
+      if (isCheckResult(machineState)) return machineState;
       const unread = checkStateWasRead(context.state, [machine], 'hosts');
       if (unread !== null) return unread;
       const lines = machineState.hosts.filter(({ names }) =>

@@ -7,7 +7,7 @@ import { checkEachMachine, resolveMachineNames } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { loadScriptCommand } from './script-command.ts';
 import { reportScriptError, requireScriptOutput } from './script-output.ts';
-import { type Finding, failed, isFinding, passed } from './verdict.ts';
+import { type CheckResult, failed, isCheckResult, passed } from './verdict.ts';
 
 const text = z.string().min(1);
 
@@ -92,13 +92,13 @@ export const httpCheck = defineCheck(schema, {
     const machines = resolveMachineNames(spec.from, context.machines);
     const problem = checkEachMachine(context, machines, (machine) => {
       const result = requireScriptOutput(context.state, machine, getCommand(spec));
-      return isFinding(result) ? result : checkResponses(spec, machine, result.output);
+      return isCheckResult(result) ? result : checkResponses(spec, machine, result.output);
     });
     return problem ?? passed(message('http.ok', { ...spec, machines }));
   },
 });
 
-function checkResponses(spec: Spec, machine: string, output: string): Finding | null {
+function checkResponses(spec: Spec, machine: string, output: string): CheckResult | null {
   const { url, status: wanted, contains, 'served-by': servers } = spec;
   const request = { machine, url };
   const responses = [...output.matchAll(/(.*?)^--halab-response (\d+) (\d+)$/gmsy)].map(

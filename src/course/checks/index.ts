@@ -201,16 +201,16 @@ export function evaluateCheck(
   const incompleteMachines = Object.values(state.machines)
     .flatMap(listMissingEvidence)
     .map(({ machine }) => machine);
-  const finding = kind.evaluate(spec, { state: trackedState, machines, incompleteMachines });
+  const checkResult = kind.evaluate(spec, { state: trackedState, machines, incompleteMachines });
   const missing = [...missingReads].find(({ machine }) =>
     getRelevantMachines([check], machines).some(({ name }) => name === machine),
   );
   // A check that has noticed the timeout of its own command explains it best.
   const isExplained =
-    finding.status === 'unknown' &&
+    checkResult.status === 'unknown' &&
     missing?.part === 'command' &&
-    (finding.data.machine ?? finding.data.node) === missing.machine;
-  const result = missing === undefined || isExplained ? finding : reportUnreadable(missing);
+    (checkResult.data.machine ?? checkResult.data.node) === missing.machine;
+  const result = missing === undefined || isExplained ? checkResult : reportUnreadable(missing);
   const explained = explainEarlyRejoin(addRetryAdvice(result), state);
   return { ...explained, expected: kind.describe(spec, machines) };
 }

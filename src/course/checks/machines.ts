@@ -5,11 +5,11 @@ import { formatList } from '../../util/format-list.ts';
 import { defineMessages, type Strings, withRelated } from './messages.ts';
 import { reportUnreadable } from './unknown.ts';
 import {
-  type Finding,
+  type CheckResult,
   failed,
   findWorst,
+  isCheckResult,
   isFailed,
-  isFinding,
   undecidable,
   unknown,
 } from './verdict.ts';
@@ -36,27 +36,27 @@ const message = defineMessages({
 });
 
 /**
- * Returns the first finding of a check that applies to each machine, or null if there is none. A
+ * Returns the first result of a check that applies to each machine, or null if there is none. A
  * failure also names the other machines on which the check fails.
  */
 export function checkEachMachine<T extends string | ReachableMachine>(
   { incompleteMachines = [] }: CheckContext,
   machines: readonly T[],
-  check: (machine: T) => Finding | null,
-): Finding | null {
+  check: (machine: T) => CheckResult | null,
+): CheckResult | null {
   const getName = (machine: T): string => (typeof machine === 'string' ? machine : machine.name);
   for (const [index, machine] of machines.entries()) {
-    const finding = check(machine);
-    if (finding === null) continue;
-    if (!isFailed(finding)) return finding;
+    const result = check(machine);
+    if (result === null) continue;
+    if (!isFailed(result)) return result;
     const others = machines
       .slice(index + 1)
       // Reading an incomplete state would turn the proven failure into an unknown result.
       .filter((other) => !incompleteMachines.includes(getName(other)))
       .filter((other) => check(other)?.status === 'failed')
       .map(getName);
-    if (others.length === 0) return finding;
-    return withRelated(finding, message('machine.also-failed', { machines: others }));
+    if (others.length === 0) return result;
+    return withRelated(result, message('machine.also-failed', { machines: others }));
   }
   return null;
 }
@@ -80,13 +80,13 @@ export function resolveMachineNames(
 }
 
 /**
- * Returns the names of the machines that a check must inspect. The check selects machines with its
+ * Returns the names of the machines that a check must read. The check selects machines with its
  * `on` key:
  * - For "one-node" (exactly one node must match), the result is every cluster node.
  * - For "nowhere" (no machine may match), the result is every machine.
  * - For any other value, the result is the machines that the value selects.
  */
-export function getInspectedMachines(
+export function getCheckedMachines(
   { on }: { readonly on: string | readonly string[] },
   machines: readonly Machine[],
 ): string[] {
@@ -111,7 +111,7 @@ export const getNodeNames = (machines: readonly Machine[]): string[] =>
  * Returns the state that halab collected from a machine. If the machine is unreachable or not in
  * the lab, returns a check result instead: "failed" if it is off or hung, and otherwise "unknown".
  */
-export function requireMachine(state: ClusterState, name: string): ReachableMachine | Finding {
+export function requireMachine(state: ClusterState, name: string): ReachableMachine | CheckResult {
   const machine = state.machines[name];
   if (machine === undefined) return undecidable(message('machine.not-in-lab', { machine: name }));
   if (machine.reachable) return machine;
@@ -127,11 +127,11 @@ export function requireMachine(state: ClusterState, name: string): ReachableMach
 export function requireMachines(
   state: ClusterState,
   names: readonly string[],
-): ReachableMachine[] | Finding {
+): ReachableMachine[] | CheckResult {
   const machines: ReachableMachine[] = [];
   for (const name of names) {
     const machine = requireMachine(state, name);
-    if (isFinding(machine)) return machine;
+    if (isCheckResult(machine)) return machine;
     machines.push(machine);
   }
   return machines;
@@ -146,11 +146,11 @@ export const getReachableNodes = ({ state, machines }: CheckContext): ReachableM
   getReachableMachines(state).filter(({ name }) => getNodeNames(machines).includes(name));
 
 /** Returns the result of a check that needs a node when no node is reachable. */
-export const reportNoNodeReachable = ({ state, machines }: CheckContext): Finding =>
+export const reportNoNodeReachable = ({ state, machines }: CheckContext): CheckResult =>
   findWorst(
     getNodeNames(machines)
       .map((name) => requireMachine(state, name))
-      .filter(isFinding),
+      .filter(isCheckResult),
   ) ?? undecidable(message('machine.no-nodes'));
 
 /**
@@ -163,7 +163,7 @@ export function checkStateWasRead(
   state: ClusterState,
   names: readonly string[],
   part: 'addresses' | 'hosts' | 'mounts' | 'exports',
-): Finding | null {
+): CheckResult | null {
   for (const name of names) {
     const machine = state.machines[name];
     if (!machine?.reachable) continue;

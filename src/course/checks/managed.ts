@@ -5,7 +5,7 @@ import { isInMaintenanceMode } from './cluster-options.ts';
 import { type ClusterView, getActiveNodes, getClusterView, getInstances } from './cluster-view.ts';
 import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
 import { formatSelector, requireResource, selectorSchema } from './selector.ts';
-import { failed, isFinding, misconfigured, passed } from './verdict.ts';
+import { failed, isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const schema = selectorSchema.extend({
   is: z.boolean(),
@@ -41,9 +41,9 @@ export const managedCheck = defineCheck(schema, {
   describe: (spec) => message('managed.expected', spec),
   evaluate(spec, context) {
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     const resource = requireResource(view, spec);
-    if (isFinding(resource)) return resource;
+    if (isCheckResult(resource)) return resource;
     const { id } = resource;
     const unmanaged = findUnmanagedReason(id, view);
     if (spec.is && unmanaged !== null)

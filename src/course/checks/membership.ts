@@ -7,7 +7,7 @@ import { defineCheck } from './check.ts';
 import { nodesOrAllSchema } from './machine-selector.ts';
 import { requireMachines, resolveNodeNames } from './machines.ts';
 import { defineMessages, type Strings, withRelated } from './messages.ts';
-import { type Finding, failed, isFinding, passed, unknown } from './verdict.ts';
+import { type CheckResult, failed, isCheckResult, passed, unknown } from './verdict.ts';
 
 const schema = z.strictObject({
   nodes: nodesOrAllSchema,
@@ -66,7 +66,7 @@ export const membershipCheck = defineCheck(schema, {
   evaluate(spec, { state, machines }) {
     const nodes = resolveNodeNames(spec.nodes, machines);
     const nodeStates = requireMachines(state, nodes);
-    if (isFinding(nodeStates)) return nodeStates;
+    if (isCheckResult(nodeStates)) return nodeStates;
     for (const machine of nodeStates) {
       const { name: node, corosync } = machine;
       if (corosync === null) return explainMissingMembership(machine);
@@ -96,7 +96,7 @@ export function explainMissingMembership({
   name: node,
   units,
   problems,
-}: ReachableMachine): Finding {
+}: ReachableMachine): CheckResult {
   const unitState = units['corosync.service']?.active ?? null;
   if (unitState !== 'active') return failed(message('membership.not-running', { node, unitState }));
   const error = problems.find(({ part }) => part === 'corosync')?.message ?? null;

@@ -2,7 +2,7 @@ import type { Cib, CibResource } from '../../cluster/pacemaker-state.ts';
 import { getAncestors } from './cluster-view.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { isSameSetting } from './settings.ts';
-import { type Finding, misconfigured } from './verdict.ts';
+import { type CheckResult, misconfigured } from './verdict.ts';
 
 const message = defineMessages({
   'meta.not-set': ({
@@ -43,7 +43,7 @@ export function checkMetaAttributes(
   resource: CibResource,
   attributes: Readonly<Record<string, string>> | undefined,
   cib: Cib,
-): Finding | null {
+): CheckResult | null {
   const { id } = resource;
   for (const [name, wanted] of Object.entries(attributes ?? {})) {
     const actual = getMetaAttribute(resource, name, cib);

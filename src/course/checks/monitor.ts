@@ -2,7 +2,7 @@ import type { Cib, CibResource } from '../../cluster/pacemaker-state.ts';
 import { getEffectiveOnFail, getRecurringOperations } from './effective-operations.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { isPromotable } from './relations.ts';
-import { type Finding, misconfigured } from './verdict.ts';
+import { type CheckResult, misconfigured } from './verdict.ts';
 
 type Interval = { id: string; intervalSeconds: number };
 
@@ -35,7 +35,7 @@ export function checkMonitor(
   { id, operations }: CibResource,
   cib: Cib,
   maxIntervalSeconds = Number.POSITIVE_INFINITY,
-): Finding | null {
+): CheckResult | null {
   // A monitor for the role Stopped only detects unwanted instances (Pacemaker Explained).
   const monitors = operations.filter(({ name, role }) => name === 'monitor' && role !== 'Stopped');
   const [firstMonitor] = monitors;

@@ -10,7 +10,7 @@ import {
   type CheckContext,
   checkEachMachine,
   checkStateWasRead,
-  getInspectedMachines,
+  getCheckedMachines,
   getReachableMachines,
   requireMachine,
   resolveMachineNames,
@@ -18,7 +18,7 @@ import {
 import { defineMessages, type Strings } from './messages.ts';
 import { loadScriptCommand } from './script-command.ts';
 import { findResources } from './selector.ts';
-import { type Finding, failed, isFinding, passed, unknown } from './verdict.ts';
+import { type CheckResult, failed, isCheckResult, passed, unknown } from './verdict.ts';
 
 const schema = z
   .strictObject({
@@ -116,20 +116,20 @@ const message = defineMessages({
 /** Checks where a directory is mounted, from what, whether it is readable, and who mounted it. */
 export const mountCheck = defineCheck(schema, {
   describe: (spec, machines) =>
-    message('mount.expected', { ...spec, machines: getInspectedMachines(spec, machines) }),
-  getMachines: getInspectedMachines,
+    message('mount.expected', { ...spec, machines: getCheckedMachines(spec, machines) }),
+  getMachines: getCheckedMachines,
   getCommands(spec, machines) {
     const { target, source, type, on } = spec;
     const isLocal =
       (type !== undefined && !isNfs(type)) || (source !== undefined && !source.includes(':'));
     if (on === 'nowhere' || isLocal) return [];
-    return [{ run: buildStatfsCommand(target), on: getInspectedMachines(spec, machines) }];
+    return [{ run: buildStatfsCommand(target), on: getCheckedMachines(spec, machines) }];
   },
   evaluate(spec, context) {
     const { state } = context;
     const { target, on } = spec;
-    const inspected = getInspectedMachines(spec, context.machines);
-    const unread = checkStateWasRead(state, inspected, 'mounts');
+    const checked = getCheckedMachines(spec, context.machines);
+    const unread = checkStateWasRead(state, checked, 'mounts');
     if (unread !== null) return unread;
     const mountedOn = getReachableMachines(state)
       .filter((machine) => findMount(machine, target) !== undefined)
@@ -141,7 +141,7 @@ export const mountCheck = defineCheck(schema, {
     }
     const machines =
       on === 'one-node'
-        ? mountedOn.filter((name) => inspected.includes(name))
+        ? mountedOn.filter((name) => checked.includes(name))
         : resolveMachineNames(on, context.machines);
     if (on === 'one-node' && machines.length !== 1) {
       const locations = message('mount.wrong-machines', {
@@ -182,9 +182,9 @@ const findMount = ({ mounts }: ReachableMachine, target: string): Mount | undefi
  * `spec.managed` is set, the cluster must also manage the mount. Returns the first problem, or null
  * if there is none.
  */
-function checkMountOnMachine(name: string, spec: Spec, context: CheckContext): Finding | null {
+function checkMountOnMachine(name: string, spec: Spec, context: CheckContext): CheckResult | null {
   const machine = requireMachine(context.state, name);
-  if (isFinding(machine)) return machine;
+  if (isCheckResult(machine)) return machine;
   const point = { machine: name, target: spec.target };
   const mount = findMount(machine, spec.target);
   if (mount === undefined) return failed(message('mount.missing', point));
@@ -204,7 +204,7 @@ function checkMountSettings(
   mount: Mount,
   { source, type, options = [] }: Spec,
   context: CheckContext,
-): Finding | null {
+): CheckResult | null {
   const hostMap = buildHostMap(context);
   if (
     source !== undefined &&
@@ -232,7 +232,7 @@ function checkMountSettings(
 function checkNfsMountIsReadable(
   machine: ReachableMachine,
   { type, source, target }: Mount,
-): Finding | null {
+): CheckResult | null {
   if (!isNfs(type)) return null;
   const mount = { machine: machine.name, target, source };
   const result = machine.commandOutputs[buildStatfsCommand(target)];
@@ -253,13 +253,13 @@ function checkNfsMountIsReadable(
  * managed Pacemaker Filesystem resource must control the mount. Returns null if so, or a check
  * result that describes the problem.
  */
-function checkMountedByCluster(point: MountPoint, context: CheckContext): Finding | null {
+function checkMountedByCluster(point: MountPoint, context: CheckContext): CheckResult | null {
   const { machine, target } = point;
   const heartbeatFailure = checkHeartbeatMount(target, machine, context);
   if (heartbeatFailure !== undefined) return heartbeatFailure;
   const notManaged = failed(message('mount.not-managed', point));
   const view = getClusterView(context);
-  if (isFinding(view)) {
+  if (isCheckResult(view)) {
     const usesHeartbeat = getReachableMachines(context.state).some(
       ({ heartbeat }) => heartbeat !== null,
     );

@@ -15,7 +15,7 @@ import {
   type Selector,
   selectorSchema,
 } from './selector.ts';
-import { type Finding, failed, isFinding, misconfigured, passed } from './verdict.ts';
+import { type CheckResult, failed, isCheckResult, misconfigured, passed } from './verdict.ts';
 
 type MoveConstraint = Strings<'constraint' | 'id'> & {
   node: string | null;
@@ -67,7 +67,7 @@ export const noLeftoversCheck = defineCheck(selectorSchema, {
   describe: (selector) => message('no-leftovers.expected', selector),
   evaluate(selector, context) {
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     const resources = findResources(view, selector);
     if (resources.length === 0) return reportNoMatch(selector);
     for (const resource of resources) {
@@ -81,7 +81,7 @@ export const noLeftoversCheck = defineCheck(selectorSchema, {
 function checkNoMoveConstraints(
   resource: CibResource,
   { cib, status }: ClusterView,
-): Finding | null {
+): CheckResult | null {
   // A group or clone is moved as a unit, so the constraint may name an ancestor.
   const ids = getSelfAndAncestorIds(cib, resource);
   const move = cib.constraints.find(
@@ -106,7 +106,7 @@ function checkNoMoveConstraints(
   );
 }
 
-function checkNoFailures({ id }: CibResource, { status }: ClusterView): Finding | null {
+function checkNoFailures({ id }: CibResource, { status }: ClusterView): CheckResult | null {
   const failCount = status.failCounts.find(
     ({ resource, count }) => isInstanceOf(resource, id) && count > 0,
   );

@@ -6,7 +6,7 @@ import { nodeSelectorSchema } from './machine-selector.ts';
 import { checkEachMachine, resolveMachineNames } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { settingSchema } from './settings.ts';
-import { failed, isFinding, misconfigured, passed } from './verdict.ts';
+import { failed, isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const schema = z
   .strictObject({
@@ -47,7 +47,7 @@ export const nodeAttributeCheck = defineCheck(schema, {
     message('node-attribute.expected', { ...spec, nodes: resolveMachineNames(spec.on, machines) }),
   evaluate(spec, context) {
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     const { name, value, not = '', permanent } = spec;
     const nodes = resolveMachineNames(spec.on, context.machines);
     const problem = checkEachMachine(context, nodes, (node) => {

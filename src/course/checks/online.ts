@@ -6,7 +6,7 @@ import { type ClusterView, getClusterView, getNodeViews } from './cluster-view.t
 import { nodesOrAllSchema } from './machine-selector.ts';
 import { requireMachines, resolveNodeNames } from './machines.ts';
 import { defineMessages, type Message, type Strings } from './messages.ts';
-import { failed, isFinding, passed } from './verdict.ts';
+import { failed, isCheckResult, passed } from './verdict.ts';
 
 const schema = z.strictObject({
   nodes: nodesOrAllSchema,
@@ -49,9 +49,9 @@ export const onlineCheck = defineCheck(schema, {
     const nodes = resolveNodeNames(spec.nodes, context.machines);
     // Pacemaker may still show a node as online just after it died, so each must be reachable.
     const nodeStates = requireMachines(context.state, nodes);
-    if (isFinding(nodeStates)) return nodeStates;
+    if (isCheckResult(nodeStates)) return nodeStates;
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     for (const machine of nodeStates) {
       const problem = findNodeProblem(machine, view);
       if (problem !== null) return failed(problem);

@@ -15,7 +15,7 @@ import {
 } from './effective-operations.ts';
 import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
 import { formatSelector, requireResource, selectorSchema } from './selector.ts';
-import { isFinding, misconfigured, passed } from './verdict.ts';
+import { isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const secondsSchema = z.number().positive();
 
@@ -86,9 +86,9 @@ export const operationCheck = defineCheck(schema, {
   describe: (spec) => message('operation.expected', spec),
   evaluate(spec, context) {
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     const resource = requireResource(view, spec);
-    if (isFinding(resource)) return misconfigured(resource);
+    if (isCheckResult(resource)) return misconfigured(resource);
     const { id } = resource;
     const { name } = spec;
     const configured = resource.operations.filter((operation) => operation.name === name);

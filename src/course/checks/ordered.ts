@@ -4,7 +4,7 @@ import { getClusterView } from './cluster-view.ts';
 import { defineMessages, type Strings, withRelated } from './messages.ts';
 import { getOrderings, isPromotable, type Relation } from './relations.ts';
 import { formatSelector, requireResource, selectorSchema } from './selector.ts';
-import { isFinding, misconfigured, passed } from './verdict.ts';
+import { isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({
   first: selectorSchema,
@@ -50,11 +50,11 @@ export const orderedCheck = defineCheck(schema, {
   describe: (spec) => message('ordered.expected', spec),
   evaluate(spec, context) {
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     const firstResource = requireResource(view, spec.first);
-    if (isFinding(firstResource)) return misconfigured(firstResource);
+    if (isCheckResult(firstResource)) return misconfigured(firstResource);
     const secondResource = requireResource(view, spec.then);
-    if (isFinding(secondResource)) return misconfigured(secondResource);
+    if (isCheckResult(secondResource)) return misconfigured(secondResource);
     const order = { first: firstResource.id, second: secondResource.id, action: spec.action };
     const { first, second, action } = order;
     const ignoresStop = spec.symmetrical === false;

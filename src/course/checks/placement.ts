@@ -15,7 +15,7 @@ import { loadScriptCommand } from './script-command.ts';
 import { reportScriptError, requireScriptOutput } from './script-output.ts';
 import { requireResource, selectorSchema } from './selector.ts';
 import { settingSchema } from './settings.ts';
-import { type Finding, failed, isFinding, passed } from './verdict.ts';
+import { type CheckResult, failed, isCheckResult, passed } from './verdict.ts';
 
 // The script puts these words into XML without escaping them.
 const word = z.string().regex(/^[\w#.:-]+$/, 'expected letters, digits and # . : - _ only');
@@ -119,27 +119,27 @@ export const placementCheck = defineCheck(schema, {
   evaluate(spec, context) {
     const { machines } = context;
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     const resource = selectResource(view, spec.resource);
-    if (isFinding(resource)) return resource;
+    if (isCheckResult(resource)) return resource;
     const other = spec['apart-from'] && selectResource(view, spec['apart-from']);
-    if (other !== undefined && isFinding(other)) return other;
+    if (other !== undefined && isCheckResult(other)) return other;
     const simulation = readSimulation(spec, context);
-    if (isFinding(simulation)) return simulation;
+    if (isCheckResult(simulation)) return simulation;
     const { resources } = isHypothetical(spec) ? simulation : view.status;
     const status = { ...view.status, resources: resources.filter((instance) => !instance.failed) };
     const locate = ({ id }: CibResource) => ({ id, nodes: getActiveNodes(status, id) });
-    const finding =
+    const checkResult =
       checkScores(spec, getScoredId(view.cib, resource), simulation, machines) ??
       checkNodes(spec, locate(resource), other && locate(other), machines) ??
       passed(message('placement.ok', locate(resource)));
-    if (!isHypothetical(spec)) return finding;
+    if (!isHypothetical(spec)) return checkResult;
     const conditions = { changes: listChanges(spec, machines), without: spec['if-without'] };
-    return withRelated(finding, message('placement.simulated', conditions));
+    return withRelated(checkResult, message('placement.simulated', conditions));
   },
 });
 
-function selectResource(view: ClusterView, selector: Spec['resource']): CibResource | Finding {
+function selectResource(view: ClusterView, selector: Spec['resource']): CibResource | CheckResult {
   if ('agent' in selector) return requireResource(view, selector);
   return (
     view.cib.resources.find(({ id, kind }) => id === selector.id && kind === 'primitive') ??
@@ -147,11 +147,11 @@ function selectResource(view: ClusterView, selector: Spec['resource']): CibResou
   );
 }
 
-function readSimulation(spec: Spec, { state, machines }: CheckContext): Simulation | Finding {
+function readSimulation(spec: Spec, { state, machines }: CheckContext): Simulation | CheckResult {
   const [command] = getCommands(spec, machines);
   if (command === undefined) return { resources: [], scores: [] };
   const result = requireScriptOutput(state, command.on[0], command.run);
-  if (isFinding(result)) return result;
+  if (isCheckResult(result)) return result;
   try {
     return parseSimulation(result.output);
   } catch (error) {
@@ -174,7 +174,7 @@ function checkScores(
   id: string,
   { scores }: Simulation,
   machines: readonly Machine[],
-): Finding | null {
+): CheckResult | null {
   const resolve = (on: Spec['prefers']) => resolveMachineNames(on ?? [], machines);
   // An opt-in cluster has no score for a node that no constraint allows.
   const getScore = (node: string): number =>
@@ -203,7 +203,7 @@ function checkNodes(
   { id, nodes }: Location,
   other: Location | undefined,
   machines: readonly Machine[],
-): Finding | null {
+): CheckResult | null {
   if (spec['runs-on'] === undefined && other === undefined) return null;
   if (nodes.length === 0) return failed(message('placement.stopped', { id }));
   if (other?.nodes.length === 0) return failed(message('placement.stopped', { id: other.id }));

@@ -20,7 +20,7 @@ import { defineMessages, type Strings, withRelated } from './messages.ts';
 import { checkMetaAttributes } from './meta.ts';
 import { formatSelector, requireResource, selectorSchema } from './selector.ts';
 import { parseBoolean, settingSchema } from './settings.ts';
-import { type Finding, failed, isFinding, misconfigured, passed } from './verdict.ts';
+import { type CheckResult, failed, isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const schema = selectorSchema.extend({
   monitor: z.boolean().default(true),
@@ -76,9 +76,9 @@ export const promotedCheck = defineCheck(schema, {
   describe: (spec) => message('promoted.expected', spec),
   evaluate(spec, context) {
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     const resource = requireResource(view, spec);
-    if (isFinding(resource)) return resource;
+    if (isCheckResult(resource)) return resource;
     const configError =
       checkPromotable(resource, view.cib) ??
       (spec.monitor ? checkRoleMonitors(resource, view.cib) : null) ??
@@ -101,7 +101,7 @@ export const promotedCheck = defineCheck(schema, {
  * Checks that the resource is in a promotable clone that allows one promoted instance
  * (promoted-max=1). Returns null if so, or a permanent failure.
  */
-function checkPromotable(resource: CibResource, cib: Cib): Finding | null {
+function checkPromotable(resource: CibResource, cib: Cib): CheckResult | null {
   const clone = getAncestors(cib, resource).find(({ kind }) => kind === 'clone');
   if (clone === undefined)
     return misconfigured(message('promoted.not-cloned', { id: resource.id }));
@@ -126,7 +126,7 @@ function checkRoles(
   { id }: CibResource,
   view: ClusterView,
   { machines }: CheckContext,
-): Finding | null {
+): CheckResult | null {
   const promoted = getNodesWithRole(id, 'Promoted', view);
   if (promoted.length === 0)
     return failed(message('promoted.nowhere', { id, nodes: getActiveNodes(view.status, id) }));
@@ -146,7 +146,7 @@ function checkRoles(
  * Unpromoted role, with different intervals. Returns null if so, or a permanent failure. A monitor
  * without a role only covers unpromoted instances (see Pacemaker Explained).
  */
-function checkRoleMonitors({ id, operations }: CibResource, cib: Cib): Finding | null {
+function checkRoleMonitors({ id, operations }: CibResource, cib: Cib): CheckResult | null {
   const monitors = operations.filter(({ name }) => name === 'monitor');
   const duplicate = monitors.find(
     (monitor) => monitor.intervalSeconds > 0 && monitor.enabled && hasDuplicate(monitor, monitors),

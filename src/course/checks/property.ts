@@ -4,7 +4,7 @@ import { findNewName, toLegacyName } from './cluster-options.ts';
 import { getClusterView } from './cluster-view.ts';
 import { defineMessages, type Strings, withRelated } from './messages.ts';
 import { isSameSetting, parseBoolean, settingSchema } from './settings.ts';
-import { failed, isFinding, misconfigured, passed } from './verdict.ts';
+import { failed, isCheckResult, misconfigured, passed } from './verdict.ts';
 
 type Property = Strings<'name' | 'value'>;
 
@@ -33,7 +33,7 @@ export const propertyCheck = defineCheck(z.strictObject({ name: z.string(), is: 
   describe: ({ name, is }) => message('property.expected', { name, value: is }),
   evaluate(spec, context) {
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     const { properties } = view.cib;
     const { options, version } = view.status;
     const name = toLegacyName(spec.name);

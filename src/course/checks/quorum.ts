@@ -16,7 +16,14 @@ import {
 } from './machines.ts';
 import { explainMissingMembership } from './membership.ts';
 import { defineMessages, type Strings } from './messages.ts';
-import { type Finding, failed, isFinding, misconfigured, passed, unknown } from './verdict.ts';
+import {
+  type CheckResult,
+  failed,
+  isCheckResult,
+  misconfigured,
+  passed,
+  unknown,
+} from './verdict.ts';
 
 const schema = z.strictObject({
   /**
@@ -114,19 +121,19 @@ export const quorumCheck = defineCheck(schema, {
   evaluate({ witness }, context) {
     const nodes = getNodeNames(context.machines);
     const witnessState = requireMachine(context.state, witness);
-    if (isFinding(witnessState)) return witnessState;
+    if (isCheckResult(witnessState)) return witnessState;
     const nodeStates = requireMachines(context.state, nodes);
-    if (isFinding(nodeStates)) return nodeStates;
+    if (isCheckResult(nodeStates)) return nodeStates;
     const problem = checkEachMachine(context, nodeStates, (machine) =>
       checkQuorumDeviceConfig(machine, witness, context),
     );
     if (problem !== null) return problem;
     for (const machine of nodeStates) {
-      const finding = checkWitnessVote(machine, witnessState);
-      if (finding !== null) return finding;
+      const checkResult = checkWitnessVote(machine, witnessState);
+      if (checkResult !== null) return checkResult;
     }
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     if (view.cib.properties['no-quorum-policy']?.toLowerCase() === 'ignore')
       return misconfigured(message('quorum.ignored'));
     return passed(
@@ -145,10 +152,10 @@ function checkQuorumDeviceConfig(
   machine: ReachableMachine,
   witness: string,
   context: CheckContext,
-): Finding | null {
+): CheckResult | null {
   const node = machine.name;
   const conf = requireCorosyncConf(machine);
-  if (isFinding(conf)) return conf;
+  if (isCheckResult(conf)) return conf;
   const invalid = checkConfIsValid(machine, conf);
   if (invalid !== null) return invalid;
   if (conf.device === null)
@@ -179,12 +186,12 @@ const findMachineWithIp = (ip: string, { state, machines }: CheckContext): strin
 
 /**
  * Checks that a node has quorum and receives a vote from the witness, the machine that runs
- * corosync-qnetd. Returns null if so, or a finding that says what is wrong.
+ * corosync-qnetd. Returns null if so, or a result that says what is wrong.
  */
 function checkWitnessVote(
   machine: ReachableMachine,
   witnessState: ReachableMachine,
-): Finding | null {
+): CheckResult | null {
   const { name: node, corosync, corosyncConf, units } = machine;
   const witness = witnessState.name;
   if (corosync === null) return explainMissingMembership(machine);
@@ -193,7 +200,7 @@ function checkWitnessVote(
   if (unitState !== 'active')
     return failed(message('quorum.qdevice-not-running', { node, witness, unitState }));
   const qdevice = readQdeviceStatus(machine);
-  if (isFinding(qdevice)) return qdevice;
+  if (isCheckResult(qdevice)) return qdevice;
   const actual = qdevice.host.replace(/:\d+$/, '');
   const configured = corosyncConf?.device?.host;
   if (actual !== configured)
@@ -219,10 +226,10 @@ function checkWitnessVote(
 }
 
 /**
- * Parses the collected output of `corosync-qdevice-tool -s` on a node. Returns a finding with the
+ * Parses the collected output of `corosync-qdevice-tool -s` on a node. Returns a result with the
  * status "unknown" if the command did not finish in time or its output cannot be parsed.
  */
-function readQdeviceStatus(machine: ReachableMachine): QdeviceStatus | Finding {
+function readQdeviceStatus(machine: ReachableMachine): QdeviceStatus | CheckResult {
   const node = machine.name;
   const result = machine.commandOutputs[QDEVICE_STATUS_COMMAND];
   if (result === undefined || result.exitCode === null)

@@ -3,7 +3,7 @@ import { defineCheck } from './check.ts';
 import { getClusterView } from './cluster-view.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { isSameSetting, settingSchema, tryParseScore } from './settings.ts';
-import { isFinding, misconfigured, passed } from './verdict.ts';
+import { isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const schema = z
   .strictObject({
@@ -36,7 +36,7 @@ export const resourceDefaultCheck = defineCheck(schema, {
   describe: (spec) => message('resource-default.expected', spec),
   evaluate(spec, context) {
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     const { name } = spec;
     const value = view.cib.resourceDefaults[name];
     if (value === undefined) return misconfigured(message('resource-default.not-set', spec));

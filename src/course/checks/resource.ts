@@ -29,7 +29,7 @@ import {
   selectorSchema,
 } from './selector.ts';
 import { settingSchema } from './settings.ts';
-import { type Finding, failed, isFinding, misconfigured, passed } from './verdict.ts';
+import { type CheckResult, failed, isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const schema = selectorSchema.extend({
   started: z.enum(['once', 'on every node']),
@@ -98,7 +98,7 @@ export const resourceCheck = defineCheck(schema, {
   describe: (spec) => message('resource.expected', spec),
   evaluate(spec, context) {
     const view = getClusterView(context);
-    if (isFinding(view)) return withRelated(view, findSystemdInstances(spec, context, null));
+    if (isCheckResult(view)) return withRelated(view, findSystemdInstances(spec, context, null));
     const matches = findResources(view, spec);
     const [resource] = matches;
     if (resource === undefined) {
@@ -207,7 +207,7 @@ function findSystemdInstances(
 function checkInterface(
   { id, agent, parameters }: CibResource,
   context: CheckContext,
-): Finding | null {
+): CheckResult | null {
   const nic = parameters.nic?.trim().replace(/:.*$/, '');
   if (findAgent(agent)?.assignsAddress !== true || nic === undefined || nic === '') return null;
   const interfaces = getReachableNodes(context).flatMap(
@@ -228,7 +228,7 @@ function checkResourcePlacement(
   { started, on }: Spec,
   { cib, status }: ClusterView,
   { machines }: CheckContext,
-): Finding | null {
+): CheckResult | null {
   const { id } = resource;
   const nodes = getActiveNodes(status, id);
   if (started === 'once') {

@@ -2,7 +2,7 @@ import type { ClusterState } from '../../cluster/state.ts';
 import { summarizeOutput } from '../../util/excerpt.ts';
 import { requireMachine } from './machines.ts';
 import { reportUnreadable } from './unknown.ts';
-import { type Finding, isFinding } from './verdict.ts';
+import { type CheckResult, isCheckResult } from './verdict.ts';
 
 /**
  * Returns the output of a check's own script on a machine. Such a script exits with 0 whenever it
@@ -12,9 +12,9 @@ export function requireScriptOutput(
   state: ClusterState,
   name: string,
   run: string,
-): { readonly output: string } | Finding {
+): { readonly output: string } | CheckResult {
   const machine = requireMachine(state, name);
-  if (isFinding(machine)) return machine;
+  if (isCheckResult(machine)) return machine;
   const result = machine.commandOutputs[run];
   if (result === undefined) return reportScriptError(name, 'it did not run');
   if (result.exitCode === null) return reportScriptError(name, 'it timed out');
@@ -23,5 +23,5 @@ export function requireScriptOutput(
 }
 
 /** Returns the unknown result of a check whose script gave no usable answer on a machine. */
-export const reportScriptError = (machine: string, reason: string): Finding =>
+export const reportScriptError = (machine: string, reason: string): CheckResult =>
   reportUnreadable({ machine, part: 'command', reason });

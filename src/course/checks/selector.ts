@@ -12,7 +12,7 @@ import {
 } from './host-names.ts';
 import { defineMessages, type Message } from './messages.ts';
 import { parseBoolean, settingSchema } from './settings.ts';
-import { type Finding, failed } from './verdict.ts';
+import { type CheckResult, failed } from './verdict.ts';
 
 /** Selects resources by agent and parameters. It never uses the ID, which the learner chooses. */
 export const selectorSchema = z.strictObject({
@@ -76,14 +76,17 @@ export function findResources({ cib, hostMap }: Configuration, selector: Selecto
  * Returns a failed check result that says the cluster has no resource with the selector's agent and
  * parameters.
  */
-export const reportNoMatch = ({ agent, with: parameters }: Selector): Finding =>
+export const reportNoMatch = ({ agent, with: parameters }: Selector): CheckResult =>
   failed(message('selector.no-match', { agent, with: parameters }));
 
 /**
  * Returns the primitive resource that has the selector's agent and parameters. Returns a failed
  * check result if no resource matches or if several resources match.
  */
-export function requireResource(view: Configuration, selector: Selector): CibResource | Finding {
+export function requireResource(
+  view: Configuration,
+  selector: Selector,
+): CibResource | CheckResult {
   const matches = findResources(view, selector);
   const [resource] = matches;
   if (resource === undefined) return reportNoMatch(selector);

@@ -5,7 +5,7 @@ import { getClusterView } from './cluster-view.ts';
 import { nodesSchema } from './machine-selector.ts';
 import { hasSameNames } from './machines.ts';
 import { defineMessages } from './messages.ts';
-import { isFinding, misconfigured, passed } from './verdict.ts';
+import { isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({
   nodes: z.union([z.enum(['one', 'none']), nodesSchema]),
@@ -39,7 +39,7 @@ export const standbyCheck = defineCheck(schema, {
   describe: (spec) => message('standby.expected', spec),
   evaluate({ nodes: wanted }, context) {
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     const nodes = view.status.nodes.filter(({ standby }) => standby).map(({ name }) => name);
     const isMatch =
       wanted === 'one' ? nodes.length === 1 : hasSameNames(nodes, wanted === 'none' ? [] : wanted);

@@ -7,12 +7,19 @@ import { defineCheck } from './check.ts';
 import { machineSelectorSchema } from './machine-selector.ts';
 import {
   checkEachMachine,
-  getInspectedMachines,
+  getCheckedMachines,
   requireMachine,
   resolveMachineNames,
 } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
-import { type Finding, failed, isFinding, misconfigured, passed, unknown } from './verdict.ts';
+import {
+  type CheckResult,
+  failed,
+  isCheckResult,
+  misconfigured,
+  passed,
+  unknown,
+} from './verdict.ts';
 
 const schema = z
   .strictObject({
@@ -67,13 +74,13 @@ const message = defineMessages({
 /** Checks whether a systemd unit is running, whether it starts at boot, or both. */
 export const unitCheck = defineCheck(schema, {
   describe: (spec, machines) => message('unit.expected', toRequirement(spec, machines)),
-  getMachines: getInspectedMachines,
+  getMachines: getCheckedMachines,
   evaluate(spec, context) {
     const { state, machines } = context;
     const requirement = toRequirement(spec, machines);
     const problem = checkEachMachine(context, requirement.machines, (name) => {
       const machine = requireMachine(state, name);
-      return isFinding(machine) ? machine : checkUnit(machine, requirement);
+      return isCheckResult(machine) ? machine : checkUnit(machine, requirement);
     });
     if (problem !== null) return problem;
     return passed(message('unit.ok', requirement));
@@ -92,13 +99,13 @@ const toRequirement = (
 
 /**
  * Checks whether a systemd unit on one machine is running and whether it is enabled. Returns null
- * if the unit is in the required state. Returns a finding if the state differs or could not be
+ * if the unit is in the required state. Returns a result if the state differs or could not be
  * read.
  */
 function checkUnit(
   { name: machine, units, problems }: ReachableMachine,
   { unit, active, enabled }: Requirement,
-): Finding | null {
+): CheckResult | null {
   const actual = units[unit];
   if (actual === undefined) {
     const error = problems.find(({ part }) => part === 'units')?.message ?? null;

@@ -1,7 +1,7 @@
 import { listMissingEvidence, type MissingEvidence } from '../../cluster/missing-evidence.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { defineMessages, formatMessage, type Strings, withRelated } from './messages.ts';
-import { type Finding, unknown } from './verdict.ts';
+import { type CheckResult, unknown } from './verdict.ts';
 
 const partNames: Readonly<Record<string, string>> = {
   addresses: 'IP addresses',
@@ -30,14 +30,14 @@ const message = defineMessages({
 });
 
 /** Returns the result of a check that depends on something that halab could not read. */
-export const reportUnreadable = ({ machine, part, reason }: MissingEvidence): Finding =>
+export const reportUnreadable = ({ machine, part, reason }: MissingEvidence): CheckResult =>
   unknown(message('machine.unreadable', { machine, part, error: reason }));
 
 /** Adds what the user should do to an unknown result that a later poll may decide. */
-export const addRetryAdvice = (finding: Finding): Finding =>
-  finding.status === 'unknown' && !finding.permanent
-    ? withRelated(finding, message('machine.try-again', {}))
-    : finding;
+export const addRetryAdvice = (result: CheckResult): CheckResult =>
+  result.status === 'unknown' && !result.permanent
+    ? withRelated(result, message('machine.try-again', {}))
+    : result;
 
 /**
  * Says what a poll could not read on each VM, and what to do. The text names no check and quotes no

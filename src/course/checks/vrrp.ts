@@ -12,7 +12,7 @@ import { type CheckContext, checkEachMachine, getNodeNames } from './machines.ts
 import { defineMessages, type Strings } from './messages.ts';
 import { loadScriptCommand } from './script-command.ts';
 import { requireScriptOutput } from './script-output.ts';
-import { type Finding, failed, isFinding, misconfigured, passed } from './verdict.ts';
+import { type CheckResult, failed, isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({
   ip: ipSchema,
@@ -110,7 +110,7 @@ export const vrrpCheck = defineCheck(schema, {
     const routers: Router[] = [];
     const unusable = checkEachMachine(context, nodes, (node) => {
       const router = readRouter(spec, node, context);
-      if (isFinding(router)) return router;
+      if (isCheckResult(router)) return router;
       routers.push(router);
       return null;
     });
@@ -127,13 +127,13 @@ export const vrrpCheck = defineCheck(schema, {
   },
 });
 
-function readRouter(spec: Spec, node: string, { state }: CheckContext): Router | Finding {
+function readRouter(spec: Spec, node: string, { state }: CheckContext): Router | CheckResult {
   const dump = requireScriptOutput(state, node, getDumpCommand(spec));
-  if (isFinding(dump)) return dump;
+  if (isCheckResult(dump)) return dump;
   if (dump.output === '') return failed(message('vrrp.not-running', { node }));
   if (spec.loaded) {
     const files = requireScriptOutput(state, node, getFilesCommand());
-    if (isFinding(files)) return files;
+    if (isCheckResult(files)) return files;
     for (const problem of ['missing', 'executable', 'changed'] as const) {
       const file = new RegExp(`^${problem} (.+)`, 'm').exec(files.output)?.[1];
       if (file !== undefined) return failed(message(`vrrp.file-${problem}`, { node, file }));
@@ -151,7 +151,7 @@ function checkSettings(
   { node, accepts, priority, preempts, peers }: Router,
   others: readonly Router[],
   machines: readonly Machine[],
-): Finding | null {
+): CheckResult | null {
   // The owner of the address, with the priority 255, accepts packets in any mode.
   if (!accepts && priority < 255)
     return misconfigured(message('vrrp.drops-packets', { node, ip: spec.ip }));
@@ -172,9 +172,9 @@ function checkSettings(
 const getHealthyPriority = ({ priority, trackers }: Router): number =>
   trackers.reduce((sum, { weight }) => sum + Math.max(0, weight), priority);
 
-function checkTracking(spec: Spec, router: Router, others: readonly Router[]): Finding | null {
+function checkTracking(spec: Spec, router: Router, others: readonly Router[]): CheckResult | null {
   const { node, trackers } = router;
-  const checkTracker = ({ name, weight, alwaysSucceeds }: Tracker): Finding | null => {
+  const checkTracker = ({ name, weight, alwaysSucceeds }: Tracker): CheckResult | null => {
     if (alwaysSucceeds) return misconfigured(message('vrrp.script-cannot-fail', { node, name }));
     if (weight === 0) return null;
     const rivals = others.filter(({ preempts }) => preempts).map(getHealthyPriority);
@@ -196,7 +196,7 @@ function checkTracking(spec: Spec, router: Router, others: readonly Router[]): F
     : checkTracker(tracker);
 }
 
-function checkElection(spec: Spec, routers: readonly Router[]): Finding | null {
+function checkElection(spec: Spec, routers: readonly Router[]): CheckResult | null {
   for (const { node, state, trackers } of routers) {
     const name = trackers.find(({ hasFailed }) => hasFailed)?.name;
     if (node === spec['service-failed-on']) {

@@ -15,7 +15,14 @@ import { checkEachMachine, requireMachines, resolveNodeNames } from './machines.
 import { defineMessages, type Strings } from './messages.ts';
 import { loadScriptCommand } from './script-command.ts';
 import { parseBoolean } from './settings.ts';
-import { type Finding, failed, isFinding, misconfigured, passed, unknown } from './verdict.ts';
+import {
+  type CheckResult,
+  failed,
+  isCheckResult,
+  misconfigured,
+  passed,
+  unknown,
+} from './verdict.ts';
 
 /**
  * How long SBD takes to declare an unresponsive Pacemaker or Corosync dead (sbd 1.5.2:
@@ -100,21 +107,21 @@ export const watchdogCheck = defineCheck(z.strictObject({ nodes: nodesOrAllSchem
   ],
   evaluate({ nodes }, context) {
     const nodeStates = requireMachines(context.state, resolveNodeNames(nodes, context.machines));
-    if (isFinding(nodeStates)) return nodeStates;
+    if (isCheckResult(nodeStates)) return nodeStates;
     const watchdogTimeouts: number[] = [];
     const problem = checkEachMachine(context, nodeStates, (machine) => {
       const result = machine.commandOutputs[loadWatchdogCommand()];
       if (result === undefined || result.exitCode === null)
         return unknown(message('watchdog.timed-out', { node: machine.name }));
       const setup = parseSelfFencing(result.output);
-      const finding = checkSbdConfig(machine, setup) ?? checkWatchdogArmed(machine, setup);
-      if (finding !== null) return finding;
+      const checkResult = checkSbdConfig(machine, setup) ?? checkWatchdogArmed(machine, setup);
+      if (checkResult !== null) return checkResult;
       watchdogTimeouts.push(getWatchdogSeconds(setup));
       return null;
     });
     if (problem !== null) return problem;
     const view = getClusterView(context);
-    if (isFinding(view)) return view;
+    if (isCheckResult(view)) return view;
     if (!isFencingEnabled(view.cib, view.status))
       return misconfigured(message('watchdog.fencing-disabled'));
     const watchdogSeconds = Math.max(...watchdogTimeouts);
@@ -147,7 +154,7 @@ const getSyncTimeoutSeconds = ({ corosyncConf }: ReachableMachine): number =>
  * Checks that SBD and Corosync are configured so that the watchdog resets a node that loses quorum.
  * Returns null if so, or a permanent failure that names the wrong setting.
  */
-function checkSbdConfig(machine: ReachableMachine, setup: SelfFencing): Finding | null {
+function checkSbdConfig(machine: ReachableMachine, setup: SelfFencing): CheckResult | null {
   const { name: node, units, corosyncConf } = machine;
   const device = setup.settings.SBD_DEVICE ?? '';
   if (device !== '') return misconfigured(message('watchdog.sbd-uses-disk', { node, device }));
@@ -174,7 +181,7 @@ function checkSbdConfig(machine: ReachableMachine, setup: SelfFencing): Finding 
 function checkWatchdogArmed(
   { name: node, units }: ReachableMachine,
   setup: SelfFencing,
-): Finding | null {
+): CheckResult | null {
   const state = units['sbd.service']?.active ?? null;
   if (state !== 'active') return failed(message('watchdog.sbd-not-running', { node, state }));
   const device = (setup.settings.SBD_WATCHDOG_DEV ?? '/dev/watchdog').replace(/^.*\//, '');

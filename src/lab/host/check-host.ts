@@ -1,7 +1,7 @@
 import type { CommandResult, Runner } from '../../util/run.ts';
 import { testAccelerator } from './accelerator.ts';
+import type { DoctorResult } from './doctor-result.ts';
 import { readHostFacts } from './facts.ts';
-import type { Finding } from './findings.ts';
 import { identifyOs } from './os.ts';
 import type { HostCheckDeps, HostCheckOptions, HostContext } from './requirement.ts';
 import { checkAcceleration } from './requirements/acceleration.ts';
@@ -53,7 +53,7 @@ export async function checkHost(
   run: Runner,
   options: HostCheckOptions,
   deps: HostCheckDeps = defaultDeps,
-): Promise<Finding[]> {
+): Promise<DoctorResult[]> {
   const facts = deps.readFacts(options.dataDir);
   const os = identifyOs(facts);
   const host: HostContext = { run: createSharedRunner(run), options, facts, os, deps };

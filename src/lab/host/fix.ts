@@ -1,5 +1,5 @@
 import { formatList } from '../../util/format-list.ts';
-import { type Finding, isBlocking, isInstallable } from './findings.ts';
+import { type DoctorResult, isBlocking, isInstallable } from './doctor-result.ts';
 import type { Installer, Os } from './os.ts';
 import { needsRoot } from './packages.ts';
 import { type VagrantRelease, vagrantRelease } from './vagrant-release.ts';
@@ -13,21 +13,21 @@ export interface FixPlan {
   readonly vagrant: VagrantRelease | null;
   /** True if a lab also runs without this software. */
   readonly isOptional: boolean;
-  /** The titles of the findings that still prevent a lab after the installation. */
+  /** The titles of the results that still prevent a lab after the installation. */
   readonly unresolved: readonly string[];
 }
 
 /** Combines the fixes that halab can apply itself. Returns null if there are none. */
-export function planFix(findings: readonly Finding[], { installer }: Os): FixPlan | null {
-  const installable = findings.filter(isInstallable);
+export function planFix(results: readonly DoctorResult[], { installer }: Os): FixPlan | null {
+  const installable = results.filter(isInstallable);
   if (installer === null || installable.length === 0) return null;
   return {
     installer,
     packages: [...new Set(installable.flatMap(({ fix }) => fix?.packages ?? []))].sort(),
     vagrant: installable.some(({ fix }) => fix?.downloadsVagrant) ? vagrantRelease : null,
     isOptional: !installable.some(isBlocking),
-    unresolved: findings
-      .filter((finding) => isBlocking(finding) && !isInstallable(finding))
+    unresolved: results
+      .filter((result) => isBlocking(result) && !isInstallable(result))
       .map(({ title }) => title),
   };
 }

@@ -2,7 +2,7 @@
 export const installers = ['apt', 'dnf', 'pacman', 'zypper', 'brew'] as const;
 export type Installer = (typeof installers)[number];
 
-/** The properties of the host's operating system that determine how to fix a finding. */
+/** The properties of the host's operating system that determine how to fix a result. */
 export interface Os {
   /**
    * The distribution whose packages the system uses. "rhel" includes its rebuilds, and "other" is

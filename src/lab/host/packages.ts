@@ -1,5 +1,5 @@
 import { formatShellCommand } from '../../util/quote.ts';
-import type { Fix } from './findings.ts';
+import type { Fix } from './doctor-result.ts';
 import type { Installer, Os } from './os.ts';
 
 /** A piece of software that halab may install. */

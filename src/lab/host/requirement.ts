@@ -2,8 +2,8 @@ import type { CommandResult, Runner } from '../../util/run.ts';
 import type { Arch } from '../state/arch.ts';
 import type { Topology } from '../state/topology.ts';
 import type { testAccelerator } from './accelerator.ts';
+import type { DoctorResult, Fix } from './doctor-result.ts';
 import type { HostFacts } from './facts.ts';
-import type { Finding, Fix } from './findings.ts';
 import type { Os } from './os.ts';
 
 /** Describes the lab that the host must be able to run. */
@@ -48,7 +48,9 @@ export interface HostContext {
  * Checks one requirement. Returns null if it does not apply to this host or is only reported when
  * it is not met.
  */
-export type RequirementCheck = (host: HostContext) => Finding | null | Promise<Finding | null>;
+export type RequirementCheck = (
+  host: HostContext,
+) => DoctorResult | null | Promise<DoctorResult | null>;
 
 /**
  * Returns whether a program is installed, judging by the result of an attempt to run it. Returns
@@ -95,7 +97,7 @@ export function evaluateExecutable(spec: {
   install: Fix;
   /** The fix for a version that is too old. Defaults to `install`. */
   upgrade?: Fix;
-}): Finding {
+}): DoctorResult {
   const { id, title: programName, result, minVersion } = spec;
   const needed = minVersion === null ? programName : `${programName} ${minVersion} or newer`;
   if (!isInstalled(result))

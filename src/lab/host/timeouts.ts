@@ -1,7 +1,7 @@
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import type { CommandResult, Runner } from '../../util/run.ts';
-import type { Finding, Fix } from './findings.ts';
+import type { DoctorResult, Fix } from './doctor-result.ts';
 import type { HostContext, RequirementCheck } from './requirement.ts';
 
 // A command that times out prints nothing, which looks like missing or broken software. This module
@@ -9,7 +9,7 @@ import type { HostContext, RequirementCheck } from './requirement.ts';
 
 /** The result of a check, with the first of its commands that timed out, if any. */
 interface CheckOutcome {
-  readonly finding: Finding | null;
+  readonly doctorResult: DoctorResult | null;
   readonly timeout: CommandResult | null;
 }
 
@@ -24,8 +24,8 @@ export async function trackTimeouts(
     if (result.timedOut) timeout ??= result;
     return result;
   };
-  const finding = await check({ ...host, run });
-  return { finding, timeout };
+  const doctorResult = await check({ ...host, run });
+  return { doctorResult, timeout };
 }
 
 /**
@@ -35,18 +35,21 @@ export async function trackTimeouts(
  * timed out, this function adds an "unknown" result, unless another result already reports the same
  * timeout.
  */
-export function markTimedOutChecks(outcomes: readonly CheckOutcome[], labName: string): Finding[] {
+export function markTimedOutChecks(
+  outcomes: readonly CheckOutcome[],
+  labName: string,
+): DoctorResult[] {
   const reported = new Set(
-    outcomes.flatMap(({ finding, timeout }) => (finding === null ? [] : [timeout])),
+    outcomes.flatMap(({ doctorResult, timeout }) => (doctorResult === null ? [] : [timeout])),
   );
-  return outcomes.flatMap(({ finding, timeout }): Finding[] => {
-    if (timeout === null) return finding === null ? [] : [finding];
-    if (finding === null && reported.has(timeout)) return [];
+  return outcomes.flatMap(({ doctorResult, timeout }): DoctorResult[] => {
+    if (timeout === null) return doctorResult === null ? [] : [doctorResult];
+    if (doctorResult === null && reported.has(timeout)) return [];
     reported.add(timeout);
     const [executable = ''] = timeout.command;
     const isScript = timeout.command.some((arg) => arg.includes('\n'));
     const command = isScript ? 'a test script' : `\`${formatShellCommand(timeout.command)}\``;
-    const { id, title, needed } = finding ?? {
+    const { id, title, needed } = doctorResult ?? {
       id: `timeout-${executable}`,
       title: executable,
       needed: `a result from ${command}`,

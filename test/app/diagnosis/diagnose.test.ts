@@ -15,8 +15,8 @@ const power: Record<string, PowerState> = {
 const vitals = { node1: fine, node2: fine, storage: fine };
 const healthy = { labName: 'b', machines, power, vitals, state: recordedState('vip-started') };
 
-/** Returns each finding as "ID TITLE". */
-const listFindings = (facts: typeof healthy): string[] =>
+/** Returns each result as "ID TITLE". */
+const listResults = (facts: typeof healthy): string[] =>
   diagnoseLabFacts(facts).map(({ id, title }) => `${id} ${title}`);
 
 describe('diagnose', () => {
@@ -35,18 +35,18 @@ describe('diagnose', () => {
     ['paused', 'paused node2'],
     ['absent', 'absent node2'],
   ] as const)('reports a machine that is %s', (state, expected) => {
-    expect(listFindings({ ...healthy, power: { ...power, node2: state } })).toEqual([expected]);
+    expect(listResults({ ...healthy, power: { ...power, node2: state } })).toEqual([expected]);
   });
 
   it('reports a running machine that is unreachable', () => {
-    expect(listFindings({ ...healthy, state: recordedState('one-node-down') })).toContain(
+    expect(listResults({ ...healthy, state: recordedState('one-node-down') })).toContain(
       'unreachable node2',
     );
   });
 
   it('reports a full disk and removed packages', () => {
     const node1 = { freeMiB: 0, missingPackages: ['corosync'] };
-    expect(listFindings({ ...healthy, vitals: { ...vitals, node1 } })).toEqual([
+    expect(listResults({ ...healthy, vitals: { ...vitals, node1 } })).toEqual([
       'disk node1',
       'packages node1',
     ]);
@@ -56,8 +56,8 @@ describe('diagnose', () => {
     const state = editState('vip-started', (draft) => {
       getMachine(draft, 'node1').clockOffsetMs = -61_000;
     });
-    const [finding] = diagnoseLabFacts({ ...healthy, state });
-    expect(finding).toMatchObject({
+    const [result] = diagnoseLabFacts({ ...healthy, state });
+    expect(result).toMatchObject({
       id: 'clock',
       found: "the VM's clock is 61 s behind the host's clock",
     });
@@ -68,7 +68,7 @@ describe('diagnose', () => {
     ['corosync-conf-differs', 'corosync-conf-differs Cluster'],
     ['vip-stop-failed-blocked', 'blocked Cluster'],
   ])('reports the problem in %s', (name, expected) => {
-    expect(listFindings({ ...healthy, state: recordedState(name) })).toContain(expected);
+    expect(listResults({ ...healthy, state: recordedState(name) })).toContain(expected);
   });
 
   it('names the lab in every suggested command', () => {
@@ -123,8 +123,8 @@ describe("a machine's vitals", () => {
       node1: { unreadable: 'bash: line 1: /usr/bin/stat: Input/output error' },
       node2: { freeMiB: 1, missingPackages: [] },
     });
-    const [finding] = diagnoseLabFacts({ ...healthy, vitals: { ...vitals, ...results } });
-    expect(finding).toMatchObject({
+    const [result] = diagnoseLabFacts({ ...healthy, vitals: { ...vitals, ...results } });
+    expect(result).toMatchObject({
       id: 'vitals',
       title: 'node1',
       found: expect.stringContaining('Input/output error'),

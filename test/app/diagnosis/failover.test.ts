@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { createFailoverFinding } from '../../../src/app/diagnosis/failover.ts';
+import { createFailoverResult } from '../../../src/app/diagnosis/failover.ts';
 import { FAILOVER_FIXTURES } from '../../fixtures/failover-states.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 
 const diagnose = (name: string) =>
-  createFailoverFinding(recordedState(name, FAILOVER_FIXTURES), machines, 'default');
+  createFailoverResult(recordedState(name, FAILOVER_FIXTURES), machines, 'default');
 
-describe('the failover finding of halab doctor', () => {
+describe('the failover result of halab doctor', () => {
   it('finds no obstacle in a fenced cluster', () => {
     const { status, found } = diagnose('as-taught');
     expect(status).toBe('ok');

@@ -4,8 +4,8 @@ import { machines } from '../../fixtures/load.ts';
 
 it('reports only the power of the VMs, and says that it skips the cluster', () => {
   const power = { node1: 'running', node2: 'off' } as const;
-  const findings = diagnoseIncidentLab({ labName: 'incident', machines, power });
-  expect(findings.map(({ id, fix }) => [id, fix?.commands])).toEqual([
+  const results = diagnoseIncidentLab({ labName: 'incident', machines, power });
+  expect(results.map(({ id, fix }) => [id, fix?.commands])).toEqual([
     ['off', ['halab --lab incident up']],
     ['absent', ['halab incident start']],
     ['cluster-skipped', undefined],

@@ -57,7 +57,7 @@ it("passes on a working host, and keeps the learner's lab and image", async () =
     imageLab.context,
   );
   const report = await runSelfTest(imageLab.context);
-  const text = renderSelfTest(report, { version: '1.0', cpu: '2 CPUs', findings: [] });
+  const text = renderSelfTest(report, { version: '1.0', cpu: '2 CPUs', hostResults: [] });
   expect(text.replaceAll(/ +[\d.]+ s$/gm, '')).toBe(
     [
       'halab 1.0 self-test: passed',
@@ -109,7 +109,7 @@ it('passes and says so if the VMs boot from their disks', async () => {
   const text = renderSelfTest(await runSelfTest(imageLab.context), {
     version: '1.0',
     cpu: '',
-    findings: [],
+    hostResults: [],
   });
   expect(text).toContain('self-test: passed');
   expect(text.match(/boot from their saved disks.*HVF cannot migrate/g)).toHaveLength(2);

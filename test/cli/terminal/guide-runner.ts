@@ -93,7 +93,7 @@ function createRecordedActions(scenario: Scenario): LabActions {
     const state = parseObservation(recordedRaw(name));
     return checks.map((spec) => formatVerdict(evaluateCheck(spec, state, machines), 'default'));
   };
-  const findings = () => [
+  const results = () => [
     {
       id: 'ssh',
       title: 'OpenSSH client',
@@ -133,7 +133,7 @@ function createRecordedActions(scenario: Scenario): LabActions {
           }
         : null,
     diagnoseHost: async () => ({
-      findings: findings(),
+      results: results(),
       fixSummary: isVagrantMissing ? 'Install this package with apt, as root: vagrant.' : null,
     }),
     async applyFix(emit) {
@@ -141,7 +141,7 @@ function createRecordedActions(scenario: Scenario): LabActions {
       isVagrantMissing = false;
       emit({ type: 'step-done', step: 'install', seconds: 1 });
       const warning = { id: 'acceleration', title: 'KVM', needed: '', fix: null };
-      return [...findings(), { ...warning, status: 'warning', found: 'it crashes guests' }];
+      return [...results(), { ...warning, status: 'warning', found: 'it crashes guests' }];
     },
     async getLabStatus() {
       if (!existsSync(labFile)) return { state: 'none' };

@@ -2,9 +2,9 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import type { DrillResult } from '../../../src/app/drills/run.ts';
 import { renderLessons } from '../../../src/cli/terminal/render/course.ts';
+import { renderDoctorResults } from '../../../src/cli/terminal/render/doctor.ts';
 import { renderDrill } from '../../../src/cli/terminal/render/drill.ts';
 import { renderError } from '../../../src/cli/terminal/render/error.ts';
-import { renderFindings } from '../../../src/cli/terminal/render/findings.ts';
 import { renderStatus } from '../../../src/cli/terminal/render/lab.ts';
 import {
   renderDrillIntroduction,
@@ -104,15 +104,15 @@ describe('output at 80 columns', () => {
   });
 
   it('marks a host check that timed out with "?"', () => {
-    const finding = { id: 'ssh', title: 'ssh', found: 'timed out', needed: 'ssh', fix: null };
-    expect(renderFindings([{ ...finding, status: 'unknown' }], style)).toMatch(
+    const result = { id: 'ssh', title: 'ssh', found: 'timed out', needed: 'ssh', fix: null };
+    expect(renderDoctorResults([{ ...result, status: 'unknown' }], style)).toMatch(
       /^\? ssh: could not be checked: timed out\n/,
     );
   });
 
-  it('renders host findings', () =>
+  it('renders host results', () =>
     expectGolden(
-      renderFindings(
+      renderDoctorResults(
         [
           {
             id: 'ssh',
@@ -154,7 +154,7 @@ describe('output at 80 columns', () => {
         ],
         style,
       ),
-      'findings',
+      'doctor-results',
     ));
 
   it('renders a passed drill', () => expectGolden(renderDrill(drill, style), 'drill'));

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { checkHost } from '../../../src/lab/host/check-host.ts';
-import type { Finding } from '../../../src/lab/host/findings.ts';
+import type { DoctorResult } from '../../../src/lab/host/doctor-result.ts';
 import type { HostCheckOptions } from '../../../src/lab/host/requirement.ts';
 import { isVersionAtLeast } from '../../../src/lab/host/requirement.ts';
 import { describeLowMemory } from '../../../src/lab/host/requirements/system.ts';
@@ -12,12 +12,12 @@ const complete = readRecording('debian-12-complete');
 const bare = readRecording('debian-12-bare');
 const trixie = readRecording('debian-13-complete');
 
-/** Checks a recorded host and returns the findings by ID. */
-async function getFindings(
+/** Checks a recorded host and returns the results by ID. */
+async function getResults(
   recording: Recording,
   options: Partial<HostCheckOptions> = {},
-): Promise<Record<string, Finding>> {
-  const findings = await checkHost(
+): Promise<Record<string, DoctorResult>> {
+  const results = await checkHost(
     createRecordedRunner(recording),
     {
       labName: 'default',
@@ -29,27 +29,27 @@ async function getFindings(
     },
     { readFacts: () => recording.facts, testAccelerator: async () => recording.kvm },
   );
-  return Object.fromEntries(findings.map((finding) => [finding.id, finding]));
+  return Object.fromEntries(results.map((result) => [result.id, result]));
 }
 
-const listProblemIds = (findings: Record<string, Finding>): string[] =>
-  Object.values(findings)
+const listProblemIds = (results: Record<string, DoctorResult>): string[] =>
+  Object.values(results)
     .filter(({ status }) => status !== 'ok')
     .map(({ id }) => id);
 
 describe('a Debian 12 host with everything installed', () => {
   test('only has a warning about KVM', async () => {
-    const findings = await getFindings(complete);
-    expect(listProblemIds(findings)).toEqual(['acceleration']);
-    expect(findings.acceleration).toMatchObject({ status: 'warning', fix: null });
-    expect(findings.acceleration?.found).toContain(
+    const results = await getResults(complete);
+    expect(listProblemIds(results)).toEqual(['acceleration']);
+    expect(results.acceleration).toMatchObject({ status: 'warning', fix: null });
+    expect(results.acceleration?.found).toContain(
       'Software emulation works but is 3 to 5 times slower',
     );
   });
 
   test('reports the installed versions', async () => {
-    const findings = await getFindings(complete);
-    expect(Object.values(findings).map(({ id, found: finding }) => `${id}: ${finding}`)).toEqual(
+    const results = await getResults(complete);
+    expect(Object.values(results).map(({ id, found: result }) => `${id}: ${result}`)).toEqual(
       expect.arrayContaining([
         'vagrant: Vagrant 2.3.4',
         'qemu: QEMU 7.2.22',
@@ -60,11 +60,11 @@ describe('a Debian 12 host with everything installed', () => {
   });
 
   test('reports working KVM', async () => {
-    const findings = await getFindings({
+    const results = await getResults({
       ...complete,
       kvm: { accelerator: 'kvm', status: 'usable', reason: 'it ran a Linux kernel' },
     });
-    expect(findings.acceleration).toMatchObject({
+    expect(results.acceleration).toMatchObject({
       status: 'ok',
       found: 'KVM works: it ran a Linux kernel',
     });
@@ -72,17 +72,17 @@ describe('a Debian 12 host with everything installed', () => {
 });
 
 test('a Debian 13 host with everything installed only has a warning about KVM', async () => {
-  const findings = await getFindings(trixie);
-  expect(listProblemIds(findings)).toEqual(['acceleration']);
-  expect(findings.vagrant?.found).toBe('Vagrant 2.3.8.dev');
+  const results = await getResults(trixie);
+  expect(listProblemIds(results)).toEqual(['acceleration']);
+  expect(results.vagrant?.found).toBe('Vagrant 2.3.8.dev');
 });
 
 test('a bare Debian 12 host lacks all software, and each fix names packages', async () => {
-  const findings = await getFindings(bare);
-  const missing = Object.values(findings).filter(({ status }) => status === 'missing');
+  const results = await getResults(bare);
+  const missing = Object.values(results).filter(({ status }) => status === 'missing');
   expect(missing.map(({ id }) => id)).toEqual(['qemu', 'qemu-img', 'vagrant', 'ssh']);
   for (const { id, fix } of missing) expect(fix?.packages, id).not.toHaveLength(0);
-  expect(findings.acceleration?.found).toBe('not tested, because QEMU is not installed');
+  expect(results.acceleration?.found).toBe('not tested, because QEMU is not installed');
 });
 
 test.each([
@@ -90,19 +90,19 @@ test.each([
   ['ssh -V', 'ssh', 'ssh', ['openssh-client']],
   ["ssh-keygen '-?'", 'ssh-keygen', 'ssh', ['openssh-client']],
 ] as const)(
-  'reports only one finding if the executable of `%s` is missing',
+  'reports only one result if the executable of `%s` is missing',
   async (command, program, id, packages) => {
-    const findings = await getFindings(
+    const results = await getResults(
       overrideRecording(complete, { [command]: commandNotFound(program) }),
     );
-    expect(listProblemIds(findings).filter((other) => other !== 'acceleration')).toEqual([id]);
-    expect(findings[id]).toMatchObject({ status: 'missing', fix: { packages } });
+    expect(listProblemIds(results).filter((other) => other !== 'acceleration')).toEqual([id]);
+    expect(results[id]).toMatchObject({ status: 'missing', fix: { packages } });
   },
 );
 
 test('distinguishes a broken executable from a missing one', async () => {
   const broken = commandOutput('', 127, 'error while loading shared libraries: libvdeplug.so.2');
-  const { qemu } = await getFindings(
+  const { qemu } = await getResults(
     overrideRecording(complete, { 'qemu-system-x86_64 --version': broken }),
   );
   expect(qemu).toMatchObject({
@@ -114,7 +114,7 @@ test('distinguishes a broken executable from a missing one', async () => {
 
 test("reports Vagrant 2.2 as too old and offers HashiCorp's build", async () => {
   const old = overrideRecording(complete, { 'vagrant --version': commandOutput('Vagrant 2.2.19') });
-  expect((await getFindings(old)).vagrant).toMatchObject({
+  expect((await getResults(old)).vagrant).toMatchObject({
     status: 'too-old',
     fix: { packages: [], downloadsVagrant: true },
   });
@@ -128,7 +128,7 @@ test.each([
   const recording = overrideRecording(complete, {
     'qemu-system-x86_64 --version': commandOutput(`QEMU emulator version ${version} (Debian 1:x)`),
   });
-  expect((await getFindings(recording)).qemu?.status).toBe(status);
+  expect((await getResults(recording)).qemu?.status).toBe(status);
 });
 
 test.each([
@@ -136,12 +136,12 @@ test.each([
   ['without', bare],
 ])('suggests the kvm group to a user who cannot open /dev/kvm, %s QEMU', async (_, recording) => {
   const outside = overrideRecording(recording, {}, { uid: 1000, user: 'ada', kvm: 'forbidden' });
-  const { acceleration } = await getFindings(outside, { needsBoxBuild: false });
+  const { acceleration } = await getResults(outside, { needsBoxBuild: false });
   expect(acceleration?.fix?.commands).toEqual(['sudo usermod --append --groups kvm ada']);
 });
 
 test('reports a data directory that is not writable', async () => {
-  const { disk } = await getFindings(overrideRecording(complete, {}, { dataWritable: false }));
+  const { disk } = await getResults(overrideRecording(complete, {}, { dataWritable: false }));
   expect(disk).toMatchObject({ status: 'missing', found: `you cannot write to ${dataDir}` });
   expect(disk?.fix?.explanation).toContain('HALAB_HOME');
 });
@@ -154,8 +154,8 @@ describe('memory and disk space', () => {
     [{ memoryTotalMib: 2000, memoryAvailableMib: 1500 }, 3, 'missing'],
     [{ memoryTotalMib: 8000, memoryAvailableMib: null }, 3, 'ok'],
   ] as const)('rates the memory %j for %i VMs as %s', async (memory, machines, status) => {
-    const findings = await getFindings(overrideRecording(complete, {}, memory), { machines });
-    expect(findings.memory?.status).toBe(status);
+    const results = await getResults(overrideRecording(complete, {}, memory), { machines });
+    expect(results.memory?.status).toBe(status);
   });
 
   test.each([
@@ -166,9 +166,9 @@ describe('memory and disk space', () => {
     [{ memoryAvailableMib: 1300 }, 3, undefined],
   ] as const)('with %j and %i VMs, suggests: %s', async (memory, machines, command) => {
     const scarce = overrideRecording(complete, {}, { memoryTotalMib: 8000, ...memory });
-    expect((await getFindings(scarce, { machines })).memory?.fix?.commands[0]).toBe(command);
+    expect((await getResults(scarce, { machines })).memory?.fix?.commands[0]).toBe(command);
     // Existing VMs cannot be resized.
-    expect((await getFindings(scarce, { machines, vmsExist: true })).memory?.fix?.commands).toEqual(
+    expect((await getResults(scarce, { machines, vmsExist: true })).memory?.fix?.commands).toEqual(
       [],
     );
   });
@@ -177,10 +177,10 @@ describe('memory and disk space', () => {
     const getWarning = async (memoryAvailableMib: number) =>
       describeLowMemory(
         Object.values(
-          await getFindings(
+          await getResults(
             overrideRecording(complete, {}, { memoryTotalMib: 8000, memoryAvailableMib }),
           ),
-        ).filter((finding) => finding !== undefined),
+        ).filter((result) => result !== undefined),
       );
     expect(await getWarning(2100)).toBe(
       '2100 of 8000 MiB of memory are available, but the lab needs 2784 MiB for 3 VMs. Close other applications to free memory, or create a smaller lab: halab up --memory small',
@@ -191,7 +191,7 @@ describe('memory and disk space', () => {
   test("does not count the box build's space against the data directory", async () => {
     const disk = async (diskFreeMib: number, needBox: boolean) =>
       (
-        await getFindings(overrideRecording(complete, {}, { diskFreeMib }), {
+        await getResults(overrideRecording(complete, {}, { diskFreeMib }), {
           needsBoxBuild: needBox,
         })
       ).disk?.status;
@@ -203,7 +203,7 @@ describe('memory and disk space', () => {
   test('warns if the declared disks could fill the data directory', async () => {
     const machines = [{ name: 'san', role: 'node', disks: [16384, 16384] } as const];
     const host = overrideRecording(complete, {}, { diskFreeMib: 5000 });
-    const { disk } = await getFindings(host, { topology: { networks: ['lan'], machines } });
+    const { disk } = await getResults(host, { topology: { networks: ['lan'], machines } });
     expect(disk).toMatchObject({
       status: 'warning',
       found: expect.stringContaining('32768 MiB more'),
@@ -221,13 +221,13 @@ test.each([
   ['23.11.0', 'too-old'],
   ['24.0.0', 'ok'],
 ])('rates Node.js %s as %s', async (nodeVersion, status) => {
-  const { node } = await getFindings(overrideRecording(complete, {}, { nodeVersion }));
+  const { node } = await getResults(overrideRecording(complete, {}, { nodeVersion }));
   expect(node?.status).toBe(status);
 });
 
 test('suggests commands for the lab that was checked', async () => {
   const lowMemory = overrideRecording(complete, {}, { memoryAvailableMib: 2100 });
-  const { memory } = await getFindings(lowMemory, { labName: 'classic' });
+  const { memory } = await getResults(lowMemory, { labName: 'classic' });
   expect(memory?.fix?.commands).toEqual(['halab --lab classic up --memory small']);
 });
 

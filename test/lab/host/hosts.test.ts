@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { renderFindings } from '../../../src/cli/terminal/render/findings.ts';
+import { renderDoctorResults } from '../../../src/cli/terminal/render/doctor.ts';
 import { createStyle } from '../../../src/cli/terminal/style.ts';
 import { checkHost } from '../../../src/lab/host/check-host.ts';
+import { type DoctorResult, isBlocking } from '../../../src/lab/host/doctor-result.ts';
 import type { HostEnvironment } from '../../../src/lab/host/environment.ts';
-import { type Finding, isBlocking } from '../../../src/lab/host/findings.ts';
 import { describePlan, type FixPlan, planFix } from '../../../src/lab/host/fix.ts';
 import { identifyOs } from '../../../src/lab/host/os.ts';
 import type { HostCheckOptions } from '../../../src/lab/host/requirement.ts';
@@ -17,26 +17,26 @@ import {
 } from './hosts.ts';
 import { createRecordedRunner, type RecordedResult, type Recording } from './recording.ts';
 
-interface DoctorResult {
-  readonly findings: readonly Finding[];
+interface DoctorRun {
+  readonly results: readonly DoctorResult[];
   readonly plan: FixPlan | null;
 }
 
 /** Checks a recorded host and plans its fixes. */
-async function runDoctor({ recording, options = {} }: RecordedHost): Promise<DoctorResult> {
+async function runDoctor({ recording, options = {} }: RecordedHost): Promise<DoctorRun> {
   const { facts, kvm } = recording;
   const dataDir = `${facts.uid === 0 ? '/root' : `/home/${facts.user}`}/.local/share/halab`;
-  const findings = await checkHost(
+  const results = await checkHost(
     createRecordedRunner(recording),
     { labName: 'default', arch: 'amd64', machines: 3, needsBoxBuild: true, dataDir, ...options },
     { readFacts: () => facts, testAccelerator: async () => kvm },
   );
-  return { findings, plan: planFix(findings, identifyOs(facts)) };
+  return { results, plan: planFix(results, identifyOs(facts)) };
 }
 
 /** Renders what the user sees from `halab doctor` and `halab doctor --fix`. */
-function renderTranscript({ findings, plan }: DoctorResult): string {
-  const lines = ['$ halab doctor', renderFindings(findings, createStyle())];
+function renderTranscript({ results, plan }: DoctorRun): string {
+  const lines = ['$ halab doctor', renderDoctorResults(results, createStyle())];
   if (plan !== null) lines.push('', '$ halab doctor --fix', `? ${describePlan(plan)}`);
   return `${lines.join('\n')}\n`;
 }
@@ -65,20 +65,18 @@ function host(
   };
 }
 
-const getFinding = async (recordedHost: RecordedHost, id: string): Promise<Finding | undefined> =>
-  (await runDoctor(recordedHost)).findings.find((finding) => finding.id === id);
+const getResult = async (
+  recordedHost: RecordedHost,
+  id: string,
+): Promise<DoctorResult | undefined> =>
+  (await runDoctor(recordedHost)).results.find((result) => result.id === id);
 
 test("quotes QEMU's error and gives advice if HVF does not work", async () => {
   const mac = host('mac-with-apple-silicon-complete');
   const kvm = { accelerator: 'hvf', status: 'unusable', reason: 'no host-arm-cpu.sme' } as const;
-  const finding = await getFinding(
-    { ...mac, recording: { ...mac.recording, kvm } },
-    'acceleration',
-  );
-  expect(finding?.found).toContain(
-    'Hypervisor.framework is not usable, because no host-arm-cpu.sme',
-  );
-  expect(finding?.fix?.explanation).toContain('newest QEMU');
+  const result = await getResult({ ...mac, recording: { ...mac.recording, kvm } }, 'acceleration');
+  expect(result?.found).toContain('Hypervisor.framework is not usable, because no host-arm-cpu.sme');
+  expect(result?.fix?.explanation).toContain('newest QEMU');
 });
 
 test.each([
@@ -87,39 +85,39 @@ test.each([
   ['debian-12', null],
   ['debian-13', null],
 ])('tells how to get acceleration on %s only if there is a way', async (name, advice) => {
-  expect(describeAccelerationFix((await runDoctor(host(name))).findings)).toEqual(advice);
+  expect(describeAccelerationFix((await runDoctor(host(name))).results)).toEqual(advice);
 });
 
 test.each([
   ['qemu-img create', "qemu-img: Parameter 'compression-type' does not accept value 'zstd'"],
   ['qemu -monitor', "network backend 'user' is not compiled into this binary"],
 ])('refuses a QEMU for which `%s` fails', async (command, error) => {
-  const { findings } = await runDoctor(
+  const { results } = await runDoctor(
     host('debian-13', { [command]: commandOutput('', 1, error) }),
   );
-  expect(findings.filter(isBlocking)).toMatchObject([
+  expect(results.filter(isBlocking)).toMatchObject([
     { id: 'qemu-build', found: expect.stringContaining(error) },
   ]);
 });
 
 test('prints a short report on a healthy host', async () => {
-  const { findings } = await runDoctor(host('debian-13'));
-  expect(findings.filter(({ status }) => status !== 'ok')).toEqual([]);
-  expect(renderFindings(findings, createStyle()).split('\n').length).toBeLessThanOrEqual(11);
+  const { results } = await runDoctor(host('debian-13'));
+  expect(results.filter(({ status }) => status !== 'ok')).toEqual([]);
+  expect(renderDoctorResults(results, createStyle()).split('\n').length).toBeLessThanOrEqual(11);
 });
 
 test.each(['ubuntu-22.04', 'almalinux-10'])('needs a QEMU from elsewhere on %s', async (name) => {
-  expect(await getFinding(host(name), 'qemu')).toMatchObject({ fix: { packages: [] } });
+  expect(await getResult(host(name), 'qemu')).toMatchObject({ fix: { packages: [] } });
   const qemu = { 'qemu-system-x86_64 --version': commandOutput('QEMU emulator version 9.2.0') };
-  expect(await getFinding(host(name, qemu), 'qemu')).toMatchObject({ status: 'ok' });
+  expect(await getResult(host(name, qemu), 'qemu')).toMatchObject({ status: 'ok' });
 });
 
 describe('a host without mmdebstrap', () => {
   const commands = { 'mmdebstrap --version': commandNotFound('mmdebstrap') };
 
   test('can run a lab, and is offered the package', async () => {
-    const { findings, plan } = await runDoctor(host('debian-13', commands));
-    expect(findings.filter(isBlocking)).toEqual([]);
+    const { results, plan } = await runDoctor(host('debian-13', commands));
+    expect(results.filter(isBlocking)).toEqual([]);
     expect(plan).toMatchObject({ packages: ['mmdebstrap'], isOptional: true });
   });
 
@@ -151,9 +149,9 @@ describe('logging out', () => {
         {},
         { cgroup, lingers },
       );
-      const finding = await getFinding(recordedHost, 'logout');
-      expect(finding?.fix?.commands).toEqual(commands);
-      if (finding !== undefined) expect(finding.status).toBe('warning');
+      const result = await getResult(recordedHost, 'logout');
+      expect(result?.fix?.commands).toEqual(commands);
+      if (result !== undefined) expect(result.status).toBe('warning');
     },
   );
 });
@@ -163,12 +161,12 @@ describe('WSL', () => {
     [{ wsl: 1, systemd: false }, 'missing', ['wsl --set-version NAME 2']],
     [{ wsl: 2, systemd: true }, 'warning', []],
   ] as const)('rates %j as %s', async (environment, status, commands) => {
-    const finding = await getFinding(host('wsl-2', {}, {}, environment), 'wsl');
-    expect(finding).toMatchObject({ status, fix: { commands } });
+    const result = await getResult(host('wsl-2', {}, {}, environment), 'wsl');
+    expect(result).toMatchObject({ status, fix: { commands } });
   });
 
   test('reports nothing if systemd and /dev/kvm are present', async () => {
     const healthy = host('wsl-2', {}, { kvm: 'accessible' }, { systemd: true });
-    expect(await getFinding(healthy, 'wsl')).toBeUndefined();
+    expect(await getResult(healthy, 'wsl')).toBeUndefined();
   });
 });

@@ -14,12 +14,12 @@ it.for(archNames)("accepts this host's QEMU for %s", async (arch, { skip }) => {
   const replay = createRecordedRunner(recording);
   const run: Runner = (command, options) =>
     (command[0]?.startsWith('qemu') ? runLocally : replay)(command, options);
-  const findings = await checkHost(
+  const results = await checkHost(
     run,
     { labName: 'default', arch, dataDir: '/data', machines: 2 },
     { readFacts: () => recording.facts, testAccelerator: async () => recording.kvm },
   );
-  expect(findings.filter(({ id }) => id.startsWith('qemu'))).toMatchObject([
+  expect(results.filter(({ id }) => id.startsWith('qemu'))).toMatchObject([
     { id: 'qemu', status: 'ok' },
     { id: 'qemu-img', status: 'ok' },
   ]);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { AcceleratorResult } from '../../../src/lab/host/accelerator.ts';
 import { checkHost } from '../../../src/lab/host/check-host.ts';
-import { type Finding, isInstallable } from '../../../src/lab/host/findings.ts';
+import { type DoctorResult, isInstallable } from '../../../src/lab/host/doctor-result.ts';
 import type { Runner } from '../../../src/util/run.ts';
 import { hosts } from './hosts.ts';
 import { createRecordedRunner, getCommandKey } from './recording.ts';
@@ -13,7 +13,7 @@ import { createRecordedRunner, getCommandKey } from './recording.ts';
 async function checkSlowHost(
   getDurationMs: (key: string) => number,
   { name = 'debian-13', kvm }: { name?: string; kvm?: AcceleratorResult } = {},
-): Promise<Finding[]> {
+): Promise<DoctorResult[]> {
   const host = hosts[name];
   if (host === undefined) throw new Error(`no host ${name}`);
   const { recording } = host;
@@ -34,8 +34,8 @@ async function checkSlowHost(
 
 const hangs = (hangingKey: string) => (key: string) =>
   key === hangingKey ? Number.POSITIVE_INFINITY : 0;
-const listProblems = (findings: Finding[]): Finding[] =>
-  findings.filter(({ status }) => status !== 'ok');
+const listProblems = (results: DoctorResult[]): DoctorResult[] =>
+  results.filter(({ status }) => status !== 'ok');
 
 test('finds everything on a host where each command takes 90 s', async () => {
   expect(listProblems(await checkSlowHost(() => 90_000))).toEqual([]);

@@ -1,6 +1,6 @@
 import type { CourseChoice, LabActions } from '../../../app/actions/lab-actions.ts';
 import { getCurrentLesson, getLessonStatus } from '../../../course/progress/progress.ts';
-import { type Finding, isBlocking } from '../../../lab/host/findings.ts';
+import { type DoctorResult, isBlocking } from '../../../lab/host/doctor-result.ts';
 import type { Topology } from '../../../lab/state/topology.ts';
 import { HalabError } from '../../../util/errors.ts';
 import type { Emit } from '../../../util/events.ts';
@@ -13,7 +13,7 @@ import { runInterruptibly } from '../interruptible.ts';
 import { type PagerContent, showPagerDuring } from '../pager.ts';
 import { printBlock, printParagraphs } from '../print.ts';
 import { confirm } from '../prompt.ts';
-import { renderFindings, renderFindingsBeforeFix } from '../render/findings.ts';
+import { renderDoctorResults, renderDoctorResultsBeforeFix } from '../render/doctor.ts';
 import { renderLesson } from '../render/lesson.ts';
 import { renderHeading } from '../render/text.ts';
 import { detectStyle, wrap } from '../style.ts';
@@ -157,10 +157,10 @@ async function prepareHost(
       actions.diagnoseHost(course),
     ),
   );
-  const problems = diagnosis.findings.filter(({ status }) => status !== 'ok');
+  const problems = diagnosis.results.filter(({ status }) => status !== 'ok');
   const isReady = !problems.some(isBlocking);
   printParagraphs(isReady ? 'This host can run a lab.' : 'This host cannot run a lab yet.');
-  const render = diagnosis.fixSummary === null ? renderFindings : renderFindingsBeforeFix;
+  const render = diagnosis.fixSummary === null ? renderDoctorResults : renderDoctorResultsBeforeFix;
   if (problems.length > 0) printBlock(render(problems));
   if (isReady && diagnosis.fixSummary === null) return true;
   if (diagnosis.fixSummary === null)
@@ -179,15 +179,15 @@ async function prepareHost(
     return false;
   }
   printParagraphs('');
-  const findings = await runInterruptibly((emit, signal) => actions.applyFix(emit, signal));
-  const remaining = findings.filter(isBlocking);
+  const results = await runInterruptibly((emit, signal) => actions.applyFix(emit, signal));
+  const remaining = results.filter(isBlocking);
   // Some warnings can appear only now, because their checks need QEMU.
-  const isShown = ({ id, found }: Finding): boolean =>
+  const isShown = ({ id, found }: DoctorResult): boolean =>
     problems.some((shown) => shown.id === id && shown.found === found);
-  const toShow = findings.filter(
-    (finding) => isBlocking(finding) || (finding.status !== 'ok' && !isShown(finding)),
+  const toShow = results.filter(
+    (result) => isBlocking(result) || (result.status !== 'ok' && !isShown(result)),
   );
-  if (toShow.length > 0) printBlock(renderFindings(toShow));
+  if (toShow.length > 0) printBlock(renderDoctorResults(toShow));
   if (remaining.length === 0) return true;
   throw createHostError(
     actions.labName,

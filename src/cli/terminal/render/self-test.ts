@@ -1,20 +1,24 @@
 import type { SelfTestReport } from '../../../app/diagnosis/self-test.ts';
-import type { Finding } from '../../../lab/host/findings.ts';
+import type { DoctorResult } from '../../../lab/host/doctor-result.ts';
 import { accelerators } from '../../../lab/state/accelerator.ts';
 import { stripControlChars } from '../../../util/sanitize.ts';
 
 /** The host checks whose results identify the host and its software. */
-const reportedFindings = ['platform', 'node', 'qemu', 'vagrant', 'ssh', 'memory'];
+const reportedChecks = ['platform', 'node', 'qemu', 'vagrant', 'ssh', 'memory'];
 
 /** Renders the result of the self-test as plain text for a bug report. */
 export function renderSelfTest(
   { arch, accelerator, results, logArchive }: SelfTestReport,
-  { version, cpu, findings }: { version: string; cpu: string; findings: readonly Finding[] },
+  {
+    version,
+    cpu,
+    hostResults,
+  }: { version: string; cpu: string; hostResults: readonly DoctorResult[] },
 ): string {
   const hasPassed = results.every(({ status }) => status === 'passed');
   const lines = [
     `halab ${version} self-test: ${hasPassed ? 'passed' : 'failed'}`,
-    ...findings.filter(({ id }) => reportedFindings.includes(id)).map(({ found }) => `  ${found}`),
+    ...hostResults.filter(({ id }) => reportedChecks.includes(id)).map(({ found }) => `  ${found}`),
     `  ${cpu}`,
     `  ${arch} VMs with ${accelerators[accelerator].title}`,
     '',

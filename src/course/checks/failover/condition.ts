@@ -1,7 +1,7 @@
 import type { ReachableMachine } from '../../../cluster/state.ts';
 import { summarizeOutput } from '../../../util/excerpt.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import type { Finding } from '../verdict.ts';
+import type { CheckResult } from '../verdict.ts';
 
 /** A shell command, and the VM that runs it as root. */
 export interface Query {
@@ -22,7 +22,7 @@ export interface Condition {
    * Returns the problem, or null if the condition holds. Receives one result per query, in order.
    * @throws If a result cannot be parsed. The check then reports "unknown".
    */
-  readonly evaluate: (...results: QueryResult[]) => Finding | null;
+  readonly evaluate: (...results: QueryResult[]) => CheckResult | null;
 }
 
 /** The cluster that the conditions are about. All of its nodes are reachable. */
@@ -39,9 +39,9 @@ export interface PacemakerCluster extends Cluster {
 }
 
 /** Creates a condition that needs no command, because the cluster state already decides it. */
-export const createStateCondition = (finding: Finding | null): Condition => ({
+export const createStateCondition = (result: CheckResult | null): Condition => ({
   queries: [],
-  evaluate: () => finding,
+  evaluate: () => result,
 });
 
 /** Lists each way to lose one node: the node that fails, and a node that survives. */

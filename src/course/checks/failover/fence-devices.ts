@@ -13,7 +13,7 @@ import {
 } from '../../agents/fencing.ts';
 import { defineMessages, type Strings } from '../messages.ts';
 import { testPattern } from '../pattern.ts';
-import { type Finding, failed, misconfigured } from '../verdict.ts';
+import { type CheckResult, failed, misconfigured } from '../verdict.ts';
 import {
   type Condition,
   listNodeFailures,
@@ -166,7 +166,7 @@ function checkLevels(
   usable: QueryResult,
   topology: QueryResult,
   cib: Cib,
-): Finding | null {
+): CheckResult | null {
   const { node } = attempt;
   const levels = getLevels(node, usable, topology, cib);
   if (levels.length === 0) return failed(message('failover.no-fence-device', attempt));
@@ -207,7 +207,7 @@ function checkPlugs(
   { node, by }: Attempt,
   targets: QueryResult,
   nodesByUuid: ReadonlyMap<string, string>,
-): Finding | null {
+): CheckResult | null {
   const { id } = device;
   const listed = splitLines(targets.output).filter((line) => !line.includes(' '));
   if (targets.exitCode !== 0 || listed.length === 0)
@@ -237,7 +237,7 @@ function checkPlugs(
  * (pcmk_delay_base, pcmk_delay_max and priority-fencing-delay) need no check, because the fencer
  * adds them to the timeout (3.0.0: daemons/fenced/fenced_remote.c, get_device_timeout).
  */
-function checkDelay({ id, parameters }: CibResource, { properties }: Cib): Finding | null {
+function checkDelay({ id, parameters }: CibResource, { properties }: Cib): CheckResult | null {
   const action = properties['stonith-action'] === 'off' ? 'off' : 'reboot';
   const timeout = parameters[`pcmk_${action}_timeout`] ?? properties['stonith-timeout'] ?? '';
   const timeoutSeconds = parseDurationSeconds(timeout) || DEFAULT_FENCING_TIMEOUT_SECONDS;

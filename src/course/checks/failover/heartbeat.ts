@@ -3,7 +3,7 @@ import { authkeysCheck } from '../authkeys.ts';
 import { heartbeatMembersCheck } from '../heartbeat-members.ts';
 import type { CheckContext } from '../machines.ts';
 import { defineMessages, type Strings } from '../messages.ts';
-import { type Finding, isPassed, misconfigured } from '../verdict.ts';
+import { type CheckResult, isPassed, misconfigured } from '../verdict.ts';
 import { createClientCondition } from './client.ts';
 import {
   type Cluster,
@@ -23,8 +23,8 @@ const message = defineMessages({
 const listResources = ({ nodes }: Cluster): ResourceScript[] =>
   (nodes[0]?.heartbeat?.haresources?.groups ?? []).flatMap(({ resources }) => resources);
 
-const keepProblem = (finding: Finding): Condition =>
-  createStateCondition(isPassed(finding) ? null : finding);
+const keepProblem = (result: CheckResult): Condition =>
+  createStateCondition(isPassed(result) ? null : result);
 
 /** Heartbeat has no scheduler. The survivor starts whatever its own haresources file lists. */
 export const listHeartbeatPlacementConditions = (

@@ -13,10 +13,10 @@ import {
 } from '../machines.ts';
 import { defineMessages, type Strings } from '../messages.ts';
 import {
-  type Finding,
+  type CheckResult,
   failed,
   findWorst,
-  isFinding,
+  isCheckResult,
   misconfigured,
   passed,
   unknown,
@@ -65,7 +65,7 @@ const runsHeartbeat = ({ state }: CheckContext): boolean =>
   getReachableMachines(state).some(({ units }) => units['heartbeat.service']?.active === 'active');
 
 const message = defineMessages({
-  'failover.expected': () => 'An inspection finds no obstacle to a failover',
+  'failover.expected': () => 'A static analysis finds no obstacle to a failover',
   'failover.ok': ({ aspects, isHeartbeat }: { aspects: Aspect[]; isHeartbeat: boolean }) =>
     `halab found that ${formatList(aspects.map((aspect) => (isHeartbeat ? heartbeatClaims : claims)[aspect]))}. It did not try a takeover or a reboot.`,
   'failover.single-node': () => 'The lab has only one node, so no node could take over.',
@@ -89,13 +89,13 @@ export const failoverCheck = defineCheck(schema, {
   getMachines: (_, machines) => machines.map(({ name }) => name),
   getFollowUpCommands(spec, context) {
     const plan = planConditions(spec, context);
-    return (isFinding(plan) ? [] : plan)
+    return (isCheckResult(plan) ? [] : plan)
       .flatMap(([, conditions]) => conditions.flatMap(({ queries }) => queries))
       .map(({ machine, run }) => ({ run, on: [machine] }));
   },
   evaluate(spec, context) {
     const plan = planConditions(spec, context);
-    if (isFinding(plan)) return plan;
+    if (isCheckResult(plan)) return plan;
     const problems = plan
       .flatMap(([, conditions]) => conditions)
       .flatMap((condition) => evaluateCondition(condition, context.state) ?? []);
@@ -115,7 +115,7 @@ export const failoverCheck = defineCheck(schema, {
  * Returns true if a failure rests on a request that a service or a fence device may only have
  * answered too late. A firewall and a slow VM look the same to one such request.
  */
-export const isProbeFailure = ({ code }: Finding): boolean =>
+export const isProbeFailure = ({ code }: CheckResult): boolean =>
   [
     'failover.client-not-served',
     'failover.port-blocked',
@@ -128,19 +128,19 @@ export const isProbeFailure = ({ code }: Finding): boolean =>
 function planConditions(
   { skip = [] }: Spec,
   context: CheckContext,
-): [Aspect, Condition[]][] | Finding {
+): [Aspect, Condition[]][] | CheckResult {
   const conditions = listConditionsByAspect(context);
-  if (isFinding(conditions)) return conditions;
+  if (isCheckResult(conditions)) return conditions;
   return aspectSchema.options
     .filter((aspect) => !skip.includes(aspect) && conditions[aspect].length > 0)
     .map((aspect) => [aspect, conditions[aspect]]);
 }
 
-function listConditionsByAspect(context: CheckContext): Record<Aspect, Condition[]> | Finding {
+function listConditionsByAspect(context: CheckContext): Record<Aspect, Condition[]> | CheckResult {
   const nodeNames = getNodeNames(context.machines);
   if (nodeNames.length < 2) return misconfigured(message('failover.single-node'));
   const nodes = requireMachines(context.state, nodeNames);
-  if (isFinding(nodes)) return nodes;
+  if (isCheckResult(nodes)) return nodes;
   const client = findClientMachine(
     context.machines,
     ({ name }) => context.state.machines[name]?.reachable === true,
@@ -157,7 +157,7 @@ function listConditionsByAspect(context: CheckContext): Record<Aspect, Condition
     };
   }
   const view = getClusterView(context);
-  if (isFinding(view)) return view;
+  if (isCheckResult(view)) return view;
   const offline = nodes.find(
     ({ name }) => !view.status.nodes.some((node) => node.name === name && node.online),
   );
@@ -175,7 +175,10 @@ function listConditionsByAspect(context: CheckContext): Record<Aspect, Condition
   };
 }
 
-function evaluateCondition({ queries, evaluate }: Condition, state: ClusterState): Finding | null {
+function evaluateCondition(
+  { queries, evaluate }: Condition,
+  state: ClusterState,
+): CheckResult | null {
   const results: QueryResult[] = [];
   for (const { machine, run } of queries) {
     const machineState = state.machines[machine];

@@ -15,7 +15,7 @@ import { isFencingEnabled } from '../cluster-options.ts';
 import { type ClusterView, getActiveNodes, getInstances, isInstanceOf } from '../cluster-view.ts';
 import { defineMessages, type Message, type Strings, withRelated } from '../messages.ts';
 import { loadScriptCommand } from '../script-command.ts';
-import { type Finding, failed, misconfigured, undecidable } from '../verdict.ts';
+import { type CheckResult, failed, misconfigured, undecidable } from '../verdict.ts';
 import {
   type Condition,
   createStateCondition,
@@ -61,7 +61,7 @@ export const listPlacementConditions = (cluster: PacemakerCluster): Condition[] 
 ];
 
 /** Two votes protect nothing, unless wait_for_all or a tie-breaker is on (votequorum(5)). */
-function checkQuorumIsObeyed({ view, nodes }: PacemakerCluster): Finding | null {
+function checkQuorumIsObeyed({ view, nodes }: PacemakerCluster): CheckResult | null {
   if (view.cib.properties['no-quorum-policy']?.toLowerCase() !== 'ignore') return null;
   const votes = nodes.flatMap(({ corosync }) => corosync ?? []);
   const hasFlag = (flag: string): boolean => votes.some(({ flags }) => flags.includes(flag));
@@ -73,7 +73,7 @@ function checkQuorumIsObeyed({ view, nodes }: PacemakerCluster): Finding | null 
 }
 
 /** Checks for unmanaged resources, with which crm_simulate cannot complete its transition. */
-function checkResourcesAreManaged({ status }: ClusterView): Finding | null {
+function checkResourcesAreManaged({ status }: ClusterView): CheckResult | null {
   const unmanaged = status.resources.find(
     ({ active, managed, agent }) => active && !managed && !isFenceAgent(agent),
   );
@@ -190,7 +190,7 @@ function checkPromotionComesFirst(
   { cib }: ClusterView,
   node: string,
   actions: readonly PlannedAction[],
-): Finding | null {
+): CheckResult | null {
   const started = listActionsNotWaitingFor('promote', actions)
     .filter(({ operation }) => operation === 'start')
     .map(({ resource }) => resource);
@@ -207,7 +207,7 @@ function checkFencingComesFirst(
   { cib, status }: ClusterView,
   node: string,
   actions: readonly PlannedAction[],
-): Finding | null {
+): CheckResult | null {
   if (!isFencingEnabled(cib, status)) return null;
   const ids = listActionsNotWaitingFor('stonith', actions)
     .filter(({ operation }) => operation === 'stop')

@@ -2,7 +2,7 @@ import type { ReachableMachine } from '../../../cluster/state.ts';
 import { getAgentUnits } from '../../agents/index.ts';
 import { defineMessages, type Strings } from '../messages.ts';
 import { loadScriptCommand } from '../script-command.ts';
-import { type Finding, misconfigured } from '../verdict.ts';
+import { type CheckResult, misconfigured } from '../verdict.ts';
 import {
   type Cluster,
   type Condition,
@@ -87,7 +87,7 @@ export const listBootConditions = (
 function checkClusterUnitsStartAtBoot(
   { name: node, units }: ReachableMachine,
   { nodes }: Cluster,
-): Finding | null {
+): CheckResult | null {
   for (const unit of ['pacemaker.service', 'heartbeat.service']) {
     const other = nodes.find((candidate) => candidate.units[unit]?.enabled === 'enabled')?.name;
     if (other !== undefined && units[unit]?.enabled !== 'enabled')
@@ -188,7 +188,7 @@ function checkQuorumIsSaved({
   name: node,
   corosync,
   corosyncConf,
-}: ReachableMachine): Finding | null {
+}: ReachableMachine): CheckResult | null {
   if (corosync === null || corosyncConf === null) return null;
   const settings = [
     { setting: 'two_node', flag: '2Node', isInFile: corosyncConf.twoNode },

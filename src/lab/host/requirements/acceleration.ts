@@ -1,7 +1,7 @@
 import { qemuPrograms } from '../../qemu/command.ts';
 import { describeAcceleratorResult, ruleOutAccelerator } from '../accelerator.ts';
+import { createManualFix, type DoctorResult, type Fix } from '../doctor-result.ts';
 import { type HostFacts, isNativeArch } from '../facts.ts';
-import { createManualFix, type Finding, type Fix } from '../findings.ts';
 import { isInstalled, type RequirementCheck } from '../requirement.ts';
 import { createRetryFix } from '../timeouts.ts';
 
@@ -42,7 +42,7 @@ function createAccelerationFix({ platform, arch, kvm, user, environment }: HostF
       'Join the kvm group, then log in again.',
       `sudo usermod --append --groups kvm ${user}`,
     );
-  // On WSL, /dev/kvm depends on a Windows setting, which the WSL finding explains.
+  // On WSL, /dev/kvm depends on a Windows setting, which the WSL result explains.
   if (kvm === 'accessible' || wsl !== null) return null;
   if (container !== null)
     return createManualFix(
@@ -57,10 +57,10 @@ function createAccelerationFix({ platform, arch, kvm, user, environment }: HostF
 }
 
 /** Returns a note on how the user can get hardware acceleration, or null if halab knows no way. */
-export function describeAccelerationFix(findings: readonly Finding[]): string | null {
-  const acceleration = findings.find(({ id }) => id === base.id);
+export function describeAccelerationFix(results: readonly DoctorResult[]): string | null {
+  const acceleration = results.find(({ id }) => id === base.id);
   if (acceleration?.status !== 'warning') return null;
-  const fixes = findings.flatMap(({ id, fix }) =>
+  const fixes = results.flatMap(({ id, fix }) =>
     fix !== null && (id === base.id || id === 'wsl') ? [fix.explanation, ...fix.commands] : [],
   );
   if (fixes.length === 0) return null;

@@ -1,5 +1,5 @@
+import type { Fix } from '../doctor-result.ts';
 import type { HostFacts } from '../facts.ts';
-import type { Fix } from '../findings.ts';
 import type { Os } from '../os.ts';
 import type { RequirementCheck } from '../requirement.ts';
 

@@ -4,8 +4,8 @@ import { formatList } from '../../../util/format-list.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { makeTempDir } from '../../../util/temp-dir.ts';
 import { buildDeviceTestCommand, qemuPrograms } from '../../qemu/command.ts';
+import { createManualFix, type Fix } from '../doctor-result.ts';
 import { isNativeArch } from '../facts.ts';
-import { createManualFix, type Fix } from '../findings.ts';
 import type { Os } from '../os.ts';
 import { type Component, createPackageFix, findPackage } from '../packages.ts';
 import {
@@ -74,7 +74,7 @@ export const checkQemuImg: RequirementCheck = async ({ run, os }) =>
  */
 export const checkQemuBuild: RequirementCheck = async (host) => {
   const programs = await Promise.all([checkQemu(host), checkQemuImg(host)]);
-  if (programs.some((finding) => finding?.status !== 'ok')) return null;
+  if (programs.some((doctorResult) => doctorResult?.status !== 'ok')) return null;
   const dir = makeTempDir('qemu');
   try {
     const disk = join(dir, 'disk.qcow2');

@@ -8,7 +8,7 @@ import {
   sumMemoryMiB,
   type Topology,
 } from '../../state/topology.ts';
-import { createManualFix, type Finding } from '../findings.ts';
+import { createManualFix, type DoctorResult } from '../doctor-result.ts';
 import { isVersionAtLeast, type RequirementCheck } from '../requirement.ts';
 
 /** Returns true if a Node.js version matches `engines` in package.json. */
@@ -103,11 +103,11 @@ export const checkMemory: RequirementCheck = ({ options, facts }) => {
  * halab shows the warning before it creates the VMs. With too little memory, the VMs still start,
  * but slowly.
  */
-export function describeLowMemory(findings: readonly Finding[]): string | null {
-  const finding = findings.find(({ id, status }) => id === 'memory' && status === 'warning');
-  if (finding === undefined) return null;
-  const { found: availableMemory, needed: requiredMemory } = finding;
-  const { explanation = '', commands = [] } = finding.fix ?? {};
+export function describeLowMemory(results: readonly DoctorResult[]): string | null {
+  const result = results.find(({ id, status }) => id === 'memory' && status === 'warning');
+  if (result === undefined) return null;
+  const { found: availableMemory, needed: requiredMemory } = result;
+  const { explanation = '', commands = [] } = result.fix ?? {};
   const advice =
     commands.length === 0 ? explanation : explanation.replace(/\.$/, `: ${commands.join(', ')}`);
   return `${availableMemory}, but the lab needs ${requiredMemory}. ${advice}`;

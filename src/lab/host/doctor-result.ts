@@ -1,5 +1,5 @@
 /** The result of checking one requirement. */
-export interface Finding {
+export interface DoctorResult {
   /** A stable identifier for scripts, such as "vagrant" or "acceleration". */
   readonly id: string;
   /** The display name, such as "Vagrant" or "Hardware acceleration". */
@@ -32,11 +32,11 @@ export interface Fix {
  * Returns true if a host check found a problem that prevents the lab from running. Such a result
  * has the status "missing" or "too-old". Returns false for warnings and for checks that timed out.
  */
-export const isBlocking = (finding: Finding): boolean =>
-  finding.status === 'missing' || finding.status === 'too-old';
+export const isBlocking = (result: DoctorResult): boolean =>
+  result.status === 'missing' || result.status === 'too-old';
 
-/** Returns true if halab can fix a finding by installing software. */
-export const isInstallable = ({ fix }: Finding): boolean =>
+/** Returns true if halab can fix a result by installing software. */
+export const isInstallable = ({ fix }: DoctorResult): boolean =>
   fix !== null && (fix.packages.length > 0 || fix.downloadsVagrant === true);
 
 /** Returns a fix that only the user can apply. */

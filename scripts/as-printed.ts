@@ -9,7 +9,7 @@
 // assumes that one node is active and another one is, the two names are swapped.
 //
 // Exits with 1 if the printed commands did not solve a task, or if a tool reported a command as
-// deprecated. Review the other findings by hand: a lesson may show a transient state, or a command
+// deprecated. Review the other reports by hand: a lesson may show a transient state, or a command
 // that fails on purpose.
 
 import { parseArgs } from 'node:util';

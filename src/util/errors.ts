@@ -107,7 +107,7 @@ export function explainFileSystemError(error: unknown): HalabError | null {
     case 'ENXIO':
       return new HalabError(`halab cannot use ${pathLabel}.`, {
         reason: `${wrongFileTypeReasons[code]} (${error.message}).`,
-        next: `Inspect the path (ls -ld ${formatShellCommand([path ?? 'PATH'])}), or set HALAB_HOME to another directory.`,
+        next: `Examine the path (ls -ld ${formatShellCommand([path ?? 'PATH'])}), or set HALAB_HOME to another directory.`,
         cause: error,
       });
     case 'EIO':

@@ -86,7 +86,7 @@ function makeDirRecursive(dir: string, mode: number, target: string): void {
   const createError = (reason: string): HalabError =>
     new HalabError(`Cannot create the directory ${target}.`, {
       reason,
-      next: `Inspect the path (ls -ld ${formatShellCommand([dir])}), or set HALAB_HOME to another directory.`,
+      next: `Examine the path (ls -ld ${formatShellCommand([dir])}), or set HALAB_HOME to another directory.`,
     });
   const stats = statSync(dir, { throwIfNoEntry: false });
   if (stats?.isDirectory() === true) return;

@@ -35,7 +35,7 @@ export interface HostCheckDeps {
   readonly testAccelerator: typeof testAccelerator;
 }
 
-/** Everything that a requirement check may use to inspect the host. */
+/** Everything that a requirement check may use to query the host. */
 export interface HostContext {
   readonly run: Runner;
   readonly options: HostCheckOptions;

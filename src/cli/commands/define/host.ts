@@ -92,7 +92,7 @@ function defineBoxCommand(program: Command, bind: Bind): void {
   box
     .command('show')
     .description("show the box's packages, checksums and build inputs")
-    .argument('[file]', 'box file to inspect (default: the box built on this host)')
+    .argument('[file]', 'box file to describe (default: the box built on this host)')
     .addOption(archOption())
     .addOption(boxCourseOption())
     .addOption(jsonOption())

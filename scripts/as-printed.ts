@@ -14,9 +14,9 @@
 
 import { parseArgs } from 'node:util';
 import { $ } from 'zx';
+import { openSession } from '../src/app/saved-work/open.ts';
 import { findServiceNode } from '../src/app/session/active-node.ts';
 import { evaluateTask } from '../src/app/session/check.ts';
-import { openSession } from '../src/app/session/open.ts';
 import { runLessonStart, saveLessonStart } from '../src/app/session/reset.ts';
 import {
   hasDeprecationWarning,

@@ -19,7 +19,7 @@ import { rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { openSession } from '../src/app/session/open.ts';
+import { openSession } from '../src/app/saved-work/open.ts';
 import { runSolution } from '../src/app/session/solve.ts';
 import { getBusyReason } from '../src/cluster/idle.ts';
 import { observe } from '../src/cluster/observe.ts';
@@ -319,10 +319,10 @@ async function auditAll() {
     cleanPolls = problems.length === 0 ? cleanPolls + 1 : 0;
   }
   if (problems.length > 0) throw new ChaosFailure(problems.join('\n'));
-  const { activeFaults, pendingCheckpoint } = readLab(values.lab).state;
-  if (activeFaults.length > 0 || pendingCheckpoint !== null)
+  const { activeFaults, pendingCheckpoint, savedWork } = readLab(values.lab).state;
+  if (activeFaults.length > 0 || pendingCheckpoint !== null || savedWork.length > 0)
     throw new ChaosFailure(
-      `The lab state still lists unfinished work: ${JSON.stringify({ activeFaults, pendingCheckpoint })}`,
+      `The lab state still lists unfinished work: ${JSON.stringify({ activeFaults, pendingCheckpoint, savedWork })}`,
     );
 }
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { openSession } from '../../src/app/session/open.ts';
+import { openSession } from '../../src/app/saved-work/open.ts';
 import { restartFromDisks } from '../../src/app/session/power.ts';
 import { runSteps } from '../../src/app/session/solve.ts';
 import { thisCheckout, withNewLab } from './checkout.ts';

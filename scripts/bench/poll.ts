@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { $ } from 'zx';
-import { openReadOnlySession } from '../../src/app/session/open.ts';
+import { openReadOnlySession } from '../../src/app/saved-work/open.ts';
 import { observe } from '../../src/cluster/observe.ts';
 import { listCourseUnits } from '../../src/course/model/units.ts';
 import { buildSshCommand } from '../../src/lab/ssh/ssh.ts';

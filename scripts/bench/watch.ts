@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openReadOnlySession } from '../../src/app/session/open.ts';
+import { openReadOnlySession } from '../../src/app/saved-work/open.ts';
 import { type HalabTerminal, startHalab } from '../terminal/start-halab.ts';
 import { type BenchOptions, median } from './measure.ts';
 

@@ -9,6 +9,7 @@ import {
   getCurrentLesson,
   type Progress,
 } from '../course/progress/progress.ts';
+import type { LabState } from '../lab/state/lab.ts';
 import {
   defaultCourse,
   getLabDir,
@@ -209,11 +210,18 @@ async function completeTasksOrDrills(
 ): Promise<Candidate[]> {
   const course = await loadSelectedCourse(line);
   const { lesson: lessonId } = line.options;
+  const selectedId = lessonId ?? readChallengedLesson(line);
   const lesson =
-    lessonId === undefined
+    selectedId === undefined
       ? getCurrentLesson(course, readSelectedProgress(line))
-      : course.lessons.find(({ id }) => id === lessonId);
+      : course.lessons.find(({ id }) => id === selectedId);
   return (lesson?.[parts] ?? []).map(({ id, title }) => ({ value: id, description: title }));
+}
+
+function readChallengedLesson(line: ParsedLine): string | undefined {
+  if (!labExists(getSelectedLabName(line))) return undefined;
+  return (readJsonFile(labFiles.state(locateLab(line))) as Partial<LabState>).savedWork?.[0]
+    ?.lesson;
 }
 
 function readSelectedProgress(line: ParsedLine): Progress {

@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
 import { assertLabNamesFree } from '../../scripts/protect-labs.ts';
-import { openSession } from '../../src/app/session/open.ts';
+import { openSession } from '../../src/app/saved-work/open.ts';
 import { solveLessons } from '../../src/app/session/reset.ts';
 import type { Session } from '../../src/app/session/session.ts';
 import { runSteps } from '../../src/app/session/solve.ts';

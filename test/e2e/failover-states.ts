@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
 import { assertLabNamed } from '../../scripts/protect-labs.ts';
 import { collectForFailoverCheck } from '../../src/app/diagnosis/failover.ts';
-import { openSession } from '../../src/app/session/open.ts';
+import { openSession } from '../../src/app/saved-work/open.ts';
 import { runSteps } from '../../src/app/session/solve.ts';
 import { parseObservation } from '../../src/cluster/parse-observation.ts';
 import { evaluateCheck } from '../../src/course/checks/index.ts';

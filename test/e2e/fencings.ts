@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
 import { assertLabNamed } from '../../scripts/protect-labs.ts';
-import { openSession } from '../../src/app/session/open.ts';
+import { openSession } from '../../src/app/saved-work/open.ts';
 import { formatVerdictLines } from '../../src/app/smoke/expectations.ts';
 import { checkSchema, evaluateCheck } from '../../src/course/checks/index.ts';
 import { formatVerdict, isPassed } from '../../src/course/checks/verdict.ts';

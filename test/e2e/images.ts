@@ -19,7 +19,7 @@ import { fileURLToPath } from 'node:url';
 import { $ } from 'zx';
 import { auditCluster } from '../../scripts/audit/audit.ts';
 import { assertLabNamesFree } from '../../scripts/protect-labs.ts';
-import { openSession } from '../../src/app/session/open.ts';
+import { openSession } from '../../src/app/saved-work/open.ts';
 import { listImageFiles } from '../../src/lab/image/manifest.ts';
 import { listImages, readLabImage } from '../../src/lab/image/store.ts';
 import { labFiles, readLab, updateLab } from '../../src/lab/state/lab.ts';

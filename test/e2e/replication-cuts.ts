@@ -9,7 +9,7 @@ import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
 import { assertLabNamed } from '../../scripts/protect-labs.ts';
 import { runDrill } from '../../src/app/drills/run.ts';
-import { openSession } from '../../src/app/session/open.ts';
+import { openSession } from '../../src/app/saved-work/open.ts';
 import { formatVerdictLines } from '../../src/app/smoke/expectations.ts';
 import { getLesson } from '../../src/course/progress/pick.ts';
 

@@ -14,13 +14,13 @@ import { parseArgs } from 'node:util';
 import { parse } from 'yaml';
 import * as z from 'zod';
 import { runDrill } from '../../src/app/drills/run.ts';
+import { openSession } from '../../src/app/saved-work/open.ts';
 import { evaluateTask } from '../../src/app/session/check.ts';
 import {
   deleteCheckpoints,
   restoreCheckpoint,
   saveCurrentWork,
 } from '../../src/app/session/checkpoints.ts';
-import { openSession } from '../../src/app/session/open.ts';
 import { runSteps } from '../../src/app/session/solve.ts';
 import { waitUntilTaskSolved } from '../../src/app/smoke/expectations.ts';
 import { getLesson } from '../../src/course/progress/pick.ts';

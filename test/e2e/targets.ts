@@ -1,4 +1,4 @@
-import { openSession } from '../../src/app/session/open.ts';
+import { openSession } from '../../src/app/saved-work/open.ts';
 import { resolveTargets } from '../../src/app/session/run-lesson-commands.ts';
 
 /** Returns the machines on which a learner would type a step of a solution now. */

@@ -5,30 +5,30 @@ import {
 } from '../../course/progress/progress.ts';
 import { describePlan } from '../../lab/host/fix.ts';
 import { withEventLog } from '../../lab/state/event-log.ts';
-import { type Lab, labExists, readLab, readLabOrStub } from '../../lab/state/lab.ts';
+import { isInspecting, type Lab, labExists, readLab, readLabOrStub } from '../../lab/state/lab.ts';
 import { warnOnFailure } from '../../util/errors.ts';
 import { type Emit, printNotesToStderr } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';
 import { getHalabHome } from '../../util/paths.ts';
 import { describeTotal } from '../../util/plan.ts';
 import { runAndRecordDrill } from '../drills/run-and-record.ts';
-import { endChallenge, prepareLessonEntry, startChallenge } from '../lessons/challenge.ts';
+import { prepareLessonEntry, prepareLessonOnFirstEntry } from '../lessons/begin-lesson.ts';
 import { previewReset, resetLesson } from '../lessons/reset-lesson.ts';
 import { summarizeCourses } from '../lessons/summarize-courses.ts';
 import { stopLab } from '../lifecycle/down.ts';
 import { openShell } from '../lifecycle/shell.ts';
 import { configureLab, planLab, planStart, startMachines } from '../lifecycle/up.ts';
-import { checkTask } from '../session/check.ts';
-import { type CourseState, openCourseState, revealNextHint } from '../session/course-state.ts';
-import { endInspection, startInspection } from '../session/inspection.ts';
-import { isLabUp } from '../session/is-lab-up.ts';
+import { endChallenge, startChallenge } from '../saved-work/challenge.ts';
+import { endInspection, startInspection } from '../saved-work/inspection.ts';
 import {
   openSession,
   openSessionAllowingDrill,
   openSessionWithoutRecovery,
-} from '../session/open.ts';
+} from '../saved-work/open.ts';
+import { checkTask } from '../session/check.ts';
+import { type CourseState, openCourseState, revealNextHint } from '../session/course-state.ts';
+import { isLabUp } from '../session/is-lab-up.ts';
 import { assessHost, fixHost, type HostAssessment } from '../session/preflight.ts';
-import { prepareLessonOnFirstEntry } from '../session/reset.ts';
 import { defaultSessionDeps, type SessionDeps } from '../session/session.ts';
 import { offerCliInstall } from './cli-installation.ts';
 import type { HostDiagnosis, LabActions, LabStatus } from './lab-actions.ts';
@@ -144,21 +144,17 @@ function createMachineActions(context: ActionContext) {
  */
 function createLessonActions(context: ActionContext) {
   const { labName, deps } = context;
-  // Open a new session for each action, because a drill or the virtual switch may have been killed
-  // since the last one.
-  const open = (emit: Emit) => openSessionAllowingDrill(labName, context.withLog(emit), { deps });
+  const toContext = (emit: Emit) => ({ labName, emit: context.withLog(emit), deps });
   return {
     course: () => context.courseState.course,
     readProgress: () => context.courseState.progress(),
     updateProgress: (change) => context.courseState.update(change),
-    startChallenge: async (lesson, emit) =>
-      startChallenge(await open(emit), lesson, context.withLog(emit)),
-    endChallenge: async (emit) => endChallenge(await open(emit), context.withLog(emit)),
-    async checkPrerequisites(lesson, signal, emit) {
-      return prepareLessonEntry(await open(emit), lesson, context.withLog(emit), signal);
-    },
+    startChallenge: (lesson, emit) => startChallenge(toContext(emit), lesson),
+    endChallenge: (emit) => endChallenge(toContext(emit)),
+    checkPrerequisites: (lesson, signal, emit) =>
+      prepareLessonEntry(toContext(emit), lesson, signal),
     async beginLesson(lesson, start, emit) {
-      if (start) await prepareLessonOnFirstEntry(await open(emit), lesson, context.withLog(emit));
+      if (start) await prepareLessonOnFirstEntry(toContext(emit), lesson);
       context.courseState.update((progress) =>
         start
           ? markLessonEntered(progress, lesson.id, new Date())
@@ -180,21 +176,15 @@ function createLessonActions(context: ActionContext) {
       });
     },
     async checkTask(lesson, task, onWait, signal, emit) {
-      return checkTask(await open(emit), lesson, task, { onWait, signal });
+      const session = await openSessionAllowingDrill(labName, context.withLog(emit), { deps });
+      return checkTask(session, lesson, task, { onWait, signal });
     },
     countHintsShown: (lesson, task) =>
       countHintsShown(context.courseState.progress(), lesson.id, task.id),
     revealNextHint: (lesson, task) => revealNextHint(context.courseState, lesson, task),
-    isInspecting: () => readLabOrStub(labName).state.isInspecting === true,
-    async setInspecting(isInspecting, emit) {
-      await (isInspecting ? startInspection : endInspection)(
-        await open(emit),
-        context.withLog(emit),
-      );
-    },
-    async runDrill(lesson, drill, emit, signal) {
-      const session = await openSession(labName, context.withLog(emit), { deps });
-      return runAndRecordDrill(session, lesson, drill, { emit: context.withLog(emit), signal });
-    },
+    isInspecting: () => isInspecting(readLabOrStub(labName).state),
+    setInspecting: (isOn, emit) => (isOn ? startInspection : endInspection)(toContext(emit)),
+    runDrill: (lesson, drill, emit, signal) =>
+      runAndRecordDrill(toContext(emit), lesson, drill, signal),
   } satisfies Partial<LabActions>;
 }

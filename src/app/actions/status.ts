@@ -7,7 +7,7 @@ import type { Machine } from '../../lab/state/machine.ts';
 import { sumOverFiles } from '../../util/disk-usage.ts';
 import { warnOnFailure } from '../../util/errors.ts';
 import { buildLinkViews, type LinkView } from '../live/links.ts';
-import { openReadOnlySession } from '../session/open.ts';
+import { openReadOnlySession } from '../saved-work/open.ts';
 import { findPendingStartup, type PendingStartup } from '../session/startup.ts';
 
 export interface MachineStatus extends Machine {

@@ -20,8 +20,9 @@ import { throwIfAborted } from '../../util/interruption.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 import { runStep } from '../../util/step.ts';
+import { withSavedWork } from '../saved-work/saved-work.ts';
 import { internalCheckpoints, type JournalExcerpt } from '../session/checkpoint-file.ts';
-import { deleteCheckpoints, saveCurrentWork, withSavedWork } from '../session/checkpoints.ts';
+import { deleteCheckpoints, saveCurrentWork } from '../session/checkpoints.ts';
 import { restartFromDisks } from '../session/power.ts';
 import { describeRestartLoop } from '../session/resource-failures.ts';
 import type { Session } from '../session/session.ts';
@@ -63,7 +64,7 @@ const OVERLOAD_TEXT =
 export async function runColdStart(context: Context): Promise<ColdStartResult> {
   const { session, emit } = context;
   await deleteCheckpoints(session, [internalCheckpoints.failedColdStart]);
-  return withSavedWork(session, { name: internalCheckpoints.work, emit }, async () => {
+  return withSavedWork(session, { emit }, async () => {
     const { value: found, loadPerCore } = await watchLoadPerCore(() => collectVerdicts(context));
     const verdicts = found.map((verdict) => formatVerdict(verdict, session.lab.state.name));
     if (verdicts.every(isPassed)) return { passed: true, verdicts, overload: null };

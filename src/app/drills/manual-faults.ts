@@ -5,11 +5,17 @@ import { injectFault, pickDefaultTarget } from '../../course/faults/inject.ts';
 import type { FaultParameters } from '../../course/faults/kind.ts';
 import type { FaultName } from '../../course/faults/kinds/index.ts';
 import { revertFault } from '../../course/faults/revert.ts';
-import { type ActiveFault, assertMachineExists, labExists, readLab } from '../../lab/state/lab.ts';
+import {
+  type ActiveFault,
+  assertMachineExists,
+  hasPendingCheckpoint,
+  labExists,
+  readLab,
+} from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';
+import { openSession, openSessionWithoutRecovery } from '../saved-work/open.ts';
 import { findVirtualAddressNode } from '../session/active-node.ts';
-import { openSession, openSessionWithoutRecovery } from '../session/open.ts';
 import type { Session } from '../session/session.ts';
 
 /** How long a fault's timer waits for the lab's lock. This is longer than any drill or reset. */
@@ -91,7 +97,7 @@ export async function revertMatchingFaults(
     if (isTimer && !labExists(labName)) return [];
     // Reverting one kind of fault does not require recovering an interrupted drill. An interrupted
     // checkpoint must be recovered first, because it may have left the VM paused.
-    const canSkipRecovery = kind !== undefined && readLab(labName).state.pendingCheckpoint === null;
+    const canSkipRecovery = kind !== undefined && !hasPendingCheckpoint(readLab(labName).state);
     const open = isTimer || canSkipRecovery ? openSessionWithoutRecovery : openSession;
     const session = await open(labName, emit, { isLocked: true });
     const faults = readLab(labName).state.activeFaults.filter(matches);

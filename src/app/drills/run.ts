@@ -29,7 +29,6 @@ import { describeOverload, readPressure, watchPressure } from '../../util/pressu
 import { runStep } from '../../util/step.ts';
 import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
-import { assertNotInspecting } from '../session/inspection.ts';
 import { listPacemakerNodes } from '../session/resource-failures.ts';
 import type { Session } from '../session/session.ts';
 import { getPollDelayMs, pollChecksUntilStable } from '../session/settle.ts';
@@ -104,7 +103,6 @@ export async function runDrill(
   drill: Drill,
   options: DrillOptions,
 ): Promise<DrillResult> {
-  assertNotInspecting(session);
   if (drill.fault !== undefined) return runFaultDrill(session, drill, options);
   const { emit, signal } = options;
   const { state: before } = await waitForStartState(session, drill, signal);

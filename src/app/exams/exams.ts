@@ -34,6 +34,7 @@ import {
   prepareIncident,
   resetCluster,
 } from '../incidents/prepare.ts';
+import { openSession, openSessionWithoutRecovery } from '../saved-work/open.ts';
 import {
   ensureDiskSpaceForCheckpoint,
   internalCheckpoints,
@@ -42,12 +43,11 @@ import {
 } from '../session/checkpoint-file.ts';
 import { restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
 import { examCommand } from '../session/incident-lab.ts';
-import { openSession, openSessionWithoutRecovery } from '../session/open.ts';
 import type { Session } from '../session/session.ts';
 import { createPlan, describeRestoreStage } from '../session/stages.ts';
 import { gradeWork, listGradingStages, mergeResults } from './grade.ts';
 import { buildAndReserveImages, listExamTargets } from './images.ts';
-import { keepSubmittedWork } from './submitted-work.ts';
+import { keepSubmittedWork, releaseGradedWork } from './submitted-work.ts';
 
 // What a learner does with an exam: start it, submit each part, or give up. Each step is recorded
 // before the next one begins, so a repeated submission continues where a killed one stopped.
@@ -132,6 +132,7 @@ export function resetToExam(
 
 export function saveExam(labName: string, exam: ExamAttempt, emit: Emit): ExamAttempt {
   updateAttemptFile(readLab(labName), emit, (file) => ({ ...file, exam }));
+  releaseGradedWork(readLab(labName), exam);
   if (exam.endedAt !== null) releaseImages(readLab(labName));
   return exam;
 }

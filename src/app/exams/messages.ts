@@ -36,7 +36,8 @@ export const examMessages = {
   answer: (tool: string): string => `Model answer (${tool})`,
   inspect: 'Inspect',
   confirmInspect: (part: number): string => `Restore the VMs that you submitted in part ${part}?`,
-  confirmInspectDetail: 'They replace the current VMs and their checkpoints.',
+  confirmInspectDetail:
+    'They replace the current VMs and their checkpoints, with any ungraded work.',
   confirmInspectButton: 'Restore the VMs',
   inspecting: (part: number): string =>
     `The VMs are as you submitted them in part ${part}. Nothing that you change affects your score.${part === 1 ? ' The grading began with a reboot of all nodes, so reboot them to see what it saw.' : ''}`,

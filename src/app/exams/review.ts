@@ -60,7 +60,7 @@ export function assertCanInspect(labName: string, partNumber: number, emit: Emit
   throw usageError(
     part.results === null
       ? `Part ${partNumber} was not graded, and halab has no saved VMs for it.`
-      : `halab no longer has the VMs of part ${partNumber}. It deletes them when another exam or incident starts, or when the disk is nearly full.`,
+      : `halab no longer has the VMs of part ${partNumber}. It deletes them when another exam or incident starts, or after the grading if the disk is nearly full.`,
     `Read the model answer: ${examCommand(labName, `answer ${partNumber}`)}`,
   );
 }

@@ -1,5 +1,7 @@
+import { rmSync } from 'node:fs';
+import { isUnknown } from '../../course/checks/verdict.ts';
 import type { Lab } from '../../lab/state/lab.ts';
-import { hasStash } from '../../lab/state/stashes.ts';
+import { getUngradedMarker, hasStash } from '../../lab/state/stashes.ts';
 import type { Emit } from '../../util/events.ts';
 import type { ExamAttempt } from '../attempts/exam-attempt.ts';
 import { stashCheckpoint } from '../images/stash.ts';
@@ -21,6 +23,13 @@ export function keepSubmittedWork(session: Session, partNumber: number, emit: Em
     const text = `halab cannot keep the VMs of part ${partNumber}, so you cannot inspect them after the exam. ${error.message}`;
     emit({ type: 'note', code: 'stash-failed', text });
   }
+}
+
+/** Allows halab to delete the stash of each part whose criteria have all been checked. */
+export function releaseGradedWork(lab: Lab, { parts }: ExamAttempt): void {
+  for (const [index, { results }] of parts.entries())
+    if (results !== null && !Object.values(results).some(isUnknown))
+      rmSync(getUngradedMarker(lab, getPartStash(index + 1).name), { force: true });
 }
 
 /** A part of a finished exam whose tasks the learner has seen. */

@@ -1,5 +1,5 @@
 import { isPassed, isUnknown } from '../../course/checks/verdict.ts';
-import { HalabError } from '../../util/errors.ts';
+import { HalabError, warnOnFailure } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';
 import {
@@ -12,9 +12,9 @@ import {
 } from '../attempts/exam-attempt.ts';
 import type { PrepareOptions } from '../incidents/prepare.ts';
 import { listHealthChecks } from '../incidents/requirements.ts';
+import { openSession, openSessionWithoutRecovery } from '../saved-work/open.ts';
 import { internalCheckpoints } from '../session/checkpoint-file.ts';
-import { deleteCheckpoints, restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
-import { openSession, openSessionWithoutRecovery } from '../session/open.ts';
+import { restoreCheckpoint, saveBeforeReplacing, saveCurrentWork } from '../session/checkpoints.ts';
 import { tryPowerOn } from '../session/power.ts';
 import { waitWhileBusy } from '../session/wait-while-busy.ts';
 import {
@@ -106,8 +106,6 @@ export const saveSubmittedWork = (labName: string, emit: Emit): Promise<void> =>
     const { checkpoints } = await openSessionWithoutRecovery(labName, emit, { isLocked: true });
     if ((await checkpoints()).some(({ name }) => name === submitted)) return;
     const session = await openSession(labName, emit, { isLocked: true });
-    // Opening the session has resumed a suspended lab, whose checkpoint now only takes space.
-    await deleteCheckpoints(session, [internalCheckpoints.suspended]);
     await saveCurrentWork(session, submitted, emit);
   });
 
@@ -128,6 +126,8 @@ export const gradeSavedWork = (
     if (attempt.endedAt !== null || getDeadline(attempt) !== null) return;
     const part = getCurrentPart(attempt);
     const isSkipped = skippedPart === findCurrentPartIndex(attempt) + 1;
+    if (isSkipped && part?.startedAt != null)
+      await keepSkippedWork(labName, skippedPart, options.emit);
     if (part !== undefined && (isSkipped || part.stoppedAt !== null)) {
       const results = isSkipped
         ? (part.provisionalResults ?? listUnknownResults(part))
@@ -137,6 +137,17 @@ export const gradeSavedWork = (
     }
     await advanceExam(labName, attempt, options);
   });
+
+/** Keeps the VMs of a skipped part. The instructor has confirmed the skip even if this fails. */
+async function keepSkippedWork(labName: string, partNumber: number, emit: Emit): Promise<void> {
+  const session = await openSessionWithoutRecovery(labName, emit, { isLocked: true });
+  const keep = async (): Promise<void> => {
+    if (!(await session.checkpoints()).some(({ name }) => name === submitted))
+      await saveBeforeReplacing(session, submitted, emit);
+    keepSubmittedWork(session, partNumber, emit);
+  };
+  await warnOnFailure(keep(), (text) => emit({ type: 'note', code: 'stash-failed', text }));
+}
 
 async function gradeCompletely(
   labName: string,

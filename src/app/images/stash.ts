@@ -1,9 +1,9 @@
-import { readFileSync, readlinkSync, symlinkSync } from 'node:fs';
+import { readFileSync, readlinkSync, symlinkSync, writeFileSync } from 'node:fs';
 import { linkImage } from '../../lab/image/store.ts';
 import { prepareClone } from '../../lab/lifecycle/bring-up.ts';
 import { removeMachines } from '../../lab/lifecycle/tear-down.ts';
 import { type Lab, labFiles, readLab, updateLab } from '../../lab/state/lab.ts';
-import { deleteStashes, getStash } from '../../lab/state/stashes.ts';
+import { deleteStashes, getStash, getUngradedMarker } from '../../lab/state/stashes.ts';
 import { writeFileDurably } from '../../util/durable-file.ts';
 import { makeDir } from '../../util/paths.ts';
 import { readCheckpointFile, writeCheckpointFile } from '../session/checkpoint-file.ts';
@@ -33,6 +33,7 @@ export function stashCheckpoint(session: Session, { name, checkpoint }: StashReq
     session.registeredCheckpoints().filter((saved) => saved.name === checkpoint),
   );
   writeFileDurably(labFiles.knownHosts(stash), readFileSync(labFiles.knownHosts(lab)));
+  writeFileSync(getUngradedMarker(lab, name), '');
   symlinkSync(readlinkSync(labFiles.image(lab)), labFiles.image(stash));
 }
 

@@ -9,7 +9,7 @@ import {
 } from '../../course/progress/select-incident.ts';
 import { releaseImages } from '../../lab/image/store.ts';
 import type { Lab } from '../../lab/state/lab.ts';
-import { readLabOrStub } from '../../lab/state/lab.ts';
+import { hasPendingCheckpoint, readLabOrStub } from '../../lab/state/lab.ts';
 import { defaultCourse } from '../../lab/state/layout.ts';
 import { deleteStashes } from '../../lab/state/stashes.ts';
 import { usageError } from '../../util/errors.ts';
@@ -23,8 +23,8 @@ import {
   updateAttemptFile,
 } from '../attempts/attempt-file.ts';
 import { loadCatalog } from '../attempts/catalog.ts';
+import { openSession } from '../saved-work/open.ts';
 import { incidentCommand } from '../session/incident-lab.ts';
-import { openSession } from '../session/open.ts';
 import { defaultSessionDeps } from '../session/session.ts';
 import { type ClientReport, readClientReport } from './client.ts';
 import type { GradingOptions } from './failover-tests.ts';
@@ -250,7 +250,7 @@ export async function giveUp(labName: string, emit: Emit): Promise<IncidentAttem
   return withLock(labName, 'ending the incident', async () => {
     const current = await loadOpenAttempt(labName, emit);
     // A killed check leaves the VMs in the middle of a test, whose downtime must not count.
-    if (current.lab.state.pendingCheckpoint !== null)
+    if (hasPendingCheckpoint(current.lab.state))
       await openSession(labName, emit, { isLocked: true });
     const at = new Date().toISOString();
     const shell = defaultSessionDeps.createShell(current.lab);

@@ -6,15 +6,12 @@ import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Plan } from '../../util/plan.ts';
 import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
 import { runStep } from '../../util/step.ts';
-import { internalCheckpoints } from '../session/checkpoint-file.ts';
-import { withSavedWork } from '../session/checkpoints.ts';
+import { withSavedWork } from '../saved-work/saved-work.ts';
 import type { Session } from '../session/session.ts';
 import { createPlan } from '../session/stages.ts';
 import { type GradingOptions, runFailoverTests } from './failover-tests.ts';
 import { type Grade, gradeVerdicts, listRequirements } from './requirements.ts';
 import { evaluateChecks } from './steps.ts';
-
-const GRADING_CHECKPOINT = internalCheckpoints.grading;
 
 /**
  * Grades what can be seen without disturbing the cluster: the service, its records and the
@@ -72,7 +69,7 @@ export async function testRepair(
   options: GradingOptions,
 ): Promise<Grade> {
   const shouldKeep = ({ status }: Grade) => status === 'passed';
-  return withSavedWork(session, { name: GRADING_CHECKPOINT, emit: options.emit, shouldKeep }, () =>
+  return withSavedWork(session, { emit: options.emit, shouldKeep }, () =>
     runTestsOrExplain(session, incident, options),
   );
 }

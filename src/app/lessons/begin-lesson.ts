@@ -1,18 +1,28 @@
 import type { FormattedVerdict } from '../../course/checks/verdict.ts';
 import type { Lesson } from '../../course/model/lesson.ts';
-import { markLessonEntered, selectLesson } from '../../course/progress/progress.ts';
-import { readLab } from '../../lab/state/lab.ts';
+import { hasChangedMachinesLast } from '../../course/progress/challenge.ts';
+import {
+  getLessonStatus,
+  isTaskDone,
+  markLessonEntered,
+  selectLesson,
+  unlocksDependents,
+} from '../../course/progress/progress.ts';
+import { isInspecting, readLab } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
-import { hasUnfinishedOperation } from '../session/active-faults.ts';
-import type { CourseState } from '../session/course-state.ts';
-import { openSession } from '../session/open.ts';
-import { prepareLessonOnFirstEntry } from '../session/reset.ts';
-import { prepareLessonEntry } from './challenge.ts';
+import { endChallenge } from '../saved-work/challenge.ts';
+import {
+  type LabContext,
+  openSession,
+  openSessionAllowingDrill,
+  withLab,
+} from '../saved-work/open.ts';
+import { type CourseState, loadCourseState } from '../session/course-state.ts';
+import { findUnmetEntryChecks } from '../session/entry-checks.ts';
+import { runLessonStart, trySaveLessonStart } from '../session/reset.ts';
 
 export type BeginLessonResult =
   | { readonly status: 'begun' }
-  /** A drill or a checkpoint operation is unfinished, so the VMs were not touched. */
-  | { readonly status: 'postponed' }
   | { readonly status: 'prerequisites-unmet'; readonly verdicts: readonly FormattedVerdict[] };
 
 /**
@@ -27,13 +37,54 @@ export async function beginLesson(
   lesson: Lesson,
   emit: Emit,
 ): Promise<BeginLessonResult> {
-  const { state } = readLab(labName);
   courseState.update((progress) => selectLesson(progress, lesson.id));
-  if (hasUnfinishedOperation(state)) return { status: 'postponed' };
-  const session = await openSession(labName, emit);
-  const verdicts = await prepareLessonEntry(session, lesson, emit);
+  // The prerequisites cannot be judged while another process runs a drill.
+  await openSession(labName, emit);
+  const verdicts = await prepareLessonEntry({ labName, emit }, lesson);
   if (verdicts.length > 0) return { status: 'prerequisites-unmet', verdicts };
-  await prepareLessonOnFirstEntry(session, lesson, emit);
+  await prepareLessonOnFirstEntry({ labName, emit }, lesson);
   courseState.update((progress) => markLessonEntered(progress, lesson.id, new Date()));
   return { status: 'begun' };
+}
+
+/**
+ * Ends any challenge before the learner enters a lesson, and returns the lesson's unmet entry
+ * checks. A finished lesson is only being read again, so the challenge continues without checks.
+ */
+export async function prepareLessonEntry(
+  context: LabContext,
+  lesson: Lesson,
+  signal?: AbortSignal,
+): Promise<readonly FormattedVerdict[]> {
+  const session = await openSessionAllowingDrill(context.labName, context.emit, context);
+  // The checks would fail on these VMs and suggest a reset, which discards the saved work.
+  if (isInspecting(session.lab.state)) return [];
+  const progress = session.progress();
+  if (progress.challenge !== undefined) {
+    if (unlocksDependents(getLessonStatus(session.course, progress, lesson.id))) return [];
+    await endChallenge(context);
+  }
+  // A lesson's tasks may undo its own preconditions, for example by putting a node in standby.
+  const isResumed =
+    lesson.tasks.some(({ id }) => isTaskDone(progress, lesson.id, id)) &&
+    hasChangedMachinesLast(session.course, progress, lesson);
+  return isResumed ? [] : findUnmetEntryChecks(session, lesson, signal);
+}
+
+/**
+ * Prepares the VMs when the learner opens a lesson for the first time. Runs the lesson's setup
+ * scripts, then saves a checkpoint. If the checkpoint cannot be saved, this emits a note instead of
+ * throwing, so that the learner can continue.
+ * @throws HalabError if a setup script fails.
+ */
+export async function prepareLessonOnFirstEntry(
+  context: LabContext,
+  lesson: Lesson,
+): Promise<void> {
+  const { course, progress } = await loadCourseState(readLab(context.labName), context.emit);
+  if (getLessonStatus(course, progress(), lesson.id) !== 'open') return;
+  await withLab(context, 'work-on-course', `starting "${lesson.title}"`, async (session) => {
+    await runLessonStart(session, lesson, context.emit);
+    await trySaveLessonStart(session, lesson, context.emit);
+  });
 }

@@ -13,9 +13,9 @@ import { defaultFlavour, hasImage } from '../images/identity.ts';
 import { listStartStages } from '../images/stages.ts';
 import { createImageSource } from '../images/start-from-image.ts';
 import { bringUpMachines } from '../lifecycle/up.ts';
+import { openSession } from '../saved-work/open.ts';
 import { getLessonCheckpointName, isInternalName } from '../session/checkpoint-file.ts';
 import { deleteCheckpoints } from '../session/checkpoints.ts';
-import { openSession } from '../session/open.ts';
 import { resetToLessonStart } from '../session/reset.ts';
 import { findResetRoute, type ResetRoute, shouldCloneImage } from '../session/reset-route.ts';
 import type { Session } from '../session/session.ts';
@@ -58,6 +58,7 @@ export async function resetLesson(
     const images = createImageSource(session, flavour, imageContext);
     const resetOptions = { emit, signal, flavour, rebuild, images };
     const restored = await resetToLessonStart(session, lesson, resetOptions);
+    updateLab(restored.lab, { savedWork: [] });
     restored.update((progress) =>
       resetLessonProgress(restored.course, progress, lesson, { forget, at: new Date() }),
     );

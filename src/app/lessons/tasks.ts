@@ -4,10 +4,8 @@ import { assertLessonStarted, pickLesson, pickTask } from '../../course/progress
 import { getLessonStatus, type Progress } from '../../course/progress/progress.ts';
 import type { Emit } from '../../util/events.ts';
 import { Interrupted } from '../../util/interruption.ts';
-import { withLock } from '../../util/lock.ts';
+import { openSession, withLab } from '../saved-work/open.ts';
 import { checkTask } from '../session/check.ts';
-import { assertNotInspecting } from '../session/inspection.ts';
-import { openSession } from '../session/open.ts';
 import { runSolution } from '../session/solve.ts';
 
 /**
@@ -46,9 +44,8 @@ export async function solveTask(
   flavour: Flavour,
   emit: Emit,
 ): Promise<void> {
-  const session = await openSession(labName, emit);
-  assertNotInspecting(session);
-  await withLock(labName, `running the solution of "${task.title}"`, () =>
+  const purpose = `running the solution of "${task.title}"`;
+  await withLab({ labName, emit }, 'work-on-challenge', purpose, (session) =>
     runSolution(session, task, flavour, ({ on }) =>
       emit({ type: 'note', code: 'solution-runs', text: `Running on ${on.join(' and ')}` }),
     ),

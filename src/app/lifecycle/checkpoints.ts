@@ -1,9 +1,12 @@
-import { assertNoChallenge } from '../../course/progress/challenge.ts';
 import { listStashNames } from '../../lab/state/stashes.ts';
 import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { withLock } from '../../util/lock.ts';
+import { startInspection } from '../saved-work/inspection.ts';
+import { openSessionWithoutRecovery, withLab } from '../saved-work/open.ts';
+import { deleteReleasedWork } from '../saved-work/saved-work.ts';
+import { assertAllowed } from '../session/allowed-actions.ts';
 import {
   assertCheckpointName,
   getLessonCheckpointName,
@@ -11,8 +14,6 @@ import {
 } from '../session/checkpoint-file.ts';
 import { deleteCheckpoints, restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
 import { incidentCommand, isIncidentLab } from '../session/incident-lab.ts';
-import { assertNotInspecting, startInspection } from '../session/inspection.ts';
-import { openSession, openSessionWithoutRecovery } from '../session/open.ts';
 import type { Session } from '../session/session.ts';
 
 /**
@@ -25,11 +26,12 @@ export async function saveNamedCheckpoint(
   emit: Emit,
 ): Promise<void> {
   assertCheckpointName(name);
-  const session = await openSession(labName, emit);
-  await withLock(labName, `saving the checkpoint "${name}"`, () => {
-    assertNotInspecting(session);
-    return saveCheckpoint(session, { name, lesson: null, builtFrom: null }, emit);
-  });
+  await withLab(
+    { labName, emit },
+    'save-checkpoint',
+    `saving the checkpoint "${name}"`,
+    (session) => saveCheckpoint(session, { name, lesson: null, builtFrom: null }, emit),
+  );
 }
 
 /**
@@ -46,15 +48,15 @@ export async function restoreNamedCheckpoint(
       `The checkpoint "${name}" is from before the incident, so restoring it would remove the cause.`,
       `Start a new incident instead: ${incidentCommand(labName, 'start')}`,
     );
-  if (name === internalCheckpoints.failedColdStart)
-    return startInspection(await openSession(labName, emit), emit);
+  if (name === internalCheckpoints.failedColdStart) return startInspection({ labName, emit });
   const session = await openSessionWithoutRecovery(labName, emit);
-  await withLock(labName, `restoring the checkpoint "${name}"`, () => {
+  await withLock(labName, `restoring the checkpoint "${name}"`, async () => {
     // An older checkpoint would undo the setup of the challenge. The list is in order of creation.
     const names = session.registeredCheckpoints().map((saved) => saved.name);
     if (names.slice(0, names.indexOf(internalCheckpoints.challenge) + 1).includes(name))
-      assertNoChallenge(labName, session.progress());
-    return restoreCheckpoint(session, name, emit);
+      assertAllowed(labName, 'replace-saved-work');
+    await restoreCheckpoint(session, name, emit);
+    await deleteReleasedWork(session);
   });
 }
 
@@ -62,26 +64,21 @@ export async function restoreNamedCheckpoint(
  * Deletes a checkpoint while holding the lab's lock.
  * @throws HalabError (exit 2) if there is no such checkpoint, or halab still needs it.
  */
-export async function deleteNamedCheckpoint(
-  labName: string,
-  name: string,
-  emit: Emit,
-): Promise<void> {
-  const session = await openSession(labName, emit);
-  const checkpoints = await session.checkpoints();
-  if (!checkpoints.some((checkpoint) => checkpoint.name === name))
-    throw usageError(`There is no checkpoint "${name}".`, halabCommand(labName, 'checkpoint list'));
-  await withLock(labName, `deleting the checkpoint "${name}"`, () => {
+export const deleteNamedCheckpoint = (labName: string, name: string, emit: Emit): Promise<void> =>
+  withLab({ labName, emit }, 'manage', `deleting the checkpoint "${name}"`, async (session) => {
+    if (!(await session.checkpoints()).some((checkpoint) => checkpoint.name === name))
+      throw usageError(
+        `There is no checkpoint "${name}".`,
+        halabCommand(labName, 'checkpoint list'),
+      );
     assertNotNeeded(session, name);
-    return deleteCheckpoints(session, [name]);
+    await deleteCheckpoints(session, [name]);
   });
-}
 
 /** Protects the checkpoints that hold the only copy of the learner's work. */
-function assertNotNeeded(session: Session, name: string): void {
-  const { lab } = session;
-  if (name === internalCheckpoints.work) assertNotInspecting(session);
-  if (name === internalCheckpoints.challenge) assertNoChallenge(lab.state.name, session.progress());
+function assertNotNeeded({ lab }: Session, name: string): void {
+  if (lab.state.savedWork.some(({ checkpoint }) => checkpoint === name))
+    assertAllowed(lab.state.name, 'replace-saved-work');
   // A stash shares the disks with the VMs, and would lose its checkpoint too.
   if (name === internalCheckpoints.submitted && listStashNames(lab).length > 0)
     throw usageError(

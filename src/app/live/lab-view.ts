@@ -12,7 +12,7 @@ import {
   type Progress,
 } from '../../course/progress/progress.ts';
 import type { FenceEvent, PowerState } from '../../lab/engine/engine.ts';
-import { type Lab, runsIncidents, runsScenario } from '../../lab/state/lab.ts';
+import { isInspecting, type Lab, runsIncidents, runsScenario } from '../../lab/state/lab.ts';
 import type { Machine, MachineRole } from '../../lab/state/machine.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import type { Activity, DrillSummary, RunningStep } from './activity.ts';
@@ -159,7 +159,7 @@ export function buildLabView(input: LabViewInput, now: Date): LabView {
     nextPollAt: input.nextPollAt?.toISOString() ?? null,
     pausedReason: input.pausedReason,
     isLabDaemonDown: poll?.isLabDaemonDown === true,
-    isInspecting: labState.isInspecting === true,
+    isInspecting: isInspecting(labState),
     failedColdStartLogs: input.failedColdStartLogs ?? null,
     stateWarnings: input.stateWarnings ?? [],
     machines: machines.map((machine) => buildMachineView(machine, state, input)),

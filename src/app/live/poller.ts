@@ -11,7 +11,7 @@ import type { PowerState } from '../../lab/engine/engine.ts';
 import { createSshShell } from '../../lab/ssh/ssh.ts';
 import { accelerators } from '../../lab/state/accelerator.ts';
 import { followEvents, getEventLogFile } from '../../lab/state/event-log.ts';
-import { type Lab, readLab, runsIncidents } from '../../lab/state/lab.ts';
+import { hasPendingCheckpoint, type Lab, readLab, runsIncidents } from '../../lab/state/lab.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { runLocally } from '../../util/local-runner.ts';
@@ -177,9 +177,9 @@ export class Poller {
    */
   private getPausedReason(): string | null {
     const { lockHolder } = this;
-    const { name: labName, pendingCheckpoint, complete } = this.lab.state;
+    const { name: labName, complete } = this.lab.state;
     const isForIncidents = runsIncidents(this.lab.state);
-    const isReady = pendingCheckpoint === null && complete;
+    const isReady = !hasPendingCheckpoint(this.lab.state) && complete;
     // In a lab for incidents, the lock holder may be planting the cause, which nobody may watch.
     const canPollUnderLock =
       !isForIncidents && this.lab.machines.some(({ name }) => this.isConnected(name));
@@ -241,8 +241,7 @@ export class Poller {
    */
   private canConnect(machine: string): boolean {
     this.rereadLabState();
-    const { pendingCheckpoint, complete } = this.lab.state;
-    if (pendingCheckpoint !== null || !complete) return false;
+    if (hasPendingCheckpoint(this.lab.state) || !this.lab.state.complete) return false;
     return this.lockHolder === null || this.session.connections.isOpen(machine);
   }
 

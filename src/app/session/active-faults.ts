@@ -1,5 +1,12 @@
 import { formatFaultTarget } from '../../course/faults/links.ts';
-import { type ActiveFault, type LabState, runsIncidents } from '../../lab/state/lab.ts';
+import {
+  type ActiveFault,
+  findPendingRestore,
+  hasPendingCheckpoint,
+  isInspecting,
+  type LabState,
+  runsIncidents,
+} from '../../lab/state/lab.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
 
@@ -7,11 +14,8 @@ import { formatTimeOfDay } from '../../util/time-format.ts';
  * Returns true if a drill or a checkpoint operation has started but not finished. The process that
  * started it may still be running, or may have been killed.
  */
-export const hasUnfinishedOperation = ({
-  activeFaults,
-  pendingCheckpoint,
-}: Pick<LabState, 'activeFaults' | 'pendingCheckpoint'>): boolean =>
-  pendingCheckpoint !== null || hasDrillFault({ activeFaults });
+export const hasUnfinishedOperation = (state: LabState): boolean =>
+  hasPendingCheckpoint(state) || hasDrillFault(state);
 
 /**
  * Returns true if at least one active fault was injected by a drill, rather than by the learner
@@ -34,28 +38,23 @@ export const findOverdueFaults = (
  * Each message names the command that returns the lab to normal. This reads only the lab's state
  * file and contacts no VM.
  */
-export function describeActiveFaults(
-  {
-    name,
-    activeFaults,
-    pendingCheckpoint,
-    purpose,
-    isInspecting,
-  }: Pick<LabState, 'name' | 'activeFaults' | 'pendingCheckpoint' | 'purpose' | 'isInspecting'>,
-  now: Date,
-): string[] {
+export function describeActiveFaults(state: LabState, now: Date): string[] {
+  const { name, activeFaults, pendingCheckpoint } = state;
+  const pendingRestore = findPendingRestore(state);
   const undoCommand = halabCommand(name, 'fault --undo');
-  const recoverCommand = halabCommand(name, runsIncidents({ purpose }) ? 'up' : 'check');
+  const recoverCommand = halabCommand(name, runsIncidents(state) ? 'up' : 'check');
   const messages: string[] = [];
-  if (isInspecting)
+  if (isInspecting(state))
     messages.push(
       `The machines show a failed cold start, and changes to them will be discarded. To return to your work, run: ${halabCommand(name, 'drill --return')}`,
     );
-  if (pendingCheckpoint !== null)
+  if (pendingRestore !== null)
     messages.push(
-      pendingCheckpoint.operation === 'saving'
-        ? `Checkpoint "${pendingCheckpoint.name}" is being saved, which pauses the VMs for a few seconds. If the save was interrupted, your work is not lost. To resume the VMs, run: ${recoverCommand}`
-        : `Checkpoint "${pendingCheckpoint.name}" is being restored, or will be after a test. Changes to the VMs are discarded until then. If halab was interrupted, finish the restore by running: ${recoverCommand}`,
+      `Checkpoint "${pendingRestore}" is being restored, or will be after a test. Do not change the VMs until then. If halab was interrupted, finish the restore by running: ${recoverCommand}`,
+    );
+  else if (pendingCheckpoint !== null)
+    messages.push(
+      `Checkpoint "${pendingCheckpoint.name}" is being saved, which pauses the VMs for a few seconds. If the save was interrupted, your work is not lost. To resume the VMs, run: ${recoverCommand}`,
     );
   for (const fault of activeFaults) {
     const { kind, since, until, drill } = fault;

@@ -1,13 +1,12 @@
 import type { CheckSpec } from '../../course/checks/index.ts';
 import { isChallenge } from '../../course/model/challenge.ts';
 import type { Lesson, Task } from '../../course/model/lesson.ts';
-import { assertNoChallenge } from '../../course/progress/challenge.ts';
 import { markTaskDone } from '../../course/progress/progress.ts';
 import { logEvent } from '../../lab/state/event-log.ts';
-import { readLab } from '../../lab/state/lab.ts';
+import { findPendingRestore, readLab } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { assertNotInspecting } from './inspection.ts';
+import { assertAllowed } from './allowed-actions.ts';
 import type { Session } from './session.ts';
 import {
   pollChecksUntilStable,
@@ -97,16 +96,14 @@ function assertNotInterrupted({ lab }: Session, signal: AbortSignal | undefined)
 /** @throws HalabError (exit 2) if the VMs hold something other than the work on this task. */
 function assertCanCheck(session: Session, lesson: Lesson, task: Task): void {
   const labName = session.lab.state.name;
-  const progress = session.progress();
-  const { challenge } = progress;
-  assertNotInspecting(session);
-  if (challenge?.lesson !== lesson.id) assertNoChallenge(labName, progress);
+  const { challenge } = session.progress();
+  assertAllowed(labName, challenge?.lesson === lesson.id ? 'work-on-challenge' : 'work-on-course');
   if (isChallenge(task) && (challenge === undefined || challenge.phase === 'changing'))
     throw usageError(
       'The challenge has ended, so halab cannot check it.',
       `Start it again: ${halabCommand(labName, 'challenge start')}`,
     );
-  if (readLab(labName).state.pendingCheckpoint?.operation === 'restoring')
+  if (findPendingRestore(readLab(labName).state) !== null)
     throw usageError(
       'The check has no result, because another command is testing or restoring the VMs.',
       `Wait for that command, then run: ${halabCommand(labName, 'check')}`,
@@ -145,9 +142,7 @@ export async function checkTask(
     const evidence = result.verdicts.map((verdict) => verdict.evidence).join(' ');
     session.update((progress) => {
       const updated = markTaskDone(progress, lesson.id, task.id, evidence, new Date());
-      return isChallenge(task) && progress.challenge?.phase === 'open'
-        ? { ...updated, challenge: { lesson: lesson.id, phase: 'solved' } }
-        : updated;
+      return isChallenge(task) ? { ...updated, isChallengeSolved: true } : updated;
     });
   }
   return result;

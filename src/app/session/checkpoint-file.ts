@@ -5,7 +5,7 @@ import { clusterUnits } from '../../cluster/stacks/index.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import { acceleratorNames, cpuVendors } from '../../lab/state/accelerator.ts';
 import { type Lab, labFiles } from '../../lab/state/lab.ts';
-import { deleteStashes, listStashNames } from '../../lab/state/stashes.ts';
+import { deleteStashes, listGradedStashes } from '../../lab/state/stashes.ts';
 import { sumMemoryMiB } from '../../lab/state/topology.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
@@ -83,10 +83,10 @@ export const getLessonCheckpointName = (lesson: string): string => `lesson-${les
 /** The checkpoints that halab replaces and deletes without asking. */
 export const internalCheckpoints = {
   challenge: 'before-challenge',
-  grading: 'before-grading',
+  inspection: 'your-work',
+  trial: 'your-work',
+  suspension: 'suspended',
   submitted: 'submitted',
-  suspended: 'suspended',
-  work: 'your-work',
   failedColdStart: 'failed-cold-start',
 } as const;
 
@@ -185,9 +185,9 @@ const getCheckpointMiB = (lab: Lab): number => sumMemoryMiB(lab.machines) + 256;
 export const hasSpaceForCheckpoint = (lab: Lab): boolean =>
   getFreeMiB(lab) >= getCheckpointMiB(lab);
 
-/** Deletes stashes until a checkpoint fits on the disk. The first part of an exam goes last. */
+/** Deletes graded stashes until a checkpoint fits on the disk. An exam's first part goes last. */
 export function pruneStashes(lab: Lab, emit: Emit): void {
-  for (const name of listStashNames(lab).toReversed()) {
+  for (const name of listGradedStashes(lab).toReversed()) {
     if (hasSpaceForCheckpoint(lab)) return;
     deleteStashes(lab, [name]);
     const text = `The disk is nearly full, so halab deleted the VMs that it kept for the review of your exam (${name}).`;
@@ -196,7 +196,7 @@ export function pruneStashes(lab: Lab, emit: Emit): void {
 }
 
 /**
- * Checks that the disk has space for a checkpoint, and deletes stashes if it has not.
+ * Checks that the disk has space for a checkpoint, and deletes graded stashes if it has not.
  * @throws HalabError (exit 3) if there is too little free space.
  */
 export function ensureDiskSpaceForCheckpoint(lab: Lab, emit: Emit): void {

@@ -10,7 +10,7 @@ import { waitForRecovery } from '../../course/faults/wait-for-recovery.ts';
 import { flushRootFileSystems } from '../../lab/engine/flush.ts';
 import { chooseAccelerator } from '../../lab/lifecycle/accelerator.ts';
 import { findCpuMismatch, getVirtualCpu } from '../../lab/state/accelerator.ts';
-import { readLab, updateLab } from '../../lab/state/lab.ts';
+import { readLab, type SavedWork, updateLab } from '../../lab/state/lab.ts';
 import type { Machine } from '../../lab/state/machine.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
@@ -57,7 +57,7 @@ export async function saveCheckpoint(
 ): Promise<Checkpoint> {
   await assertCanSaveCheckpoint(session, request.name);
   // An inspection saves the work just before it restores the failed cold start.
-  if (request.name !== internalCheckpoints.work) await pruneFailedColdStart(session, emit);
+  if (request.name !== internalCheckpoints.inspection) await pruneFailedColdStart(session, emit);
   ensureDiskSpaceForCheckpoint(session.lab, emit);
   const title = `Saving ${describeCheckpoint(session, request)}`;
   return runStep(emit, { step: 'checkpoint', title, estimateSeconds: 8 }, () =>
@@ -95,32 +95,41 @@ export async function saveCurrentWork(
 }
 
 /**
- * Saves the VMs, runs a test that disturbs them, and restores them unless `shouldKeep` accepts the
- * result. If this process is killed, the next command restores them. The caller must hold the lab
- * lock.
- * @throws The errors of `test`, and a HalabError if the VMs cannot be saved or restored.
+ * Saves VMs that are about to be replaced, even if they have an active fault. If their memory does
+ * not fit on the disk, this powers them off and saves only their disks.
+ * @throws HalabError (exit 3) if saving fails.
  */
-export async function withSavedWork<Result>(
+export async function saveBeforeReplacing(
   session: Session,
-  {
-    name,
-    emit,
-    shouldKeep,
-  }: { name: string; emit: Emit; shouldKeep?: (result: Result) => boolean },
-  test: () => Promise<Result>,
-): Promise<Result> {
-  await saveCurrentWork(session, name, emit);
-  updateLab(session.lab, { pendingCheckpoint: { operation: 'restoring', name } });
-  let isKept = false;
-  try {
-    const result = await test();
-    isKept = shouldKeep?.(result) ?? false;
-    return result;
-  } finally {
-    if (isKept) updateLab(session.lab, { pendingCheckpoint: null });
-    else await restoreCheckpoint(session, name, emit);
-    await deleteCheckpoints(session, [name]);
+  name: string,
+  emit: Emit,
+): Promise<void> {
+  if (!hasSpaceForCheckpoint(session.lab)) {
+    const text = `The disk is nearly full, so "${name}" holds only the disks, and its VMs are off.`;
+    emit({ type: 'note', code: 'memory-not-saved', text });
+    await flushRootFileSystems(session.engine);
+    await powerOffAll(session, emit);
   }
+  await runStep(emit, { step: 'checkpoint', title: `Saving "${name}"`, estimateSeconds: 8 }, () =>
+    saveSnapshots(session, { name, lesson: null, builtFrom: null, mayBeUnstable: true }),
+  );
+}
+
+export const listPoweredOn = async ({ engine }: Session): Promise<string[]> =>
+  Object.entries(await engine.getStates())
+    .filter(([, power]) => power === 'running' || power === 'paused')
+    .map(([machine]) => machine);
+
+/** Cuts the power of all VMs. */
+export async function powerOffAll(session: Session, emit: Emit): Promise<void> {
+  const machines = await listPoweredOn(session);
+  if (machines.length === 0) return;
+  await runStep(emit, { step: 'power-off', title: 'Powering off the VMs' }, async () => {
+    await Promise.all(machines.map(session.connections.closeAll));
+    // Pause all VMs first, or a node could fence its peer and so power it on again.
+    await forEachMachine(machines, session.engine.pause);
+    await forEachMachine(machines, session.engine.powerOff);
+  });
 }
 
 /** Records a save or its end. A pending restore stays, because it also undoes a partial save. */
@@ -263,11 +272,7 @@ export async function restoreCheckpoint(session: Session, name: string, emit: Em
       halabCommand(session.lab.state.name, 'checkpoint list'),
     );
   // Clean up after an interrupted save now, because the restore overwrites its marker.
-  const unfinished = readLab(session.lab.state.name).state.pendingCheckpoint;
-  if (unfinished?.operation === 'saving') {
-    const isRegistered = checkpoints.some((known) => known.name === unfinished.name);
-    await resumeAfterSave(session, unfinished.name, isRegistered);
-  }
+  await finishInterruptedSave(session, emit);
   const { lab, engine, findAccelerator } = session;
   await chooseAccelerator(lab, engine, { findAccelerator, emit });
   const title = `Restoring the VMs to ${describeCheckpoint(session, checkpoint)}`;
@@ -284,9 +289,23 @@ export async function restoreCheckpoint(session: Session, name: string, emit: Em
 const QUICK_RESTORE_MS = 10_000;
 
 /**
+ * Returns the records of saved work as they are once a checkpoint replaces the state of the VMs.
+ * An open challenge continues, because the learner may save and restore checkpoints within it.
+ */
+function releaseSavedWork({ lab }: Session, restored: string): SavedWork[] {
+  const { savedWork } = readLab(lab.state.name).state;
+  const continues = ({ reason, checkpoint, phase }: SavedWork): boolean =>
+    checkpoint !== restored &&
+    ((reason === 'challenge' && phase === 'open') ||
+      restored === internalCheckpoints.suspension ||
+      restored === internalCheckpoints.failedColdStart);
+  return savedWork.map((record) => (continues(record) ? record : { ...record, phase: 'released' }));
+}
+
+/**
  * Restores a checkpoint or the lab's image, and waits until the cluster has its saved health.
- * @throws HalabError (exit 3) if the VMs do not recover, or if the start of a lesson has new
- * resource failures that cannot be cleared. For other checkpoints, such failures cause only a note.
+ * @throws HalabError (exit 3) if the VMs cannot be restored, or if the start of a lesson or a
+ * stable cluster with its memory does not regain its health. Other problems cause only a note.
  */
 export async function restoreSnapshots(
   session: Session,
@@ -299,7 +318,10 @@ export async function restoreSnapshots(
   const { lab, engine, connections } = session;
   // Reject a damaged image before the restore is recorded, or every later command would repeat it.
   const image = isImage ? openLabImage(lab) : null;
-  const { state } = updateLab(lab, { pendingCheckpoint: { operation: 'restoring', name } });
+  const { state } = updateLab(lab, {
+    pendingCheckpoint: { operation: 'restoring', name },
+    savedWork: releaseSavedWork(session, name),
+  });
   await connections.ensureFreePorts();
   // An open SSH connection hangs once its VM has gone back in time.
   await Promise.all(lab.machines.map((machine) => connections.closeAll(machine.name)));
@@ -317,35 +339,38 @@ export async function restoreSnapshots(
       text: `The VMs boot from their saved disks, because halab cannot restore their memory. This takes longer. halab starts the cluster again, but nothing else that was started or mounted by hand. ${bootReason}`,
     });
   if (isImage) await setIdentities(session);
-  if (bootReason !== null) await startClusterUnits(session, checkpoint.units, reportProgress);
-  reportProgress(`VMs ${resumedAt === null ? 'booted' : 'resumed'}; checking cluster health`);
   const isLessonStart = isImage === true || checkpoint.lesson !== null;
   // The learner may have brought up DRBD by hand, which a boot does not repeat.
   const isRequired = checkpoint.mayBeUnstable !== true && (isLessonStart || bootReason === null);
   const pollWhenHealthy = () => waitForBaseline(session, { baseline, isRequired }, reportProgress);
-  const isConfirmed = resumedAt !== null && (await confirmLiveness(session, liveness, resumedAt));
-  if (!isConfirmed) await pollWhenHealthy();
-  const kept = isLessonStart ? failures.filter((failure) => !isTimeout(failure)) : failures;
-  let failuresError: HalabError | null = null;
-  if (pacemakerNodes.length > 0) {
-    const areFinished = await waitForRunningOperations(session, pacemakerNodes);
-    const wasQuick = resumedAt !== null && performance.now() - resumedAt < QUICK_RESTORE_MS;
-    if (!(isConfirmed && areFinished && wasQuick) || kept.length < failures.length)
-      failuresError = await clearNewFailures(session, kept, pollWhenHealthy, reportProgress);
+  let problem: HalabError | null = null;
+  let isFatal = isLessonStart;
+  try {
+    if (bootReason !== null) await startClusterUnits(session, checkpoint.units, reportProgress);
+    reportProgress(`VMs ${resumedAt === null ? 'booted' : 'resumed'}; checking cluster health`);
+    const isConfirmed = resumedAt !== null && (await confirmLiveness(session, liveness, resumedAt));
+    if (!isConfirmed) await pollWhenHealthy();
+    const kept = isLessonStart ? failures.filter((failure) => !isTimeout(failure)) : failures;
+    if (pacemakerNodes.length > 0) {
+      const areFinished = await waitForRunningOperations(session, pacemakerNodes);
+      const wasQuick = resumedAt !== null && performance.now() - resumedAt < QUICK_RESTORE_MS;
+      if (!(isConfirmed && areFinished && wasQuick) || kept.length < failures.length)
+        problem = await clearNewFailures(session, kept, pollWhenHealthy, reportProgress);
+    }
+  } catch (error) {
+    if (!(error instanceof HalabError)) throw error;
+    problem = error;
+    isFatal ||= isRequired;
+    await session.observe({ setClocks: true });
   }
   // The restore has removed all active faults, so their timers must not fire.
   for (const fault of readLab(lab.state.name).state.activeFaults) await terminateFaultTimer(fault);
-  const { suspended, failedColdStart } = internalCheckpoints;
-  updateLab(lab, {
-    activeFaults: [],
-    pendingCheckpoint: null,
-    ...(name !== suspended && { isInspecting: name === failedColdStart || undefined }),
-  });
-  // Report only now. The next command would repeat an unfinished restore and discard new work.
-  if (failuresError === null) return;
-  if (isLessonStart) throw failuresError;
-  const { message, reason, next } = failuresError;
-  emit({ type: 'note', code: 'restore-left-failures', text: `${message} ${reason} ${next}` });
+  updateLab(lab, { activeFaults: [], pendingCheckpoint: null });
+  // Report only now. The next command would repeat an unfinished restore, and undo the repair.
+  if (problem === null) return;
+  if (isFatal) throw problem;
+  const text = [problem.message, problem.reason, problem.next].join(' ');
+  emit({ type: 'note', code: 'restore-left-failures', text });
 }
 
 /** How long VMs may take to answer after they have resumed, before their memory is given up. */
@@ -381,76 +406,45 @@ async function startClusterUnits(
   );
 }
 
-/**
- * Cleans up after a halab process that was killed while saving or restoring a checkpoint. If a save
- * was incomplete, this removes the partial checkpoint. If a restore was incomplete, this repeats
- * the restore, provided that the checkpoint still exists. Does nothing if no save or restore was
- * interrupted.
- */
-export async function recoverInterruptedCheckpoint(session: Session, emit: Emit): Promise<void> {
-  const { pendingCheckpoint } = session.lab.state;
-  if (pendingCheckpoint === null) return;
-  const { operation, name } = pendingCheckpoint;
+/** Resumes the VMs and removes any partial checkpoint, if halab was killed during a save. */
+export async function finishInterruptedSave(session: Session, emit: Emit): Promise<void> {
+  const { pendingCheckpoint } = readLab(session.lab.state.name).state;
+  if (pendingCheckpoint?.operation !== 'saving') return;
+  const { name } = pendingCheckpoint;
   const isRegistered = (await session.checkpoints()).some((known) => known.name === name);
-  if (operation === 'saving') {
-    emit({
-      type: 'note',
-      code: 'save-interrupted',
-      text: isRegistered
-        ? `Saving checkpoint "${name}" was interrupted after all VMs were saved. The checkpoint is complete.`
-        : `Saving checkpoint "${name}" was interrupted. The partial checkpoint is being removed.`,
-    });
-    return finishSave(session, name, isRegistered);
-  }
   emit({
     type: 'note',
-    code: 'restore-interrupted',
-    text: `Restoring checkpoint "${name}" was interrupted.`,
+    code: 'save-interrupted',
+    text: isRegistered
+      ? `Saving checkpoint "${name}" was interrupted after all VMs were saved. The checkpoint is complete.`
+      : `Saving checkpoint "${name}" was interrupted. The partial checkpoint is being removed.`,
   });
-  if (isRegistered) return restoreCheckpoint(session, name, emit);
-  await abandonRestore(session);
-  emit({
-    type: 'note',
-    code: 'checkpoint-missing',
-    text: `The restore cannot be finished because the checkpoint no longer exists. Some VMs may have been restored while others were not. If the cluster is unhealthy, run: ${halabCommand(session.lab.state.name, 'reset')}`,
-  });
+  await finishSave(session, name, isRegistered);
 }
 
 /**
- * Makes the lab usable after an interrupted restore that cannot be finished. Resumes the VMs in
+ * Makes the lab usable if a checkpoint that must be restored is missing. Resumes the VMs in
  * their current state, reconnects their network links, sets their clocks and restarts the fence
  * device.
  */
-async function abandonRestore(session: Session): Promise<void> {
+export async function abandonRestore(session: Session, name: string): Promise<void> {
   const { lab, engine } = session;
   await engine.resumePaused();
   for (const [machine, power] of Object.entries(await engine.getStates()))
     if (power === 'running') await engine.setLink(machine, true);
   await session.observe({ setClocks: true });
-  updateLab(lab, { pendingCheckpoint: null });
+  updateLab(lab, { pendingCheckpoint: null, savedWork: releaseSavedWork(session, name) });
   await engine.prepare();
-}
-
-/**
- * Resumes the VMs that were paused while a checkpoint was being saved. If the save did not
- * complete, this also deletes the checkpoint's snapshots.
- * @param isRegistered True if the save completed and the checkpoint is in the checkpoint file.
- */
-async function resumeAfterSave(
-  { engine }: Session,
-  name: string,
-  isRegistered: boolean,
-): Promise<void> {
-  await engine.resumePaused();
-  if (!isRegistered) await engine.deleteCheckpoint(name);
 }
 
 /**
  * Cleans up after a checkpoint save, whether or not it succeeded. Resumes the VMs, sets their
  * clocks and clears `pendingCheckpoint` in the lab's state file.
+ * @param isRegistered True if the save completed. Otherwise its snapshots are deleted.
  */
 async function finishSave(session: Session, name: string, isRegistered: boolean): Promise<void> {
-  await resumeAfterSave(session, name, isRegistered);
+  await session.engine.resumePaused();
+  if (!isRegistered) await session.engine.deleteCheckpoint(name);
   // The guest clocks stopped while the VMs were paused.
   await session.observe({ setClocks: true });
   recordSave(session, null);

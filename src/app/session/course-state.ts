@@ -30,18 +30,29 @@ export interface CourseState {
  * If the progress file is corrupt, a note is sent to `emit`.
  */
 export async function loadCourseState(lab: Lab, emit: Emit): Promise<CourseState> {
+  const file = labFiles.progress(lab);
   return {
     lab,
     course: await loadLabCourse(lab),
-    progress: () => readProgress(labFiles.progress(lab), emit),
+    progress: () => addChallenge(lab, readProgress(file, emit)),
     update: (change) =>
       withFileLockSync(getProgressLockFile(lab), () => {
-        const previous = readProgress(labFiles.progress(lab), emit);
+        const previous = readProgress(file, emit);
         const progress = change(previous);
-        if (progress !== previous) writeProgress(labFiles.progress(lab), progress);
-        return progress;
+        if (progress !== previous) writeProgress(file, progress);
+        return addChallenge(lab, progress);
       }),
   };
+}
+
+function addChallenge({ state }: Lab, progress: Progress): Progress {
+  const saved = readLabOrStub(state.name).state.savedWork.find(
+    ({ reason }) => reason === 'challenge',
+  );
+  if (saved?.lesson === undefined) return progress;
+  const openPhase = progress.isChallengeSolved ? 'solved' : 'open';
+  const phase = saved.phase === 'open' ? openPhase : 'changing';
+  return { ...progress, challenge: { lesson: saved.lesson, phase } };
 }
 
 /**

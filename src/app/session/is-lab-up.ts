@@ -1,4 +1,4 @@
-import { labExists, readLab } from '../../lab/state/lab.ts';
+import { hasPendingCheckpoint, labExists, readLab } from '../../lab/state/lab.ts';
 import { defaultSessionDeps, type SessionDeps } from './session.ts';
 
 /**
@@ -12,7 +12,7 @@ export async function isLabUp(
 ): Promise<boolean> {
   if (!labExists(labName)) return false;
   const lab = readLab(labName);
-  const { complete, activeFaults, pendingCheckpoint } = lab.state;
+  const { complete, activeFaults } = lab.state;
   if (!complete) return false;
   const drillTargets = activeFaults
     .filter(({ drill }) => drill !== null)
@@ -21,6 +21,6 @@ export async function isLabUp(
     ([machine, power]) =>
       power === 'running' ||
       (power !== 'absent' && drillTargets.includes(machine)) ||
-      (power === 'paused' && pendingCheckpoint !== null),
+      (power === 'paused' && hasPendingCheckpoint(lab.state)),
   );
 }

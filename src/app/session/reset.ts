@@ -2,14 +2,13 @@ import { createHash } from 'node:crypto';
 import { isPassed } from '../../course/checks/verdict.ts';
 import type { Flavour } from '../../course/model/flavours.ts';
 import type { Course, Lesson } from '../../course/model/lesson.ts';
-import { getLessonStatus, getPrerequisites } from '../../course/progress/progress.ts';
+import { getPrerequisites } from '../../course/progress/progress.ts';
 import { adaptEstimate } from '../../lab/state/accelerator.ts';
 import { formatRecreateCommands } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError, warnOnFailure } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
-import { withLock } from '../../util/lock.ts';
 import { runStep } from '../../util/step.ts';
 import { evaluateTask } from './check.ts';
 import { getLessonCheckpointName } from './checkpoint-file.ts';
@@ -20,7 +19,6 @@ import {
   saveCheckpoint,
 } from './checkpoints.ts';
 import { evaluateEntryChecks } from './entry-checks.ts';
-import { assertNotInspecting } from './inspection.ts';
 import { findResetRoute, shouldCloneImage } from './reset-route.ts';
 import {
   clearAllFailures,
@@ -126,10 +124,7 @@ export async function resetToLessonStart(
   throwIfAborted(signal, () => createInterruptedError(session));
   await runLessonStart(currentSession, lesson, emit);
   await assertEntryChecksPass(currentSession, lesson, signal);
-  if (options.saveCheckpoint !== false)
-    await trySaveCheckpoint(session.lab.state.name, emit, () =>
-      saveLessonStart(currentSession, lesson, emit),
-    );
+  if (options.saveCheckpoint !== false) await trySaveLessonStart(currentSession, lesson, emit);
   return currentSession;
 }
 
@@ -208,38 +203,16 @@ export async function saveLessonStart(session: Session, lesson: Lesson, emit: Em
 }
 
 /**
- * Prepares the VMs when the learner opens a lesson for the first time. Runs the lesson's setup
- * scripts, then saves a checkpoint. If the checkpoint cannot be saved, this emits a note instead of
- * throwing, so that the learner can continue.
- * @throws HalabError if a setup script fails.
+ * Saves the checkpoint for the beginning of a lesson. If that fails, this emits a note instead of
+ * throwing, because the learner can do the lesson without the checkpoint.
  */
-export async function prepareLessonOnFirstEntry(
+export async function trySaveLessonStart(
   session: Session,
   lesson: Lesson,
   emit: Emit,
 ): Promise<void> {
-  if (getLessonStatus(session.course, session.progress(), lesson.id) !== 'open') return;
-  assertNotInspecting(session);
-  await withLock(session.lab.state.name, `starting "${lesson.title}"`, () =>
-    runLessonStart(session, lesson, emit),
-  );
-  await trySaveCheckpoint(session.lab.state.name, emit, () =>
-    withLock(session.lab.state.name, `saving a checkpoint for the lesson "${lesson.title}"`, () =>
-      saveLessonStart(session, lesson, emit),
-    ),
-  );
-}
-
-/**
- * Calls `save` to save a lesson checkpoint. If the call fails, this emits a note instead of
- * throwing, because the learner can do the lesson without the checkpoint.
- */
-async function trySaveCheckpoint(
-  labName: string,
-  emit: Emit,
-  save: () => Promise<void>,
-): Promise<void> {
-  await warnOnFailure(save(), (reason) =>
+  const labName = session.lab.state.name;
+  await warnOnFailure(saveLessonStart(session, lesson, emit), (reason) =>
     emit({
       type: 'note',
       code: 'start-not-saved',

@@ -19,9 +19,9 @@ import {
   type LabSettings,
   planNewLab,
 } from '../lifecycle/up.ts';
+import { openSession } from '../saved-work/open.ts';
 import { hasUnfinishedOperation } from '../session/active-faults.ts';
 import { loadLabCourse } from '../session/course-cache.ts';
-import { openSession } from '../session/open.ts';
 import { ensureHostReady } from '../session/preflight.ts';
 import { deleteStaleCheckpoints, type ImageSource } from '../session/reset.ts';
 import { createSession, type Session } from '../session/session.ts';

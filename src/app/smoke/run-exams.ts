@@ -9,7 +9,7 @@ import { chooseExam, giveUpExam, resetToExam, startExam, submitPart } from '../e
 import { gradeCluster } from '../exams/grade.ts';
 import { buildExamReport } from '../exams/report.ts';
 import { runIncidentSteps } from '../incidents/steps.ts';
-import { openSession } from '../session/open.ts';
+import { openSession } from '../saved-work/open.ts';
 import type { SmokeLab } from './orchestrate.ts';
 import { gradeFix } from './run-incidents.ts';
 import {

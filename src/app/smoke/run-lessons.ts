@@ -9,7 +9,8 @@ import { throwIfAborted } from '../../util/interruption.ts';
 import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
 import { runDrill } from '../drills/run.ts';
 import { defaultFlavour } from '../images/identity.ts';
-import { setUpChallenge, tearDownChallenge } from '../session/challenge.ts';
+import { setUpChallenge } from '../saved-work/challenge.ts';
+import { returnToWork } from '../saved-work/saved-work.ts';
 import { evaluateEntryChecks } from '../session/entry-checks.ts';
 import {
   type ImageSource,
@@ -244,7 +245,7 @@ async function runLesson(
       setUpChallenge(session, lesson, challenge, emit).then(pass),
     )) &&
     (await testTask(challenge)) &&
-    runCase(caseNames.challengeEnd, () => tearDownChallenge(session, emit).then(pass))
+    runCase(caseNames.challengeEnd, () => returnToWork(session, 'challenge', emit).then(pass))
   );
 }
 

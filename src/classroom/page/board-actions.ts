@@ -22,6 +22,8 @@ type Target = string | null;
 
 const ENDS_EXAM =
   "An open exam is collected and graded first. The learner then no longer sees that exam's report.";
+const DELETES_EXAM =
+  'The VMs of the last exam are deleted, including work that halab has not graded.';
 const EXTRA_MINUTES = [5, 10, 15, 20, 30, 45, 60, 90, 120, 180];
 
 /** Lists what the instructor can do with one seat, or with the whole class if `row` is null. */
@@ -83,12 +85,12 @@ function listWorkActions({ lessons, incidents, exams }: Catalog, seat: Target): 
     },
     {
       title: 'Start an incident',
-      effect: `The lab of the course is saved to disk. Everybody gets the same cause. ${ENDS_EXAM}`,
+      effect: `The lab of the course is saved to disk. Everybody gets the same cause. ${ENDS_EXAM} ${DELETES_EXAM}`,
       choices: listIncidentChoices(incidents, seat),
     },
     {
       title: 'Start an exam',
-      effect: `The lab of the course is saved to disk. Each learner gets other values, and their clock starts when their lab is ready.${seat === null ? ' Joining closes.' : ''}`,
+      effect: `The lab of the course is saved to disk. Each learner gets other values, and their clock starts when their lab is ready. ${DELETES_EXAM}${seat === null ? ' Joining closes.' : ''}`,
       choices: exams.map(({ id, title, hasImages }) => ({
         title,
         hasImages,
@@ -164,7 +166,7 @@ function listExamActions(row: BoardRow | null): Action[] {
       ? [
           createAction(
             'Skip what could not be checked',
-            'The exam continues, and halab no longer tries to grade or prepare this part. The result lists its unchecked points separately.',
+            'The exam continues, and halab no longer tries to grade or prepare this part. The result lists its unchecked points separately. halab keeps the submitted VMs. If even their disks cannot be saved, this ungraded work is deleted.',
             { kind: 'skip-unchecked', seat: row.id },
           ),
         ]

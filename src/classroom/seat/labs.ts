@@ -11,15 +11,23 @@ import {
   stopClock,
 } from '../../app/exams/supervised.ts';
 import { ensureIncidentLab } from '../../app/incidents/prepare.ts';
-import { abandonLab, isLabSuspended, resumeLab, suspendLab } from '../../app/lifecycle/suspend.ts';
 import { configureLab, startMachines } from '../../app/lifecycle/up.ts';
+import { openSession } from '../../app/saved-work/open.ts';
+import { abandonLab, isLabSuspended, suspendLab } from '../../app/saved-work/suspend.ts';
+import { hasUnfinishedOperation } from '../../app/session/active-faults.ts';
 import { openCourseState } from '../../app/session/course-state.ts';
 import { isLabUp } from '../../app/session/is-lab-up.ts';
 import { getLesson } from '../../course/progress/pick.ts';
 import { stopLabDaemon } from '../../lab/engine/daemon-control.ts';
 import { withEventLog } from '../../lab/state/event-log.ts';
-import { labExists, readLab, readLabOrStub, updateLab } from '../../lab/state/lab.ts';
-import { deleteStashes } from '../../lab/state/stashes.ts';
+import {
+  findPendingRestore,
+  labExists,
+  readLab,
+  readLabOrStub,
+  updateLab,
+} from '../../lab/state/lab.ts';
+import { deleteStashes, listGradedStashes } from '../../lab/state/stashes.ts';
 import { HalabError } from '../../util/errors.ts';
 import { type Emit, printNotesToStderr } from '../../util/events.ts';
 import { DEFAULT_INCIDENT_LAB_NAME, DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
@@ -96,7 +104,7 @@ export async function runLabWork(
       stopClock(examLab, work, emit);
       await saveSubmittedWork(examLab, examOptions.emit);
       // The gradings of other seats need the CPU time.
-      return abandonLab(examLab, examOptions.emit, settings.deps.actions);
+      return abandonLab({ labName: examLab, emit: examOptions.emit, deps: settings.deps.actions });
     case 'grade':
       if (isInExam && work.isFinal)
         stopClock(examLab, { at: new Date().toISOString(), isFinal: true }, emit);
@@ -138,12 +146,9 @@ async function stopWith(
   emit: Emit,
 ) {
   if (!labExists(labName)) return;
-  await stop(labName, withEventLog(labName, emit), deps.actions);
+  await stop({ labName, emit: withEventLog(labName, emit), deps: deps.actions });
   await stopLabDaemon(readLab(labName));
 }
-
-const hasMachines = (labName: string): boolean =>
-  labExists(labName) && readLab(labName).state.complete;
 
 async function startLab(settings: SeatSettings, mode: Mode, context: WorkContext) {
   const { course, accelerator, deps, labNames } = settings;
@@ -151,9 +156,15 @@ async function startLab(settings: SeatSettings, mode: Mode, context: WorkContext
   const labName = labNames[mode];
   // The server may have gained or lost KVM since the lab was created.
   if (labExists(labName)) updateLab(readLab(labName), { requestedAccelerator: accelerator });
-  if (isLabSuspended(labName)) return resumeLab(labName, withEventLog(labName, emit), deps.actions);
-  if (await isLabUp(labName, deps.actions)) return;
-  if (hasMachines(labName) || mode === 'incidents')
+  const { state } = readLabOrStub(labName);
+  if (state.complete && findPendingRestore(state) !== null) {
+    // The learner's only access is the desk, which opens no terminal while a restore is pending.
+    const options = { deps: deps.actions, wasInaccessible: true };
+    await openSession(labName, withEventLog(labName, emit), options);
+    return;
+  }
+  if (!hasUnfinishedOperation(state) && (await isLabUp(labName, deps.actions))) return;
+  if (state.complete || mode === 'incidents')
     return createLabActions(labName, await openCourseState(labName), deps.actions).bringUp(
       emit,
       signal,
@@ -170,7 +181,8 @@ async function resetCourseLab(settings: SeatSettings, lesson: string, context: W
   const labName = settings.labNames.course;
   if (!labExists(labName)) return startLab(settings, 'course', { ...context, firstLesson: lesson });
   // The reset discards the suspended state, and may need its disk space.
-  if (isLabSuspended(labName)) await abandonLab(labName, context.emit, settings.deps.actions);
+  if (isLabSuspended(labName))
+    await abandonLab({ labName, emit: context.emit, deps: settings.deps.actions });
   const courseState = await openCourseState(labName);
   const { resetLesson } = createLabActions(labName, courseState, settings.deps.actions);
   await resetLesson(getLesson(courseState.course, lesson), true, context.emit, context.signal);
@@ -181,7 +193,8 @@ async function leaveIncidents(settings: SeatSettings, { emit, setMode }: WorkCon
   setMode('course');
   await stopWith(abandonLab, settings, settings.labNames.incidents, emit);
   // The checkpoints of the course need the seat's disk space.
-  deleteStashes(readLabOrStub(settings.labNames.incidents));
+  const lab = readLabOrStub(settings.labNames.incidents);
+  deleteStashes(lab, listGradedStashes(lab));
 }
 
 function assertExamIsOver(settings: SeatSettings): void {

@@ -1,8 +1,7 @@
-import { endChallenge, startChallenge } from '../../app/lessons/challenge.ts';
 import { messages } from '../../app/live/messages.ts';
+import { endChallenge, startChallenge } from '../../app/saved-work/challenge.ts';
 import { openCourseState } from '../../app/session/course-state.ts';
 import { assertCourseLab } from '../../app/session/incident-lab.ts';
-import { openSession } from '../../app/session/open.ts';
 import { pickChallenge } from '../../course/progress/challenge.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -17,9 +16,7 @@ export async function runChallengeStartCommand(global: GlobalOptions): Promise<E
   assertCourseLab(labName);
   const courseState = await openCourseState(labName);
   const { lesson } = pickChallenge(labName, courseState.course, courseState.progress());
-  await withProgress({ labName }, async (emit) =>
-    startChallenge(await openSession(labName, emit), lesson, emit),
-  );
+  await withProgress({ labName }, (emit) => startChallenge({ labName, emit }, lesson));
   printNextStep(labName, courseState, lesson);
   return ExitCode.success;
 }
@@ -39,9 +36,7 @@ export async function runChallengeEndCommand(global: GlobalOptions): Promise<Exi
       messages.challenge.confirmEnd,
       halabCommand(labName, 'challenge end --yes'),
     );
-  await withProgress({ labName }, async (emit) =>
-    endChallenge(await openSession(labName, emit), emit),
-  );
+  await withProgress({ labName }, (emit) => endChallenge({ labName, emit }));
   print(`The challenge has ended. To continue: ${halabCommand(labName, 'learn')}`);
   return ExitCode.success;
 }

@@ -3,13 +3,12 @@ import {
   restoreNamedCheckpoint,
   saveNamedCheckpoint,
 } from '../../app/lifecycle/checkpoints.ts';
-import { openReadOnlySession } from '../../app/session/open.ts';
+import { openReadOnlySession } from '../../app/saved-work/open.ts';
 import { formatLoginCommand, readLab, runsScenario } from '../../lab/state/lab.ts';
-import { ExitCode, usageError } from '../../util/errors.ts';
+import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { isInteractive } from '../../util/tty.ts';
 import { type GlobalOptions, getLabName, print, printJson, printText } from '../context.ts';
-import { confirm } from '../terminal/prompt.ts';
+import { requireConsent } from '../require-consent.ts';
 import { renderCheckpoints } from '../terminal/render/lab.ts';
 import { withProgress } from '../with-progress.ts';
 
@@ -76,15 +75,8 @@ export async function runCheckpointRestoreCommand(
   const labName = getLabName(global);
   // Report a missing lab before prompting.
   const lab = readLab(labName);
-  if (!global.yes) {
-    if (!isInteractive())
-      throw usageError(
-        'Restoring a checkpoint discards the current state of the VMs and needs confirmation, but there is no terminal to prompt in.',
-        halabCommand(labName, `--yes checkpoint restore ${name}`),
-      );
-    const question = `Restore all VMs to "${name}"? Changes made on them since then will be lost.`;
-    if (!(await confirm(question, false))) throw usageError('Nothing was changed.');
-  }
+  const question = `Restore all VMs to "${name}"? Changes made on them since then will be lost.`;
+  await requireConsent(global, question, halabCommand(labName, `--yes checkpoint restore ${name}`));
   await withProgress({ labName }, (emit) => restoreNamedCheckpoint(labName, name, emit));
   printText(
     runsScenario(lab.state)

@@ -3,12 +3,11 @@ import { dirname } from 'node:path';
 import type { DrillResult } from '../../app/drills/run.ts';
 import { runAndRecordDrill } from '../../app/drills/run-and-record.ts';
 import { drawOutage } from '../../app/live/drill-timeline.ts';
+import { endInspection, startInspection } from '../../app/saved-work/inspection.ts';
+import { assertAllowed } from '../../app/session/allowed-actions.ts';
 import { openCourseState } from '../../app/session/course-state.ts';
-import { endInspection, startInspection } from '../../app/session/inspection.ts';
-import { openSession } from '../../app/session/open.ts';
 import { assertStartupComplete } from '../../app/session/startup.ts';
 import type { Drill } from '../../course/model/lesson.ts';
-import { assertNoChallenge } from '../../course/progress/challenge.ts';
 import { assertLessonStarted, pickDrill, pickLesson } from '../../course/progress/pick.ts';
 import { getLessonStatus, getPendingDrills } from '../../course/progress/progress.ts';
 import { readLab } from '../../lab/state/lab.ts';
@@ -45,7 +44,7 @@ export async function runDrillCommand(
   assertStartupComplete(readLab(labName));
   const courseState = await openCourseState(labName);
   const progress = courseState.progress();
-  assertNoChallenge(labName, progress);
+  assertAllowed(labName, 'work-on-course');
   const lesson = pickLesson(labName, courseState.course, progress, options.lesson);
   assertLessonStarted(labName, courseState.course, progress, lesson);
   const drill = pickDrill(labName, lesson, progress, drillId);
@@ -55,8 +54,8 @@ export async function runDrillCommand(
   if (mayAsk) print(renderDrillIntroduction(lesson, drill));
   const prediction = mayAsk ? await promptPrediction(drill) : {};
   const signal = createInterruptSignal();
-  const result = await withProgress({ labName, json: options.json }, async (emit) =>
-    runAndRecordDrill(await openSession(labName, emit), lesson, drill, { emit, signal }),
+  const result = await withProgress({ labName, json: options.json }, (emit) =>
+    runAndRecordDrill({ labName, emit }, lesson, drill, signal),
   );
   if (options.timeline !== undefined) writeTimeline(options.timeline, result);
   if (options.json) printJson(result);
@@ -106,8 +105,8 @@ function writeTimeline(file: string, { title, outage }: DrillResult): void {
 async function setInspecting(labName: string, isInspecting: boolean, { json }: { json: boolean }) {
   // The first Ctrl-C lets the restore finish.
   createInterruptSignal();
-  await withProgress({ labName, json }, async (emit) =>
-    (isInspecting ? startInspection : endInspection)(await openSession(labName, emit), emit),
+  await withProgress({ labName, json }, (emit) =>
+    (isInspecting ? startInspection : endInspection)({ labName, emit }),
   );
   if (json) printJson({ isInspecting });
   else if (isInspecting) printActiveFaults(readLab(labName));

@@ -63,12 +63,9 @@ export async function runLearnCommand(
 /** Ends a challenge that is solved or was interrupted, so that the next lesson becomes current. */
 async function endFinishedChallenge(labName: string, { challenge }: Progress): Promise<void> {
   if (challenge === undefined || challenge.phase === 'open') return;
-  const { endChallenge } = await import('../../app/lessons/challenge.ts');
-  const { openSession } = await import('../../app/session/open.ts');
+  const { endChallenge } = await import('../../app/saved-work/challenge.ts');
   const { withProgress } = await import('../with-progress.ts');
-  await withProgress({ labName }, async (emit) =>
-    endChallenge(await openSession(labName, emit), emit),
-  );
+  await withProgress({ labName }, (emit) => endChallenge({ labName, emit }));
 }
 
 /**
@@ -88,13 +85,6 @@ async function beginAndPrintNextStep(
   const result = await withProgress({ labName }, (emit) =>
     beginLesson(labName, courseState, lesson, emit),
   );
-  if (result.status === 'postponed') {
-    const command = halabCommand(labName, 'learn');
-    printText(
-      `The lesson cannot begin yet, because a drill, or the saving or restoring of a checkpoint, has not finished. Wait for it to finish, then run: ${command}`,
-    );
-    return;
-  }
   if (result.status === 'prerequisites-unmet') {
     const command = halabCommand(labName, `reset ${lesson.id}`);
     printText('The cluster does not meet the prerequisites of this lesson:');

@@ -64,6 +64,7 @@ function toJson(report: StatusReport): object {
     ...(runsIncidents(state) ? { incident: report.incident, exam: report.exam } : {}),
     activeFaults: state.activeFaults,
     pendingCheckpoint: state.pendingCheckpoint,
+    savedWork: state.savedWork,
     checkpoints: report.checkpointNames,
     checkpointSizeBytes: report.checkpointSizeBytes,
     fenceEvents: report.fenceEvents,

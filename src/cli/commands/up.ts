@@ -1,6 +1,6 @@
 import { type LabSettings, startLab } from '../../app/lifecycle/up.ts';
+import { openSession } from '../../app/saved-work/open.ts';
 import { incidentCommand } from '../../app/session/incident-lab.ts';
-import { openSession } from '../../app/session/open.ts';
 import type { Session } from '../../app/session/session.ts';
 import { getLesson } from '../../course/progress/pick.ts';
 import { getPrerequisites } from '../../course/progress/progress.ts';

@@ -53,15 +53,3 @@ export function pickChallenge(
     `To continue with the course, run: ${halabCommand(labName, 'learn')}`,
   );
 }
-
-/**
- * Refuses work that the end of a challenge would discard.
- * @throws HalabError (exit 2) if a challenge occupies the VMs.
- */
-export function assertNoChallenge(labName: string, { challenge }: Progress): void {
-  if (challenge === undefined) return;
-  throw usageError(
-    `The VMs are in use for the challenge of the lesson "${challenge.lesson}".`,
-    `End the challenge first: ${halabCommand(labName, 'challenge end')}`,
-  );
-}

@@ -4,7 +4,6 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { listTasksAndChallenge } from '../model/challenge.ts';
 import type { Course, Drill, Lesson, Task } from '../model/lesson.ts';
 import { appendSuggestion } from '../model/suggest.ts';
-import { assertNoChallenge } from './challenge.ts';
 import {
   describeLabShortfall,
   fitsLab,
@@ -46,8 +45,7 @@ export function pickLesson(
  * Throws unless the learner has started the lesson. Starting a lesson runs its setup scripts, and
  * halab cannot check the learner's work before those scripts have run. A lesson without setup
  * scripts is always accepted.
- * @throws HalabError (exit 2) if the lesson has setup scripts and has not been started, or if the
- * challenge of another lesson occupies the VMs.
+ * @throws HalabError (exit 2) if the lesson has setup scripts and has not been started.
  */
 export function assertLessonStarted(
   labName: string,
@@ -55,7 +53,6 @@ export function assertLessonStarted(
   progress: Progress,
   lesson: Lesson,
 ): void {
-  if (progress.challenge?.lesson !== lesson.id) assertNoChallenge(labName, progress);
   if (lesson.start === null || getLessonStatus(course, progress, lesson.id) !== 'open') return;
   throw usageError(
     `You have not started the lesson "${lesson.title}" yet. When you start it, halab prepares the VMs with this setup step: "${lesson.start.description}".`,

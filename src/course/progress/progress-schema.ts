@@ -28,10 +28,8 @@ const progressSchema = z.object({
   chosen: z.nullable(z.string()),
   /** True if tasks that state only a goal are shown with their commands. */
   isWalkThrough: z.optional(z.boolean()),
-  /** The challenge that occupies the VMs. The phase is "changing" while it starts or ends. */
-  challenge: z.optional(
-    z.object({ lesson: z.string(), phase: z.enum(['changing', 'open', 'solved']) }),
-  ),
+  /** True if the challenge that started last has been solved. */
+  isChallengeSolved: z.optional(z.boolean()),
   lessons: z.record(
     z.string(),
     z.object({
@@ -75,4 +73,7 @@ export const progressFileSpec = { description: 'your progress', schema: progress
 /**
  * A learner's progress in one lab. A finished task stays finished even if the cluster breaks later.
  */
-export type Progress = z.infer<typeof progressSchema>;
+export type Progress = z.infer<typeof progressSchema> & {
+  /** The challenge that occupies the VMs. It is derived from the lab's state, and is not stored. */
+  readonly challenge?: { lesson: string; phase: 'changing' | 'open' | 'solved' } | undefined;
+};

@@ -328,5 +328,5 @@ export function resetLessonProgress(
       (updated, { id }) => updateLesson(updated, id, { skippedAt: at.toISOString() }),
       reopened,
     );
-  return markLessonEntered({ ...skipped, challenge: undefined }, lesson.id, at);
+  return markLessonEntered(skipped, lesson.id, at);
 }

@@ -4,7 +4,14 @@ import { removeRunDir } from '../../util/private-dir.ts';
 import { sendSignal, terminateProcess } from '../../util/process.ts';
 import type { Runner } from '../../util/run.ts';
 import { withCommandLog } from '../state/command-log.ts';
-import { getMachine, type Lab, labExists, labFiles, readLab } from '../state/lab.ts';
+import {
+  findPendingRestore,
+  getMachine,
+  type Lab,
+  labExists,
+  labFiles,
+  readLab,
+} from '../state/lab.ts';
 import { createCheckpointOperations } from './checkpoints.ts';
 import { isLabDaemonRunning, startLabDaemon, stopLabDaemon } from './daemon-control.ts';
 import type { Engine } from './engine.ts';
@@ -33,7 +40,7 @@ export function createEngine(lab: Lab, runner: Runner): Engine {
     async prepare() {
       const { name } = lab.state;
       // A restore starts the daemon itself, after it has replaced all machines.
-      if (labExists(name) && readLab(name).state.pendingCheckpoint?.operation !== 'restoring')
+      if (labExists(name) && findPendingRestore(readLab(name).state) === null)
         await startLabDaemon(lab);
     },
     async start(name) {

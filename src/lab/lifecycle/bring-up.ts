@@ -1,7 +1,7 @@
 import { throwIfAborted } from '../../util/interruption.ts';
 import { formatDuration } from '../../util/time-format.ts';
 import { isClone } from '../image/link.ts';
-import { type Lab, writeLab } from '../state/lab.ts';
+import { findPendingRestore, type Lab, writeLab } from '../state/lab.ts';
 import { waitForEarlierVagrant } from '../vagrant/cli.ts';
 import { writeVagrantConfig } from '../vagrant/config.ts';
 import { chooseAccelerator } from './accelerator.ts';
@@ -89,7 +89,7 @@ export async function bringUp(initialLab: Lab, options: BringUpOptions): Promise
  * before that would be wasted, and a clone may not even have its SSH keys yet.
  */
 async function isAwaitingRestore(lab: Lab, options: BringUpOptions): Promise<boolean> {
-  if (lab.state.pendingCheckpoint?.operation !== 'restoring') return false;
+  if (findPendingRestore(lab.state) === null) return false;
   const states = await getEngine(lab, options).getStates();
   return isClone(lab) || !Object.values(states).includes('absent');
 }

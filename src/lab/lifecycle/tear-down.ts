@@ -148,7 +148,7 @@ function clearMachineState(lab: Lab): void {
       ...lab.state,
       activeFaults: [],
       pendingCheckpoint: null,
-      isInspecting: undefined,
+      savedWork: [],
       isBuildingImage: undefined,
     });
 }

@@ -58,6 +58,22 @@ const activeFaultSchema = z.object({
   unpluggedDevices: z.optional(z.array(z.string())),
 });
 
+/** Records that a checkpoint holds the learner's work while the VMs are used for something else. */
+const savedWorkSchema = z.object({
+  reason: z.enum(['challenge', 'inspection', 'trial', 'suspension']),
+  checkpoint: z.string(),
+  /**
+   * - `changing`: halab is changing the VMs. If it is interrupted, the work must be restored.
+   * - `open`: the learner uses the VMs, until they ask to return to their work.
+   * - `released`: the work needs no further restore, so the checkpoint can be deleted.
+   */
+  phase: z.enum(['changing', 'open', 'released']),
+  /** The lesson of a challenge. */
+  lesson: z.optional(z.string()),
+});
+
+export type SavedWork = z.infer<typeof savedWorkSchema>;
+
 /**
  * What a lab was created for. The purpose never changes, and decides which commands may replace the
  * lab's VMs.
@@ -122,8 +138,8 @@ export const labStateSchema = z.object({
    * removed after it is reverted.
    */
   activeFaults: z.array(activeFaultSchema),
-  /** True while the VMs show a failed cold start, and a checkpoint holds the learner's work. */
-  isInspecting: z.optional(z.boolean()),
+  /** Outermost first. There are two records only if a challenge or an inspection is suspended. */
+  savedWork: z._default(z.array(savedWorkSchema), []),
   /** The checkpoint operation in progress. If it is interrupted, the next command finishes it. */
   pendingCheckpoint: z.nullable(
     z.object({ operation: z.enum(['saving', 'restoring']), name: z.string() }),
@@ -146,6 +162,19 @@ const readState = (name: string, emit = printNotesToStderr): LabState | null =>
 /** The persistent state of a lab (lab.json). */
 export type LabState = z.infer<typeof labStateSchema>;
 export type ActiveFault = LabState['activeFaults'][number];
+
+/** Returns whether the VMs show a failed cold start instead of the learner's work. */
+export const isInspecting = ({ savedWork }: LabState): boolean =>
+  savedWork.some(({ reason, phase }) => reason === 'inspection' && phase === 'open');
+
+/** Returns the name of the checkpoint that is about to replace the state of the VMs, if any. */
+export const findPendingRestore = ({ savedWork, pendingCheckpoint }: LabState): string | null =>
+  savedWork.find(({ phase }) => phase === 'changing')?.checkpoint ??
+  (pendingCheckpoint?.operation === 'restoring' ? pendingCheckpoint.name : null);
+
+/** Returns whether a save or a restore of a checkpoint is in progress or still due. */
+export const hasPendingCheckpoint = (state: LabState): boolean =>
+  state.pendingCheckpoint !== null || findPendingRestore(state) !== null;
 
 /** A lab: its saved state, its directories and its machines. */
 export interface Lab {
@@ -247,6 +276,7 @@ export function createLabState(name: string, overrides: Partial<LabState> = {}):
     purpose: 'course',
     complete: false,
     activeFaults: [],
+    savedWork: [],
     pendingCheckpoint: null,
     ...overrides,
   };

@@ -20,6 +20,14 @@ export const hasStash = (lab: Directory, name: string): boolean =>
 export const listStashNames = (lab: Directory): string[] =>
   existsSync(labFiles.stashes(lab)) ? readdirSync(labFiles.stashes(lab)).sort() : [];
 
+/** Returns the path of the file that exists until all work in a stash has been graded. */
+export const getUngradedMarker = (lab: Directory, name: string): string =>
+  join(getStash(lab, name).dir, 'ungraded');
+
+/** Returns the sorted names of the stashes that halab may delete without a confirmation. */
+export const listGradedStashes = (lab: Directory): string[] =>
+  listStashNames(lab).filter((name) => !existsSync(getUngradedMarker(lab, name)));
+
 /** Deletes the named stashes, or all of them. */
 export function deleteStashes(lab: Directory, names = listStashNames(lab)): void {
   for (const stash of names.map((name) => getStash(lab, name))) {

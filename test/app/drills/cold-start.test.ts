@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { getDrillStatus } from '../../../src/app/drills/drill-status.ts';
 import { runDrill } from '../../../src/app/drills/run.ts';
-import { resumeLab, suspendLab } from '../../../src/app/lifecycle/suspend.ts';
 import { readStateSummary } from '../../../src/app/live/state-summary.ts';
-import { endInspection, startInspection } from '../../../src/app/session/inspection.ts';
-import { openSession } from '../../../src/app/session/open.ts';
+import { endInspection, startInspection } from '../../../src/app/saved-work/inspection.ts';
+import { openSession } from '../../../src/app/saved-work/open.ts';
+import { suspendLab } from '../../../src/app/saved-work/suspend.ts';
 import { checkSchema } from '../../../src/course/checks/index.ts';
 import type { ColdStartTrial } from '../../../src/course/model/lesson.ts';
 import { readLab } from '../../../src/lab/state/lab.ts';
@@ -52,7 +52,7 @@ function expectWorkIsBack(scripts = ['WORK']): void {
   expect(memory.executedScripts.node1).toEqual(scripts);
   expect(Object.values(memory.power)).toEqual(['running', 'running', 'running']);
   expect(readLab('test').state.pendingCheckpoint).toBeNull();
-  expect(readLab('test').state.isInspecting).toBeUndefined();
+  expect(readLab('test').state.savedWork).toEqual([]);
 }
 
 beforeEach(() => {
@@ -173,13 +173,13 @@ it('keeps the newest work through an inspection that is repeated and suspended',
   world.isServed = false;
   expect((await run()).failure?.canInspect).toBe(true);
   memory.executedScripts.node1 = ['WORK', 'REPAIR'];
-  await startInspection(await open(), emit);
-  await startInspection(await open(), emit);
-  await suspendLab('test', emit, memory.deps);
-  await resumeLab('test', emit, memory.deps);
+  await startInspection({ labName: 'test', emit, deps: memory.deps });
+  await startInspection({ labName: 'test', emit, deps: memory.deps });
+  await suspendLab({ labName: 'test', emit, deps: memory.deps });
+  await openSession('test', emit, { deps: memory.deps });
   expect(memory.executedScripts.node1).toEqual(['WORK', 'START']);
   await expect(run()).rejects.toMatchObject({ exitCode: 2 });
-  await endInspection(await open(), emit);
+  await endInspection({ labName: 'test', emit, deps: memory.deps });
   expectWorkIsBack(['WORK', 'REPAIR']);
 });
 
@@ -188,7 +188,9 @@ it('has nothing to inspect after a pass', async () => {
   await run();
   world.isServed = true;
   await run();
-  await expect(startInspection(await open(), emit)).rejects.toMatchObject({ exitCode: 2 });
+  await expect(startInspection({ labName: 'test', emit, deps: memory.deps })).rejects.toMatchObject(
+    { exitCode: 2 },
+  );
 });
 
 it('names only the machine whose shutdown hung', async () => {

@@ -1,8 +1,15 @@
 import '../../support/shop-mocks.ts';
 import { pino } from 'pino';
-import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createIncidentActions } from '../../../src/app/actions/incident-actions.ts';
-import { chooseExam, readExamAttempt, startExam } from '../../../src/app/exams/exams.ts';
+import { getDiscardQuestion } from '../../../src/app/attempts/discard-question.ts';
+import {
+  chooseExam,
+  giveUpExam,
+  readExamAttempt,
+  startExam,
+} from '../../../src/app/exams/exams.ts';
+import { inspectPart } from '../../../src/app/exams/review.ts';
 import { listReachedParts } from '../../../src/app/exams/submitted-work.ts';
 import {
   giveBackOutage,
@@ -12,10 +19,14 @@ import {
   setExtraTime,
   stopClock,
 } from '../../../src/app/exams/supervised.ts';
+import { listActions } from '../../../src/classroom/page/board-actions.ts';
 import { defaultSeatLabs, runLabWork } from '../../../src/classroom/seat/labs.ts';
 import { buildExamStatus } from '../../../src/classroom/seat/report.ts';
 import { Seat } from '../../../src/classroom/seat/seat.ts';
 import { superviseIncidents } from '../../../src/classroom/seat/supervision.ts';
+import { levels } from '../../../src/course/model/levels.ts';
+import { listStashNames } from '../../../src/lab/state/stashes.ts';
+import * as freeSpace from '../../../src/util/free-space.ts';
 import { world } from '../../support/shop-mocks.ts';
 import { emit, failing, listScripts, memory } from '../../support/simulated-shop.ts';
 import { until } from '../../support/wait.ts';
@@ -210,4 +221,51 @@ it('takes no points for a failure on a saturated host, and grades that work agai
   world.cpuStallPercent = 60;
   await grade();
   expect(readStatus().result).toMatchObject({ score: 80, uncheckedScore: 0 });
+});
+
+describe('work that could not be graded', () => {
+  it('is kept if the instructor skips a submission that does not fit on the disk', async () => {
+    memory.executedScripts.node1 = ['exam-work'];
+    const spy = vi.spyOn(freeSpace, 'getFreeBytes').mockReturnValue(1e6);
+    onTestFinished(() => spy.mockRestore());
+    await expect(submit(false)).rejects.toThrow('disk space');
+    await expect(grade(1)).rejects.toThrow('disk space');
+    expect(listStashNames(memory.lab)).toEqual(['part-1']);
+    spy.mockRestore();
+    stopClock('test', { at: new Date().toISOString(), isFinal: true }, emit);
+    await grade();
+    await inspectPart('test', 1, options);
+    expect(memory.executedScripts.node1).toEqual(['exam-work']);
+  });
+
+  it('survives the return to the course, and is named before an incident deletes it', async () => {
+    await submit(false);
+    await grade();
+    await submit(true);
+    await grade(2);
+    // The test ends where the seat reads its course, to start the lab of the course.
+    const stop = new Error('The course starts.');
+    const context = { ...options, mode: 'incidents', firstLesson: 'base', setMode() {} } as const;
+    const settings = {
+      ...seatSettings,
+      get course(): string {
+        throw stop;
+      },
+    };
+    await expect(runLabWork(settings, { kind: 'return-to-course' }, context)).rejects.toBe(stop);
+    expect(listStashNames(memory.lab)).toEqual(['part-2']);
+    expect(getDiscardQuestion('test', emit)).toContain('has not graded');
+  });
+
+  it('is named before a new start replaces the VMs of an exam that was given up', async () => {
+    await giveUpExam('test', emit);
+    expect(getDiscardQuestion('test', emit)).toBe('Discard your ungraded work in the last exam?');
+  });
+
+  it.each(['Start an incident', 'Start an exam'])('is named in the dialog "%s"', (title) => {
+    const entry = { id: 'a', title: 'A', hasImages: true };
+    const incidents = [{ ...entry, level: levels[0], ticket: entry }];
+    const actions = listActions({ courseTitle: '', lessons: [], incidents, exams: [entry] }, null);
+    expect(actions.find((action) => action.title === title)?.effect).toMatch(/deleted.*not graded/);
+  });
 });

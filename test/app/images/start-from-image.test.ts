@@ -9,8 +9,8 @@ import { hashImageInputs, type ImageTarget } from '../../../src/app/images/ident
 import { markPendingClone } from '../../../src/app/images/start-from-image.ts';
 import { previewReset, resetLesson } from '../../../src/app/lessons/reset-lesson.ts';
 import { configureLab, startMachines } from '../../../src/app/lifecycle/up.ts';
+import { openSession } from '../../../src/app/saved-work/open.ts';
 import { restoreCheckpoint, saveCheckpoint } from '../../../src/app/session/checkpoints.ts';
-import { openSession } from '../../../src/app/session/open.ts';
 import { createSession } from '../../../src/app/session/session.ts';
 import type { Lesson } from '../../../src/course/model/lesson.ts';
 import { getCurrentLesson, getLessonStatus } from '../../../src/course/progress/progress.ts';

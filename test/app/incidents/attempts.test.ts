@@ -119,7 +119,7 @@ describe('checking a repair', () => {
       { message: expect.stringMatching(/^The cause has not/) },
     ]);
     expect(confirmTests).not.toHaveBeenCalled();
-    expect(memory.calls).not.toContain('save before-grading');
+    expect(memory.calls).not.toContain('save your-work');
   });
 
   it('passes after a crash and two switchovers, whose downtime does not count', async () => {
@@ -136,7 +136,7 @@ describe('checking a repair', () => {
       attempt: { end: { outcome: 'solved', outages: [], lostRecords: 0 } },
     });
     expect(readLab('test').state.pendingCheckpoint).toBeNull();
-    expect(memory.checkpoints.has('before-grading')).toBe(false);
+    expect(memory.checkpoints.has('your-work')).toBe(false);
     expect((await chooseIncident('test', { course: 'shop' }, emit)).incident.id).toBe('typo');
   });
 
@@ -149,7 +149,7 @@ describe('checking a repair', () => {
     expect((await check()).grade).toMatchObject({ status: 'failed', stage });
     expectRestored(scripts);
     expect(readFile()).toMatchObject({ solved: [], attempt: { end: null, refusals: [{}] } });
-    expect(memory.checkpoints.has('before-grading')).toBe(false);
+    expect(memory.checkpoints.has('your-work')).toBe(false);
   });
 
   it.each<[string, () => unknown]>([

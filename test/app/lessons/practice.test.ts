@@ -4,7 +4,6 @@ import type { LabActions } from '../../../src/app/actions/lab-actions.ts';
 import { openCourseState } from '../../../src/app/session/course-state.ts';
 import { checkSchema } from '../../../src/course/checks/index.ts';
 import { describeLessonWork, getSolvedBy } from '../../../src/course/progress/help.ts';
-import { assertLessonStarted } from '../../../src/course/progress/pick.ts';
 import {
   getCurrentLesson,
   getCurrentTask,
@@ -65,9 +64,6 @@ describe('a challenge', () => {
     finishLesson();
     await start();
     await expect(start()).rejects.toThrow('in use for the challenge');
-    expect(() => assertLessonStarted('test', course, actions.readProgress(), next)).toThrow(
-      'in use for the challenge',
-    );
     await desk.run('begin', { lesson: 'first' });
     expect(memory.executedScripts.node1).toEqual(['BREAK']);
     await desk.run('begin', { lesson: 'next' });

@@ -7,10 +7,10 @@ import {
   restoreNamedCheckpoint,
   saveNamedCheckpoint,
 } from '../../../src/app/lifecycle/checkpoints.ts';
-import { suspendLab } from '../../../src/app/lifecycle/suspend.ts';
+import { openSession } from '../../../src/app/saved-work/open.ts';
+import { suspendLab } from '../../../src/app/saved-work/suspend.ts';
 import { saveCurrentWork } from '../../../src/app/session/checkpoints.ts';
 import { openCourseState } from '../../../src/app/session/course-state.ts';
-import { openSession } from '../../../src/app/session/open.ts';
 import { defaultSessionDeps } from '../../../src/app/session/session.ts';
 import type { Lesson, Task } from '../../../src/course/model/lesson.ts';
 import {
@@ -20,7 +20,7 @@ import {
   markTaskDone,
   resetLessonProgress,
 } from '../../../src/course/progress/progress.ts';
-import { updateLab } from '../../../src/lab/state/lab.ts';
+import { type LabState, updateLab } from '../../../src/lab/state/lab.ts';
 import * as freeSpace from '../../../src/util/free-space.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 import { challenge, checkHosts, course, first, next, task } from './challenge-course.ts';
@@ -147,10 +147,11 @@ describe('a failed cold start', () => {
     expect(await actions.checkPrerequisites(lesson, signal, ignore)).toEqual([]);
   });
 
-  it.each([
-    { isInspecting: true },
+  it.each<Partial<LabState>>([
+    { savedWork: [{ reason: 'inspection', checkpoint: 'your-work', phase: 'open' }] },
+    { savedWork: [{ reason: 'trial', checkpoint: 'your-work', phase: 'changing' }] },
     { pendingCheckpoint: { operation: 'restoring', name: 'your-work' } },
-  ] as const)('records no task if the lab changes to %j during the check', async (change) => {
+  ])('records no task if the lab changes to %j during the check', async (change) => {
     memory.beforeCall = () => updateLab(memory.lab, change);
     await expect(check(first, task)).rejects.toMatchObject({ exitCode: 2 });
     expect(isTaskDone(actions.readProgress(), 'first', 'task')).toBe(false);
@@ -165,7 +166,7 @@ describe('a failed cold start', () => {
   it('makes room for a suspend on a full disk', async () => {
     await inspect();
     fillDisk();
-    await suspendLab('test', ignore, memory.deps);
+    await suspendLab({ labName: 'test', emit: ignore, deps: memory.deps });
     await actions.setInspecting(false, ignore);
     expect(memory.executedScripts.node1).toEqual(['WORK']);
   });

@@ -2,6 +2,8 @@ import '../../support/file-lock-mocks.ts';
 import { rmSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { prepareLessonOnFirstEntry } from '../../../src/app/lessons/begin-lesson.ts';
+import { openSession, openSessionWithoutRecovery } from '../../../src/app/saved-work/open.ts';
 import { checkTask } from '../../../src/app/session/check.ts';
 import {
   type Checkpoint,
@@ -15,12 +17,7 @@ import {
   restoreCheckpoint,
   saveCheckpoint,
 } from '../../../src/app/session/checkpoints.ts';
-import { openSession, openSessionWithoutRecovery } from '../../../src/app/session/open.ts';
-import {
-  prepareLessonOnFirstEntry,
-  resetToLessonStart,
-  solveLesson,
-} from '../../../src/app/session/reset.ts';
+import { resetToLessonStart, solveLesson } from '../../../src/app/session/reset.ts';
 import { listPacemakerNodes } from '../../../src/app/session/resource-failures.ts';
 import type { Session } from '../../../src/app/session/session.ts';
 import { runSolution } from '../../../src/app/session/solve.ts';
@@ -459,7 +456,9 @@ describe('recovering an interrupted checkpoint operation', () => {
       await open();
       if (operation === 'restoring') await deleteCheckpoints(await open(), ['half']);
       await expectIdleLab();
-      expect(await readNames()).toEqual(['mine']);
+      const isOwn = (saved: string) =>
+        operation === 'saving' || !saved.startsWith('before-recovery');
+      expect((await readNames()).filter(isOwn)).toEqual(['mine']);
     },
   });
 
@@ -516,7 +515,7 @@ describe('deleting a checkpoint', () => {
 /** Enters a lesson like the CLI does: start scripts, checkpoint, then progress. */
 async function enter(): Promise<void> {
   const session = await open();
-  await prepareLessonOnFirstEntry(session, rich, emit);
+  await prepareLessonOnFirstEntry({ labName: 'test', emit, deps: memory.deps }, rich);
   session.update((progress) => markLessonEntered(progress, rich.id, new Date()));
 }
 
@@ -589,7 +588,7 @@ describe('an old lesson checkpoint that cannot be deleted', () => {
       if (call === 'delete lesson-one') throw new HalabError('It is in use.');
     };
     events = [];
-    await prepareLessonOnFirstEntry(session, rich, emit);
+    await prepareLessonOnFirstEntry({ labName: 'test', emit, deps: memory.deps }, rich);
     expect(notes()).toEqual([
       'An old lesson checkpoint could not be deleted and still uses disk space. halab will try again when it saves the next lesson checkpoint. It is in use.',
     ]);

@@ -7,12 +7,12 @@ import { loadCatalog } from '../../../src/app/attempts/catalog.ts';
 import { saveMachines } from '../../../src/app/images/build.ts';
 import { createImageContext } from '../../../src/app/images/context.ts';
 import { plantCause } from '../../../src/app/incidents/prepare.ts';
+import { openSession } from '../../../src/app/saved-work/open.ts';
 import {
   restoreCheckpoint,
   saveCheckpoint,
   saveCurrentWork,
 } from '../../../src/app/session/checkpoints.ts';
-import { openSession } from '../../../src/app/session/open.ts';
 import { assertEntryChecksPass, solveLessons } from '../../../src/app/session/reset.ts';
 import { listResourceFailures } from '../../../src/app/session/resource-failures.ts';
 import type { Session } from '../../../src/app/session/session.ts';

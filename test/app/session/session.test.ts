@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { openSession } from '../../../src/app/session/open.ts';
+import { openSession } from '../../../src/app/saved-work/open.ts';
 import { defaultSessionDeps } from '../../../src/app/session/session.ts';
 import { runSolutionCommand } from '../../../src/cli/commands/solution.ts';
 import { createEngine } from '../../../src/lab/engine/create-engine.ts';

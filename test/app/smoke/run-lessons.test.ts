@@ -54,9 +54,11 @@ vi.mock('../../../src/app/session/checkpoints.ts', () => ({
   restoreCheckpoint: async () => undefined,
   deleteCheckpoints: async () => undefined,
 }));
-vi.mock('../../../src/app/session/challenge.ts', () => ({
+vi.mock('../../../src/app/saved-work/challenge.ts', () => ({
   setUpChallenge: async () => step('set up'),
-  tearDownChallenge: async () => step('tear down'),
+}));
+vi.mock('../../../src/app/saved-work/saved-work.ts', () => ({
+  returnToWork: async () => step('tear down'),
 }));
 vi.mock('../../../src/app/drills/run.ts', () => ({
   runDrill: async () => ({

@@ -79,7 +79,7 @@ describe.each([
 it.each([
   ['destroy', 'confirmation'],
   ['reset', 'confirmation'],
-  ['checkpoint restore mine', 'confirmation'],
+  ['checkpoint restore mine', 'will be lost'],
   ['checkpoint save suspended', 'reserved'],
   ['checkpoint save submitted', 'reserved'],
   ['checkpoint save before-grading', 'reserved'],

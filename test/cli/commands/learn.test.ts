@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type CourseState, openCourseState } from '../../../src/app/session/course-state.ts';
-import type * as open from '../../../src/app/session/open.ts';
+import { defaultSessionDeps } from '../../../src/app/session/session.ts';
 import { runCheckCommand } from '../../../src/cli/commands/check.ts';
 import { runDrillCommand } from '../../../src/cli/commands/drill.ts';
 import { runLearnCommand } from '../../../src/cli/commands/learn.ts';
@@ -11,19 +11,10 @@ import { assertLessonStarted } from '../../../src/course/progress/pick.ts';
 import { markTaskDone } from '../../../src/course/progress/progress.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 
-const mocks = vi.hoisted(() => ({ memory: null as unknown, course: null as unknown }));
+const mocks = vi.hoisted(() => ({ course: null as unknown }));
 vi.mock('../../../src/app/session/course-cache.ts', () => ({
   loadLabCourse: async () => mocks.course,
 }));
-vi.mock('../../../src/app/session/open.ts', async (original) => {
-  const { openSession } = await original<typeof open>();
-  return {
-    openSession: ((name, emit) =>
-      openSession(name, emit, {
-        deps: (mocks.memory as InMemoryLab).deps,
-      })) satisfies typeof openSession,
-  };
-});
 vi.mock('../../../src/app/drills/run.ts', () => ({
   runDrill: async () => ({
     passed: true,
@@ -73,7 +64,9 @@ let output: string;
 beforeEach(async () => {
   lab = createInMemoryLab();
   lab.fixture = () => 'hosts-right';
-  Object.assign(mocks, { memory: lab, course });
+  mocks.course = course;
+  for (const name of Object.keys(lab.deps) as (keyof typeof lab.deps)[])
+    vi.spyOn(defaultSessionDeps, name).mockImplementation(lab.deps[name]);
   courseState = await openCourseState('test');
   output = '';
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type * as open from '../../../src/app/session/open.ts';
+import type * as open from '../../../src/app/saved-work/open.ts';
 import { runUpCommand } from '../../../src/cli/commands/up.ts';
 import type * as bringUp from '../../../src/lab/lifecycle/bring-up.ts';
 import { type ActiveFault, readLab, updateLab } from '../../../src/lab/state/lab.ts';
@@ -25,7 +25,7 @@ vi.mock('../../../src/lab/lifecycle/bring-up.ts', async (original) => {
     }) satisfies typeof real.bringUp,
   };
 });
-vi.mock('../../../src/app/session/open.ts', async (original) => {
+vi.mock('../../../src/app/saved-work/open.ts', async (original) => {
   const real = await original<typeof open>();
   return {
     openSession: ((name, emit) => {

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type DrillResult, runDrill } from '../../../src/app/drills/run.ts';
 import { runAndRecordDrill } from '../../../src/app/drills/run-and-record.ts';
+import { openSession } from '../../../src/app/saved-work/open.ts';
 import { describeActiveFaults } from '../../../src/app/session/active-faults.ts';
-import { openSession } from '../../../src/app/session/open.ts';
 import { powerOff } from '../../../src/app/session/power.ts';
 import { createSession, type Session } from '../../../src/app/session/session.ts';
 import { checkSchema } from '../../../src/course/checks/index.ts';
@@ -321,7 +321,11 @@ it("saves the timeline of a passed drill in the lesson's progress", async () => 
   const drill = { ...createDrill('power-off', {}), outage };
   const labSession = await session();
   const [lesson] = labSession.course.lessons as [Lesson];
-  const result = await runAndRecordDrill(labSession, lesson, drill, { emit: silent });
+  const result = await runAndRecordDrill(
+    { labName: 'test', emit: silent, deps: memory.deps },
+    lesson,
+    drill,
+  );
   const { timeline } = labSession.progress().lessons[lesson.id]?.drills[drill.id] ?? {};
   expect(timeline?.intervals).toEqual(result.outage?.intervals);
   expect(timeline?.intervals[1]).toEqual({ answered: false, from: 0, until: 2, samples: 20 });

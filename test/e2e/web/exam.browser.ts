@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { chooseExam, readExamAttempt } from '../../../src/app/exams/exams.ts';
 import { runIncidentSteps } from '../../../src/app/incidents/steps.ts';
-import { openSession } from '../../../src/app/session/open.ts';
+import { openSession } from '../../../src/app/saved-work/open.ts';
 import { gradeFix } from '../../../src/app/smoke/run-incidents.ts';
 import { incidentLab, openIncidentDesk } from './incident-desk.ts';
 import { takeScreenshot } from './screenshots.ts';

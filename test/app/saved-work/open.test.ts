@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { openSession, openSessionWithoutRecovery } from '../../../src/app/session/open.ts';
+import { openSession, openSessionWithoutRecovery } from '../../../src/app/saved-work/open.ts';
 import { type LabState, readLab, updateLab } from '../../../src/lab/state/lab.ts';
 import type { Emit } from '../../../src/util/events.ts';
 import { getHalabHome } from '../../../src/util/paths.ts';
@@ -127,10 +127,9 @@ describe('opening a lab after an interrupted restore', () => {
     expect(readState().pendingCheckpoint).toBeNull();
     expect(memory.power.node2).toBe('running');
     expect(notes).toEqual([
-      'Restoring checkpoint "gone" was interrupted.',
       expect.stringContaining('Some VMs may have been restored while others were not'),
     ]);
-    expect(notes[1]).toContain('halab --lab test reset');
+    expect(notes[0]).toContain('halab --lab test reset');
     expect(memory.calls).not.toContain('restore gone');
     // A restore starts by disconnecting the network links.
     expect(memory.calls).toEqual(expect.arrayContaining(['plug node1 in', 'plug node2 in']));

@@ -1,12 +1,11 @@
-import { revertDrillFaults } from '../../course/faults/revert.ts';
-import { readLab } from '../../lab/state/lab.ts';
+import { hasPendingCheckpoint, readLab } from '../../lab/state/lab.ts';
 import { type Emit, printNotesToStderr } from '../../util/events.ts';
 import { LabBusyError, withLock } from '../../util/lock.ts';
-import { hasDrillFault, hasUnfinishedOperation } from './active-faults.ts';
-import { tearDownChallenge } from './challenge.ts';
-import { recoverInterruptedCheckpoint } from './checkpoints.ts';
-import { createSession, type Session, type SessionDeps } from './session.ts';
-import { assertStartupComplete } from './startup.ts';
+import { hasDrillFault, hasUnfinishedOperation } from '../session/active-faults.ts';
+import { assertAllowed, type LabAction } from '../session/allowed-actions.ts';
+import { createSession, type Session, type SessionDeps } from '../session/session.ts';
+import { assertStartupComplete } from '../session/startup.ts';
+import { recover } from './recover.ts';
 
 // The ways to open a lab. Only commands that need a healthy cluster run crash recovery. Read-only
 // and destructive commands skip it, so they work on a broken lab.
@@ -16,15 +15,41 @@ export interface OpenOptions {
    * Set this if the caller already holds the lab lock. Recovery then runs without taking it again.
    */
   readonly isLocked?: boolean;
-  readonly deps?: SessionDeps;
+  /** Set this if nobody can have changed the VMs since an interruption. Recovery then saves none. */
+  readonly wasInaccessible?: boolean;
+  readonly deps?: SessionDeps | undefined;
+}
+
+/** Names the lab that a command works on, and receives the command's events. */
+export interface LabContext extends Pick<OpenOptions, 'deps'> {
+  readonly labName: string;
+  readonly emit: Emit;
 }
 
 /**
- * Opens a session on a lab, for use by a command that needs a healthy cluster.
- *
- * An earlier halab command may have been interrupted. In that case, this first takes the lab's lock
- * and repairs the lab. As needed, the repair restarts the virtual switch, finishes a checkpoint
- * save or restore, reverts a drill's faults, and ends a challenge that was starting or ending.
+ * Locks a lab, reads its state, recovers from any interrupted command, checks that the action is
+ * allowed, and then calls `work` while it still holds the lock.
+ * @param purpose Describes the work to other processes that find the lab locked.
+ * @throws The errors of `openSession`, `assertAllowed` and `work`.
+ */
+export async function withLab<T>(
+  { labName, emit, deps }: LabContext,
+  action: LabAction,
+  purpose: string,
+  work: (session: Session) => Promise<T>,
+): Promise<T> {
+  // A lab that is still starting is locked too, but has a more helpful error.
+  assertStartupComplete(readLab(labName));
+  return withLock(labName, purpose, async () => {
+    const session = await openSession(labName, emit, { isLocked: true, deps });
+    assertAllowed(labName, action);
+    return work(session);
+  });
+}
+
+/**
+ * Opens a session on a lab, for use by a command that needs a healthy cluster. If an earlier command
+ * was interrupted, this first takes the lab's lock and recovers.
  * @throws HalabError if the lab does not exist (exit 2), or if it is still starting, is locked by
  * another process or cannot be recovered (exit 3).
  */
@@ -35,32 +60,14 @@ export async function openSession(
 ): Promise<Session> {
   assertStartupComplete(readLab(labName));
   const session = await openSessionWithoutRecovery(labName, emit, options);
-  const isChallengeChanging = () => session.progress().challenge?.phase === 'changing';
-  if (!hasUnfinishedOperation(session.lab.state) && !isChallengeChanging()) return session;
-  const { deps } = options;
+  const { state } = session.lab;
+  if (!hasUnfinishedOperation(state) && state.savedWork.every(({ phase }) => phase === 'open'))
+    return session;
   return runLocked(labName, 'recovering from an interrupted command', options, async () => {
-    // Read the lab state again under the lock: the previous lock holder may have cleaned up.
-    await recoverInterruptedCheckpoint(await createSession(readLab(labName), emit, deps), emit);
-    if (isChallengeChanging()) {
-      emit({
-        type: 'note',
-        code: 'challenge-interrupted',
-        text: 'The start or the end of a challenge was interrupted. Ending the challenge.',
-      });
-      await tearDownChallenge(await createSession(readLab(labName), emit, deps), emit);
-    }
-    // Read the faults only now, because a restore removes them.
-    const { activeFaults } = readLab(labName).state;
-    const drill = activeFaults.find((fault) => fault.drill !== null)?.drill;
-    if (drill !== undefined) {
-      emit({
-        type: 'note',
-        code: 'drill-interrupted',
-        text: `The drill "${drill}" was interrupted. Reverting its faults.`,
-      });
-      await revertDrillFaults(await createSession(readLab(labName), emit, deps), emit);
-    }
-    return createSession(readLab(labName), emit, deps);
+    // The previous lock holder may have changed the lab, and the recovery changes it again.
+    const reopen = () => createSession(readLab(labName), emit, options.deps);
+    await recover(await reopen(), emit, options.wasInaccessible ?? false);
+    return reopen();
   });
 }
 
@@ -79,7 +86,7 @@ export async function openSessionAllowingDrill(
   } catch (error) {
     if (!(error instanceof LabBusyError)) throw error;
     const lab = readLab(labName);
-    if (!hasDrillFault(lab.state) || lab.state.pendingCheckpoint !== null) throw error;
+    if (!hasDrillFault(lab.state) || hasPendingCheckpoint(lab.state)) throw error;
     return createSession(lab, emit, options.deps);
   }
 }

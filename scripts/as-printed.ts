@@ -15,7 +15,6 @@
 import { parseArgs } from 'node:util';
 import { $ } from 'zx';
 import { openSession } from '../src/app/saved-work/open.ts';
-import { findServiceNode } from '../src/app/session/active-node.ts';
 import { evaluateTask } from '../src/app/session/check.ts';
 import { runLessonStart, saveLessonStart } from '../src/app/session/reset.ts';
 import {
@@ -35,6 +34,7 @@ import {
   extractCommandsForFlavour,
   findAssumedActiveNode,
 } from '../src/course/text/extract-commands.ts';
+import { findServiceNode } from '../src/trial/active-node.ts';
 import { mainScript } from '../src/util/paths.ts';
 import { assertLabNamed } from './protect-labs.ts';
 

@@ -9,11 +9,11 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { brotliCompressSync, constants } from 'node:zlib';
-import { getRefusalPath } from '../src/app/session/record-refusals.ts';
-import { type CheckSpec, evaluateCheck } from '../src/course/checks/index.ts';
-import { formatMessage } from '../src/course/checks/messages.ts';
+import { type CheckSpec, evaluateCheck } from '../src/checks/index.ts';
+import { formatMessage } from '../src/checks/messages.ts';
 import { createCourseStubLab } from '../src/course/load/course-topology.ts';
 import { listBuiltInCourses } from '../src/course/model/courses.ts';
+import { getRefusalPath } from '../src/trial/record-refusals.ts';
 import { loadRefusals, type Refusal, replayRefusal } from '../test/fixtures/refusals.ts';
 
 const { positionals, values } = parseArgs({

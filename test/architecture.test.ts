@@ -149,7 +149,7 @@ describe('portability to macOS', () => {
     'util/process.ts',
   ];
   /** Code that refers to files on the VMs, which always run Linux. */
-  const aboutGuests = ['course/checks/', 'course/faults/', 'cluster/'];
+  const aboutGuests = ['checks/', 'trial/faults/', 'cluster/'];
 
   it('reads /proc and /sys only in Linux-only code', () => {
     const kernelPath = /['`](\/(?:proc|sys)\b[^'`\n]*)/g;

@@ -106,7 +106,7 @@ export const completers: Readonly<Record<string, Completer>> = {
     return [...new Set(names)].map((value) => ({ value, description: '' }));
   },
   kind: async () => {
-    const { getFaultKind, faultNames } = await import('../course/faults/kinds/index.ts');
+    const { getFaultKind, faultNames } = await import('../trial/faults/kinds/index.ts');
     return faultNames.map((value) => ({ value, description: getFaultKind(value).description }));
   },
   checkpoint: (line) => {

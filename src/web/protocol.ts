@@ -4,7 +4,7 @@ import type { DrillResult } from '../app/drills/run.ts';
 import type { ExamSummary, ExamView } from '../app/exams/views.ts';
 import type { AttemptView, TicketSummary } from '../app/incidents/views.ts';
 import type { LabView } from '../app/live/lab-view.ts';
-import type { FormattedVerdict } from '../course/checks/verdict.ts';
+import type { FormattedVerdict } from '../checks/verdict.ts';
 import type { Flavour } from '../course/model/flavours.ts';
 import type { Level } from '../course/model/levels.ts';
 import type { SolvedBy } from '../course/progress/help.ts';

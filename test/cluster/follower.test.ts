@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { findCommonMistakes } from '../../src/checks/common-mistakes.ts';
+import { evaluateCheck } from '../../src/checks/index.ts';
 import { collect, type RawObservation } from '../../src/cluster/collect.ts';
 import { parseSections } from '../../src/cluster/collector-script.ts';
 import { findAgreedDc, getBusyReason, isSettled } from '../../src/cluster/idle.ts';
 import { parseObservation } from '../../src/cluster/parse-observation.ts';
 import type { ClusterState } from '../../src/cluster/state.ts';
-import { findCommonMistakes } from '../../src/course/checks/common-mistakes.ts';
-import { evaluateCheck } from '../../src/course/checks/index.ts';
 import type { Shell } from '../../src/lab/state/machine.ts';
 import { courseChecks } from '../fixtures/course.ts';
 import {

@@ -8,7 +8,7 @@ import {
   getMachine,
   getNodeView,
   makeUnreachable,
-} from '../course/checks/state-builder.ts';
+} from '../checks/state-builder.ts';
 import { recordedState } from '../fixtures/load.ts';
 
 describe('reports no reason for an idle cluster', () => {

@@ -9,14 +9,10 @@
 import assert from 'node:assert/strict';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { evaluateCheck, getRelevantMachines, getRequiredCommands } from '../../src/checks/index.ts';
+import { formatMessage } from '../../src/checks/messages.ts';
 import { collect } from '../../src/cluster/collect.ts';
 import { parseObservation } from '../../src/cluster/parse-observation.ts';
-import {
-  evaluateCheck,
-  getRelevantMachines,
-  getRequiredCommands,
-} from '../../src/course/checks/index.ts';
-import { formatMessage } from '../../src/course/checks/messages.ts';
 import { createSshShell } from '../../src/lab/ssh/ssh.ts';
 import { readLab } from '../../src/lab/state/lab.ts';
 import { runLocally } from '../../src/util/local-runner.ts';

@@ -9,8 +9,8 @@ import { parseArgs } from 'node:util';
 import { assertLabNamed } from '../../scripts/protect-labs.ts';
 import { openSession } from '../../src/app/saved-work/open.ts';
 import { formatVerdictLines } from '../../src/app/smoke/expectations.ts';
-import { checkSchema, evaluateCheck } from '../../src/course/checks/index.ts';
-import { formatVerdict, isPassed } from '../../src/course/checks/verdict.ts';
+import { checkSchema, evaluateCheck } from '../../src/checks/index.ts';
+import { formatVerdict, isPassed } from '../../src/checks/verdict.ts';
 import { waitFor } from '../../src/util/wait.ts';
 
 const WAIT = { timeoutMs: 180_000, intervalMs: 3000 };

@@ -1,4 +1,4 @@
-import type { FormattedVerdict } from '../../course/checks/verdict.ts';
+import type { FormattedVerdict } from '../../checks/verdict.ts';
 import type { Course, Drill, Lesson, Task } from '../../course/model/lesson.ts';
 import type { Progress } from '../../course/progress/progress.ts';
 import type { DoctorResult } from '../../lab/host/doctor-result.ts';

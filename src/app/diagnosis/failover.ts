@@ -1,11 +1,11 @@
+import { isFencingEnabled } from '../../checks/cluster-options.ts';
+import { evaluateCheck, getFollowUpCommands } from '../../checks/index.ts';
+import { getReachableMachines } from '../../checks/machines.ts';
+import { formatVerdict } from '../../checks/verdict.ts';
 import { collect, FOLLOW_UP_TIMEOUT_MS, type RawObservation } from '../../cluster/collect.ts';
 import { observe } from '../../cluster/observe.ts';
 import { parseObservation } from '../../cluster/parse-observation.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { isFencingEnabled } from '../../course/checks/cluster-options.ts';
-import { evaluateCheck, getFollowUpCommands } from '../../course/checks/index.ts';
-import { getReachableMachines } from '../../course/checks/machines.ts';
-import { formatVerdict } from '../../course/checks/verdict.ts';
 import type { DoctorResult } from '../../lab/host/doctor-result.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import type { Machine, Shell } from '../../lab/state/machine.ts';

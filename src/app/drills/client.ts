@@ -1,10 +1,10 @@
+import { listActiveNodes } from '../../checks/active-node.ts';
+import { getNodeNames } from '../../checks/machines.ts';
+import { defineMessages, type Message } from '../../checks/messages.ts';
+import { failed, passed, type Verdict } from '../../checks/verdict.ts';
 import { readNodeLog } from '../../cluster/outage/logs.ts';
 import { explainOutage, type OutageExplanation } from '../../cluster/outage/phases.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { listActiveNodes } from '../../course/checks/active-node.ts';
-import { getNodeNames } from '../../course/checks/machines.ts';
-import { defineMessages, type Message } from '../../course/checks/messages.ts';
-import { failed, passed, type Verdict } from '../../course/checks/verdict.ts';
 import type { FaultDrill, OutageSpec } from '../../course/model/lesson.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import type { Machine } from '../../lab/state/machine.ts';

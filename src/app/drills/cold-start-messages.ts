@@ -1,4 +1,4 @@
-import { defineMessages, type Message, type Strings } from '../../course/checks/messages.ts';
+import { defineMessages, type Message, type Strings } from '../../checks/messages.ts';
 import { formatList } from '../../util/format-list.ts';
 
 type Nodes = { nodes: readonly string[] };

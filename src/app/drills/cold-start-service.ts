@@ -1,14 +1,14 @@
+import { findActiveNode } from '../../checks/index.ts';
+import { withRelated } from '../../checks/messages.ts';
+import { type Finding, failed, passed, type Verdict } from '../../checks/verdict.ts';
 import { getBusyReason } from '../../cluster/idle.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { findActiveNode } from '../../course/checks/index.ts';
-import { withRelated } from '../../course/checks/messages.ts';
-import { type Finding, failed, passed, type Verdict } from '../../course/checks/verdict.ts';
 import type { ColdStartTrial, SolutionStep } from '../../course/model/lesson.ts';
+import { startClient } from '../../trial/client/client.ts';
 import { HalabError } from '../../util/errors.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 import { waitFor } from '../../util/wait.ts';
-import { startClient } from '../client/client.ts';
 import { waitForServingNode } from '../session/serving-node.ts';
 import type { Session } from '../session/session.ts';
 import { runSteps, ScriptError } from '../session/solve.ts';

@@ -1,6 +1,3 @@
-import { describeUnmetBaseline, getHealthBaseline } from '../../cluster/health-baseline.ts';
-import { getBusyReason } from '../../cluster/idle.ts';
-import type { ClusterState } from '../../cluster/state.ts';
 import {
   type Finding,
   type FormattedVerdict,
@@ -10,8 +7,12 @@ import {
   isPassed,
   unknown,
   type Verdict,
-} from '../../course/checks/verdict.ts';
+} from '../../checks/verdict.ts';
+import { describeUnmetBaseline, getHealthBaseline } from '../../cluster/health-baseline.ts';
+import { getBusyReason } from '../../cluster/idle.ts';
+import type { ClusterState } from '../../cluster/state.ts';
 import { adaptEstimate } from '../../lab/state/accelerator.ts';
+import { restartFromDisks } from '../../trial/power.ts';
 import { warnOnFailure } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { forEachMachine } from '../../util/for-each-machine.ts';
@@ -23,7 +24,6 @@ import { runStep } from '../../util/step.ts';
 import { withSavedWork } from '../saved-work/saved-work.ts';
 import { internalCheckpoints, type JournalExcerpt } from '../session/checkpoint-file.ts';
 import { deleteCheckpoints, saveCurrentWork } from '../session/checkpoints.ts';
-import { restartFromDisks } from '../session/power.ts';
 import { describeRestartLoop } from '../session/resource-failures.ts';
 import type { Session } from '../session/session.ts';
 import { waitWhileBusy } from '../session/wait-while-busy.ts';
@@ -156,7 +156,7 @@ async function startCluster({ session, trial, before, signal }: Context): Promis
 }
 
 async function saveEvidence(session: Session, emit: Emit): Promise<ColdStartFailure> {
-  const script = loadShellScript('app/drills/scripts/read-errors.sh');
+  const script = loadShellScript('trial/scripts/read-errors.sh');
   const names = session.lab.machines.map(({ name }) => name);
   const excerpts = await forEachMachine(names, async (machine) => {
     const { exitCode, stdout, stderr } = await session.shell.runAsRoot(machine, script, {

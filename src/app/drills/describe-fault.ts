@@ -1,7 +1,7 @@
-import { getFaultKind } from '../../course/faults/kinds/index.ts';
-import { formatFaultTarget } from '../../course/faults/links.ts';
 import type { Fault } from '../../course/model/lesson.ts';
 import { ACTIVE_NODE } from '../../course/model/template.ts';
+import { getFaultKind } from '../../trial/faults/kinds/index.ts';
+import { formatFaultTarget } from '../../trial/faults/links.ts';
 
 /**
  * Returns a copy of a drill's fault in which every "{{active}}" placeholder is replaced by a node

@@ -1,4 +1,4 @@
-import type { VerdictStatus } from '../../course/checks/verdict.ts';
+import type { VerdictStatus } from '../../checks/verdict.ts';
 
 type WithStatus = { readonly status: VerdictStatus };
 

@@ -1,5 +1,5 @@
-import { type CheckSpec, evaluateCheck } from '../../course/checks/index.ts';
-import { defineMessages, type Message } from '../../course/checks/messages.ts';
+import { type CheckSpec, evaluateCheck } from '../../checks/index.ts';
+import { defineMessages, type Message } from '../../checks/messages.ts';
 import {
   type FormattedVerdict,
   failed,
@@ -7,7 +7,7 @@ import {
   isPassed,
   passed,
   type Verdict,
-} from '../../course/checks/verdict.ts';
+} from '../../checks/verdict.ts';
 import type { Session } from '../session/session.ts';
 
 const message = defineMessages({

@@ -1,10 +1,6 @@
 // Faults that the learner injects with `halab fault`, as opposed to those of a drill.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { injectFault, pickDefaultTarget } from '../../course/faults/inject.ts';
-import type { FaultParameters } from '../../course/faults/kind.ts';
-import type { FaultName } from '../../course/faults/kinds/index.ts';
-import { revertFault } from '../../course/faults/revert.ts';
 import {
   type ActiveFault,
   assertMachineExists,
@@ -12,10 +8,14 @@ import {
   labExists,
   readLab,
 } from '../../lab/state/lab.ts';
+import { findVirtualAddressNode } from '../../trial/active-node.ts';
+import { injectFault, pickDefaultTarget } from '../../trial/faults/inject.ts';
+import type { FaultParameters } from '../../trial/faults/kind.ts';
+import type { FaultName } from '../../trial/faults/kinds/index.ts';
+import { revertFault } from '../../trial/faults/revert.ts';
 import type { Emit } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';
 import { openSession, openSessionWithoutRecovery } from '../saved-work/open.ts';
-import { findVirtualAddressNode } from '../session/active-node.ts';
 import type { Session } from '../session/session.ts';
 
 /** How long a fault's timer waits for the lab's lock. This is longer than any drill or reset. */

@@ -1,5 +1,5 @@
-import type { CheckSpec } from '../../course/checks/index.ts';
-import { type FormattedVerdict, isPassed } from '../../course/checks/verdict.ts';
+import type { CheckSpec } from '../../checks/index.ts';
+import { type FormattedVerdict, isPassed } from '../../checks/verdict.ts';
 import { formatList } from '../../util/format-list.ts';
 import { formatOutageDuration } from './format-outage.ts';
 import type { Outage } from './outage.ts';

@@ -1,14 +1,14 @@
-import type { ClientSpec } from '../../course/model/client.ts';
 import type { OutageSpec } from '../../course/model/lesson.ts';
 import type { Shell } from '../../lab/state/machine.ts';
+import { type ClientLog, startClient } from '../../trial/client/client.ts';
+import { findGaps, type Gap } from '../../trial/client/samples.ts';
+import type { ClientSpec } from '../../trial/client/spec.ts';
 import { HalabError } from '../../util/errors.ts';
 import type { SampleInterval } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { findLongest, getSeconds, roundToTenths } from '../../util/period.ts';
 import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
-import { type ClientLog, startClient } from '../client/client.ts';
-import { findGaps, type Gap } from '../client/samples.ts';
 import { buildSampleIntervals } from './sample-intervals.ts';
 
 /** A shorter gap between ping replies is jitter. */

@@ -1,4 +1,4 @@
-import type { VerdictStatus } from '../../course/checks/verdict.ts';
+import type { VerdictStatus } from '../../checks/verdict.ts';
 import type { Drill } from '../../course/model/lesson.ts';
 
 // The web page imports this module, so it must not depend on Node.

@@ -1,12 +1,8 @@
-import { getBusyReason } from '../../cluster/idle.ts';
-import type { OutageExplanation } from '../../cluster/outage/phases.ts';
-import { readEarlyRejoin } from '../../cluster/stacks/pacemaker/early-rejoin.ts';
-import type { ClusterState } from '../../cluster/state.ts';
-import { listActiveNodes } from '../../course/checks/active-node.ts';
-import { earlyRejoinMessage } from '../../course/checks/early-rejoin.ts';
-import { evaluateCheck, findActiveNode } from '../../course/checks/index.ts';
-import { defineMessages, formatMessage, type Message } from '../../course/checks/messages.ts';
-import { reportUnreadable } from '../../course/checks/unknown.ts';
+import { listActiveNodes } from '../../checks/active-node.ts';
+import { earlyRejoinMessage } from '../../checks/early-rejoin.ts';
+import { evaluateCheck, findActiveNode } from '../../checks/index.ts';
+import { defineMessages, formatMessage, type Message } from '../../checks/messages.ts';
+import { reportUnreadable } from '../../checks/unknown.ts';
 import {
   type FormattedVerdict,
   failed,
@@ -14,13 +10,18 @@ import {
   isFailed,
   isPassed,
   isUndecided,
-} from '../../course/checks/verdict.ts';
-import { injectFault } from '../../course/faults/inject.ts';
-import { revertDrillFaults } from '../../course/faults/revert.ts';
+} from '../../checks/verdict.ts';
+import { getBusyReason } from '../../cluster/idle.ts';
+import type { OutageExplanation } from '../../cluster/outage/phases.ts';
+import { readEarlyRejoin } from '../../cluster/stacks/pacemaker/early-rejoin.ts';
+import type { ClusterState } from '../../cluster/state.ts';
 import type { Drill, FaultDrill } from '../../course/model/lesson.ts';
 import { describePowerCut } from '../../lab/lifecycle/tear-down.ts';
 import { logEvent } from '../../lab/state/event-log.ts';
 import type { Lab } from '../../lab/state/lab.ts';
+import { injectFault } from '../../trial/faults/inject.ts';
+import { revertDrillFaults } from '../../trial/faults/revert.ts';
+import { getPollDelayMs, pollChecksUntilStable } from '../../trial/settle.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit, OutageBreakdown } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -31,7 +32,6 @@ import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
 import { listPacemakerNodes } from '../session/resource-failures.ts';
 import type { Session } from '../session/session.ts';
-import { getPollDelayMs, pollChecksUntilStable } from '../session/settle.ts';
 import {
   evaluateOutage,
   hasReacted,

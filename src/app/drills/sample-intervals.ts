@@ -1,6 +1,6 @@
+import type { Gap, Sample } from '../../trial/client/samples.ts';
 import type { SampleInterval } from '../../util/events.ts';
 import { findLongest } from '../../util/period.ts';
-import type { Gap, Sample } from '../client/samples.ts';
 
 /**
  * Summarizes a drill's outage measurement as a list of time intervals. The list alternates between

@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { isUnknown } from '../../course/checks/verdict.ts';
+import { isUnknown } from '../../checks/verdict.ts';
 import type { Exam } from '../../course/model/exam.ts';
 import type { Incident } from '../../course/model/incident.ts';
 import { appendSuggestion } from '../../course/model/suggest.ts';

@@ -1,14 +1,10 @@
-import { isExpensiveCheck } from '../../course/checks/index.ts';
-import { getNodeNames } from '../../course/checks/machines.ts';
-import {
-  type FormattedVerdict,
-  findWorst,
-  isPassed,
-  isUnknown,
-} from '../../course/checks/verdict.ts';
+import { isExpensiveCheck } from '../../checks/index.ts';
+import { getNodeNames } from '../../checks/machines.ts';
+import { type FormattedVerdict, findWorst, isPassed, isUnknown } from '../../checks/verdict.ts';
 import { type Criterion, type Exam, listCriteria } from '../../course/model/exam.ts';
 import type { Incident } from '../../course/model/incident.ts';
 import type { Lab } from '../../lab/state/lab.ts';
+import { powerOff, restartFromDisks, tryPowerOn } from '../../trial/power.ts';
 import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
 import { runStep } from '../../util/step.ts';
@@ -18,7 +14,6 @@ import type { GradingOptions } from '../incidents/failover-tests.ts';
 import { evaluateRepair, runTestsOrExplain } from '../incidents/grade.ts';
 import type { Grade } from '../incidents/requirements.ts';
 import { evaluateChecks } from '../incidents/steps.ts';
-import { powerOff, restartFromDisks, tryPowerOn } from '../session/power.ts';
 import type { Session } from '../session/session.ts';
 import type { LabStage } from '../session/stages.ts';
 import { waitWhileBusy } from '../session/wait-while-busy.ts';

@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { isUnknown } from '../../course/checks/verdict.ts';
+import { isUnknown } from '../../checks/verdict.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import { getUngradedMarker, hasStash } from '../../lab/state/stashes.ts';
 import type { Emit } from '../../util/events.ts';

@@ -1,4 +1,5 @@
-import { isPassed, isUnknown } from '../../course/checks/verdict.ts';
+import { isPassed, isUnknown } from '../../checks/verdict.ts';
+import { tryPowerOn } from '../../trial/power.ts';
 import { HalabError, warnOnFailure } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';
@@ -15,7 +16,6 @@ import { listHealthChecks } from '../incidents/requirements.ts';
 import { openSession, openSessionWithoutRecovery } from '../saved-work/open.ts';
 import { internalCheckpoints } from '../session/checkpoint-file.ts';
 import { restoreCheckpoint, saveBeforeReplacing, saveCurrentWork } from '../session/checkpoints.ts';
-import { tryPowerOn } from '../session/power.ts';
 import { waitWhileBusy } from '../session/wait-while-busy.ts';
 import {
   advanceExam,

@@ -1,12 +1,12 @@
-import type { CheckSpec } from '../../course/checks/index.ts';
-import type { ClientSpec } from '../../course/model/client.ts';
+import type { CheckSpec } from '../../checks/index.ts';
 import type { IncidentCluster } from '../../course/model/incident.ts';
 import type { SolutionStep } from '../../course/model/lesson.ts';
 import type { Shell } from '../../lab/state/machine.ts';
+import { buildCountScript, buildInstallScript } from '../../trial/client/client.ts';
+import { findGaps, mergeGaps, parseSamples, type Sample } from '../../trial/client/samples.ts';
+import type { ClientSpec } from '../../trial/client/spec.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 import type { Attempt } from '../attempts/attempt-file.ts';
-import { buildCountScript, buildInstallScript } from '../client/client.ts';
-import { findGaps, mergeGaps, parseSamples, type Sample } from '../client/samples.ts';
 
 // A client outside the cluster writes a record to the service every two seconds. Its log shows whether
 // the service works, how long it was down, and which records it must still have.

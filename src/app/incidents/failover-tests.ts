@@ -1,12 +1,12 @@
-import { isExpensiveCheck } from '../../course/checks/index.ts';
-import { getNodeNames } from '../../course/checks/machines.ts';
-import { isPassed } from '../../course/checks/verdict.ts';
+import { isExpensiveCheck } from '../../checks/index.ts';
+import { getNodeNames } from '../../checks/machines.ts';
+import { isPassed } from '../../checks/verdict.ts';
 import type { Incident, IncidentCluster } from '../../course/model/incident.ts';
+import { hasGoneDown, powerOff, powerOn, readBootId } from '../../trial/power.ts';
 import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { formatList } from '../../util/format-list.ts';
 import { runStep } from '../../util/step.ts';
-import { hasGoneDown, powerOff, powerOn, readBootId } from '../session/power.ts';
 import { waitForServingNode } from '../session/serving-node.ts';
 import type { Session } from '../session/session.ts';
 import { runSteps } from '../session/solve.ts';

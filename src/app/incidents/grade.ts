@@ -1,4 +1,4 @@
-import { describeUnreadState } from '../../course/checks/unknown.ts';
+import { describeUnreadState } from '../../checks/unknown.ts';
 import type { Incident } from '../../course/model/incident.ts';
 import { adaptEstimate } from '../../lab/state/accelerator.ts';
 import type { Lab } from '../../lab/state/lab.ts';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { resolveMachineNames } from '../../course/checks/machines.ts';
-import { isPassed } from '../../course/checks/verdict.ts';
+import { resolveMachineNames } from '../../checks/machines.ts';
+import { isPassed } from '../../checks/verdict.ts';
 import type { Exam } from '../../course/model/exam.ts';
 import { EXAMS_DIR, INCIDENTS_DIR } from '../../course/model/file-names.ts';
 import type { Incident } from '../../course/model/incident.ts';

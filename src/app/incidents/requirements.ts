@@ -1,5 +1,5 @@
-import { type CheckSpec, isExpensiveCheck } from '../../course/checks/index.ts';
-import { type FormattedVerdict, findWorst } from '../../course/checks/verdict.ts';
+import { type CheckSpec, isExpensiveCheck } from '../../checks/index.ts';
+import { type FormattedVerdict, findWorst } from '../../checks/verdict.ts';
 import { CLIENT_STAGE, type Incident, type IncidentCluster } from '../../course/model/incident.ts';
 import { buildRecordsCheck, buildRunningCheck, buildServedCheck } from './client.ts';
 

@@ -1,13 +1,13 @@
-import { type CheckSpec, isExpensiveCheck } from '../../course/checks/index.ts';
-import { resolveMachineNames } from '../../course/checks/machines.ts';
-import { isPassed } from '../../course/checks/verdict.ts';
+import { type CheckSpec, isExpensiveCheck } from '../../checks/index.ts';
+import { resolveMachineNames } from '../../checks/machines.ts';
+import { isPassed } from '../../checks/verdict.ts';
 import type { IncidentStep } from '../../course/model/incident.ts';
+import { powerOff, powerOn } from '../../trial/power.ts';
+import { pollChecksUntilStable, type SettleResult } from '../../trial/settle.ts';
 import { HalabError } from '../../util/errors.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { evaluateTask } from '../session/check.ts';
-import { powerOff, powerOn } from '../session/power.ts';
 import type { Session } from '../session/session.ts';
-import { pollChecksUntilStable, type SettleResult } from '../session/settle.ts';
 import { runSteps } from '../session/solve.ts';
 
 /** How long a cluster may take to reach a state, which may involve fencing and a reboot. */

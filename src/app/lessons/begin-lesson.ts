@@ -1,4 +1,4 @@
-import type { FormattedVerdict } from '../../course/checks/verdict.ts';
+import type { FormattedVerdict } from '../../checks/verdict.ts';
 import type { Lesson } from '../../course/model/lesson.ts';
 import { hasChangedMachinesLast } from '../../course/progress/challenge.ts';
 import {

@@ -1,4 +1,4 @@
-import type { VerdictStatus } from '../../course/checks/verdict.ts';
+import type { VerdictStatus } from '../../checks/verdict.ts';
 import type { LoggedEvent } from '../../lab/state/event-log.ts';
 import type { OutageBreakdown } from '../../util/events.ts';
 

@@ -1,3 +1,10 @@
+import { isAddressHeldByHeartbeat } from '../../checks/haresources.ts';
+import {
+  type CheckContext,
+  findAddressHolders,
+  getNodeNames,
+  getReachableMachines,
+} from '../../checks/machines.ts';
 import type { HeldResources } from '../../cluster/heartbeat-state.ts';
 import type {
   PacemakerNode,
@@ -11,13 +18,6 @@ import type {
   MachineState,
   ReachableMachine,
 } from '../../cluster/state.ts';
-import { isAddressHeldByHeartbeat } from '../../course/checks/haresources.ts';
-import {
-  type CheckContext,
-  findAddressHolders,
-  getNodeNames,
-  getReachableMachines,
-} from '../../course/checks/machines.ts';
 import type { Machine } from '../../lab/state/machine.ts';
 
 // Converts the result of a poll into the cluster part of the lab view, grouped by node.

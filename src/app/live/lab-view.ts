@@ -1,7 +1,6 @@
+import { evaluateCheck } from '../../checks/index.ts';
+import { type FormattedVerdict, formatVerdict } from '../../checks/verdict.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { evaluateCheck } from '../../course/checks/index.ts';
-import { type FormattedVerdict, formatVerdict } from '../../course/checks/verdict.ts';
-import { formatFaultTarget } from '../../course/faults/links.ts';
 import { isChallenge } from '../../course/model/challenge.ts';
 import type { Course, Lesson, Task } from '../../course/model/lesson.ts';
 import {
@@ -14,6 +13,7 @@ import {
 import type { FenceEvent, PowerState } from '../../lab/engine/engine.ts';
 import { isInspecting, type Lab, runsIncidents, runsScenario } from '../../lab/state/lab.ts';
 import type { Machine, MachineRole } from '../../lab/state/machine.ts';
+import { formatFaultTarget } from '../../trial/faults/links.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import type { Activity, DrillSummary, RunningStep } from './activity.ts';
 import {

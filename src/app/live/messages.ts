@@ -1,4 +1,4 @@
-import type { VerdictStatus } from '../../course/checks/verdict.ts';
+import type { VerdictStatus } from '../../checks/verdict.ts';
 import { SOLVED_LABELS, type SolvedBy } from '../../course/progress/help.ts';
 import { describeTargets } from '../../course/text/describe-targets.ts';
 import type { FenceEvent } from '../../lab/engine/engine.ts';

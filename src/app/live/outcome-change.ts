@@ -1,5 +1,5 @@
+import { evaluateCheck } from '../../checks/index.ts';
 import type { ClusterState, MachineState } from '../../cluster/state.ts';
-import { evaluateCheck } from '../../course/checks/index.ts';
 import type { Machine } from '../../lab/state/machine.ts';
 import type { PollResult } from './lab-view.ts';
 

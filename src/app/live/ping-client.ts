@@ -1,6 +1,6 @@
+import { type CheckContext, getReachableMachines } from '../../checks/machines.ts';
 import { isFullyCollected } from '../../cluster/idle.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { type CheckContext, getReachableMachines } from '../../course/checks/machines.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import type { Shell } from '../../lab/state/machine.ts';
 import { findClientMachine } from '../../lab/state/topology.ts';

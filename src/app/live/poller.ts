@@ -1,10 +1,10 @@
 import { setMaxListeners } from 'node:events';
+import { getRequiredCommands, needsFencingHistory } from '../../checks/index.ts';
+import { getReachableMachines } from '../../checks/machines.ts';
 import { buildChangeWatcherScript, CHANGED_LINE } from '../../cluster/change-watcher.ts';
 import { findAgreedDc, getBusyReason } from '../../cluster/idle.ts';
 import { observe } from '../../cluster/observe.ts';
 import type { ClusterState, MachineState } from '../../cluster/state.ts';
-import { getRequiredCommands, needsFencingHistory } from '../../course/checks/index.ts';
-import { getReachableMachines } from '../../course/checks/machines.ts';
 import type { Task } from '../../course/model/lesson.ts';
 import { listCourseUnits } from '../../course/model/units.ts';
 import type { PowerState } from '../../lab/engine/engine.ts';
@@ -12,6 +12,7 @@ import { createSshShell } from '../../lab/ssh/ssh.ts';
 import { accelerators } from '../../lab/state/accelerator.ts';
 import { followEvents, getEventLogFile } from '../../lab/state/event-log.ts';
 import { hasPendingCheckpoint, type Lab, readLab, runsIncidents } from '../../lab/state/lab.ts';
+import { markDownMachines } from '../../trial/down-machines.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { runLocally } from '../../util/local-runner.ts';
@@ -20,7 +21,6 @@ import { getProcessIdentity } from '../../util/process.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
 import { sleepUnlessAborted } from '../../util/wait.ts';
 import { hasDrillFault } from '../session/active-faults.ts';
-import { markDownMachines } from '../session/down-machines.ts';
 import { incidentCommand } from '../session/incident-lab.ts';
 import {
   createSession,

@@ -1,5 +1,5 @@
-import { revertDrillFaults } from '../../course/faults/revert.ts';
 import { findPendingRestore, readLab } from '../../lab/state/lab.ts';
+import { revertDrillFaults } from '../../trial/faults/revert.ts';
 import { HalabError, warnOnFailure } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';

@@ -1,13 +1,13 @@
-import { getNodeNames } from '../../course/checks/machines.ts';
-import type { ClientSpec } from '../../course/model/client.ts';
+import { getNodeNames } from '../../checks/machines.ts';
 import type { Scenario } from '../../course/scenario/load.ts';
+import { type ActivityWatcher, watchActivity } from '../../trial/activity.ts';
+import { type Client, type ClientLog, startClient } from '../../trial/client/client.ts';
+import { findGaps, type Gap, mergeGaps } from '../../trial/client/samples.ts';
+import type { ClientSpec } from '../../trial/client/spec.ts';
 import { warnOnFailure } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { formatList } from '../../util/format-list.ts';
-import { type Client, type ClientLog, startClient } from '../client/client.ts';
-import { findGaps, type Gap, mergeGaps } from '../client/samples.ts';
 import type { Session } from '../session/session.ts';
-import { type ActivityWatcher, watchActivity } from './activity.ts';
 
 /** Two gaps that are less than this far apart count as one outage. */
 const MERGE_SECONDS = 3;

@@ -1,10 +1,10 @@
 import type { OutageExplanation } from '../../cluster/outage/phases.ts';
-import type { Connection } from '../../course/model/client.ts';
 import type { Scenario } from '../../course/scenario/load.ts';
 import type { FindingKind, Trial } from '../../course/scenario/schema.ts';
+import type { ActivePeriod } from '../../trial/activity.ts';
+import type { Connection } from '../../trial/client/spec.ts';
 import { OVERLOAD_PER_CORE } from '../../util/host-speed.ts';
 import { findLongest, getSeconds, type Period, roundToTenths } from '../../util/period.ts';
-import type { ActivePeriod } from './activity.ts';
 
 /** A period in which the client was not served on at least one of its connections. */
 export interface TrialOutage extends Period {

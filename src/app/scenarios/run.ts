@@ -3,6 +3,7 @@ import type { Scenario } from '../../course/scenario/load.ts';
 import type { Trial } from '../../course/scenario/schema.ts';
 import { stopLabDaemon } from '../../lab/engine/daemon-control.ts';
 import { updateLab } from '../../lab/state/lab.ts';
+import { type Baseline, readBaseline } from '../../trial/health.ts';
 import { HalabError, warnOnFailure } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
@@ -13,7 +14,6 @@ import { waitFor } from '../../util/wait.ts';
 import { assertCanReplaceLab } from '../lifecycle/temporary-lab.ts';
 import { restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
 import type { Session } from '../session/session.ts';
-import { type Baseline, readBaseline } from './health.ts';
 import { hashSetup, keepMachinesOnFailure, SetupError, verifyCluster } from './image.ts';
 import { saveJournals } from './journals.ts';
 import {

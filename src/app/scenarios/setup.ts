@@ -1,6 +1,6 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { resolveMachineNames } from '../../course/checks/machines.ts';
+import { resolveMachineNames } from '../../checks/machines.ts';
 import type { Scenario } from '../../course/scenario/load.ts';
 import { DEFAULT_MIRROR, getDebianMirror } from '../../lab/box/debian-mirror.ts';
 import { formatAnsibleInventory, formatSshConfig } from '../../lab/ssh/export.ts';

@@ -1,13 +1,21 @@
+import { getNodeNames } from '../../checks/machines.ts';
 import {
   describeEarlyRejoin,
   readEarlyRejoin,
 } from '../../cluster/stacks/pacemaker/early-rejoin.ts';
-import { getNodeNames } from '../../course/checks/machines.ts';
-import { runGuestScript } from '../../course/faults/guest-script.ts';
-import { storesRecords } from '../../course/model/client.ts';
 import type { Scenario } from '../../course/scenario/load.ts';
 import { getFaultParameters, type Trial, type TrialStep } from '../../course/scenario/schema.ts';
 import { formatFenceEvent } from '../../lab/engine/engine.ts';
+import { storesRecords } from '../../trial/client/spec.ts';
+import { createExplainer, type Explainer } from '../../trial/explainer.ts';
+import { runGuestScript } from '../../trial/faults/guest-script.ts';
+import { addFault, endFaults, listFaults } from '../../trial/faults/plain.ts';
+import {
+  type Baseline,
+  findHealthProblem,
+  findMachineProblem,
+  getBanSeconds,
+} from '../../trial/health.ts';
 import { HalabError, warnOnFailure } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { forEachMachine } from '../../util/for-each-machine.ts';
@@ -18,9 +26,6 @@ import { type Period, roundToTenths } from '../../util/period.ts';
 import type { ReportProgress } from '../../util/step.ts';
 import { waitFor } from '../../util/wait.ts';
 import type { Session } from '../session/session.ts';
-import { createExplainer, type Explainer } from './explainer.ts';
-import { addFault, endFaults, listFaults } from './faults.ts';
-import { type Baseline, findHealthProblem, findMachineProblem, getBanSeconds } from './health.ts';
 import type { ClientView, Monitor } from './monitor.ts';
 import { FAILBACK_WATCH_SECONDS, listLaterStepTimes, type Measurements } from './results.ts';
 

@@ -1,4 +1,3 @@
-import { formatFaultTarget } from '../../course/faults/links.ts';
 import {
   type ActiveFault,
   findPendingRestore,
@@ -7,6 +6,7 @@ import {
   type LabState,
   runsIncidents,
 } from '../../lab/state/lab.ts';
+import { formatFaultTarget } from '../../trial/faults/links.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
 

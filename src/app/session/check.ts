@@ -1,19 +1,19 @@
-import type { CheckSpec } from '../../course/checks/index.ts';
+import type { CheckSpec } from '../../checks/index.ts';
 import { isChallenge } from '../../course/model/challenge.ts';
 import type { Lesson, Task } from '../../course/model/lesson.ts';
 import { markTaskDone } from '../../course/progress/progress.ts';
 import { logEvent } from '../../lab/state/event-log.ts';
 import { findPendingRestore, readLab } from '../../lab/state/lab.ts';
-import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
-import { halabCommand } from '../../util/halab-command.ts';
-import { assertAllowed } from './allowed-actions.ts';
-import type { Session } from './session.ts';
 import {
   pollChecksUntilStable,
   pollExpensiveChecks,
   type SettleOptions,
   type SettleResult,
-} from './settle.ts';
+} from '../../trial/settle.ts';
+import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { assertAllowed } from './allowed-actions.ts';
+import type { Session } from './session.ts';
 
 export interface CheckOptions {
   /** Keeps polling for a pass until the task's timeout, even if the cluster is idle. */

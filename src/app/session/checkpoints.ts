@@ -6,12 +6,12 @@ import {
 import { hasResumedCleanly, type Liveness, readLiveness } from '../../cluster/liveness.ts';
 import { getRunningClusterUnits } from '../../cluster/stacks/index.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { waitForRecovery } from '../../course/faults/wait-for-recovery.ts';
 import { flushRootFileSystems } from '../../lab/engine/flush.ts';
 import { chooseAccelerator } from '../../lab/lifecycle/accelerator.ts';
 import { findCpuMismatch, getVirtualCpu } from '../../lab/state/accelerator.ts';
 import { readLab, type SavedWork, updateLab } from '../../lab/state/lab.ts';
 import type { Machine } from '../../lab/state/machine.ts';
+import { waitForRecovery } from '../../trial/faults/wait-for-recovery.ts';
 import { HalabError, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { forEachMachine } from '../../util/for-each-machine.ts';

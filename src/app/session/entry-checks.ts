@@ -1,9 +1,9 @@
+import type { CheckSpec } from '../../checks/index.ts';
+import { type FormattedVerdict, isPassed } from '../../checks/verdict.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import type { CheckSpec } from '../../course/checks/index.ts';
-import { type FormattedVerdict, isPassed } from '../../course/checks/verdict.ts';
 import type { Lesson } from '../../course/model/lesson.ts';
+import { pollChecksUntilStable } from '../../trial/settle.ts';
 import type { Session } from './session.ts';
-import { pollChecksUntilStable } from './settle.ts';
 
 /** How long the cluster may take to meet a lesson's entry checks. */
 const ENTRY_TIMEOUT_SECONDS = 60;

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { isPassed } from '../../course/checks/verdict.ts';
+import { isPassed } from '../../checks/verdict.ts';
 import type { Flavour } from '../../course/model/flavours.ts';
 import type { Course, Lesson } from '../../course/model/lesson.ts';
 import { getPrerequisites } from '../../course/progress/progress.ts';

@@ -10,12 +10,12 @@ import {
 import { findMissingOutput } from '../../course/text/match-output.ts';
 import { repeatUntilMatch } from '../../course/text/solution-sections.ts';
 import type { ShellResult } from '../../lab/state/machine.ts';
+import { findServiceNode } from '../../trial/active-node.ts';
 import { HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { shellQuote } from '../../util/quote.ts';
 import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
-import { findServiceNode } from './active-node.ts';
 import type { Session } from './session.ts';
 
 /** The result of running a lesson command on one machine. */

@@ -1,9 +1,9 @@
+import { type CheckSpec, findActiveNode } from '../../checks/index.ts';
+import { type FormattedVerdict, isPassed } from '../../checks/verdict.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { type CheckSpec, findActiveNode } from '../../course/checks/index.ts';
-import { type FormattedVerdict, isPassed } from '../../course/checks/verdict.ts';
 import type { FaultDrill } from '../../course/model/lesson.ts';
+import { findServiceNode } from '../../trial/active-node.ts';
 import { HalabError } from '../../util/errors.ts';
-import { findServiceNode } from './active-node.ts';
 import type { Session } from './session.ts';
 import { waitWhileBusy } from './wait-while-busy.ts';
 

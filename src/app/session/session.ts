@@ -1,8 +1,3 @@
-import { FOLLOW_UP_TIMEOUT_MS, MACHINE_TIMEOUT_MS } from '../../cluster/collect.ts';
-import { findAgreedDc } from '../../cluster/idle.ts';
-import { observe } from '../../cluster/observe.ts';
-import { waitForIdle } from '../../cluster/stacks/pacemaker/wait-idle.ts';
-import type { ClusterState } from '../../cluster/state.ts';
 import {
   type CheckSpec,
   getFollowUpCommands,
@@ -10,7 +5,12 @@ import {
   getRequiredCommands,
   needsFencingHistory,
   needsMembership,
-} from '../../course/checks/index.ts';
+} from '../../checks/index.ts';
+import { FOLLOW_UP_TIMEOUT_MS, MACHINE_TIMEOUT_MS } from '../../cluster/collect.ts';
+import { findAgreedDc } from '../../cluster/idle.ts';
+import { observe } from '../../cluster/observe.ts';
+import { waitForIdle } from '../../cluster/stacks/pacemaker/wait-idle.ts';
+import type { ClusterState } from '../../cluster/state.ts';
 import { listCheckUnits, listCourseUnits } from '../../course/model/units.ts';
 import { createEngine } from '../../lab/engine/create-engine.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
@@ -20,6 +20,8 @@ import { createSshShell, ensureConnection } from '../../lab/ssh/ssh.ts';
 import { logEvent } from '../../lab/state/event-log.ts';
 import { type Lab, readLab } from '../../lab/state/lab.ts';
 import type { Shell } from '../../lab/state/machine.ts';
+import { markDownMachines } from '../../trial/down-machines.ts';
+import { recordRefusals } from '../../trial/record-refusals.ts';
 import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { runLocally } from '../../util/local-runner.ts';
@@ -29,8 +31,6 @@ import {
   readCheckpointFile,
 } from './checkpoint-file.ts';
 import { type CourseState, loadCourseState } from './course-state.ts';
-import { markDownMachines } from './down-machines.ts';
-import { recordRefusals } from './record-refusals.ts';
 
 /** An open lab: its course and progress, plus access to its VMs. */
 export interface Session extends CourseState {

@@ -1,9 +1,9 @@
+import { type CheckSpec, evaluateCheck } from '../../checks/index.ts';
+import { describeUnreadState } from '../../checks/unknown.ts';
+import { type FormattedVerdict, formatVerdict, isUndecided } from '../../checks/verdict.ts';
 import { getBusyReason } from '../../cluster/idle.ts';
 import { listMissingEvidence } from '../../cluster/missing-evidence.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { type CheckSpec, evaluateCheck } from '../../course/checks/index.ts';
-import { describeUnreadState } from '../../course/checks/unknown.ts';
-import { type FormattedVerdict, formatVerdict, isUndecided } from '../../course/checks/verdict.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';

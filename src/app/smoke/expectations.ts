@@ -1,7 +1,7 @@
+import { type CheckSpec, evaluateCheck } from '../../checks/index.ts';
+import { type FormattedVerdict, formatVerdict, isFailed } from '../../checks/verdict.ts';
 import { isSettled } from '../../cluster/idle.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import { type CheckSpec, evaluateCheck } from '../../course/checks/index.ts';
-import { type FormattedVerdict, formatVerdict, isFailed } from '../../course/checks/verdict.ts';
 import type { Task } from '../../course/model/lesson.ts';
 import { evaluateTask } from '../session/check.ts';
 import type { Session } from '../session/session.ts';

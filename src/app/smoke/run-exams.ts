@@ -1,4 +1,4 @@
-import { isUnknown } from '../../course/checks/verdict.ts';
+import { isUnknown } from '../../checks/verdict.ts';
 import { type Exam, listCriteria } from '../../course/model/exam.ts';
 import { readLabOrStub } from '../../lab/state/lab.ts';
 import { HalabError } from '../../util/errors.ts';

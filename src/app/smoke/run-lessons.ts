@@ -1,6 +1,6 @@
+import type { CheckSpec } from '../../checks/index.ts';
+import { isPassed } from '../../checks/verdict.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import type { CheckSpec } from '../../course/checks/index.ts';
-import { isPassed } from '../../course/checks/verdict.ts';
 import type { Drill, Lesson, Task } from '../../course/model/lesson.ts';
 import { getPrerequisites } from '../../course/progress/progress.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';

@@ -1,5 +1,5 @@
+import type { CheckSpec } from '../../checks/index.ts';
 import type { ClusterState } from '../../cluster/state.ts';
-import type { CheckSpec } from '../../course/checks/index.ts';
 import { REDO_CONFIGURATION, type Task, type UndoStep } from '../../course/model/lesson.ts';
 import type { Emit } from '../../util/events.ts';
 import { loadShellScript } from '../../util/shell-script.ts';

@@ -17,7 +17,7 @@ import {
   getServiceCell,
 } from '../../app/live/cells.ts';
 import { getActiveTask, type LabView } from '../../app/live/lab-view.ts';
-import { findWorst } from '../../course/checks/verdict.ts';
+import { findWorst } from '../../checks/verdict.ts';
 import { isChallenge } from '../../course/model/challenge.ts';
 import type { Course } from '../../course/model/lesson.ts';
 import { countSolved, getChallengeResult } from '../../course/progress/help.ts';

@@ -1,14 +1,14 @@
 import { injectManualFault, revertMatchingFaults } from '../../app/drills/manual-faults.ts';
-import type { FaultParameters } from '../../course/faults/kind.ts';
+import { type ActiveFault, labExists, readLab } from '../../lab/state/lab.ts';
+import type { FaultParameters } from '../../trial/faults/kind.ts';
 import {
   type FaultName,
   faultNames,
   getFaultKind,
   parameterNames,
-} from '../../course/faults/kinds/index.ts';
-import { formatFaultTarget } from '../../course/faults/links.ts';
-import { describeExpectation, watchForOutcome } from '../../course/faults/watch.ts';
-import { type ActiveFault, labExists, readLab } from '../../lab/state/lab.ts';
+} from '../../trial/faults/kinds/index.ts';
+import { formatFaultTarget } from '../../trial/faults/links.ts';
+import { describeExpectation, watchForOutcome } from '../../trial/faults/watch.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';

@@ -8,8 +8,8 @@ import {
   getLastOutageSeconds,
   getVirtualIpStatus,
 } from '../../app/live/samples.ts';
+import { isPassed } from '../../checks/verdict.ts';
 import { formatBreakdown } from '../../cluster/outage/phases.ts';
-import { isPassed } from '../../course/checks/verdict.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
 import { formatDuration, formatTimeOfDay } from '../../util/time-format.ts';
 import { buildMachineRows, buildServiceRows, LABEL_COLUMNS, renderGrid } from './lab-grid.ts';

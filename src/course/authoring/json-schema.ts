@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { checkSchema, selectorSchema } from '../checks/index.ts';
-import { machineSelectorSchema } from '../checks/machine-selector.ts';
+import { checkSchema, selectorSchema } from '../../checks/index.ts';
+import { machineSelectorSchema } from '../../checks/machine-selector.ts';
 import { examFileSchema } from '../model/exam.ts';
 import type { FileKind } from '../model/file-names.ts';
 import { clustersFileSchema, incidentFileSchema, ticketsFileSchema } from '../model/incident.ts';

@@ -1,5 +1,5 @@
+import type { CheckSpec } from '../../checks/index.ts';
 import { shellQuote } from '../../util/quote.ts';
-import type { CheckSpec } from '../checks/index.ts';
 import { listTasksAndChallenge } from '../model/challenge.ts';
 import { type Exam, listCriteria } from '../model/exam.ts';
 import { flavours, hasCommonSolution } from '../model/flavours.ts';

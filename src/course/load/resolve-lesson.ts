@@ -1,6 +1,6 @@
+import { type CheckSpec, isExpensiveCheck } from '../../checks/index.ts';
+import { getNodeNames, resolveMachineNames } from '../../checks/machines.ts';
 import type { Machine } from '../../lab/state/machine.ts';
-import { type CheckSpec, isExpensiveCheck } from '../checks/index.ts';
-import { getNodeNames, resolveMachineNames } from '../checks/machines.ts';
 import { CHALLENGE_ID } from '../model/challenge.ts';
 import { COLD_START_ID } from '../model/cold-start.ts';
 import type { Flavour } from '../model/flavours.ts';

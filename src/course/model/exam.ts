@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { checkSchema } from '../checks/index.ts';
-import { nodesSchema } from '../checks/machine-selector.ts';
+import { checkSchema } from '../../checks/index.ts';
+import { nodesSchema } from '../../checks/machine-selector.ts';
 import {
   type Incident,
   type ReferenceSteps,

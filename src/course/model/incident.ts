@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import { activeNodeSchema, type CheckSpec, checkSchema } from '../checks/index.ts';
+import { activeNodeSchema, type CheckSpec, checkSchema } from '../../checks/index.ts';
 import {
   createMachineSchema,
   machineSelectorSchema,
   nodesSchema,
-} from '../checks/machine-selector.ts';
+} from '../../checks/machine-selector.ts';
 import type { Flavour } from './flavours.ts';
 import { idSchema, LESSON_FORMAT, stepSchema, textSchema } from './lesson.ts';
 import { levels } from './levels.ts';

@@ -1,15 +1,25 @@
 import * as z from 'zod';
-import { machineMemoryMiB } from '../../lab/state/topology.ts';
-import { topologySchema } from '../../lab/state/topology-schema.ts';
-import { canKillResource } from '../agents/index.ts';
-import { activeNodeSchema, type CheckSpec, checkSchema, selectorSchema } from '../checks/index.ts';
+import { canKillResource } from '../../checks/agents/index.ts';
+import {
+  activeNodeSchema,
+  type CheckSpec,
+  checkSchema,
+  selectorSchema,
+} from '../../checks/index.ts';
 import {
   createMachineSchema,
   machineCountSchema,
   machineSelectorSchema,
   nodesSchema,
-} from '../checks/machine-selector.ts';
-import { type FaultName, faultNames, getFaultKind, parameterNames } from '../faults/kinds/index.ts';
+} from '../../checks/machine-selector.ts';
+import { machineMemoryMiB } from '../../lab/state/topology.ts';
+import { topologySchema } from '../../lab/state/topology-schema.ts';
+import {
+  type FaultName,
+  faultNames,
+  getFaultKind,
+  parameterNames,
+} from '../../trial/faults/kinds/index.ts';
 import { CHALLENGE_ID } from './challenge.ts';
 import { COLD_START_ID } from './cold-start.ts';
 import type { Flavour } from './flavours.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { checkSchema } from '../checks/index.ts';
-import { machineCountSchema } from '../checks/machine-selector.ts';
+import { checkSchema } from '../../checks/index.ts';
+import { machineCountSchema } from '../../checks/machine-selector.ts';
 
 const value = z.union([z.string(), z.number()]);
 

@@ -1,6 +1,6 @@
-import { getAgentUnits } from '../agents/index.ts';
-import { normalizeUnitName } from '../agents/service.ts';
-import type { CheckSpec } from '../checks/index.ts';
+import { getAgentUnits } from '../../checks/agents/index.ts';
+import { normalizeUnitName } from '../../checks/agents/service.ts';
+import type { CheckSpec } from '../../checks/index.ts';
 import type { Course } from './lesson.ts';
 
 /**

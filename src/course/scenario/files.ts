@@ -8,9 +8,9 @@ import {
   realpathSync,
 } from 'node:fs';
 import { dirname, isAbsolute, join, relative } from 'node:path';
+import { resolveMachineNames } from '../../checks/machines.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import { readRegularFile } from '../../util/read-file.ts';
-import { resolveMachineNames } from '../checks/machines.ts';
 import { expandTemplate } from '../model/template.ts';
 import { createReporter, type Diagnostic } from '../yaml/diagnostic.ts';
 import { readText } from '../yaml/read-text.ts';

@@ -1,9 +1,9 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { sep } from 'node:path';
+import { getNodeNames } from '../../checks/machines.ts';
 import type { Machine } from '../../lab/state/machine.ts';
+import { listLinkNames } from '../../trial/faults/links.ts';
 import { getHalabHome, lessonsDir, scenariosDir } from '../../util/paths.ts';
-import { getNodeNames } from '../checks/machines.ts';
-import { listLinkNames } from '../faults/links.ts';
 import { reportUnknown } from '../load/lint/incidents.ts';
 import type { YamlFile } from '../yaml/yaml-file.ts';
 import { getFaultParameters, roles, type ScenarioFile, type Trial } from './schema.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
+import { createMachineSchema, machineSelectorSchema } from '../../checks/machine-selector.ts';
 import { topologySchema } from '../../lab/state/topology-schema.ts';
-import { createMachineSchema, machineSelectorSchema } from '../checks/machine-selector.ts';
-import { faultNames, getFaultKind, parameterNames } from '../faults/kinds/index.ts';
-import { clientKinds } from '../model/client.ts';
+import { clientKinds } from '../../trial/client/spec.ts';
+import { faultNames, getFaultKind, parameterNames } from '../../trial/faults/kinds/index.ts';
 import { idSchema, LESSON_FORMAT, textSchema as text } from '../model/lesson.ts';
 
 // The schema of a scenario file. See docs/ci/scenario-format.md.

@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import { nameRules } from '../../checks/machine-selector.ts';
 import type { Topology } from '../../lab/state/topology.ts';
-import { nameRules } from '../checks/machine-selector.ts';
 
 /**
  * Returns an issue for each machine name in a file that the topology does not declare. The schemas

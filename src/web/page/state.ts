@@ -1,5 +1,5 @@
 import type { LabView } from '../../app/live/lab-view.ts';
-import type { VerdictStatus } from '../../course/checks/verdict.ts';
+import type { VerdictStatus } from '../../checks/verdict.ts';
 import type {
   ActionView,
   CourseView,

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { LabView } from '../../app/live/lab-view.ts';
 import { messages } from '../../app/live/messages.ts';
-import type { FormattedVerdict } from '../../course/checks/verdict.ts';
+import type { FormattedVerdict } from '../../checks/verdict.ts';
 import type { Flavour } from '../../course/model/flavours.ts';
 import { canBeEntered } from '../../course/progress/progress.ts';
 import type { LessonView, TaskView } from '../protocol.ts';

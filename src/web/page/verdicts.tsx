@@ -1,4 +1,4 @@
-import type { FormattedVerdict, VerdictStatus } from '../../course/checks/verdict.ts';
+import type { FormattedVerdict, VerdictStatus } from '../../checks/verdict.ts';
 import { StatusIcon } from './status-icon.tsx';
 
 /** The icon for each verdict status. */

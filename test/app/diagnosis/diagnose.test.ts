@@ -3,7 +3,7 @@ import { diagnoseLabFacts } from '../../../src/app/diagnosis/diagnose.ts';
 import { parseVitals, readVitals, type Vitals } from '../../../src/app/diagnosis/vitals.ts';
 import type { PowerState } from '../../../src/lab/engine/engine.ts';
 import type { Shell } from '../../../src/lab/state/machine.ts';
-import { editState, getMachine } from '../../course/checks/state-builder.ts';
+import { editState, getMachine } from '../../checks/state-builder.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 
 const fine: Vitals = { freeMiB: 900, missingPackages: [] };

@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { readExplanation, startMeasurement } from '../../../src/app/drills/client.ts';
 import type { Session } from '../../../src/app/session/session.ts';
-import type { FaultName } from '../../../src/course/faults/kinds/index.ts';
 import type { FaultDrill } from '../../../src/course/model/lesson.ts';
 import { createStubLab } from '../../../src/lab/state/lab.ts';
 import type { Shell } from '../../../src/lab/state/machine.ts';
+import type { FaultName } from '../../../src/trial/faults/kinds/index.ts';
 import { gateways } from '../../course/topologies.ts';
 import { answerLogRead, formatSample } from '../../fixtures/client-log.ts';
 import { machines } from '../../fixtures/load.ts';

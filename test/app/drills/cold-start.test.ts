@@ -5,7 +5,7 @@ import { readStateSummary } from '../../../src/app/live/state-summary.ts';
 import { endInspection, startInspection } from '../../../src/app/saved-work/inspection.ts';
 import { openSession } from '../../../src/app/saved-work/open.ts';
 import { suspendLab } from '../../../src/app/saved-work/suspend.ts';
-import { checkSchema } from '../../../src/course/checks/index.ts';
+import { checkSchema } from '../../../src/checks/index.ts';
 import type { ColdStartTrial } from '../../../src/course/model/lesson.ts';
 import { readLab } from '../../../src/lab/state/lab.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
@@ -21,7 +21,7 @@ vi.mock('node:os', async (original) => ({
   ...(await original<object>()),
   loadavg: () => [world.load],
 }));
-vi.mock('../../../src/app/client/client.ts', () => ({
+vi.mock('../../../src/trial/client/client.ts', () => ({
   async startClient({ machine }: { machine: string }) {
     world.clients.push(machine);
     const samples = [{ isOk: world.isServed, error: 'no reply' }];

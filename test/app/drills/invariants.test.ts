@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { getDrillStatus } from '../../../src/app/drills/drill-status.ts';
 import { createInvariantMonitor } from '../../../src/app/drills/invariants.ts';
 import type { Session } from '../../../src/app/session/session.ts';
-import { checkSchema } from '../../../src/course/checks/index.ts';
-import { editState, getMachine, makeUnreachable } from '../../course/checks/state-builder.ts';
+import { checkSchema } from '../../../src/checks/index.ts';
+import { editState, getMachine, makeUnreachable } from '../../checks/state-builder.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 
 const onNode2 = checkSchema.parse({ address: { ip: '192.168.56.100', on: 'node2' } });

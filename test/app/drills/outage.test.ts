@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { parseSamples } from '../../../src/app/client/samples.ts';
 import { evaluateOutage } from '../../../src/app/drills/client.ts';
 import type { Outage } from '../../../src/app/drills/outage.ts';
 import { computeOutage, toClientSpec } from '../../../src/app/drills/outage.ts';
 import { buildPingCommand } from '../../../src/app/live/ping.ts';
-import { formatVerdict } from '../../../src/course/checks/verdict.ts';
+import { formatVerdict } from '../../../src/checks/verdict.ts';
 import type { OutageSpec } from '../../../src/course/model/lesson.ts';
+import { parseSamples } from '../../../src/trial/client/samples.ts';
 import { formatSample } from '../../fixtures/client-log.ts';
 import { recordedOutage, simulateCommands } from '../../fixtures/outage.ts';
 

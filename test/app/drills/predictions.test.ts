@@ -5,8 +5,8 @@ import {
   answerPlacement,
 } from '../../../src/app/drills/measure-answers.ts';
 import { comparePrediction, listQuestions } from '../../../src/app/drills/predictions.ts';
-import { listActiveNodes } from '../../../src/course/checks/active-node.ts';
-import type { FormattedVerdict } from '../../../src/course/checks/verdict.ts';
+import { listActiveNodes } from '../../../src/checks/active-node.ts';
+import type { FormattedVerdict } from '../../../src/checks/verdict.ts';
 import type { Drill } from '../../../src/course/model/lesson.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 

@@ -1,4 +1,4 @@
-import { checkSchema } from '../../../src/course/checks/index.ts';
+import { checkSchema } from '../../../src/checks/index.ts';
 import type { Course, Lesson, Task } from '../../../src/course/model/lesson.ts';
 
 /** Passes with the fixture "vip-started", and fails with "bare". */

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { buildCountScript } from '../../../src/app/client/client.ts';
 import { CLIENT_LOG, parseOutages } from '../../../src/app/incidents/client.ts';
+import { buildCountScript } from '../../../src/trial/client/client.ts';
 import { loadShellScript } from '../../../src/util/shell-script.ts';
 
 describe('parseOutages', () => {

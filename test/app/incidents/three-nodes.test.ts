@@ -28,7 +28,7 @@ function placeService(): string | null {
 }
 
 vi.mock('../../../src/lab/lifecycle/tear-down.ts');
-vi.mock('../../../src/app/session/active-node.ts', () => ({
+vi.mock('../../../src/trial/active-node.ts', () => ({
   findServiceNode: () => placeService(),
 }));
 vi.mock('../../../src/app/incidents/steps.ts', async (original) => ({

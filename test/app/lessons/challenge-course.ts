@@ -1,4 +1,4 @@
-import { checkSchema } from '../../../src/course/checks/index.ts';
+import { checkSchema } from '../../../src/checks/index.ts';
 import type { Course, Lesson, Task } from '../../../src/course/model/lesson.ts';
 
 // A course of two lessons with challenges. Its checks pass in the recorded state "hosts-right".

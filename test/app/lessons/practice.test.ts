@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createLabActions } from '../../../src/app/actions/create-lab-actions.ts';
 import type { LabActions } from '../../../src/app/actions/lab-actions.ts';
 import { openCourseState } from '../../../src/app/session/course-state.ts';
-import { checkSchema } from '../../../src/course/checks/index.ts';
+import { checkSchema } from '../../../src/checks/index.ts';
 import { describeLessonWork, getSolvedBy } from '../../../src/course/progress/help.ts';
 import {
   getCurrentLesson,

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { changesCheckOutcome } from '../../../src/app/live/outcome-change.ts';
+import { checkSchema } from '../../../src/checks/index.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
-import { checkSchema } from '../../../src/course/checks/index.ts';
 import type { Task } from '../../../src/course/model/lesson.ts';
-import { editState, getMachine } from '../../course/checks/state-builder.ts';
+import { editState, getMachine } from '../../checks/state-builder.ts';
 import { machines } from '../../fixtures/load.ts';
 
 const run = 'cat page';

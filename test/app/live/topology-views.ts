@@ -1,6 +1,6 @@
 import type { LabView } from '../../../src/app/live/lab-view.ts';
+import { checkSchema } from '../../../src/checks/index.ts';
 import type { ClusterState, ReachableMachine } from '../../../src/cluster/state.ts';
-import { checkSchema } from '../../../src/course/checks/index.ts';
 import { createStubLab, type Lab } from '../../../src/lab/state/lab.ts';
 import type { Topology } from '../../../src/lab/state/topology.ts';
 import {
@@ -9,7 +9,7 @@ import {
   getMachine,
   getNodeView,
   makeUnreachable,
-} from '../../course/checks/state-builder.ts';
+} from '../../checks/state-builder.ts';
 import { buildTestView, heartbeatCourse, labWithFault, samples } from './view-builder.ts';
 
 // Lab views for other topologies than the default. Their states are edited copies of a recording.

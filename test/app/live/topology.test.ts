@@ -6,7 +6,7 @@ import { formatLink } from '../../../src/cli/commands/status.ts';
 import { parseDevices } from '../../../src/cluster/parse/system.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
 import type { Lab } from '../../../src/lab/state/lab.ts';
-import { getMachine, getNodeView } from '../../course/checks/state-builder.ts';
+import { getMachine, getNodeView } from '../../checks/state-builder.ts';
 import { recordedState } from '../../fixtures/load.ts';
 import {
   addLinkFault,

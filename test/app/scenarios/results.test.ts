@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { parseSamples } from '../../../src/app/client/samples.ts';
 import { summarizeLog } from '../../../src/app/scenarios/monitor.ts';
 import { formatOutage } from '../../../src/app/scenarios/reports/text.ts';
 import {
@@ -9,6 +8,7 @@ import {
 } from '../../../src/app/scenarios/results.ts';
 import { loadScenario, type Scenario } from '../../../src/course/scenario/load.ts';
 import type { Trial } from '../../../src/course/scenario/schema.ts';
+import { parseSamples } from '../../../src/trial/client/samples.ts';
 import { formatSample } from '../../fixtures/client-log.ts';
 
 /** Allows an outage of 20 s. */

@@ -190,7 +190,7 @@ it('includes every source file that affects course loading in the loader hash', 
   const decisive = [...seen]
     .map((file) => relative(source, file))
     .filter((file) => !/^(cluster\/|util\/|lab\/|\.\.\/vagrant\/)/.test(file));
-  expect(decisive).toContain('course/faults/kinds/index.ts');
+  expect(decisive).toContain('trial/faults/kinds/index.ts');
   expect(listLoaderFiles(source)).toEqual(expect.arrayContaining(decisive));
 });
 

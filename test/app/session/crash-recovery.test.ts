@@ -21,10 +21,10 @@ import { resetToLessonStart, solveLesson } from '../../../src/app/session/reset.
 import { listPacemakerNodes } from '../../../src/app/session/resource-failures.ts';
 import type { Session } from '../../../src/app/session/session.ts';
 import { runSolution } from '../../../src/app/session/solve.ts';
+import { checkSchema } from '../../../src/checks/index.ts';
 import type { RawObservation } from '../../../src/cluster/collect.ts';
 import { getHealthBaseline } from '../../../src/cluster/health-baseline.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
-import { checkSchema } from '../../../src/course/checks/index.ts';
 import type { Course, Lesson, Task } from '../../../src/course/model/lesson.ts';
 import {
   isTaskDone,

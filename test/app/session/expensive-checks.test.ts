@@ -1,10 +1,10 @@
 import { describe, expect, it, vi } from 'vitest';
 import { evaluateTask } from '../../../src/app/session/check.ts';
 import type { Session } from '../../../src/app/session/session.ts';
-import { pollExpensiveChecks, type SettleOptions } from '../../../src/app/session/settle.ts';
+import { checkSchema, getFollowUpCommands } from '../../../src/checks/index.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
-import { checkSchema, getFollowUpCommands } from '../../../src/course/checks/index.ts';
-import { editBothViews, editState, getMachine } from '../../course/checks/state-builder.ts';
+import { pollExpensiveChecks, type SettleOptions } from '../../../src/trial/settle.ts';
+import { editBothViews, editState, getMachine } from '../../checks/state-builder.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 import { vipTask } from '../smoke/vip-task.ts';
 

@@ -5,9 +5,9 @@ import {
   verifyTaskUnsolved,
   waitUntilTaskSolved,
 } from '../../../src/app/smoke/expectations.ts';
+import type { FormattedVerdict } from '../../../src/checks/verdict.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
-import type { FormattedVerdict } from '../../../src/course/checks/verdict.ts';
-import { editState, makeUnreachable } from '../../course/checks/state-builder.ts';
+import { editState, makeUnreachable } from '../../checks/state-builder.ts';
 import { machines, recordedState } from '../../fixtures/load.ts';
 import { vipTask } from './vip-task.ts';
 

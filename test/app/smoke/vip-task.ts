@@ -1,4 +1,4 @@
-import { checkSchema } from '../../../src/course/checks/index.ts';
+import { checkSchema } from '../../../src/checks/index.ts';
 import type { Task, UndoStep } from '../../../src/course/model/lesson.ts';
 
 /** Builds a task that requires a monitored virtual IP. The recorded state vip-started solves it. */

@@ -1,10 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import {
-  faultNames,
-  getFaultKind,
-  parameterNames,
-} from '../../../src/course/faults/kinds/index.ts';
 import { createLabState, readLab, writeLab } from '../../../src/lab/state/lab.ts';
+import { faultNames, getFaultKind, parameterNames } from '../../../src/trial/faults/kinds/index.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';
 
 let halab: IsolatedHalab;

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type CourseState, openCourseState } from '../../../src/app/session/course-state.ts';
 import { defaultSessionDeps } from '../../../src/app/session/session.ts';
+import { checkSchema } from '../../../src/checks/index.ts';
 import { runCheckCommand } from '../../../src/cli/commands/check.ts';
 import { runDrillCommand } from '../../../src/cli/commands/drill.ts';
 import { runLearnCommand } from '../../../src/cli/commands/learn.ts';
 import { runSolutionCommand } from '../../../src/cli/commands/solution.ts';
-import { checkSchema } from '../../../src/course/checks/index.ts';
 import type { Course, Lesson } from '../../../src/course/model/lesson.ts';
 import { assertLessonStarted } from '../../../src/course/progress/pick.ts';
 import { markTaskDone } from '../../../src/course/progress/progress.ts';

@@ -9,15 +9,11 @@ import { answerOutage } from '../../../src/app/drills/measure-answers.ts';
 import type { AttemptView } from '../../../src/app/incidents/views.ts';
 import { revealNextHint } from '../../../src/app/session/course-state.ts';
 import { readProgress, writeProgress } from '../../../src/app/session/progress-file.ts';
+import { type CheckSpec, evaluateCheck } from '../../../src/checks/index.ts';
+import { type FormattedVerdict, formatVerdict, isPassed } from '../../../src/checks/verdict.ts';
 import { runGuide, runIncidentGuide } from '../../../src/cli/terminal/guide/index.ts';
 import { renderError } from '../../../src/cli/terminal/render/error.ts';
 import { parseObservation } from '../../../src/cluster/parse-observation.ts';
-import { type CheckSpec, evaluateCheck } from '../../../src/course/checks/index.ts';
-import {
-  type FormattedVerdict,
-  formatVerdict,
-  isPassed,
-} from '../../../src/course/checks/verdict.ts';
 import { loadCourse } from '../../../src/course/load/load.ts';
 import {
   countHintsShown,

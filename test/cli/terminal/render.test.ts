@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import type { DrillResult } from '../../../src/app/drills/run.ts';
+import type { FormattedVerdict } from '../../../src/checks/verdict.ts';
 import { renderLessons } from '../../../src/cli/terminal/render/course.ts';
 import { renderDoctorResults } from '../../../src/cli/terminal/render/doctor.ts';
 import { renderDrill } from '../../../src/cli/terminal/render/drill.ts';
@@ -16,7 +17,6 @@ import {
 } from '../../../src/cli/terminal/render/lesson.ts';
 import { renderVerdicts } from '../../../src/cli/terminal/render/verdicts.ts';
 import { createStyle } from '../../../src/cli/terminal/style.ts';
-import type { FormattedVerdict } from '../../../src/course/checks/verdict.ts';
 import { loadCourse } from '../../../src/course/load/load.ts';
 import { createEmptyProgress, markTaskDone } from '../../../src/course/progress/progress.ts';
 import { defaultLayout, getMachines } from '../../../src/lab/state/topology.ts';

@@ -11,7 +11,7 @@ import type { LabView } from '../../../src/app/live/lab-view.ts';
 import { saveCurrentWork } from '../../../src/app/session/checkpoints.ts';
 import { openCourseState } from '../../../src/app/session/course-state.ts';
 import { createSession } from '../../../src/app/session/session.ts';
-import type { FormattedVerdict, VerdictStatus } from '../../../src/course/checks/verdict.ts';
+import type { FormattedVerdict, VerdictStatus } from '../../../src/checks/verdict.ts';
 import {
   markDrillPassed,
   markLessonEntered,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { auditCluster } from '../../../scripts/audit/audit.ts';
-import { editState, getMachine } from '../../course/checks/state-builder.ts';
+import { editState, getMachine } from '../../checks/state-builder.ts';
 import { recordedState } from '../../fixtures/load.ts';
 
 describe('auditCluster', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AttemptView } from '../../../src/app/incidents/views.ts';
 import type { LabView } from '../../../src/app/live/lab-view.ts';
-import type { VerdictStatus } from '../../../src/course/checks/verdict.ts';
+import type { VerdictStatus } from '../../../src/checks/verdict.ts';
 import { formatAnnouncement } from '../../../src/web/page/a11y-text.ts';
 import {
   findAnnouncements,

@@ -1,5 +1,5 @@
 import type { LabActions } from '../../../app/actions/lab-actions.ts';
-import { type FormattedVerdict, isPassed } from '../../../course/checks/verdict.ts';
+import { type FormattedVerdict, isPassed } from '../../../checks/verdict.ts';
 import { isChallenge } from '../../../course/model/challenge.ts';
 import type { Lesson, Task } from '../../../course/model/lesson.ts';
 import { canStartChallenge } from '../../../course/progress/challenge.ts';

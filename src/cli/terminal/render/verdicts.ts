@@ -1,4 +1,4 @@
-import type { FormattedVerdict, VerdictStatus } from '../../../course/checks/verdict.ts';
+import type { FormattedVerdict, VerdictStatus } from '../../../checks/verdict.ts';
 import { stripControlChars } from '../../../util/sanitize.ts';
 import { type Style, wrap } from '../style.ts';
 import { getStdoutStyle } from './text.ts';

@@ -1,4 +1,4 @@
-import { type CheckSpec, getCheckKind, isExpensiveCheck } from '../../checks/index.ts';
+import { type CheckSpec, getCheckKind, isExpensiveCheck } from '../../../checks/index.ts';
 import {
   builtInStages,
   type IncidentCluster,

@@ -1,12 +1,12 @@
+import { type CheckSpec, checkSchema, getCheckKind } from '../../../checks/index.ts';
+import { getNodeNames } from '../../../checks/machines.ts';
 import {
   createLayout,
   getMachines,
   getMinMachineCount,
   type Topology,
 } from '../../../lab/state/topology.ts';
-import { type CheckSpec, checkSchema, getCheckKind } from '../../checks/index.ts';
-import { getNodeNames } from '../../checks/machines.ts';
-import { listLinkNames } from '../../faults/links.ts';
+import { listLinkNames } from '../../../trial/faults/links.ts';
 import { validateMachineCount } from '../../model/lab-sizes.ts';
 import { type LessonFile, listTaskEntries } from '../../model/lesson.ts';
 import { formatSuggestion } from '../../model/suggest.ts';

@@ -1,5 +1,5 @@
+import { type CheckSpec, getCheckKind, isExpensiveCheck } from '../../../checks/index.ts';
 import { machineMemoryMiB, type Topology } from '../../../lab/state/topology.ts';
-import { type CheckSpec, getCheckKind, isExpensiveCheck } from '../../checks/index.ts';
 import { CHALLENGE_ID } from '../../model/challenge.ts';
 import { validateMachineCount } from '../../model/lab-sizes.ts';
 import {

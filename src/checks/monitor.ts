@@ -1,0 +1,69 @@
+import type { Cib, CibResource } from '../cluster/pacemaker-state.ts';
+import { getEffectiveOnFail, getRecurringOperations } from './effective-operations.ts';
+import { defineMessages, type Strings } from './messages.ts';
+import { isPromotable } from './relations.ts';
+import { type CheckResult, misconfigured } from './verdict.ts';
+
+type Interval = { id: string; intervalSeconds: number };
+
+const message = defineMessages({
+  'monitor.missing': ({ id: resourceId }: Strings<'id'>) =>
+    `${resourceId} has no monitor operation, so a failure would go undetected.`,
+  'monitor.wrong-role': ({ id: resourceId, role }: { id: string; role: string | null }) =>
+    `The monitor of ${resourceId} never runs: it is configured for the role ${role}, and ${resourceId} is never in that role.`,
+  'monitor.zero-interval': ({ id: resourceId }: Strings<'id'>) =>
+    `The monitor of ${resourceId} never runs: its interval is 0.`,
+  'monitor.disabled': ({ id: resourceId }: Strings<'id'>) =>
+    `The monitor of ${resourceId} never runs: it is disabled (enabled=false).`,
+  'monitor.duplicate': ({ id: resourceId, intervalSeconds }: Interval) =>
+    `${resourceId} has two monitors with the interval ${intervalSeconds} s, and Pacemaker runs neither of them.`,
+  'monitor.ignored': ({ id: resourceId }: Strings<'id'>) =>
+    `The monitor of ${resourceId} runs, but the cluster ignores its failures (on-fail=ignore).`,
+  'monitor.too-slow': ({
+    id: resourceId,
+    intervalSeconds,
+    maxIntervalSeconds,
+  }: Interval & { maxIntervalSeconds: number }) =>
+    `The monitor of ${resourceId} runs every ${intervalSeconds} s; it should run at least every ${maxIntervalSeconds} s.`,
+});
+
+/**
+ * Checks that Pacemaker monitors a resource at least every `maxIntervalSeconds` and reacts when the
+ * monitor fails. Returns null if so, or a permanent failure that says what is wrong.
+ */
+export function checkMonitor(
+  { id, operations }: CibResource,
+  cib: Cib,
+  maxIntervalSeconds = Number.POSITIVE_INFINITY,
+): CheckResult | null {
+  // A monitor for the role Stopped only detects unwanted instances (Pacemaker Explained).
+  const monitors = operations.filter(({ name, role }) => name === 'monitor' && role !== 'Stopped');
+  const [firstMonitor] = monitors;
+  if (firstMonitor === undefined) return misconfigured(message('monitor.missing', { id }));
+  // Any other role must be the resource's current role (3.0.0: pcmk_sched_recurring.c,
+  // recurring_op_for_active).
+  const applicable = isPromotable(cib, id)
+    ? monitors
+    : monitors.filter(({ role }) => role === null || role === 'Started');
+  if (applicable.length === 0)
+    return misconfigured(message('monitor.wrong-role', { id, role: firstMonitor.role }));
+  const withInterval = applicable.filter(({ intervalSeconds }) => intervalSeconds > 0);
+  if (withInterval.length === 0) return misconfigured(message('monitor.zero-interval', { id }));
+  const enabled = withInterval.filter((monitor) => monitor.enabled);
+  const [firstEnabled] = enabled;
+  if (firstEnabled === undefined) return misconfigured(message('monitor.disabled', { id }));
+  const scheduled = getRecurringOperations(operations).filter((monitor) =>
+    enabled.includes(monitor),
+  );
+  if (scheduled.length === 0)
+    return misconfigured(
+      message('monitor.duplicate', { id, intervalSeconds: firstEnabled.intervalSeconds }),
+    );
+  const effective = scheduled.filter(
+    (monitor) => getEffectiveOnFail(monitor, cib).action !== 'ignore',
+  );
+  if (effective.length === 0) return misconfigured(message('monitor.ignored', { id }));
+  const intervalSeconds = Math.min(...effective.map(({ intervalSeconds }) => intervalSeconds));
+  if (intervalSeconds <= maxIntervalSeconds) return null;
+  return misconfigured(message('monitor.too-slow', { id, intervalSeconds, maxIntervalSeconds }));
+}

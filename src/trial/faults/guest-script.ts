@@ -1,0 +1,117 @@
+import { HalabError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
+import { shellQuote } from '../../util/quote.ts';
+import { loadShellScript } from '../../util/shell-script.ts';
+import type { FaultContext, FaultKind, FaultParameters } from './kind.ts';
+
+/**
+ * The root shell scripts of a fault that acts inside the guest. They receive `devices` and the
+ * fault's parameters as shell variables.
+ */
+export interface GuestScripts {
+  /** Returns the script that injects the fault. It runs with `set -e`. */
+  readonly buildInject: () => string;
+  /**
+   * A one-line script that must be harmless when the fault is not active. The expiry timer passes
+   * it to systemd-run, which would expand `${name}` itself, so write variables as `"$name"`.
+   */
+  readonly revert: string;
+}
+
+/** The values that a guest script receives as shell variables. */
+export interface ScriptInputs {
+  /** The interfaces on which a network fault acts. The script gets them separated by spaces. */
+  readonly devices: readonly string[];
+  readonly parameters: FaultParameters;
+}
+
+const formatVariables = ({ devices, parameters }: ScriptInputs): string =>
+  Object.entries({ devices: devices.join(' '), ...parameters })
+    .map(([name, value]) => `${name}=${shellQuote(value)}`)
+    .join(' ');
+
+/**
+ * Returns the name of the transient systemd unit that reverts a fault when the fault's duration has
+ * elapsed.
+ */
+const getTimerUnit = (kind: string, { parameters: { link } }: ScriptInputs): string =>
+  `halab-undo-${kind}${link === undefined ? '' : `_${link}`}`;
+
+/**
+ * Builds the shell script that injects a fault. If the fault has a duration, the script first
+ * starts a systemd timer in the VM. The timer reverts the fault after that duration.
+ */
+export function buildInjectScript(
+  kind: string,
+  { buildInject, revert }: GuestScripts,
+  inputs: ScriptInputs,
+  durationSeconds: number | null,
+): string {
+  const arm =
+    durationSeconds === null
+      ? ''
+      : loadShellScript('trial/faults/scripts/arm-timer.sh', {
+          timer_unit: getTimerUnit(kind, inputs),
+          duration_seconds: durationSeconds,
+          revert_script: `${formatVariables(inputs)}; ${revert}`,
+        });
+  return `${formatVariables(inputs)}\n${arm}set -e\n${buildInject()}\n`;
+}
+
+/** Builds the script that reverts a fault and cancels its expiry timer. */
+export const buildRevertScript = (
+  kind: string,
+  { revert }: GuestScripts,
+  inputs: ScriptInputs,
+): string =>
+  `${formatVariables(inputs)}\n${revert}\nsystemctl stop ${getTimerUnit(kind, inputs)}.timer 2>/dev/null || true\n`;
+
+/**
+ * Runs a shell script as root in the VM that a fault targets.
+ * @throws HalabError if the script fails. The error includes the script's output.
+ */
+export async function runGuestScript(
+  { shell, machine }: Pick<FaultContext, 'shell' | 'machine'>,
+  script: string,
+  { message, next, timeoutMs }: { message: string; next: string; timeoutMs: number },
+): Promise<void> {
+  const result = await shell.runAsRoot(machine, script, { timeoutMs });
+  if (result.reached && result.exitCode === 0) return;
+  throw new HalabError(message, { reason: (result.stderr || result.stdout).trim(), next });
+}
+
+/**
+ * Creates the `inject` function for a type of fault that is injected by a shell script. The
+ * function runs the script as root in the target VM, and throws a HalabError if the script fails.
+ */
+export const createGuestInjector =
+  (kind: string, scripts: GuestScripts): FaultKind['inject'] =>
+  (fault) =>
+    runGuestScript(fault, buildInjectScript(kind, scripts, fault, fault.durationSeconds), {
+      message: `The fault ${kind} could not be injected on ${fault.machine}.`,
+      next: halabCommand(fault.labName, 'fault --undo'),
+      timeoutMs: 60_000,
+    });
+
+/**
+ * Reverts an injected fault by running a shell script in the affected VM. First waits until the VM
+ * is reachable, because the cluster may have fenced (rebooted) the VM.
+ */
+export const revertInGuest = (
+  kind: string,
+  scripts: GuestScripts,
+  fault: FaultContext,
+): Promise<void> => fault.waitForRecovery([], buildRevertScript(kind, scripts, fault));
+
+/**
+ * Builds the `inject` and `revert` functions for a type of fault that needs only shell scripts
+ * inside the VM. If such a fault has a duration, a timer in the VM reverts it.
+ */
+export const defineGuestFault = (
+  kind: string,
+  scripts: GuestScripts,
+): Pick<FaultKind, 'inject' | 'revert' | 'expiresInGuest'> => ({
+  expiresInGuest: true,
+  inject: createGuestInjector(kind, scripts),
+  revert: (fault) => revertInGuest(kind, scripts, fault),
+});

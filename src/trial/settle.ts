@@ -1,0 +1,319 @@
+import type { Session } from '../app/session/session.ts';
+import { findCommonMistakes } from '../checks/common-mistakes.ts';
+import { isProbeFailure } from '../checks/failover/index.ts';
+import { type CheckSpec, evaluateCheck } from '../checks/index.ts';
+import { formatMessage } from '../checks/messages.ts';
+import {
+  type FormattedVerdict,
+  formatVerdict,
+  isPassed,
+  isUndecided,
+  type Verdict,
+} from '../checks/verdict.ts';
+import { getBusyReason, hasTimedOutCommand, isFullyCollected, isSettled } from '../cluster/idle.ts';
+import type { ClusterState } from '../cluster/state.ts';
+import type { Machine } from '../lab/state/machine.ts';
+import { getRemainingTimeout, scaleTimeout } from '../util/timeouts.ts';
+import { sleepUnlessAborted } from '../util/wait.ts';
+
+export interface SettleOptions {
+  readonly observe: Session['observe'];
+  readonly checks: readonly CheckSpec[];
+  /** Checks that are not evaluated, but whose data is collected into `SettleResult.state`. */
+  readonly extraChecks?: readonly CheckSpec[] | undefined;
+  readonly machines: readonly Machine[];
+  /** The lab that halab commands in the verdicts' text apply to. */
+  readonly labName: string;
+  /** How long the cluster may take to pass the checks. */
+  readonly timeoutSeconds: number;
+  /** Keeps polling for a pass until the timeout, even if the cluster is idle. */
+  readonly waitUntilDeadline: boolean;
+  /**
+   * The result that the caller has good reason to expect, as the smoke test does. One poll of an
+   * idle cluster is enough to confirm that result.
+   */
+  readonly expected?: 'pass' | 'refusal' | undefined;
+  /**
+   * Waits up to the given time for the cluster to become idle, which is cheaper than polling. It is
+   * only used in unattended runs, that is, with `waitUntilDeadline` or `expected`.
+   */
+  readonly waitUntilIdle?: (seconds: number) => Promise<void>;
+  /** True if the caller evaluates the checks again, so one pass on an idle cluster is enough. */
+  readonly isConfirmedLater?: boolean;
+  /** True if nothing has changed the cluster lately, so the first poll need not wait. */
+  readonly isIdle?: boolean;
+  /** Returns true for an idle cluster that needs a repair, which ends the polling early. */
+  readonly isStuck?: ((state: ClusterState) => boolean) | undefined;
+  /** Called once for each distinct reason to keep waiting. */
+  readonly onWait?: ((reason: string) => void) | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** The time source, in milliseconds. Tests replace it with a fake. */
+  readonly clock?: {
+    now(): number;
+    sleep(milliseconds: number, signal?: AbortSignal): Promise<void>;
+  };
+}
+
+export interface SettleResult {
+  readonly passed: boolean;
+  readonly verdicts: readonly FormattedVerdict[];
+  /** Common mistakes found in the cluster, which may explain a failure. Empty after a pass. */
+  readonly commonMistakes: readonly string[];
+  /** The state from the last poll. */
+  readonly state: ClusterState;
+  readonly waitedSeconds: number;
+}
+
+const systemClock = {
+  now: () => performance.now(),
+  sleep: sleepUnlessAborted,
+};
+
+const MIN_POLL_DELAY_MS = 500;
+const MAX_POLL_DELAY_MS = 5000;
+
+/**
+ * Returns how long to wait before the next poll (the next read of the cluster state).
+ *
+ * Polling takes CPU time away from the cluster, so halab waits for as long as the last poll took.
+ * If no user is waiting (`unattended` is true), halab waits twice as long. The delay is at least
+ * 0.5 s. On an idle host it is at most 5 s, because a very slow poll there mostly waits for a daemon
+ * or a VM. That limit grows with the host's load.
+ */
+export const getPollDelayMs = (pollDurationMs: number, { unattended = false } = {}): number =>
+  Math.min(
+    Math.max(MIN_POLL_DELAY_MS, unattended ? 2 * pollDurationMs : pollDurationMs),
+    scaleTimeout(MAX_POLL_DELAY_MS),
+  );
+
+/**
+ * Extra time that `waitUntilDeadline` allows while a machine is unreachable. A busy emulated
+ * machine can be unresponsive for this long without anything being wrong with the cluster.
+ */
+const UNREACHABLE_GRACE_SECONDS = 60;
+
+/** The longest wait for an idle cluster between polls. Checks can pass while it is still busy. */
+const MAX_IDLE_WAIT_SECONDS = 20;
+
+/** The result of evaluating the checks against one observation. */
+interface Poll {
+  readonly state: ClusterState;
+  readonly verdicts: readonly Verdict[];
+  readonly passed: boolean;
+  /** True if the previous poll had the same verdicts. */
+  readonly matchesPrevious: boolean;
+  /** What the cluster is still doing, or null if it is idle. */
+  readonly busyReason: string | null;
+}
+
+/**
+ * Reads the cluster state repeatedly and evaluates `options.checks` after each read (poll), until
+ * the result is stable.
+ *
+ * The result is a pass when all checks pass in two consecutive polls, with identical details. If
+ * the checks pass for the first time just as the timeout expires, one extra poll is allowed. The
+ * result is a failure if the timeout expires, if `options.signal` aborts, or if waiting cannot help
+ * (see `isFinalFailure`).
+ *
+ * The caller can predict the result in `options.expected`. If the prediction is right and the
+ * cluster is idle, one poll is enough.
+ */
+export async function pollChecksUntilStable(options: SettleOptions): Promise<SettleResult> {
+  const {
+    checks,
+    extraChecks = [],
+    machines,
+    labName,
+    timeoutSeconds,
+    waitUntilDeadline,
+  } = options;
+  const { expected, signal, clock = systemClock } = options;
+  const startedAt = clock.now();
+  const getElapsedSeconds = (): number => (clock.now() - startedAt) / 1000;
+  const waitUntilIdle = async (): Promise<void> => {
+    if (!waitUntilDeadline && expected === undefined) return;
+    const remainingSeconds = getRemainingTimeout(timeoutSeconds, getElapsedSeconds());
+    const seconds = Math.min(remainingSeconds, MAX_IDLE_WAIT_SECONDS);
+    if (seconds > 0) await options.waitUntilIdle?.(seconds);
+  };
+  const reportWait = deduplicateWaitReasons(options.onWait);
+  let previous: readonly Verdict[] | null = null;
+  let hadExtraPoll = false;
+  if (waitUntilDeadline && !options.isIdle) await waitUntilIdle();
+  for (;;) {
+    const pollStartedAt = clock.now();
+    const state = await options.observe({
+      checks: [...checks, ...extraChecks],
+      // The host may be slower than halab has measured, for example under a CPU quota.
+      extendedTimeout:
+        waitUntilDeadline || (previous ?? []).some(({ status }) => status === 'unknown'),
+      brief: expected !== undefined,
+    });
+    const pollDurationMs = clock.now() - pollStartedAt;
+    const poll = evaluatePoll(state, previous, options);
+    const { verdicts, passed } = poll;
+    const waitedSeconds = getElapsedSeconds();
+    const isConfirmed = passed && (poll.matchesPrevious || isExpectedResult(poll, options));
+    const isTimedOut = previous !== null && waitedSeconds >= getDeadlineSeconds(poll, options);
+    if (
+      isConfirmed ||
+      isFinalFailure(poll, options) ||
+      (isTimedOut && (!passed || hadExtraPoll)) ||
+      signal?.aborted === true
+    ) {
+      return {
+        passed: isConfirmed,
+        verdicts: verdicts.map((verdict) => formatVerdict(verdict, labName)),
+        commonMistakes: isConfirmed ? [] : findCommonMistakes({ state, machines }),
+        state,
+        waitedSeconds,
+      };
+    }
+    hadExtraPoll ||= isTimedOut;
+    const failure = verdicts.find((verdict) => !isPassed(verdict));
+    if (previous !== null && failure !== undefined) {
+      reportWait(poll.busyReason ?? formatMessage(failure, labName));
+    }
+    previous = verdicts;
+    await Promise.all([
+      clock.sleep(getPollDelayMs(pollDurationMs, { unattended: waitUntilDeadline }), signal),
+      waitUntilIdle(),
+    ]);
+  }
+}
+
+/**
+ * Evaluates a list of checks that includes expensive ones, such as `failover`. Each poll reads the
+ * cluster twice, because the first state determines which commands the expensive checks run.
+ *
+ * One pass is enough, and so is one failure on an idle cluster, unless a slow VM can cause it. The
+ * checks are repeated until the timeout only if the result is unknown, the cluster is busy or
+ * `waitUntilDeadline` is set.
+ * @param recent A state that has just been read for these checks. It replaces the first read.
+ */
+export async function pollExpensiveChecks(
+  options: SettleOptions,
+  recent?: ClusterState,
+): Promise<SettleResult> {
+  const { checks, extraChecks = [], labName, signal, clock = systemClock } = options;
+  const startedAt = clock.now();
+  let hasRepeatedProbe = false;
+  for (let known = recent; ; known = undefined) {
+    const observeOptions = { checks: [...checks, ...extraChecks], extendedTimeout: true };
+    const followUpOf = known ?? (await options.observe({ ...observeOptions, checks }));
+    // After an interruption, skip the slow commands. The checks are then "unknown".
+    const state = signal?.aborted
+      ? followUpOf
+      : await options.observe({ ...observeOptions, followUpOf });
+    const { verdicts, passed, busyReason } = evaluatePoll(state, null, options);
+    const waitedSeconds = (clock.now() - startedAt) / 1000;
+    const mayStillPass =
+      options.waitUntilDeadline ||
+      verdicts.some(({ status }) => status === 'unknown') ||
+      (busyReason !== null && !verdicts.some(({ permanent }) => permanent));
+    const isTimedOut = waitedSeconds >= scaleTimeout(options.timeoutSeconds);
+    const repeatsProbe: boolean =
+      !hasRepeatedProbe && options.timeoutSeconds > 0 && verdicts.some(isProbeFailure);
+    hasRepeatedProbe ||= repeatsProbe;
+    if (passed || ((!mayStillPass || isTimedOut) && !repeatsProbe) || signal?.aborted) {
+      const formatted = verdicts.map((verdict) => formatVerdict(verdict, labName));
+      return { passed, verdicts: formatted, commonMistakes: [], state, waitedSeconds };
+    }
+    await clock.sleep(scaleTimeout(MAX_POLL_DELAY_MS), signal);
+  }
+}
+
+function evaluatePoll(
+  state: ClusterState,
+  previous: readonly Verdict[] | null,
+  { checks, machines }: SettleOptions,
+): Poll {
+  const verdicts = checks.map((check) => evaluateCheck(check, state, machines));
+  return {
+    state,
+    verdicts,
+    passed: verdicts.every(isPassed),
+    matchesPrevious:
+      previous !== null && serializeVerdicts(previous) === serializeVerdicts(verdicts),
+    busyReason: getBusyReason(state),
+  };
+}
+
+const isExpectedResult = (
+  { passed, state }: Poll,
+  { expected, isConfirmedLater = false }: SettleOptions,
+): boolean =>
+  (passed ? expected === 'pass' || isConfirmedLater : expected === 'refusal') && isSettled(state);
+
+/**
+ * Returns true if a check has failed and there is no point in polling until the timeout.
+ *
+ * Polling stops early in these cases:
+ * 1. The caller expects a failure or considers the cluster stuck, and the cluster is idle.
+ * 2. The timeout is 0, the cluster is idle, and the cluster state was read completely.
+ * 3. Every failure is permanent, such as a configuration error.
+ * 4. The last two polls gave the same results, and the cluster is idle.
+ * 5. The last two polls gave the same results, and at least one failure is permanent.
+ *
+ * If `options.waitUntilDeadline` is set, only case 1 applies. If no check has failed but one is
+ * unknown, polling continues unless that check can never be decided.
+ */
+function isFinalFailure(poll: Poll, options: SettleOptions): boolean {
+  if (poll.passed) return false;
+  if (isUndecided(poll.verdicts)) return poll.verdicts.some(({ permanent }) => permanent);
+  if (isExpectedResult(poll, options)) return true;
+  if (poll.matchesPrevious && isSettled(poll.state) && options.isStuck?.(poll.state)) return true;
+  if (options.waitUntilDeadline) return false;
+  if (options.timeoutSeconds === 0 && isConclusive(poll.state)) return true;
+  const failures = poll.verdicts.filter((verdict) => !isPassed(verdict));
+  if (failures.every(({ permanent }) => permanent)) return true;
+  return (
+    poll.matchesPrevious &&
+    (poll.busyReason === null || failures.some(({ permanent }) => permanent))
+  );
+}
+
+/**
+ * Returns true if the cluster is idle and its state was read completely, so that reading the state
+ * again would not change the result of a check.
+ */
+const isConclusive = (state: ClusterState): boolean =>
+  isSettled(state) && !hasTimedOutCommand(state) && isFullyCollected(state);
+
+/**
+ * Returns the time limit for polling the cluster, in seconds. The limit is normally
+ * `options.timeoutSeconds`. An unreachable VM may only be slow, so the limit is 60 s longer if all
+ * of these conditions are true: a VM is unreachable, a check has not passed, and
+ * `options.waitUntilDeadline` is set.
+ */
+function getDeadlineSeconds({ passed, state }: Poll, options: SettleOptions): number {
+  const hasUnreachable = Object.values(state.machines).some((machine) => !machine.reachable);
+  const hasGrace = options.waitUntilDeadline && hasUnreachable && !passed;
+  return scaleTimeout(options.timeoutSeconds + (hasGrace ? UNREACHABLE_GRACE_SECONDS : 0));
+}
+
+/**
+ * Returns a wrapper for the progress callback `onWait`. The wrapper passes each distinct reason to
+ * `onWait` once and ignores duplicates.
+ */
+function deduplicateWaitReasons(onWait: SettleOptions['onWait']): (reason: string) => void {
+  const reported = new Set<string>();
+  return (reason) => {
+    if (!reported.has(reason)) onWait?.(reason);
+    reported.add(reason);
+  };
+}
+
+/**
+ * Serialises check results (verdicts) to a string, so that the results of two polls can be
+ * compared. Durations such as "0.4 ms" are replaced with a placeholder, because commands such as
+ * ping print a different time on every run.
+ */
+const serializeVerdicts = (verdicts: readonly Verdict[]): string =>
+  JSON.stringify(
+    verdicts.map(({ status, code, data }) => [status, code, data]),
+    (_, value: unknown) =>
+      typeof value === 'string'
+        ? value.replaceAll(/\b\d+(\.\d+)? ?(ms|milliseconds|s|seconds)\b/g, 'DURATION')
+        : value,
+  );

@@ -1,6 +1,0 @@
-import { expect, it } from 'vitest';
-import { toLegacyName } from '../../../src/course/checks/cluster-options.ts';
-
-it('keeps an option name that is also a property of every object', () => {
-  expect(toLegacyName('constructor')).toBe('constructor');
-});

@@ -15,7 +15,6 @@
 import { parseArgs } from 'node:util';
 import { $ } from 'zx';
 import { openSession } from '../src/app/saved-work/open.ts';
-import { evaluateTask } from '../src/app/session/check.ts';
 import { runLessonStart, saveLessonStart } from '../src/app/session/reset.ts';
 import {
   hasDeprecationWarning,
@@ -35,6 +34,7 @@ import {
   findAssumedActiveNode,
 } from '../src/course/text/extract-commands.ts';
 import { findServiceNode } from '../src/trial/active-node.ts';
+import { evaluateTask } from '../src/trial/settle.ts';
 import { mainScript } from '../src/util/paths.ts';
 import { assertLabNamed } from './protect-labs.ts';
 
@@ -84,7 +84,7 @@ const totals = {
 };
 
 const ignoreEvent = () => {};
-const waitForPass = { waitUntilDeadline: true, expected: 'pass' } as const;
+const waitForPass = { policy: 'expect-pass' } as const;
 
 async function runLessonTexts(lessons: readonly Lesson[], flavour: Flavour) {
   /** The lessons that are solved on the VMs. */

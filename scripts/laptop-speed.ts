@@ -50,6 +50,8 @@ if (!existsSync(join(home, 'boxes'))) symlinkSync(getBoxesDir(), join(home, 'box
 process.env.HALAB_HOME = home;
 // The clock makes up for the host's load, so halab must use the timeouts of an idle laptop.
 process.env.HALAB_TIMEOUT_SCALE ??= '1';
+const idleLoad = new URL('laptop-speed/idle-load.mjs', import.meta.url);
+process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import=${idleLoad}`;
 
 // Each lab has its own clock, so that a busy lab does not delay an idle one.
 const clockFile = join(home, 'clocks', labName);

@@ -4,7 +4,18 @@ import { describe, expect, it } from 'vitest';
 import { packageRoot } from '../src/util/paths.ts';
 
 /** The directories of src, from top to bottom. A file may import from its own layer and below. */
-const LAYERS = ['cli', 'classroom', 'web', 'app', 'course', 'cluster', 'lab', 'util'];
+const LAYERS = [
+  'cli',
+  'classroom',
+  'web',
+  'app',
+  'course',
+  'trial',
+  'checks',
+  'cluster',
+  'lab',
+  'util',
+];
 
 const srcDir = join(packageRoot, 'src');
 
@@ -145,7 +156,6 @@ describe('portability to macOS', () => {
     'util/linux-processes.ts',
     // These have a fallback for other platforms.
     'util/command-line.ts',
-    'util/pressure.ts',
     'util/process.ts',
   ];
   /** Code that refers to files on the VMs, which always run Linux. */

@@ -12,15 +12,21 @@ import { type CheckResult, isCheckResult } from './verdict.ts';
 /** Identifies the active node by a resource that it runs or by an IP address that it has. */
 export const activeNodeSchema = z.union([selectorSchema, z.strictObject({ address: ipSchema })]);
 
-type Criterion = z.infer<typeof activeNodeSchema>;
+export type ActiveCriterion = z.infer<typeof activeNodeSchema>;
 
-const formatCriterion = (criterion: Criterion): string =>
+const formatCriterion = (criterion: ActiveCriterion): string =>
   'address' in criterion ? `has ${criterion.address}` : `runs ${formatSelector(criterion)}`;
 
 const message = defineMessages({
-  'active-node.none': ({ criterion }: { criterion: Criterion }) =>
+  'active-node.none': ({ criterion }: { criterion: ActiveCriterion }) =>
     `The active node cannot be identified: no node ${formatCriterion(criterion)}.`,
-  'active-node.ambiguous': ({ criterion, nodes }: { criterion: Criterion; nodes: string[] }) =>
+  'active-node.ambiguous': ({
+    criterion,
+    nodes,
+  }: {
+    criterion: ActiveCriterion;
+    nodes: string[];
+  }) =>
     `The active node cannot be identified: more than one node ${formatCriterion(criterion)} (${nodes.join(', ')}).`,
 });
 
@@ -29,7 +35,7 @@ const message = defineMessages({
  * nodes qualify, or the cluster status is unavailable, `node` is null and `reason` explains why.
  */
 export function findActiveNode(
-  criterion: Criterion,
+  criterion: ActiveCriterion,
   state: ClusterState,
   machines: readonly Machine[],
 ): { readonly node: string } | { readonly node: null; readonly reason: Message } {
@@ -65,7 +71,10 @@ function findNodesRunning(selector: Selector, context: CheckContext): string[] |
  * Lists the nodes that are active during a fault, or returns null if evidence is missing. Each node
  * speaks only for itself, because the partitions of a split cluster contradict each other.
  */
-export function listActiveNodes(criterion: Criterion, context: CheckContext): string[] | null {
+export function listActiveNodes(
+  criterion: ActiveCriterion,
+  context: CheckContext,
+): string[] | null {
   const { state, machines } = context;
   const nodes = getNodeNames(machines);
   const parts = 'address' in criterion ? ['addresses'] : ['pacemaker', 'cib'];

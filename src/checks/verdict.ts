@@ -13,9 +13,6 @@ export type CheckResult = Message & {
   readonly permanent: boolean;
 };
 
-/** The name under which src/app/drills still imports `CheckResult`. */
-export type Finding = CheckResult;
-
 /** The result of one check. It is JSON-serialisable; `formatVerdict` adds the English. */
 export type Verdict = CheckResult & {
   /** What the check requires. */

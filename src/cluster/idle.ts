@@ -52,7 +52,7 @@ export function getBusyReason(state: ClusterState): string | null {
       stacks.flatMap((stack) => stack.getBusyReason(machine, reachable) ?? [])[0];
     if (reason !== undefined) return reason;
   }
-  return describeUndetectedLoss(state, reachable);
+  return describeUndetectedLoss(state);
 }
 
 function describeChangingUnit({ name, units }: ReachableMachine): string | null {
@@ -71,10 +71,8 @@ function describeChangingUnit({ name, units }: ReachableMachine): string | null 
  * member. Returns a sentence that names the machine and the node, or null if no machine is in this
  * state.
  */
-function describeUndetectedLoss(
-  state: ClusterState,
-  reachable: readonly ReachableMachine[],
-): string | null {
+export function describeUndetectedLoss(state: ClusterState): string | null {
+  const reachable = Object.values(state.machines).filter((machine) => machine.reachable);
   for (const machine of Object.values(state.machines)) {
     if (machine.reachable) continue;
     const unaware = reachable.find((other) => getMembersSeenBy(other).includes(machine.name));

@@ -1,8 +1,14 @@
-import type { Scenario } from '../course/scenario/load.ts';
 import type { Shell } from '../lab/state/machine.ts';
+import { formatList } from '../util/format-list.ts';
 import type { Period } from '../util/period.ts';
 import { loadShellScript } from '../util/shell-script.ts';
 import { sleepUnlessAborted } from '../util/wait.ts';
+
+/** A node is active while it has the address, or while the command succeeds on it. */
+export interface ActiveTest {
+  readonly address?: string | undefined;
+  readonly command?: string | undefined;
+}
 
 /** A period in which a node kept reporting that it was active. */
 export interface ActivePeriod extends Period {
@@ -11,6 +17,7 @@ export interface ActivePeriod extends Period {
 
 /** Follows which nodes are active. Times are in seconds since the epoch. */
 export interface ActivityWatcher {
+  readonly nodes: readonly string[];
   /** The periods so far, in the order in which they began. */
   readonly periods: readonly ActivePeriod[];
   /** Lists the nodes that have recently reported the given state. */
@@ -32,7 +39,7 @@ const MAX_SILENCE_SECONDS = 15;
 export function watchActivity(
   shell: Shell,
   nodes: readonly string[],
-  { address = '', command = '' }: Scenario['active'],
+  { address = '', command = '' }: ActiveTest,
 ): ActivityWatcher {
   const script = loadShellScript('trial/scripts/watch-active.sh', { address, command });
   const stopping = new AbortController();
@@ -64,6 +71,7 @@ export function watchActivity(
     }
   });
   return {
+    nodes,
     periods,
     stalledNodes,
     skipPause: (node) => reports.delete(node),
@@ -73,4 +81,15 @@ export function watchActivity(
       await Promise.all(streams);
     },
   };
+}
+
+/** Returns null if exactly one node is active, or else a sentence about the problem. */
+export function findActivityProblem(activity: ActivityWatcher): string | null {
+  const active = activity.listNodes('active');
+  const silent = activity.nodes.find(
+    (node) => ![...active, ...activity.listNodes('standby')].includes(node),
+  );
+  if (silent !== undefined) return `${silent} does not report whether it is active.`;
+  if (active.length === 1) return null;
+  return active.length === 0 ? 'No node is active.' : `${formatList(active)} are active at once.`;
 }

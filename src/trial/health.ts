@@ -1,5 +1,3 @@
-import { PACEMAKER_INFINITY } from '../app/session/resource-failures.ts';
-import type { Session } from '../app/session/session.ts';
 import { getNodeNames, getReachableMachines } from '../checks/machines.ts';
 import {
   describeUnmetBaseline,
@@ -13,6 +11,7 @@ import type { ClusterState } from '../cluster/state.ts';
 import { HalabError } from '../util/errors.ts';
 import { forEachMachine } from '../util/for-each-machine.ts';
 import { loadShellScript } from '../util/shell-script.ts';
+import type { Cluster } from './cluster-handle.ts';
 
 /** The working cluster, to which a trial must return without any repair. */
 export interface Baseline {
@@ -27,7 +26,7 @@ export interface Baseline {
 
 /** Returns a sentence for each failed VRRP instance and track script in the lab. */
 async function listVrrpFaults(
-  shell: Session['shell'],
+  shell: Cluster['shell'],
   units: Baseline['units'],
 ): Promise<string[]> {
   const names = Object.keys(units).filter((name) => units[name]?.includes('keepalived.service'));
@@ -53,7 +52,7 @@ const listRunningResources = (state: ClusterState): string[] =>
  * because it may move.
  * @throws HalabError if a machine does not answer.
  */
-export async function readBaseline({ lab, shell, observe }: Session): Promise<Baseline> {
+export async function readBaseline({ lab, shell, observe }: Cluster): Promise<Baseline> {
   const names = lab.machines.map(({ name }) => name);
   const nodes = getNodeNames(lab.machines);
   const script = loadShellScript('trial/scripts/list-services.sh');
@@ -79,8 +78,8 @@ export async function readBaseline({ lab, shell, observe }: Session): Promise<Ba
 }
 
 /** The part of `findHealthProblem` that concerns the power, the services and `healthy`. */
-export async function findMachineProblem(
-  { lab, engine, shell }: Session,
+async function findMachineProblem(
+  { lab, engine, shell }: Cluster,
   baseline: Baseline | null,
   healthy: string,
 ): Promise<string | null> {
@@ -110,16 +109,16 @@ export async function findMachineProblem(
  * @param healthy A command that must succeed on every node.
  */
 export async function findHealthProblem(
-  session: Session,
+  cluster: Cluster,
+  state: ClusterState,
   baseline: Baseline | null,
   healthy = '',
 ): Promise<string | null> {
-  const { shell, observe } = session;
-  const problem = await findMachineProblem(session, baseline, healthy);
+  const problem = await findMachineProblem(cluster, baseline, healthy);
   if (problem !== null) return problem;
-  const vrrpFaults = await listVrrpFaults(shell, baseline?.units ?? {});
+  const vrrpFaults = await listVrrpFaults(cluster.shell, baseline?.units ?? {});
   if (vrrpFaults.length > (baseline?.vrrpFaultCount ?? 0)) return vrrpFaults.join(' ');
-  return describeClusterProblem(await observe(), baseline);
+  return describeClusterProblem(state, baseline);
 }
 
 /** The part of `findHealthProblem` that concerns Pacemaker, Heartbeat and DRBD. */
@@ -155,7 +154,7 @@ export function getBanSeconds(state: ClusterState): number {
         ...getInheritedMeta(resource, cib.resources),
         ...resource.meta,
       };
-      if (count < (Number(meta['migration-threshold']) || PACEMAKER_INFINITY)) return 0;
+      if (count < (Number(meta['migration-threshold']) || Number.POSITIVE_INFINITY)) return 0;
       return parseIntervalSeconds(meta['failure-timeout'] ?? '') ?? 0;
     }),
   );

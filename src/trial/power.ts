@@ -1,4 +1,3 @@
-import type { Session } from '../app/session/session.ts';
 import { flushRootFileSystems } from '../lab/engine/flush.ts';
 import { waitUntilOff } from '../lab/lifecycle/tear-down.ts';
 import type { Machine } from '../lab/state/machine.ts';
@@ -7,14 +6,15 @@ import { halabCommand } from '../util/halab-command.ts';
 import { throwIfAborted } from '../util/interruption.ts';
 import { loadShellScript } from '../util/shell-script.ts';
 import { waitFor } from '../util/wait.ts';
+import type { Cluster } from './cluster-handle.ts';
 
 /** How long a node may take to shut down before halab cuts its power. */
 const SHUTDOWN_TIMEOUT_MS = 120_000;
 /** How long a node may take to boot. The learner may have made it unbootable. */
-const BOOT_TIMEOUT_MS = 300_000;
+export const BOOT_TIMEOUT_MS = 300_000;
 
 /** Cuts a VM's power. The configuration of all VMs is flushed first, because fencing may follow. */
-export async function powerOff({ engine, connections }: Session, machine: string): Promise<void> {
+export async function powerOff({ engine, connections }: Cluster, machine: string): Promise<void> {
   await flushRootFileSystems(engine);
   await engine.powerOff(machine);
   await connections.closeAll(machine);
@@ -23,31 +23,31 @@ export async function powerOff({ engine, connections }: Session, machine: string
 /**
  * Stops all of the given VMs before any starts again, so that nothing survives in the memory of a
  * peer. The nodes stop first and start last, because they may use the storage of the other VMs.
- * @param onPowerCut Is called for each VM that does not shut down in time.
- * @returns False if a VM does not boot in time.
+ * @returns The VMs that did not shut down in time, and those that did not boot in time.
  * @throws HalabError if a VM cannot be controlled, or the signal aborts.
  */
 export async function restartFromDisks(
-  session: Session,
+  cluster: Cluster,
   machines: readonly Machine[],
   signal?: AbortSignal,
-  onPowerCut?: (machine: string) => void,
-): Promise<boolean> {
+): Promise<{ powerCuts: string[]; notBooted: string[] }> {
   // A VM that hangs during its shutdown loses power.
-  await flushRootFileSystems(session.engine);
+  await flushRootFileSystems(cluster.engine);
   const nodes = machines.filter(({ role }) => role === 'node').map(({ name }) => name);
   const others = machines.filter(({ role }) => role !== 'node').map(({ name }) => name);
   // An NFS client shuts down slowly once its server is gone. A failure here only costs that time.
   const script = loadShellScript('trial/scripts/release-nfs-mounts.sh');
-  await Promise.all(others.map((name) => session.shell.runAsRoot(name, script)));
-  for (const group of [nodes, others])
-    for (const name of await shutDown(session, group, signal)) onPowerCut?.(name);
-  return (await tryPowerOn(session, others, signal)) && tryPowerOn(session, nodes, signal);
+  await Promise.all(others.map((name) => cluster.shell.runAsRoot(name, script)));
+  const powerCuts: string[] = [];
+  for (const group of [nodes, others]) powerCuts.push(...(await shutDown(cluster, group, signal)));
+  const notBooted = await tryPowerOn(cluster, others, signal);
+  if (notBooted.length > 0) return { powerCuts, notBooted };
+  return { powerCuts, notBooted: await tryPowerOn(cluster, nodes, signal) };
 }
 
 /** Returns the VMs whose power had to be cut. */
-async function shutDown(session: Session, machines: readonly string[], signal?: AbortSignal) {
-  const { shell, engine, connections } = session;
+async function shutDown(cluster: Cluster, machines: readonly string[], signal?: AbortSignal) {
+  const { shell, engine, connections } = cluster;
   // Ignore the result: the connection may close before it arrives.
   await Promise.all(machines.map((name) => shell.runAsRoot(name, 'systemctl poweroff --no-block')));
   await Promise.all(machines.map((name) => connections.closeAll(name)));
@@ -57,57 +57,69 @@ async function shutDown(session: Session, machines: readonly string[], signal?: 
 /**
  * Starts the VMs that are off, and waits until all of them run commands. The fence device may
  * already have started some of them.
- * @returns False if a VM does not boot in time.
+ * @returns The VMs that did not boot in time.
  * @throws HalabError if a VM cannot be started, or the signal aborts.
  */
 export async function tryPowerOn(
-  { shell, engine }: Session,
+  { shell, engine }: Cluster,
   machines: readonly string[],
   signal?: AbortSignal,
-): Promise<boolean> {
+): Promise<string[]> {
   const states = await engine.getStates();
   for (const name of machines) if (states[name] === 'off') await engine.start(name);
+  let down = [...machines];
   const pollAllUp = async (): Promise<true | null> => {
     const replies = await Promise.all(machines.map((name) => shell.runAsRoot(name, 'true')));
-    return replies.every(({ exitCode }) => exitCode === 0) ? true : null;
+    down = machines.filter((_, index) => replies[index]?.exitCode !== 0);
+    return down.length === 0 ? true : null;
   };
-  const areUp = await waitFor(pollAllUp, { timeoutMs: BOOT_TIMEOUT_MS, intervalMs: 2000, signal });
+  await waitFor(pollAllUp, { timeoutMs: BOOT_TIMEOUT_MS, intervalMs: 2000, signal });
   throwIfAborted(signal);
-  return areUp === true;
+  return down;
 }
 
 /**
  * Starts a VM if it is off, and waits until it runs commands.
- * @throws HalabError if the VM does not boot in time.
+ * @throws HalabError if the VM does not boot in time, or the signal aborts.
  */
-export async function powerOn(session: Session, machine: string): Promise<void> {
-  if (await tryPowerOn(session, [machine])) return;
+export async function powerOn(
+  cluster: Cluster,
+  machine: string,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  if ((await tryPowerOn(cluster, [machine], signal)).length === 0) return;
   throw new HalabError(`${machine} did not come back up.`, {
     reason: 'The VM was started, but it runs no commands over SSH.',
-    next: `Power-cycle it with "${halabCommand(session.lab.state.name, 'up')}", and then repeat the command that failed.`,
+    next: `Power-cycle it with "${halabCommand(cluster.lab.state.name, 'up')}", and then repeat the command that failed.`,
   });
 }
 
 /** Returns whether a VM is off, or has rebooted since it had the given boot id. */
 export const hasGoneDown = async (
-  session: Session,
+  cluster: Cluster,
   machine: string,
   bootId: string,
+  signal: AbortSignal | undefined,
 ): Promise<boolean> =>
-  (await session.engine.getStates())[machine] === 'off' ||
-  bootId !== (await readBootId(session, machine));
+  (await cluster.engine.getStates())[machine] === 'off' ||
+  bootId !== (await readBootId(cluster, machine, signal));
 
 /**
  * Returns a value that changes with each boot of a VM.
- * @throws HalabError if the VM stays unreachable.
+ * @throws HalabError if the VM stays unreachable, or the signal aborts.
  */
-export async function readBootId({ shell }: Session, machine: string): Promise<string> {
+export async function readBootId(
+  { shell }: Cluster,
+  machine: string,
+  signal: AbortSignal | undefined,
+): Promise<string> {
   const read = async (): Promise<string | null> => {
     const script = 'cat /proc/sys/kernel/random/boot_id';
     const { exitCode, stdout } = await shell.runAsRoot(machine, script, { timeoutMs: 30_000 });
     return exitCode === 0 ? stdout : null;
   };
-  const bootId = await waitFor(read, { timeoutMs: BOOT_TIMEOUT_MS, intervalMs: 2000 });
+  const bootId = await waitFor(read, { timeoutMs: BOOT_TIMEOUT_MS, intervalMs: 2000, signal });
+  throwIfAborted(signal);
   if (bootId === null)
     throw new HalabError(
       `halab could not read the boot ID, because ${machine} does not respond. Wait a minute and try again.`,

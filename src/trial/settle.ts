@@ -1,4 +1,3 @@
-import type { Session } from '../app/session/session.ts';
 import { findCommonMistakes } from '../checks/common-mistakes.ts';
 import { isProbeFailure } from '../checks/failover/index.ts';
 import { type CheckSpec, evaluateCheck } from '../checks/index.ts';
@@ -12,34 +11,25 @@ import {
 } from '../checks/verdict.ts';
 import { getBusyReason, hasTimedOutCommand, isFullyCollected, isSettled } from '../cluster/idle.ts';
 import type { ClusterState } from '../cluster/state.ts';
-import type { Machine } from '../lab/state/machine.ts';
 import { getRemainingTimeout, scaleTimeout } from '../util/timeouts.ts';
 import { sleepUnlessAborted } from '../util/wait.ts';
+import type { Cluster } from './cluster-handle.ts';
+
+/**
+ * When the polling ends:
+ * - `interactive`: a user waits for the answer. Two polls must confirm a pass, and a failure ends
+ *   the polling as soon as waiting cannot help.
+ * - `expect-pass`: a solution has just run. One poll of an idle cluster confirms the pass, and a
+ *   failure counts only at the timeout.
+ * - `expect-refusal`: the task should be unsolved. One poll of an idle cluster confirms a failure.
+ */
+export type SettlePolicy = 'interactive' | 'expect-pass' | 'expect-refusal';
 
 export interface SettleOptions {
-  readonly observe: Session['observe'];
-  readonly checks: readonly CheckSpec[];
+  /** The default is "interactive". */
+  readonly policy?: SettlePolicy | undefined;
   /** Checks that are not evaluated, but whose data is collected into `SettleResult.state`. */
   readonly extraChecks?: readonly CheckSpec[] | undefined;
-  readonly machines: readonly Machine[];
-  /** The lab that halab commands in the verdicts' text apply to. */
-  readonly labName: string;
-  /** How long the cluster may take to pass the checks. */
-  readonly timeoutSeconds: number;
-  /** Keeps polling for a pass until the timeout, even if the cluster is idle. */
-  readonly waitUntilDeadline: boolean;
-  /**
-   * The result that the caller has good reason to expect, as the smoke test does. One poll of an
-   * idle cluster is enough to confirm that result.
-   */
-  readonly expected?: 'pass' | 'refusal' | undefined;
-  /**
-   * Waits up to the given time for the cluster to become idle, which is cheaper than polling. It is
-   * only used in unattended runs, that is, with `waitUntilDeadline` or `expected`.
-   */
-  readonly waitUntilIdle?: (seconds: number) => Promise<void>;
-  /** True if the caller evaluates the checks again, so one pass on an idle cluster is enough. */
-  readonly isConfirmedLater?: boolean;
   /** True if nothing has changed the cluster lately, so the first poll need not wait. */
   readonly isIdle?: boolean;
   /** Returns true for an idle cluster that needs a repair, which ends the polling early. */
@@ -48,10 +38,22 @@ export interface SettleOptions {
   readonly onWait?: ((reason: string) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
   /** The time source, in milliseconds. Tests replace it with a fake. */
-  readonly clock?: {
-    now(): number;
-    sleep(milliseconds: number, signal?: AbortSignal): Promise<void>;
-  };
+  readonly clock?: typeof systemClock;
+}
+
+/** The checks of a task. The expensive ones run only after all others have passed. */
+export interface CheckedTask {
+  readonly checks: readonly CheckSpec[];
+  readonly expensiveChecks?: readonly CheckSpec[];
+  /** How long the cluster may take to pass the checks. */
+  readonly timeoutSeconds: number;
+}
+
+type PolledCluster = Pick<Cluster, 'lab' | 'observe' | 'waitForIdle'>;
+
+/** One series of polls. */
+interface Polling extends SettleOptions, CheckedTask {
+  readonly cluster: PolledCluster;
 }
 
 export interface SettleResult {
@@ -87,7 +89,7 @@ export const getPollDelayMs = (pollDurationMs: number, { unattended = false } = 
   );
 
 /**
- * Extra time that `waitUntilDeadline` allows while a machine is unreachable. A busy emulated
+ * Extra time that the policy "expect-pass" allows while a machine is unreachable. A busy emulated
  * machine can be unresponsive for this long without anything being wrong with the cluster.
  */
 const UNREACHABLE_GRACE_SECONDS = 60;
@@ -107,47 +109,56 @@ interface Poll {
 }
 
 /**
- * Reads the cluster state repeatedly and evaluates `options.checks` after each read (poll), until
- * the result is stable.
- *
- * The result is a pass when all checks pass in two consecutive polls, with identical details. If
- * the checks pass for the first time just as the timeout expires, one extra poll is allowed. The
- * result is a failure if the timeout expires, if `options.signal` aborts, or if waiting cannot help
- * (see `isFinalFailure`).
- *
- * The caller can predict the result in `options.expected`. If the prediction is right and the
- * cluster is idle, one poll is enough.
+ * Polls the cluster and evaluates a task's checks until the result is stable, the timeout expires
+ * or the signal aborts. The result includes the expensive checks only if all others have passed.
  */
-export async function pollChecksUntilStable(options: SettleOptions): Promise<SettleResult> {
-  const {
-    checks,
-    extraChecks = [],
-    machines,
-    labName,
-    timeoutSeconds,
-    waitUntilDeadline,
-  } = options;
-  const { expected, signal, clock = systemClock } = options;
+export async function evaluateTask(
+  cluster: PolledCluster,
+  { checks, expensiveChecks = [], timeoutSeconds }: CheckedTask,
+  options: SettleOptions = {},
+): Promise<SettleResult> {
+  const polling = { ...options, cluster, checks, expensiveChecks, timeoutSeconds };
+  const extraChecks = [...expensiveChecks, ...(options.extraChecks ?? [])];
+  const result = await pollUntilStable({ ...polling, extraChecks });
+  if (!result.passed || expensiveChecks.length === 0) return result;
+  options.onWait?.('Looking for obstacles to a failover.');
+  // Evaluate the other checks again too, because the cluster may change during the slow round.
+  const all = [...checks, ...expensiveChecks];
+  const final = await pollExpensiveChecks({ ...polling, checks: all }, result.state);
+  return { ...final, waitedSeconds: result.waitedSeconds + final.waitedSeconds };
+}
+
+/**
+ * The result is a pass when all checks pass in two consecutive polls, with identical details. If
+ * the checks pass for the first time just as the timeout expires, one extra poll is allowed. See
+ * `isExpectedResult` and `isFinalFailure` for the results that need fewer polls.
+ */
+async function pollUntilStable(options: Polling): Promise<SettleResult> {
+  const { cluster, checks, extraChecks = [], timeoutSeconds, signal } = options;
+  const { policy = 'interactive', clock = systemClock } = options;
+  const { machines } = cluster.lab;
+  const labName = cluster.lab.state.name;
+  const expectsPass = policy === 'expect-pass';
   const startedAt = clock.now();
   const getElapsedSeconds = (): number => (clock.now() - startedAt) / 1000;
   const waitUntilIdle = async (): Promise<void> => {
-    if (!waitUntilDeadline && expected === undefined) return;
+    // Waiting in the guest is cheaper than polling, but a user would see no progress.
+    if (policy === 'interactive') return;
     const remainingSeconds = getRemainingTimeout(timeoutSeconds, getElapsedSeconds());
     const seconds = Math.min(remainingSeconds, MAX_IDLE_WAIT_SECONDS);
-    if (seconds > 0) await options.waitUntilIdle?.(seconds);
+    if (seconds > 0) await cluster.waitForIdle(seconds);
   };
   const reportWait = deduplicateWaitReasons(options.onWait);
   let previous: readonly Verdict[] | null = null;
   let hadExtraPoll = false;
-  if (waitUntilDeadline && !options.isIdle) await waitUntilIdle();
+  if (expectsPass && !options.isIdle) await waitUntilIdle();
   for (;;) {
     const pollStartedAt = clock.now();
-    const state = await options.observe({
+    const state = await cluster.observe({
       checks: [...checks, ...extraChecks],
       // The host may be slower than halab has measured, for example under a CPU quota.
-      extendedTimeout:
-        waitUntilDeadline || (previous ?? []).some(({ status }) => status === 'unknown'),
-      brief: expected !== undefined,
+      extendedTimeout: expectsPass || (previous ?? []).some(({ status }) => status === 'unknown'),
+      brief: policy !== 'interactive',
     });
     const pollDurationMs = clock.now() - pollStartedAt;
     const poll = evaluatePoll(state, previous, options);
@@ -176,7 +187,7 @@ export async function pollChecksUntilStable(options: SettleOptions): Promise<Set
     }
     previous = verdicts;
     await Promise.all([
-      clock.sleep(getPollDelayMs(pollDurationMs, { unattended: waitUntilDeadline }), signal),
+      clock.sleep(getPollDelayMs(pollDurationMs, { unattended: expectsPass }), signal),
       waitUntilIdle(),
     ]);
   }
@@ -188,27 +199,25 @@ export async function pollChecksUntilStable(options: SettleOptions): Promise<Set
  *
  * One pass is enough, and so is one failure on an idle cluster, unless a slow VM can cause it. The
  * checks are repeated until the timeout only if the result is unknown, the cluster is busy or
- * `waitUntilDeadline` is set.
+ * the policy is "expect-pass".
  * @param recent A state that has just been read for these checks. It replaces the first read.
  */
-export async function pollExpensiveChecks(
-  options: SettleOptions,
-  recent?: ClusterState,
-): Promise<SettleResult> {
-  const { checks, extraChecks = [], labName, signal, clock = systemClock } = options;
+async function pollExpensiveChecks(options: Polling, recent: ClusterState): Promise<SettleResult> {
+  const { cluster, checks, extraChecks = [], signal, clock = systemClock } = options;
+  const labName = cluster.lab.state.name;
   const startedAt = clock.now();
   let hasRepeatedProbe = false;
-  for (let known = recent; ; known = undefined) {
+  for (let known: ClusterState | undefined = recent; ; known = undefined) {
     const observeOptions = { checks: [...checks, ...extraChecks], extendedTimeout: true };
-    const followUpOf = known ?? (await options.observe({ ...observeOptions, checks }));
+    const followUpOf = known ?? (await cluster.observe({ ...observeOptions, checks }));
     // After an interruption, skip the slow commands. The checks are then "unknown".
     const state = signal?.aborted
       ? followUpOf
-      : await options.observe({ ...observeOptions, followUpOf });
+      : await cluster.observe({ ...observeOptions, followUpOf });
     const { verdicts, passed, busyReason } = evaluatePoll(state, null, options);
     const waitedSeconds = (clock.now() - startedAt) / 1000;
     const mayStillPass =
-      options.waitUntilDeadline ||
+      options.policy === 'expect-pass' ||
       verdicts.some(({ status }) => status === 'unknown') ||
       (busyReason !== null && !verdicts.some(({ permanent }) => permanent));
     const isTimedOut = waitedSeconds >= scaleTimeout(options.timeoutSeconds);
@@ -226,9 +235,9 @@ export async function pollExpensiveChecks(
 function evaluatePoll(
   state: ClusterState,
   previous: readonly Verdict[] | null,
-  { checks, machines }: SettleOptions,
+  { checks, cluster }: Polling,
 ): Poll {
-  const verdicts = checks.map((check) => evaluateCheck(check, state, machines));
+  const verdicts = checks.map((check) => evaluateCheck(check, state, cluster.lab.machines));
   return {
     state,
     verdicts,
@@ -239,11 +248,13 @@ function evaluatePoll(
   };
 }
 
+/** One poll of an idle cluster confirms an expected result, and a pass that is evaluated again. */
 const isExpectedResult = (
   { passed, state }: Poll,
-  { expected, isConfirmedLater = false }: SettleOptions,
+  { policy, expensiveChecks = [] }: Polling,
 ): boolean =>
-  (passed ? expected === 'pass' || isConfirmedLater : expected === 'refusal') && isSettled(state);
+  (passed ? policy === 'expect-pass' || expensiveChecks.length > 0 : policy === 'expect-refusal') &&
+  isSettled(state);
 
 /**
  * Returns true if a check has failed and there is no point in polling until the timeout.
@@ -255,15 +266,15 @@ const isExpectedResult = (
  * 4. The last two polls gave the same results, and the cluster is idle.
  * 5. The last two polls gave the same results, and at least one failure is permanent.
  *
- * If `options.waitUntilDeadline` is set, only case 1 applies. If no check has failed but one is
+ * Under the policy "expect-pass", only case 1 applies. If no check has failed but one is
  * unknown, polling continues unless that check can never be decided.
  */
-function isFinalFailure(poll: Poll, options: SettleOptions): boolean {
+function isFinalFailure(poll: Poll, options: Polling): boolean {
   if (poll.passed) return false;
   if (isUndecided(poll.verdicts)) return poll.verdicts.some(({ permanent }) => permanent);
   if (isExpectedResult(poll, options)) return true;
   if (poll.matchesPrevious && isSettled(poll.state) && options.isStuck?.(poll.state)) return true;
-  if (options.waitUntilDeadline) return false;
+  if (options.policy === 'expect-pass') return false;
   if (options.timeoutSeconds === 0 && isConclusive(poll.state)) return true;
   const failures = poll.verdicts.filter((verdict) => !isPassed(verdict));
   if (failures.every(({ permanent }) => permanent)) return true;
@@ -284,11 +295,11 @@ const isConclusive = (state: ClusterState): boolean =>
  * Returns the time limit for polling the cluster, in seconds. The limit is normally
  * `options.timeoutSeconds`. An unreachable VM may only be slow, so the limit is 60 s longer if all
  * of these conditions are true: a VM is unreachable, a check has not passed, and
- * `options.waitUntilDeadline` is set.
+ * the policy is "expect-pass".
  */
-function getDeadlineSeconds({ passed, state }: Poll, options: SettleOptions): number {
+function getDeadlineSeconds({ passed, state }: Poll, options: Polling): number {
   const hasUnreachable = Object.values(state.machines).some((machine) => !machine.reachable);
-  const hasGrace = options.waitUntilDeadline && hasUnreachable && !passed;
+  const hasGrace = options.policy === 'expect-pass' && hasUnreachable && !passed;
   return scaleTimeout(options.timeoutSeconds + (hasGrace ? UNREACHABLE_GRACE_SECONDS : 0));
 }
 

@@ -92,7 +92,7 @@ export interface SampleInterval {
   readonly samples: number;
 }
 
-/** The phases of an outage in their usual order. docs/design/drills.md defines them. */
+/** The phases of an outage in their usual order. docs/design/trials.md defines them. */
 export const OUTAGE_PHASES = [
   'detection',
   'fencing',

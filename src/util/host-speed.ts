@@ -84,10 +84,16 @@ export const getTimeoutScale = (): number =>
   readConfiguredScale() ?? computeTimeoutScale(measureHostSpeed());
 
 /** Returns the load average of the last minute, divided by the number of cores. */
-export const readLoadPerCore = (): number => (loadavg()[0] ?? 0) / measureHostSpeed().cores;
+const readLoadPerCore = (): number => (loadavg()[0] ?? 0) / measureHostSpeed().cores;
 
 /** At this load, a busy VM gets at most half of a core. */
-export const OVERLOAD_PER_CORE = 2;
+const OVERLOAD_PER_CORE = 2;
+
+/** Returns a sentence for the user if a load per core counts as an overload, or else null. */
+export const describeOverload = (loadPerCore: number): string | null =>
+  loadPerCore < OVERLOAD_PER_CORE
+    ? null
+    : `The host was overloaded, with a load average of ${loadPerCore.toFixed(1)} per core. This may have caused the result. Try again when the host is less busy.`;
 
 /** Runs `work`, and also returns the mean load per core, or the final load if that is higher. */
 export async function watchLoadPerCore<Value>(work: () => Promise<Value>) {

@@ -44,3 +44,19 @@ export function throwIfAborted(
 /** Resolves when the signal aborts, or at once if it has already aborted. */
 export const waitForAbort = (signal: AbortSignal): Promise<void> =>
   new Promise((resolve) => onAbort(signal, () => resolve()));
+
+/**
+ * Runs `work`, but stops waiting for it when the signal aborts. The work itself is not cancelled.
+ * @throws HalabError (exit 130) if the signal aborts before the work has ended.
+ */
+export async function raceWithAbort<Value>(
+  work: () => Promise<Value>,
+  signal: AbortSignal | undefined,
+): Promise<Value> {
+  throwIfAborted(signal);
+  let removeListener = (): void => {};
+  const aborted = new Promise<never>((_, reject) => {
+    removeListener = onAbort(signal, () => reject(interruptedError()));
+  });
+  return Promise.race([aborted, work()]).finally(removeListener);
+}

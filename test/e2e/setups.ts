@@ -15,7 +15,6 @@ import { parse } from 'yaml';
 import * as z from 'zod';
 import { runDrill } from '../../src/app/drills/run.ts';
 import { openSession } from '../../src/app/saved-work/open.ts';
-import { evaluateTask } from '../../src/app/session/check.ts';
 import {
   deleteCheckpoints,
   restoreCheckpoint,
@@ -24,6 +23,7 @@ import {
 import { runSteps } from '../../src/app/session/solve.ts';
 import { waitUntilTaskSolved } from '../../src/app/smoke/expectations.ts';
 import { getLesson } from '../../src/course/progress/pick.ts';
+import { evaluateTask } from '../../src/trial/settle.ts';
 import { HalabError } from '../../src/util/errors.ts';
 import { log } from './log.ts';
 
@@ -67,8 +67,7 @@ async function testSetup(setup: z.infer<typeof setupSchema>): Promise<boolean> {
     await runSteps(session, setup.apply, `The set-up "${setup.name}"`);
     const shouldPass = setup.expected === 'passed';
     const checked = await evaluateTask(session, task, {
-      expected: shouldPass ? 'pass' : 'refusal',
-      waitUntilDeadline: shouldPass,
+      policy: shouldPass ? 'expect-pass' : 'expect-refusal',
     });
     const { passed, verdicts } =
       checked.passed && coldStart ? await runDrill(session, coldStart, { emit }) : checked;

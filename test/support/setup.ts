@@ -29,6 +29,8 @@ const defaultEnv = {
   HALAB_TIMEOUT_SCALE: '1',
 };
 Object.assign(process.env, defaultEnv);
+// Nor must the verdicts of trials.
+await import(new URL('../../scripts/laptop-speed/idle-load.mjs', import.meta.url).href);
 
 const macEnvironment = inject('macEnvironment');
 if (macEnvironment !== null) {

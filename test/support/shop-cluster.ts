@@ -2,6 +2,9 @@ import { CLIENT_LOG } from '../../src/app/incidents/client.ts';
 import type { ClusterState } from '../../src/cluster/state.ts';
 import type { InMemoryLab } from './in-memory-lab.ts';
 
+/** Put this before a script in the list of failing texts, and the script never finishes. */
+export const HANGS = 'hangs:';
+
 /**
  * Makes an in-memory lab behave like the cluster of the course "shop". The state follows from the
  * scripts that the VMs have run, so a restore rolls it back.
@@ -28,6 +31,10 @@ export function simulateShop(memory: InMemoryLab, listFailing: () => readonly st
       if (!machine.reachable) return [machine.name, machine];
       const pacemaker = machine.pacemaker && {
         ...machine.pacemaker,
+        nodes: machine.pacemaker.nodes.map((node) => ({
+          ...node,
+          online: memory.power[node.name] === 'running',
+        })),
         resources: machine.pacemaker.resources.map((running) => ({
           ...running,
           nodes: activeNodes,
@@ -46,7 +53,8 @@ export function simulateShop(memory: InMemoryLab, listFailing: () => readonly st
 
   memory.fixture = () => 'vip-started';
   memory.respond = (_, script) => ({
-    ...{ reached: true, stderr: '', durationMs: 1 },
+    reached: !listFailing().some((text) => text === `${HANGS}${script.split('\n').at(-1)}`),
+    ...{ stderr: '', durationMs: 1 },
     exitCode: getExitCode(script),
     stdout: getOutput(script),
   });

@@ -9,7 +9,8 @@ import type { ClusterState } from '../../src/cluster/state.ts';
 export const world = {
   sleptMs: 0,
   context: {},
-  cpuStallPercent: 0,
+  /** Returns the host's load average. */
+  getLoad: () => 0,
   simulate: (state: ClusterState, _commands: readonly string[]) => state,
 };
 
@@ -33,9 +34,9 @@ vi.mock('../../src/cluster/observe.ts', async (importOriginal) => {
       ),
   };
 });
-vi.mock('../../src/util/pressure.ts', async (importOriginal) => ({
+vi.mock('node:os', async (importOriginal) => ({
   ...(await importOriginal<object>()),
-  readPressure: () => ({ cpu: world.cpuStallPercent }),
+  loadavg: () => [world.getLoad()],
 }));
 // The real module flushes every file to disk, which would take most of the time.
 vi.mock('../../src/util/durable-file.ts', async (importOriginal) => ({

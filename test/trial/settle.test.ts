@@ -1,14 +1,17 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { checkSchema } from '../../src/checks/index.ts';
 import type { ClusterState, Problem } from '../../src/cluster/state.ts';
+import { createStubLab } from '../../src/lab/state/lab.ts';
+import type { Cluster } from '../../src/trial/cluster-handle.ts';
 import {
+  type CheckedTask,
+  evaluateTask,
   getPollDelayMs,
-  pollChecksUntilStable,
   type SettleOptions,
   type SettleResult,
 } from '../../src/trial/settle.ts';
 import { editBothViews, editState, getMachine } from '../checks/state-builder.ts';
-import { machines, recordedState } from '../fixtures/load.ts';
+import { recordedState } from '../fixtures/load.ts';
 
 const check = checkSchema.parse({
   resource: { agent: 'ocf:heartbeat:IPaddr2', with: { ip: '192.168.56.100' }, started: 'once' },
@@ -24,17 +27,19 @@ const busy = editState('vip-resource-stopped', (draft) =>
 );
 
 /**
- * Runs `pollChecksUntilStable` on a fake clock. Each poll takes 500 ms, and the last state repeats
+ * Runs `evaluateTask` on a fake clock. Each poll takes 500 ms, and the last state repeats
  * forever.
  */
 function runSettle(
   states: readonly ClusterState[],
-  options: Partial<SettleOptions> = {},
+  options: SettleOptions & Partial<CheckedTask & Pick<Cluster, 'observe' | 'waitForIdle'>> = {},
 ): { result: Promise<SettleResult>; observed: () => number; waits: string[] } {
   let time = 0;
   let count = 0;
   const waits: string[] = [];
-  const result = pollChecksUntilStable({
+  const cluster = {
+    lab: createStubLab('default'),
+    waitForIdle: async () => {},
     observe: async () => {
       time += 500;
       const state = states[Math.min(count, states.length - 1)];
@@ -42,34 +47,36 @@ function runSettle(
       if (state === undefined) throw new Error('no state');
       return state;
     },
-    checks: [check],
-    machines,
-    labName: 'default',
-    timeoutSeconds: 30,
-    waitUntilDeadline: false,
-    onWait: (reason) => waits.push(reason),
-    clock: {
-      now: () => time,
-      sleep: async (milliseconds) => {
-        time += milliseconds;
-      },
-    },
     ...options,
-  });
+  };
+  const result = evaluateTask(
+    cluster,
+    { checks: [check], timeoutSeconds: 30, ...options },
+    {
+      onWait: (reason) => waits.push(reason),
+      clock: {
+        now: () => time,
+        sleep: async (milliseconds) => {
+          time += milliseconds;
+        },
+      },
+      ...options,
+    },
+  );
   return { result, observed: () => count, waits };
 }
 
-describe('pollChecksUntilStable', () => {
+describe('evaluateTask', () => {
   it('multiplies the timeout by HALAB_TIMEOUT_SCALE', async () => {
     vi.stubEnv('HALAB_TIMEOUT_SCALE', '4');
     onTestFinished(() => void vi.unstubAllEnvs());
-    const { waitedSeconds } = await runSettle([busy], { waitUntilDeadline: true }).result;
+    const { waitedSeconds } = await runSettle([busy], { policy: 'expect-pass' as const }).result;
     expect(waitedSeconds).toBeGreaterThanOrEqual(120);
     expect(waitedSeconds).toBeLessThan(125);
   });
 
   it('stops before the deadline only if a stuck cluster is idle', async () => {
-    const options = { waitUntilDeadline: true, isStuck: () => true };
+    const options = { policy: 'expect-pass' as const, isStuck: () => true };
     const idle = editState('vip-resource-stopped', () => {});
     expect((await runSettle([idle], options).result).waitedSeconds).toBeLessThan(5);
     expect((await runSettle([busy], options).result).waitedSeconds).toBeGreaterThanOrEqual(30);
@@ -82,17 +89,17 @@ describe('pollChecksUntilStable', () => {
   });
 
   it('accepts only an expected result after one poll of an idle cluster', async () => {
-    const pass = runSettle([onNode1], { expected: 'pass', waitUntilDeadline: true });
+    const pass = runSettle([onNode1], { policy: 'expect-pass' });
     expect(await pass.result).toMatchObject({ passed: true, waitedSeconds: 0.5 });
-    const refusal = runSettle([noResource], { expected: 'refusal' });
+    const refusal = runSettle([noResource], { policy: 'expect-refusal' });
     expect(await refusal.result).toMatchObject({ passed: false, waitedSeconds: 0.5 });
-    const unexpected = runSettle([onNode1], { expected: 'refusal' });
+    const unexpected = runSettle([onNode1], { policy: 'expect-refusal' });
     expect(await unexpected.result).toMatchObject({ passed: true });
     expect(unexpected.observed()).toBe(2);
-    const busyRun = runSettle([busy, busy, onNode1], { expected: 'pass', waitUntilDeadline: true });
+    const busyRun = runSettle([busy, busy, onNode1], { policy: 'expect-pass' });
     expect(await busyRun.result).toMatchObject({ passed: true });
     expect(busyRun.observed()).toBe(3);
-    const refused = runSettle([busy, onNode1], { expected: 'refusal' });
+    const refused = runSettle([busy, onNode1], { policy: 'expect-refusal' });
     expect(await refused.result).toMatchObject({ passed: true });
   });
 
@@ -120,18 +127,16 @@ describe('pollChecksUntilStable', () => {
       requests.push(seconds);
     };
     const pass = runSettle([onNode1], {
-      expected: 'pass',
-      waitUntilDeadline: true,
-      waitUntilIdle: waitForIdle,
+      policy: 'expect-pass',
+      waitForIdle,
     });
     expect(await pass.result).toMatchObject({ passed: true });
     expect(requests).toEqual([20]);
     requests.length = 0;
     const busyRun = runSettle([busy, onNode1], {
-      expected: 'pass',
-      waitUntilDeadline: true,
+      policy: 'expect-pass',
       timeoutSeconds: 10,
-      waitUntilIdle: waitForIdle,
+      waitForIdle,
     });
     expect(await busyRun.result).toMatchObject({ passed: true });
     expect(busyRun.observed()).toBe(2);
@@ -140,10 +145,10 @@ describe('pollChecksUntilStable', () => {
     expect(requests[1]).toBeLessThan(10);
     requests.length = 0;
     // An expected failure usually needs only one poll.
-    const refusal = runSettle([noResource], { expected: 'refusal', waitUntilIdle: waitForIdle });
+    const refusal = runSettle([noResource], { policy: 'expect-refusal', waitForIdle });
     expect(await refusal.result).toMatchObject({ passed: false });
     expect(requests).toEqual([]);
-    const late = runSettle([busy, noResource], { expected: 'refusal', waitUntilIdle: waitForIdle });
+    const late = runSettle([busy, noResource], { policy: 'expect-refusal', waitForIdle });
     expect(await late.result).toMatchObject({ passed: false });
     expect(requests).toEqual([20]);
   });
@@ -163,7 +168,7 @@ describe('pollChecksUntilStable', () => {
     const waitForIdle = async (seconds: number): Promise<void> => {
       requests.push(seconds);
     };
-    const { result } = runSettle([busy, busy, onNode1], { waitUntilIdle: waitForIdle });
+    const { result } = runSettle([busy, busy, onNode1], { waitForIdle });
     expect(await result).toMatchObject({ passed: true });
     expect(requests).toEqual([]);
   });
@@ -174,9 +179,9 @@ describe('pollChecksUntilStable', () => {
       requests.push(seconds);
     };
     const { result } = runSettle([busy], {
-      waitUntilDeadline: true,
+      policy: 'expect-pass' as const,
       timeoutSeconds: 0,
-      waitUntilIdle: waitForIdle,
+      waitForIdle,
     });
     expect(await result).toMatchObject({ passed: false });
     expect(requests).toEqual([]);
@@ -214,18 +219,19 @@ describe('pollChecksUntilStable', () => {
     expect(observed()).toBe(3);
   });
 
-  it('extends the deadline for an unreachable machine with waitUntilDeadline', async () => {
+  it('extends the deadline for an unreachable machine if a pass is expected', async () => {
     // Each poll takes at least a second, so the 30 s timeout expires while node2 is unreachable.
     const unreachable = Array<ClusterState>(40).fill(recordedState('one-node-down'));
     const wanted = checkSchema.parse({ membership: { nodes: 'all', quorate: true } });
     const options = { checks: [wanted], timeoutSeconds: 30 };
     const unattended = await runSettle([...unreachable, onNode1], {
       ...options,
-      waitUntilDeadline: true,
+      policy: 'expect-pass' as const,
     }).result;
     expect(unattended).toMatchObject({ passed: true });
     expect(unattended.waitedSeconds).toBeGreaterThan(35);
-    const neverBack = await runSettle(unreachable, { ...options, waitUntilDeadline: true }).result;
+    const neverBack = await runSettle(unreachable, { ...options, policy: 'expect-pass' as const })
+      .result;
     expect(neverBack.passed).toBe(false);
     expect(neverBack.waitedSeconds).toBeGreaterThanOrEqual(90);
     expect(neverBack.waitedSeconds).toBeLessThan(92);
@@ -262,7 +268,7 @@ describe('pollChecksUntilStable', () => {
     const both = runSettle([busyRun], { checks: [check, other] });
     expect((await both.result).passed).toBe(false);
     expect(both.observed()).toBe(2);
-    const unattended = runSettle([busyRun, busyRun, onNode1], { waitUntilDeadline: true });
+    const unattended = runSettle([busyRun, busyRun, onNode1], { policy: 'expect-pass' as const });
     expect((await unattended.result).passed).toBe(true);
   });
 
@@ -274,15 +280,18 @@ describe('pollChecksUntilStable', () => {
     expect(waitedSeconds).toBeLessThan(12);
   });
 
-  it('keeps polling an idle cluster with waitUntilDeadline', async () => {
+  it('keeps polling an idle cluster if a pass is expected', async () => {
     const states = [...Array.from({ length: 8 }, () => noResource), onNode1];
-    const { result, waits } = runSettle(states, { waitUntilDeadline: true });
+    const { result, waits } = runSettle(states, { policy: 'expect-pass' as const });
     expect(await result).toMatchObject({ passed: true });
     expect(waits).toEqual(['The cluster has no resource with the agent ocf:heartbeat:IPaddr2.']);
   });
 
-  it('gives up at the timeout with waitUntilDeadline', async () => {
-    const { result } = runSettle([noResource], { waitUntilDeadline: true, timeoutSeconds: 5 });
+  it('gives up at the timeout if a pass is expected', async () => {
+    const { result } = runSettle([noResource], {
+      policy: 'expect-pass' as const,
+      timeoutSeconds: 5,
+    });
     const { passed, waitedSeconds } = await result;
     expect(passed).toBe(false);
     expect(waitedSeconds).toBeGreaterThanOrEqual(5);

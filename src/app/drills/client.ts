@@ -1,58 +1,12 @@
 import { listActiveNodes } from '../../checks/active-node.ts';
-import { getNodeNames } from '../../checks/machines.ts';
 import { defineMessages, type Message } from '../../checks/messages.ts';
 import { failed, passed, type Verdict } from '../../checks/verdict.ts';
-import { readNodeLog } from '../../cluster/outage/logs.ts';
-import { explainOutage, type OutageExplanation } from '../../cluster/outage/phases.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import type { FaultDrill, OutageSpec } from '../../course/model/lesson.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import type { Machine } from '../../lab/state/machine.ts';
-import type { Emit } from '../../util/events.ts';
-import type { ReportProgress } from '../../util/step.ts';
-import { waitFor } from '../../util/wait.ts';
-import type { Session } from '../session/session.ts';
 import { formatOutageDuration } from './format-outage.ts';
-import { describeSampler, type Outage, type Sampler, startOutageSampler } from './outage.ts';
-
-/** The progress reporter and abort signal for the waits during a drill. */
-export interface WaitOptions {
-  readonly reportProgress: ReportProgress;
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** A running outage measurement. */
-export interface Measurement {
-  readonly client: string;
-  readonly sampler: Sampler;
-  readonly spec: OutageSpec;
-}
-
-/**
- * Starts measuring a drill's outage. A client VM repeatedly sends requests to the service. Returns
- * null if the drill does not measure an outage.
- * @param target The machine on which the drill will inject its fault.
- */
-export async function startMeasurement(
-  { lab, shell }: Session,
-  drill: FaultDrill,
-  target: string,
-  emit: Emit,
-): Promise<Measurement | null> {
-  const client = pickClient(lab, drill, target);
-  const { outage: spec } = drill;
-  if (spec === undefined || client === null) return null;
-  emit({
-    type: 'note',
-    code: 'sampler-started',
-    text: `Measuring the outage from ${client}: ${describeSampler(spec)}`,
-  });
-  return {
-    client,
-    spec,
-    sampler: await startOutageSampler(lab.state.name, shell, client, spec),
-  };
-}
+import type { Outage } from './outage.ts';
 
 /**
  * Chooses the client machine that measures a drill's outage. Returns null if the drill does not
@@ -63,7 +17,7 @@ export async function startMeasurement(
  * `script`, this keeps the preferred client, because the script may be meant to run on the client.
  * The same applies to a fault on one link, because the client may be meant to use its other links.
  */
-function pickClient(lab: Lab, { outage, fault }: FaultDrill, target: string): string | null {
+export function pickClient(lab: Lab, { outage, fault }: FaultDrill, target: string): string | null {
   if (outage === undefined) return null;
   const named = lab.machines.find(
     ({ name }) =>
@@ -80,45 +34,6 @@ function pickClient(lab: Lab, { outage, fault }: FaultDrill, target: string): st
 /** Returns whether a machine has an address in the same /24 network as `address`. */
 const isOnSubnet = ({ links }: Machine, address: string): boolean =>
   links.some(({ ip }) => ip !== null && address.startsWith(ip.replace(/\d+$/, '')));
-
-/**
- * Waits until the service has been down for longer than `minSeconds` and has then recovered.
- * Without this wait, a drill's checks could pass before the fault takes effect. The wait times out
- * `maxSeconds` after `startedAt`. Returns immediately if `minSeconds` or `maxSeconds` is null.
- *
- * A recovery can fit between two requests. If `minSeconds` is 0, the cluster's reaction therefore
- * ends the wait as well.
- * @param beforeRead Called before each read of the client's measurements.
- * @param readReaction Returns whether the cluster has reacted to the fault.
- * @returns True if the cluster has reacted although the client has lost no request.
- */
-export async function waitForOutageAndRecovery(
-  sampler: Sampler,
-  { maxSeconds, minSeconds }: OutageSpec,
-  startedAt: number,
-  { reportProgress, signal }: WaitOptions,
-  beforeRead: () => Promise<void>,
-  readReaction: () => Promise<boolean>,
-): Promise<boolean> {
-  if (maxSeconds === null || minSeconds === null) return false;
-  reportProgress('waiting for the client to get a response again');
-  const proof = await waitFor(
-    async () => {
-      await beforeRead();
-      const { recovered, longestSeconds } = await sampler.read();
-      if (!recovered) return null;
-      if (longestSeconds > minSeconds) return 'outage';
-      return minSeconds === 0 && (await readReaction()) ? 'reaction' : null;
-    },
-    {
-      timeoutMs: startedAt + maxSeconds * 1000 - performance.now(),
-      scale: false,
-      intervalMs: READ_INTERVAL_MS,
-      signal,
-    },
-  );
-  return proof === 'reaction';
-}
 
 /**
  * Returns whether the cluster has reacted to a fault in a way that lasts: the service runs on
@@ -145,28 +60,6 @@ const countFailures = ({ machines }: ClusterState): number =>
       .map((machine) => (machine.reachable ? (machine.pacemaker?.failCounts ?? []) : []))
       .map((failCounts) => failCounts.reduce((sum, { count }) => sum + count, 0)),
   );
-
-/**
- * Waits until the service responds again, then stops the outage measurement and returns its result.
- * Stops waiting once `maxSeconds + 5` seconds have passed since `startedAt`.
- */
-export async function stopMeasurementAfterRecovery(
-  sampler: Sampler,
-  maxSeconds: number,
-  startedAt: number,
-  signal?: AbortSignal,
-): Promise<Outage> {
-  await waitFor(async () => ((await sampler.read()).recovered ? true : null), {
-    timeoutMs: startedAt + (maxSeconds + 5) * 1000 - performance.now(),
-    scale: false,
-    intervalMs: READ_INTERVAL_MS,
-    signal,
-  });
-  return sampler.stop();
-}
-
-/** The time between two reads of the sampler's log. */
-const READ_INTERVAL_MS = 2000;
 
 /**
  * Checks a measured outage against a drill's limits. The total downtime must be shorter than
@@ -232,21 +125,3 @@ const outageMessage = defineMessages({
   'outage.too-short': ({ measured }: { measured: Message }, { format }) =>
     `${format(measured)} The fault should have interrupted the service, but the measured downtime is too short to count as an outage.`,
 });
-
-/**
- * Reads the nodes' logs and explains an outage's longest interruption. Returns null if there was no
- * interruption, if the service is still down, or if the logs show no phase.
- */
-export async function readExplanation(
-  { shell, lab }: Session,
-  { longestSeconds, longestFrom: from, recovered }: Outage,
-): Promise<OutageExplanation | null> {
-  if (!recovered || longestSeconds === 0) return null;
-  const logs = await Promise.all(
-    getNodeNames(lab.machines).map((node) => readNodeLog(shell, node, from)),
-  );
-  return explainOutage(
-    { from, until: from + longestSeconds },
-    logs.filter((log) => log !== null),
-  );
-}

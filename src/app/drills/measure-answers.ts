@@ -35,7 +35,7 @@ export function answerOutage(
 /**
  * Reads the answer from the checks that have the key `proves`. A failed check does not prove the
  * opposite, because the service may simply be down.
- * @param verdicts The verdict of each check, in the same order.
+ * @param verdicts The verdicts of the checks that have run, in the same order.
  */
 export function answerData(
   checks: readonly Pick<CheckSpec, 'proves'>[],
@@ -44,6 +44,7 @@ export function answerData(
   const proofs = verdicts.filter((_, index) => checks[index]?.proves !== undefined);
   const loss = verdicts.find((_, index) => checks[index]?.proves === 'data-lost');
   const proof = loss ?? proofs[0];
-  if (proof === undefined || !proofs.every(isPassed)) return undefined;
+  const isIncomplete = checks.slice(verdicts.length).some(({ proves }) => proves !== undefined);
+  if (proof === undefined || isIncomplete || !proofs.every(isPassed)) return undefined;
   return { choice: loss === undefined ? 'kept' : 'lost', evidence: proof.expectation };
 }

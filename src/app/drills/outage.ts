@@ -1,14 +1,9 @@
 import type { OutageSpec } from '../../course/model/lesson.ts';
-import type { Shell } from '../../lab/state/machine.ts';
-import { type ClientLog, startClient } from '../../trial/client/client.ts';
+import type { ClientLog } from '../../trial/client/client.ts';
 import { findGaps, type Gap } from '../../trial/client/samples.ts';
 import type { ClientSpec } from '../../trial/client/spec.ts';
-import { HalabError } from '../../util/errors.ts';
 import type { SampleInterval } from '../../util/events.ts';
-import { halabCommand } from '../../util/halab-command.ts';
 import { findLongest, getSeconds, roundToTenths } from '../../util/period.ts';
-import { scaleTimeout } from '../../util/timeouts.ts';
-import { waitFor } from '../../util/wait.ts';
 import { buildSampleIntervals } from './sample-intervals.ts';
 
 /** A shorter gap between ping replies is jitter. */
@@ -36,14 +31,6 @@ export interface Outage {
   readonly intervals: readonly SampleInterval[];
 }
 
-/** A process on the client that keeps requesting a service and logs the results. */
-export interface Sampler {
-  /** Returns the outage so far. */
-  read(): Promise<Outage>;
-  /** Stops the sampler and returns the final outage. */
-  stop(): Promise<Outage>;
-}
-
 /**
  * Describes the request that measures an outage and how often it is sent, as in "ping 10.0.0.1 (ten
  * times a second)".
@@ -58,50 +45,13 @@ export const describeSampler = ({ ping, command = '' }: OutageSpec): string =>
 export const toClientSpec = ({
   ping,
   command = '',
-}: Partial<Record<'ping' | 'command', string | undefined>>): ClientSpec => ({
+}: Pick<OutageSpec, 'ping' | 'command'>): ClientSpec => ({
   ...(ping === undefined
     ? { kind: 'write', target: command, pauseSeconds: 1 }
     : { kind: 'ping', target: ping, pauseSeconds: 0.1 }),
   connections: ['new'],
   lateSeconds: 1,
 });
-
-/**
- * Starts a client on a VM, and waits for its first three replies. The client stops by itself after
- * 15 minutes.
- * @throws HalabError if the client cannot start or the service does not respond.
- */
-export async function startOutageSampler(
-  labName: string,
-  shell: Shell,
-  client: string,
-  spec: OutageSpec,
-): Promise<Sampler> {
-  const clientSpec = toClientSpec(spec);
-  const running = await startClient(
-    { labName, shell, machine: client },
-    clientSpec,
-    scaleTimeout(900),
-  );
-  const read = async (): Promise<Outage> => computeOutage(await running.read(), clientSpec);
-  const sampler: Sampler = { read, stop: () => read().finally(running.stop) };
-  const isResponding = await waitFor(
-    async () => {
-      const { samples, lost, recovered } = await sampler.read();
-      return samples - lost >= 3 && recovered ? true : null;
-    },
-    { timeoutMs: 20_000, intervalMs: 700 },
-  );
-  if (isResponding !== null) return sampler;
-  await sampler.stop();
-  throw new HalabError(
-    `${client} gets no response from ${spec.ping ?? 'the service'}, although no fault is active yet.`,
-    {
-      reason: `A drill needs a working service to measure an outage. The request that got no response was: ${describeSampler(spec)}.`,
-      next: halabCommand(labName, 'check'),
-    },
-  );
-}
 
 /** Sums up the gaps in a client's log, from the first response on. */
 export function computeOutage({ samples: all, now }: ClientLog, spec: ClientSpec): Outage {

@@ -1,22 +1,29 @@
 import { isExpensiveCheck } from '../../checks/index.ts';
 import { getNodeNames } from '../../checks/machines.ts';
-import { type FormattedVerdict, findWorst, isPassed, isUnknown } from '../../checks/verdict.ts';
+import {
+  type FormattedVerdict,
+  findWorst,
+  isFailed,
+  isUndecided,
+  isUnknown,
+} from '../../checks/verdict.ts';
 import { type Criterion, type Exam, listCriteria } from '../../course/model/exam.ts';
 import type { Incident } from '../../course/model/incident.ts';
 import type { Lab } from '../../lab/state/lab.ts';
-import { powerOff, restartFromDisks, tryPowerOn } from '../../trial/power.ts';
-import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
+import type { TrialOptions } from '../../trial/context.ts';
+import { type Judgement, judgeTrial } from '../../trial/judge.ts';
+import { runTrial } from '../../trial/run.ts';
+import type { TrialStep } from '../../trial/steps.ts';
+import { HalabError } from '../../util/errors.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
 import { runStep } from '../../util/step.ts';
 import type { CriterionResult } from '../attempts/exam-attempt.ts';
 import { isClientStopped } from '../incidents/client.ts';
-import type { GradingOptions } from '../incidents/failover-tests.ts';
-import { evaluateRepair, runTestsOrExplain } from '../incidents/grade.ts';
+import { runFailoverTests } from '../incidents/failover-tests.ts';
+import { evaluateRepair } from '../incidents/grade.ts';
 import type { Grade } from '../incidents/requirements.ts';
-import { evaluateChecks } from '../incidents/steps.ts';
 import type { Session } from '../session/session.ts';
 import type { LabStage } from '../session/stages.ts';
-import { waitWhileBusy } from '../session/wait-while-busy.ts';
 
 // Grades the parts of an exam. The grading disturbs the cluster, and does not put it back. It
 // reports the same steps whatever the results are, because those stay hidden until the exam ends.
@@ -43,30 +50,15 @@ export const listGradingStages = ({ machines }: Lab, content: Exam | Incident): 
         })),
       ];
 
-/** The stall percentage at or above which a correct cluster may miss its own timeouts. */
-const SATURATED_PERCENT = 90;
-
-/** Grades a part of either kind. On a saturated host, a criterion that does not pass is unknown. */
-export async function gradeWork(
+/** Grades a part of either kind. */
+export const gradeWork = (
   session: Session,
   content: Exam | Incident,
-  options: GradingOptions,
-): Promise<Results> {
-  const getWorstPressure = watchPressure(readPressure);
-  const grading =
-    'ticket' in content
-      ? gradeIncident(session, content, options)
-      : gradeCluster(session, listCriteria(content), options);
-  const results = await grading.finally(getWorstPressure);
-  const overload = describeOverload(getWorstPressure(), SATURATED_PERCENT);
-  if (overload === null) return results;
-  // The failover of an incident has no result if its repair has failed.
-  const ids = 'ticket' in content ? ['repair', 'failover'] : Object.keys(results);
-  const unknown: CriterionResult = { status: 'unknown', evidence: overload };
-  return Object.fromEntries(
-    ids.map((id) => [id, results[id]?.status === 'passed' ? PASSED : unknown]),
-  );
-}
+  options: TrialOptions,
+): Promise<Results> =>
+  'ticket' in content
+    ? gradeIncident(session, content, options)
+    : gradeCluster(session, listCriteria(content), options);
 
 /** Combines two gradings of the same work. The later one only decides what was unknown. */
 export function mergeResults(earlier: Results, later: Results): Results {
@@ -82,19 +74,28 @@ export function mergeResults(earlier: Results, later: Results): Results {
 export async function gradeCluster(
   session: Session,
   criteria: readonly Criterion[],
-  { emit, signal }: GradingOptions,
+  { emit, signal }: TrialOptions,
 ): Promise<Results> {
   const nodes = getNodeNames(session.lab.machines);
-  const rebooted = session.lab.machines.filter(({ name }) => nodes.includes(name));
-  // The checks report a node that does not boot.
-  await runStep(emit, { step: 'grade-reboot', title: 'Rebooting the nodes' }, () =>
-    restartFromDisks(session, rebooted, signal),
+  const run = async (steps: TrialStep[]): Promise<Judgement> =>
+    judgeTrial(await runTrial(session, { steps }, { emit, signal }), session.lab.state.name);
+  // A criterion must not be graded on VMs that halab has failed to control.
+  const control = async (step: TrialStep): Promise<readonly FormattedVerdict[]> => {
+    const { status, verdicts } = await run([step]);
+    if (status !== 'unknown') return verdicts;
+    throw new HalabError('halab could not restart the nodes for the grading.', {
+      reason: verdicts.map(({ evidence }) => evidence).join(' '),
+      next: 'Your work is saved. Submit it again when the host is less busy.',
+    });
+  };
+  const reboot = await runStep(emit, { step: 'grade-reboot', title: 'Rebooting the nodes' }, () =>
+    control({ type: 'restart', machines: nodes }),
   );
   const afterReboot = 'After the reboot';
   const results = await runStep(
     emit,
     { step: 'grade-criteria', title: 'Reading the state of the cluster' },
-    () => evaluateCriteria(session, criteria, afterReboot, signal),
+    async () => scoreCriteria(criteria, await run([expectCriteria(criteria)]), afterReboot, reboot),
   );
   const listPassing = (): Criterion[] =>
     criteria.filter(({ id }) => results[id]?.status === 'passed');
@@ -102,8 +103,8 @@ export async function gradeCluster(
   await runStep(emit, { step: 'grade-slow', title: 'Running the slower checks' }, async () => {
     for (const { id, checks } of healthy) {
       if (!checks.some(isExpensiveCheck)) continue;
-      const { verdicts } = await evaluateChecks(session, checks, signal);
-      results[id] = summarizeVerdicts(verdicts, afterReboot);
+      const { verdicts, overload } = await run([{ type: 'check', checks }]);
+      results[id] = summarizeVerdicts(verdicts, afterReboot, overload);
     }
   });
   let hasCrashed = false;
@@ -112,15 +113,17 @@ export async function gradeCluster(
       Array.isArray(survivesCrash) ? survivesCrash.includes(node) : survivesCrash,
     );
     if (tested.length === 0) return;
+    // The previous node must rejoin first. If it does not, this crash shows the consequence.
     if (hasCrashed) {
-      // The previous node must rejoin first. If it does not, this crash shows the consequence.
-      await tryPowerOn(session, nodes, signal);
-      await evaluateCriteria(session, healthy, afterReboot, signal);
+      await control({ type: 'power-on' });
+      await run([expectCriteria(healthy)]);
     }
-    await powerOff(session, node);
     hasCrashed = true;
-    const afterCrash = `After ${node} lost power`;
-    Object.assign(results, await evaluateCriteria(session, tested, afterCrash, signal));
+    const crash = await run([
+      { type: 'fault', kind: 'power-off', on: node },
+      expectCriteria(tested),
+    ]);
+    Object.assign(results, scoreCriteria(tested, crash, `After ${node} lost power`));
   };
   for (const node of nodes) {
     const step = { step: 'grade-crash', title: `Grading a power cut of ${node}` };
@@ -129,46 +132,62 @@ export async function gradeCluster(
   return results;
 }
 
-/**
- * Waits until the criteria pass or the cluster stays idle. Skips their expensive checks.
- * @param occasion Says when the checks ran, such as "After the reboot".
- */
-async function evaluateCriteria(
-  session: Session,
-  criteria: readonly Criterion[],
-  occasion: string,
-  signal: AbortSignal | undefined,
-): Promise<Results> {
-  const entries = criteria.flatMap(({ id, checks }) =>
+const listQuickChecks = (criteria: readonly Criterion[]) =>
+  criteria.flatMap(({ id, checks }) =>
     checks.filter((check) => !isExpensiveCheck(check)).map((check) => ({ id, check })),
   );
-  const checks = entries.map(({ check }) => check);
-  const { verdicts } = await waitWhileBusy(session, checks, (all) => all.every(isPassed), signal);
-  return Object.fromEntries(
-    criteria.map(({ id }) => {
-      const own = verdicts.filter((_, index) => entries[index]?.id === id);
-      return [id, summarizeVerdicts(own, occasion)];
-    }),
-  );
+
+const expectCriteria = (criteria: readonly Criterion[]): TrialStep => ({
+  type: 'expect',
+  checks: listQuickChecks(criteria).map(({ check }) => check),
+});
+
+/**
+ * Gives each criterion its share of a trial that ends with `expectCriteria`.
+ * @param occasion Says when the checks ran, such as "After the reboot".
+ * @param earlier The verdicts of an earlier step, which explain why a check has no result.
+ */
+function scoreCriteria(
+  criteria: readonly Criterion[],
+  { steps, overload }: Judgement,
+  occasion: string,
+  earlier: readonly FormattedVerdict[] = [],
+): Results {
+  const entries = listQuickChecks(criteria);
+  const { own = null, checks = [], explainsChecks = false } = steps.at(-1) ?? {};
+  const score = ({ id, survivesCrash }: Criterion): CriterionResult => {
+    const verdicts = checks.filter((_, index) => entries[index]?.id === id);
+    if (isUndecided(verdicts))
+      return summarizeVerdicts([...earlier, ...verdicts], occasion, overload);
+    // A cluster that has not settled costs only the criteria that are about its availability.
+    const isAffected = explainsChecks
+      ? verdicts.some(isFailed) && survivesCrash
+      : survivesCrash || checks.length < entries.length;
+    return summarizeVerdicts(own && isAffected ? [own, ...verdicts] : verdicts, occasion, overload);
+  };
+  return Object.fromEntries(criteria.map((criterion) => [criterion.id, score(criterion)]));
 }
 
 function summarizeVerdicts(
   verdicts: readonly FormattedVerdict[],
   occasion: string,
+  overload: string | null,
 ): CriterionResult {
   const worst = findWorst(verdicts);
   if (worst === undefined) return PASSED;
-  return { status: worst.status, evidence: `${occasion}: ${stripControlChars(worst.evidence)}` };
+  const evidence = `${occasion}: ${stripControlChars(worst.evidence)}`;
+  const isExcused = isUnknown(worst) && overload !== null;
+  return { status: worst.status, evidence: isExcused ? `${evidence} ${overload}` : evidence };
 }
 
 /**
  * Grades the repair of an incident.
  * @throws HalabError (exit 130) if the signal aborts.
  */
-export async function gradeIncident(
+async function gradeIncident(
   session: Session,
   incident: Incident,
-  { emit, signal }: GradingOptions,
+  { emit, signal }: TrialOptions,
 ): Promise<Results> {
   // The steps of an incident's own grading would show the learner which of them failed.
   const options = { emit: () => {}, signal };
@@ -194,7 +213,7 @@ export async function gradeIncident(
       if (repair.status === 'failed') return { repair };
       return {
         repair,
-        failover: await toResult(await runTestsOrExplain(session, incident, options)),
+        failover: await toResult(await runFailoverTests(session, incident, options)),
       };
     },
   );

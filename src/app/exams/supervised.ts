@@ -1,5 +1,6 @@
-import { isPassed, isUnknown } from '../../checks/verdict.ts';
-import { tryPowerOn } from '../../trial/power.ts';
+import { isUnknown } from '../../checks/verdict.ts';
+import { runTrial } from '../../trial/run.ts';
+import type { TrialStep } from '../../trial/steps.ts';
 import { HalabError, warnOnFailure } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';
@@ -16,7 +17,6 @@ import { listHealthChecks } from '../incidents/requirements.ts';
 import { openSession, openSessionWithoutRecovery } from '../saved-work/open.ts';
 import { internalCheckpoints } from '../session/checkpoint-file.ts';
 import { restoreCheckpoint, saveBeforeReplacing, saveCurrentWork } from '../session/checkpoints.ts';
-import { waitWhileBusy } from '../session/wait-while-busy.ts';
 import {
   advanceExam,
   assertCanSubmit,
@@ -160,19 +160,12 @@ async function gradeCompletely(
   const session = await openSessionWithoutRecovery(labName, emit, { isLocked: true });
   await restoreCheckpoint(session, submitted, emit);
   keepSubmittedWork(session, findCurrentPartIndex(attempt) + 1, emit);
-  // A VM may have been off at the deadline. The checks report one that does not boot.
-  const stopped = Object.entries(await session.engine.getStates()).flatMap(([name, power]) =>
-    power === 'off' ? [name] : [],
-  );
-  await tryPowerOn(session, stopped, signal);
-  // The grading of an incident expects a cluster that has finished starting.
+  // A VM may have been off at the deadline, and the grading of an incident expects a cluster that
+  // has finished starting. The grading itself reports a cluster that has not.
+  const steps: TrialStep[] = [{ type: 'power-on' }];
   if ('ticket' in content)
-    await waitWhileBusy(
-      session,
-      listHealthChecks(content.cluster),
-      (all) => all.every(isPassed),
-      signal,
-    );
+    steps.push({ type: 'expect', checks: listHealthChecks(content.cluster) });
+  await runTrial(session, { steps }, { emit, signal });
   const results = mergeResults(
     part.provisionalResults ?? {},
     await gradeWork(session, content, options),

@@ -12,6 +12,7 @@ import type { Lab } from '../../lab/state/lab.ts';
 import { hasPendingCheckpoint, readLabOrStub } from '../../lab/state/lab.ts';
 import { defaultCourse } from '../../lab/state/layout.ts';
 import { deleteStashes } from '../../lab/state/stashes.ts';
+import type { TrialOptions } from '../../trial/context.ts';
 import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';
@@ -27,7 +28,6 @@ import { openSession } from '../saved-work/open.ts';
 import { incidentCommand } from '../session/incident-lab.ts';
 import { defaultSessionDeps } from '../session/session.ts';
 import { type ClientReport, readClientReport } from './client.ts';
-import type { GradingOptions } from './failover-tests.ts';
 import { evaluateRepair, planRepairTests, testRepair } from './grade.ts';
 import {
   ensureIncidentLab,
@@ -182,7 +182,7 @@ export async function revealHint(labName: string, emit: Emit): Promise<IncidentA
 export const FAILOVER_TEST_WARNING =
   'halab now tests the repair. It moves the service to another node twice, and it may cut the power to a node. If a test fails, halab restores the VMs to how you left them.';
 
-export interface CheckOptions extends GradingOptions {
+export interface CheckOptions extends TrialOptions {
   /** Called before the cluster is disturbed. If it throws, the check ends without a result. */
   readonly confirmTests: () => Promise<void>;
 }

@@ -60,13 +60,15 @@ export const buildServedCheck = (machine: string): CheckSpec =>
     loadShellScript('app/incidents/scripts/check-served.sh'),
   );
 
-export const buildRecordsCheck = (machine: string): CheckSpec =>
-  buildClientCheck(
+export const buildRecordsCheck = (machine: string): CheckSpec => ({
+  ...buildClientCheck(
     machine,
     'The service has every acknowledged record',
     loadCountScript(),
     '^lost 0$',
-  );
+  ),
+  proves: 'data-kept',
+});
 
 /** A period in which the client was not served. `from` and `until` are ISO 8601 timestamps. */
 export interface ClientOutage {

@@ -1,94 +1,167 @@
 import { isExpensiveCheck } from '../../checks/index.ts';
 import { getNodeNames } from '../../checks/machines.ts';
-import { isPassed } from '../../checks/verdict.ts';
 import type { Incident, IncidentCluster } from '../../course/model/incident.ts';
-import { hasGoneDown, powerOff, powerOn, readBootId } from '../../trial/power.ts';
+import type { Cluster } from '../../trial/cluster-handle.ts';
+import type { TrialOptions } from '../../trial/context.ts';
+import type { StepEvidence } from '../../trial/evidence.ts';
+import { judgeTrial } from '../../trial/judge.ts';
+import { runTrial } from '../../trial/run.ts';
+import type { Expectation, Trial, TrialStep } from '../../trial/steps.ts';
 import { HalabError } from '../../util/errors.ts';
-import type { Emit } from '../../util/events.ts';
 import { formatList } from '../../util/format-list.ts';
 import { runStep } from '../../util/step.ts';
-import { waitForServingNode } from '../session/serving-node.ts';
-import type { Session } from '../session/session.ts';
-import { runSteps } from '../session/solve.ts';
-import { waitWhileBusy } from '../session/wait-while-busy.ts';
 import { buildServedCheck, CLIENT_LOG } from './client.ts';
-import { type Grade, gradeVerdicts, listHealthChecks, listRequirements } from './requirements.ts';
-import { waitForChecks } from './steps.ts';
+import { type Grade, gradeTrial, listHealthChecks, listRequirements } from './requirements.ts';
 
 // The part of the grading that disturbs the cluster. These tests do not put the cluster back.
 
-export interface GradingOptions {
-  readonly emit: Emit;
-  readonly signal?: AbortSignal | undefined;
+/** A test, and what the learner is told if it fails. No text may reveal the incident's cause. */
+interface FailoverTest {
+  readonly stage: 'crash' | 'switchover';
+  readonly title: string;
+  /** Ends with the step that waits for the incident's requirements. */
+  readonly trial: Trial;
+  readonly notServed: string;
+  describeReboot(node: string): string;
+  /** Introduces the refusal of a requirement. */
+  readonly afterwards: string;
 }
 
 /**
  * Crashes the nodes that the incident names, then switches the service over twice. The crashes
  * come first, so that the switchovers also test whether the repair has survived a reboot.
- * @throws HalabError if a VM cannot be controlled, or the signal aborts.
+ * @throws HalabError (exit 130) if the signal aborts.
  */
 export async function runFailoverTests(
-  session: Session,
+  cluster: Cluster,
   incident: Incident,
-  { emit, signal }: GradingOptions,
+  options: TrialOptions,
 ): Promise<Grade> {
-  const runTest = (step: string, title: string, test: () => Promise<string | null>) =>
-    runStep(emit, { step, title, failure: (problem) => problem && 'failed' }, test);
+  const nodes = getNodeNames(cluster.lab.machines);
   for (const node of incident.crash) {
-    const message = await runTest('crash', `Cutting the power to ${node}`, () =>
-      testCrash(session, incident, node, signal),
-    );
-    if (message !== null) return { status: 'failed', stage: 'crash', message };
+    const grade = await runTest(cluster, incident, describeCrash(incident, nodes, node), options);
+    if (grade.status !== 'passed') return grade;
   }
   for (let switchovers = 0; switchovers < 2; switchovers += 1) {
-    const node = await requireServingNode(session, incident.cluster, signal);
-    const message = await runTest('switchover', `Moving the service away from ${node}`, () =>
-      testSwitchover(session, incident, node, signal),
-    );
-    if (message !== null) return { status: 'failed', stage: 'switchover', message };
+    const node = await findServingNode(cluster, incident.cluster, options);
+    const message = 'halab cannot tell which node runs the service. Wait a minute and try again.';
+    if (node === null) return { status: 'unknown', stage: 'switchover', message };
+    const test = describeSwitchover(incident, nodes, node);
+    const grade = await runTest(cluster, incident, test, options);
+    if (grade.status !== 'passed') return grade;
   }
   return { status: 'passed' };
 }
 
-/** Returns what went wrong after a node lost power, or null if the cluster recovered fully. */
-async function testCrash(
-  session: Session,
-  incident: Incident,
-  node: string,
-  signal: AbortSignal | undefined,
-): Promise<string | null> {
-  const peers = getPeers(session, node);
-  const bootIds = new Map<string, string>();
-  for (const peer of peers) bootIds.set(peer, await readBootId(session, peer));
-  await powerOff(session, node);
-  if ((await waitForService(session, incident.cluster, peers, signal)) === null)
-    return `After ${node} lost power, ${formatList(peers)} did not serve the client.`;
-  await powerOn(session, node);
-  const refusal = await waitForRequirements(session, incident, signal);
-  if (refusal !== null) return `${node} lost power and booted again. ${refusal}`;
-  for (const [peer, bootId] of bootIds)
-    if (await hasGoneDown(session, peer, bootId))
-      return `After ${node} lost power, ${peer} rebooted too.`;
-  return null;
+const listQuickRequirements = (incident: Incident) =>
+  listRequirements(incident).filter(({ check }) => !isExpensiveCheck(check));
+
+function runTest(cluster: Cluster, incident: Incident, test: FailoverTest, options: TrialOptions) {
+  const { stage, title, trial } = test;
+  const failure = ({ status }: Grade) => (status === 'passed' ? null : 'not passed');
+  return runStep(options.emit, { step: stage, title, failure }, async (): Promise<Grade> => {
+    const evidence = await runTrial(cluster, trial, options);
+    const { step, result } = evidence.steps.at(-1) as StepEvidence;
+    const isLast = step === trial.steps.at(-1);
+    const requirements = isLast ? listQuickRequirements(incident) : [];
+    const grade = gradeTrial(
+      evidence,
+      cluster.lab.state.name,
+      requirements,
+      (stepText, refusal) => {
+        if (result?.code === 'trial.went-down')
+          return test.describeReboot(String(result.data.node));
+        if (step.type !== 'expect') return stepText;
+        return isLast
+          ? `${test.afterwards} ${refusal ?? 'The cluster did not settle.'}`
+          : test.notServed;
+      },
+    );
+    return grade.status === 'passed' ? grade : { ...grade, stage };
+  });
 }
 
-/** Returns what went wrong in a planned switchover, or null if nothing did. */
-async function testSwitchover(
-  session: Session,
+function describeCrash(incident: Incident, nodes: readonly string[], node: string): FailoverTest {
+  const peers = nodes.filter((name) => name !== node);
+  const steps: TrialStep[] = [
+    { type: 'fault', kind: 'power-off', on: node },
+    expectService(incident.cluster, peers),
+    { type: 'revert' },
+    expectRequirements(incident),
+  ];
+  return {
+    stage: 'crash',
+    title: `Cutting the power to ${node}`,
+    trial: { steps, mustStayUp: peers },
+    notServed: `After ${node} lost power, ${formatList(peers)} did not serve the client.`,
+    describeReboot: (peer) => `After ${node} lost power, ${peer} rebooted too.`,
+    afterwards: `${node} lost power and booted again.`,
+  };
+}
+
+function describeSwitchover(
   incident: Incident,
+  nodes: readonly string[],
   node: string,
-  signal: AbortSignal | undefined,
-): Promise<string | null> {
-  const peers = getPeers(session, node);
-  const bootId = await readBootId(session, node);
-  const successor = await moveService(session, incident.cluster, node, signal);
-  if (await hasGoneDown(session, node, bootId))
-    return `${node} went down while it handed the service over to ${successor ?? peers.join(' or ')}.`;
-  if (successor === null)
-    return `After ${node} gave up the service, ${formatList(peers)} did not serve the client.`;
-  await rejoin(session, incident.cluster, node);
-  const refusal = await waitForRequirements(session, incident, signal);
-  return refusal && `The service moved from ${node} to ${successor}. ${refusal}`;
+): FailoverTest {
+  const peers = nodes.filter((name) => name !== node);
+  const steps = [
+    ...listMoveSteps(incident.cluster, node, peers),
+    ...listRejoinSteps(incident.cluster, [node]),
+    expectRequirements(incident),
+  ];
+  return {
+    stage: 'switchover',
+    title: `Moving the service away from ${node}`,
+    trial: { steps, mustStayUp: [node] },
+    notServed: `After ${node} gave up the service, ${formatList(peers)} did not serve the client.`,
+    describeReboot: () => `${node} went down while it handed the service over.`,
+    afterwards: `The service moved away from ${node}.`,
+  };
+}
+
+const expectRequirements = (incident: Incident): Expectation => ({
+  type: 'expect',
+  checks: listQuickRequirements(incident).map(({ check }) => check),
+});
+
+/** The latest line of the client's log may date from before the takeover, so wait for a new one. */
+const NEXT_RECORD_SCRIPT = `read -r -t 10 _ result _ < <(timeout 10 tail -n 0 -f ${CLIENT_LOG} 2> /dev/null); [ "$result" = ok ]`;
+
+const expectService = (
+  { active, clientMachine }: IncidentCluster,
+  candidates: readonly string[],
+): Expectation => ({
+  type: 'expect',
+  checks: [buildServedCheck(clientMachine)],
+  service: { active, candidates },
+  request: { from: clientMachine, script: NEXT_RECORD_SCRIPT },
+});
+
+const description = 'The switchover';
+
+const listMoveSteps = (
+  design: IncidentCluster,
+  node: string,
+  peers: readonly string[],
+): TrialStep[] => [
+  { type: 'run', on: [node], script: design.switchover.leave, description },
+  expectService(design, peers),
+];
+
+const listRejoinSteps = ({ switchover }: IncidentCluster, nodes: readonly string[]): TrialStep[] =>
+  nodes.flatMap((node): TrialStep[] =>
+    switchover.rejoin ? [{ type: 'run', on: [node], script: switchover.rejoin, description }] : [],
+  );
+
+async function findServingNode(
+  cluster: Cluster,
+  { active }: IncidentCluster,
+  options: TrialOptions,
+) {
+  const service = { active, candidates: getNodeNames(cluster.lab.machines) };
+  const { steps } = await runTrial(cluster, { steps: [{ type: 'expect', service }] }, options);
+  return steps[0]?.node ?? null;
 }
 
 /**
@@ -96,94 +169,30 @@ async function testSwitchover(
  * @throws HalabError if the service does not move, or the signal aborts.
  */
 export async function ensureServiceOn(
-  session: Session,
-  cluster: IncidentCluster,
+  cluster: Cluster,
+  design: IncidentCluster,
   target: string,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  let node: string | null = await requireServingNode(session, cluster, signal);
-  if (node === target) return;
+  const options = { emit: () => {}, signal };
+  const run = async (steps: TrialStep[]): Promise<string | null> => {
+    const evidence = await runTrial(cluster, { steps }, options);
+    const { verdicts } = judgeTrial(evidence, cluster.lab.state.name);
+    const reason = verdicts.find(({ status }) => status !== 'passed')?.evidence;
+    if (reason === undefined) return evidence.steps.at(-1)?.node ?? null;
+    throw new HalabError(`The service did not move to ${target}.`, { reason });
+  };
+  const nodes = getNodeNames(cluster.lab.machines);
+  let node = await run([{ type: 'expect', service: { active: design.active, candidates: nodes } }]);
   // The cluster chooses the successor, so no node rejoins until the service has reached the target.
   const departed: string[] = [];
-  while (node !== null && node !== target && !departed.includes(node)) {
+  while (node !== null && node !== target) {
     departed.push(node);
-    node = await moveService(session, cluster, node, signal);
+    const remaining = nodes.filter((name) => !departed.includes(name));
+    node = await run(listMoveSteps(design, node, remaining));
   }
-  for (const name of departed) await rejoin(session, cluster, name);
-  if (node !== target || !(await waitForChecks(session, listHealthChecks(cluster), signal)).passed)
-    throw new HalabError(`The service did not move to ${target}.`);
+  // The cluster is idle while DRBD resynchronises, or while a standby database reconnects.
+  const patience = { timeoutSeconds: 240 };
+  const healthy: Expectation = { type: 'expect', checks: listHealthChecks(design), patience };
+  if (departed.length > 0) await run([...listRejoinSteps(design, departed), healthy]);
 }
-
-/** Makes a node hand over the service. Returns the node that then serves the client, or null. */
-async function moveService(
-  session: Session,
-  cluster: IncidentCluster,
-  node: string,
-  signal: AbortSignal | undefined,
-): Promise<string | null> {
-  await runSteps(session, [{ on: [node], run: cluster.switchover.leave }], 'The switchover');
-  return waitForService(session, cluster, getPeers(session, node), signal);
-}
-
-async function rejoin(session: Session, { switchover }: IncidentCluster, node: string) {
-  if (switchover.rejoin !== undefined)
-    await runSteps(session, [{ on: [node], run: switchover.rejoin }], 'The switchover');
-}
-
-/**
- * Waits until one of the candidates runs the service and has acknowledged a record. Returns that
- * node, or null if none does.
- * @throws HalabError if halab cannot read enough from the VMs to tell.
- */
-async function waitForService(
-  session: Session,
-  cluster: IncidentCluster,
-  candidates: readonly string[],
-  signal: AbortSignal | undefined,
-): Promise<string | null> {
-  const { active, clientMachine } = cluster;
-  const checks = [buildServedCheck(clientMachine)];
-  const isReady = () => isNextRecordAcknowledged(session, clientMachine);
-  return waitForServingNode(session, { active, checks, isReady }, candidates, signal);
-}
-
-/** The latest line of the client's log may date from before the takeover, so wait for a new one. */
-async function isNextRecordAcknowledged({ shell }: Session, client: string): Promise<boolean> {
-  const script = `read -r -t 10 _ result _ < <(timeout 10 tail -n 0 -f ${CLIENT_LOG} 2> /dev/null); [ "$result" = ok ]`;
-  return (await shell.runAsRoot(client, script)).exitCode === 0;
-}
-
-/** Waits until the cluster meets its requirements again. Returns null, or why it does not. */
-async function waitForRequirements(
-  session: Session,
-  incident: Incident,
-  signal: AbortSignal | undefined,
-): Promise<string | null> {
-  const requirements = listRequirements(incident).filter(({ check }) => !isExpensiveCheck(check));
-  const checks = requirements.map(({ check }) => check);
-  const { verdicts, unreadMessage } = await waitWhileBusy(
-    session,
-    checks,
-    (all) => all.every(isPassed),
-    signal,
-  );
-  const grade = gradeVerdicts(requirements, verdicts, unreadMessage ?? '');
-  if (grade.status === 'unknown') throw new HalabError(grade.message);
-  return grade.status === 'passed' ? null : grade.message;
-}
-
-async function requireServingNode(
-  session: Session,
-  cluster: IncidentCluster,
-  signal: AbortSignal | undefined,
-): Promise<string> {
-  const probe = { active: cluster.active, checks: [], isReady: () => true };
-  const node = await waitForServingNode(session, probe, getNodeNames(session.lab.machines), signal);
-  if (node !== null) return node;
-  throw new HalabError('halab cannot tell which node runs the service.', {
-    reason: 'Wait until the cluster is idle, and try again.',
-  });
-}
-
-const getPeers = ({ lab }: Session, node: string): string[] =>
-  getNodeNames(lab.machines).filter((name) => name !== node);

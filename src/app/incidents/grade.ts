@@ -1,17 +1,15 @@
-import { describeUnreadState } from '../../checks/unknown.ts';
 import type { Incident } from '../../course/model/incident.ts';
 import { adaptEstimate } from '../../lab/state/accelerator.ts';
 import type { Lab } from '../../lab/state/lab.ts';
-import { ExitCode, HalabError } from '../../util/errors.ts';
+import type { TrialOptions } from '../../trial/context.ts';
+import { runTrial } from '../../trial/run.ts';
 import type { Plan } from '../../util/plan.ts';
-import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
 import { runStep } from '../../util/step.ts';
 import { withSavedWork } from '../saved-work/saved-work.ts';
 import type { Session } from '../session/session.ts';
 import { createPlan } from '../session/stages.ts';
-import { type GradingOptions, runFailoverTests } from './failover-tests.ts';
-import { type Grade, gradeVerdicts, listRequirements } from './requirements.ts';
-import { evaluateChecks } from './steps.ts';
+import { runFailoverTests } from './failover-tests.ts';
+import { type Grade, gradeTrial, listRequirements } from './requirements.ts';
 
 /**
  * Grades what can be seen without disturbing the cluster: the service, its records and the
@@ -21,7 +19,7 @@ import { evaluateChecks } from './steps.ts';
 export function evaluateRepair(
   session: Session,
   incident: Incident,
-  { emit, signal }: GradingOptions,
+  { emit, signal }: TrialOptions,
 ): Promise<Grade> {
   const requirements = listRequirements(incident);
   const checks = requirements.map(({ check }) => check);
@@ -29,18 +27,13 @@ export function evaluateRepair(
   const estimateSeconds = adaptEstimate(session.lab.state.accelerator, 25);
   const step = { step: 'evaluate', title: 'Checking the cluster', estimateSeconds, failure };
   return runStep(emit, step, async () => {
-    const { passed, verdicts, state } = await evaluateChecks(session, checks, signal);
-    const grade = gradeVerdicts(
-      requirements,
-      verdicts,
-      describeUnreadState(state, session.lab.state.name),
+    const evidence = await runTrial(
+      session,
+      { steps: [{ type: 'check', checks }] },
+      { emit, signal },
     );
-    if (passed || grade.status !== 'passed') return grade;
-    return {
-      status: 'unknown',
-      stage: 'service',
-      message: 'The cluster is still changing. Wait a minute and try again.',
-    };
+    const labName = session.lab.state.name;
+    return gradeTrial(evidence, labName, requirements, (stepText, refusal) => refusal ?? stepText);
   });
 }
 
@@ -66,31 +59,10 @@ export const planRepairTests = (lab: Lab, { crash }: Incident): Plan =>
 export async function testRepair(
   session: Session,
   incident: Incident,
-  options: GradingOptions,
+  options: TrialOptions,
 ): Promise<Grade> {
   const shouldKeep = ({ status }: Grade) => status === 'passed';
   return withSavedWork(session, { emit: options.emit, shouldKeep }, () =>
-    runTestsOrExplain(session, incident, options),
+    runFailoverTests(session, incident, options),
   );
-}
-
-/** Runs the failover tests. A failure of the lab gives the grade `unknown`, not `failed`. */
-export async function runTestsOrExplain(
-  session: Session,
-  incident: Incident,
-  options: GradingOptions,
-): Promise<Grade> {
-  const getWorstPressure = watchPressure(readPressure);
-  try {
-    const grade = await runFailoverTests(session, incident, options);
-    const overload = describeOverload(getWorstPressure());
-    return grade.status === 'passed' || overload === null
-      ? grade
-      : { ...grade, message: `${grade.message} ${overload}` };
-  } catch (error) {
-    getWorstPressure();
-    if (!(error instanceof HalabError) || error.exitCode === ExitCode.interrupted) throw error;
-    const message = `${error.message} ${error.reason ?? ''}`.trim();
-    return { status: 'unknown', stage: 'switchover', message };
-  }
 }

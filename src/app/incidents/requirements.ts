@@ -1,6 +1,10 @@
 import { type CheckSpec, isExpensiveCheck } from '../../checks/index.ts';
-import { type FormattedVerdict, findWorst } from '../../checks/verdict.ts';
+import { formatMessage } from '../../checks/messages.ts';
+import { describeUnreadState } from '../../checks/unknown.ts';
+import { findWorst, isFailed } from '../../checks/verdict.ts';
 import { CLIENT_STAGE, type Incident, type IncidentCluster } from '../../course/model/incident.ts';
+import type { Evidence } from '../../trial/evidence.ts';
+import { judgeTrial } from '../../trial/judge.ts';
 import { buildRecordsCheck, buildRunningCheck, buildServedCheck } from './client.ts';
 
 /** The result of grading a repair. `unknown` means that the repair could not be checked. */
@@ -66,28 +70,32 @@ export function listRequirements({ cluster, violates, resolved }: Incident): Req
 }
 
 /**
- * Turns verdicts into a grade.
- * @param verdicts The verdicts of the first requirements, in the same order.
- * @param unknownMessage What the learner is told if no verdict has failed, but one is unknown.
+ * Turns the evidence of a trial into a grade. Its message names no check and quotes no output.
+ * @param requirements Those of the last step that has run, in the order of its checks.
+ * @param describeFailure Returns the message for a failure. It gets the text of the step's own
+ * verdict, and the refusal of the first requirement that is not met.
  */
-export function gradeVerdicts(
+export function gradeTrial(
+  evidence: Evidence,
+  labName: string,
   requirements: readonly Requirement[],
-  verdicts: readonly Pick<FormattedVerdict, 'status' | 'evidence'>[],
-  unknownMessage: string,
+  describeFailure: (stepText: string, refusal: string | undefined) => string,
 ): Grade {
-  const results = verdicts.flatMap(({ status, evidence }, index) => {
-    const requirement = requirements[index];
-    return requirement === undefined ? [] : { ...requirement, status, evidence };
-  });
-  const worst = findWorst(results);
-  if (worst === undefined) return { status: 'passed' };
-  const { stage, refusal, evidence } = worst;
-  if (worst.status === 'unknown')
-    return { status: 'unknown', stage, message: unknownMessage, evidence };
-  return {
-    status: stage === CLIENT_STAGE ? 'unknown' : 'failed',
-    stage,
-    message: refusal,
-    evidence,
-  };
+  const { status, verdicts, overload } = judgeTrial(evidence, labName);
+  if (status === 'passed') return { status };
+  const { result, state, verdicts: found = [] } = evidence.steps.at(-1) ?? {};
+  const stepText = result ? formatMessage(result, labName) : '';
+  const worst = findWorst(found);
+  const requirement = worst && requirements[found.indexOf(worst)];
+  const grade = { stage: requirement?.stage ?? 'service', evidence: findWorst(verdicts)?.evidence };
+  if (status === 'unknown' && overload === null) {
+    const message = state && !result ? describeUnreadState(state, labName) : stepText;
+    return { ...grade, status, message };
+  }
+  const text = describeFailure(
+    stepText,
+    worst && isFailed(worst) ? requirement?.refusal : undefined,
+  );
+  if (status === 'unknown') return { ...grade, status, message: `${text} ${overload}` };
+  return { ...grade, status: grade.stage === CLIENT_STAGE ? 'unknown' : status, message: text };
 }

@@ -1,12 +1,12 @@
-import { type CheckSpec, isExpensiveCheck } from '../../checks/index.ts';
+import type { CheckSpec } from '../../checks/index.ts';
 import { resolveMachineNames } from '../../checks/machines.ts';
 import { isPassed } from '../../checks/verdict.ts';
 import type { IncidentStep } from '../../course/model/incident.ts';
+import { abortOn } from '../../trial/cluster-handle.ts';
 import { powerOff, powerOn } from '../../trial/power.ts';
-import { pollChecksUntilStable, type SettleResult } from '../../trial/settle.ts';
+import { evaluateTask, type SettleResult } from '../../trial/settle.ts';
 import { HalabError } from '../../util/errors.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
-import { evaluateTask } from '../session/check.ts';
 import type { Session } from '../session/session.ts';
 import { runSteps } from '../session/solve.ts';
 
@@ -19,43 +19,15 @@ const SETTLE_TIMEOUT_SECONDS = 240;
  * @throws HalabError (exit 130) if the signal aborts.
  */
 export async function waitForChecks(
-  { lab, observe, waitForIdle }: Session,
-  checks: readonly CheckSpec[],
-  signal: AbortSignal | undefined,
-): Promise<SettleResult> {
-  const result = await pollChecksUntilStable({
-    observe,
-    checks,
-    machines: lab.machines,
-    labName: lab.state.name,
-    timeoutSeconds: SETTLE_TIMEOUT_SECONDS,
-    waitUntilDeadline: true,
-    expected: 'pass',
-    waitUntilIdle: waitForIdle,
-    signal,
-  });
-  throwIfAborted(signal);
-  return result;
-}
-
-/** How long `evaluateChecks` waits for a cluster that is still busy. */
-const EVALUATION_TIMEOUT_SECONDS = 45;
-
-/**
- * Evaluates checks as a task does: the expensive ones come last, and only if all others pass.
- * @throws HalabError (exit 130) if the signal aborts.
- */
-export async function evaluateChecks(
   session: Session,
   checks: readonly CheckSpec[],
   signal: AbortSignal | undefined,
 ): Promise<SettleResult> {
-  const task = {
-    checks: checks.filter((check) => !isExpensiveCheck(check)),
-    expensiveChecks: checks.filter(isExpensiveCheck),
-    timeoutSeconds: EVALUATION_TIMEOUT_SECONDS,
-  };
-  const result = await evaluateTask(session, task, { signal });
+  const task = { checks, timeoutSeconds: SETTLE_TIMEOUT_SECONDS };
+  const result = await evaluateTask(abortOn(session, signal), task, {
+    policy: 'expect-pass',
+    signal,
+  });
   throwIfAborted(signal);
   return result;
 }
@@ -75,10 +47,10 @@ export async function runIncidentSteps(
     throwIfAborted(signal);
     if (on !== undefined && run !== undefined) {
       const step = { on: resolveMachineNames(on, session.lab.machines), run };
-      await runSteps(session, [step], description);
+      await runSteps(abortOn(session, signal), [step], description);
     }
     if (off !== undefined) await powerOff(session, off);
-    if (toStart !== undefined) await powerOn(session, toStart);
+    if (toStart !== undefined) await powerOn(abortOn(session, signal), toStart, signal);
     if (checks === undefined) continue;
     const { passed, verdicts } = await waitForChecks(session, checks, signal);
     if (!passed)

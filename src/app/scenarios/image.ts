@@ -21,9 +21,8 @@ import {
 import { markPendingClone } from '../images/start-from-image.ts';
 import { createEmptyCourse } from '../session/course-cache.ts';
 import type { Session } from '../session/session.ts';
-import { withMonitor } from './monitor.ts';
 import { listSetupLayers, runSetup } from './setup.ts';
-import { waitUntilWorking } from './trial.ts';
+import { verifyWorking } from './trial.ts';
 
 /** An image holds the start of a lesson, so a lesson without tasks stands for any other state. */
 const createEmptyLesson = (id: string, requires: readonly string[] = []): Lesson => ({
@@ -116,12 +115,7 @@ export const verifyCluster = (
   { emit, signal }: ImageContext,
 ): Promise<void> =>
   runStep(emit, { step: 'verify', title: 'Checking that the cluster works' }, (reportProgress) =>
-    withMonitor(session, scenario, emit, async (monitor) => {
-      await waitUntilWorking(
-        { session, scenario, monitor, signal, reportProgress },
-        { isNew: true },
-      );
-    }),
+    verifyWorking(session, scenario, { emit, signal, reportProgress }),
   );
 
 /** The user's set-up or client does not work. The VMs still run, for inspection. */

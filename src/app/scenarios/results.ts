@@ -1,9 +1,10 @@
+import { isFailed, type VerdictStatus } from '../../checks/verdict.ts';
 import type { OutageExplanation } from '../../cluster/outage/phases.ts';
 import type { Scenario } from '../../course/scenario/load.ts';
-import type { FindingKind, Trial } from '../../course/scenario/schema.ts';
+import type { FindingKind, ScenarioTrial } from '../../course/scenario/schema.ts';
 import type { ActivePeriod } from '../../trial/activity.ts';
 import type { Connection } from '../../trial/client/spec.ts';
-import { OVERLOAD_PER_CORE } from '../../util/host-speed.ts';
+import { excuseByLoad } from '../../trial/judge.ts';
 import { findLongest, getSeconds, type Period, roundToTenths } from '../../util/period.ts';
 
 /** A period in which the client was not served on at least one of its connections. */
@@ -32,17 +33,17 @@ export interface Measurements {
   readonly lostWrites: number | 'unknown' | null;
   /** Why the cluster had not recovered when the time was up, or null if it recovered. */
   readonly recoveryProblem: string | null;
-  /** Why a step could not be carried out, or null. */
-  readonly stepError: string | null;
+  /** Why a step could not be carried out, or null. A command that has failed is "failed". */
+  readonly stepError: { readonly status: VerdictStatus; readonly text: string } | null;
   /** The nodes whose state was unknown for a while, although they were running. */
   readonly stalledNodes: readonly string[];
-  /** The host's mean load per core in the trial, or in a failed recovery if that is higher. */
+  /** See `Evidence.loadPerCore`. */
   readonly loadPerCore: number;
 }
 
 /** One run of a trial. */
 export interface TrialRun {
-  readonly trial: Trial;
+  readonly trial: ScenarioTrial;
   /** Counts the runs of the same trial, from 1. */
   readonly round: number;
   /** Null if the trial could not be carried out. `error` then says why. */
@@ -86,7 +87,7 @@ type Expectations = Scenario['expect'];
 /** For each kind of finding, returns its message or null. */
 const detectors: Record<
   FindingKind,
-  (measured: Measurements, trial: Trial, expect: Expectations) => string | null
+  (measured: Measurements, trial: ScenarioTrial, expect: Expectations) => string | null
 > = {
   'lost-writes': ({ lostWrites, acknowledged }) =>
     typeof lostWrites === 'number' && lostWrites > 0
@@ -131,7 +132,7 @@ export const listLaterStepTimes = ({ from }: Period, events: Measurements['event
 
 function describeLongOutage(
   measured: Measurements,
-  trial: Trial,
+  trial: ScenarioTrial,
   { maxOutageSeconds }: Expectations,
 ) {
   const limitSeconds =
@@ -178,7 +179,7 @@ function describeFlapping({ outages, events }: Measurements, limitSeconds: numbe
  */
 function describeFailback(
   { activity, events, connections }: Measurements,
-  trial: Trial,
+  trial: ScenarioTrial,
   { maxFailbackSeconds }: Expectations,
 ) {
   if (trial.mayStop) return null;
@@ -229,15 +230,19 @@ export function evaluateTrial(
   return { ...run, findings, status: getStatus(findings, measurements) };
 }
 
+/** A slow host can delay a cluster, but a safe cluster stays safe at any speed. */
+const SAFETY_KINDS: readonly FindingKind[] = ['lost-writes', 'two-active'];
+
 function getStatus(
   findings: readonly Finding[],
   { loadPerCore, lostWrites, outages, stepError, stalledNodes }: Measurements,
 ) {
-  const unexpected = findings.filter(({ limit }) => limit === null);
-  // A slow host can delay a cluster, but a safe cluster stays safe at any speed.
-  if (unexpected.some(({ kind }) => kind === 'lost-writes' || kind === 'two-active'))
-    return 'failed';
-  if (unexpected.length > 0) return loadPerCore >= OVERLOAD_PER_CORE ? 'inconclusive' : 'failed';
+  const failures = findings
+    .filter(({ limit }) => limit === null)
+    .map(({ kind }) => ({ status: 'failed' as const, permanent: SAFETY_KINDS.includes(kind) }));
+  if (stepError?.status === 'failed') failures.push({ status: 'failed', permanent: false });
+  if (failures.some((failure) => isFailed(excuseByLoad(failure, loadPerCore)))) return 'failed';
+  if (failures.length > 0) return 'inconclusive';
   if (stepError !== null || (lostWrites === 'unknown' && !outages.at(-1)?.isOpen)) return 'error';
   if (stalledNodes.length > 0) return 'inconclusive';
   return findings.length > 0 ? 'known limit' : 'passed';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Scenario } from '../../course/scenario/load.ts';
-import type { Trial } from '../../course/scenario/schema.ts';
+import type { ScenarioTrial } from '../../course/scenario/schema.ts';
 import { stopLabDaemon } from '../../lab/engine/daemon-control.ts';
 import { updateLab } from '../../lab/state/lab.ts';
 import { type Baseline, readBaseline } from '../../trial/health.ts';
@@ -23,15 +23,14 @@ import {
   type ScenarioLabOptions,
   START_CHECKPOINT,
 } from './lab.ts';
-import { withMonitor } from './monitor.ts';
 import { readReport, writeReports } from './reports/files.ts';
 import { addResult, type PendingRun, type Report, startReport } from './reports/report.ts';
 import { formatRunName, summarizeResult } from './reports/text.ts';
 import { evaluateTrial, type TrialResult } from './results.ts';
-import { runTrial, waitUntilWorking } from './trial.ts';
+import { measureTrial } from './trial.ts';
 
 export interface RunOptions extends ScenarioLabOptions {
-  readonly trials: readonly Trial[];
+  readonly trials: readonly ScenarioTrial[];
   /** How many times each trial runs. */
   readonly repeat: number;
   /** The directory of the reports. */
@@ -142,17 +141,12 @@ async function restoreStart({ session, emit, signal }: RunContext): Promise<void
 function runOnce(run: PendingRun, position: string, context: RunContext): Promise<TrialResult> {
   const { session, scenario, emit, signal } = context;
   // The report's copy of the trial has no commands.
-  const trial = context.trials.find(({ id }) => id === run.trial.id) as Trial;
+  const trial = context.trials.find(({ id }) => id === run.trial.id) as ScenarioTrial;
   const measure = async (reportProgress: ReportProgress) => {
     throwIfAborted(signal);
     if (!context.isFresh) await restoreStart(context);
-    return withMonitor(session, scenario, emit, async (monitor) => {
-      await waitUntilWorking({ ...context, monitor, reportProgress }, { isNew: false });
-      return {
-        measurements: await runTrial(trial, { ...context, monitor, reportProgress }),
-        error: null,
-      };
-    });
+    const options = { emit, signal, reportProgress };
+    return { measurements: await measureTrial(session, context, trial, options), error: null };
   };
   const step = {
     step: 'trial',

@@ -1,81 +1,19 @@
-import type { CheckSpec } from '../../checks/index.ts';
 import { isChallenge } from '../../course/model/challenge.ts';
 import type { Lesson, Task } from '../../course/model/lesson.ts';
 import { markTaskDone } from '../../course/progress/progress.ts';
 import { logEvent } from '../../lab/state/event-log.ts';
 import { findPendingRestore, readLab } from '../../lab/state/lab.ts';
-import {
-  pollChecksUntilStable,
-  pollExpensiveChecks,
-  type SettleOptions,
-  type SettleResult,
-} from '../../trial/settle.ts';
+import { evaluateTask, type SettleOptions, type SettleResult } from '../../trial/settle.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { assertAllowed } from './allowed-actions.ts';
 import type { Session } from './session.ts';
 
-export interface CheckOptions {
-  /** Keeps polling for a pass until the task's timeout, even if the cluster is idle. */
-  readonly waitUntilDeadline?: boolean;
+interface CheckOptions extends Pick<SettleOptions, 'onWait' | 'signal'> {
   /**
    * Ignores the task's timeout and stops after two polls, or after one if an idle cluster fails.
    */
   readonly noWait?: boolean;
-  /** See `SettleOptions.expected`. */
-  readonly expected?: 'pass' | 'refusal';
-  /** See `SettleOptions.extraChecks`. */
-  readonly extraChecks?: readonly CheckSpec[];
-  readonly isStuck?: SettleOptions['isStuck'];
-  readonly onWait?: (reason: string) => void;
-  readonly signal?: AbortSignal | undefined;
-}
-
-/**
- * Evaluates a task's checks against the running VMs, repeating until the result is stable. Unlike
- * `checkTask`, it does not mark the task as done. The result includes the task's expensive checks
- * only if all other checks have passed.
- */
-export async function evaluateTask(
-  session: Session,
-  task: Pick<Task, 'checks' | 'expensiveChecks' | 'timeoutSeconds'>,
-  {
-    noWait = false,
-    waitUntilDeadline = false,
-    expected,
-    extraChecks,
-    isStuck,
-    onWait,
-    signal,
-  }: CheckOptions = {},
-): Promise<SettleResult> {
-  const options = {
-    observe: session.observe,
-    extraChecks,
-    machines: session.lab.machines,
-    labName: session.lab.state.name,
-    timeoutSeconds: noWait ? 0 : task.timeoutSeconds,
-    waitUntilDeadline,
-    expected,
-    waitUntilIdle: session.waitForIdle,
-    isStuck,
-    onWait,
-    signal,
-  };
-  if (task.expensiveChecks.length === 0)
-    return pollChecksUntilStable({ ...options, checks: task.checks });
-  const result = await pollChecksUntilStable({
-    ...options,
-    checks: task.checks,
-    extraChecks: [...task.expensiveChecks, ...(extraChecks ?? [])],
-    isConfirmedLater: true,
-  });
-  if (!result.passed) return result;
-  onWait?.('Looking for obstacles to a failover.');
-  // Evaluate the other checks again too, because the cluster may change during the slow round.
-  const checks = [...task.checks, ...task.expensiveChecks];
-  const final = await pollExpensiveChecks({ ...options, checks }, result.state);
-  return { ...final, waitedSeconds: result.waitedSeconds + final.waitedSeconds };
 }
 
 /**
@@ -122,7 +60,11 @@ export async function checkTask(
   options: CheckOptions = {},
 ): Promise<SettleResult> {
   assertCanCheck(session, lesson, task);
-  const result = await evaluateTask(session, task, options);
+  const result = await evaluateTask(
+    session,
+    options.noWait ? { ...task, timeoutSeconds: 0 } : task,
+    options,
+  );
   if (!result.passed) assertNotInterrupted(session, options.signal);
   // A check takes no lock, so another command may have replaced the VMs meanwhile.
   assertCanCheck(session, lesson, task);

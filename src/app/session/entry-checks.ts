@@ -1,22 +1,11 @@
-import type { CheckSpec } from '../../checks/index.ts';
 import { type FormattedVerdict, isPassed } from '../../checks/verdict.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import type { Lesson } from '../../course/model/lesson.ts';
-import { pollChecksUntilStable } from '../../trial/settle.ts';
+import { evaluateTask, type SettleOptions } from '../../trial/settle.ts';
 import type { Session } from './session.ts';
 
 /** How long the cluster may take to meet a lesson's entry checks. */
 const ENTRY_TIMEOUT_SECONDS = 60;
-
-interface EntryOptions {
-  /** Keep polling until the timeout, even if the cluster looks settled. */
-  readonly waitUntilDeadline: boolean;
-  /** See `SettleOptions.isIdle`. */
-  readonly isIdle?: boolean;
-  /** Further checks whose data is collected in the same polls. */
-  readonly extraChecks?: readonly CheckSpec[];
-  readonly signal?: AbortSignal | undefined;
-}
 
 /**
  * Evaluates a lesson's entry checks (its preconditions) against the live cluster. Returns the
@@ -26,26 +15,14 @@ interface EntryOptions {
 export async function evaluateEntryChecks(
   session: Session,
   lesson: Lesson,
-  { waitUntilDeadline, isIdle = false, extraChecks = [], signal }: EntryOptions,
+  options: SettleOptions,
 ): Promise<{
   readonly verdicts: readonly FormattedVerdict[];
   readonly state: ClusterState | null;
 }> {
   if (lesson.entry.length === 0) return { verdicts: [], state: null };
-  const { verdicts, state } = await pollChecksUntilStable({
-    observe: session.observe,
-    checks: lesson.entry,
-    extraChecks,
-    machines: session.lab.machines,
-    labName: session.lab.state.name,
-    timeoutSeconds: ENTRY_TIMEOUT_SECONDS,
-    waitUntilDeadline,
-    isIdle,
-    waitUntilIdle: session.waitForIdle,
-    expected: waitUntilDeadline ? 'pass' : undefined,
-    signal,
-  });
-  return { verdicts, state };
+  const task = { checks: lesson.entry, timeoutSeconds: ENTRY_TIMEOUT_SECONDS };
+  return evaluateTask(session, task, options);
 }
 
 /**
@@ -58,7 +35,6 @@ export async function findUnmetEntryChecks(
   signal?: AbortSignal,
 ): Promise<readonly FormattedVerdict[]> {
   const { verdicts } = await evaluateEntryChecks(session, lesson, {
-    waitUntilDeadline: false,
     signal,
   });
   return verdicts.filter((verdict) => !isPassed(verdict));

@@ -5,12 +5,13 @@ import type { Course, Lesson } from '../../course/model/lesson.ts';
 import { getPrerequisites } from '../../course/progress/progress.ts';
 import { adaptEstimate } from '../../lab/state/accelerator.ts';
 import { formatRecreateCommands } from '../../lab/state/lab.ts';
+import { abortOn } from '../../trial/cluster-handle.ts';
+import { evaluateTask } from '../../trial/settle.ts';
 import { ExitCode, HalabError, warnOnFailure } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { runStep } from '../../util/step.ts';
-import { evaluateTask } from './check.ts';
 import { getLessonCheckpointName } from './checkpoint-file.ts';
 import {
   deleteCheckpoints,
@@ -143,7 +144,7 @@ export async function assertEntryChecksPass(
   const { verdicts } = await clearFailures(session, {
     async poll() {
       const entry = await evaluateEntryChecks(session, lesson, {
-        waitUntilDeadline: true,
+        policy: 'expect-pass',
         isIdle,
         signal,
       });
@@ -260,15 +261,14 @@ export async function solveLesson(
       ),
     };
     await runStep(emit, step, async (reportProgress) => {
-      await runSolution(session, task, flavour);
+      await runSolution(abortOn(session, signal), task, flavour);
       if (task.wait === false) return;
       // The smoke test runs the expensive checks on the same solution, so a reset can skip them.
       const cheapTask = { ...task, expensiveChecks: [] };
       const { passed, verdicts } = await clearFailures(session, {
         poll: () =>
           evaluateTask(session, cheapTask, {
-            waitUntilDeadline: true,
-            expected: 'pass',
+            policy: 'expect-pass',
             isStuck: (state) => listResourceFailures(state).some(isTimeout),
             onWait: reportProgress,
             signal,

@@ -67,20 +67,6 @@ export function listResourceFailures({ machines }: ClusterState): ResourceFailur
     .filter((failure, index, all) => all.findIndex((b) => isSameTarget(failure, b)) === index);
 }
 
-const RESTART_LOOP_FAIL_COUNT = 10;
-
-/**
- * Returns a sentence about a resource that fails after each start, or null if there is none. Such
- * a cluster never becomes idle. Use this only after a boot, when all fail counts are new.
- */
-export function describeRestartLoop(state: ClusterState): string | null {
-  // One failed start sets the count to INFINITY, and Pacemaker then tries another node.
-  const loop = listResourceFailures(state).find(
-    ({ count }) => count >= RESTART_LOOP_FAIL_COUNT && count < PACEMAKER_INFINITY,
-  );
-  return loop ? `${loop.resource} has failed ${loop.count} times on ${loop.node}.` : null;
-}
-
 /**
  * Waits until Pacemaker finishes its in-progress resource operations, such as monitor operations,
  * on the given nodes. Queries the nodes through the guest agent, because an SSH handshake takes

@@ -1,16 +1,11 @@
 import type { Flavour } from '../../course/model/flavours.ts';
 import { hasCommonSolution } from '../../course/model/flavours.ts';
 import type { SolutionStep, Task } from '../../course/model/lesson.ts';
-import type { ShellResult } from '../../lab/state/machine.ts';
-import { HalabError } from '../../util/errors.ts';
+import { runScript } from '../../trial/run-script.ts';
 import { forEachMachine } from '../../util/for-each-machine.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { scaleTimeout } from '../../util/timeouts.ts';
 import { resolveTargets } from './run-lesson-commands.ts';
 import type { Session } from './session.ts';
-
-/** Timeout for one script of a solution. */
-const SCRIPT_TIMEOUT_MS = 300_000;
 
 /** Called just before each step runs. */
 type OnStep = (step: SolutionStep) => void;
@@ -50,38 +45,8 @@ export async function runSteps(
   for (const step of steps) {
     const on = await resolveTargets(session, step.on);
     onStep({ ...step, on });
-    await forEachMachine(on, (machine) => runStep(session, step, machine, description, advice));
+    await forEachMachine(on, (machine) =>
+      runScript(session, machine, step.run, description, advice),
+    );
   }
-}
-
-/** A script has run to its end and reported a failure, so the lab itself works. */
-export class ScriptError extends HalabError {}
-
-async function runStep(
-  { lab, shell }: Session,
-  { run }: SolutionStep,
-  machine: string,
-  scriptDescription: string,
-  advice: string | undefined,
-): Promise<void> {
-  const result = await shell.runAsRoot(machine, `set -e\n${run}`, { timeoutMs: SCRIPT_TIMEOUT_MS });
-  if (result.reached && result.exitCode === 0) return;
-  const Failure = result.reached ? ScriptError : HalabError;
-  throw new Failure(`${scriptDescription} failed on ${machine}.`, {
-    reason: describeFailure(result),
-    // The VMs of an image build cannot be inspected.
-    next: lab.state.isBuildingImage
-      ? 'Run the same command again.'
-      : (advice ?? halabCommand(lab.state.name, 'status')),
-  });
-}
-
-function describeFailure({ reached, exitCode, stdout, stderr, timedOut }: ShellResult): string {
-  const getTail = (text: string) => text.trim().split('\n').slice(-8).join('\n');
-  if (reached) return `Exit code ${exitCode}: ${getTail(stderr) || getTail(stdout)}`;
-  if (!timedOut) return getTail(stderr);
-  const limitSeconds = Math.round(scaleTimeout(SCRIPT_TIMEOUT_MS) / 1000);
-  // A script usually times out because it waits for the cluster, while its machine still responds.
-  const output = stdout.trim() ? `Its last output was:\n${getTail(stdout)}` : 'It printed nothing.';
-  return `The script did not finish within ${limitSeconds} s. ${output}`;
 }

@@ -3,7 +3,7 @@ import { type FormattedVerdict, formatVerdict, isFailed } from '../../checks/ver
 import { isSettled } from '../../cluster/idle.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import type { Task } from '../../course/model/lesson.ts';
-import { evaluateTask } from '../session/check.ts';
+import { evaluateTask } from '../../trial/settle.ts';
 import type { Session } from '../session/session.ts';
 import type { Outcome } from './results.ts';
 
@@ -28,8 +28,7 @@ export async function waitUntilTaskSolved(
   signal?: AbortSignal,
 ): Promise<ObservedOutcome> {
   const { passed, verdicts, state } = await evaluateTask(session, task, {
-    waitUntilDeadline: true,
-    expected: 'pass',
+    policy: 'expect-pass',
     extraChecks,
     signal,
   });
@@ -55,7 +54,7 @@ export async function verifyTaskUnsolved(
     );
     if (verdicts.some(isFailed)) return { passed: true, detail: formatVerdictLines(verdicts) };
   }
-  const { verdicts } = await evaluateTask(session, task, { expected: 'refusal', signal });
+  const { verdicts } = await evaluateTask(session, task, { policy: 'expect-refusal', signal });
   return { passed: verdicts.some(isFailed), detail: formatVerdictLines(verdicts) };
 }
 

@@ -3,10 +3,11 @@ import { isPassed } from '../../checks/verdict.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import type { Drill, Lesson, Task } from '../../course/model/lesson.ts';
 import { getPrerequisites } from '../../course/progress/progress.ts';
+import { abortOn } from '../../trial/cluster-handle.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
+import { describeOverload, watchLoadPerCore } from '../../util/host-speed.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
-import { describeOverload, readPressure, watchPressure } from '../../util/pressure.ts';
 import { runDrill } from '../drills/run.ts';
 import { defaultFlavour } from '../images/identity.ts';
 import { setUpChallenge } from '../saved-work/challenge.ts';
@@ -120,14 +121,14 @@ const createInterruptedError = (): HalabError =>
  * test case fails while the host is overloaded, the failure text also mentions the overload.
  */
 async function captureOutcome(work: () => Promise<CaseOutcome>): Promise<Outcome> {
-  const worstPressure = watchPressure(readPressure);
-  const { overload: drillOverload, ...outcome } = await work()
-    .finally(worstPressure)
-    .catch((error: unknown): CaseOutcome => {
+  const { value, loadPerCore } = await watchLoadPerCore(() =>
+    work().catch((error: unknown): Outcome => {
       if (!(error instanceof HalabError) || error.exitCode === ExitCode.interrupted) throw error;
       return { passed: false, detail: [error.message, error.reason].filter(Boolean).join('\n') };
-    });
-  const overload = outcome.passed ? null : (drillOverload ?? describeOverload(worstPressure()));
+    }),
+  );
+  const { overload: drillOverload, ...outcome }: CaseOutcome = value;
+  const overload = outcome.passed ? null : (drillOverload ?? describeOverload(loadPerCore));
   return overload === null ? outcome : { ...outcome, detail: `${outcome.detail}\n${overload}` };
 }
 
@@ -263,7 +264,7 @@ async function solveTask(
   extraChecks: readonly CheckSpec[],
 ): Promise<ObservedOutcome> {
   if (by === 'solutions') {
-    await runSolution(session, task, flavour);
+    await runSolution(abortOn(session, signal), task, flavour);
     return waitUntilTaskSolved(session, task, extraChecks, signal);
   }
   const runs = await runLastHint(session, task, flavour);
@@ -311,7 +312,7 @@ async function checkEntry(
 ): Promise<ObservedOutcome> {
   const extraChecks = lesson.tasks[0]?.checks ?? [];
   const { verdicts, state } = await evaluateEntryChecks(session, lesson, {
-    waitUntilDeadline: true,
+    policy: 'expect-pass',
     extraChecks,
     signal,
   });

@@ -1,6 +1,5 @@
-import { getAgentUnits } from '../../checks/agents/index.ts';
-import { normalizeUnitName } from '../../checks/agents/service.ts';
 import type { CheckSpec } from '../../checks/index.ts';
+import { listCheckUnits } from '../../checks/units.ts';
 import type { Course } from './lesson.ts';
 
 /**
@@ -28,13 +27,3 @@ export function listCourseUnits(course: Course): readonly string[] {
 
 /** Every poll and every view of a lab needs the units. */
 const unitsByCourse = new WeakMap<Course, readonly string[]>();
-
-/** Like `listCourseUnits`, for any checks. The checks of an incident belong to no lesson. */
-export const listCheckUnits = (checks: readonly CheckSpec[]): string[] => [
-  ...new Set(
-    checks.flatMap(({ unit, resource }) => [
-      ...(unit === undefined ? [] : [normalizeUnitName(unit.name)]),
-      ...(resource === undefined ? [] : getAgentUnits(resource.agent, resource.with)),
-    ]),
-  ),
-];

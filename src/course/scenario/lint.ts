@@ -6,7 +6,7 @@ import { listLinkNames } from '../../trial/faults/links.ts';
 import { getHalabHome, lessonsDir, scenariosDir } from '../../util/paths.ts';
 import { reportUnknown } from '../load/lint/incidents.ts';
 import type { YamlFile } from '../yaml/yaml-file.ts';
-import { getFaultParameters, roles, type ScenarioFile, type Trial } from './schema.ts';
+import { getFaultParameters, roles, type ScenarioFile, type ScenarioTrial } from './schema.ts';
 
 /** These faults would stop the client, and with it the measurement. */
 const FATAL_FAULTS: readonly unknown[] = ['power-off', 'crash', 'hang', 'reboot'];
@@ -55,7 +55,7 @@ export function lintTrust(yaml: YamlFile, { setup, outsideAccess }: ScenarioFile
 export function lintTrialIds(
   yaml: YamlFile,
   { trials, limits }: ScenarioFile,
-  plan: readonly Trial[],
+  plan: readonly ScenarioTrial[],
 ): void {
   const ids = plan.map(({ id }) => id);
   if (ids.length === 0)

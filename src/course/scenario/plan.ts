@@ -1,7 +1,7 @@
 import type { Machine } from '../../lab/state/machine.ts';
 import { usageError } from '../../util/errors.ts';
 import { formatSuggestion } from '../model/suggest.ts';
-import type { ScenarioFile, Trial, TrialStep } from './schema.ts';
+import type { ScenarioFile, ScenarioStep, ScenarioTrial } from './schema.ts';
 
 /** The facts of a scenario from which its default plan derives. */
 interface PlanInputs {
@@ -15,29 +15,29 @@ interface PlanInputs {
 /** Long enough for DRBD to give up on its peer (ping-int, drbd.conf(5)) and to write alone. */
 const LAG_SECONDS = 25;
 
-const inject = (fault: TrialStep['fault'], on: string, others: object = {}): TrialStep => ({
+const inject = (fault: ScenarioStep['fault'], on: string, others: object = {}): ScenarioStep => ({
   fault,
   on,
   ...others,
 });
-const recover: TrialStep = { revert: 'all' };
+const recover: ScenarioStep = { revert: 'all' };
 const loseActive = inject('power-off', 'active');
 
 /** Defines a trial throughout which the service must keep working. */
-const defineTrial = (id: string, title: string, ...steps: TrialStep[]): Trial => ({
+const defineTrial = (id: string, title: string, ...steps: ScenarioStep[]): ScenarioTrial => ({
   id,
   title,
   mayStop: false,
   steps,
 });
 
-const defineLinkTrial = (on: string, subject: string, link: string): Trial =>
+const defineLinkTrial = (on: string, subject: string, link: string): ScenarioTrial =>
   defineTrial(`unplug-${on}-${link}`, `${subject} loses ${link}`, inject('unplug', on, { link }));
 
-const allowStop = (trial: Trial): Trial => ({ ...trial, mayStop: true });
+const allowStop = (trial: ScenarioTrial): ScenarioTrial => ({ ...trial, mayStop: true });
 
 /** Derives the default trials. Single faults come first, so that a failing pair is minimal. */
-export const deriveDefaultPlan = (inputs: PlanInputs): Trial[] => [
+export const deriveDefaultPlan = (inputs: PlanInputs): ScenarioTrial[] => [
   defineTrial('control', 'No fault'),
   ...listNodeTrials(inputs, 'active', 'The active node'),
   ...listNodeTrials(inputs, 'standby', 'A standby node'),
@@ -56,7 +56,7 @@ const listNodes = (machines: readonly Machine[]): Machine[] =>
 const countCommonLinks = (machines: readonly Machine[]): number =>
   Math.min(...listNodes(machines).map(({ links }) => links.length));
 
-function listNodeTrials({ machines }: PlanInputs, role: string, subject: string): Trial[] {
+function listNodeTrials({ machines }: PlanInputs, role: string, subject: string): ScenarioTrial[] {
   // With one link, the isolation covers the loss of that link.
   const links = listNodes(machines).find((node) => node.links.length > 1)?.links ?? [];
   return [
@@ -74,21 +74,21 @@ const hasTwoStandbys = (machines: PlanInputs['machines']): boolean =>
   listNodes(machines).length > 2;
 
 /** A cluster may depend on its last node, for example as its only synchronous standby. */
-function listThirdNodeTrials({ machines }: PlanInputs): Trial[] {
+function listThirdNodeTrials({ machines }: PlanInputs): ScenarioTrial[] {
   if (!hasTwoStandbys(machines)) return [];
   const step = inject('power-off', 'last-standby');
   return [defineTrial('power-off-last-standby', 'Another standby node loses power', step)];
 }
 
 /** Covers the links that only some nodes have. A witness may lack the replication link. */
-const listExtraLinkTrials = ({ machines }: PlanInputs): Trial[] =>
+const listExtraLinkTrials = ({ machines }: PlanInputs): ScenarioTrial[] =>
   listNodes(machines).flatMap(({ name, links }) =>
     links
       .slice(countCommonLinks(machines))
       .map(({ device }) => defineLinkTrial(name, name, device)),
   );
 
-function listServiceTrials({ service }: PlanInputs): Trial[] {
+function listServiceTrials({ service }: PlanInputs): ScenarioTrial[] {
   if (service === undefined) return [];
   // systemd may restart a killed unit before the cluster notices, but not a stopped one.
   const stop = defineTrial(
@@ -108,7 +108,7 @@ function listServiceTrials({ service }: PlanInputs): Trial[] {
 }
 
 /** The nodes cannot replace a storage machine, so the service may stop without it. */
-const listServerTrials = ({ machines, clientMachine }: PlanInputs): Trial[] =>
+const listServerTrials = ({ machines, clientMachine }: PlanInputs): ScenarioTrial[] =>
   machines
     .filter(({ name, role }) => name !== clientMachine && role !== 'node' && role !== 'client')
     .map(({ name, role }) => ({
@@ -116,7 +116,7 @@ const listServerTrials = ({ machines, clientMachine }: PlanInputs): Trial[] =>
       mayStop: role !== 'server',
     }));
 
-function listPairs({ service, hasData }: PlanInputs): Trial[] {
+function listPairs({ service, hasData }: PlanInputs): ScenarioTrial[] {
   const kill = inject('kill-service', 'active', service);
   const killTwice = defineTrial(
     'kill-service-twice',
@@ -151,9 +151,9 @@ function listPairs({ service, hasData }: PlanInputs): Trial[] {
   ];
 }
 
-function listPowerFailures({ machines, hasData }: PlanInputs): Trial[] {
+function listPowerFailures({ machines, hasData }: PlanInputs): ScenarioTrial[] {
   const steps = [inject('power-off', 'nodes', { seconds: 0 }), { revert: 'standbys' }];
-  const defineWithLag = (role: string, subject: string): Trial =>
+  const defineWithLag = (role: string, subject: string): ScenarioTrial =>
     defineTrial(
       `power-failure-stale-${role}`,
       `${subject} lags, all nodes lose power, and the active node returns last`,
@@ -187,9 +187,9 @@ export interface TrialSelection {
  * @throws HalabError (exit 2) if an id matches no trial, or the shard is empty.
  */
 export function selectTrials(
-  plan: readonly Trial[],
+  plan: readonly ScenarioTrial[],
   { trial: patterns, shard = { index: 1, count: 1 } }: TrialSelection,
-): Trial[] {
+): ScenarioTrial[] {
   const ids = plan.map(({ id }) => id);
   const matches = (pattern: string, id: string): boolean =>
     /^[a-z0-9*-]+$/.test(pattern) && new RegExp(`^${pattern.replaceAll(/\*+/g, '.*')}$`).test(id);

@@ -187,13 +187,13 @@ export const scenarioFileSchema = z
 export type ScenarioFile = z.infer<typeof scenarioFileSchema>;
 
 /** A sequence of faults. `mayStop` accepts an outage for as long as the faults last. */
-export type Trial = ScenarioFile['trials'][number];
+export type ScenarioTrial = ScenarioFile['trials'][number];
 
 /** One step of a trial. A step with `fault` also has the parameters of that fault as keys. */
-export type TrialStep = Trial['steps'][number];
+export type ScenarioStep = ScenarioTrial['steps'][number];
 
 /** Returns the parameters of a step's fault. */
-export const getFaultParameters = (step: TrialStep): Record<string, string> =>
+export const getFaultParameters = (step: ScenarioStep): Record<string, string> =>
   Object.fromEntries(
     Object.entries(step).flatMap(([key, value]) =>
       parameterNames.includes(key) ? [[key, String(value)]] : [],

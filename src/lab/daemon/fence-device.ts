@@ -17,6 +17,8 @@ export interface FenceBackend {
   powerOff(node: string): Promise<boolean>;
   /** Returns false if the node was on already. */
   powerOn(node: string): Promise<boolean>;
+  /** Returns true while a fault has cut the node's power, so that the device cannot start it. */
+  isPowerCut(node: string): boolean;
   logEvent(event: FenceEvent): void;
   logError(error: unknown): void;
 }
@@ -92,6 +94,7 @@ async function answer(backend: FenceBackend, by: string, request: FenceRequest):
 async function changePower(backend: FenceBackend, event: Omit<FenceEvent, 'at'>): Promise<void> {
   const { machine } = event;
   let { action } = event;
+  if (action === 'on' && backend.isPowerCut(machine)) return;
   const hasChanged = await (action === 'on' ? backend.powerOn : backend.powerOff)(machine);
   if (!hasChanged) return;
   const at = new Date().toISOString();

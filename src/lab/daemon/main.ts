@@ -33,11 +33,17 @@ const operate = createOperate(lab, runLocally);
 const logError = (error: unknown): void =>
   appendToLog(getDaemonLog(lab), `${new Date().toISOString()} ${inspect(error)}\n`, MAX_LOG_BYTES);
 
+const isPowerCut = (node: string): boolean =>
+  readLab(lab.state.name).state.activeFaults.some(
+    ({ kind, machine }) => kind === 'power-off' && machine === node,
+  );
+
 const attachFencePort = createFenceDevice({
   nodes,
   isOn: (node) => isPoweredOn(lab, node),
   powerOff: (node) => powerOff(operate, node),
   powerOn: (node) => powerOn(lab, operate, node),
+  isPowerCut,
   logEvent: (event) => logFenceEvent(lab, event),
   logError,
 });

@@ -1,5 +1,6 @@
 import type { ActiveFault } from '../../lab/state/lab.ts';
-import type { FaultContext, FaultDeps } from './kind.ts';
+import type { Cluster } from '../cluster-handle.ts';
+import type { FaultContext } from './kind.ts';
 import { selectDevices } from './links.ts';
 import { waitForRecovery } from './wait-for-recovery.ts';
 
@@ -10,7 +11,7 @@ import { waitForRecovery } from './wait-for-recovery.ts';
  * the callback receives the reason for each failed attempt.
  */
 export const createFaultContext = (
-  { lab, engine, shell, observe }: FaultDeps,
+  { lab, engine, shell, observe }: Cluster,
   { machine, parameters, units }: Pick<ActiveFault, 'machine' | 'parameters' | 'units'>,
   durationSeconds: number | null,
   onWait: (reason: string) => void,

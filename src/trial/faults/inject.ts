@@ -7,9 +7,10 @@ import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { runStep } from '../../util/step.ts';
+import type { Cluster } from '../cluster-handle.ts';
 import { createFaultContext } from './context.ts';
 import { getHeldGroups } from './expected-outcome.ts';
-import type { FaultDeps, FaultKind, FaultParameters } from './kind.ts';
+import type { FaultKind, FaultParameters } from './kind.ts';
 import { type FaultName, getFaultKind } from './kinds/index.ts';
 import { formatFaultTarget, listLinkNames, selectDevices } from './links.ts';
 import { revertFault } from './revert.ts';
@@ -22,15 +23,15 @@ interface InjectOptions {
   readonly parameters?: FaultParameters;
   /** Overrides the kind's default duration. Ignored for a kind that does not expire. */
   readonly durationSeconds?: number;
-  /**
-   * Set when a drill injects the fault: the drill's ID, the state it observed beforehand and its
-   * repair scripts. A drill reports the progress itself.
-   */
-  readonly drill?: {
-    readonly id: string;
-    readonly before: ClusterState;
-    readonly repair?: readonly { readonly on: readonly string[]; readonly run: string }[];
-  };
+  /** Set when a drill injects the fault. A drill reports the progress itself. */
+  readonly drill?: DrillRecord;
+}
+
+/** A drill's ID, the state that it has observed before its fault, and its repair scripts. */
+export interface DrillRecord {
+  readonly id: string;
+  readonly before: ClusterState;
+  readonly repair?: readonly { readonly on: readonly string[]; readonly run: string }[] | undefined;
 }
 
 /** A fault that has been injected. */
@@ -48,17 +49,17 @@ export interface InjectedFault {
  * @throws HalabError (exit 3) if the injection fails. Any partial effect is reverted first.
  */
 export async function injectFault(
-  session: FaultDeps,
+  cluster: Cluster,
   name: FaultName,
   machine: string,
   { emit, signal, parameters: requestedParameters = {}, durationSeconds, drill }: InjectOptions,
 ): Promise<InjectedFault> {
-  const { lab, shell } = session;
+  const { lab, shell } = cluster;
   const labName = lab.state.name;
   const kind = getFaultKind(name);
   const { activeFaults } = readLab(labName).state;
   assertTargetIsFree(lab, activeFaults, { kind: name, machine, parameters: requestedParameters });
-  const before = drill?.before ?? (await session.observe({ fencing: true }));
+  const before = drill?.before ?? (await cluster.observe({ fencing: true }));
   // Ctrl-C also ends ssh, which must not be reported as an unreachable machine.
   throwIfAborted(signal, createInterruptedError);
   if (before.machines[machine]?.reachable !== true)
@@ -72,7 +73,7 @@ export async function injectFault(
       requestedParameters,
     )) ?? pickKnownParameters(kind, requestedParameters);
   // Any fault can end in fencing, which may hit any node.
-  await flushRootFileSystems(session.engine);
+  await flushRootFileSystems(cluster.engine);
   throwIfAborted(signal, createInterruptedError);
   const seconds = kind.durationSeconds === null ? null : (durationSeconds ?? kind.durationSeconds);
   const since = new Date();
@@ -99,12 +100,12 @@ export async function injectFault(
   updateLab(lab, { activeFaults: [...activeFaults, fault] });
   try {
     const inject = (): Promise<void> =>
-      kind.inject(createFaultContext(session, fault, seconds, () => undefined));
+      kind.inject(createFaultContext(cluster, fault, seconds, () => undefined));
     await (drill === undefined
       ? runStep(emit, { step: 'fault', title: `${formatFaultTarget(fault)}: ${name}` }, inject)
       : inject());
   } catch (error) {
-    await revertFault(session, fault, emit);
+    await revertFault(cluster, fault, emit);
     throw error;
   }
   return { fault, before };

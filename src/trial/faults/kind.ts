@@ -1,4 +1,3 @@
-import type { CheckSpec } from '../../checks/index.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import type { Lab } from '../../lab/state/lab.ts';
@@ -23,20 +22,6 @@ export type ExpectedOutcome =
   | 'restarted'
   | 'unaffected'
   | 'diskless';
-
-/**
- * What the fault code needs from a session. It is a separate type because sessions depend on
- * faults.
- */
-export interface FaultDeps {
-  readonly lab: Lab;
-  readonly engine: Engine;
-  readonly shell: Shell;
-  observe(options?: {
-    readonly checks?: readonly CheckSpec[];
-    readonly fencing?: boolean;
-  }): Promise<ClusterState>;
-}
 
 /** The data and operations that a fault kind gets when it injects or reverts a fault. */
 export interface FaultContext {

@@ -1,34 +1,62 @@
-import type { Session } from '../../app/session/session.ts';
 import { type ActiveFault, readLab, updateLab } from '../../lab/state/lab.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { shellQuote } from '../../util/quote.ts';
 import { waitFor } from '../../util/wait.ts';
+import type { Cluster } from '../cluster-handle.ts';
 import { createFaultContext } from './context.ts';
 import type { FaultParameters } from './kind.ts';
 import { getFaultKind } from './kinds/index.ts';
 import { selectDevices } from './links.ts';
 
-// A trial uses the same kinds of fault as a drill. Unlike a drill, it repairs nothing afterwards:
-// it neither starts the cluster's services nor powers on a node that fencing has turned off.
+// The faults of trials whose VMs are restored or discarded afterwards. Ending such a fault repairs
+// nothing: it neither starts the cluster's services nor powers on a node that fencing has turned off.
 
-/** Lists the faults of the current trial, oldest first. */
-export const listFaults = ({ lab }: Session): ActiveFault[] =>
+/** Lists the active faults, oldest first. */
+export const listFaults = ({ lab }: Cluster): ActiveFault[] =>
   readLab(lab.state.name).state.activeFaults;
 
-const createContext = (session: Session, fault: ActiveFault) =>
-  createFaultContext(session, fault, null, () => {});
+export const hasFault = (cluster: Cluster, name: string): boolean =>
+  listFaults(cluster).some(({ machine }) => machine === name);
+
+/** Returns a fault that no longer acts: it has expired, or its machine has power again. */
+export async function findEndedFault(
+  cluster: Cluster,
+  faults: readonly ActiveFault[],
+): Promise<ActiveFault | undefined> {
+  const power = faults.length === 0 ? {} : await cluster.engine.getStates();
+  return faults.find(({ kind, machine, until }) =>
+    kind === 'power-off' ? power[machine] !== 'off' : Date.parse(until ?? '') < Date.now(),
+  );
+}
+
+/** Removes faults from the lab's state without reverting them. */
+export function forgetFaults(cluster: Cluster, faults: readonly ActiveFault[]): void {
+  const isForgotten = ({ kind, machine, since }: ActiveFault): boolean =>
+    faults.some(
+      (fault) => fault.kind === kind && fault.machine === machine && fault.since === since,
+    );
+  if (faults.length > 0)
+    updateLab(cluster.lab, {
+      activeFaults: listFaults(cluster).filter((fault) => !isForgotten(fault)),
+    });
+}
+
+const createContext = (cluster: Cluster, fault: ActiveFault) =>
+  createFaultContext(cluster, fault, null, () => {});
 
 /**
  * Injects a fault that does not expire.
+ * @param onRecorded Is called with the fault when it is in the lab's state, before it acts.
  * @throws HalabError if the fault cannot be injected.
  */
 export async function addFault(
-  session: Session,
+  cluster: Cluster,
   name: string,
   machine: string,
   requested: FaultParameters,
+  onRecorded: (fault: ActiveFault) => void,
 ): Promise<void> {
-  const { lab, shell, observe } = session;
+  const { lab, shell, observe } = cluster;
   const kind = getFaultKind(name);
   const target = { labName: lab.state.name, machine, shell, observe };
   const fault: ActiveFault = {
@@ -44,23 +72,25 @@ export async function addFault(
     unpluggedDevices:
       name === 'unplug' ? selectDevices(lab.machines, { machine, parameters: requested }) : [],
   };
-  updateLab(lab, { activeFaults: [...listFaults(session), fault] });
-  await kind.inject(createContext(session, fault));
+  updateLab(lab, { activeFaults: [...listFaults(cluster), fault] });
+  onRecorded(fault);
+  await kind.inject(createContext(cluster, fault));
 }
 
-const isOff = async ({ engine }: Session, machine: string): Promise<boolean> =>
+const isOff = async ({ engine }: Cluster, machine: string): Promise<boolean> =>
   (await engine.getStates())[machine] === 'off';
 
 /**
- * Ends the faults of a machine, and waits until the machine runs commands or the time is up. The
- * caller finds out whether the machine has recovered.
+ * Ends the faults of a machine, and waits until the machine runs commands or is off.
+ * @returns False if the time is up first.
  * @throws HalabError if the VM cannot be controlled, or the signal aborts.
  */
 export async function endFaults(
-  session: Session,
+  cluster: Cluster,
   machine: string,
   { timeoutMs, signal }: { timeoutMs: number; signal: AbortSignal | undefined },
-): Promise<void> {
+): Promise<boolean> {
+  let hasAnswered = true;
   const waitForRecovery = async (units: readonly string[], revertScript = ''): Promise<void> => {
     // "stop-service" names the unit that it has stopped. A disabled unit belongs to the cluster.
     const start = units
@@ -68,23 +98,23 @@ export async function endFaults(
       .map((unit) => `systemctl is-enabled ${unit} && systemctl start ${unit}`)
       .join('\n');
     const hasRun = async () =>
-      (await isOff(session, machine)) ||
+      (await isOff(cluster, machine)) ||
       (
-        await session.shell.runAsRoot(machine, `${revertScript}\n${start}`, {
+        await cluster.shell.runAsRoot(machine, `${revertScript}\n${start}`, {
           timeoutMs: 60_000,
           signal,
         })
       ).reached ||
       null;
-    await waitFor(hasRun, { timeoutMs, scale: false, intervalMs: 2000, signal });
+    const result = await waitFor(hasRun, { timeoutMs, scale: false, intervalMs: 2000, signal });
+    hasAnswered &&= result !== null;
     throwIfAborted(signal);
   };
-  const faults = listFaults(session).filter((fault) => fault.machine === machine);
+  const faults = listFaults(cluster).filter((fault) => fault.machine === machine);
   // Remove the faults first, so that a machine that is fenced from now on boots with all its links.
-  updateLab(session.lab, {
-    activeFaults: listFaults(session).filter((fault) => fault.machine !== machine),
-  });
+  forgetFaults(cluster, faults);
   for (const fault of faults.toReversed())
-    if (fault.kind === 'power-off' || !(await isOff(session, machine)))
-      await getFaultKind(fault.kind).revert({ ...createContext(session, fault), waitForRecovery });
+    if (fault.kind === 'power-off' || !(await isOff(cluster, machine)))
+      await getFaultKind(fault.kind).revert({ ...createContext(cluster, fault), waitForRecovery });
+  return hasAnswered;
 }

@@ -5,9 +5,9 @@ import { forEachMachine } from '../../util/for-each-machine.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { terminateFaultTimer } from '../../util/process.ts';
 import { runStep } from '../../util/step.ts';
+import type { Cluster } from '../cluster-handle.ts';
 import { createFaultContext } from './context.ts';
 import { runGuestScript } from './guest-script.ts';
-import type { FaultDeps } from './kind.ts';
 import { getFaultKind } from './kinds/index.ts';
 import { formatFaultTarget } from './links.ts';
 import { waitForRecovery } from './wait-for-recovery.ts';
@@ -17,13 +17,9 @@ import { waitForRecovery } from './wait-for-recovery.ts';
  * has already expired, or if the halab process that injected the fault was killed.
  * @throws HalabError on failure. The fault then stays in the state file.
  */
-export async function revertFault(
-  session: FaultDeps,
-  fault: ActiveFault,
-  emit: Emit,
-): Promise<void> {
+export async function revertFault(cluster: Cluster, fault: ActiveFault, emit: Emit): Promise<void> {
   const { machine, drill } = fault;
-  const kind = getFaultKind(fault.kind, session.lab.state.name);
+  const kind = getFaultKind(fault.kind, cluster.lab.state.name);
   const step =
     drill === null
       ? {
@@ -33,15 +29,15 @@ export async function revertFault(
       : {
           step: 'recover',
           title: `Recovering ${machine} (up to five minutes)`,
-          estimateSeconds: adaptEstimate(session.lab.state.accelerator, 60),
+          estimateSeconds: adaptEstimate(cluster.lab.state.accelerator, 60),
         };
   await runStep(emit, step, async (reportProgress) => {
-    await kind.revert(createFaultContext(session, fault, null, reportProgress));
-    await restartClusterUnits(session, fault, reportProgress);
-    await runRepairScripts(session, fault);
+    await kind.revert(createFaultContext(cluster, fault, null, reportProgress));
+    await restartClusterUnits(cluster, fault, reportProgress);
+    await runRepairScripts(cluster, fault);
   });
   await terminateFaultTimer(fault);
-  updateLab(session.lab, { activeFaults: getOtherFaults(fault, session) });
+  updateLab(cluster.lab, { activeFaults: getOtherFaults(fault, cluster) });
 }
 
 /**
@@ -50,7 +46,7 @@ export async function revertFault(
  */
 const getOtherFaults = (
   { kind, machine, parameters }: ActiveFault,
-  { lab }: FaultDeps,
+  { lab }: Cluster,
 ): ActiveFault[] =>
   readLab(lab.state.name).state.activeFaults.filter(
     (other) =>
@@ -65,13 +61,13 @@ const getOtherFaults = (
  * purpose.
  */
 async function restartClusterUnits(
-  session: FaultDeps,
+  cluster: Cluster,
   fault: ActiveFault,
   reportProgress: (reason: string) => void,
 ): Promise<void> {
   if (fault.drill === null) return;
-  const { lab, engine, shell } = session;
-  const faultyMachines = getOtherFaults(fault, session).map(({ machine }) => machine);
+  const { lab, engine, shell } = cluster;
+  const faultyMachines = getOtherFaults(fault, cluster).map(({ machine }) => machine);
   const power = await engine.getStates();
   await Promise.all(
     Object.entries(fault.unitsByMachine ?? {})
@@ -89,7 +85,7 @@ async function restartClusterUnits(
  * @throws HalabError if a script fails.
  */
 async function runRepairScripts(
-  { lab, shell }: FaultDeps,
+  { lab, shell }: Cluster,
   { repair = [], since }: ActiveFault,
 ): Promise<void> {
   // Compute the time on the guest's clock, which stops while the host sleeps.
@@ -110,8 +106,8 @@ async function runRepairScripts(
  * was killed.
  * @throws HalabError if a machine does not recover.
  */
-export async function revertDrillFaults(session: FaultDeps, emit: Emit): Promise<void> {
-  const { activeFaults } = readLab(session.lab.state.name).state;
+export async function revertDrillFaults(cluster: Cluster, emit: Emit): Promise<void> {
+  const { activeFaults } = readLab(cluster.lab.state.name).state;
   for (const fault of activeFaults.filter(({ drill }) => drill !== null))
-    await revertFault(session, fault, emit);
+    await revertFault(cluster, fault, emit);
 }

@@ -3,6 +3,7 @@ import type { Emit } from '../../util/events.ts';
 import { runStep } from '../../util/step.ts';
 import { scaleTimeout } from '../../util/timeouts.ts';
 import { waitFor } from '../../util/wait.ts';
+import type { Cluster } from '../cluster-handle.ts';
 import {
   describeCluster,
   describeNewFencings,
@@ -12,7 +13,6 @@ import {
   type OutcomeResult,
 } from './expected-outcome.ts';
 import type { InjectedFault } from './inject.ts';
-import type { FaultDeps } from './kind.ts';
 import { getFaultKind } from './kinds/index.ts';
 import { sparesSomeLinks } from './links.ts';
 import { evaluateVrrpOutcome, usesKeepalived } from './vrrp-outcome.ts';
@@ -54,7 +54,7 @@ export function describeExpectation(
  * the wait.
  */
 export async function watchForOutcome(
-  session: FaultDeps,
+  cluster: Cluster,
   { fault, before }: InjectedFault,
   { emit, signal, timeoutSeconds: unscaledSeconds = 120, intervalMs = 1000 }: WatchOptions,
 ): Promise<OutcomeResult | null> {
@@ -71,11 +71,11 @@ export async function watchForOutcome(
       ? timeoutSeconds
       : Math.max(1, Math.min(timeoutSeconds, remainingSeconds));
   const poll = async (): Promise<FaultObservation> => {
-    const now = await session.observe({ fencing: true });
+    const now = await cluster.observe({ fencing: true });
     return { machine, parameters, before, now, seconds: (Date.now() - injectedAt) / 1000 };
   };
   const evaluate = (observation: FaultObservation): OutcomeResult | null => {
-    const { machines } = session.lab;
+    const { machines } = cluster.lab;
     if (usesKeepalived(before)) return evaluateVrrpOutcome(observation, machines);
     if (sparesSomeLinks(machines, fault)) return evaluateLinkFault(observation);
     return evaluateOutcomes(expectedOutcomes, observation);

@@ -1,4 +1,4 @@
-import type { ColdStartFailure } from '../../app/drills/cold-start.ts';
+import type { ColdStartFailure } from '../../app/drills/result.ts';
 import { messages } from '../../app/live/messages.ts';
 import { useAction } from './actions.ts';
 import { ErrorPanel } from './error-panel.tsx';

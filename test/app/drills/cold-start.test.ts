@@ -21,13 +21,6 @@ vi.mock('node:os', async (original) => ({
   ...(await original<object>()),
   loadavg: () => [world.load],
 }));
-vi.mock('../../../src/trial/client/client.ts', () => ({
-  async startClient({ machine }: { machine: string }) {
-    world.clients.push(machine);
-    const samples = [{ isOk: world.isServed, error: 'no reply' }];
-    return { read: async () => ({ samples }), stop: async () => {} };
-  },
-}));
 
 const trial: ColdStartTrial = {
   id: 'cold-start',
@@ -62,6 +55,12 @@ beforeEach(() => {
   memory.executedScripts.node1 = ['WORK'];
   states = { LEAVE: 'vip-on-node2' };
   memory.fixture = () => states[memory.executedScripts.node1?.at(-1) ?? ''] ?? 'vip-started';
+  const { respond } = memory;
+  memory.respond = (machine, script) => {
+    if (!script.includes('record=$(date')) return respond(machine, script);
+    world.clients.push(machine);
+    return { ...respond(machine, script), exitCode: Number(!world.isServed) };
+  };
 });
 
 afterEach(() => {

@@ -23,6 +23,7 @@ import { hasStash } from '../../../src/lab/state/stashes.ts';
 import { ExitCode } from '../../../src/util/errors.ts';
 import * as freeSpace from '../../../src/util/free-space.ts';
 import { expectPlanFollowed } from '../../support/plan.ts';
+import { HANGS } from '../../support/shop-cluster.ts';
 import {
   emit,
   failing,
@@ -213,7 +214,7 @@ describe('taking an exam', () => {
       let remaining = count;
       memory.beforeCall = (call) => {
         if (call.startsWith('power off'))
-          failing.splice(0, 1, remaining-- > 0 ? 'rejoin-node' : '§');
+          failing.splice(0, 1, remaining-- > 0 ? `${HANGS}rejoin-node` : '§');
       };
       if (count > 1) await expect(submit()).rejects.toThrow('could not check all of your work');
       await submit();

@@ -27,6 +27,7 @@ import { superviseIncidents } from '../../../src/classroom/seat/supervision.ts';
 import { levels } from '../../../src/course/model/levels.ts';
 import { listStashNames } from '../../../src/lab/state/stashes.ts';
 import * as freeSpace from '../../../src/util/free-space.ts';
+import { HANGS } from '../../support/shop-cluster.ts';
 import { world } from '../../support/shop-mocks.ts';
 import { emit, failing, listScripts, memory } from '../../support/simulated-shop.ts';
 import { until } from '../../support/wait.ts';
@@ -89,7 +90,7 @@ it('keeps a verdict of the first grading when it grades again', async () => {
   await grade();
   memory.executedScripts.node1 = [...(memory.executedScripts.node1 ?? []), 'pcs-clear'];
   await submit(true);
-  failing.push('rejoin-node');
+  failing.push(`${HANGS}rejoin-node`);
   await expect(grade()).rejects.toThrow('could not check');
   failing.splice(0, 1, 'test-placement');
   await expect(grade()).rejects.toThrow('could not check');
@@ -149,7 +150,7 @@ it.each([
   await grade();
   memory.executedScripts.node1 = [...(memory.executedScripts.node1 ?? []), 'pcs-clear'];
   await submit(true);
-  failing.push('rejoin-node');
+  failing.push(`${HANGS}rejoin-node`);
   for (let count = 0; count < 3; count += 1)
     await expect(grade()).rejects.toThrow('could not check');
   expect(readStatus().phase).toBe('submitted');
@@ -205,22 +206,24 @@ it('gives back each minute of an outage once, and none from before the part bega
   expect(readStatus()).toMatchObject({ deadline: '2026-01-01T11:25:00.000Z', result: { key } });
 });
 
-it('takes no points for a failure on a saturated host, and grades that work again', async () => {
+it('takes no points for a failure on an overloaded host, and grades that work again', async () => {
   onTestFinished(() => {
-    world.cpuStallPercent = 0;
+    world.getLoad = () => 0;
   });
-  world.cpuStallPercent = 97;
+  world.getLoad = () => 10_000;
   await submit(false);
   await grade();
+  memory.executedScripts.node1 = [...(memory.executedScripts.node1 ?? []), 'pcs-clear'];
   await submit(true);
+  failing.push('rejoin-node');
   await expect(grade()).rejects.toMatchObject({ reason: expect.stringContaining('overloaded') });
   expect(readExamAttempt('test', emit).parts[1]?.provisionalResults).toMatchObject({
-    repair: { status: 'unknown' },
+    repair: { status: 'passed' },
     failover: { status: 'unknown' },
   });
-  world.cpuStallPercent = 60;
+  world.getLoad = () => 1;
   await grade();
-  expect(readStatus().result).toMatchObject({ score: 80, uncheckedScore: 0 });
+  expect(readStatus().result).toMatchObject({ score: 86, uncheckedScore: 0 });
 });
 
 describe('work that could not be graded', () => {

@@ -17,6 +17,7 @@ import { getAddedCoursesDir } from '../../../src/course/model/courses.ts';
 import { labFiles, readLab, updateLab } from '../../../src/lab/state/lab.ts';
 import { ExitCode } from '../../../src/util/errors.ts';
 import { expectPlanFollowed } from '../../support/plan.ts';
+import { HANGS } from '../../support/shop-cluster.ts';
 import {
   emit,
   failing,
@@ -155,7 +156,7 @@ describe('checking a repair', () => {
   it.each<[string, () => unknown]>([
     ['the client is stopped', () => failing.push('is-active client')],
     ['a VM is off', () => Object.assign(memory.power, { storage: 'off' })],
-    ['a script of the grading fails', () => failing.push('rejoin-node')],
+    ['a script of the grading hangs', () => failing.push(`${HANGS}rejoin-node`)],
   ])('records no result if %s', async (_, breakLab) => {
     const scripts = await startAndRepair();
     breakLab();

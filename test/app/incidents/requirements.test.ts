@@ -1,18 +1,27 @@
 import { assert, expect, it } from 'vitest';
-import { gradeVerdicts, listRequirements } from '../../../src/app/incidents/requirements.ts';
+import { gradeTrial, listRequirements } from '../../../src/app/incidents/requirements.ts';
+import { failed } from '../../../src/checks/verdict.ts';
+import { toProblem } from '../../../src/trial/messages.ts';
+import { emptyEvidence } from '../../fixtures/evidence.ts';
+import { recordedState } from '../../fixtures/load.ts';
 import { loadShopIncidents } from '../../fixtures/shop.ts';
 
 const [ban, typo] = loadShopIncidents(1);
 assert(ban !== undefined && typo !== undefined);
 
+const secret = toProblem('secret');
+
 /** Grades an incident whose stages pass, except for the given ones. */
 const grade = (statuses: Record<string, 'failed' | 'unknown'>, incident = ban) => {
   const requirements = listRequirements(incident);
-  return gradeVerdicts(
-    requirements,
-    requirements.map(({ stage }) => ({ status: statuses[stage] ?? 'passed', evidence: 'secret' })),
-    'node1 is slow.',
-  );
+  const verdicts = requirements.map(({ stage }) => ({
+    ...{ ...failed(secret), expected: secret },
+    status: statuses[stage] ?? ('passed' as const),
+  }));
+  const step = { type: 'check', checks: requirements.map(({ check }) => check) } as const;
+  const steps = [{ step, verdicts, state: recordedState('vip-started'), endedAt: 0 }];
+  const evidence = { ...emptyEvidence, steps };
+  return gradeTrial(evidence, 'test', requirements, (stepText, refusal) => refusal ?? stepText);
 };
 
 it('hides the requirement that the cause violates behind a general refusal', () => {
@@ -45,7 +54,10 @@ it.each([
     { service: 'unknown', cause: 'failed' },
     { status: 'failed', stage: 'cause' },
   ],
-  [{ records: 'unknown' }, { status: 'unknown', message: 'node1 is slow.' }],
+  [
+    { records: 'unknown' },
+    { status: 'unknown', message: expect.stringMatching(/^halab could not read(?!.*secret)/) },
+  ],
   [
     { client: 'failed', service: 'failed' },
     { status: 'unknown', stage: 'client' },

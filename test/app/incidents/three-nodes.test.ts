@@ -3,11 +3,13 @@ import { createImageContext } from '../../../src/app/images/context.ts';
 import { ensureServiceOn, runFailoverTests } from '../../../src/app/incidents/failover-tests.ts';
 import { switchCourse } from '../../../src/app/incidents/prepare.ts';
 import { createSession, type Session } from '../../../src/app/session/session.ts';
+import { getRequiredCommands } from '../../../src/checks/index.ts';
 import { readCourseTopology } from '../../../src/course/load/course-topology.ts';
 import { getCourseDir } from '../../../src/course/model/courses.ts';
 import type { Incident } from '../../../src/course/model/incident.ts';
 import { removeMachines } from '../../../src/lab/lifecycle/tear-down.ts';
 import { defaultTopology } from '../../../src/lab/state/topology.ts';
+import { editState, getMachine } from '../../checks/state-builder.ts';
 import { loadShopIncidents } from '../../fixtures/shop.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 
@@ -16,6 +18,7 @@ let session: Session;
 /** The nodes that can run the service, in the order in which the simulated cluster prefers them. */
 let preferred: string[];
 let holder: string | null;
+let timeMs = 0;
 const standby = new Set<string>();
 
 /** The service stays on its node until that node is off or in standby. */
@@ -31,20 +34,10 @@ vi.mock('../../../src/lab/lifecycle/tear-down.ts');
 vi.mock('../../../src/trial/active-node.ts', () => ({
   findServiceNode: () => placeService(),
 }));
-vi.mock('../../../src/app/incidents/steps.ts', async (original) => ({
-  ...(await original<object>()),
-  waitForChecks: async () => ({ passed: true }),
-}));
-vi.mock('../../../src/app/session/wait-while-busy.ts', () => ({
-  waitWhileBusy: async (
-    _session: unknown,
-    _checks: unknown,
-    isReached: (verdicts: []) => unknown,
-  ) => ({
-    hasReached: await isReached([]),
-    verdicts: [],
-    unreadMessage: null,
-  }),
+vi.mock('node:timers/promises', () => ({
+  async setTimeout(milliseconds: number) {
+    timeMs += 10 * milliseconds;
+  },
 }));
 
 const emit = (): void => {};
@@ -65,12 +58,25 @@ beforeEach(async () => {
     if (script.includes('REJOIN')) standby.delete(machine);
     return respond(machine, script);
   };
-  session = await createSession(memory.lab, emit, memory.deps);
+  vi.spyOn(performance, 'now').mockImplementation(() => timeMs);
+  session = {
+    ...(await createSession(memory.lab, emit, memory.deps)),
+    // `placeService` replaces the cluster, and every command of a check succeeds.
+    observe: async ({ checks = [] } = {}) =>
+      editState('bare', (draft) => {
+        for (const { run, on } of getRequiredCommands(checks, memory.lab.machines))
+          for (const name of on)
+            getMachine(draft, name).commandOutputs[run] = { output: 'lost 0', exitCode: 0 };
+      }),
+  };
   preferred = ['node1', 'node3', 'node2'];
   holder = 'node1';
   standby.clear();
 });
-afterEach(() => memory.remove());
+afterEach(() => {
+  vi.restoreAllMocks();
+  memory.remove();
+});
 
 it('moves the service to the node that the cluster would choose last', async () => {
   await ensureServiceOn(session, cluster, 'node2', undefined);

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { summarizeLog } from '../../../src/app/scenarios/monitor.ts';
 import { formatOutage } from '../../../src/app/scenarios/reports/text.ts';
 import {
   evaluateTrial,
@@ -7,8 +6,9 @@ import {
   type Measurements,
 } from '../../../src/app/scenarios/results.ts';
 import { loadScenario, type Scenario } from '../../../src/course/scenario/load.ts';
-import type { Trial } from '../../../src/course/scenario/schema.ts';
+import type { ScenarioTrial } from '../../../src/course/scenario/schema.ts';
 import { parseSamples } from '../../../src/trial/client/samples.ts';
+import { summarizeLog } from '../../../src/trial/client/view.ts';
 import { formatSample } from '../../fixtures/client-log.ts';
 
 /** Allows an outage of 20 s. */
@@ -42,7 +42,7 @@ function evaluate(
   id = 'pause-active',
   limits: Scenario['limits'] = [],
 ): string {
-  const trial = scenario.trials.find((candidate) => candidate.id === id) as Trial;
+  const trial = scenario.trials.find((candidate) => candidate.id === id) as ScenarioTrial;
   const run = { trial, round: 1, error: null, seconds: 1, inspectCommand: null };
   const { status, findings } = evaluateTrial(
     { ...run, measurements: { ...failover, ...change } },
@@ -106,8 +106,13 @@ it.each<[string, Partial<Measurements>, string]>([
   ['a lost write on a busy host', { lostWrites: 1, loadPerCore: 3 }, 'failed lost-writes'],
   ['a node that did not report', { stalledNodes: ['a'] }, 'inconclusive'],
   ['unreadable records', { lostWrites: 'unknown' }, 'error'],
-  ['a failed step', { stepError: 'x' }, 'error'],
-  ['a lost write before a failed step', { stepError: 'x', lostWrites: 1 }, 'failed lost-writes'],
+  ['a step that halab could not run', { stepError: { status: 'unknown', text: 'x' } }, 'error'],
+  ['a failed command', { stepError: { status: 'failed', text: 'x' } }, 'failed'],
+  [
+    'a lost write before a failed step',
+    { stepError: { status: 'unknown', text: 'x' }, lostWrites: 1 },
+    'failed lost-writes',
+  ],
 ])('evaluates %s', (_, change, expected) => {
   expect(evaluate(change)).toBe(expected);
 });

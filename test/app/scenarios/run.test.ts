@@ -10,7 +10,7 @@ import { type RunOptions, runScenario } from '../../../src/app/scenarios/run.ts'
 import { REPORT_FILES } from '../../../src/course/scenario/files.ts';
 import { loadScenario, type Scenario } from '../../../src/course/scenario/load.ts';
 import { selectTrials } from '../../../src/course/scenario/plan.ts';
-import type { TrialStep } from '../../../src/course/scenario/schema.ts';
+import type { ScenarioStep } from '../../../src/course/scenario/schema.ts';
 import { listImages } from '../../../src/lab/image/store.ts';
 import { getLabDir, getRunDir, labExists, readLab } from '../../../src/lab/state/lab.ts';
 import type { Shell } from '../../../src/lab/state/machine.ts';
@@ -26,10 +26,6 @@ import { createImageLab, type ImageLab } from '../images/in-memory-images.ts';
 vi.mock('../../../src/app/scenarios/proxy.ts', () => ({
   GUEST_PROXY_URL: 'proxy',
   withProxy: (...args: (() => unknown)[]) => args.at(-1)?.(),
-}));
-vi.mock('../../../src/util/host-speed.ts', async (importOriginal) => ({
-  ...(await importOriginal<object>()),
-  readLoadPerCore: () => getLoad(),
 }));
 // The images of the in-memory lab have 1 MiB of RAM.
 vi.mock('../../../src/lab/state/topology.ts', async (importOriginal) => {
@@ -49,7 +45,6 @@ const scenario: Scenario = {
   clientMachine: 'storage',
 };
 
-let getLoad: () => number;
 let imageLab: ImageLab;
 let memory: ImageLab['memory'];
 let cluster: {
@@ -104,7 +99,8 @@ beforeEach(() => {
   imageLab = createImageLab({ machineCount: 3 });
   ({ memory } = imageLab);
   cluster = { takeoverSeconds: 4, rejoins: true, lostWrites: 0 };
-  getLoad = () => 1;
+  world.getLoad = () => 0;
+  memory.fixture = () => 'bare';
   const startedMs = Date.now();
   vi.spyOn(performance, 'now').mockImplementation(() => world.sleptMs);
   vi.spyOn(Date, 'now').mockImplementation(() => startedMs + world.sleptMs);
@@ -159,7 +155,7 @@ it('passes a working pair, follows the active node, and deletes the lab', async 
   expect([getExitCode(report), labExists('scenario')]).toEqual([0, false]);
 });
 
-const runSteps = (steps: TrialStep[], topology = defaultTopology) => {
+const runSteps = (steps: ScenarioStep[], topology = defaultTopology) => {
   const trials = [{ id: 'custom', title: 'Custom', mayStop: false, steps }];
   return runScenario({ ...scenario, topology, trials }, createOptions([], { trials }));
 };
@@ -239,7 +235,7 @@ it('keeps the result of a trial if saving its journals fails', async () => {
 
 it('is inconclusive if the host is overloaded only during a failed recovery', async () => {
   cluster.rejoins = false;
-  getLoad = () => (memory.power.node1 === 'off' ? 0 : 2);
+  world.getLoad = () => (countCalls('start node1') > 0 ? 10_000 : 0);
   expect(summarize(await run(['power-off-active']))).toEqual([
     'power-off-active inconclusive no-recovery',
   ]);

@@ -43,7 +43,8 @@ describe('verifyTaskUnsolved', () => {
     });
     let polls = 0;
     const observe = async () => (polls++ < count ? slow : recordedState('vip-no-monitor'));
-    const session = { lab: { machines, state: { name: 'default' } }, observe } as Session;
+    const lab = { machines, state: { name: 'default' } };
+    const session = { lab, observe, waitForIdle: async (_) => {} } as Session;
     expect(await verifyTaskUnsolved(session, { ...vipTask(), timeoutSeconds })).toMatchObject({
       passed,
     });

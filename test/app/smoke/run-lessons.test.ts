@@ -69,9 +69,8 @@ vi.mock('../../../src/app/drills/run.ts', () => ({
     overload: broken === 'drill' ? 'Overloaded then.' : null,
   }),
 }));
-vi.mock('../../../src/util/pressure.ts', () => ({
-  readPressure: () => ({}),
-  watchPressure: () => () => ({}),
+vi.mock('../../../src/util/host-speed.ts', async (original) => ({
+  ...(await original<object>()),
   describeOverload: () => 'Overloaded now.',
 }));
 

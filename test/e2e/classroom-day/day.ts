@@ -49,7 +49,7 @@ const simulated = [
   'src/app/images/context',
   'src/app/session/preflight',
   'src/cluster/observe',
-  'src/util/pressure',
+  'src/util/host-speed',
 ];
 const programs = await buildPrograms(
   { hub: `${here}/hub-main`, seat: `${here}/seat-main` },

@@ -5,7 +5,7 @@ import { observe as observeRecording } from '../../../src/cluster/observe.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
 
 export * from '../../../src/app/session/preflight.ts';
-export * from '../../../src/util/pressure.ts';
+export * from '../../../src/util/host-speed.ts';
 
 /** seat-main.ts fills this in. */
 export const host = {
@@ -18,7 +18,7 @@ export const createImageContext = (options: object) => ({ ...host.context, ...op
 export const ensureHostReady = async (): Promise<void> => {};
 
 /** An in-memory lab misses no timeout, however busy the host is. */
-export const readPressure = () => ({});
+export const describeOverload = () => null;
 
 export const observe = async (...args: Parameters<typeof observeRecording>) =>
   host.simulate(await observeRecording(...args), args[2]?.commands?.map(({ run }) => run) ?? []);

@@ -17,6 +17,7 @@ function createDevice(overrides: Partial<FenceBackend> = {}) {
     isOn: (node) => running.has(node),
     powerOff: (node) => stopped.then(() => running.delete(node)),
     powerOn: async (node) => running.size < running.add(node).size,
+    isPowerCut: () => false,
     logEvent: (event) => events.push(formatFenceEvent(event)),
     logError: (error) => errors.push(error),
     ...overrides,
@@ -61,6 +62,15 @@ it('switches a node by plug name or UUID, and logs only real changes', async () 
   expect(await send(askNode2(Action.status))).toEqual([buildReply(Reply.off)]);
   expect(await send(buildRequest(Action.on, getMachineUuid('node2')))).toEqual(success);
   expect(events).toEqual(['off and on', 'off', 'on'].map((text) => `node1 turned node2 ${text}`));
+});
+
+it('cannot start a node whose power is cut, but still reboots a node that runs', async () => {
+  const { send, running } = createDevice({ isPowerCut: () => true });
+  await send(askNode2(Action.reboot));
+  expect(running.has('node2')).toBe(true);
+  await send(askNode2(Action.off));
+  await send(askNode2(Action.on));
+  expect(running.has('node2')).toBe(false);
 });
 
 it.each(['halab_storage', 'node2', 'halab_node', 'halab_node22', '', '__proto__', 'x'.repeat(64)])(

@@ -12,7 +12,6 @@ import type { FaultParameters } from '../../../src/trial/faults/kind.ts';
 import type { FaultName } from '../../../src/trial/faults/kinds/index.ts';
 import { revertFault } from '../../../src/trial/faults/revert.ts';
 import { powerOff } from '../../../src/trial/power.ts';
-import { readPressure } from '../../../src/util/pressure.ts';
 import { answerLogRead, formatSample } from '../../fixtures/client-log.ts';
 import { recordedState } from '../../fixtures/load.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
@@ -36,11 +35,6 @@ vi.mock('../../../src/app/session/course-cache.ts', async (original) => {
 
 // An in-memory lab needs no delays.
 vi.mock('node:timers/promises', () => ({ setTimeout: async () => {} }));
-
-vi.mock('../../../src/util/pressure.ts', async (original) => ({
-  ...(await original<object>()),
-  readPressure: vi.fn(() => ({})),
-}));
 
 let memory: InMemoryLab;
 beforeEach(() => {
@@ -386,27 +380,6 @@ it("injects no fault after Ctrl-C during a drill's first poll", async () => {
   ).rejects.toMatchObject({ exitCode: 130 });
   expect(memory.calls).not.toContain('power off node1');
 });
-
-it.each(['off', 'running'])(
-  'reports host overload only for a failed drill (overload while the node is %s)',
-  async (power) => {
-    vi.mocked(readPressure).mockImplementation(() => ({
-      cpu: memory.power.node1 === power ? 90 : 0,
-    }));
-    const drill = createDrill('power-off', {});
-    const then = [checkSchema.parse({ hosts: { name: 'nobody', ip: '10.0.0.1', on: 'nodes' } })];
-    expect(await runDrill(await session(), drill, { emit: silent })).toMatchObject({
-      passed: true,
-      overload: null,
-    });
-    expect(
-      await runDrill(await session(), { ...drill, then, timeoutSeconds: 0 }, { emit: silent }),
-    ).toMatchObject({
-      passed: false,
-      overload: expect.stringContaining('for a CPU 90% of the time'),
-    });
-  },
-);
 
 it.each<[string, (labSession: Session) => Promise<unknown>]>([
   ['a drill', (labSession) => runDrill(labSession, createDrill('power-off', {}), { emit: silent })],

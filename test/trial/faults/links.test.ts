@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { readLab } from '../../../src/lab/state/lab.ts';
+import { type Cluster, createCluster } from '../../../src/trial/cluster-handle.ts';
 import { injectFault } from '../../../src/trial/faults/inject.ts';
-import type { FaultDeps } from '../../../src/trial/faults/kind.ts';
 import { revertFault } from '../../../src/trial/faults/revert.ts';
 import { describeExpectation } from '../../../src/trial/faults/watch.ts';
 import { threeNodes } from '../../course/topologies.ts';
@@ -14,14 +14,13 @@ vi.mock('../../../src/trial/faults/timer.ts', () => ({
 }));
 
 let memory: InMemoryLab;
-let session: FaultDeps;
+let session: Cluster;
 beforeEach(() => {
   memory = createInMemoryLab({ topology: threeNodes, machineCount: 4 });
   const { lab, deps } = memory;
   session = {
-    lab,
+    ...createCluster(lab, deps),
     engine: { ...deps.createEngine(lab), setLink: vi.fn(async () => {}) },
-    shell: deps.createShell(lab),
     observe: async () => recordedState('bare'),
   };
 });

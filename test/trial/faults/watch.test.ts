@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createSession } from '../../../src/app/session/session.ts';
 import type { ActiveFault } from '../../../src/lab/state/lab.ts';
+import type { Cluster } from '../../../src/trial/cluster-handle.ts';
 import type { InjectedFault } from '../../../src/trial/faults/inject.ts';
-import type { FaultDeps } from '../../../src/trial/faults/kind.ts';
 import { watchForOutcome } from '../../../src/trial/faults/watch.ts';
 import { recordedState } from '../../fixtures/load.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
@@ -23,7 +23,7 @@ const injected = (overrides: Partial<ActiveFault> = {}): InjectedFault => ({
 });
 
 /** Returns a lab that shows one of the states per poll and then repeats the last one. */
-async function createLabShowing(...states: string[]): Promise<FaultDeps> {
+async function createLabShowing(...states: string[]): Promise<Cluster> {
   let polls = 0;
   return {
     ...(await createSession(memory.lab, () => {}, memory.deps)),

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { Scenario } from '../../../course/scenario/load.ts';
-import type { Trial } from '../../../course/scenario/schema.ts';
+import type { ScenarioTrial } from '../../../course/scenario/schema.ts';
 import { ExitCode } from '../../../util/errors.ts';
 import { evaluateTrial, type TrialResult, type TrialRun } from '../results.ts';
 
@@ -33,12 +33,12 @@ export interface Report {
 }
 
 interface Request extends Pick<Report, 'conditions' | 'command' | 'rebuild'> {
-  readonly trials: readonly Trial[];
+  readonly trials: readonly ScenarioTrial[];
   readonly repeat: number;
 }
 
 /** Returns a trial as a report stores it: with the SHA-256 of each command, which may be secret. */
-export const hideCommands = (trial: Trial): Trial => ({
+export const hideCommands = (trial: ScenarioTrial): ScenarioTrial => ({
   ...trial,
   steps: trial.steps.map((step) =>
     step.run ? { ...step, run: createHash('sha256').update(step.run).digest('hex') } : step,

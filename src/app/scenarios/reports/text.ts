@@ -1,5 +1,5 @@
 import { formatBreakdown } from '../../../cluster/outage/phases.ts';
-import { OVERLOAD_PER_CORE } from '../../../util/host-speed.ts';
+import { describeOverload } from '../../../util/host-speed.ts';
 import { findLongest, getSeconds } from '../../../util/period.ts';
 import { stripControlChars } from '../../../util/sanitize.ts';
 import {
@@ -77,7 +77,7 @@ export function formatTotals({ results, pending }: Report): string {
 /** Lists the paragraphs that say why a trial has not simply passed. */
 export function listProblems({ status, findings, error, measurements }: TrialResult): string[] {
   const paragraphs = [
-    error ?? measurements?.stepError,
+    error ?? measurements?.stepError?.text,
     ...(measurements?.stalledNodes ?? []).map(
       (node) =>
         `For a while, ${node} did not report whether it was active. The node or the test under "active" was too slow.`,
@@ -86,9 +86,7 @@ export function listProblems({ status, findings, error, measurements }: TrialRes
     ...new Set(findings.map(({ limit }) => limit && `Known limit: ${limit}`)),
     measurements?.lostWrites === 'unknown' &&
       'The client could not read its records back, so writes may have been lost.',
-    status === 'inconclusive' &&
-      (measurements?.loadPerCore ?? 0) >= OVERLOAD_PER_CORE &&
-      `The host was overloaded, with a load average of ${measurements?.loadPerCore} per core. Repeat the trial when the host is less busy.`,
+    status === 'inconclusive' && describeOverload(measurements?.loadPerCore ?? 0),
   ];
   return paragraphs.flatMap((text) => (text ? stripControlChars(text) : []));
 }

@@ -1,12 +1,11 @@
 import { describe, expect, it, vi } from 'vitest';
-import { evaluateTask } from '../../../src/app/session/check.ts';
-import type { Session } from '../../../src/app/session/session.ts';
-import { checkSchema, getFollowUpCommands } from '../../../src/checks/index.ts';
-import type { ClusterState } from '../../../src/cluster/state.ts';
-import { pollExpensiveChecks, type SettleOptions } from '../../../src/trial/settle.ts';
-import { editBothViews, editState, getMachine } from '../../checks/state-builder.ts';
-import { machines, recordedState } from '../../fixtures/load.ts';
-import { vipTask } from '../smoke/vip-task.ts';
+import type { Session } from '../../src/app/session/session.ts';
+import { checkSchema, getFollowUpCommands } from '../../src/checks/index.ts';
+import type { ClusterState } from '../../src/cluster/state.ts';
+import { evaluateTask, type SettleOptions } from '../../src/trial/settle.ts';
+import { vipTask } from '../app/smoke/vip-task.ts';
+import { editBothViews, editState, getMachine } from '../checks/state-builder.ts';
+import { machines, recordedState } from '../fixtures/load.ts';
 
 // With only the client aspect, the check runs one command, which pings the virtual IP address.
 const failover = checkSchema.parse({
@@ -56,17 +55,17 @@ const listObservations = (observe: Observe): string[] =>
 const countFollowUps = (observe: Observe): number =>
   listObservations(observe).filter((kind) => kind === 'follow-up').length;
 
-describe('evaluateTask', () => {
-  const createSession = (observe: Observe): Session =>
-    ({
-      lab: { state: { name: 'default' }, machines },
-      observe,
-      waitForIdle: async () => {},
-    }) as unknown as Session;
+const createSession = (observe: Observe): Session =>
+  ({
+    lab: { state: { name: 'default' }, machines },
+    observe,
+    waitForIdle: async () => {},
+  }) as unknown as Session;
 
+describe('evaluateTask', () => {
   it('runs no follow-up for an expensive check if a cheap check fails', async () => {
     const observe = createObserve('two-online', [0]);
-    const result = await evaluateTask(createSession(observe), task, { noWait: true });
+    const result = await evaluateTask(createSession(observe), { ...task, timeoutSeconds: 0 });
     expect(result).toMatchObject({ passed: false, verdicts: [{ status: 'failed' }] });
     expect(listObservations(observe)).toEqual(['expensive']);
   });
@@ -91,39 +90,42 @@ describe('evaluateTask', () => {
     const observe = vi.fn<Session['observe']>(async ({ followUpOf } = {}) =>
       recordedState(followUpOf === undefined ? 'vip-started' : 'two-online'),
     );
-    const { passed, verdicts } = await evaluateTask(createSession(observe), task, { noWait: true });
+    const { passed, verdicts } = await evaluateTask(createSession(observe), {
+      ...task,
+      timeoutSeconds: 0,
+    });
     expect(passed).toBe(false);
     expect(verdicts[0]?.status).toBe('failed');
   });
 
   it('refuses the task if an expensive check is still unknown at the timeout', async () => {
     const observe = createObserve('vip-started', [null, 0]);
-    expect(await evaluateTask(createSession(observe), task, { noWait: true })).toMatchObject({
+    expect(
+      await evaluateTask(createSession(observe), { ...task, timeoutSeconds: 0 }),
+    ).toMatchObject({
       passed: false,
       verdicts: [{ status: 'passed' }, { status: 'unknown', code: 'failover.no-result' }],
     });
   });
 });
 
-describe('pollExpensiveChecks', () => {
+describe('the round of the expensive checks', () => {
   /** Polls on a fake clock, on which only the pauses take time. */
-  function poll(observe: Observe, options: Partial<SettleOptions> = {}) {
+  function poll(observe: Observe, options: SettleOptions = {}) {
     let timeMs = 0;
-    return pollExpensiveChecks({
-      observe,
-      checks: [failover],
-      machines,
-      labName: 'default',
-      timeoutSeconds: 30,
-      waitUntilDeadline: false,
-      clock: {
-        now: () => timeMs,
-        sleep: async (milliseconds) => {
-          timeMs += milliseconds;
+    return evaluateTask(
+      createSession(observe),
+      { ...task, checks: [] },
+      {
+        clock: {
+          now: () => timeMs,
+          sleep: async (milliseconds) => {
+            timeMs += milliseconds;
+          },
         },
+        ...options,
       },
-      ...options,
-    });
+    );
   }
 
   it('retries an unknown verdict until the timeout', async () => {
@@ -156,7 +158,7 @@ describe('pollExpensiveChecks', () => {
 
   it('retries a failure on an idle cluster if the caller waits until the deadline', async () => {
     const observe = createObserve('vip-started', [1, 1, 0]);
-    expect((await poll(observe, { waitUntilDeadline: true })).passed).toBe(true);
+    expect((await poll(observe, { policy: 'expect-pass' })).passed).toBe(true);
   });
 
   it('runs no slow command after the signal has aborted', async () => {

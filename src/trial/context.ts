@@ -1,0 +1,79 @@
+import { getNodeNames } from '../checks/machines.ts';
+import type { ClusterState } from '../cluster/state.ts';
+import type { ActiveFault } from '../lab/state/lab.ts';
+import type { Emit } from '../util/events.ts';
+import type { ReportProgress } from '../util/step.ts';
+import type { Cluster } from './cluster-handle.ts';
+import type { TrialEvent } from './evidence.ts';
+import { hasFault, listFaults } from './faults/plain.ts';
+import type { Measurement } from './measurement.ts';
+import type { Target, Trial } from './steps.ts';
+
+export interface TrialOptions {
+  readonly emit: Emit;
+  readonly signal?: AbortSignal | undefined;
+  /** Receives the progress of the steps that belong to no stage. */
+  readonly reportProgress?: ReportProgress;
+}
+
+/** A trial that is running. */
+export interface TrialContext extends TrialOptions {
+  readonly trial: Trial;
+  /** Its calls end when the signal aborts, and its polls evaluate the `never` conditions. */
+  readonly cluster: Cluster;
+  /** The same cluster, for work that must finish even after Ctrl-C. */
+  readonly unabortable: Cluster;
+  readonly measurement: Measurement | null;
+  readonly events: TrialEvent[];
+  /** The faults that the trial has injected, except that of a drill. */
+  readonly unrepairedFaults: ActiveFault[];
+  /** The nodes on which expectations have found the service, in order. */
+  readonly servingNodes: string[];
+  /** The boot ID of each node in `Trial.mustStayUp`. */
+  readonly bootIds: Map<string, string>;
+  reportProgress: ReportProgress;
+  /** The first observed state. It is undefined before that, and null after a restart. */
+  firstState?: ClusterState | null;
+  /** When the last action began and ended, as values of `performance.now()`. */
+  lastAction: { readonly startMs: number; readonly endMs: number };
+}
+
+/** Lists the trial's active faults, without those that the learner has injected. */
+export const listTrialFaults = ({ cluster, unrepairedFaults }: TrialContext): ActiveFault[] =>
+  listFaults(cluster).filter(
+    ({ drill, since }) => drill !== null || unrepairedFaults.some((fault) => fault.since === since),
+  );
+
+/** Returns the node that is active. While no node is, it returns the one that was active last. */
+function getLastActiveNode({ measurement, servingNodes }: TrialContext): string | undefined {
+  if (!measurement?.activity) return servingNodes.at(-1);
+  const { periods, listNodes } = measurement.activity;
+  return (periods.findLast(({ node }) => listNodes('active').includes(node)) ?? periods.at(-1))
+    ?.node;
+}
+
+/**
+ * Returns the machines that a target stands for at this moment.
+ * - `isRevert`: prefer a standby that has a fault. Any other step prefers one that has none.
+ * - `active`: the active node, if the caller has just found it.
+ */
+export function resolveTarget(
+  context: TrialContext,
+  target: Target,
+  options: { readonly isRevert?: boolean; readonly active?: string | null } = {},
+): string[] {
+  const { isRevert = false } = options;
+  const nodes = getNodeNames(context.cluster.lab.machines);
+  const active = options.active ?? getLastActiveNode(context);
+  const standbys = nodes.filter((node) => node !== active);
+  const preferred = standbys.filter((node) => hasFault(context.cluster, node) === isRevert);
+  const candidates = preferred.length > 0 ? preferred : standbys;
+  const roles: Record<string, string[]> = {
+    active: nodes.filter((node) => node === active),
+    standby: candidates.slice(0, 1),
+    'last-standby': candidates.slice(-1),
+    standbys,
+    nodes,
+  };
+  return roles[target] ?? [target];
+}

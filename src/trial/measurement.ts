@@ -1,0 +1,110 @@
+import { getNodeNames } from '../checks/machines.ts';
+import { type NodeLog, readNodeLog } from '../cluster/outage/logs.ts';
+import { warnOnFailure } from '../util/errors.ts';
+import type { Emit } from '../util/events.ts';
+import { raceWithAbort, throwIfAborted } from '../util/interruption.ts';
+import { waitFor } from '../util/wait.ts';
+import { type ActivityWatcher, watchActivity } from './activity.ts';
+import { startClient } from './client/client.ts';
+import { storesRecords } from './client/spec.ts';
+import { type ClientView, STABLE_SECONDS, summarizeLog } from './client/view.ts';
+import type { Cluster } from './cluster-handle.ts';
+import type { ClientEvidence } from './evidence.ts';
+import { createExplainer, type Explainer } from './explainer.ts';
+import type { StopClientStep, TrialClient } from './steps.ts';
+
+/** The client of a trial, and the reports of the nodes. Its methods throw HalabError. */
+export interface Measurement {
+  /** Null unless `TrialClient.active` is set. */
+  readonly activity: ActivityWatcher | null;
+  readonly explainer: Explainer;
+  /** Reads the client's log, and starts to read the logs that explain the ended outages. */
+  read(): Promise<ClientView>;
+  /** Gathers the evidence. Later calls return the same evidence. */
+  finish(step?: StopClientStep): Promise<ClientEvidence>;
+  /** Stops the client and the reports. It only warns if the client's machine does not answer. */
+  stop(): Promise<void>;
+}
+
+/**
+ * Starts a trial's client, without waiting for a response.
+ * @throws HalabError if the client cannot start.
+ */
+export async function startMeasurement(
+  { lab, shell }: Cluster,
+  { machine, spec, runtimeSeconds, active }: TrialClient,
+  { emit, signal }: { readonly emit: Emit; readonly signal?: AbortSignal | undefined },
+): Promise<Measurement> {
+  const nodes = getNodeNames(lab.machines);
+  const place = { labName: lab.state.name, shell, machine };
+  const client = await startClient(place, spec, runtimeSeconds);
+  const activity = active === undefined ? null : watchActivity(shell, nodes, active);
+  const explainer = createExplainer(shell, signal);
+  let evidence: ClientEvidence | undefined;
+  let stopping: Promise<unknown> | undefined;
+
+  async function read(): Promise<ClientView> {
+    const view = summarizeLog(await raceWithAbort(client.read, signal), spec);
+    if (activity !== null && view.servedSeconds >= STABLE_SECONDS)
+      explainer.startReading(
+        [...activity.listNodes('active'), ...activity.listNodes('standby')],
+        view.outages,
+      );
+    return view;
+  }
+
+  async function countLostWrites(isServed: boolean): Promise<ClientEvidence['lostWrites']> {
+    if (!storesRecords(spec)) return null;
+    let text = '';
+    const count = () =>
+      warnOnFailure(raceWithAbort(client.countLostRecords, signal), (reason) => {
+        text = reason;
+      });
+    const lost = await waitFor(count, {
+      timeoutMs: isServed ? 15_000 : 0,
+      intervalMs: 2000,
+      signal,
+    });
+    throwIfAborted(signal);
+    if (lost === null) emit({ type: 'note', code: 'records-unreadable', text });
+    return lost ?? 'unknown';
+  }
+
+  async function readNodeLogs(since: number | null): Promise<NodeLog[]> {
+    if (since === null) return [];
+    const logs = await Promise.all(nodes.map((node) => readNodeLog(shell, node, since, signal)));
+    return logs.filter((log) => log !== null);
+  }
+
+  async function gather(step: StopClientStep | undefined): Promise<ClientEvidence> {
+    await explainer.waitForReads();
+    const view = await read();
+    const lostWrites = await countLostWrites(view.servedSeconds > 0);
+    await stop();
+    return {
+      view,
+      lostWrites,
+      activity: activity?.periods ?? [],
+      stalledNodes: [...(activity?.stalledNodes ?? [])],
+      nodeLogs: await readNodeLogs(step?.findOutageStart(view) ?? null),
+      explain: explainer.explain,
+    };
+  }
+
+  async function stop(): Promise<void> {
+    const warn = (text: string) => emit({ type: 'note', code: 'client-not-stopped', text });
+    stopping ??= Promise.all([warnOnFailure(client.stop(), warn), activity?.stop()]);
+    await stopping;
+  }
+
+  return {
+    activity,
+    explainer,
+    read,
+    async finish(step) {
+      evidence ??= await gather(step);
+      return evidence;
+    },
+    stop,
+  };
+}

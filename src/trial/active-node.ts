@@ -44,10 +44,7 @@ export function findServiceNode(state: ClusterState, machines: readonly Machine[
  * Returns the node that has the lowest virtual IP address, which is {{vip}} if a node has it.
  * Returns null if there is none, or if Pacemaker or Heartbeat decides where the service runs.
  */
-export function findVirtualAddressNode(
-  state: ClusterState,
-  machines: readonly Machine[],
-): string | null {
+function findVirtualAddressNode(state: ClusterState, machines: readonly Machine[]): string | null {
   if (hasResourceManager(state)) return null;
   const holders = machines
     .filter(({ role }) => role === 'node')

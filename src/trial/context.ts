@@ -38,11 +38,13 @@ export interface TrialContext extends TrialOptions {
   lastAction: { readonly startMs: number; readonly endMs: number };
 }
 
-/** Lists the trial's active faults, without those that the learner has injected. */
-export const listTrialFaults = ({ cluster, unrepairedFaults }: TrialContext): ActiveFault[] =>
-  listFaults(cluster).filter(
+/** Lists the trial's faults. The lab may have others that the learner has injected. */
+export function listTrialFaults({ cluster, trial, unrepairedFaults }: TrialContext): ActiveFault[] {
+  if (trial.givenFault) return [trial.givenFault];
+  return listFaults(cluster).filter(
     ({ drill, since }) => drill !== null || unrepairedFaults.some((fault) => fault.since === since),
   );
+}
 
 /** Returns the node that is active. While no node is, it returns the one that was active last. */
 function getLastActiveNode({ measurement, servingNodes }: TrialContext): string | undefined {

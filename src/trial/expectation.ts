@@ -162,11 +162,16 @@ async function readExpectation(
   isFaultActive: boolean,
 ): Promise<Reading> {
   const { cluster } = context;
-  const { checks, service, request } = expectation;
-  const state = await cluster.observe({ ...(checks && { checks }), extendedTimeout: true });
+  const { checks, service, request, findProblem } = expectation;
+  const state = await cluster.observe({
+    ...(checks && { checks }),
+    ...(findProblem && { fencing: true }),
+    extendedTimeout: true,
+  });
   const verdicts = (checks ?? []).map((check) => evaluateCheck(check, state, cluster.lab.machines));
   const located = service ? locateService(context, service, state) : { node: null, problem: null };
   const text =
+    findProblem?.(state) ??
     (await findClusterProblem(context, expectation, state)) ??
     (isFaultActive ? describeUndetectedLoss(state) : getBusyReason(state));
   const problem = text === null ? located.problem : toProblem(text);

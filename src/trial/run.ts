@@ -53,7 +53,8 @@ const listSteps = (steps: readonly TrialStep[]): TrialStep[] =>
  * A step in which halab cannot control a VM ends the trial with an unknown result.
  *
  * The fault of a drill is always reverted. Any other trial leaves the VMs as its last step has left
- * them, so the caller must restore or discard them. The caller must hold the lab's lock.
+ * them, so the caller must restore or discard them. Unless all steps are expectations, the caller
+ * must hold the lab's lock.
  * @throws HalabError if the client cannot run, a drill cannot inject its fault or recover the
  * machines, or the signal aborts (exit 130).
  */
@@ -77,7 +78,8 @@ export async function runTrial(
   } finally {
     await run.measurement?.stop();
     forgetFaults(cluster, run.unrepairedFaults);
-    if (!run.steps.some(({ step }) => step.type === 'repair'))
+    const isDrill = steps.some((step) => step.type === 'fault' && step.drill);
+    if (isDrill && !run.steps.some(({ step }) => step.type === 'repair'))
       await revertDrillFaults(cluster, options.emit);
   }
   throwIfAborted(options.signal);
@@ -183,7 +185,8 @@ async function verifyStep(run: Run, step: TrialStep): Promise<StepOutcome> {
   const ended = await findEndedFault(cluster, listTrialFaults(run));
   if (ended !== undefined) {
     const { kind, machine } = ended;
-    return { result: unknown(message('trial.fault-ended', { kind, machine })) };
+    const result = unknown(message('trial.fault-ended', { kind, machine }));
+    return outcome.state ? { result, state: outcome.state } : { result };
   }
   for (const [node, bootId] of bootIds)
     if (await hasGoneDown(cluster, node, bootId, signal))

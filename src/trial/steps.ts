@@ -1,6 +1,7 @@
 import type { ActiveCriterion } from '../checks/active-node.ts';
 import type { CheckSpec } from '../checks/index.ts';
 import type { ClusterState } from '../cluster/state.ts';
+import type { ActiveFault } from '../lab/state/lab.ts';
 import type { Step } from '../util/step.ts';
 import type { ActiveTest } from './activity.ts';
 import type { ClientSpec } from './client/spec.ts';
@@ -16,6 +17,8 @@ export interface Trial {
   readonly steps: readonly TrialStep[];
   /** A client that sends requests from the start of the trial. */
   readonly client?: TrialClient | undefined;
+  /** A fault that the learner has injected. It must hold, but the trial does not revert it. */
+  readonly givenFault?: ActiveFault;
   /** Conditions that must not hold in two consecutive polls. */
   readonly never?: readonly CheckSpec[] | undefined;
   /** The nodes that must neither reboot nor lose power. */
@@ -120,6 +123,8 @@ export interface Expectation {
   /** The trial's client must have been served for this long, by exactly one active node. */
   readonly servedSeconds?: number;
   readonly service?: ServiceCondition;
+  /** A pure function that says what a state lacks, or returns null. It gets the fencing history. */
+  findProblem?(state: ClusterState): string | null;
   /** A script that must succeed. It runs only when all other conditions hold. */
   readonly request?: { readonly from: Target; readonly script: string };
   /** The conditions must hold for this long. If they stop holding, the time starts again. */

@@ -7,8 +7,6 @@ import { getBusyReason } from '../../src/cluster/idle.ts';
 import { parseHaresources } from '../../src/cluster/stacks/heartbeat/parse.ts';
 import type { ClusterState } from '../../src/cluster/state.ts';
 import { findServiceNode } from '../../src/trial/active-node.ts';
-import { evaluateOutcomes } from '../../src/trial/faults/expected-outcome.ts';
-import { pickDefaultTarget } from '../../src/trial/faults/inject.ts';
 import { machines, recordedState } from '../fixtures/load.ts';
 import { editState, getMachine } from './state-builder.ts';
 
@@ -219,20 +217,6 @@ describe('the resources before the address in haresources', () => {
       evidence: `In haresources on node1, the line with ${vip} ${evidence} This check also fails on node2.`,
     });
   });
-});
-
-it('detects a Heartbeat takeover as the expected outcome of a fault', () => {
-  const failover = (before: string, now: string) =>
-    evaluateOutcomes(['failover'], {
-      ...{ machine: 'node1', parameters: {}, seconds: 15 },
-      ...{ before: loadState(before), now: loadState(now) },
-    });
-  expect(failover('pair-with-address', 'node1-gone')?.message).toBe(
-    'node2 took over the resources of node1 (IPaddr2::192.168.56.100/24/eth1) within 15 s.',
-  );
-  expect(failover('pair-with-address', 'node1-unnoticed')).toBeNull();
-  expect(failover('address-away', 'node1-gone')?.occurred).toBeNull();
-  expect(pickDefaultTarget(loadState('address-away'), ['node1', 'node2'])).toBe('node2');
 });
 
 it('fails and reports a mistake when Corosync and Heartbeat both run', () => {

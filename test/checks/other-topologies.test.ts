@@ -7,7 +7,6 @@ import {
 } from '../../src/checks/index.ts';
 import { createLayout, getMachines } from '../../src/lab/state/topology.ts';
 import { findServiceNode } from '../../src/trial/active-node.ts';
-import { evaluateVrrpOutcome } from '../../src/trial/faults/vrrp-outcome.ts';
 import { balancers, threeNodes } from '../course/topologies.ts';
 import { editBothViews, editState, getMachine } from './state-builder.ts';
 
@@ -52,17 +51,6 @@ describe('a virtual IP address on a bonded second network', () => {
     expect(findActiveNode({ address: vip }, state, machines)).toEqual({ node: 'lb2' });
     expect(findServiceNode(state, machines)).toBe('lb2');
     expect(findServiceNode(placeAddress({}), machines)).toBeNull();
-  });
-
-  it.each([
-    [{ lb1: 'bond0' }, 5, null],
-    [{ lb1: 'bond0' }, 30, { occurred: null, message: `30 s after the fault, ${vip} is on lb1.` }],
-    [{ lb2: 'bond0' }, 5, { occurred: true, message: `5 s after the fault, ${vip} is on lb2.` }],
-  ])('decides the outcome of a fault if it is on %j after %i s', (holders, seconds, outcome) => {
-    const states = { before: placeAddress({ lb1: 'bond0' }), now: placeAddress(holders) };
-    expect(
-      evaluateVrrpOutcome({ machine: 'lb1', parameters: {}, ...states, seconds }, machines),
-    ).toEqual(outcome);
   });
 });
 

@@ -1,6 +1,7 @@
 // Faults that the learner injects with `halab fault`, as opposed to those of a drill.
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { getNodeNames } from '../../checks/machines.ts';
 import {
   type ActiveFault,
   assertMachineExists,
@@ -8,22 +9,22 @@ import {
   labExists,
   readLab,
 } from '../../lab/state/lab.ts';
-import { findVirtualAddressNode } from '../../trial/active-node.ts';
-import { injectFault, pickDefaultTarget } from '../../trial/faults/inject.ts';
+import { findServiceNode } from '../../trial/active-node.ts';
+import type { Cluster } from '../../trial/cluster-handle.ts';
+import { injectFault } from '../../trial/faults/inject.ts';
 import type { FaultParameters } from '../../trial/faults/kind.ts';
 import type { FaultName } from '../../trial/faults/kinds/index.ts';
 import { revertFault } from '../../trial/faults/revert.ts';
 import type { Emit } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';
 import { openSession, openSessionWithoutRecovery } from '../saved-work/open.ts';
-import type { Session } from '../session/session.ts';
 
 /** How long a fault's timer waits for the lab's lock. This is longer than any drill or reset. */
 const TIMER_LOCK_TIMEOUT_MS = 3_600_000;
 
 interface FaultRequest {
   readonly kind: FaultName;
-  /** The target. It defaults to the node that runs the most resources. */
+  /** The target. It defaults to the active node. */
   readonly machine: string | undefined;
   readonly parameters: FaultParameters;
   /** Time until the fault is reverted automatically. Each kind of fault has its own default. */
@@ -55,15 +56,9 @@ export async function injectManualFault(
   return { session, injection };
 }
 
-/**
- * Returns the node that currently runs the most resources. halab injects a fault on this node if
- * the learner does not name a machine.
- */
-async function findDefaultTarget({ lab, observe }: Session): Promise<string> {
-  const nodes = lab.machines.filter(({ role }) => role === 'node').map(({ name }) => name);
-  const state = await observe();
-  return findVirtualAddressNode(state, lab.machines) ?? pickDefaultTarget(state, nodes);
-}
+/** Returns the active node, or the first node if no service runs. */
+const findDefaultTarget = async ({ lab: { machines }, observe }: Cluster): Promise<string> =>
+  findServiceNode(await observe(), machines) ?? getNodeNames(machines)[0] ?? '';
 
 interface RevertRequest {
   /** Reverts only faults of this kind, if given. */

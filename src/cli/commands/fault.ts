@@ -8,12 +8,12 @@ import {
   parameterNames,
 } from '../../trial/faults/kinds/index.ts';
 import { formatFaultTarget } from '../../trial/faults/links.ts';
-import { describeExpectation, watchForOutcome } from '../../trial/faults/watch.ts';
+import { describeExpectation, waitForReaction } from '../../trial/reaction.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
 import { type GlobalOptions, getLabName, print, printJson, printText } from '../context.ts';
-import { createInterruptSignal, wasInterrupted } from '../interrupt.ts';
+import { createInterruptSignal } from '../interrupt.ts';
 import { renderFaults } from '../terminal/render/lab.ts';
 import { withProgress } from '../with-progress.ts';
 
@@ -32,6 +32,13 @@ interface FaultOptions {
   readonly unit?: string;
   readonly process?: string;
 }
+
+/** What the command prints and returns for each status of the cluster's reaction. */
+const presentations = {
+  passed: { heading: 'Observed', exitCode: ExitCode.success },
+  failed: { heading: 'Not as expected', exitCode: ExitCode.failed },
+  unknown: { heading: 'Not checked', exitCode: ExitCode.failed },
+} as const;
 
 /**
  * Injects a fault into the lab. With `--undo`, reverts active faults instead. If the user does not
@@ -78,22 +85,18 @@ async function injectAndWatch(
   if (!json) printText(formatActiveFaultMessage(labName, injection.fault, expectation));
   const outcome = options.watch
     ? await withProgress({ labName, json }, (emit) =>
-        watchForOutcome(session, injection, { emit, signal }),
-      )
+        waitForReaction(session, injection, { emit, signal }),
+      ).catch((error: unknown) => {
+        if (!signal.aborted) throw error;
+        return null;
+      })
     : null;
-  const isUnexpected = outcome?.occurred === false;
-  const exitCode = isUnexpected ? ExitCode.failed : ExitCode.success;
-  if (json) {
-    printJson({ ...injection.fault, expectation, outcome });
-    return signal.aborted ? ExitCode.interrupted : exitCode;
-  }
-  if (outcome !== null)
-    printText(`${isUnexpected ? 'Not as expected' : 'Observed'}: ${outcome.message}`);
-  if (!wasInterrupted()) return exitCode;
-  printText(
-    'You interrupted halab while it waited for the cluster to react. halab has not undone the injected fault.',
-  );
-  return ExitCode.interrupted;
+  const { heading, exitCode } = presentations[outcome?.status ?? 'passed'];
+  if (json) printJson({ ...injection.fault, expectation, outcome });
+  else if (outcome !== null) printText(`${heading}: ${outcome.message}`);
+  else if (signal.aborted)
+    printText('halab has stopped waiting for the cluster to react. The fault is still active.');
+  return signal.aborted ? ExitCode.interrupted : exitCode;
 }
 
 /**

@@ -9,7 +9,6 @@ import { throwIfAborted } from '../../util/interruption.ts';
 import { runStep } from '../../util/step.ts';
 import type { Cluster } from '../cluster-handle.ts';
 import { createFaultContext } from './context.ts';
-import { getHeldGroups } from './expected-outcome.ts';
 import type { FaultKind, FaultParameters } from './kind.ts';
 import { type FaultName, getFaultKind } from './kinds/index.ts';
 import { formatFaultTarget, listLinkNames, selectDevices } from './links.ts';
@@ -153,16 +152,3 @@ const pickKnownParameters = (
   requestedParameters: FaultParameters,
 ): FaultParameters =>
   Object.fromEntries(Object.entries(requestedParameters).filter(([name]) => name in parameters));
-
-/**
- * Chooses the node on which to inject a fault when the user does not name a node. Returns the node
- * that runs the most resources. In a tie, the earlier node in the list wins.
- */
-export function pickDefaultTarget(state: ClusterState, nodes: readonly string[]): string {
-  const countResources = (name: string): number =>
-    Object.values(state.machines)
-      .flatMap((machine) => (machine.reachable ? (machine.pacemaker?.resources ?? []) : []))
-      .filter(({ active, nodes: runningOn }) => active && runningOn.includes(name)).length +
-    getHeldGroups(state, name).length;
-  return nodes.toSorted((a, b) => countResources(b) - countResources(a))[0] ?? '';
-}

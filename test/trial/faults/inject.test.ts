@@ -306,6 +306,7 @@ it('says whether a check ran during the fault or after the recovery', async () =
 
 it("saves the timeline of a passed drill in the lesson's progress", async () => {
   memory.respond = simulateClient();
+  memory.fixture = () => 'vip-started';
   const outage = {
     ping: '192.168.56.100',
     from: 'storage',

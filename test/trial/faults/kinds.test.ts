@@ -2,7 +2,6 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { ShellResult } from '../../../src/lab/state/machine.ts';
 import { buildInjectScript, buildRevertScript } from '../../../src/trial/faults/guest-script.ts';
-import { pickDefaultTarget } from '../../../src/trial/faults/inject.ts';
 import type { FaultContext } from '../../../src/trial/faults/kind.ts';
 import { faultNames, getFaultKind } from '../../../src/trial/faults/kinds/index.ts';
 import { isManagedUnit } from '../../../src/trial/faults/kinds/stop-service.ts';
@@ -157,17 +156,6 @@ describe('the list of kinds', () => {
     expect(() => getFaultKind('past')).toThrow(
       'This halab version does not know the fault "past".',
     );
-  });
-});
-
-describe('pickDefaultTarget', () => {
-  const nodes = ['node1', 'node2'];
-  it.each([
-    ['vip-on-node2', 'node2'],
-    ['vip-started', 'node1'],
-    ['bare', 'node1'],
-  ])('picks in the state %s the node %s', (state, machine) => {
-    expect(pickDefaultTarget(recordedState(state), nodes)).toBe(machine);
   });
 });
 

@@ -3,7 +3,7 @@ import { readLab } from '../../../src/lab/state/lab.ts';
 import { type Cluster, createCluster } from '../../../src/trial/cluster-handle.ts';
 import { injectFault } from '../../../src/trial/faults/inject.ts';
 import { revertFault } from '../../../src/trial/faults/revert.ts';
-import { describeExpectation } from '../../../src/trial/faults/watch.ts';
+import { describeExpectation } from '../../../src/trial/reaction.ts';
 import { threeNodes } from '../../course/topologies.ts';
 import { recordedState } from '../../fixtures/load.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';

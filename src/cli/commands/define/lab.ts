@@ -114,7 +114,7 @@ export function defineFaultCommands(program: Command, bind: Bind): void {
   program
     .command('fault')
     .argument('[kind]', 'kind of fault to inject; omit it to list all kinds')
-    .argument('[machine]', 'machine to target (default: the node that runs the most resources)')
+    .argument('[machine]', 'machine to target (default: the active node)')
     .description('inject a fault into the cluster manually, or undo a fault')
     .option('--undo', 'undo the fault, or all faults if no kind is given', false)
     .option(

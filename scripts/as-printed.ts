@@ -14,24 +14,24 @@
 
 import { parseArgs } from 'node:util';
 import { $ } from 'zx';
+import type { Session } from '../src/app/course/session.ts';
 import { openSession } from '../src/app/saved-work/open.ts';
-import { runLessonStart, saveLessonStart } from '../src/app/session/reset.ts';
+import { selectLessons } from '../src/app/smoke/sharding.ts';
+import { runLessonStart, saveLessonStart } from '../src/app/tasks/reset.ts';
 import {
   hasDeprecationWarning,
   runLessonCommands,
   runsUntilInterrupted,
-} from '../src/app/session/run-lesson-commands.ts';
-import type { Session } from '../src/app/session/session.ts';
-import { runSolution } from '../src/app/session/solve.ts';
-import { selectLessons } from '../src/app/smoke/sharding.ts';
+} from '../src/app/tasks/run-lesson-commands.ts';
+import { runSolution } from '../src/app/tasks/solve.ts';
 import { flavours as allFlavours, type Flavour } from '../src/course/model/flavours.ts';
 import type { Lesson } from '../src/course/model/lesson.ts';
 import { getPrerequisites } from '../src/course/progress/progress.ts';
-import type { LessonCommand } from '../src/course/text/extract-commands.ts';
 import {
   extractCommands,
   extractCommandsForFlavour,
   findAssumedActiveNode,
+  type LessonCommand,
 } from '../src/course/text/extract-commands.ts';
 import { findServiceNode } from '../src/trial/active-node.ts';
 import { evaluateTask } from '../src/trial/settle.ts';

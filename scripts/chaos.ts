@@ -20,7 +20,7 @@ import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { openSession } from '../src/app/saved-work/open.ts';
-import { runSolution } from '../src/app/session/solve.ts';
+import { runSolution } from '../src/app/tasks/solve.ts';
 import { getBusyReason } from '../src/cluster/idle.ts';
 import { observe } from '../src/cluster/observe.ts';
 import type { MachineState } from '../src/cluster/state.ts';

@@ -13,10 +13,9 @@
 
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
-import { loadLabCourse } from '../src/app/session/course-cache.ts';
+import { loadLabCourse } from '../src/app/course/course-cache.ts';
 import { getRequiredCommands, needsFencingHistory } from '../src/checks/index.ts';
-import type { ObserveOptions } from '../src/cluster/collect.ts';
-import { collect } from '../src/cluster/collect.ts';
+import { collect, type ObserveOptions } from '../src/cluster/collect.ts';
 import { listCourseUnits } from '../src/course/model/units.ts';
 import { createEngine } from '../src/lab/engine/create-engine.ts';
 import type { Engine } from '../src/lab/engine/engine.ts';

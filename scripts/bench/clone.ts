@@ -6,11 +6,11 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { $ } from 'zx';
+import { createSession } from '../../src/app/course/session.ts';
 import { defaultFlavour } from '../../src/app/images/identity.ts';
+import { ensureHostReady } from '../../src/app/lab/preflight.ts';
 import { bringUpMachines, configureLab } from '../../src/app/lifecycle/up.ts';
-import { ensureHostReady } from '../../src/app/session/preflight.ts';
-import { resetToLessonStart } from '../../src/app/session/reset.ts';
-import { createSession } from '../../src/app/session/session.ts';
+import { resetToLessonStart } from '../../src/app/tasks/reset.ts';
 import { getLesson } from '../../src/course/progress/pick.ts';
 import { createEngine } from '../../src/lab/engine/create-engine.ts';
 import { measureImageBytes, readLabImage } from '../../src/lab/image/store.ts';

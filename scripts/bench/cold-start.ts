@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { openSession } from '../../src/app/saved-work/open.ts';
-import { runSteps } from '../../src/app/session/solve.ts';
+import { runSteps } from '../../src/app/tasks/solve.ts';
 import { restartFromDisks } from '../../src/trial/power.ts';
 import { thisCheckout, withNewLab } from './checkout.ts';
 import { type BenchOptions, formatSeconds, measureMs } from './measure.ts';

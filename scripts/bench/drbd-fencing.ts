@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { runDrill } from '../../src/app/drills/run.ts';
 import { openSession } from '../../src/app/saved-work/open.ts';
-import { runSteps } from '../../src/app/session/solve.ts';
+import { runSteps } from '../../src/app/tasks/solve.ts';
 import { getLesson } from '../../src/course/progress/pick.ts';
 import { assertLabNamed } from '../protect-labs.ts';
 import { type BenchOptions, measureAlternately, median } from './measure.ts';

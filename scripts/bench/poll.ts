@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { $ } from 'zx';
-import { openReadOnlySession } from '../../src/app/saved-work/open.ts';
+import { openSessionWithoutRecovery } from '../../src/app/saved-work/open.ts';
 import { observe } from '../../src/cluster/observe.ts';
 import { listCourseUnits } from '../../src/course/model/units.ts';
 import { buildSshCommand } from '../../src/lab/ssh/ssh.ts';
@@ -22,7 +22,7 @@ const baselineScript = 'crm_mon --output-as=xml && cat /var/lib/pacemaker/cib/ci
  * @returns The time of the check divided by that of the baseline.
  */
 export async function benchPoll({ lab, print }: BenchOptions): Promise<number> {
-  const { lab: opened, shell, course } = await openReadOnlySession(lab);
+  const { lab: opened, shell, course } = await openSessionWithoutRecovery(lab, () => {});
   const nodes = opened.machines.filter(({ role }) => role === 'node');
   // With an open stdin, ssh would wait for input.
   const run = $({ stdio: ['ignore', 'pipe', 'pipe'], quiet: true });

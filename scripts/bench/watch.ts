@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openReadOnlySession } from '../../src/app/saved-work/open.ts';
+import { openSessionWithoutRecovery } from '../../src/app/saved-work/open.ts';
 import { type HalabTerminal, startHalab } from '../terminal/start-halab.ts';
 import { type BenchOptions, median } from './measure.ts';
 
@@ -14,7 +14,7 @@ const MAX_CPU_PERCENT = 10;
  * @returns The load under continuous changes, as a fraction of MAX_CPU_PERCENT.
  */
 export async function benchWatch({ lab, print }: BenchOptions): Promise<number> {
-  const { shell } = await openReadOnlySession(lab);
+  const { shell } = await openSessionWithoutRecovery(lab, () => {});
   const run = async (machine: string, script: string) => {
     const { exitCode, stdout, stderr } = await shell.runAsRoot(machine, script);
     if (exitCode !== 0) throw new Error(`${machine}: ${stderr}`);

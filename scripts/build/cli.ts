@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Plugin } from 'rolldown';
-import { getLoaderHash } from '../../src/app/session/course-cache.ts';
+import { getLoaderHash } from '../../src/app/course/course-cache.ts';
 import { distDir, packageRoot } from '../../src/util/paths.ts';
 import { stubAliases } from '../stubs/aliases.ts';
 import { describeDependencies } from './dependencies.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
 import { openSession } from '../../src/app/saved-work/open.ts';
-import { runSolution } from '../../src/app/session/solve.ts';
+import { runSolution } from '../../src/app/tasks/solve.ts';
 import { getLinks, readClassroomState } from '../../src/classroom/hub/state.ts';
 import { getLesson } from '../../src/course/progress/pick.ts';
 import { findFreePorts } from '../../src/lab/ssh/ports.ts';

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readlinkSync, rmdirSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { buildCourseImages } from '../app/actions/build-course-images.ts';
+import { loadLabCourse } from '../app/course/course-cache.ts';
 import { defaultFlavour, findImage } from '../app/images/identity.ts';
-import { loadLabCourse } from '../app/session/course-cache.ts';
 import { createCourseStubLab, readCourseTopology } from '../course/load/course-topology.ts';
 import { getCourseDir } from '../course/model/courses.ts';
 import { getLesson } from '../course/progress/pick.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Argument, CommandUnknownOpts as Command, Option } from '@commander-js/extra-typings';
-import { loadLabCourse } from '../app/session/course-cache.ts';
+import { loadLabCourse } from '../app/course/course-cache.ts';
 import { getCourseDir, listCourses } from '../course/model/courses.ts';
 import { EXAMS_DIR } from '../course/model/file-names.ts';
 import {

@@ -1,4 +1,4 @@
-import { describeActiveFaults } from '../app/session/active-faults.ts';
+import { describeActiveFaults } from '../app/lab/active-faults.ts';
 import { assertValidLabName, type Lab } from '../lab/state/lab.ts';
 import { renderText } from './terminal/render/text.ts';
 import { detectStyle } from './terminal/style.ts';

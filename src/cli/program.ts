@@ -49,7 +49,7 @@ export async function runCommandLine(argv: readonly string[], version: string): 
     // Reject an invalid value before the command changes anything.
     readConfiguredScale();
     if (isCourseCommand) {
-      const { assertCourseLab } = await import('../app/session/incident-lab.ts');
+      const { assertCourseLab } = await import('../app/lab/incident-lab.ts');
       assertCourseLab(global.lab);
     }
     const handler = await load();

@@ -1,20 +1,20 @@
 import { createLabActions } from '../app/actions/create-lab-actions.ts';
 import { createIncidentActions } from '../app/actions/incident-actions.ts';
+import { openCourseState } from '../app/course/course-state.ts';
+import { defaultHandleDeps, type HandleDeps } from '../app/lab/handle.ts';
 import { createWatcher } from '../app/live/leader-election.ts';
 import { readOnlyDeps } from '../app/live/poller.ts';
-import { openCourseState } from '../app/session/course-state.ts';
-import { defaultSessionDeps, type SessionDeps } from '../app/session/session.ts';
 import { readLab, runsIncidents } from '../lab/state/lab.ts';
 import type { DeskOptions } from './desk.ts';
 
 /** External dependencies of a desk. Tests replace them with an in-memory lab. */
 export interface DeskDeps {
-  readonly actions: SessionDeps;
+  readonly actions: HandleDeps;
   /** Used by the live view and the terminals, which must keep their SSH connections open. */
-  readonly watcher: SessionDeps;
+  readonly watcher: HandleDeps;
 }
 
-export const defaultDeskDeps: DeskDeps = { actions: defaultSessionDeps, watcher: readOnlyDeps };
+export const defaultDeskDeps: DeskDeps = { actions: defaultHandleDeps, watcher: readOnlyDeps };
 
 /**
  * Loads what the desk of a lab needs. The caller must start the watcher.

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CommandUnknownOpts as Command } from '@commander-js/extra-typings';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { openCourseState } from '../../src/app/session/course-state.ts';
+import { openCourseState } from '../../src/app/course/course-state.ts';
 import { complete, completers } from '../../src/cli/complete.ts';
 import { buildProgram } from '../../src/cli/program.ts';
 import { markLessonEntered } from '../../src/course/progress/progress.ts';

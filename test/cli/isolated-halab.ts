@@ -55,9 +55,9 @@ export function createIsolatedHalab(): IsolatedHalab {
         return true;
       };
       // Import on each call, because a test may have reset the modules.
-      const { defaultSessionDeps } = await import('../../src/app/session/session.ts');
+      const { defaultHandleDeps } = await import('../../src/app/lab/handle.ts');
       const spies = [
-        assumeDaemonRuns(defaultSessionDeps),
+        assumeDaemonRuns(defaultHandleDeps),
         vi.spyOn(process.stdout, 'write').mockImplementation(capture),
         vi.spyOn(process.stderr, 'write').mockImplementation(capture),
       ];

@@ -11,8 +11,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { updateAttemptFile } from '../../src/app/attempts/attempt-file.ts';
-import { type Checkpoint, writeCheckpointFile } from '../../src/app/session/checkpoint-file.ts';
-import { writeProgress } from '../../src/app/session/progress-file.ts';
+import { writeProgress } from '../../src/app/course/progress-file.ts';
+import { type Checkpoint, writeCheckpointFile } from '../../src/app/lab/checkpoint-file.ts';
 import {
   createClassroomState,
   getClassroomDir,

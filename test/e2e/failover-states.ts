@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 import { assertLabNamed } from '../../scripts/protect-labs.ts';
 import { collectForFailoverCheck } from '../../src/app/diagnosis/failover.ts';
 import { openSession } from '../../src/app/saved-work/open.ts';
-import { runSteps } from '../../src/app/session/solve.ts';
+import { runSteps } from '../../src/app/tasks/solve.ts';
 import { evaluateCheck } from '../../src/checks/index.ts';
 import { getReachableMachines } from '../../src/checks/machines.ts';
 import { formatVerdict } from '../../src/checks/verdict.ts';

@@ -13,15 +13,15 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { parse } from 'yaml';
 import * as z from 'zod';
-import { runDrill } from '../../src/app/drills/run.ts';
-import { openSession } from '../../src/app/saved-work/open.ts';
 import {
   deleteCheckpoints,
   restoreCheckpoint,
   saveCurrentWork,
-} from '../../src/app/session/checkpoints.ts';
-import { runSteps } from '../../src/app/session/solve.ts';
+} from '../../src/app/checkpoints/checkpoints.ts';
+import { runDrill } from '../../src/app/drills/run.ts';
+import { openSession } from '../../src/app/saved-work/open.ts';
 import { waitUntilTaskSolved } from '../../src/app/smoke/expectations.ts';
+import { runSteps } from '../../src/app/tasks/solve.ts';
 import { getLesson } from '../../src/course/progress/pick.ts';
 import { evaluateTask } from '../../src/trial/settle.ts';
 import { HalabError } from '../../src/util/errors.ts';

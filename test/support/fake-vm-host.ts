@@ -2,14 +2,14 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished, vi } from 'vitest';
-import type { SessionDeps } from '../../src/app/session/session.ts';
+import type { HandleDeps } from '../../src/app/lab/handle.ts';
 import { getAddedBoxDir, getCurrentBox } from '../../src/lab/box/box.ts';
 
 /**
  * Makes sessions assume that the lab's daemon runs, until the returned spy is restored. The real
  * daemon starts from dist, which a unit test cannot rely on.
  */
-export function assumeDaemonRuns(deps: SessionDeps) {
+export function assumeDaemonRuns(deps: HandleDeps) {
   const { createEngine } = deps;
   return vi
     .spyOn(deps, 'createEngine')

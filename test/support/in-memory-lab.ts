@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import type { SessionDeps } from '../../src/app/session/session.ts';
+import type { HandleDeps } from '../../src/app/lab/handle.ts';
 import type { RawObservation } from '../../src/cluster/collect.ts';
 import type { Engine, PowerState } from '../../src/lab/engine/engine.ts';
 import { createLabState, type Lab, type LabState, writeLab } from '../../src/lab/state/lab.ts';
@@ -33,7 +33,7 @@ interface VmSnapshot {
  */
 export interface InMemoryLab {
   readonly lab: Lab;
-  readonly deps: SessionDeps;
+  readonly deps: HandleDeps;
   /** Every call to the hypervisor and to the VMs' shells, in order. */
   readonly calls: string[];
   readonly power: Record<string, PowerState>;

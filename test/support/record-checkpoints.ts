@@ -1,4 +1,4 @@
-import { writeCheckpointFile } from '../../src/app/session/checkpoint-file.ts';
+import { writeCheckpointFile } from '../../src/app/lab/checkpoint-file.ts';
 import type { Lab } from '../../src/lab/state/lab.ts';
 
 /** Replaces a lab's checkpoint list, without taking snapshots. */

@@ -23,7 +23,7 @@ vi.mock('node:timers/promises', () => ({
 vi.mock('../../src/app/images/context.ts', () => ({
   createImageContext: (options: object) => ({ ...world.context, ...options }),
 }));
-vi.mock('../../src/app/session/preflight.ts', () => ({ ensureHostReady: async () => {} }));
+vi.mock('../../src/app/lab/preflight.ts', () => ({ ensureHostReady: async () => {} }));
 vi.mock('../../src/cluster/observe.ts', async (importOriginal) => {
   const original = await importOriginal<{ observe: typeof observe }>();
   return {

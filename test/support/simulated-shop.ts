@@ -1,7 +1,7 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, vi } from 'vitest';
-import { defaultSessionDeps } from '../../src/app/session/session.ts';
+import { defaultHandleDeps } from '../../src/app/lab/handle.ts';
 import { getAddedCoursesDir } from '../../src/course/model/courses.ts';
 import type { Emit } from '../../src/util/events.ts';
 import { createImageLab, type ImageLab } from '../app/images/in-memory-images.ts';
@@ -29,11 +29,11 @@ beforeEach(() => {
   shop = simulateShop(memory, () => failing);
   Object.assign(world, { sleptMs: 0, context: imageLab.context, simulate: shop.simulateCluster });
   vi.spyOn(performance, 'now').mockImplementation(() => world.sleptMs);
-  const { createShell, createEngine, createConnections } = imageLab.context.sessionDeps;
-  vi.spyOn(defaultSessionDeps, 'createShell').mockImplementation(createShell);
-  vi.spyOn(defaultSessionDeps, 'createEngine').mockImplementation(createEngine);
-  vi.spyOn(defaultSessionDeps, 'createConnections').mockImplementation(createConnections);
-  vi.spyOn(defaultSessionDeps, 'findAccelerator').mockResolvedValue('tcg');
+  const { createShell, createEngine, createConnections } = imageLab.context.handleDeps;
+  vi.spyOn(defaultHandleDeps, 'createShell').mockImplementation(createShell);
+  vi.spyOn(defaultHandleDeps, 'createEngine').mockImplementation(createEngine);
+  vi.spyOn(defaultHandleDeps, 'createConnections').mockImplementation(createConnections);
+  vi.spyOn(defaultHandleDeps, 'findAccelerator').mockResolvedValue('tcg');
 });
 afterEach(() => {
   vi.restoreAllMocks();

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Session } from '../../src/app/session/session.ts';
+import type { Session } from '../../src/app/course/session.ts';
 import { checkSchema, getFollowUpCommands } from '../../src/checks/index.ts';
 import type { ClusterState } from '../../src/cluster/state.ts';
 import { evaluateTask, type SettleOptions } from '../../src/trial/settle.ts';

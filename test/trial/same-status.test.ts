@@ -1,12 +1,12 @@
 import '../support/shop-mocks.ts';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { createSession, type Session } from '../../src/app/course/session.ts';
 import { getDrillStatus } from '../../src/app/drills/drill-status.ts';
 import { runDrill } from '../../src/app/drills/run.ts';
 import { gradeCluster } from '../../src/app/exams/grade.ts';
 import { runFailoverTests } from '../../src/app/incidents/failover-tests.ts';
 import { evaluateTrial } from '../../src/app/scenarios/results.ts';
 import { measureTrial } from '../../src/app/scenarios/trial.ts';
-import { createSession, type Session } from '../../src/app/session/session.ts';
 import { checkSchema } from '../../src/checks/index.ts';
 import { findWorst, type VerdictStatus } from '../../src/checks/verdict.ts';
 import type { Criterion } from '../../src/course/model/exam.ts';

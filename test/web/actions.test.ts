@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { createLabActions } from '../../src/app/actions/create-lab-actions.ts';
-import { openCourseState } from '../../src/app/session/course-state.ts';
+import { openCourseState } from '../../src/app/course/course-state.ts';
 import { withLock } from '../../src/util/lock.ts';
 import { ActionRunner } from '../../src/web/actions.ts';
 import { until } from '../support/wait.ts';

@@ -6,6 +6,7 @@ import type { Emit } from '../../util/events.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { withLock } from '../../util/lock.ts';
 import { announcePlan } from '../../util/plan.ts';
+import { loadLabCourse } from '../course/course-cache.ts';
 import { enforceImageBudget } from '../images/budget.ts';
 import { ensureImage } from '../images/build.ts';
 import { createImageContext } from '../images/context.ts';
@@ -13,11 +14,10 @@ import { defaultFlavour, findBuildRoute } from '../images/identity.ts';
 import { listBuildStages } from '../images/stages.ts';
 import { markPendingClone } from '../images/start-from-image.ts';
 import { listAttemptImageTargets } from '../incidents/prepare.ts';
+import { ensureHostReady } from '../lab/preflight.ts';
 import { withTemporaryLab } from '../lifecycle/temporary-lab.ts';
 import { configureLab, type LabSettings } from '../lifecycle/up.ts';
-import { loadLabCourse } from '../session/course-cache.ts';
-import { ensureHostReady } from '../session/preflight.ts';
-import { createPlan } from '../session/stages.ts';
+import { createPlan } from '../tasks/stages.ts';
 
 /** The temporary lab on which `halab image build` runs the VMs. */
 const BUILD_LAB = 'image-build';

@@ -11,7 +11,11 @@ import { type Emit, printNotesToStderr } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';
 import { getHalabHome } from '../../util/paths.ts';
 import { describeTotal } from '../../util/plan.ts';
+import { type CourseState, openCourseState, revealNextHint } from '../course/course-state.ts';
 import { runAndRecordDrill } from '../drills/run-and-record.ts';
+import { defaultHandleDeps, type HandleDeps } from '../lab/handle.ts';
+import { isLabUp } from '../lab/is-lab-up.ts';
+import { assessHost, fixHost, type HostAssessment } from '../lab/preflight.ts';
 import { prepareLessonEntry, prepareLessonOnFirstEntry } from '../lessons/begin-lesson.ts';
 import { previewReset, resetLesson } from '../lessons/reset-lesson.ts';
 import { summarizeCourses } from '../lessons/summarize-courses.ts';
@@ -25,18 +29,14 @@ import {
   openSessionAllowingDrill,
   openSessionWithoutRecovery,
 } from '../saved-work/open.ts';
-import { checkTask } from '../session/check.ts';
-import { type CourseState, openCourseState, revealNextHint } from '../session/course-state.ts';
-import { isLabUp } from '../session/is-lab-up.ts';
-import { assessHost, fixHost, type HostAssessment } from '../session/preflight.ts';
-import { defaultSessionDeps, type SessionDeps } from '../session/session.ts';
+import { checkTask } from '../tasks/check.ts';
 import { offerCliInstall } from './cli-installation.ts';
 import type { HostDiagnosis, LabActions, LabStatus } from './lab-actions.ts';
 
 /** State that the actions of one lab share. */
 interface ActionContext {
   readonly labName: string;
-  readonly deps: SessionDeps;
+  readonly deps: HandleDeps;
   /** Wraps an emitter so that its events are also written to the lab's event log. */
   readonly withLog: (emit: Emit) => Emit;
   courseState: CourseState;
@@ -51,7 +51,7 @@ const ignoreEvents: Emit = () => {};
 export function createLabActions(
   labName: string,
   courseState: CourseState,
-  deps: SessionDeps = defaultSessionDeps,
+  deps: HandleDeps = defaultHandleDeps,
 ): LabActions {
   const context: ActionContext = {
     labName,

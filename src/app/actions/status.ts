@@ -1,14 +1,21 @@
 import type { Lesson, Task } from '../../course/model/lesson.ts';
 import { countSolved, type SolvedCounts } from '../../course/progress/help.ts';
-import { getCurrentLesson, getCurrentTask, type Progress } from '../../course/progress/progress.ts';
+import {
+  createEmptyProgress,
+  getCurrentLesson,
+  getCurrentTask,
+  type Progress,
+} from '../../course/progress/progress.ts';
 import type { FenceEvent, PowerState } from '../../lab/engine/engine.ts';
-import { type Lab, runsIncidents } from '../../lab/state/lab.ts';
+import { type Lab, readLab, runsIncidents } from '../../lab/state/lab.ts';
 import type { Machine } from '../../lab/state/machine.ts';
 import { sumOverFiles } from '../../util/disk-usage.ts';
 import { warnOnFailure } from '../../util/errors.ts';
+import { printNotesToStderr } from '../../util/events.ts';
+import { findCourseState } from '../course/course-state.ts';
+import { createLabHandle } from '../lab/handle.ts';
+import { findPendingStartup, type PendingStartup } from '../lab/startup.ts';
 import { buildLinkViews, type LinkView } from '../live/links.ts';
-import { openReadOnlySession } from '../saved-work/open.ts';
-import { findPendingStartup, type PendingStartup } from '../session/startup.ts';
 
 export interface MachineStatus extends Machine {
   readonly links: readonly LinkView[];
@@ -49,14 +56,15 @@ export interface StatusReport {
  * @throws HalabError (exit 2) if the lab does not exist.
  */
 export async function collectStatus(labName: string): Promise<StatusReport> {
-  const session = await openReadOnlySession(labName);
-  const { lab, engine } = session;
+  const lab = readLab(labName);
+  const handle = createLabHandle(lab, printNotesToStderr);
+  const { engine } = handle;
   const pendingStartup = findPendingStartup(lab);
   const problems: string[] = [];
   const tryQuery = <T>(query: Promise<T>) => warnOnFailure(query, (text) => problems.push(text));
   const [powerStates, cluster] = await Promise.all([
     tryQuery(engine.getStates()),
-    pendingStartup === null ? session.observe() : null,
+    pendingStartup === null ? handle.observe() : null,
   ]);
   const machines = lab.machines.map((machine): MachineStatus => {
     const observed = cluster?.machines[machine.name];
@@ -70,10 +78,12 @@ export async function collectStatus(labName: string): Promise<StatusReport> {
       unreachableReason: mayBeRunning && observed?.reachable === false ? observed.reason : null,
     };
   });
-  const progress = session.progress();
+  const courseState = await findCourseState(lab, printNotesToStderr);
+  const progress = courseState?.progress() ?? createEmptyProgress();
   const isForIncidents = runsIncidents(lab.state);
-  const lesson = isForIncidents ? null : getCurrentLesson(session.course, progress);
-  const checkpoints = (await tryQuery(session.checkpoints())) ?? session.registeredCheckpoints();
+  const lesson =
+    courseState && !isForIncidents ? getCurrentLesson(courseState.course, progress) : null;
+  const checkpoints = (await tryQuery(handle.checkpoints())) ?? handle.registeredCheckpoints();
   const exercises = isForIncidents ? await tryQuery(readExercises(labName)) : null;
   return {
     lab,
@@ -83,7 +93,7 @@ export async function collectStatus(labName: string): Promise<StatusReport> {
     exam: exercises?.exam ?? null,
     lesson,
     task: lesson === null ? null : getCurrentTask(lesson, progress),
-    solved: countSolved(progress, session.course.lessons),
+    solved: countSolved(progress, courseState?.course.lessons ?? []),
     challenge: progress.challenge ?? null,
     checkpointNames: checkpoints.map(({ name }) => name),
     checkpointSizeBytes: await tryQuery(engine.getCheckpointBytes()),

@@ -6,7 +6,7 @@ import type { Emit } from '../../util/events.ts';
 import { withFileLockSync } from '../../util/flock.ts';
 import { getHalabHome } from '../../util/paths.ts';
 import { readStateFile, writeStateFile } from '../../util/state-file.ts';
-import { examCommand } from '../session/incident-lab.ts';
+import { examCommand } from '../lab/incident-lab.ts';
 import { examAttemptSchema } from './exam-attempt.ts';
 
 const time = z.iso.datetime();

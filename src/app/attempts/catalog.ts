@@ -9,9 +9,8 @@ import type { Exam } from '../../course/model/exam.ts';
 import { EXAMS_DIR, INCIDENTS_DIR } from '../../course/model/file-names.ts';
 import type { Incident } from '../../course/model/incident.ts';
 import type { Course } from '../../course/model/lesson.ts';
-import type { Lab } from '../../lab/state/lab.ts';
-import { getReusableBox } from '../../lab/state/lab.ts';
-import { loadLabCourse } from '../session/course-cache.ts';
+import { getReusableBox, type Lab } from '../../lab/state/lab.ts';
+import { loadLabCourse } from '../course/course-cache.ts';
 
 /** Returns a lab as it would be with all machines of a course, without changing anything. */
 export function planLabFor(lab: Lab, course: string): Lab {

@@ -1,7 +1,7 @@
 import { readLabOrStub } from '../../lab/state/lab.ts';
 import { hasStash, listGradedStashes, listStashNames } from '../../lab/state/stashes.ts';
 import type { Emit } from '../../util/events.ts';
-import { isSavedByLearner, readCheckpointFile } from '../session/checkpoint-file.ts';
+import { isSavedByLearner, readCheckpointFile } from '../lab/checkpoint-file.ts';
 import { readAttemptFile } from './attempt-file.ts';
 
 /**

@@ -3,8 +3,8 @@ import type { PowerState } from '../../lab/engine/engine.ts';
 import type { DoctorResult } from '../../lab/host/doctor-result.ts';
 import type { Machine } from '../../lab/state/machine.ts';
 import { halabCommand } from '../../util/halab-command.ts';
+import { incidentCommand } from '../lab/incident-lab.ts';
 import { buildLinkViews } from '../live/links.ts';
-import { incidentCommand } from '../session/incident-lab.ts';
 import type { UnreadableVitals, Vitals } from './vitals.ts';
 
 /** The facts about a lab that `diagnoseLabFacts` examines. */

@@ -6,7 +6,7 @@ import { type Lab, runsIncidents } from '../../lab/state/lab.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { runLocally } from '../../util/local-runner.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
-import { findOverdueFaults } from '../session/active-faults.ts';
+import { findOverdueFaults } from '../lab/active-faults.ts';
 import { diagnoseIncidentLab, diagnoseLabFacts } from './diagnose.ts';
 import { diagnoseFailover } from './failover.ts';
 import { readVitals } from './vitals.ts';

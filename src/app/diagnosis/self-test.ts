@@ -16,13 +16,12 @@ import { withLock } from '../../util/lock.ts';
 import { getHalabHome } from '../../util/paths.ts';
 import { runStep } from '../../util/step.ts';
 import { scaleTimeout } from '../../util/timeouts.ts';
+import { restoreCheckpoint, saveCheckpoint } from '../checkpoints/checkpoints.ts';
 import { saveMachines, startBuildMachines } from '../images/build.ts';
 import { cloneImage } from '../images/clone.ts';
 import type { ImageContext } from '../images/context.ts';
-import { defaultFlavour } from '../images/identity.ts';
+import { createLabHandle, type LabHandle } from '../lab/handle.ts';
 import { withTemporaryLab } from '../lifecycle/temporary-lab.ts';
-import { restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
-import { createSession, type Session } from '../session/session.ts';
 import { collectReport } from './collect-report.ts';
 
 const LAB_NAME = 'self-test';
@@ -90,14 +89,14 @@ interface TestContext extends ImageContext {
 }
 
 /** Each test continues with the VMs of the previous one. In this order, the VMs boot only once. */
-const tests: Record<string, (session: Session, context: TestContext) => Promise<unknown>> = {
+const tests: Record<string, (handle: LabHandle, context: TestContext) => Promise<unknown>> = {
   boot: (_, context) => startBuildMachines(LAB_NAME, null, context),
-  network: (session, { emit }) =>
-    runStep(emit, { step: 'network', title: 'Testing the network' }, () => pingPeer(session)),
+  network: (handle, { emit }) =>
+    runStep(emit, { step: 'network', title: 'Testing the network' }, () => pingPeer(handle)),
   clone: testClone,
   checkpoint: testCheckpoint,
-  fence: (session, { emit }) =>
-    runStep(emit, { step: 'fence', title: 'Fencing node2' }, () => testFence(session)),
+  fence: (handle, { emit }) =>
+    runStep(emit, { step: 'fence', title: 'Fencing node2' }, () => testFence(handle)),
 };
 
 async function runTests(context: ImageContext): Promise<SelfTestReport> {
@@ -120,10 +119,10 @@ async function runTest(test: (typeof tests)[string], context: ImageContext) {
     if (event.type === 'note' && event.code === 'memory-unusable') detail = event.text;
     context.emit(event);
   };
-  const session = await createSession(readLab(LAB_NAME), emit, context.sessionDeps);
+  const handle = createLabHandle(readLab(LAB_NAME), emit, context.handleDeps);
   const startedMs = performance.now();
   const hasBooted = (): boolean => detail !== null;
-  await warnOnFailure(test(session, { ...context, emit, hasBooted }), (text) => {
+  await warnOnFailure(test(handle, { ...context, emit, hasBooted }), (text) => {
     status = 'failed';
     detail = text;
   });
@@ -146,61 +145,60 @@ async function saveLogs(results: readonly SelfTestResult[], { emit, run, deps }:
 }
 
 /** Runs a command on a node. Throws HalabError, starting with `failure`, unless it succeeds. */
-async function runOnNode({ shell }: Session, node: string, command: string, failure: string) {
+async function runOnNode({ shell }: LabHandle, node: string, command: string, failure: string) {
   const { exitCode, stdout, stderr } = await shell.runAsRoot(node, command, { timeoutMs: 120_000 });
   if (exitCode === 0) return;
   const output = (stderr.trim() || stdout.trim()).split('\n').at(-1);
   throw new HalabError(failure, { reason: `\`${command}\` failed on ${node}. ${output}` });
 }
 
-function pingPeer(session: Session): Promise<void> {
-  const command = `ping -c 1 -w ${scaleTimeout(30)} ${getMachine(session.lab, 'node2').ip}`;
-  return runOnNode(session, 'node1', command, 'node1 cannot reach node2.');
+function pingPeer(handle: LabHandle): Promise<void> {
+  const command = `ping -c 1 -w ${scaleTimeout(30)} ${getMachine(handle.lab, 'node2').ip}`;
+  return runOnNode(handle, 'node1', command, 'node1 cannot reach node2.');
 }
 
 /** /run is a tmpfs, so its marker survives only if the memory is restored. */
 const markerFiles = { disk: '/var/tmp/self-test', memory: '/run/self-test' } as const;
 
-async function writeMarkers(session: Session, value: string): Promise<void> {
+async function writeMarkers(handle: LabHandle, value: string): Promise<void> {
   const command = `echo ${value} | tee ${markerFiles.disk} ${markerFiles.memory} && sync`;
-  await forEachMachine(nodes, (node) => runOnNode(session, node, command, 'Cannot write a file.'));
+  await forEachMachine(nodes, (node) => runOnNode(handle, node, command, 'Cannot write a file.'));
 }
 
-async function assertRestored(session: Session, value: string, context: TestContext) {
+async function assertRestored(handle: LabHandle, value: string, context: TestContext) {
   for (const part of context.hasBooted() ? (['disk'] as const) : (['disk', 'memory'] as const)) {
     const command = `grep -x ${value} ${markerFiles[part]}`;
     await forEachMachine(nodes, (node) =>
-      runOnNode(session, node, command, `The ${part} of ${node} was not restored.`),
+      runOnNode(handle, node, command, `The ${part} of ${node} was not restored.`),
     );
   }
-  await pingPeer(session);
+  await pingPeer(handle);
 }
 
-async function testClone(session: Session, context: TestContext): Promise<void> {
-  await writeMarkers(session, 'image');
-  const target = { course: session.course, lesson: null, flavour: defaultFlavour };
+async function testClone(handle: LabHandle, context: TestContext): Promise<void> {
+  await writeMarkers(handle, 'image');
   const image = await saveMachines(
-    session,
-    { target, parent: null, inputs: IMAGE_INPUTS },
+    handle,
+    { lessonId: null, parent: null, inputs: IMAGE_INPUTS },
     context,
   );
   throwIfAborted(context.signal);
   await assertRestored(await cloneImage(LAB_NAME, image, context), 'image', context);
 }
 
-async function testCheckpoint(session: Session, context: TestContext): Promise<void> {
-  await writeMarkers(session, 'checkpoint');
-  await saveCheckpoint(session, { name: LAB_NAME, lesson: null, builtFrom: null }, context.emit);
-  await writeMarkers(session, 'later');
-  await restoreCheckpoint(session, LAB_NAME, context.emit);
-  await assertRestored(session, 'checkpoint', context);
+async function testCheckpoint(handle: LabHandle, context: TestContext): Promise<void> {
+  await writeMarkers(handle, 'checkpoint');
+  await saveCheckpoint(handle, { name: LAB_NAME, lesson: null, builtFrom: null }, context.emit);
+  await writeMarkers(handle, 'later');
+  await restoreCheckpoint(handle, LAB_NAME, context.emit);
+  await assertRestored(handle, 'checkpoint', context);
 }
 
-async function testFence(session: Session): Promise<void> {
+async function testFence(handle: LabHandle): Promise<void> {
   for (const [action, expected] of Object.entries({ off: 'off', on: 'running' })) {
     const command = `fence_virt -D /dev/ttyS1 -t ${scaleTimeout(60)} -n ${getPlugName('node2')} -o ${action}`;
-    await runOnNode(session, 'node1', command, `node1 cannot power node2 ${action}.`);
-    const { node2: power } = await session.engine.getStates();
+    await runOnNode(handle, 'node1', command, `node1 cannot power node2 ${action}.`);
+    const { node2: power } = await handle.engine.getStates();
     if (power !== expected)
       throw new HalabError(`The fence device confirmed "${action}", but node2 is ${power}.`);
   }

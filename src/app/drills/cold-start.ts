@@ -9,10 +9,10 @@ import { runTrial } from '../../trial/run.ts';
 import type { Stage, TrialStep } from '../../trial/steps.ts';
 import { warnOnFailure } from '../../util/errors.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
+import { deleteCheckpoints, saveCurrentWork } from '../checkpoints/checkpoints.ts';
+import type { Session } from '../course/session.ts';
+import { internalCheckpoints } from '../lab/checkpoint-file.ts';
 import { withSavedWork } from '../saved-work/saved-work.ts';
-import { internalCheckpoints } from '../session/checkpoint-file.ts';
-import { deleteCheckpoints, saveCurrentWork } from '../session/checkpoints.ts';
-import type { Session } from '../session/session.ts';
 import type { DrillOutcome } from './result.ts';
 
 /**

@@ -17,7 +17,7 @@ import type { FaultName } from '../../trial/faults/kinds/index.ts';
 import { revertFault } from '../../trial/faults/revert.ts';
 import type { Emit } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';
-import { openSession, openSessionWithoutRecovery } from '../saved-work/open.ts';
+import { openLab, openLabWithoutRecovery } from '../saved-work/open.ts';
 
 /** How long a fault's timer waits for the lab's lock. This is longer than any drill or reset. */
 const TIMER_LOCK_TIMEOUT_MS = 3_600_000;
@@ -34,7 +34,7 @@ interface FaultRequest {
 /**
  * Injects a fault that the learner requested. The lab's lock is released right after the injection.
  * Another process can therefore revert the fault while the caller is still watching the cluster.
- * @returns The open session and the result of the injection.
+ * @returns The lab's handle and the result of the injection.
  * @throws HalabError (exit 2) if the lab or the machine does not exist.
  */
 export async function injectManualFault(
@@ -43,17 +43,17 @@ export async function injectManualFault(
   { emit, signal }: { emit: Emit; signal: AbortSignal },
 ) {
   if (machine !== undefined) assertMachineExists(readLab(labName), machine);
-  const session = await openSession(labName, emit);
-  const target = machine ?? (await findDefaultTarget(session));
+  const handle = await openLab(labName, emit);
+  const target = machine ?? (await findDefaultTarget(handle));
   const injection = await withLock(labName, `injecting the fault ${kind} on ${target}`, () =>
-    injectFault(session, kind, target, {
+    injectFault(handle, kind, target, {
       emit,
       signal,
       parameters,
       ...(durationSeconds === undefined ? {} : { durationSeconds }),
     }),
   );
-  return { session, injection };
+  return { handle, injection };
 }
 
 /** Returns the active node, or the first node if no service runs. */
@@ -93,10 +93,10 @@ export async function revertMatchingFaults(
     // Reverting one kind of fault does not require recovering an interrupted drill. An interrupted
     // checkpoint must be recovered first, because it may have left the VM paused.
     const canSkipRecovery = kind !== undefined && !hasPendingCheckpoint(readLab(labName).state);
-    const open = isTimer || canSkipRecovery ? openSessionWithoutRecovery : openSession;
-    const session = await open(labName, emit, { isLocked: true });
+    const open = isTimer || canSkipRecovery ? openLabWithoutRecovery : openLab;
+    const handle = await open(labName, emit, { isLocked: true });
     const faults = readLab(labName).state.activeFaults.filter(matches);
-    for (const fault of faults) await revertFault(session, fault, emit);
+    for (const fault of faults) await revertFault(handle, fault, emit);
     return faults;
   };
   // A timer waits for the lock instead of failing when another process happens to hold it.

@@ -2,7 +2,7 @@ import type { FormattedVerdict } from '../../checks/verdict.ts';
 import type { OutageExplanation } from '../../cluster/outage/phases.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import type { OutageBreakdown } from '../../util/events.ts';
-import type { JournalExcerpt } from '../session/checkpoint-file.ts';
+import type { JournalExcerpt } from '../lab/checkpoint-file.ts';
 import type { Outage } from './outage.ts';
 import type { MeasuredAnswers } from './predictions.ts';
 

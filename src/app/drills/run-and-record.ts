@@ -1,12 +1,12 @@
 import type { Drill, Lesson } from '../../course/model/lesson.ts';
 import { markDrillPassed } from '../../course/progress/progress.ts';
-import { type LabContext, withLab } from '../saved-work/open.ts';
+import { type LabContext, withSession } from '../saved-work/open.ts';
 import { type DrillResult, runDrill } from './run.ts';
 
 /**
  * Runs a lesson's drill while holding the lab's lock. If the drill passes, this records the result
  * in the learner's progress.
- * @throws The errors of `withLab` and `runDrill`.
+ * @throws The errors of `withSession` and `runDrill`.
  */
 export const runAndRecordDrill = (
   context: LabContext,
@@ -14,7 +14,7 @@ export const runAndRecordDrill = (
   drill: Drill,
   signal?: AbortSignal,
 ): Promise<DrillResult> =>
-  withLab(context, 'work-on-course', `running the drill "${drill.title}"`, async (session) => {
+  withSession(context, 'work-on-course', `running the drill "${drill.title}"`, async (session) => {
     const result = await runDrill(session, drill, { emit: context.emit, signal });
     if (result.passed)
       session.update((progress) =>

@@ -8,7 +8,7 @@ import { runTrial } from '../../trial/run.ts';
 import type { Expectation } from '../../trial/steps.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import type { Session } from '../session/session.ts';
+import type { Session } from '../course/session.ts';
 import { runColdStart } from './cold-start.ts';
 import { runFaultDrill } from './fault-drill.ts';
 import type { DrillOutcome, StartState } from './result.ts';

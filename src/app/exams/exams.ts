@@ -23,6 +23,8 @@ import {
   getCurrentPart,
   getRemainingSeconds,
 } from '../attempts/exam-attempt.ts';
+import { restoreCheckpoint, saveCurrentWork } from '../checkpoints/checkpoints.ts';
+import type { Session } from '../course/session.ts';
 import { listStartStages } from '../images/stages.ts';
 import { isClientRunning } from '../incidents/client.ts';
 import {
@@ -34,17 +36,15 @@ import {
   prepareIncident,
   resetCluster,
 } from '../incidents/prepare.ts';
-import { openSession, openSessionWithoutRecovery } from '../saved-work/open.ts';
 import {
   ensureDiskSpaceForCheckpoint,
   internalCheckpoints,
   pruneStashes,
   writeCheckpointFile,
-} from '../session/checkpoint-file.ts';
-import { restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
-import { examCommand } from '../session/incident-lab.ts';
-import type { Session } from '../session/session.ts';
-import { createPlan, describeRestoreStage } from '../session/stages.ts';
+} from '../lab/checkpoint-file.ts';
+import { examCommand } from '../lab/incident-lab.ts';
+import { openSession, openSessionWithoutRecovery } from '../saved-work/open.ts';
+import { createPlan, describeRestoreStage } from '../tasks/stages.ts';
 import { gradeWork, listGradingStages, mergeResults } from './grade.ts';
 import { buildAndReserveImages, listExamTargets } from './images.ts';
 import { keepSubmittedWork, releaseGradedWork } from './submitted-work.ts';

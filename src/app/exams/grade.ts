@@ -18,12 +18,12 @@ import { HalabError } from '../../util/errors.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
 import { runStep } from '../../util/step.ts';
 import type { CriterionResult } from '../attempts/exam-attempt.ts';
+import type { Session } from '../course/session.ts';
 import { isClientStopped } from '../incidents/client.ts';
 import { runFailoverTests } from '../incidents/failover-tests.ts';
 import { evaluateRepair } from '../incidents/grade.ts';
 import type { Grade } from '../incidents/requirements.ts';
-import type { Session } from '../session/session.ts';
-import type { LabStage } from '../session/stages.ts';
+import type { LabStage } from '../tasks/stages.ts';
 
 // Grades the parts of an exam. The grading disturbs the cluster, and does not put it back. It
 // reports the same steps whatever the results are, because those stay hidden until the exam ends.

@@ -14,7 +14,7 @@ import {
   type PrepareOptions,
   switchCourse,
 } from '../incidents/prepare.ts';
-import { ensureHostReady } from '../session/preflight.ts';
+import { ensureHostReady } from '../lab/preflight.ts';
 
 /** Lists the lab images from which the parts of an exam start. Parts may share an image. */
 export async function listExamTargets(lab: Lab, exam: Exam): Promise<ImageTarget[]> {

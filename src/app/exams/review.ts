@@ -10,7 +10,7 @@ import { createImageContext } from '../images/context.ts';
 import { restoreStash } from '../images/stash.ts';
 import type { PrepareOptions } from '../incidents/prepare.ts';
 import { formatDebrief, formatSteps } from '../incidents/views.ts';
-import { examCommand } from '../session/incident-lab.ts';
+import { examCommand } from '../lab/incident-lab.ts';
 import { loadPartContent, readExamAttempt } from './exams.ts';
 import { getPartStash } from './submitted-work.ts';
 

@@ -4,9 +4,9 @@ import type { Lab } from '../../lab/state/lab.ts';
 import { getUngradedMarker, hasStash } from '../../lab/state/stashes.ts';
 import type { Emit } from '../../util/events.ts';
 import type { ExamAttempt } from '../attempts/exam-attempt.ts';
+import type { Session } from '../course/session.ts';
 import { stashCheckpoint } from '../images/stash.ts';
-import { internalCheckpoints } from '../session/checkpoint-file.ts';
-import type { Session } from '../session/session.ts';
+import { internalCheckpoints } from '../lab/checkpoint-file.ts';
 
 /** Names the stash that holds the submitted VMs of a part. Parts count from 1. */
 export const getPartStash = (partNumber: number) => ({

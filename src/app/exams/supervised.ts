@@ -12,11 +12,15 @@ import {
   getCurrentPart,
   getDeadline,
 } from '../attempts/exam-attempt.ts';
+import {
+  restoreCheckpoint,
+  saveBeforeReplacing,
+  saveCurrentWork,
+} from '../checkpoints/checkpoints.ts';
 import type { PrepareOptions } from '../incidents/prepare.ts';
 import { listHealthChecks } from '../incidents/requirements.ts';
+import { internalCheckpoints } from '../lab/checkpoint-file.ts';
 import { openSession, openSessionWithoutRecovery } from '../saved-work/open.ts';
-import { internalCheckpoints } from '../session/checkpoint-file.ts';
-import { restoreCheckpoint, saveBeforeReplacing, saveCurrentWork } from '../session/checkpoints.ts';
 import {
   advanceExam,
   assertCanSubmit,

@@ -14,10 +14,11 @@ import { LabBusyError, withLock } from '../../util/lock.ts';
 import { makeDir } from '../../util/paths.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 import { runStep } from '../../util/step.ts';
-import { prepareForSave } from '../session/checkpoints.ts';
-import { assertEntryChecksPass, runLessonStart, solveLessons } from '../session/reset.ts';
-import { clearFailures, isTimeout } from '../session/resource-failures.ts';
-import { createSession, type Session } from '../session/session.ts';
+import { prepareForSave } from '../checkpoints/checkpoints.ts';
+import { clearFailures, isTimeout } from '../checkpoints/resource-failures.ts';
+import { createSession } from '../course/session.ts';
+import { createLabHandle, type LabHandle } from '../lab/handle.ts';
+import { assertEntryChecksPass, runLessonStart, solveLessons } from '../tasks/reset.ts';
 import { describeImage, ensureFreeSpace } from './budget.ts';
 import { cloneImage } from './clone.ts';
 import type { ImageContext } from './context.ts';
@@ -28,6 +29,7 @@ import {
   fitsAccelerator,
   hashImageInputs,
   type ImageTarget,
+  newMachines,
 } from './identity.ts';
 
 /** The space that a build leaves for what the VMs write to their disks. */
@@ -74,19 +76,24 @@ async function buildImage(
   target: ImageTarget,
   context: ImageContext,
 ): Promise<Image> {
-  const { lesson, flavour } = target;
   const { emit, signal } = context;
   const { parent, lessonsToSolve } = findBuildRoute(readLab(labName), target);
   throwIfAborted(signal);
-  const session = await startBuildMachines(labName, parent, context);
-  if (lesson !== null) {
+  const handle = await startBuildMachines(labName, parent, context);
+  if (target.lesson !== null) {
+    const { lesson, flavour } = target;
+    const session = await createSession(handle.lab, emit, context.handleDeps);
     await solveLessons(session, lessonsToSolve, { emit, flavour, signal });
     throwIfAborted(signal);
     await runLessonStart(session, lesson, emit);
     await assertEntryChecksPass(session, lesson, signal);
   }
   throwIfAborted(signal);
-  return saveMachines(session, { target, parent }, context);
+  const inputs = hashImageInputs(handle.lab, target);
+  // The start of a first lesson without setup scripts is the image of new VMs.
+  const isNew = inputs === hashImageInputs(handle.lab, newMachines);
+  const lessonId = isNew ? null : (target.lesson?.id ?? null);
+  return saveMachines(handle, { lessonId, parent, inputs }, context);
 }
 
 /**
@@ -97,7 +104,7 @@ export async function startBuildMachines(
   labName: string,
   parent: Image | null,
   context: ImageContext,
-): Promise<Session> {
+): Promise<LabHandle> {
   await removeMachines(readLab(labName), context.run, context.deps);
   const lab = readLab(labName);
   // The RAM files are sparse, and QEMU dies of SIGBUS if one of them cannot grow.
@@ -107,38 +114,33 @@ export async function startBuildMachines(
   const purpose = { isBuildingImage: true };
   if (parent !== null) return cloneImage(labName, parent, context, purpose);
   const created = await bringUp(updateLab(lab, purpose), context);
-  return createSession(created, context.emit, context.sessionDeps);
+  return createLabHandle(created, context.emit, context.handleDeps);
 }
 
 /**
  * Stores the running VMs as a new image, and removes them. They must never run again, because the
  * image now shares their files.
- * @param inputs Replaces the hash of the target as the identity of the image.
+ * @param lessonId Names the image in lists. It is null for new VMs.
+ * @param inputs The hash that identifies the image.
  * @throws HalabError if resource operations keep timing out.
  */
 export function saveMachines(
-  session: Session,
-  {
-    target,
-    parent,
-    inputs = hashImageInputs(session.lab, target),
-  }: { target: ImageTarget; parent: Image | null; inputs?: string },
+  handle: LabHandle,
+  { lessonId, parent, inputs }: { lessonId: string | null; parent: Image | null; inputs: string },
   { emit, run, deps }: ImageContext,
 ): Promise<Image> {
-  const { lab, engine } = session;
+  const { lab, engine } = handle;
   const { name, course, accelerator, memory: memoryMiB, cpus } = lab.state;
-  // The start of a first lesson without setup scripts is the image of new VMs.
-  const isNew = inputs === hashImageInputs(lab, { ...target, lesson: null });
-  const start = isNew ? null : target.lesson && { course, lesson: target.lesson.id };
+  const start = lessonId === null ? null : { course, lesson: lessonId };
   const title = `Saving the image "${describeImage({ manifest: { start } })}"`;
   return runStep(emit, { step: 'image-save', title, estimateSeconds: 15 }, async () => {
     // Operations can time out on an overloaded host, and every clone would inherit those failures.
-    const { state } = await clearFailures(session, {
-      poll: async () => ({ state: await session.observe({ extendedTimeout: true }) }),
+    const { state } = await clearFailures(handle, {
+      poll: async () => ({ state: await handle.observe({ extendedTimeout: true }) }),
       isUnwanted: isTimeout,
     });
-    await removeCredentials(session);
-    const health = await prepareForSave(session, state);
+    await removeCredentials(handle);
+    const health = await prepareForSave(handle, state);
     const captured = await engine.images.capture();
     const hardware = { ...getVirtualCpu(accelerator), machineType: captured.machineType };
     const workDir = labFiles.newImage(lab);
@@ -154,7 +156,7 @@ export function saveMachines(
 }
 
 /** Removes the lab's SSH key from the VMs. Connections that are open stay usable. */
-async function removeCredentials({ lab, shell }: Session): Promise<void> {
+async function removeCredentials({ lab, shell }: LabHandle): Promise<void> {
   const names = lab.machines.map(({ name }) => name);
   const script = loadShellScript('app/images/scripts/remove-credentials.sh');
   await forEachMachine(names, async (name) => {

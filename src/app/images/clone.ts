@@ -10,9 +10,9 @@ import { removeMachines } from '../../lab/lifecycle/tear-down.ts';
 import { type Lab, type LabState, labFiles, readLab, updateLab } from '../../lab/state/lab.ts';
 import { sumMemoryMiB } from '../../lab/state/topology.ts';
 import { runStep } from '../../util/step.ts';
-import { restoreSnapshots } from '../session/checkpoints.ts';
-import { readImageHealth } from '../session/image-health.ts';
-import { createSession, type Session } from '../session/session.ts';
+import { restoreSnapshots } from '../checkpoints/checkpoints.ts';
+import { createLabHandle, type LabHandle } from '../lab/handle.ts';
+import { readImageHealth } from '../lab/image-health.ts';
 import { describeImage, ensureFreeSpace } from './budget.ts';
 import type { ImageContext } from './context.ts';
 
@@ -26,8 +26,8 @@ export async function cloneImage(
   image: Image,
   context: ImageContext,
   purpose: Pick<LabState, 'isBuildingImage'> = {},
-): Promise<Session> {
-  const { emit, run, deps, sessionDeps } = context;
+): Promise<LabHandle> {
+  const { emit, run, deps, handleDeps } = context;
   assertCanClone(readLab(labName), image);
   const health = readImageHealth(image);
   const title = `Cloning the VMs from the image "${describeImage(image)}"`;
@@ -38,10 +38,10 @@ export async function cloneImage(
     const sizeMiB = sumMemoryMiB(lab.machines);
     ensureFreeSpace({ dir: lab.dir, sizeMiB, purpose: 'clone the lab image' }, [], emit);
     rmSync(labFiles.knownHosts(lab), { force: true });
-    const session = await createSession(lab, emit, sessionDeps);
+    const handle = createLabHandle(lab, emit, handleDeps);
     const checkpoint = { ...health, name: `image-${image.id}`, lesson: null, isImage: true };
-    await restoreSnapshots(session, checkpoint, reportProgress, emit);
-    return session;
+    await restoreSnapshots(handle, checkpoint, reportProgress, emit);
+    return handle;
   });
 }
 

@@ -1,13 +1,13 @@
 import { type BringUpOptions, defaultLabDeps, type LabDeps } from '../../lab/lifecycle/step.ts';
 import type { Emit } from '../../util/events.ts';
 import { runLocally } from '../../util/local-runner.ts';
-import { findAccelerator } from '../session/preflight.ts';
-import { defaultSessionDeps, type SessionDeps } from '../session/session.ts';
+import { defaultHandleDeps, type HandleDeps } from '../lab/handle.ts';
+import { findAccelerator } from '../lab/preflight.ts';
 
 /** The options and external dependencies of building and cloning images. Tests pass fakes. */
 export interface ImageContext extends BringUpOptions {
   readonly deps: LabDeps;
-  readonly sessionDeps: SessionDeps;
+  readonly handleDeps: HandleDeps;
 }
 
 /** Creates the context for working with real VMs. */
@@ -23,5 +23,5 @@ export const createImageContext = ({
   run: runLocally,
   findAccelerator,
   deps: defaultLabDeps,
-  sessionDeps: defaultSessionDeps,
+  handleDeps: defaultHandleDeps,
 });

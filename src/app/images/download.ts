@@ -16,10 +16,11 @@ export async function downloadImage(
   let published = await findPublishedFile('image', hashImageInputs(lab, target), { emit, signal });
   // The user has been told that the target is not published. One such note is enough.
   const quiet = { emit: () => {}, signal };
-  for (const lesson of findBuildRoute(lab, target).lessonsToSolve.slice(1).reverse()) {
-    const inputs = hashImageInputs(lab, { ...target, lesson });
-    published ??= await findPublishedFile('image', inputs, quiet);
-  }
+  if (target.lesson !== null)
+    for (const lesson of findBuildRoute(lab, target).lessonsToSolve.slice(1).reverse()) {
+      const inputs = hashImageInputs(lab, { ...target, lesson });
+      published ??= await findPublishedFile('image', inputs, quiet);
+    }
   if (published === null) return null;
   const { importImages } = await import('../../lab/image/transfer.ts');
   await importImages(published.url, emit, { sha256: published.sha256, signal });

@@ -11,22 +11,25 @@ import { findBestImage, type Image, listImages } from '../../lab/image/store.ts'
 import { findCpuMismatch } from '../../lab/state/accelerator.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import { vagrantDir } from '../../util/paths.ts';
-import { getLessonCheckpointName } from '../session/checkpoint-file.ts';
-import { findResetRoute } from '../session/reset-route.ts';
+import { getLessonCheckpointName } from '../lab/checkpoint-file.ts';
+import { findResetRoute } from '../tasks/reset-route.ts';
 
 /** The tool that solves earlier lessons by default. pcs takes at least twice as long. */
 export const defaultFlavour: Flavour = 'crmsh';
 
-/** The state of the VMs that an image holds. */
-export interface ImageTarget {
+/** The start of a lesson. */
+export interface LessonImageTarget {
   readonly course: Course;
-  /** The image holds the start of this lesson, or newly provisioned VMs if it is null. */
-  readonly lesson: Lesson | null;
+  readonly lesson: Lesson;
   /** The tool whose solutions solve the lesson's prerequisites. */
   readonly flavour: Flavour;
 }
 
-export type LessonImageTarget = ImageTarget & { readonly lesson: Lesson };
+/** Newly provisioned VMs, which are the same for all courses and scenarios with one topology. */
+export const newMachines = { lesson: null } as const;
+
+/** The state of the VMs that an image holds. */
+export type ImageTarget = LessonImageTarget | typeof newMachines;
 
 /** Returns the name of a lab's box, even if the lab has not been started yet. */
 export const getBoxName = ({ state }: Lab): string => state.box || getCourseBox(state).name;
@@ -36,24 +39,24 @@ export const getBoxName = ({ state }: Lab): string => state.box || getCourseBox(
  * and the scripts that run on the VMs. Names are not included, so courses that have their first
  * lessons in common share the images of those lessons.
  */
-export function hashImageInputs(lab: Lab, { course, lesson, flavour }: ImageTarget): string {
-  const solved = (lesson === null ? [] : getPrerequisites(course, lesson)).map(
-    ({ start, tasks }) => [
-      flavour,
-      start?.steps,
-      tasks.filter(({ exercise }) => !exercise).map(({ solution }) => solution),
-    ],
-  );
+export function hashImageInputs(lab: Lab, target: ImageTarget): string {
   const inputs = [
     IMAGE_FORMAT,
     getBoxName(lab),
     readFileSync(join(vagrantDir, 'provision', 'machine.sh'), 'utf8'),
     [lab.machines, lab.state.cpus],
-    solved,
-    lesson?.start?.steps ?? null,
+    target.lesson === null ? [] : listSolutions(target),
+    target.lesson?.start?.steps ?? null,
   ];
   return createHash('sha256').update(JSON.stringify(inputs)).digest('hex');
 }
+
+const listSolutions = ({ course, lesson, flavour }: LessonImageTarget) =>
+  getPrerequisites(course, lesson).map(({ start, tasks }) => [
+    flavour,
+    start?.steps,
+    tasks.filter(({ exercise }) => !exercise).map(({ solution }) => solution),
+  ]);
 
 /** Returns whether an image was saved under a lab's accelerator, and on this CPU vendor. */
 export const fitsAccelerator = (lab: Lab, { manifest }: Image): boolean =>
@@ -76,9 +79,9 @@ export interface BuildRoute {
 
 /** Finds the image on this host from which the fewest lessons lead to the target. */
 export function findBuildRoute(lab: Lab, target: ImageTarget, images = listImages()): BuildRoute {
+  const base = findImage(lab, newMachines, images);
+  if (target.lesson === null) return { parent: base, lessonsToSolve: [] };
   const { course, lesson } = target;
-  const base = findImage(lab, { ...target, lesson: null }, images);
-  if (lesson === null) return { parent: base, lessonsToSolve: [] };
   // The image of a lesson holds the same state as its checkpoint, so a reset's rules apply.
   const imagesByCheckpoint = new Map(
     course.lessons.flatMap((candidate) => {

@@ -1,15 +1,20 @@
 import { listImages } from '../../lab/image/store.ts';
 import type { Lab } from '../../lab/state/lab.ts';
-import { getLessonCheckpointName } from '../session/checkpoint-file.ts';
-import { findResetRoute } from '../session/reset-route.ts';
+import { getLessonCheckpointName } from '../lab/checkpoint-file.ts';
+import { findResetRoute } from '../tasks/reset-route.ts';
 import {
   describeRestoreStage,
   estimateScriptSeconds,
   type LabStage,
   listCreationStages,
   listSolveStages,
-} from '../session/stages.ts';
-import { hashImageInputs, type ImageTarget, omitRedundantLessons } from './identity.ts';
+} from '../tasks/stages.ts';
+import {
+  hashImageInputs,
+  type ImageTarget,
+  newMachines,
+  omitRedundantLessons,
+} from './identity.ts';
 
 /**
  * Lists the stages that build the missing images of the targets, in the given order. A build starts
@@ -23,17 +28,17 @@ export function listBuildStages(lab: Lab, targets: readonly ImageTarget[]): LabS
   const listCreation = (): LabStage[] => listCreationStages(lab).slice(creations++ === 0 ? 0 : -1);
   const listStages = (target: ImageTarget): LabStage[] => {
     if (isBuilt(target)) return [];
-    const { course, lesson, flavour } = target;
-    if (lesson === null) {
+    if (target.lesson === null) {
       built.add(hashImageInputs(lab, target));
       const title = 'Save the new VMs as a lab image';
       return [...listCreation(), { title, seconds: 15, stepIds: ['image-save'] }];
     }
+    const { course, lesson, flavour } = target;
     const starts = course.lessons
       .filter((candidate) => isBuilt({ ...target, lesson: candidate }))
       .map(({ id }) => getLessonCheckpointName(id));
     const { checkpoint, lessonsToSolve } = findResetRoute(course, lesson, starts);
-    const hasParent = checkpoint !== null || isBuilt({ ...target, lesson: null });
+    const hasParent = checkpoint !== null || isBuilt(newMachines);
     built.add(hashImageInputs(lab, target));
     const save = {
       title: `Save the lab image for "${lesson.id}"`,

@@ -5,10 +5,10 @@ import { ensureBox } from '../../lab/lifecycle/box.ts';
 import { getEngine } from '../../lab/lifecycle/step.ts';
 import { type Lab, readLab, updateLab } from '../../lab/state/lab.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
-import { getLessonCheckpointName, writeCheckpointFile } from '../session/checkpoint-file.ts';
-import { readImageHealth } from '../session/image-health.ts';
-import { assertEntryChecksPass, hashLessonStart, type ImageSource } from '../session/reset.ts';
-import { createSession, type Session } from '../session/session.ts';
+import { createSession, type Session } from '../course/session.ts';
+import { getLessonCheckpointName, writeCheckpointFile } from '../lab/checkpoint-file.ts';
+import { readImageHealth } from '../lab/image-health.ts';
+import { assertEntryChecksPass, hashLessonStart, type ImageSource } from '../tasks/reset.ts';
 import { enforceImageBudget, getImageBudgetBytes } from './budget.ts';
 import { ensureImage } from './build.ts';
 import { assertCanClone, cloneImage } from './clone.ts';
@@ -30,8 +30,8 @@ export async function startFromImage(
   context: ImageContext,
   finish: (session: Session) => void = () => {},
 ): Promise<Session> {
-  const { course, lesson } = target;
-  const { emit, signal, sessionDeps } = context;
+  const { lesson } = target;
+  const { emit, signal, handleDeps } = context;
   const current = readLab(labName);
   // Reject a damaged image before a working lab is marked as incomplete.
   const replacement = current.state.complete ? findImage(current, target) : null;
@@ -48,15 +48,17 @@ export async function startFromImage(
     enforceImageBudget([image], emit);
   }
   throwIfAborted(signal);
-  const session = await cloneImage(labName, image, context);
+  const clone = await cloneImage(labName, image, context);
+  const session = await createSession(clone.lab, emit, handleDeps);
   if (lesson !== null) {
     await assertEntryChecksPass(session, lesson, signal, { isIdle: true });
     const checkpoint = {
       ...readImageHealth(image),
       name: getLessonCheckpointName(lesson.id),
       lesson: lesson.id,
+      lessonTitle: lesson.title,
       createdAt: new Date().toISOString(),
-      builtFrom: hashLessonStart(course, lesson, lab.state.box),
+      builtFrom: hashLessonStart(session.course, lesson, lab.state.box),
       isImage: true,
     };
     writeCheckpointFile(lab, [checkpoint]);
@@ -65,7 +67,7 @@ export async function startFromImage(
   return createSession(
     updateLab(lab, { complete: true, pendingClone: undefined }),
     emit,
-    sessionDeps,
+    handleDeps,
   );
 }
 

@@ -6,10 +6,11 @@ import { type Lab, labFiles, readLab, updateLab } from '../../lab/state/lab.ts';
 import { deleteStashes, getStash, getUngradedMarker } from '../../lab/state/stashes.ts';
 import { writeFileDurably } from '../../util/durable-file.ts';
 import { makeDir } from '../../util/paths.ts';
-import { readCheckpointFile, writeCheckpointFile } from '../session/checkpoint-file.ts';
-import { restoreCheckpoint } from '../session/checkpoints.ts';
-import { openLabImage } from '../session/restore-image.ts';
-import { createSession, type Session } from '../session/session.ts';
+import { restoreCheckpoint } from '../checkpoints/checkpoints.ts';
+import { openLabImage } from '../checkpoints/restore-image.ts';
+import type { Session } from '../course/session.ts';
+import { readCheckpointFile, writeCheckpointFile } from '../lab/checkpoint-file.ts';
+import { createLabHandle } from '../lab/handle.ts';
 import type { ImageContext } from './context.ts';
 
 interface StashRequest {
@@ -47,7 +48,7 @@ export async function restoreStash(
   { name, checkpoint }: StashRequest,
   context: ImageContext,
 ): Promise<void> {
-  const { emit, run, deps, sessionDeps } = context;
+  const { emit, run, deps, handleDeps } = context;
   const stash = getStash(lab, name);
   const image = openLabImage({ ...lab, ...stash });
   await removeMachines(updateLab(lab, { complete: false }), run, deps);
@@ -61,5 +62,5 @@ export async function restoreStash(
     pendingClone: undefined,
     pendingCheckpoint: { operation: 'restoring', name: checkpoint },
   });
-  await restoreCheckpoint(await createSession(restoring, emit, sessionDeps), checkpoint, emit);
+  await restoreCheckpoint(createLabHandle(restoring, emit, handleDeps), checkpoint, emit);
 }

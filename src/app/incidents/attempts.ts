@@ -8,8 +8,7 @@ import {
   pickIncident,
 } from '../../course/progress/select-incident.ts';
 import { releaseImages } from '../../lab/image/store.ts';
-import type { Lab } from '../../lab/state/lab.ts';
-import { hasPendingCheckpoint, readLabOrStub } from '../../lab/state/lab.ts';
+import { hasPendingCheckpoint, type Lab, readLabOrStub } from '../../lab/state/lab.ts';
 import { defaultCourse } from '../../lab/state/layout.ts';
 import { deleteStashes } from '../../lab/state/stashes.ts';
 import type { TrialOptions } from '../../trial/context.ts';
@@ -24,9 +23,9 @@ import {
   updateAttemptFile,
 } from '../attempts/attempt-file.ts';
 import { loadCatalog } from '../attempts/catalog.ts';
+import { defaultHandleDeps } from '../lab/handle.ts';
+import { incidentCommand } from '../lab/incident-lab.ts';
 import { openSession } from '../saved-work/open.ts';
-import { incidentCommand } from '../session/incident-lab.ts';
-import { defaultSessionDeps } from '../session/session.ts';
 import { type ClientReport, readClientReport } from './client.ts';
 import { evaluateRepair, planRepairTests, testRepair } from './grade.ts';
 import {
@@ -253,7 +252,7 @@ export async function giveUp(labName: string, emit: Emit): Promise<IncidentAttem
     if (hasPendingCheckpoint(current.lab.state))
       await openSession(labName, emit, { isLocked: true });
     const at = new Date().toISOString();
-    const shell = defaultSessionDeps.createShell(current.lab);
+    const shell = defaultHandleDeps.createShell(current.lab);
     const report = await readClientReport(shell, current.incident.cluster.clientMachine, {
       ...current.attempt,
       endedAt: at,

@@ -5,9 +5,9 @@ import type { TrialOptions } from '../../trial/context.ts';
 import { runTrial } from '../../trial/run.ts';
 import type { Plan } from '../../util/plan.ts';
 import { runStep } from '../../util/step.ts';
+import type { Session } from '../course/session.ts';
 import { withSavedWork } from '../saved-work/saved-work.ts';
-import type { Session } from '../session/session.ts';
-import { createPlan } from '../session/stages.ts';
+import { createPlan } from '../tasks/stages.ts';
 import { runFailoverTests } from './failover-tests.ts';
 import { type Grade, gradeTrial, listRequirements } from './requirements.ts';
 

@@ -14,6 +14,9 @@ import type { Emit } from '../../util/events.ts';
 import type { Plan } from '../../util/plan.ts';
 import { runStep } from '../../util/step.ts';
 import { loadCatalog, loadCourseFor, loadExamCatalog, planLabFor } from '../attempts/catalog.ts';
+import { deleteCheckpoints, restoreCheckpoint } from '../checkpoints/checkpoints.ts';
+import { clearAllFailures, clearFailures, isTimeout } from '../checkpoints/resource-failures.ts';
+import { createSession, type Session } from '../course/session.ts';
 import { createImageContext, type ImageContext } from '../images/context.ts';
 import {
   defaultFlavour,
@@ -23,14 +26,11 @@ import {
 } from '../images/identity.ts';
 import { listStartStages } from '../images/stages.ts';
 import { startFromImage } from '../images/start-from-image.ts';
+import { getLessonCheckpointName, readCheckpointFile } from '../lab/checkpoint-file.ts';
+import { assertNotCourseLab } from '../lab/incident-lab.ts';
+import { ensureHostReady } from '../lab/preflight.ts';
 import { configureLab } from '../lifecycle/up.ts';
-import { getLessonCheckpointName, readCheckpointFile } from '../session/checkpoint-file.ts';
-import { deleteCheckpoints, restoreCheckpoint } from '../session/checkpoints.ts';
-import { assertNotCourseLab } from '../session/incident-lab.ts';
-import { ensureHostReady } from '../session/preflight.ts';
-import { clearAllFailures, clearFailures, isTimeout } from '../session/resource-failures.ts';
-import { createSession, type Session } from '../session/session.ts';
-import { createPlan } from '../session/stages.ts';
+import { createPlan } from '../tasks/stages.ts';
 import { buildClientSetup } from './client.ts';
 import { ensureServiceOn } from './failover-tests.ts';
 import { listHealthChecks } from './requirements.ts';

@@ -7,8 +7,8 @@ import { powerOff, powerOn } from '../../trial/power.ts';
 import { evaluateTask, type SettleResult } from '../../trial/settle.ts';
 import { HalabError } from '../../util/errors.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
-import type { Session } from '../session/session.ts';
-import { runSteps } from '../session/solve.ts';
+import type { Session } from '../course/session.ts';
+import { runSteps } from '../tasks/solve.ts';
 
 /** How long a cluster may take to reach a state, which may involve fencing and a reboot. */
 const SETTLE_TIMEOUT_SECONDS = 240;

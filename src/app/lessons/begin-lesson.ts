@@ -10,16 +10,16 @@ import {
 } from '../../course/progress/progress.ts';
 import { isInspecting, readLab } from '../../lab/state/lab.ts';
 import type { Emit } from '../../util/events.ts';
+import { type CourseState, loadCourseState } from '../course/course-state.ts';
 import { endChallenge } from '../saved-work/challenge.ts';
 import {
   type LabContext,
   openSession,
   openSessionAllowingDrill,
-  withLab,
+  withSession,
 } from '../saved-work/open.ts';
-import { type CourseState, loadCourseState } from '../session/course-state.ts';
-import { findUnmetEntryChecks } from '../session/entry-checks.ts';
-import { runLessonStart, trySaveLessonStart } from '../session/reset.ts';
+import { findUnmetEntryChecks } from '../tasks/entry-checks.ts';
+import { runLessonStart, trySaveLessonStart } from '../tasks/reset.ts';
 
 export type BeginLessonResult =
   | { readonly status: 'begun' }
@@ -83,7 +83,7 @@ export async function prepareLessonOnFirstEntry(
 ): Promise<void> {
   const { course, progress } = await loadCourseState(readLab(context.labName), context.emit);
   if (getLessonStatus(course, progress(), lesson.id) !== 'open') return;
-  await withLab(context, 'work-on-course', `starting "${lesson.title}"`, async (session) => {
+  await withSession(context, 'work-on-course', `starting "${lesson.title}"`, async (session) => {
     await runLessonStart(session, lesson, context.emit);
     await trySaveLessonStart(session, lesson, context.emit);
   });

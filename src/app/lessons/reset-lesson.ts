@@ -8,23 +8,23 @@ import type { Emit } from '../../util/events.ts';
 import { runLocally } from '../../util/local-runner.ts';
 import { withLock } from '../../util/lock.ts';
 import { announcePlan, describeTotal, type Plan } from '../../util/plan.ts';
+import { deleteCheckpoints } from '../checkpoints/checkpoints.ts';
+import type { Session } from '../course/session.ts';
 import { createImageContext } from '../images/context.ts';
 import { defaultFlavour, hasImage } from '../images/identity.ts';
 import { listStartStages } from '../images/stages.ts';
 import { createImageSource } from '../images/start-from-image.ts';
+import { getLessonCheckpointName, isInternalName } from '../lab/checkpoint-file.ts';
 import { bringUpMachines } from '../lifecycle/up.ts';
 import { openSession } from '../saved-work/open.ts';
-import { getLessonCheckpointName, isInternalName } from '../session/checkpoint-file.ts';
-import { deleteCheckpoints } from '../session/checkpoints.ts';
-import { resetToLessonStart } from '../session/reset.ts';
-import { findResetRoute, type ResetRoute, shouldCloneImage } from '../session/reset-route.ts';
-import type { Session } from '../session/session.ts';
+import { resetToLessonStart } from '../tasks/reset.ts';
+import { findResetRoute, type ResetRoute, shouldCloneImage } from '../tasks/reset-route.ts';
 import {
   createPlan,
   describeRestoreStage,
   listCreationStages,
   listReplayStages,
-} from '../session/stages.ts';
+} from '../tasks/stages.ts';
 
 /** Preview of a lesson reset, which the learner confirms before anything changes. */
 export interface ResetPlan {

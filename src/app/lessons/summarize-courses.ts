@@ -3,7 +3,7 @@ import { listCourses } from '../../course/model/courses.ts';
 import type { Topology } from '../../lab/state/topology.ts';
 import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
-import { loadLabCourse } from '../session/course-cache.ts';
+import { loadLabCourse } from '../course/course-cache.ts';
 
 interface CourseSummary {
   readonly name: string;

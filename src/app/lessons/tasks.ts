@@ -4,9 +4,9 @@ import { assertLessonStarted, pickLesson, pickTask } from '../../course/progress
 import { getLessonStatus, type Progress } from '../../course/progress/progress.ts';
 import type { Emit } from '../../util/events.ts';
 import { Interrupted } from '../../util/interruption.ts';
-import { openSession, withLab } from '../saved-work/open.ts';
-import { checkTask } from '../session/check.ts';
-import { runSolution } from '../session/solve.ts';
+import { openSession, withSession } from '../saved-work/open.ts';
+import { checkTask } from '../tasks/check.ts';
+import { runSolution } from '../tasks/solve.ts';
 
 /**
  * Evaluates a task's checks on the VMs, and records the task as done if the checks pass. If
@@ -45,7 +45,7 @@ export async function solveTask(
   emit: Emit,
 ): Promise<void> {
   const purpose = `running the solution of "${task.title}"`;
-  await withLab({ labName, emit }, 'work-on-challenge', purpose, (session) =>
+  await withSession({ labName, emit }, 'work-on-challenge', purpose, (session) =>
     runSolution(session, task, flavour, ({ on }) =>
       emit({ type: 'note', code: 'solution-runs', text: `Running on ${on.join(' and ')}` }),
     ),

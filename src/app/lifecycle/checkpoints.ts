@@ -3,18 +3,22 @@ import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { withLock } from '../../util/lock.ts';
-import { startInspection } from '../saved-work/inspection.ts';
-import { openSessionWithoutRecovery, withLab } from '../saved-work/open.ts';
-import { deleteReleasedWork } from '../saved-work/saved-work.ts';
-import { assertAllowed } from '../session/allowed-actions.ts';
+import {
+  deleteCheckpoints,
+  restoreCheckpoint,
+  saveCheckpoint,
+} from '../checkpoints/checkpoints.ts';
+import { assertAllowed } from '../lab/allowed-actions.ts';
 import {
   assertCheckpointName,
   getLessonCheckpointName,
   internalCheckpoints,
-} from '../session/checkpoint-file.ts';
-import { deleteCheckpoints, restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
-import { incidentCommand, isIncidentLab } from '../session/incident-lab.ts';
-import type { Session } from '../session/session.ts';
+} from '../lab/checkpoint-file.ts';
+import type { LabHandle } from '../lab/handle.ts';
+import { incidentCommand, isIncidentLab } from '../lab/incident-lab.ts';
+import { startInspection } from '../saved-work/inspection.ts';
+import { openLabWithoutRecovery, withLab } from '../saved-work/open.ts';
+import { deleteReleasedWork } from '../saved-work/saved-work.ts';
 
 /**
  * Saves a snapshot of all VMs under a name that the learner chose, while holding the lab's lock.
@@ -26,11 +30,8 @@ export async function saveNamedCheckpoint(
   emit: Emit,
 ): Promise<void> {
   assertCheckpointName(name);
-  await withLab(
-    { labName, emit },
-    'save-checkpoint',
-    `saving the checkpoint "${name}"`,
-    (session) => saveCheckpoint(session, { name, lesson: null, builtFrom: null }, emit),
+  await withLab({ labName, emit }, 'save-checkpoint', `saving the checkpoint "${name}"`, (handle) =>
+    saveCheckpoint(handle, { name, lesson: null, builtFrom: null }, emit),
   );
 }
 
@@ -49,14 +50,14 @@ export async function restoreNamedCheckpoint(
       `Start a new incident instead: ${incidentCommand(labName, 'start')}`,
     );
   if (name === internalCheckpoints.failedColdStart) return startInspection({ labName, emit });
-  const session = await openSessionWithoutRecovery(labName, emit);
+  const handle = await openLabWithoutRecovery(labName, emit);
   await withLock(labName, `restoring the checkpoint "${name}"`, async () => {
     // An older checkpoint would undo the setup of the challenge. The list is in order of creation.
-    const names = session.registeredCheckpoints().map((saved) => saved.name);
+    const names = handle.registeredCheckpoints().map((saved) => saved.name);
     if (names.slice(0, names.indexOf(internalCheckpoints.challenge) + 1).includes(name))
       assertAllowed(labName, 'replace-saved-work');
-    await restoreCheckpoint(session, name, emit);
-    await deleteReleasedWork(session);
+    await restoreCheckpoint(handle, name, emit);
+    await deleteReleasedWork(handle);
   });
 }
 
@@ -65,18 +66,18 @@ export async function restoreNamedCheckpoint(
  * @throws HalabError (exit 2) if there is no such checkpoint, or halab still needs it.
  */
 export const deleteNamedCheckpoint = (labName: string, name: string, emit: Emit): Promise<void> =>
-  withLab({ labName, emit }, 'manage', `deleting the checkpoint "${name}"`, async (session) => {
-    if (!(await session.checkpoints()).some((checkpoint) => checkpoint.name === name))
+  withLab({ labName, emit }, 'manage', `deleting the checkpoint "${name}"`, async (handle) => {
+    if (!(await handle.checkpoints()).some((checkpoint) => checkpoint.name === name))
       throw usageError(
         `There is no checkpoint "${name}".`,
         halabCommand(labName, 'checkpoint list'),
       );
-    assertNotNeeded(session, name);
-    await deleteCheckpoints(session, [name]);
+    assertNotNeeded(handle, name);
+    await deleteCheckpoints(handle, [name]);
   });
 
 /** Protects the checkpoints that hold the only copy of the learner's work. */
-function assertNotNeeded({ lab }: Session, name: string): void {
+function assertNotNeeded({ lab }: LabHandle, name: string): void {
   if (lab.state.savedWork.some(({ checkpoint }) => checkpoint === name))
     assertAllowed(lab.state.name, 'replace-saved-work');
   // A stash shares the disks with the VMs, and would lose its checkpoint too.

@@ -8,7 +8,7 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { runLocally } from '../../util/local-runner.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { isInteractive } from '../../util/tty.ts';
-import { assertStartupComplete } from '../session/startup.ts';
+import { assertStartupComplete } from '../lab/startup.ts';
 
 /**
  * Attaches this process's stdio to a shell or a command on a VM and returns its exit code.

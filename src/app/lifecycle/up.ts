@@ -34,18 +34,18 @@ import { type Emit, printNotesToStderr } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { withLock } from '../../util/lock.ts';
 import { announcePlan, type Plan } from '../../util/plan.ts';
+import { loadLabCourse } from '../course/course-cache.ts';
+import { type CourseState, loadCourseState } from '../course/course-state.ts';
+import { readProgress } from '../course/progress-file.ts';
+import type { Session } from '../course/session.ts';
 import { createImageContext } from '../images/context.ts';
 import { defaultFlavour, findBuildRoute, hasImage, type ImageTarget } from '../images/identity.ts';
 import { listStartStages } from '../images/stages.ts';
 import { startFromImage } from '../images/start-from-image.ts';
-import { loadLabCourse } from '../session/course-cache.ts';
-import { type CourseState, loadCourseState } from '../session/course-state.ts';
-import { assertCourseLab, isMeantForIncidents } from '../session/incident-lab.ts';
-import { ensureHostReady, findAccelerator } from '../session/preflight.ts';
-import { readProgress } from '../session/progress-file.ts';
-import type { Session } from '../session/session.ts';
-import { createPlan, listCreationStages } from '../session/stages.ts';
-import { describeMissingIncident, describeMissingScenario } from '../session/startup.ts';
+import { assertCourseLab, isMeantForIncidents } from '../lab/incident-lab.ts';
+import { ensureHostReady, findAccelerator } from '../lab/preflight.ts';
+import { describeMissingIncident, describeMissingScenario } from '../lab/startup.ts';
+import { createPlan, listCreationStages } from '../tasks/stages.ts';
 
 /** Requested settings of a lab. An omitted setting keeps the lab's current or default value. */
 export interface LabSettings extends ImportConsent {

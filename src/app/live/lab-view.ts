@@ -11,7 +11,7 @@ import {
   type Progress,
 } from '../../course/progress/progress.ts';
 import type { FenceEvent, PowerState } from '../../lab/engine/engine.ts';
-import { isInspecting, type Lab, runsIncidents, runsScenario } from '../../lab/state/lab.ts';
+import { isInspecting, type Lab, runsIncidents } from '../../lab/state/lab.ts';
 import type { Machine, MachineRole } from '../../lab/state/machine.ts';
 import { formatFaultTarget } from '../../trial/faults/links.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -129,7 +129,8 @@ export interface PollResult {
 /** All data that a lab view is built from. */
 export interface LabViewInput extends Partial<StateSummary> {
   readonly lab: Lab;
-  readonly course: Course;
+  /** Null in the lab of a scenario. */
+  readonly course: Course | null;
   readonly progress: Progress;
   readonly poll: PollResult | null;
   readonly nextPollAt: Date | null;
@@ -175,7 +176,7 @@ export function buildLabView(input: LabViewInput, now: Date): LabView {
       from: client.from,
       results: client.samples.map(({ result }) => result),
     },
-    position: runsIncidents(labState) || runsScenario(labState) ? null : buildCoursePosition(input),
+    position: course && !runsIncidents(labState) ? buildCoursePosition(course, input) : null,
     drill:
       labState.activeFaults.flatMap(({ drill, since }) =>
         drill === null ? [] : [{ title: findDrillTitle(drill, since, input), since }],
@@ -219,7 +220,8 @@ function buildMachineView(machine: Machine, state: ClusterState, input: LabViewI
   const { name, role } = machine;
   const power =
     pausedReason === null ? getPowerStatus(disconnectReasons[name], input.power[name]) : null;
-  const node = role === 'node' ? buildNodeView(state, lab.machines, name, course.track) : null;
+  const node =
+    role === 'node' ? buildNodeView(state, lab.machines, name, course?.track ?? '') : null;
   const isInCluster =
     node !== null &&
     (!['unconfigured', 'unknown'].includes(node.status) || node.heartbeat !== null);
@@ -250,7 +252,7 @@ function findDrillTitle(
     const since = progress.lessons[id]?.enteredAt ?? '';
     return since <= ranAt ? since : '';
   };
-  const [last] = course.lessons
+  const [last] = (course?.lessons ?? [])
     .filter(({ drills }) => drills.some(({ id }) => id === drillId))
     .toSorted((a, b) => getEntryTime(b).localeCompare(getEntryTime(a)));
   return last?.drills.find(({ id }) => id === drillId)?.title ?? drillId;
@@ -334,7 +336,10 @@ export function getActiveTask(course: Course, progress: Progress): Task | null {
 const hasLessonStarted = (course: Course, progress: Progress, lesson: Lesson): boolean =>
   lesson.start === null || getLessonStatus(course, progress, lesson.id) !== 'open';
 
-function buildCoursePosition({ course, progress, poll, lab }: LabViewInput): CoursePosition {
+function buildCoursePosition(
+  course: Course,
+  { progress, poll, lab }: LabViewInput,
+): CoursePosition {
   const lesson = getCurrentLesson(course, progress);
   if (lesson === null)
     return {

@@ -6,10 +6,10 @@ import { type Lab, readLab } from '../../lab/state/lab.ts';
 import { getPackageVersion } from '../../util/paths.ts';
 import { isOwnedDir } from '../../util/private-dir.ts';
 import { sleepUnlessAborted } from '../../util/wait.ts';
-import type { Session, SessionDeps } from '../session/session.ts';
+import type { HandleDeps } from '../lab/handle.ts';
 import { publishViews, subscribeToViews } from './ipc.ts';
 import { fillFromPreviousView, type LabView } from './lab-view.ts';
-import { openPollerSession, Poller } from './poller.ts';
+import { openPollerSession, Poller, type PollerSession } from './poller.ts';
 
 /**
  * Provides the live view of a lab to one client. However many clients are open, only one of them,
@@ -21,8 +21,8 @@ import { openPollerSession, Poller } from './poller.ts';
 export class Watcher {
   /** Called whenever the view may have changed. */
   onChange: () => void = () => {};
-  private session: Session;
-  private readonly deps: SessionDeps | undefined;
+  private session: PollerSession;
+  private readonly deps: HandleDeps | undefined;
   /** The number of milliseconds that count as one second. Tests lower it to run faster. */
   private readonly secondMs: number;
   private readonly socketPath: string;
@@ -30,7 +30,7 @@ export class Watcher {
   /** The last view of the previous source. It is shown until the new source has polled. */
   private previousView: LabView | null = null;
 
-  constructor(session: Session, secondMs = 1000, deps?: SessionDeps) {
+  constructor(session: PollerSession, secondMs = 1000, deps?: HandleDeps) {
     this.deps = deps;
     this.session = session;
     this.secondMs = secondMs;
@@ -192,6 +192,6 @@ function getSocketPath({ runDir, state }: Lab): string {
  */
 export const createWatcher = async (
   name: string,
-  deps?: SessionDeps,
+  deps?: HandleDeps,
   secondMs?: number,
 ): Promise<Watcher> => new Watcher(await openPollerSession(name, deps), secondMs, deps);

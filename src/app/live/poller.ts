@@ -7,6 +7,7 @@ import { observe } from '../../cluster/observe.ts';
 import type { ClusterState, MachineState } from '../../cluster/state.ts';
 import type { Task } from '../../course/model/lesson.ts';
 import { listCourseUnits } from '../../course/model/units.ts';
+import { createEmptyProgress } from '../../course/progress/progress.ts';
 import type { PowerState } from '../../lab/engine/engine.ts';
 import { createSshShell } from '../../lab/ssh/ssh.ts';
 import { accelerators } from '../../lab/state/accelerator.ts';
@@ -20,14 +21,15 @@ import { getLockHolder, type LockHolder } from '../../util/lock.ts';
 import { getProcessIdentity } from '../../util/process.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
 import { sleepUnlessAborted } from '../../util/wait.ts';
-import { hasDrillFault } from '../session/active-faults.ts';
-import { incidentCommand } from '../session/incident-lab.ts';
+import { type CourseState, findCourseState } from '../course/course-state.ts';
+import { hasDrillFault } from '../lab/active-faults.ts';
 import {
-  createSession,
-  defaultSessionDeps,
-  type Session,
-  type SessionDeps,
-} from '../session/session.ts';
+  createLabHandle,
+  defaultHandleDeps,
+  type HandleDeps,
+  type LabHandle,
+} from '../lab/handle.ts';
+import { incidentCommand } from '../lab/incident-lab.ts';
 import { type Activity, applyLoggedEvent, noActivity } from './activity.ts';
 import { buildDrbdViews } from './cluster-view.ts';
 import {
@@ -42,9 +44,12 @@ import { PingClient } from './ping-client.ts';
 import { PollScheduler } from './poll-scheduler.ts';
 import { readStateSummary, type StateSummary } from './state-summary.ts';
 
+/** The lab of a scenario has no course. */
+export type PollerSession = LabHandle & Partial<CourseState>;
+
 /** The dependencies of a session that keeps its SSH connections open when a command times out. */
-export const readOnlyDeps: SessionDeps = {
-  ...defaultSessionDeps,
+export const readOnlyDeps: HandleDeps = {
+  ...defaultHandleDeps,
   createShell: (lab) => createSshShell(lab, runLocally, { keepConnectionOnTimeout: true }),
 };
 
@@ -62,7 +67,7 @@ const MAX_ABORT_LISTENERS = 32;
 export class Poller {
   /** Called whenever the view may have changed. */
   onChange: () => void = () => {};
-  private readonly session: Session;
+  private readonly session: PollerSession;
   /** The number of milliseconds that count as one second. Tests lower it to run faster. */
   private readonly secondMs: number;
   /** The lab, with its state as last read from disk. */
@@ -84,7 +89,7 @@ export class Poller {
    * @param client The ping results from the halab process that polled the lab before this one, or
    * null. New results are appended to them.
    */
-  constructor(session: Session, secondMs = 1000, client: LabView['client'] = null) {
+  constructor(session: PollerSession, secondMs = 1000, client: LabView['client'] = null) {
     this.session = session;
     this.secondMs = secondMs;
     this.scheduler = new PollScheduler(
@@ -120,12 +125,12 @@ export class Poller {
     const steps = Object.entries(activity.steps).filter(
       ([, { pid }]) => getProcessIdentity(pid) !== null,
     );
-    const { engine, course } = session;
+    const { engine, course = null } = session;
     return buildLabView(
       {
         lab: this.lab,
         course,
-        progress: session.progress(),
+        progress: session.progress?.() ?? createEmptyProgress(),
         ...this.stateSummary,
         poll: this.lastPoll,
         nextPollAt: this.scheduler.isDirty()
@@ -194,7 +199,9 @@ export class Poller {
   /** Returns the task whose checks each poll collects data for. A lab for incidents has none. */
   private getTask(): Task | null {
     const { course, progress } = this.session;
-    return runsIncidents(this.lab.state) ? null : getActiveTask(course, progress());
+    return course && progress && !runsIncidents(this.lab.state)
+      ? getActiveTask(course, progress())
+      : null;
   }
 
   /**
@@ -344,7 +351,7 @@ export class Poller {
     const dc = lastPoll === null ? null : findAgreedDc(lastPoll.state);
     const [state] = await Promise.all([
       observe(session.shell, connected, {
-        units: listCourseUnits(course),
+        units: course ? listCourseUnits(course) : [],
         commands: getRequiredCommands(checks, lab.machines),
         // If the DC is disconnected, query the remaining nodes directly.
         dc: connected.some(({ name }) => name === dc) ? dc : null,
@@ -424,6 +431,8 @@ const needsFollowUpPoll = (state: ClusterState): boolean =>
  * connections open when a command times out.
  * @throws HalabError (exit code 2) if the lab does not exist.
  */
-export const openPollerSession = async (name: string, deps = readOnlyDeps): Promise<Session> =>
+export async function openPollerSession(name: string, deps = readOnlyDeps): Promise<PollerSession> {
+  const lab = readLab(name);
   // Ignore warnings about unreadable files. The commands that use those files report them.
-  createSession(readLab(name), () => {}, deps);
+  return { ...createLabHandle(lab, () => {}, deps), ...(await findCourseState(lab, () => {})) };
+}

@@ -12,15 +12,15 @@ export interface ServiceView {
 }
 
 /** Returns true if the course teaches Pacemaker or Heartbeat, which start the services. */
-export const teachesResourceManager = ({ track }: Pick<Course, 'track'>): boolean =>
-  track === 'pacemaker' || track === 'heartbeat';
+export const teachesResourceManager = (course: Course | null): boolean =>
+  course?.track === 'pacemaker' || course?.track === 'heartbeat';
 
 /**
  * Lists the units that show whether the services of a course without a resource manager run. These
  * are the units that the course's checks name. Returns [] for any other course.
  */
-export const listServiceUnits = (course: Course): string[] =>
-  teachesResourceManager(course)
+export const listServiceUnits = (course: Course | null): string[] =>
+  course === null || teachesResourceManager(course)
     ? []
     : listCourseUnits(course).filter((unit) => !clusterUnits.includes(unit));
 

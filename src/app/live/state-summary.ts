@@ -2,12 +2,12 @@ import { type Lab, labFiles, readLab, runsIncidents } from '../../lab/state/lab.
 import { HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { readAttemptFile } from '../attempts/attempt-file.ts';
+import { readProgress } from '../course/progress-file.ts';
 import {
   internalCheckpoints,
   type JournalExcerpt,
   readCheckpointFile,
-} from '../session/checkpoint-file.ts';
-import { readProgress } from '../session/progress-file.ts';
+} from '../lab/checkpoint-file.ts';
 
 /** What the live view needs from a lab's state files. */
 export interface StateSummary {

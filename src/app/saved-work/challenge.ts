@@ -2,9 +2,9 @@ import type { Challenge, Lesson } from '../../course/model/lesson.ts';
 import { pickChallenge } from '../../course/progress/challenge.ts';
 import type { Emit } from '../../util/events.ts';
 import { runStep } from '../../util/step.ts';
-import type { Session } from '../session/session.ts';
-import { runSteps } from '../session/solve.ts';
-import { type LabContext, withLab } from './open.ts';
+import type { Session } from '../course/session.ts';
+import { runSteps } from '../tasks/solve.ts';
+import { type LabContext, withLab, withSession } from './open.ts';
 import { returnToWork, saveWork, setPhase } from './saved-work.ts';
 
 /**
@@ -12,7 +12,7 @@ import { returnToWork, saveWork, setPhase } from './saved-work.ts';
  * @throws HalabError if the challenge cannot start now (exit 2), or the VMs fail (exit 3).
  */
 export const startChallenge = (context: LabContext, lesson: Lesson): Promise<void> =>
-  withLab(context, 'replace-saved-work', 'starting a challenge', (session) => {
+  withSession(context, 'replace-saved-work', 'starting a challenge', (session) => {
     const { challenge } = pickChallenge(context.labName, session.course, session.progress(), [
       lesson,
     ]);

@@ -1,8 +1,8 @@
 import { isInspecting } from '../../lab/state/lab.ts';
 import { usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { internalCheckpoints } from '../session/checkpoint-file.ts';
-import { restoreCheckpoint } from '../session/checkpoints.ts';
+import { restoreCheckpoint } from '../checkpoints/checkpoints.ts';
+import { internalCheckpoints } from '../lab/checkpoint-file.ts';
 import { type LabContext, withLab } from './open.ts';
 import { returnToWork, saveWork, setPhase } from './saved-work.ts';
 
@@ -11,17 +11,17 @@ import { returnToWork, saveWork, setPhase } from './saved-work.ts';
  * @throws HalabError if there is no such state (exit 2), or the lab is busy or fails (exit 3).
  */
 export const startInspection = (context: LabContext): Promise<void> =>
-  withLab(context, 'inspect', 'restoring the failed cold start', async (session) => {
+  withLab(context, 'inspect', 'restoring the failed cold start', async (handle) => {
     const { labName, emit } = context;
     const { failedColdStart } = internalCheckpoints;
-    if (!(await session.checkpoints()).some(({ name }) => name === failedColdStart))
+    if (!(await handle.checkpoints()).some(({ name }) => name === failedColdStart))
       throw usageError(
         'There is no failed cold start to inspect.',
         halabCommand(labName, 'drill cold-start'),
       );
-    if (!isInspecting(session.lab.state)) await saveWork(session, { reason: 'inspection' }, emit);
-    await restoreCheckpoint(session, failedColdStart, emit);
-    setPhase(session, 'inspection', 'open');
+    if (!isInspecting(handle.lab.state)) await saveWork(handle, { reason: 'inspection' }, emit);
+    await restoreCheckpoint(handle, failedColdStart, emit);
+    setPhase(handle, 'inspection', 'open');
   });
 
 /**
@@ -29,6 +29,6 @@ export const startInspection = (context: LabContext): Promise<void> =>
  * @throws HalabError (exit 3) if the lab is busy or fails.
  */
 export const endInspection = (context: LabContext): Promise<void> =>
-  withLab(context, 'manage', 'restoring your work', (session) =>
-    returnToWork(session, 'inspection', context.emit),
+  withLab(context, 'manage', 'restoring your work', (handle) =>
+    returnToWork(handle, 'inspection', context.emit),
   );

@@ -3,9 +3,9 @@ import { revertDrillFaults } from '../../trial/faults/revert.ts';
 import { HalabError, warnOnFailure } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { internalCheckpoints } from '../session/checkpoint-file.ts';
-import { finishInterruptedSave, saveBeforeReplacing } from '../session/checkpoints.ts';
-import type { Session } from '../session/session.ts';
+import { finishInterruptedSave, saveBeforeReplacing } from '../checkpoints/checkpoints.ts';
+import { internalCheckpoints } from '../lab/checkpoint-file.ts';
+import type { LabHandle } from '../lab/handle.ts';
 import { deleteReleasedWork, restoreIfPresent } from './saved-work.ts';
 
 /**
@@ -14,25 +14,25 @@ import { deleteReleasedWork, restoreIfPresent } from './saved-work.ts';
  * @throws HalabError (exit 3) if a step fails. Calling this again is safe.
  */
 export async function recover(
-  session: Session,
+  handle: LabHandle,
   emit: Emit,
   wasInaccessible: boolean,
 ): Promise<void> {
-  const labName = session.lab.state.name;
-  await finishInterruptedSave(session, emit);
+  const labName = handle.lab.state.name;
+  await finishInterruptedSave(handle, emit);
   const checkpoint = findPendingRestore(readLab(labName).state);
   if (checkpoint !== null) {
-    if (!wasInaccessible) await keepLaterChanges(session, checkpoint, emit);
-    await restoreIfPresent(session, checkpoint, emit);
+    if (!wasInaccessible) await keepLaterChanges(handle, checkpoint, emit);
+    await restoreIfPresent(handle, checkpoint, emit);
   }
-  await deleteReleasedWork(session);
+  await deleteReleasedWork(handle);
   // Read the faults only now, because a restore removes them.
   const lab = readLab(labName);
   const drill = lab.state.activeFaults.find((fault) => fault.drill !== null)?.drill;
   if (drill === undefined) return;
   const text = `The drill "${drill}" was interrupted. Reverting its faults.`;
   emit({ type: 'note', code: 'drill-interrupted', text });
-  await revertDrillFaults({ ...session, lab }, emit);
+  await revertDrillFaults({ ...handle, lab }, emit);
 }
 
 /**
@@ -40,16 +40,16 @@ export async function recover(
  * on them since the interruption. The new checkpoint belongs to the learner.
  * @throws HalabError (exit 3) if the VMs cannot be saved.
  */
-async function keepLaterChanges(session: Session, pending: string, emit: Emit): Promise<void> {
-  const labName = session.lab.state.name;
-  const names = (await session.checkpoints()).map(({ name }) => name);
-  const power = Object.values(await session.engine.getStates());
+async function keepLaterChanges(handle: LabHandle, pending: string, emit: Emit): Promise<void> {
+  const labName = handle.lab.state.name;
+  const names = (await handle.checkpoints()).map(({ name }) => name);
+  const power = Object.values(await handle.engine.getStates());
   const isSuspended =
     pending === internalCheckpoints.suspension && power.every((is) => is === 'off');
   if (isSuspended || power.includes('absent') || !names.includes(pending)) return;
   let name = 'before-recovery';
   for (let number = 2; names.includes(name); number += 1) name = `before-recovery-${number}`;
-  await warnOnFailure(saveBeforeReplacing(session, name, emit), (reason) => {
+  await warnOnFailure(saveBeforeReplacing(handle, name, emit), (reason) => {
     throw new HalabError(
       `halab must restore "${pending}" after an interrupted command, but cannot save the VMs first.`,
       {

@@ -1,9 +1,9 @@
 import { findPendingRestore, labExists, readLab, updateLab } from '../../lab/state/lab.ts';
 import { withLock } from '../../util/lock.ts';
-import { internalCheckpoints } from '../session/checkpoint-file.ts';
-import { listPoweredOn, powerOffAll } from '../session/checkpoints.ts';
-import { createSession } from '../session/session.ts';
-import { type LabContext, openSession } from './open.ts';
+import { listPoweredOn, powerOffAll } from '../checkpoints/checkpoints.ts';
+import { internalCheckpoints } from '../lab/checkpoint-file.ts';
+import { createLabHandle } from '../lab/handle.ts';
+import { type LabContext, openLab } from './open.ts';
 import { deleteReleasedWork, saveWork, setPhase } from './saved-work.ts';
 
 // A suspension stays in the phase "changing", so the ordinary recovery resumes a suspended lab.
@@ -20,13 +20,13 @@ export const isLabSuspended = (labName: string): boolean =>
  */
 export const suspendLab = ({ labName, emit, deps }: LabContext): Promise<void> =>
   withLock(labName, 'suspending the lab', async () => {
-    const session = await createSession(readLab(labName), emit, deps);
-    if ((await listPoweredOn(session)).length === 0) return;
-    if (session.lab.state.complete && !isLabSuspended(labName)) {
-      const recovered = await openSession(labName, emit, { isLocked: true, deps });
+    const handle = createLabHandle(readLab(labName), emit, deps);
+    if ((await listPoweredOn(handle)).length === 0) return;
+    if (handle.lab.state.complete && !isLabSuspended(labName)) {
+      const recovered = await openLab(labName, emit, { isLocked: true, deps });
       await saveWork(recovered, { reason: 'suspension' }, emit);
     }
-    await powerOffAll(session, emit);
+    await powerOffAll(handle, emit);
   });
 
 /**
@@ -36,10 +36,10 @@ export const suspendLab = ({ labName, emit, deps }: LabContext): Promise<void> =
  */
 export const abandonLab = ({ labName, emit, deps }: LabContext): Promise<void> =>
   withLock(labName, 'powering off the lab', async () => {
-    const session = await createSession(readLab(labName), emit, deps);
-    await powerOffAll(session, emit);
+    const handle = createLabHandle(readLab(labName), emit, deps);
+    await powerOffAll(handle, emit);
     if (!isLabSuspended(labName)) return;
-    updateLab(session.lab, { pendingCheckpoint: null });
-    setPhase(session, 'suspension', 'released');
-    await deleteReleasedWork(session);
+    updateLab(handle.lab, { pendingCheckpoint: null });
+    setPhase(handle, 'suspension', 'released');
+    await deleteReleasedWork(handle);
   });

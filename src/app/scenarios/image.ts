@@ -17,10 +17,10 @@ import {
   fitsAccelerator,
   hashImageInputs,
   type ImageTarget,
+  newMachines,
 } from '../images/identity.ts';
 import { markPendingClone } from '../images/start-from-image.ts';
-import { createEmptyCourse } from '../session/course-cache.ts';
-import type { Session } from '../session/session.ts';
+import type { LabHandle } from '../lab/handle.ts';
 import { listSetupLayers, runSetup } from './setup.ts';
 import { verifyWorking } from './trial.ts';
 
@@ -32,21 +32,21 @@ const createEmptyLesson = (id: string, requires: readonly string[] = []): Lesson
 });
 
 /** Returns the state in which a scenario's own set-up begins. */
-function getBaseTarget(lab: Lab, { from }: Scenario): ImageTarget {
-  if (from === null)
-    return { course: createEmptyCourse(lab), lesson: null, flavour: defaultFlavour };
+function getBaseTarget({ from }: Scenario): ImageTarget {
+  if (from === null) return newMachines;
   const ids = getPrerequisites(from.course, createEmptyLesson('end', from.lessons)).map(
     ({ id }) => id,
   );
   // The build can continue from the image of a scenario that ends at an earlier lesson.
   const ends = ids.map((id, index) => createEmptyLesson(`end-of-${id}`, ids.slice(0, index + 1)));
   const course = { ...from.course, lessons: [...from.course.lessons, ...ends] };
-  return { course, lesson: ends.at(-1) ?? null, flavour: defaultFlavour };
+  const lesson = ends.at(-1);
+  return lesson ? { course, lesson, flavour: defaultFlavour } : newMachines;
 }
 
 /** Lists the groups of set-up steps, each with the identity of the image that it produces. */
 function listLayers(lab: Lab, scenario: Scenario) {
-  const hash = createHash('sha256').update(hashImageInputs(lab, getBaseTarget(lab, scenario)));
+  const hash = createHash('sha256').update(hashImageInputs(lab, getBaseTarget(scenario)));
   return listSetupLayers(lab, scenario).map((steps) => ({
     steps,
     inputs: hash
@@ -62,7 +62,7 @@ export const hashSetup = (lab: Lab, scenario: Scenario): string =>
 
 /** Returns whether Vagrant must create a scenario's VMs, because no image leads to them. */
 export const needsBox = (lab: Lab, scenario: Scenario): boolean =>
-  findBuildRoute(lab, getBaseTarget(lab, scenario)).parent === null &&
+  findBuildRoute(lab, getBaseTarget(scenario)).parent === null &&
   !listLayers(lab, scenario).some(({ inputs }) =>
     listImages().some(({ manifest }) => manifest.inputs === inputs),
   );
@@ -79,7 +79,7 @@ export async function ensureScenarioImage(
   { rebuild, ...context }: ImageContext & { readonly rebuild: boolean },
 ): Promise<Image> {
   const lab = await markPendingClone(readLab(labName), null, context);
-  const base = getBaseTarget(lab, scenario);
+  const base = getBaseTarget(scenario);
   const layers = listLayers(lab, scenario);
   const ensureLayer = async (index: number): Promise<Image> => {
     const layer = layers[index];
@@ -92,13 +92,13 @@ export async function ensureScenarioImage(
     }
     const parent = await ensureLayer(index - 1);
     const isLast = layer === layers.at(-1);
-    const session = await startBuildMachines(labName, parent, context);
+    const handle = await startBuildMachines(labName, parent, context);
     await keepMachinesOnFailure(lab, context, async () => {
-      if (steps.length > 0) await runSetup(session, scenario, steps, context);
-      if (isLast) await verifyCluster(session, scenario, context);
+      if (steps.length > 0) await runSetup(handle, scenario, steps, context);
+      if (isLast) await verifyCluster(handle, scenario, context);
     });
-    const lesson = createEmptyLesson(`${isLast ? 'setup' : 'packages'}-of-${scenario.name}`);
-    return saveMachines(session, { target: { ...base, lesson }, parent, inputs }, context);
+    const lessonId = `${isLast ? 'setup' : 'packages'}-of-${scenario.name}`;
+    return saveMachines(handle, { lessonId, parent, inputs }, context);
   };
   const image = await ensureLayer(layers.length - 1);
   enforceImageBudget([image], context.emit);
@@ -110,12 +110,12 @@ export async function ensureScenarioImage(
  * @throws HalabError if the cluster or the client does not work.
  */
 export const verifyCluster = (
-  session: Session,
+  handle: LabHandle,
   scenario: Scenario,
   { emit, signal }: ImageContext,
 ): Promise<void> =>
   runStep(emit, { step: 'verify', title: 'Checking that the cluster works' }, (reportProgress) =>
-    verifyWorking(session, scenario, { emit, signal, reportProgress }),
+    verifyWorking(handle, scenario, { emit, signal, reportProgress }),
   );
 
 /** The user's set-up or client does not work. The VMs still run, for inspection. */

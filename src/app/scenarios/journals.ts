@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { writeFileDurably } from '../../util/durable-file.ts';
 import { forEachMachine } from '../../util/for-each-machine.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
-import type { Session } from '../session/session.ts';
+import type { LabHandle } from '../lab/handle.ts';
 import { JOURNALS_DIR } from './reports/files.ts';
 import type { TrialResult } from './results.ts';
 
@@ -15,7 +15,7 @@ const MAX_LINES = 20_000;
  * file gives the reason.
  */
 export async function saveJournals(
-  { lab, shell }: Session,
+  { lab, shell }: LabHandle,
   { trial, round, status, seconds }: TrialResult,
   { outputDir, signal }: { outputDir: string; signal: AbortSignal },
 ): Promise<void> {

@@ -5,11 +5,11 @@ import { throwIfAborted } from '../../util/interruption.ts';
 import { withLock } from '../../util/lock.ts';
 import { cloneImage } from '../images/clone.ts';
 import type { ImageContext } from '../images/context.ts';
+import { writeCheckpointFile } from '../lab/checkpoint-file.ts';
+import type { LabHandle } from '../lab/handle.ts';
+import { readImageHealth } from '../lab/image-health.ts';
+import { ensureHostReady } from '../lab/preflight.ts';
 import { assertCanReplaceLab } from '../lifecycle/temporary-lab.ts';
-import { writeCheckpointFile } from '../session/checkpoint-file.ts';
-import { readImageHealth } from '../session/image-health.ts';
-import { ensureHostReady } from '../session/preflight.ts';
-import type { Session } from '../session/session.ts';
 import { ensureScenarioImage, markComplete, needsBox, SetupError } from './image.ts';
 
 /** The checkpoint that holds a scenario's working cluster. */
@@ -48,7 +48,7 @@ export async function createScenarioLab(
   scenario: Scenario,
   purpose: Purpose,
   options: ScenarioLabOptions,
-): Promise<Session> {
+): Promise<LabHandle> {
   const { labName } = options;
   assertCanReplaceLab({ labName, purpose });
   await removeScenarioLab(options);
@@ -59,12 +59,12 @@ export async function createScenarioLab(
       needsBox: options.rebuild || needsBox(lab, scenario),
     });
     const image = await ensureScenarioImage(labName, scenario, options);
-    const session = await cloneImage(labName, image, options);
+    const handle = await cloneImage(labName, image, options);
     const checkpoint = { name: START_CHECKPOINT, lesson: null, builtFrom: null, isImage: true };
     writeCheckpointFile(lab, [
       { ...readImageHealth(image), ...checkpoint, createdAt: new Date().toISOString() },
     ]);
-    return { ...session, lab: markComplete(lab) };
+    return { ...handle, lab: markComplete(lab) };
   } catch (error) {
     if (!(error instanceof SetupError)) await removeScenarioLab(options);
     throwIfAborted(options.signal);
@@ -79,7 +79,7 @@ export async function createScenarioLab(
 export const startPlayground = (
   scenario: Scenario,
   options: ScenarioLabOptions,
-): Promise<Session> =>
+): Promise<LabHandle> =>
   withLock(options.labName, `starting the scenario ${scenario.name}`, () =>
     createScenarioLab(scenario, 'playground', options),
   );

@@ -11,9 +11,9 @@ import { withLock } from '../../util/lock.ts';
 import { roundToTenths } from '../../util/period.ts';
 import { type ReportProgress, runStep } from '../../util/step.ts';
 import { waitFor } from '../../util/wait.ts';
+import { restoreCheckpoint, saveCurrentWork } from '../checkpoints/checkpoints.ts';
+import type { LabHandle } from '../lab/handle.ts';
 import { assertCanReplaceLab } from '../lifecycle/temporary-lab.ts';
-import { restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
-import type { Session } from '../session/session.ts';
 import { hashSetup, keepMachinesOnFailure, SetupError, verifyCluster } from './image.ts';
 import { saveJournals } from './journals.ts';
 import {
@@ -73,12 +73,12 @@ export function runScenario(scenario: Scenario, options: RunOptions): Promise<Re
         code: 'scenario-resumed',
         text: `Continuing an interrupted run, which finished ${requested.length - pending.length} of ${requested.length} trials.`,
       });
-    let session: Session | null = null;
+    let handle: LabHandle | null = null;
     try {
       // If a trial has finished, the interrupted run has already repeated the set-up.
       const rebuild = options.rebuild && report.results.length === 0;
       const started = await createScenarioLab(scenario, 'scenario', { ...options, rebuild });
-      session = started;
+      handle = started;
       // The client is not part of the image, and may have changed since the set-up was verified.
       await keepMachinesOnFailure(started.lab, options, () =>
         verifyCluster(started, scenario, options),
@@ -88,7 +88,7 @@ export function runScenario(scenario: Scenario, options: RunOptions): Promise<Re
         const position = `${requested.length - report.pending.length + 1}/${requested.length}`;
         const result = await runOnce(run, position, {
           ...options,
-          session,
+          handle,
           scenario,
           baseline,
           isFresh: run === pending[0],
@@ -97,20 +97,20 @@ export function runScenario(scenario: Scenario, options: RunOptions): Promise<Re
         const earlier = report;
         report = addResult(earlier, result);
         writeReports(outputDir, report);
-        await saveJournals(session, result, options);
-        const inspectCommand = await keepMachines(session, result, options);
+        await saveJournals(handle, result, options);
+        const inspectCommand = await keepMachines(handle, result, options);
         report = addResult(earlier, { ...result, inspectCommand });
         if (inspectCommand !== null) writeReports(outputDir, report);
       }
       return report;
     } catch (error) {
-      if (error instanceof SetupError) session = null;
+      if (error instanceof SetupError) handle = null;
       throwIfAborted(signal);
       if (error instanceof HalabError)
         writeReports(outputDir, { ...report, error: formatError(error) });
       throw error;
     } finally {
-      if (session !== null) await cleanUp(session, report, options);
+      if (handle !== null) await cleanUp(handle, report, options);
     }
   });
 }
@@ -119,34 +119,34 @@ const formatError = ({ message, reason }: HalabError): string =>
   `${message} ${reason ?? ''}`.trim();
 
 interface RunContext extends RunOptions {
-  readonly session: Session;
+  readonly handle: LabHandle;
   readonly scenario: Scenario;
   readonly baseline: Baseline;
   /** True if no fault has been injected since the VMs started from the image. */
   readonly isFresh: boolean;
 }
 
-async function restoreStart({ session, emit, signal }: RunContext): Promise<void> {
+async function restoreStart({ handle, emit, signal }: RunContext): Promise<void> {
   await restoreCheckpoint(
-    session,
+    handle,
     START_CHECKPOINT,
     (event) => event.type === 'note' && emit(event),
   );
   // The restore connects in the background. A command before then would repeat the SSH handshake.
-  const areOpen = () => session.lab.machines.every(({ name }) => session.connections.isOpen(name));
+  const areOpen = () => handle.lab.machines.every(({ name }) => handle.connections.isOpen(name));
   await waitFor(() => areOpen() || null, { timeoutMs: 10_000, intervalMs: 100, signal });
 }
 
 /** Runs one trial. A failure of the lab gives the status "error", and the next trial may work. */
 function runOnce(run: PendingRun, position: string, context: RunContext): Promise<TrialResult> {
-  const { session, scenario, emit, signal } = context;
+  const { handle, scenario, emit, signal } = context;
   // The report's copy of the trial has no commands.
   const trial = context.trials.find(({ id }) => id === run.trial.id) as ScenarioTrial;
   const measure = async (reportProgress: ReportProgress) => {
     throwIfAborted(signal);
     if (!context.isFresh) await restoreStart(context);
     const options = { emit, signal, reportProgress };
-    return { measurements: await measureTrial(session, context, trial, options), error: null };
+    return { measurements: await measureTrial(handle, context, trial, options), error: null };
   };
   const step = {
     step: 'trial',
@@ -169,7 +169,7 @@ function runOnce(run: PendingRun, position: string, context: RunContext): Promis
 
 /** Saves the VMs of a trial's first failure. Returns the command that restores them, or null. */
 async function keepMachines(
-  session: Session,
+  handle: LabHandle,
   { trial, status }: TrialResult,
   { keep, labName, emit }: RunOptions,
 ) {
@@ -177,11 +177,11 @@ async function keepMachines(
   if (
     !keep ||
     status !== 'failed' ||
-    session.registeredCheckpoints().some((saved) => saved.name === name)
+    handle.registeredCheckpoints().some((saved) => saved.name === name)
   )
     return null;
   return warnOnFailure(
-    saveCurrentWork(session, name, emit).then(() =>
+    saveCurrentWork(handle, name, emit).then(() =>
       halabCommand(labName, `checkpoint restore ${name}`),
     ),
     (reason) =>
@@ -193,12 +193,12 @@ async function keepMachines(
   );
 }
 
-async function cleanUp(session: Session, { results }: Report, options: RunOptions): Promise<void> {
+async function cleanUp(handle: LabHandle, { results }: Report, options: RunOptions): Promise<void> {
   if (results.every(({ inspectCommand }) => inspectCommand === null))
     return removeScenarioLab(options);
   // Stop the fence device first, or it could start a node again.
-  await stopLabDaemon(session.lab);
-  await Promise.all(session.lab.machines.map(({ name }) => session.engine.powerOff(name)));
-  await Promise.all(session.lab.machines.map(({ name }) => session.connections.closeAll(name)));
-  updateLab(session.lab, { activeFaults: [] });
+  await stopLabDaemon(handle.lab);
+  await Promise.all(handle.lab.machines.map(({ name }) => handle.engine.powerOff(name)));
+  await Promise.all(handle.lab.machines.map(({ name }) => handle.connections.closeAll(name)));
+  updateLab(handle.lab, { activeFaults: [] });
 }

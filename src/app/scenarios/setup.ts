@@ -13,7 +13,7 @@ import { stripControlChars } from '../../util/sanitize.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 import { runStep } from '../../util/step.ts';
 import type { ImageContext } from '../images/context.ts';
-import type { Session } from '../session/session.ts';
+import type { LabHandle } from '../lab/handle.ts';
 import { GUEST_PROXY_URL, withProxy } from './proxy.ts';
 
 /** Bash scripts by machine, which run as root at the same time, or a command for the host. */
@@ -80,12 +80,12 @@ export function listSetupLayers(lab: Lab, scenario: Scenario): SetupStep[][] {
  * @throws HalabError if a step fails or the signal aborts.
  */
 export async function runSetup(
-  session: Session,
+  handle: LabHandle,
   scenario: Scenario,
   steps: readonly SetupStep[],
   context: ImageContext,
 ): Promise<void> {
-  const { lab } = session;
+  const { lab } = handle;
   const mirror = getDebianMirror();
   const localNames = [
     ...lab.machines.map(({ name }) => name),
@@ -97,9 +97,9 @@ export async function runSetup(
     await forEachMachine(
       lab.machines.map(({ name }) => name),
       async (name) => {
-        await runInGuest(session, 'Configuring the proxy', name, script, context.signal);
+        await runInGuest(handle, 'Configuring the proxy', name, script, context.signal);
         // sshd reads /etc/environment once for each connection.
-        await session.connections.closeAll(name);
+        await handle.connections.closeAll(name);
       },
     );
   };
@@ -111,21 +111,26 @@ export async function runSetup(
   });
   await withProxy(lab, { mirrors, outsideAccess: scenario.outsideAccess }, context, async () => {
     await setProxy(GUEST_PROXY_URL);
-    for (const step of steps) await runSetupStep(session, scenario, step, context);
+    for (const step of steps) await runSetupStep(handle, scenario, step, context);
     await setProxy('');
   });
 }
 
-function runSetupStep(session: Session, { dir }: Scenario, step: SetupStep, context: ImageContext) {
+function runSetupStep(
+  handle: LabHandle,
+  { dir }: Scenario,
+  step: SetupStep,
+  context: ImageContext,
+) {
   const { emit, run, signal } = context;
-  const { lab } = session;
+  const { lab } = handle;
   const { title } = step;
   if ('host' in step)
     emit({ type: 'note', code: 'host-command', text: `Running on this host: ${step.host}` });
   return runStep(emit, { step: 'setup', title }, async (reportProgress) => {
     if ('scripts' in step) {
       await forEachMachine(Object.keys(step.scripts), (name) =>
-        runInGuest(session, title, name, step.scripts[name] ?? '', signal),
+        runInGuest(handle, title, name, step.scripts[name] ?? '', signal),
       );
       return;
     }
@@ -153,7 +158,7 @@ function runSetupStep(session: Session, { dir }: Scenario, step: SetupStep, cont
 }
 
 async function runInGuest(
-  { lab, shell }: Session,
+  { lab, shell }: LabHandle,
   title: string,
   machine: string,
   script: string,

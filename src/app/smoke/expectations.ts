@@ -4,7 +4,7 @@ import { isSettled } from '../../cluster/idle.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import type { Task } from '../../course/model/lesson.ts';
 import { evaluateTask } from '../../trial/settle.ts';
-import type { Session } from '../session/session.ts';
+import type { Session } from '../course/session.ts';
 import type { Outcome } from './results.ts';
 
 /**

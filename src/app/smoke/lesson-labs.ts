@@ -8,10 +8,14 @@ import { machineMemoryMiB } from '../../lab/state/topology.ts';
 import { runLocally } from '../../util/local-runner.ts';
 import { withLock } from '../../util/lock.ts';
 import { createMutex, type Mutex } from '../../util/mutex.ts';
+import { loadLabCourse } from '../course/course-cache.ts';
+import { createSession, type Session } from '../course/session.ts';
 import { ensureImage } from '../images/build.ts';
 import { createImageContext } from '../images/context.ts';
 import { defaultFlavour, findBuildRoute } from '../images/identity.ts';
 import { createImageSource, markPendingClone } from '../images/start-from-image.ts';
+import { hasUnfinishedOperation } from '../lab/active-faults.ts';
+import { ensureHostReady } from '../lab/preflight.ts';
 import {
   bringUpMachines,
   configureLab,
@@ -20,11 +24,7 @@ import {
   planNewLab,
 } from '../lifecycle/up.ts';
 import { openSession } from '../saved-work/open.ts';
-import { hasUnfinishedOperation } from '../session/active-faults.ts';
-import { loadLabCourse } from '../session/course-cache.ts';
-import { ensureHostReady } from '../session/preflight.ts';
-import { deleteStaleCheckpoints, type ImageSource } from '../session/reset.ts';
-import { createSession, type Session } from '../session/session.ts';
+import { deleteStaleCheckpoints, type ImageSource } from '../tasks/reset.ts';
 import { saveFailureReport } from './failure-report.ts';
 import type { SmokeContext, SmokeLab } from './orchestrate.ts';
 import { buildSkippedResults, type SolveMode } from './plan.ts';

@@ -8,13 +8,13 @@ import { HalabError } from '../../util/errors.ts';
 import { withLock } from '../../util/lock.ts';
 import { waitFor } from '../../util/wait.ts';
 import { loadCatalog } from '../attempts/catalog.ts';
+import { restoreCheckpoint, saveCurrentWork } from '../checkpoints/checkpoints.ts';
+import type { Session } from '../course/session.ts';
 import { runFailoverTests } from '../incidents/failover-tests.ts';
 import { evaluateRepair } from '../incidents/grade.ts';
 import { type PrepareOptions, prepareIncident } from '../incidents/prepare.ts';
 import type { Grade } from '../incidents/requirements.ts';
 import { runIncidentSteps } from '../incidents/steps.ts';
-import { restoreCheckpoint, saveCurrentWork } from '../session/checkpoints.ts';
-import type { Session } from '../session/session.ts';
 import type { SmokeLab } from './orchestrate.ts';
 import {
   createCaseRunner,

@@ -8,25 +8,25 @@ import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { describeOverload, watchLoadPerCore } from '../../util/host-speed.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
+import type { Session } from '../course/session.ts';
 import { runDrill } from '../drills/run.ts';
 import { defaultFlavour } from '../images/identity.ts';
 import { setUpChallenge } from '../saved-work/challenge.ts';
 import { returnToWork } from '../saved-work/saved-work.ts';
-import { evaluateEntryChecks } from '../session/entry-checks.ts';
+import { evaluateEntryChecks } from '../tasks/entry-checks.ts';
 import {
   type ImageSource,
   resetToLessonStart,
   runLessonStart,
   saveLessonStart,
   solveLessons,
-} from '../session/reset.ts';
+} from '../tasks/reset.ts';
 import {
   formatTranscript,
   hasDeprecationWarning,
   runLastHint,
-} from '../session/run-lesson-commands.ts';
-import type { Session } from '../session/session.ts';
-import { runSolution } from '../session/solve.ts';
+} from '../tasks/run-lesson-commands.ts';
+import { runSolution } from '../tasks/solve.ts';
 import {
   formatVerdictLines,
   type ObservedOutcome,

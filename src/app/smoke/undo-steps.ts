@@ -3,9 +3,13 @@ import type { ClusterState } from '../../cluster/state.ts';
 import { REDO_CONFIGURATION, type Task, type UndoStep } from '../../course/model/lesson.ts';
 import type { Emit } from '../../util/events.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
-import { deleteCheckpoints, restoreCheckpoint, saveCheckpoint } from '../session/checkpoints.ts';
-import type { Session } from '../session/session.ts';
-import { runSteps } from '../session/solve.ts';
+import {
+  deleteCheckpoints,
+  restoreCheckpoint,
+  saveCheckpoint,
+} from '../checkpoints/checkpoints.ts';
+import type { Session } from '../course/session.ts';
+import { runSteps } from '../tasks/solve.ts';
 import { verifyTaskUnsolved, waitUntilTaskSolved } from './expectations.ts';
 import { caseNames } from './plan.ts';
 import type { Outcome } from './results.ts';

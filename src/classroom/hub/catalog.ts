@@ -1,9 +1,9 @@
 import { loadExamCatalog, loadCatalog as loadIncidents } from '../../app/attempts/catalog.ts';
+import { loadLabCourse } from '../../app/course/course-cache.ts';
 import { listExamTargets } from '../../app/exams/images.ts';
 import { defaultFlavour, findImage, type ImageTarget } from '../../app/images/identity.ts';
 import { buildImageTarget, describeStart } from '../../app/incidents/prepare.ts';
 import { formatDebrief } from '../../app/incidents/views.ts';
-import { loadLabCourse } from '../../app/session/course-cache.ts';
 import { createCourseStubLab } from '../../course/load/course-topology.ts';
 import { flavours } from '../../course/model/flavours.ts';
 import type { Course } from '../../course/model/lesson.ts';

@@ -2,6 +2,7 @@ import { createLabActions } from '../../app/actions/create-lab-actions.ts';
 import { createIncidentActions } from '../../app/actions/incident-actions.ts';
 import { readAttemptFile } from '../../app/attempts/attempt-file.ts';
 import { getDeadline } from '../../app/attempts/exam-attempt.ts';
+import { openCourseState } from '../../app/course/course-state.ts';
 import { inspectPart } from '../../app/exams/review.ts';
 import {
   giveBackOutage,
@@ -11,12 +12,11 @@ import {
   stopClock,
 } from '../../app/exams/supervised.ts';
 import { ensureIncidentLab } from '../../app/incidents/prepare.ts';
+import { hasUnfinishedOperation } from '../../app/lab/active-faults.ts';
+import { isLabUp } from '../../app/lab/is-lab-up.ts';
 import { configureLab, startMachines } from '../../app/lifecycle/up.ts';
 import { openSession } from '../../app/saved-work/open.ts';
 import { abandonLab, isLabSuspended, suspendLab } from '../../app/saved-work/suspend.ts';
-import { hasUnfinishedOperation } from '../../app/session/active-faults.ts';
-import { openCourseState } from '../../app/session/course-state.ts';
-import { isLabUp } from '../../app/session/is-lab-up.ts';
 import { getLesson } from '../../course/progress/pick.ts';
 import { stopLabDaemon } from '../../lab/engine/daemon-control.ts';
 import { withEventLog } from '../../lab/state/event-log.ts';

@@ -1,7 +1,7 @@
+import { openCourseState } from '../../app/course/course-state.ts';
+import { assertCourseLab } from '../../app/lab/incident-lab.ts';
 import { messages } from '../../app/live/messages.ts';
 import { endChallenge, startChallenge } from '../../app/saved-work/challenge.ts';
-import { openCourseState } from '../../app/session/course-state.ts';
-import { assertCourseLab } from '../../app/session/incident-lab.ts';
 import { pickChallenge } from '../../course/progress/challenge.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';

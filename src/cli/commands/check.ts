@@ -1,5 +1,5 @@
+import { openCourseState } from '../../app/course/course-state.ts';
 import { checkSelectedTask } from '../../app/lessons/tasks.ts';
-import { openCourseState } from '../../app/session/course-state.ts';
 import { isChallenge } from '../../course/model/challenge.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';

@@ -1,11 +1,12 @@
+import { createLabHandle } from '../../app/lab/handle.ts';
 import {
   deleteNamedCheckpoint,
   restoreNamedCheckpoint,
   saveNamedCheckpoint,
 } from '../../app/lifecycle/checkpoints.ts';
-import { openReadOnlySession } from '../../app/saved-work/open.ts';
 import { formatLoginCommand, readLab, runsScenario } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
+import { printNotesToStderr } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson, printText } from '../context.ts';
 import { requireConsent } from '../require-consent.ts';
@@ -37,8 +38,7 @@ export async function runCheckpointListCommand(
   options: { json: boolean },
 ): Promise<ExitCode> {
   const labName = getLabName(global);
-  const session = await openReadOnlySession(labName);
-  const checkpoints = await session.checkpoints();
+  const checkpoints = await createLabHandle(readLab(labName), printNotesToStderr).checkpoints();
   if (options.json) {
     printJson(checkpoints.map(({ name, lesson, createdAt }) => ({ name, lesson, createdAt })));
     return ExitCode.success;
@@ -49,14 +49,12 @@ export async function runCheckpointListCommand(
     );
     return ExitCode.success;
   }
-  const getLessonTitle = (id: string): string =>
-    session.course.lessons.find((lesson) => lesson.id === id)?.title ?? id;
   print(
     renderCheckpoints(
-      checkpoints.map(({ name, lesson, createdAt }) => ({
+      checkpoints.map(({ name, lessonTitle, createdAt }) => ({
         name,
         createdAt,
-        lesson: lesson === null ? null : getLessonTitle(lesson),
+        lesson: lessonTitle ?? null,
       })),
     ),
   );

@@ -1,6 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadLabCourse } from '../../app/session/course-cache.ts';
+import { loadLabCourse } from '../../app/course/course-cache.ts';
 import { addCourse, removeCourse } from '../../course/authoring/add-course.ts';
 import { packCourse, unpackCourse } from '../../course/authoring/archive.ts';
 import {

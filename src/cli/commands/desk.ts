@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureIncidentLab } from '../../app/incidents/prepare.ts';
-import { assertNotScenarioLab, isMeantForIncidents } from '../../app/session/incident-lab.ts';
+import { isMeantForIncidents } from '../../app/lab/incident-lab.ts';
 import { readLab } from '../../lab/state/lab.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -30,7 +30,6 @@ export async function runDeskCommand(
   options: DeskOptions,
 ): Promise<ExitCode> {
   const labName = getLabName(global);
-  assertNotScenarioLab(labName);
   if (isMeantForIncidents(labName)) ensureIncidentLab(labName);
   // Report a missing lab before the server starts.
   readLab(labName);

@@ -1,12 +1,12 @@
 import { closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { openCourseState } from '../../app/course/course-state.ts';
 import type { DrillResult } from '../../app/drills/run.ts';
 import { runAndRecordDrill } from '../../app/drills/run-and-record.ts';
+import { assertAllowed } from '../../app/lab/allowed-actions.ts';
+import { assertStartupComplete } from '../../app/lab/startup.ts';
 import { drawOutage } from '../../app/live/drill-timeline.ts';
 import { endInspection, startInspection } from '../../app/saved-work/inspection.ts';
-import { assertAllowed } from '../../app/session/allowed-actions.ts';
-import { openCourseState } from '../../app/session/course-state.ts';
-import { assertStartupComplete } from '../../app/session/startup.ts';
 import type { Drill } from '../../course/model/lesson.ts';
 import { assertLessonStarted, pickDrill, pickLesson } from '../../course/progress/pick.ts';
 import { getLessonStatus, getPendingDrills } from '../../course/progress/progress.ts';

@@ -21,7 +21,7 @@ import {
   type ExamView,
   listExams,
 } from '../../app/exams/views.ts';
-import { examCommand, getIncidentLabName } from '../../app/session/incident-lab.ts';
+import { examCommand, getIncidentLabName } from '../../app/lab/incident-lab.ts';
 import type { Flavour } from '../../course/model/flavours.ts';
 import { formatLoginCommand, readLabOrStub } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';

@@ -77,15 +77,15 @@ async function injectAndWatch(
   const signal = createInterruptSignal();
   const parameters = pickParameters(options);
   const request = { kind, machine, parameters, durationSeconds: options.for };
-  const { session, injection } = await withProgress({ labName, json }, (emit) =>
+  const { handle, injection } = await withProgress({ labName, json }, (emit) =>
     injectManualFault(labName, request, { emit, signal }),
   );
-  const expectation = describeExpectation(session.lab.machines, injection);
+  const expectation = describeExpectation(handle.lab.machines, injection);
   // Print this before waiting, so that the learner knows what to look for in the meantime.
   if (!json) printText(formatActiveFaultMessage(labName, injection.fault, expectation));
   const outcome = options.watch
     ? await withProgress({ labName, json }, (emit) =>
-        waitForReaction(session, injection, { emit, signal }),
+        waitForReaction(handle, injection, { emit, signal }),
       ).catch((error: unknown) => {
         if (!signal.aborted) throw error;
         return null;

@@ -1,5 +1,4 @@
-import { openCourseState } from '../../app/session/course-state.ts';
-import { assertNotScenarioLab } from '../../app/session/incident-lab.ts';
+import { openCourseState } from '../../app/course/course-state.ts';
 import {
   findGlossaryEntry,
   formatGlossary,
@@ -23,7 +22,6 @@ export async function runGlossaryCommand(
   termArgs: readonly string[],
   options: { json: boolean },
 ): Promise<ExitCode> {
-  assertNotScenarioLab(getLabName(global));
   const { course, lab } = await openCourseState(getLabName(global));
   const lessonIds = course.lessons.map(({ id }) => id);
   const entries = loadGlossary(getCourseDir(lab.state.course), lessonIds, lab.variables);

@@ -1,10 +1,10 @@
 import { createLabActions } from '../../app/actions/create-lab-actions.ts';
-import { openCourseState } from '../../app/session/course-state.ts';
+import { openCourseState } from '../../app/course/course-state.ts';
 import {
   assertCourseLab,
   getIncidentLabName,
   isMeantForIncidents,
-} from '../../app/session/incident-lab.ts';
+} from '../../app/lab/incident-lab.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';

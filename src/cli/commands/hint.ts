@@ -1,4 +1,4 @@
-import { openCourseState, revealNextHint } from '../../app/session/course-state.ts';
+import { openCourseState, revealNextHint } from '../../app/course/course-state.ts';
 import { pickLesson, pickTask } from '../../course/progress/pick.ts';
 import { readLab } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';

@@ -13,7 +13,7 @@ import {
   startIncident,
 } from '../../app/incidents/attempts.ts';
 import { buildAttemptView, listTickets } from '../../app/incidents/views.ts';
-import { getIncidentLabName, incidentCommand } from '../../app/session/incident-lab.ts';
+import { getIncidentLabName, incidentCommand } from '../../app/lab/incident-lab.ts';
 import { formatLoginCommand, readLabOrStub } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { printNotesToStderr } from '../../util/events.ts';

@@ -1,5 +1,5 @@
-import { describeActiveFaults } from '../../app/session/active-faults.ts';
-import { type CourseState, openCourseState } from '../../app/session/course-state.ts';
+import { type CourseState, openCourseState } from '../../app/course/course-state.ts';
+import { describeActiveFaults } from '../../app/lab/active-faults.ts';
 import { isChallenge } from '../../course/model/challenge.ts';
 import type { Lesson } from '../../course/model/lesson.ts';
 import { canStartChallenge } from '../../course/progress/challenge.ts';

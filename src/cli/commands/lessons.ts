@@ -1,4 +1,4 @@
-import { openCourseState } from '../../app/session/course-state.ts';
+import { openCourseState } from '../../app/course/course-state.ts';
 import { countSolved, getChallengeResult } from '../../course/progress/help.ts';
 import { getLessonStatus } from '../../course/progress/progress.ts';
 import { ExitCode } from '../../util/errors.ts';

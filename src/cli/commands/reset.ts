@@ -1,6 +1,6 @@
+import { openCourseState } from '../../app/course/course-state.ts';
 import { previewReset, resetLesson } from '../../app/lessons/reset-lesson.ts';
 import { openSessionWithoutRecovery } from '../../app/saved-work/open.ts';
-import { openCourseState } from '../../app/session/course-state.ts';
 import type { Flavour } from '../../course/model/flavours.ts';
 import { assertLessonFitsLab, getLessonOrCurrent } from '../../course/progress/pick.ts';
 import { readLab } from '../../lab/state/lab.ts';

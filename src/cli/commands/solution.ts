@@ -1,4 +1,4 @@
-import { openCourseState } from '../../app/session/course-state.ts';
+import { openCourseState } from '../../app/course/course-state.ts';
 import type { Flavour } from '../../course/model/flavours.ts';
 import { assertLessonStarted, pickLesson, pickTask } from '../../course/progress/pick.ts';
 import { markSolutionShown } from '../../course/progress/progress.ts';

@@ -1,4 +1,4 @@
-import { assertStartupComplete } from '../../app/session/startup.ts';
+import { assertStartupComplete } from '../../app/lab/startup.ts';
 import { formatAnsibleInventory, formatSshConfig } from '../../lab/ssh/export.ts';
 import { readLab } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';

@@ -1,9 +1,9 @@
 import { collectStatus, type StatusReport } from '../../app/actions/status.ts';
+import { describeActiveFaults } from '../../app/lab/active-faults.ts';
+import { incidentCommand, isMeantForIncidents } from '../../app/lab/incident-lab.ts';
+import { formatPendingStartup } from '../../app/lab/startup.ts';
 import { getLinkCell } from '../../app/live/cells.ts';
 import { hasSeveralLinks, type LinkView } from '../../app/live/links.ts';
-import { describeActiveFaults } from '../../app/session/active-faults.ts';
-import { incidentCommand, isMeantForIncidents } from '../../app/session/incident-lab.ts';
-import { formatPendingStartup } from '../../app/session/startup.ts';
 import { formatSolvedCounts } from '../../course/progress/help.ts';
 import { formatFenceEvent } from '../../lab/engine/engine.ts';
 import { accelerators } from '../../lab/state/accelerator.ts';

@@ -1,7 +1,7 @@
+import { type CourseState, openCourseState } from '../../app/course/course-state.ts';
+import { incidentCommand } from '../../app/lab/incident-lab.ts';
 import { type LabSettings, startLab } from '../../app/lifecycle/up.ts';
-import { openSession } from '../../app/saved-work/open.ts';
-import { incidentCommand } from '../../app/session/incident-lab.ts';
-import type { Session } from '../../app/session/session.ts';
+import { openLab } from '../../app/saved-work/open.ts';
 import { getLesson } from '../../course/progress/pick.ts';
 import { getPrerequisites } from '../../course/progress/progress.ts';
 import { formatLoginCommand, runsIncidents, runsScenario } from '../../lab/state/lab.ts';
@@ -37,11 +37,12 @@ export async function runUpCommand(
       startLab(labName, { ...settings, ...consent }, { installMissing: global.yes, emit, signal }),
     ),
   );
-  // Opening a session reverts the faults that a killed drill left behind.
-  const session = await withProgress({ labName, json }, (emit) => openSession(labName, emit));
+  // Opening the lab reverts the faults that a killed drill left behind.
+  await withProgress({ labName, json }, (emit) => openLab(labName, emit));
   if (json) printJson({ lab: labName, machines: lab.machines });
   else {
-    if (settings.at !== undefined) printText(describeStart(session, settings.at));
+    if (settings.at !== undefined)
+      printText(describeStart(await openCourseState(labName), settings.at));
     printText(`Log in to a VM: ${formatLoginCommand(lab)}`);
     if (!runsScenario(lab.state))
       printText(
@@ -54,7 +55,7 @@ export async function runUpCommand(
 }
 
 /** Says at which lesson a new lab starts, and how to take the skipped lessons later. */
-function describeStart({ lab, course }: Session, lessonName: string): string {
+function describeStart({ lab, course }: CourseState, lessonName: string): string {
   const lesson = getLesson(course, lessonName);
   const skipped = getPrerequisites(course, lesson).map(({ id }) => id);
   const start = `The lab is at the start of "${lesson.title}".`;

@@ -1,5 +1,5 @@
+import { openCourseState } from '../../app/course/course-state.ts';
 import { messages } from '../../app/live/messages.ts';
-import { openCourseState } from '../../app/session/course-state.ts';
 import { readLab } from '../../lab/state/lab.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { type GlobalOptions, getLabName, printText } from '../context.ts';

@@ -8,7 +8,6 @@ import { createLabState, writeLab } from '../../../src/lab/state/lab.ts';
 import { listLabNames } from '../../../src/lab/state/layout.ts';
 import { machineMemoryMiB } from '../../../src/lab/state/topology.ts';
 import { createImageLab, type ImageLab } from '../images/in-memory-images.ts';
-import { course } from '../images/small-course.ts';
 
 let imageLab: ImageLab;
 /** The commands that fail on the nodes. */
@@ -40,9 +39,9 @@ beforeEach(() => {
 afterEach(() => imageLab.memory.remove());
 
 function overrideEngine(override: (engine: Engine) => Partial<Engine>): void {
-  const { sessionDeps } = imageLab.context;
-  const { createEngine } = sessionDeps;
-  sessionDeps.createEngine = (lab) => ({ ...createEngine(lab), ...override(createEngine(lab)) });
+  const { handleDeps } = imageLab.context;
+  const { createEngine } = handleDeps;
+  handleDeps.createEngine = (lab) => ({ ...createEngine(lab), ...override(createEngine(lab)) });
 }
 
 function expectNothingLeft(): void {
@@ -51,11 +50,7 @@ function expectNothingLeft(): void {
 }
 
 it("passes on a working host, and keeps the learner's lab and image", async () => {
-  const { id } = await ensureImage(
-    'test',
-    { course, lesson: null, flavour: 'crmsh' },
-    imageLab.context,
-  );
+  const { id } = await ensureImage('test', { lesson: null }, imageLab.context);
   const report = await runSelfTest(imageLab.context);
   const text = renderSelfTest(report, { version: '1.0', cpu: '2 CPUs', hostResults: [] });
   expect(text.replaceAll(/ +[\d.]+ s$/gm, '')).toBe(

@@ -3,6 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { findCurrentPartIndex } from '../../../src/app/attempts/exam-attempt.ts';
+import { deleteCheckpoints } from '../../../src/app/checkpoints/checkpoints.ts';
 import {
   chooseExam,
   giveUpExam,
@@ -15,7 +16,6 @@ import { buildExamView } from '../../../src/app/exams/views.ts';
 import { chooseIncident, revealHint, startIncident } from '../../../src/app/incidents/attempts.ts';
 import { deleteNamedCheckpoint } from '../../../src/app/lifecycle/checkpoints.ts';
 import { openSession } from '../../../src/app/saved-work/open.ts';
-import { deleteCheckpoints } from '../../../src/app/session/checkpoints.ts';
 import { getAddedCoursesDir } from '../../../src/course/model/courses.ts';
 import { pruneImages } from '../../../src/lab/image/store.ts';
 import { labFiles } from '../../../src/lab/state/lab.ts';

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { loadLabCourse } from '../../../src/app/course/course-cache.ts';
 import {
   findBuildRoute,
   findImage,
@@ -7,7 +8,6 @@ import {
   type ImageTarget,
   omitRedundantLessons,
 } from '../../../src/app/images/identity.ts';
-import { loadLabCourse } from '../../../src/app/session/course-cache.ts';
 import type { Lesson } from '../../../src/course/model/lesson.ts';
 import type { ImageManifest } from '../../../src/lab/image/manifest.ts';
 import { type Image, removeImage } from '../../../src/lab/image/store.ts';
@@ -47,7 +47,7 @@ describe('hashImageInputs', () => {
     ['the network', () => hashLab({ network: '192.168.57' })],
     ['the memory', () => hashLab({ memory: 1024 })],
     ['the CPUs', () => hashLab({ cpus: 2 })],
-    ['the flavour', () => hashImageInputs(createLab(), { ...toTarget(third), flavour: 'pcs' })],
+    ['the flavour', () => hashImageInputs(createLab(), { course, lesson: third, flavour: 'pcs' })],
     ["an indirect prerequisite's solution", () => hashChanged(first, { tasks })],
     ["a prerequisite's setup script", () => hashChanged(second, { start })],
     ["the lesson's setup script", () => hashChanged(third, { start })],
@@ -67,7 +67,7 @@ describe('hashImageInputs', () => {
   });
 
   it('is the same for new VMs and for a first lesson without a setup script', () => {
-    expect(hashImageInputs(createLab(), { ...toTarget(first), flavour: 'pcs' })).toBe(
+    expect(hashImageInputs(createLab(), { course, lesson: first, flavour: 'pcs' })).toBe(
       hashImageInputs(createLab(), toTarget(null)),
     );
   });

@@ -51,7 +51,7 @@ export function createImageLab(state: Partial<LabState> = {}): ImageLab {
           return { exitCode: 0, lines: [], errorClass: null };
         },
       },
-      sessionDeps: { ...memory.deps, createEngine },
+      handleDeps: { ...memory.deps, createEngine },
     },
   };
   return imageLab;

@@ -4,14 +4,14 @@ import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'n
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { restoreCheckpoint, saveCheckpoint } from '../../../src/app/checkpoints/checkpoints.ts';
+import { createSession } from '../../../src/app/course/session.ts';
 import { ensureImage } from '../../../src/app/images/build.ts';
 import { hashImageInputs, type ImageTarget } from '../../../src/app/images/identity.ts';
 import { markPendingClone } from '../../../src/app/images/start-from-image.ts';
 import { previewReset, resetLesson } from '../../../src/app/lessons/reset-lesson.ts';
 import { configureLab, startMachines } from '../../../src/app/lifecycle/up.ts';
 import { openSession } from '../../../src/app/saved-work/open.ts';
-import { restoreCheckpoint, saveCheckpoint } from '../../../src/app/session/checkpoints.ts';
-import { createSession } from '../../../src/app/session/session.ts';
 import type { Lesson } from '../../../src/course/model/lesson.ts';
 import { getCurrentLesson, getLessonStatus } from '../../../src/course/progress/progress.ts';
 import { MANIFEST_FILE } from '../../../src/lab/image/manifest.ts';
@@ -41,7 +41,7 @@ vi.mock('node:timers/promises', () => ({
     await new Promise(setImmediate);
   },
 }));
-vi.mock('../../../src/app/session/course-cache.ts', async () => {
+vi.mock('../../../src/app/course/course-cache.ts', async () => {
   const { course } = await import('./small-course.ts');
   return { loadLabCourse: async () => course };
 });
@@ -78,7 +78,7 @@ afterEach(() => {
 const thirdScripts = ['solve first', 'solve second', 'set up third'];
 const toTarget = (lesson: Lesson | null): ImageTarget => ({ course, lesson, flavour: 'crmsh' });
 const getOptions = (signal = new AbortController().signal) => ({ emit: fake.context.emit, signal });
-const openLab = () => createSession(readLab('test'), fake.context.emit, fake.context.sessionDeps);
+const openLab = () => createSession(readLab('test'), fake.context.emit, fake.context.handleDeps);
 const up = (at?: string, signal?: AbortSignal) =>
   startMachines(readLab('test'), getOptions(signal), at);
 const reset = async (lesson: Lesson) =>
@@ -225,10 +225,10 @@ describe('a new lab', () => {
 
   it('stays incomplete if a VM does not report its host keys', async () => {
     await buildImages(third);
-    const { sessionDeps } = fake.context;
+    const { handleDeps } = fake.context;
     const agent = fake.memory.deps.createEngine(fake.memory.lab).agent;
-    const createEngine = () => ({ ...sessionDeps.createEngine(fake.memory.lab), agent });
-    world.context = { ...fake.context, sessionDeps: { ...sessionDeps, createEngine } };
+    const createEngine = () => ({ ...handleDeps.createEngine(fake.memory.lab), agent });
+    world.context = { ...fake.context, handleDeps: { ...handleDeps, createEngine } };
     await expect(up('third')).rejects.toThrow('Cannot give node1 its own SSH keys.');
     expect(readLab('test').state.complete).toBe(false);
   });
@@ -436,7 +436,7 @@ describe('a reset', () => {
     clearLogs();
     await up();
     expect(fake.memory.calls).toEqual([]);
-    await openSession('test', fake.context.emit, { deps: fake.context.sessionDeps });
+    await openSession('test', fake.context.emit, { deps: fake.context.handleDeps });
     expectReady(thirdScripts);
   });
 

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { readAttemptFile } from '../../../src/app/attempts/attempt-file.ts';
+import { createSession } from '../../../src/app/course/session.ts';
 import {
   checkRepair,
   chooseIncident,
@@ -11,8 +12,7 @@ import {
   revealHint,
   startIncident,
 } from '../../../src/app/incidents/attempts.ts';
-import { getIncidentLabName } from '../../../src/app/session/incident-lab.ts';
-import { createSession } from '../../../src/app/session/session.ts';
+import { getIncidentLabName } from '../../../src/app/lab/incident-lab.ts';
 import { getAddedCoursesDir } from '../../../src/course/model/courses.ts';
 import { labFiles, readLab, updateLab } from '../../../src/lab/state/lab.ts';
 import { ExitCode } from '../../../src/util/errors.ts';

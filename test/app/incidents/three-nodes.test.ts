@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { createSession, type Session } from '../../../src/app/course/session.ts';
 import { createImageContext } from '../../../src/app/images/context.ts';
 import { ensureServiceOn, runFailoverTests } from '../../../src/app/incidents/failover-tests.ts';
 import { switchCourse } from '../../../src/app/incidents/prepare.ts';
-import { createSession, type Session } from '../../../src/app/session/session.ts';
 import { getRequiredCommands } from '../../../src/checks/index.ts';
 import { readCourseTopology } from '../../../src/course/load/course-topology.ts';
 import { getCourseDir } from '../../../src/course/model/courses.ts';

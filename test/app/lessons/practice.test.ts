@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createLabActions } from '../../../src/app/actions/create-lab-actions.ts';
 import type { LabActions } from '../../../src/app/actions/lab-actions.ts';
-import { openCourseState } from '../../../src/app/session/course-state.ts';
+import { openCourseState } from '../../../src/app/course/course-state.ts';
 import { checkSchema } from '../../../src/checks/index.ts';
 import { describeLessonWork, getSolvedBy } from '../../../src/course/progress/help.ts';
 import {
@@ -14,7 +14,7 @@ import { buildLessonView } from '../../../src/web/views.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 import { challenge, course, first, next, task } from './challenge-course.ts';
 
-vi.mock('../../../src/app/session/course-cache.ts', () => ({ loadLabCourse: async () => course }));
+vi.mock('../../../src/app/course/course-cache.ts', () => ({ loadLabCourse: async () => course }));
 
 let memory: InMemoryLab;
 let actions: LabActions;

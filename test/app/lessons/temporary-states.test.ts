@@ -1,6 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createLabActions } from '../../../src/app/actions/create-lab-actions.ts';
 import type { LabActions } from '../../../src/app/actions/lab-actions.ts';
+import { saveCurrentWork } from '../../../src/app/checkpoints/checkpoints.ts';
+import { openCourseState } from '../../../src/app/course/course-state.ts';
+import { defaultHandleDeps } from '../../../src/app/lab/handle.ts';
 import { solveTask } from '../../../src/app/lessons/tasks.ts';
 import {
   deleteNamedCheckpoint,
@@ -9,9 +12,6 @@ import {
 } from '../../../src/app/lifecycle/checkpoints.ts';
 import { openSession } from '../../../src/app/saved-work/open.ts';
 import { suspendLab } from '../../../src/app/saved-work/suspend.ts';
-import { saveCurrentWork } from '../../../src/app/session/checkpoints.ts';
-import { openCourseState } from '../../../src/app/session/course-state.ts';
-import { defaultSessionDeps } from '../../../src/app/session/session.ts';
 import type { Lesson, Task } from '../../../src/course/model/lesson.ts';
 import {
   isTaskDone,
@@ -27,7 +27,7 @@ import { challenge, checkHosts, course, first, next, task } from './challenge-co
 
 // Tests other commands while a challenge or an inspection occupies the VMs.
 
-vi.mock('../../../src/app/session/course-cache.ts', () => ({ loadLabCourse: async () => course }));
+vi.mock('../../../src/app/course/course-cache.ts', () => ({ loadLabCourse: async () => course }));
 
 let memory: InMemoryLab;
 let actions: LabActions;
@@ -46,7 +46,7 @@ beforeEach(async () => {
     'createConnections',
     'findAccelerator',
   ] as const)
-    vi.spyOn(defaultSessionDeps, name).mockImplementation(memory.deps[name]);
+    vi.spyOn(defaultHandleDeps, name).mockImplementation(memory.deps[name]);
   actions = createLabActions('test', await openCourseState('test'), memory.deps);
   await actions.beginLesson(first, true, ignore);
 });

@@ -1,4 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { restoreCheckpoint, saveCheckpoint } from '../../../src/app/checkpoints/checkpoints.ts';
+import { defaultHandleDeps } from '../../../src/app/lab/handle.ts';
 import {
   restoreNamedCheckpoint,
   saveNamedCheckpoint,
@@ -6,8 +8,6 @@ import {
 import { openSession } from '../../../src/app/saved-work/open.ts';
 import { withSavedWork } from '../../../src/app/saved-work/saved-work.ts';
 import { suspendLab } from '../../../src/app/saved-work/suspend.ts';
-import { restoreCheckpoint, saveCheckpoint } from '../../../src/app/session/checkpoints.ts';
-import { defaultSessionDeps } from '../../../src/app/session/session.ts';
 import { defaultSeatLabs, runLabWork } from '../../../src/classroom/seat/labs.ts';
 import { readLab, updateLab } from '../../../src/lab/state/lab.ts';
 import { HalabError } from '../../../src/util/errors.ts';
@@ -62,7 +62,7 @@ beforeEach(() => {
   memory = createInMemoryLab();
   memory.fixture = () => 'two-online';
   for (const name of Object.keys(memory.deps) as (keyof typeof memory.deps)[])
-    vi.spyOn(defaultSessionDeps, name).mockImplementation(memory.deps[name]);
+    vi.spyOn(defaultHandleDeps, name).mockImplementation(memory.deps[name]);
   change('WORK');
 });
 afterEach(() => {
@@ -143,23 +143,29 @@ describe('after a trial was killed', () => {
 it.each([
   ['a trial', runTrial],
   ['a suspension', () => suspendLab({ labName: 'test', emit })],
-])('loses neither earlier nor later work, wherever %s is killed', async (_, work) => {
-  let crashAt = 0;
-  for (let count = 0; await kill(work, () => count++ >= crashAt); count = 0, crashAt += 1) {
-    const canChange = memory.power.node1 === 'running';
-    if (canChange) change('LATER');
-    const session = await open();
-    const kept = [memory.executedScripts.node1, readSavedScripts('before-recovery')].flat();
-    expect(kept.includes('LATER'), `crash point ${crashAt}`).toBe(canChange);
-    expect(memory.executedScripts.node1?.filter((script) => script !== 'LATER')).toEqual(['WORK']);
-    expect(memory.power).toEqual({ node1: 'running', node2: 'running' });
-    expect(listCheckpoints().filter((name) => name !== 'before-recovery')).toEqual([]);
-    expect(session.lab.state).toMatchObject({ pendingCheckpoint: null, savedWork: [] });
-    memory.recreate();
-    change('WORK');
-  }
-  expect(crashAt).toBeGreaterThan(30);
-}, 120_000);
+])(
+  'loses neither earlier nor later work, wherever %s is killed',
+  async (_, work) => {
+    let crashAt = 0;
+    for (let count = 0; await kill(work, () => count++ >= crashAt); count = 0, crashAt += 1) {
+      const canChange = memory.power.node1 === 'running';
+      if (canChange) change('LATER');
+      const session = await open();
+      const kept = [memory.executedScripts.node1, readSavedScripts('before-recovery')].flat();
+      expect(kept.includes('LATER'), `crash point ${crashAt}`).toBe(canChange);
+      expect(memory.executedScripts.node1?.filter((script) => script !== 'LATER')).toEqual([
+        'WORK',
+      ]);
+      expect(memory.power).toEqual({ node1: 'running', node2: 'running' });
+      expect(listCheckpoints().filter((name) => name !== 'before-recovery')).toEqual([]);
+      expect(session.lab.state).toMatchObject({ pendingCheckpoint: null, savedWork: [] });
+      memory.recreate();
+      change('WORK');
+    }
+    expect(crashAt).toBeGreaterThan(30);
+  },
+  120_000,
+);
 
 describe('a restore that must boot a node whose cluster does not start', () => {
   beforeEach(() => {

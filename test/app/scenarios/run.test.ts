@@ -115,12 +115,12 @@ const getOutputDir = (): string => join(getHalabHome(), 'results');
 const readOutput = (name: string): string => readFileSync(join(getOutputDir(), name), 'utf8');
 
 function createOptions(ids: string[], overrides: Partial<RunOptions> = {}): RunOptions {
-  const { sessionDeps } = imageLab.context;
+  const { handleDeps } = imageLab.context;
   return {
     ...imageLab.context,
-    sessionDeps: {
-      ...sessionDeps,
-      createShell: (lab) => createSimulatedShell(sessionDeps.createShell(lab)),
+    handleDeps: {
+      ...handleDeps,
+      createShell: (lab) => createSimulatedShell(handleDeps.createShell(lab)),
     },
     ...{ labName: 'scenario', installMissing: false, rebuild: false, repeat: 1, keep: true },
     signal: new AbortController().signal,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Session } from '../../../src/app/session/session.ts';
+import type { Session } from '../../../src/app/course/session.ts';
 import {
   formatVerdictLines,
   verifyTaskUnsolved,

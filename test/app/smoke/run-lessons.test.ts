@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Session } from '../../../src/app/session/session.ts';
+import type { Session } from '../../../src/app/course/session.ts';
 import { caseNames, listTestCases, type SolveMode } from '../../../src/app/smoke/plan.ts';
 import { haveAllPassed, type SmokeResult } from '../../../src/app/smoke/results.ts';
 import { runLessons } from '../../../src/app/smoke/run-lessons.ts';
@@ -16,7 +16,7 @@ function step(operation: string): void {
   if (operation === broken) throw new HalabError('It does not work.');
 }
 
-vi.mock('../../../src/app/session/reset.ts', () => ({
+vi.mock('../../../src/app/tasks/reset.ts', () => ({
   resetToLessonStart: async (session: Session, lesson: Lesson) => {
     done.push(`bring to ${lesson.id}`);
     return session;
@@ -25,17 +25,17 @@ vi.mock('../../../src/app/session/reset.ts', () => ({
   solveLessons: async () => undefined,
   saveLessonStart: async (_: Session, lesson: Lesson) => step(`save ${lesson.id}`),
 }));
-vi.mock('../../../src/app/session/entry-checks.ts', () => ({
+vi.mock('../../../src/app/tasks/entry-checks.ts', () => ({
   evaluateEntryChecks: async () => ({ verdicts: [], state: null }),
 }));
-vi.mock('../../../src/app/session/solve.ts', () => ({
+vi.mock('../../../src/app/tasks/solve.ts', () => ({
   runSteps: async () => undefined,
   runSolution: async (_: Session, task: Task) => {
     done.push(`solve ${task.id}`);
     if (task.id === broken) throw new HalabError('It does not work.', { reason: 'no such file' });
   },
 }));
-vi.mock('../../../src/app/session/run-lesson-commands.ts', async (original) => ({
+vi.mock('../../../src/app/tasks/run-lesson-commands.ts', async (original) => ({
   ...(await original<object>()),
   runLastHint: async (_: Session, task: Task, flavour: string) => {
     done.push(`type ${task.id} with ${flavour}`);
@@ -49,7 +49,7 @@ vi.mock('../../../src/app/smoke/expectations.ts', () => ({
   verifyTaskUnsolved: async () => ({ passed: true, detail: 'NO' }),
   formatVerdictLines: () => '',
 }));
-vi.mock('../../../src/app/session/checkpoints.ts', () => ({
+vi.mock('../../../src/app/checkpoints/checkpoints.ts', () => ({
   saveCheckpoint: async () => undefined,
   restoreCheckpoint: async () => undefined,
   deleteCheckpoints: async () => undefined,

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Session } from '../../../src/app/session/session.ts';
+import type { Session } from '../../../src/app/course/session.ts';
 import type { Outcome } from '../../../src/app/smoke/results.ts';
 import { runUndoSteps } from '../../../src/app/smoke/undo-steps.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
@@ -10,7 +10,7 @@ import { vipTask } from './vip-task.ts';
 // The operations performed on the VMs, in order.
 const done: string[] = [];
 
-vi.mock('../../../src/app/session/checkpoints.ts', () => ({
+vi.mock('../../../src/app/checkpoints/checkpoints.ts', () => ({
   saveCheckpoint: async () => done.push('save'),
   restoreCheckpoint: async () => done.push('restore'),
   deleteCheckpoints: async () => {},

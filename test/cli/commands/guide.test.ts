@@ -1,6 +1,6 @@
 import { afterEach, assert, beforeEach, expect, it, vi } from 'vitest';
-import { openCourseState } from '../../../src/app/session/course-state.ts';
-import { defaultSessionDeps } from '../../../src/app/session/session.ts';
+import { openCourseState } from '../../../src/app/course/course-state.ts';
+import { defaultHandleDeps } from '../../../src/app/lab/handle.ts';
 import { runGuideCommand } from '../../../src/cli/commands/guide.ts';
 import { markTaskDone } from '../../../src/course/progress/progress.ts';
 import { labExists } from '../../../src/lab/state/lab.ts';
@@ -15,7 +15,7 @@ vi.mock('../../../src/app/images/context.ts', () => ({
 let fake: ImageLab;
 beforeEach(() => {
   fake = createImageLab();
-  Object.assign(defaultSessionDeps, fake.context.sessionDeps);
+  Object.assign(defaultHandleDeps, fake.context.handleDeps);
 });
 afterEach(() => {
   vi.restoreAllMocks();

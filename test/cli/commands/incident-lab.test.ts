@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { describeActiveFaults } from '../../../src/app/session/active-faults.ts';
+import { describeActiveFaults } from '../../../src/app/lab/active-faults.ts';
 import { createLabState, type LabState, labExists, writeLab } from '../../../src/lab/state/lab.ts';
 import { recordOpenAttempt } from '../../support/open-attempt.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../isolated-halab.ts';

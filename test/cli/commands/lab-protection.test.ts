@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { writeProgress } from '../../../src/app/course/progress-file.ts';
 import { ensureIncidentLab } from '../../../src/app/incidents/prepare.ts';
-import { writeProgress } from '../../../src/app/session/progress-file.ts';
 import { createEmptyProgress } from '../../../src/course/progress/progress.ts';
 import {
   createLabState,

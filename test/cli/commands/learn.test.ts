@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { type CourseState, openCourseState } from '../../../src/app/session/course-state.ts';
-import { defaultSessionDeps } from '../../../src/app/session/session.ts';
+import { type CourseState, openCourseState } from '../../../src/app/course/course-state.ts';
+import { defaultHandleDeps } from '../../../src/app/lab/handle.ts';
 import { checkSchema } from '../../../src/checks/index.ts';
 import { runCheckCommand } from '../../../src/cli/commands/check.ts';
 import { runDrillCommand } from '../../../src/cli/commands/drill.ts';
@@ -12,7 +12,7 @@ import { markTaskDone } from '../../../src/course/progress/progress.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 
 const mocks = vi.hoisted(() => ({ course: null as unknown }));
-vi.mock('../../../src/app/session/course-cache.ts', () => ({
+vi.mock('../../../src/app/course/course-cache.ts', () => ({
   loadLabCourse: async () => mocks.course,
 }));
 vi.mock('../../../src/app/drills/run.ts', () => ({
@@ -66,7 +66,7 @@ beforeEach(async () => {
   lab.fixture = () => 'hosts-right';
   mocks.course = course;
   for (const name of Object.keys(lab.deps) as (keyof typeof lab.deps)[])
-    vi.spyOn(defaultSessionDeps, name).mockImplementation(lab.deps[name]);
+    vi.spyOn(defaultHandleDeps, name).mockImplementation(lab.deps[name]);
   courseState = await openCourseState('test');
   output = '';
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createLabActions } from '../../../src/app/actions/create-lab-actions.ts';
 import type { LabActions } from '../../../src/app/actions/lab-actions.ts';
-import { openCourseState } from '../../../src/app/session/course-state.ts';
-import { defaultSessionDeps } from '../../../src/app/session/session.ts';
+import { openCourseState } from '../../../src/app/course/course-state.ts';
+import { defaultHandleDeps } from '../../../src/app/lab/handle.ts';
 import type { Lesson } from '../../../src/course/model/lesson.ts';
 import { type ActiveFault, readLab, updateLab } from '../../../src/lab/state/lab.ts';
 import { HalabError } from '../../../src/util/errors.ts';
@@ -31,7 +31,7 @@ beforeEach(() => {
   halab = createIsolatedHalab();
   inMemoryLab = createInMemoryLab();
   inMemoryLab.fixture = () => 'vip-started';
-  Object.assign(defaultSessionDeps, inMemoryLab.deps);
+  Object.assign(defaultHandleDeps, inMemoryLab.deps);
 });
 afterEach(() => {
   inMemoryLab.remove();
@@ -134,7 +134,7 @@ describe('an active fault', () => {
 describe('an engine error while listing the VMs', () => {
   it('is reported by status along with everything else', async () => {
     const states = () => Promise.reject(new HalabError('No list.'));
-    defaultSessionDeps.createEngine = (lab) => ({
+    defaultHandleDeps.createEngine = (lab) => ({
       ...inMemoryLab.deps.createEngine(lab),
       getStates: states,
     });

@@ -9,10 +9,10 @@ import { createInMemoryLab, type InMemoryLab, unreachable } from '../../support/
 // Runs `halab up` from start to finish against an in-memory lab.
 const mocks = vi.hoisted(() => ({ memory: null as unknown }));
 const getMemory = (): InMemoryLab => mocks.memory as InMemoryLab;
-vi.mock('../../../src/app/session/course-cache.ts', () => ({
+vi.mock('../../../src/app/course/course-cache.ts', () => ({
   loadLabCourse: async () => ({ lessons: [] }),
 }));
-vi.mock('../../../src/app/session/preflight.ts', () => ({
+vi.mock('../../../src/app/lab/preflight.ts', () => ({
   ensureHostReady: async () => {},
   findAccelerator: async () => 'tcg',
 }));

@@ -12,9 +12,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { findUnmetEntryChecks } from '../../../src/app/session/entry-checks.ts';
-import { readProgress, writeProgress } from '../../../src/app/session/progress-file.ts';
-import type { Session } from '../../../src/app/session/session.ts';
+import { readProgress, writeProgress } from '../../../src/app/course/progress-file.ts';
+import type { Session } from '../../../src/app/course/session.ts';
+import { findUnmetEntryChecks } from '../../../src/app/tasks/entry-checks.ts';
 import { loadCourse } from '../../../src/course/load/load.ts';
 import type { Course, Lesson } from '../../../src/course/model/lesson.ts';
 import {

@@ -7,7 +7,7 @@ import { HalabError } from '../../../src/util/errors.ts';
 import { createIsolatedHalab, type IsolatedHalab } from '../../cli/isolated-halab.ts';
 import { ALIAS_BOMB, createCanary, expectRefusal } from '../../support/hostile-input.ts';
 
-vi.mock('../../../src/app/session/preflight.ts', async (importOriginal) => ({
+vi.mock('../../../src/app/lab/preflight.ts', async (importOriginal) => ({
   ...(await importOriginal<object>()),
   ensureHostReady: () => Promise.reject(new HalabError('The scenario has started.')),
 }));

@@ -47,7 +47,7 @@ const TIMEOUT_MS = 20 * 60_000;
 const here = 'test/e2e/classroom-day';
 const simulated = [
   'src/app/images/context',
-  'src/app/session/preflight',
+  'src/app/lab/preflight',
   'src/cluster/observe',
   'src/util/host-speed',
 ];

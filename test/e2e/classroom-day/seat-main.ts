@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import { defaultSessionDeps, type SessionDeps } from '../../../src/app/session/session.ts';
+import { defaultHandleDeps, type HandleDeps } from '../../../src/app/lab/handle.ts';
 import { createLogger } from '../../../src/classroom/log.ts';
 import { startSeatServer } from '../../../src/classroom/seat/server.ts';
 import { linkSharedContent } from '../../../src/classroom/shared-content.ts';
@@ -71,15 +71,15 @@ for (const name of ['box.img', 'vmlinuz', 'initrd.img', 'metadata.json'])
   appendFileSync(join(boxDir, name), '');
 
 const select = ({ state }: Lab) => (state.name === 'test' ? course : incidents).context;
-const deps: SessionDeps = Object.assign(defaultSessionDeps, {
-  createEngine: (lab: Lab) => select(lab).sessionDeps.createEngine(lab),
-  createShell: (lab: Lab) => select(lab).sessionDeps.createShell(lab),
-  createConnections: (lab: Lab) => select(lab).sessionDeps.createConnections(lab),
-  findAccelerator: course.context.sessionDeps.findAccelerator,
+const deps: HandleDeps = Object.assign(defaultHandleDeps, {
+  createEngine: (lab: Lab) => select(lab).handleDeps.createEngine(lab),
+  createShell: (lab: Lab) => select(lab).handleDeps.createShell(lab),
+  createConnections: (lab: Lab) => select(lab).handleDeps.createConnections(lab),
+  findAccelerator: course.context.handleDeps.findAccelerator,
 });
 host.context = {
   ...course.context,
-  sessionDeps: deps,
+  handleDeps: deps,
   deps: { ...deps, runVagrant: (lab, ...args) => select(lab).deps.runVagrant(lab, ...args) },
 };
 host.simulate = (...args) =>

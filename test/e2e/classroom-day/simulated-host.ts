@@ -4,7 +4,7 @@ import type { ImageContext } from '../../../src/app/images/context.ts';
 import { observe as observeRecording } from '../../../src/cluster/observe.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
 
-export * from '../../../src/app/session/preflight.ts';
+export * from '../../../src/app/lab/preflight.ts';
 export * from '../../../src/util/host-speed.ts';
 
 /** seat-main.ts fills this in. */

@@ -6,11 +6,11 @@ import { fileURLToPath } from 'node:url';
 import { AxeBuilder } from '@axe-core/playwright';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { saveCurrentWork } from '../../../src/app/checkpoints/checkpoints.ts';
+import { openCourseState } from '../../../src/app/course/course-state.ts';
+import { createSession } from '../../../src/app/course/session.ts';
 import type { DrillResult } from '../../../src/app/drills/run.ts';
 import type { LabView } from '../../../src/app/live/lab-view.ts';
-import { saveCurrentWork } from '../../../src/app/session/checkpoints.ts';
-import { openCourseState } from '../../../src/app/session/course-state.ts';
-import { createSession } from '../../../src/app/session/session.ts';
 import type { FormattedVerdict, VerdictStatus } from '../../../src/checks/verdict.ts';
 import {
   markDrillPassed,

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { AxeBuilder } from '@axe-core/playwright';
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, expect, it } from 'vitest';
-import { openCourseState } from '../../../src/app/session/course-state.ts';
+import { openCourseState } from '../../../src/app/course/course-state.ts';
 import { distDir } from '../../../src/util/paths.ts';
 import { progressAt } from '../../app/live/view-builder.ts';
 import { until } from '../../support/wait.ts';

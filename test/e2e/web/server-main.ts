@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { openCourseState } from '../../../src/app/session/course-state.ts';
+import { openCourseState } from '../../../src/app/course/course-state.ts';
 import { markDrillPassed, markTaskDone } from '../../../src/course/progress/progress.ts';
 import { logEvent } from '../../../src/lab/state/event-log.ts';
 import { progressAt } from '../../app/live/view-builder.ts';

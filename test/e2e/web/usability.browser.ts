@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { openCourseState } from '../../../src/app/session/course-state.ts';
+import { openCourseState } from '../../../src/app/course/course-state.ts';
 import { progressAt } from '../../app/live/view-builder.ts';
 import { until } from '../../support/wait.ts';
 import { type InMemoryServer, serveInMemory } from '../../web/in-memory-server.ts';

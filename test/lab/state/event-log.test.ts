@@ -15,9 +15,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { createSession } from '../../../src/app/course/session.ts';
 import { logDrillResult } from '../../../src/app/drills/run.ts';
-import { checkTask } from '../../../src/app/session/check.ts';
-import { createSession } from '../../../src/app/session/session.ts';
+import { checkTask } from '../../../src/app/tasks/check.ts';
 import {
   followEvents,
   getEventLogFile,

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { createSession, type Session } from '../../../src/app/course/session.ts';
 import { type DrillResult, runDrill } from '../../../src/app/drills/run.ts';
 import { runAndRecordDrill } from '../../../src/app/drills/run-and-record.ts';
+import { describeActiveFaults } from '../../../src/app/lab/active-faults.ts';
 import { openSession } from '../../../src/app/saved-work/open.ts';
-import { describeActiveFaults } from '../../../src/app/session/active-faults.ts';
-import { createSession, type Session } from '../../../src/app/session/session.ts';
 import { checkSchema } from '../../../src/checks/index.ts';
 import type { FaultDrill, Lesson } from '../../../src/course/model/lesson.ts';
 import { readLab, updateLab } from '../../../src/lab/state/lab.ts';
@@ -22,8 +22,8 @@ vi.mock('../../../src/trial/faults/timer.ts', () => ({
 }));
 
 // The tests open hundreds of sessions, and each would check whether the course files have changed.
-vi.mock('../../../src/app/session/course-cache.ts', async (original) => {
-  const actual = await original<typeof import('../../../src/app/session/course-cache.ts')>();
+vi.mock('../../../src/app/course/course-cache.ts', async (original) => {
+  const actual = await original<typeof import('../../../src/app/course/course-cache.ts')>();
   const cache = new Map<number, ReturnType<typeof actual.loadLabCourse>>();
   const loadLabCourse: typeof actual.loadLabCourse = (lab) => {
     const course = cache.get(lab.machines.length) ?? actual.loadLabCourse(lab);
@@ -306,7 +306,7 @@ it('says whether a check ran during the fault or after the recovery', async () =
 
 it("saves the timeline of a passed drill in the lesson's progress", async () => {
   memory.respond = simulateClient();
-  memory.fixture = () => 'vip-started';
+  memory.fixture = () => (memory.power.node1 === 'off' ? 'one-node-down' : 'vip-started');
   const outage = {
     ping: '192.168.56.100',
     from: 'storage',

@@ -1,5 +1,5 @@
 import type { LabActions } from '../../../app/actions/lab-actions.ts';
-import { incidentCommand } from '../../../app/session/incident-lab.ts';
+import { incidentCommand } from '../../../app/lab/incident-lab.ts';
 import type { Course, Lesson } from '../../../course/model/lesson.ts';
 import {
   getCurrentLesson,

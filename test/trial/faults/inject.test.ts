@@ -306,14 +306,15 @@ it('says whether a check ran during the fault or after the recovery', async () =
 
 it("saves the timeline of a passed drill in the lesson's progress", async () => {
   memory.respond = simulateClient();
-  memory.fixture = () => (memory.power.node1 === 'off' ? 'one-node-down' : 'vip-started');
+  memory.fixture = () => (memory.power.node2 === 'off' ? 'one-node-down' : 'vip-started');
   const outage = {
     ping: '192.168.56.100',
     from: 'storage',
     maxSeconds: 60,
     minSeconds: 1,
   } as const;
-  const drill = { ...createDrill('power-off', {}), outage };
+  const fault = { kind: 'power-off', machine: 'node2', parameters: {} } as const;
+  const drill = { ...createDrill('power-off', {}), fault, outage };
   const labSession = await session();
   const [lesson] = labSession.course.lessons as [Lesson];
   const result = await runAndRecordDrill(
@@ -327,7 +328,7 @@ it("saves the timeline of a passed drill in the lesson's progress", async () => 
 });
 
 /**
- * Simulates a client whose pings get ten replies a second, except for two seconds after node1 is
+ * Simulates a client whose pings get ten replies a second, except for two seconds after a node is
  * powered off. Each read of the log advances the time by one second.
  */
 function simulateClient(): InMemoryLab['respond'] {
@@ -342,7 +343,7 @@ function simulateClient(): InMemoryLab['respond'] {
       lost = 0;
     }
     if (!script.includes('offset_bytes')) return done;
-    const isLost = memory.power.node1 === 'off' && lost < 2;
+    const isLost = Object.values(memory.power).includes('off') && lost < 2;
     if (isLost) lost += 1;
     for (let sample = now * 10 + 1; sample <= (now + 1) * 10; sample++)
       log += formatSample(sample / 10, !isLost, 0.1);

@@ -9,7 +9,7 @@ import { benchFailoverCheck, benchFirstIncident, benchFirstUp, benchRestore } fr
 import { benchCheck } from './check.ts';
 import { benchClassroom } from './classroom.ts';
 import { benchClone } from './clone.ts';
-import { benchColdStart } from './cold-start.ts';
+import { benchColdStart, benchFailingColdStart } from './cold-start.ts';
 import { benchDrbdFencing } from './drbd-fencing.ts';
 import { benchPoll } from './poll.ts';
 import { benchQuickCommands } from './quick.ts';
@@ -25,6 +25,7 @@ const benches = new Map([
   ['check', benchCheck],
   ['failover-check', benchFailoverCheck],
   ['cold-start', benchColdStart],
+  ['failing-cold-start', benchFailingColdStart],
   ['up', benchUp],
   ['first-up', benchFirstUp],
   ['first-incident', benchFirstIncident],

@@ -91,7 +91,7 @@ const message = defineMessages({
 
 const getDumpCommand = (spec: Spec): string =>
   [
-    loadScriptCommand('../../../cluster/scripts/dump-keepalived.sh'),
+    loadScriptCommand('../../cluster/scripts/dump-keepalived.sh'),
     loadScriptCommand('read-vrrp.sh', { tests_scripts: spec['tracks-service'] ? 'yes' : '' }),
   ].join('\n');
 

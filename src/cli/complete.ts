@@ -132,7 +132,6 @@ export const completers: Readonly<Record<string, Completer>> = {
   file: completeFiles,
   directory: completeFiles,
   output: completeFiles,
-  times: completeFiles,
   html: completeFiles,
   box: completeFiles,
   source: completeFiles,

@@ -49,7 +49,7 @@ it('still lists the tickets if the incident of the attempt no longer exists', as
 
 it('says what a new incident would discard', async () => {
   expect(getIncidents()?.discardQuestion).toBeNull();
-  recordCheckpoints(served.memory.lab, ['before-grading', 'one', 'two']);
+  recordCheckpoints(served.memory.lab, ['your-work', 'one', 'two']);
   await until(() =>
     expect(getIncidents()?.discardQuestion).toBe('Discard your checkpoints "one", "two"?'),
   );

@@ -104,7 +104,7 @@ function computeCacheKey(dir: string, { state, machines, variables }: CourseLab)
 }
 
 /** The source directories that determine how a course is loaded. A test verifies this list. */
-const LOADER_DIRS = ['course', 'cluster/stacks'];
+const LOADER_DIRS = ['course', 'trial/faults', 'checks', 'cluster/stacks'];
 
 /** The loader hash of a bundled build, defined by scripts/build/cli.ts. */
 declare const bundledLoaderHash: string | undefined;

@@ -1,4 +1,4 @@
-import { readFileSync, readlinkSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, readlinkSync, symlinkSync } from 'node:fs';
 import { linkImage } from '../../lab/image/store.ts';
 import { prepareClone } from '../../lab/lifecycle/bring-up.ts';
 import { removeMachines } from '../../lab/lifecycle/tear-down.ts';
@@ -34,7 +34,7 @@ export function stashCheckpoint(session: Session, { name, checkpoint }: StashReq
     session.registeredCheckpoints().filter((saved) => saved.name === checkpoint),
   );
   writeFileDurably(labFiles.knownHosts(stash), readFileSync(labFiles.knownHosts(lab)));
-  writeFileSync(getUngradedMarker(lab, name), '');
+  writeFileDurably(getUngradedMarker(lab, name), '');
   symlinkSync(readlinkSync(labFiles.image(lab)), labFiles.image(stash));
 }
 

@@ -262,7 +262,9 @@ export async function solveLesson(
       ),
     };
     await runStep(emit, step, async (reportProgress) => {
-      await runSolution(abortOn(session, signal), task, flavour);
+      await runSolution(abortOn(session, signal), task, flavour).finally(() =>
+        throwIfAborted(signal, () => createInterruptedError(session)),
+      );
       if (task.wait === false) return;
       // The smoke test runs the expensive checks on the same solution, so a reset can skip them.
       const cheapTask = { ...task, expensiveChecks: [] };

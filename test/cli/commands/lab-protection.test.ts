@@ -82,7 +82,7 @@ it.each([
   ['checkpoint restore mine', 'will be lost'],
   ['checkpoint save suspended', 'reserved'],
   ['checkpoint save submitted', 'reserved'],
-  ['checkpoint save before-grading', 'reserved'],
+  ['checkpoint save your-work', 'reserved'],
   ['--yes incident start', 'is used for a course'],
   ['--yes exam start', 'is used for a course'],
   ['--yes box remove', 'while these labs exist'],

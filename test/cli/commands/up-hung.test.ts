@@ -28,10 +28,10 @@ vi.mock('../../../src/lab/lifecycle/bring-up.ts', async (original) => {
 vi.mock('../../../src/app/saved-work/open.ts', async (original) => {
   const real = await original<typeof open>();
   return {
-    openSession: ((name, emit) => {
+    openLab: ((name, emit) => {
       const { deps } = getMemory();
-      return real.openSession(name, emit, { deps });
-    }) satisfies typeof real.openSession,
+      return real.openLab(name, emit, { deps });
+    }) satisfies typeof real.openLab,
   };
 });
 

@@ -148,7 +148,7 @@ describe('the guide in a terminal', () => {
     await user.waitForText('Vagrant: missing\n');
     await user.answer('Apply these changes now?', 'y');
     await user.waitForText('Installing vagrant (0:01)');
-    await user.waitForText('KVM: warning: it crashes guests');
+    await user.waitForText('! KVM: it crashes guests');
     await user.answer('How many machines?', '3');
     await user.answer('Create and start three machines?', '');
     await user.until('the machines', () => user.alternateScreen().includes('The machines are up.'));

@@ -7,6 +7,7 @@ import { removeRunDir } from '../../src/util/private-dir.ts';
 import { writeFakeExecutable } from '../support/fake-executable.ts';
 import { assumeDaemonRuns } from '../support/fake-vm-host.ts';
 import { shareCourseCache } from '../support/global-setup.ts';
+import { trackSignalListeners } from '../support/signal-listeners.ts';
 
 /** Runs halab in-process with a temporary home, captured output, and fake VM tools. */
 export interface IsolatedHalab {
@@ -18,20 +19,6 @@ export interface IsolatedHalab {
    */
   run(...args: string[]): Promise<{ code: number; output: string }>;
   remove(): void;
-}
-
-/**
- * Returns a function that removes the signal listeners added since this call. halab never removes
- * them itself, because its process normally exits.
- */
-function trackSignalListeners(): () => void {
-  const signals = ['SIGINT', 'SIGTERM'] as const;
-  const before = signals.map((signal) => process.listeners(signal));
-  return () => {
-    for (const [index, signal] of signals.entries())
-      for (const listener of process.listeners(signal))
-        if (before[index]?.includes(listener) === false) process.off(signal, listener);
-  };
 }
 
 export function createIsolatedHalab(): IsolatedHalab {

@@ -1,6 +1,7 @@
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, inject } from 'vitest';
+import { trackSignalListeners } from './signal-listeners.ts';
 
 // Test files share a process. Each one starts with a fresh HOME and without the environment
 // variables that the user or an earlier file set for halab and the tools it runs.
@@ -38,6 +39,7 @@ if (macEnvironment !== null) {
   Object.assign(process.env, macEnvironment);
 }
 
+afterAll(trackSignalListeners());
 afterAll(() => {
   for (const name of Object.keys(process.env)) if (!(name in originalEnv)) delete process.env[name];
   Object.assign(process.env, originalEnv);

@@ -15,6 +15,7 @@ export const STANDARD_UNITS: readonly string[] = [
   'corosync-qdevice.service',
   'corosync-qnetd.service',
   'drbd.service',
+  'keepalived.service',
   'nfs-server.service',
   'rpcbind.service',
 ];

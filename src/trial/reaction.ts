@@ -175,8 +175,9 @@ export async function waitForReaction(
   const obstacles = candidates.map(({ findObstacle }) =>
     findObstacle(compare(before), fault.parameters.unit ?? ''),
   );
+  // The later outcomes are only alternatives to the first, so none is required on its own.
+  if (obstacles[0]) return { status: null, message: obstacles[0] };
   const expected = candidates.filter((_, index) => obstacles[index] === null);
-  if (expected.length === 0) return { status: null, message: obstacles[0] ?? '' };
 
   const remainingSeconds = (Date.parse(fault.until ?? '') - Date.now()) / 1000;
   const limitSeconds = Math.min(

@@ -86,6 +86,13 @@ describe('a failover', () => {
     });
   });
 
+  it.each(['unplug', 'kill-corosync'])('is not required after %s on the standby', async (kind) => {
+    expect(await react({ kind, machine: 'node2' }, 'vip-started', [])).toEqual({
+      status: null,
+      message: 'No service ran on node2, so nothing had to move.',
+    });
+  });
+
   it('is not required of a fault that expires first', async () => {
     const until = new Date(Date.now() + 5000).toISOString();
     expect(await react({ kind: 'hang', until }, 'vip-started', [])).toEqual({
@@ -192,6 +199,13 @@ describe('a stopped service', () => {
 it('expects a detached disk only with DRBD', async () => {
   expect((await react({ kind: 'detach-disk' }, 'drbd-promotable', []))?.status).toBe('failed');
   expect((await react({ kind: 'detach-disk' }, 'vip-started', []))?.status).toBeNull();
+});
+
+it('can recognize keepalived without the units of a course', async () => {
+  await createCluster(memory.lab, memory.deps).observe();
+  expect(memory.calls.find((call) => call.includes('collect_state'))).toMatch(
+    /keepalived\.service/,
+  );
 });
 
 it('does not wait for a fault that has no expected outcome', async () => {

@@ -142,19 +142,24 @@ export function createCluster(lab: Lab, deps: ClusterDeps, units: readonly strin
 
 /**
  * Returns a handle whose scripts, observations and waits end as soon as the signal aborts. They
- * then throw a HalabError (exit 130).
+ * then throw a HalabError (exit 130), or the error that `createError` returns.
  */
 export const abortOn = <Handle extends Cluster>(
   cluster: Handle,
   signal: AbortSignal | undefined,
+  createError?: () => Error,
 ): Handle => ({
   ...cluster,
   shell: {
     runAsRoot: (machine, script, options) =>
-      raceWithAbort(() => cluster.shell.runAsRoot(machine, script, { signal, ...options }), signal),
+      raceWithAbort(
+        () => cluster.shell.runAsRoot(machine, script, { signal, ...options }),
+        signal,
+        createError,
+      ),
   } satisfies Shell,
-  observe: (options) => raceWithAbort(() => cluster.observe(options), signal),
-  waitForIdle: (seconds) => raceWithAbort(() => cluster.waitForIdle(seconds), signal),
+  observe: (options) => raceWithAbort(() => cluster.observe(options), signal, createError),
+  waitForIdle: (seconds) => raceWithAbort(() => cluster.waitForIdle(seconds), signal, createError),
 });
 
 /**

@@ -47,16 +47,18 @@ export const waitForAbort = (signal: AbortSignal): Promise<void> =>
 
 /**
  * Runs `work`, but stops waiting for it when the signal aborts. The work itself is not cancelled.
+ * @param createError See `throwIfAborted`.
  * @throws HalabError (exit 130) if the signal aborts before the work has ended.
  */
 export async function raceWithAbort<Value>(
   work: () => Promise<Value>,
   signal: AbortSignal | undefined,
+  createError: () => Error = interruptedError,
 ): Promise<Value> {
-  throwIfAborted(signal);
+  throwIfAborted(signal, createError);
   let removeListener = (): void => {};
   const aborted = new Promise<never>((_, reject) => {
-    removeListener = onAbort(signal, () => reject(interruptedError()));
+    removeListener = onAbort(signal, () => reject(createError()));
   });
   return Promise.race([aborted, work()]).finally(removeListener);
 }

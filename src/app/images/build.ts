@@ -18,7 +18,12 @@ import { prepareForSave } from '../checkpoints/checkpoints.ts';
 import { clearFailures, isTimeout } from '../checkpoints/resource-failures.ts';
 import { createSession } from '../course/session.ts';
 import { createLabHandle, type LabHandle } from '../lab/handle.ts';
-import { assertEntryChecksPass, runLessonStart, solveLessons } from '../tasks/reset.ts';
+import {
+  abortSetupOn,
+  assertEntryChecksPass,
+  runLessonStart,
+  solveLessons,
+} from '../tasks/reset.ts';
 import { describeImage, ensureFreeSpace } from './budget.ts';
 import { cloneImage } from './clone.ts';
 import type { ImageContext } from './context.ts';
@@ -85,7 +90,7 @@ async function buildImage(
     const session = await createSession(handle.lab, emit, context.handleDeps);
     await solveLessons(session, lessonsToSolve, { emit, flavour, signal });
     throwIfAborted(signal);
-    await runLessonStart(session, lesson, emit);
+    await runLessonStart(abortSetupOn(session, signal), lesson, emit);
     await assertEntryChecksPass(session, lesson, signal);
   }
   throwIfAborted(signal);

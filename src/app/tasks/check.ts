@@ -3,9 +3,11 @@ import type { Lesson, Task } from '../../course/model/lesson.ts';
 import { markTaskDone } from '../../course/progress/progress.ts';
 import { logEvent } from '../../lab/state/event-log.ts';
 import { findPendingRestore, readLab } from '../../lab/state/lab.ts';
+import { abortOn } from '../../trial/cluster-handle.ts';
 import { evaluateTask, type SettleOptions, type SettleResult } from '../../trial/settle.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
+import { throwIfAborted } from '../../util/interruption.ts';
 import type { Session } from '../course/session.ts';
 import { assertAllowed } from '../lab/allowed-actions.ts';
 
@@ -16,20 +18,12 @@ interface CheckOptions extends Pick<SettleOptions, 'onWait' | 'signal'> {
   readonly noWait?: boolean;
 }
 
-/**
- * Throws a HalabError (exit code 130) if the signal has aborted. An interrupted check must not be
- * reported as failed, because the check might have passed with more time.
- */
-function assertNotInterrupted({ lab }: Session, signal: AbortSignal | undefined): void {
-  if (signal?.aborted !== true) return;
-  throw new HalabError(
-    'The check was interrupted before it had a result. Your progress is unchanged.',
-    {
-      next: `Run the check again: ${halabCommand(lab.state.name, 'check')}`,
-      exitCode: ExitCode.interrupted,
-    },
-  );
-}
+/** An interrupted check must not be reported as failed, because it might have passed later. */
+const createInterruptedError = ({ lab }: Session): HalabError =>
+  new HalabError('The check was interrupted before it had a result. Your progress is unchanged.', {
+    next: `Run the check again: ${halabCommand(lab.state.name, 'check')}`,
+    exitCode: ExitCode.interrupted,
+  });
 
 /** @throws HalabError (exit 2) if the VMs hold something other than the work on this task. */
 function assertCanCheck(session: Session, lesson: Lesson, task: Task): void {
@@ -60,12 +54,13 @@ export async function checkTask(
   options: CheckOptions = {},
 ): Promise<SettleResult> {
   assertCanCheck(session, lesson, task);
+  const createError = () => createInterruptedError(session);
   const result = await evaluateTask(
-    session,
+    abortOn(session, options.signal, createError),
     options.noWait ? { ...task, timeoutSeconds: 0 } : task,
     options,
   );
-  if (!result.passed) assertNotInterrupted(session, options.signal);
+  if (!result.passed) throwIfAborted(options.signal, createError);
   // A check takes no lock, so another command may have replaced the VMs meanwhile.
   assertCanCheck(session, lesson, task);
   for (const { expectation, status, code, data, evidence } of result.verdicts) {

@@ -123,7 +123,7 @@ export async function resetToLessonStart(
   if (route.checkpoint === getLessonCheckpointName(lesson.id)) return currentSession;
   await solveLessons(currentSession, route.lessonsToSolve, options);
   throwIfAborted(signal, () => createInterruptedError(session));
-  await runLessonStart(currentSession, lesson, emit);
+  await runLessonStart(abortSetupOn(currentSession, signal), lesson, emit);
   await assertEntryChecksPass(currentSession, lesson, signal);
   if (options.saveCheckpoint !== false) await trySaveLessonStart(currentSession, lesson, emit);
   return currentSession;
@@ -141,14 +141,15 @@ export async function assertEntryChecksPass(
   signal: AbortSignal | undefined,
   { isIdle = false } = {},
 ): Promise<void> {
-  const { verdicts } = await clearFailures(session, {
+  const abortable = abortSetupOn(session, signal);
+  const { verdicts } = await clearFailures(abortable, {
     async poll() {
-      const entry = await evaluateEntryChecks(session, lesson, {
+      const entry = await evaluateEntryChecks(abortable, lesson, {
         policy: 'expect-pass',
         isIdle,
         signal,
       });
-      return { ...entry, state: entry.state ?? (await session.observe()) };
+      return { ...entry, state: entry.state ?? (await abortable.observe()) };
     },
     isUnwanted: (failure) => isTimeout(failure) && signal?.aborted !== true,
   });
@@ -233,12 +234,13 @@ export async function solveLessons(
   lessons: readonly Lesson[],
   options: Pick<ResetOptions, 'emit' | 'flavour' | 'signal'>,
 ): Promise<void> {
+  const abortable = abortSetupOn(session, options.signal);
   for (const lesson of lessons) {
     throwIfAborted(options.signal, () => createInterruptedError(session));
-    await runLessonStart(session, lesson, options.emit);
+    await runLessonStart(abortable, lesson, options.emit);
     await solveLesson(session, lesson, options);
   }
-  if (lessons.length > 0) await clearAllFailures(session);
+  if (lessons.length > 0) await clearAllFailures(abortable);
 }
 
 /**
@@ -251,6 +253,7 @@ export async function solveLesson(
   lesson: Lesson,
   { emit, flavour, signal }: Pick<ResetOptions, 'emit' | 'flavour' | 'signal'>,
 ): Promise<void> {
+  const abortable = abortSetupOn(session, signal);
   for (const task of lesson.tasks.filter(({ exercise }) => !exercise)) {
     throwIfAborted(signal, () => createInterruptedError(session));
     const step = {
@@ -262,15 +265,13 @@ export async function solveLesson(
       ),
     };
     await runStep(emit, step, async (reportProgress) => {
-      await runSolution(abortOn(session, signal), task, flavour).finally(() =>
-        throwIfAborted(signal, () => createInterruptedError(session)),
-      );
+      await runSolution(abortable, task, flavour);
       if (task.wait === false) return;
       // The smoke test runs the expensive checks on the same solution, so a reset can skip them.
       const cheapTask = { ...task, expensiveChecks: [] };
-      const { passed, verdicts } = await clearFailures(session, {
+      const { passed, verdicts } = await clearFailures(abortable, {
         poll: () =>
-          evaluateTask(session, cheapTask, {
+          evaluateTask(abortable, cheapTask, {
             policy: 'expect-pass',
             isStuck: (state) => listResourceFailures(state).some(isTimeout),
             onWait: reportProgress,
@@ -308,3 +309,7 @@ const createInterruptedError = (session: Session): HalabError =>
     next: formatRetryAdvice(session),
     exitCode: ExitCode.interrupted,
   });
+
+/** Does the same as `abortOn`, with an error that says that the VMs are only partly set up. */
+export const abortSetupOn = (session: Session, signal: AbortSignal | undefined): Session =>
+  abortOn(session, signal, () => createInterruptedError(session));

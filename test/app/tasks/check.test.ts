@@ -44,4 +44,11 @@ describe('an interrupted check', () => {
     });
     expect(session.update).not.toHaveBeenCalled();
   });
+
+  it('does not wait for a poll that hangs', async () => {
+    onTestFinished(createInMemoryLab().remove);
+    const session = { ...createFakeSession(() => {}), observe: () => new Promise<never>(() => {}) };
+    const check = checkTask(session, lesson, task, { signal: AbortSignal.timeout(10) });
+    await expect(check).rejects.toThrow('The check was interrupted');
+  });
 });

@@ -194,6 +194,42 @@ describe('an interrupted reset', () => {
     await expect(reset).rejects.toMatchObject({ exitCode: 130 });
     expect(runAsRoot).not.toHaveBeenCalled();
   });
+
+  it.each(['START FIRST', 'SOLVE', 'wait', 'START SECOND'])(
+    'ends at once during "%s", and says that the VMs are not set up',
+    async (hanging) => {
+      const controller = new AbortController();
+      const perform = async (action: string): Promise<void> => {
+        if (!action.endsWith(hanging)) return;
+        controller.abort();
+        await new Promise(() => {});
+      };
+      const createSteps = (run: string) => [{ on: ['node1'], run }];
+      const createStart = (run: string) => ({ description: run, steps: createSteps(run) });
+      const solution = { pcs: createSteps('SOLVE'), crmsh: [] };
+      const tasks = address.tasks.slice(0, 1).map((task) => ({ ...task, solution }));
+      const first = { ...machines, start: createStart('START FIRST'), tasks };
+      const second = { ...cluster, start: createStart('START SECOND') };
+      const session = {
+        course: { ...course, lessons: [first, second] },
+        lab: createStubLab('test'),
+        checkpoints: async () => [],
+        shell: {
+          runAsRoot: (_machine: string, script: string) =>
+            perform(script).then(() => ({ reached: true, exitCode: 0, stdout: '', stderr: '' })),
+        },
+        observe: async () => recordedState('vip-started'),
+        waitForIdle: () => perform('wait'),
+      } as unknown as Session;
+      const reset = resetToLessonStart(session, second, {
+        emit: () => {},
+        flavour: 'pcs',
+        signal: controller.signal,
+        rebuild: async () => session,
+      });
+      await expect(reset).rejects.toThrow('before it had finished setting up the VMs');
+    },
+  );
 });
 
 describe('pruning', () => {

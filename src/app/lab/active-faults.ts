@@ -5,6 +5,7 @@ import {
   isInspecting,
   type LabState,
   runsIncidents,
+  runsScenario,
 } from '../../lab/state/lab.ts';
 import { formatFaultTarget } from '../../trial/faults/links.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -42,7 +43,8 @@ export function describeActiveFaults(state: LabState, now: Date): string[] {
   const { name, activeFaults, pendingCheckpoint } = state;
   const pendingRestore = findPendingRestore(state);
   const undoCommand = halabCommand(name, 'fault --undo');
-  const recoverCommand = halabCommand(name, runsIncidents(state) ? 'up' : 'check');
+  const hasLessons = !runsIncidents(state) && !runsScenario(state);
+  const recoverCommand = halabCommand(name, hasLessons ? 'check' : 'up');
   const messages: string[] = [];
   if (isInspecting(state))
     messages.push(

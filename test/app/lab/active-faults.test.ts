@@ -68,6 +68,12 @@ describe('describeActiveFaults', () => {
     expect(describeFaults(kind)[0]).toContain('by the drill "cut"');
   });
 
+  it("does not suggest a course's command in the lab of a scenario", () => {
+    const pendingCheckpoint = { operation: 'restoring', name: 'mine' } as const;
+    const state = createLabState('test', { purpose: 'scenario', pendingCheckpoint });
+    expect(describeActiveFaults(state, now)[0]).toMatch(/halab --lab test up$/);
+  });
+
   it('reports a checkpoint operation in progress', () => {
     for (const operation of ['saving', 'restoring'] as const) {
       const state = createLabState('test', { pendingCheckpoint: { operation, name: 'mine' } });

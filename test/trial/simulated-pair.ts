@@ -73,8 +73,9 @@ export function simulatePair(memory: InMemoryLab, flaws: Flaws) {
       for (const member of pacemaker.nodes)
         member.online = memory.power[member.name] === 'running' || isUnnoticed();
       if (has('isMisconfigured')) cib.properties['stonith-enabled'] = 'true';
-      if (has('restartsForever'))
-        pacemaker.failCounts = [{ resource: 'vip', node: 'node1', count: memory.calls.length }];
+      if (!has('restartsForever')) continue;
+      pacemaker.failCounts = [{ resource: 'vip', node: 'node1', count: memory.calls.length }];
+      pacemaker.dcState = 'S_TRANSITION_ENGINE';
     }
     if (has('isUnreadable'))
       state.machines.node1 = { name: 'node1', reachable: false, reason: 'no answer within 10 s' };

@@ -23,6 +23,7 @@ import {
 import { type LabState, updateLab } from '../../../src/lab/state/lab.ts';
 import * as freeSpace from '../../../src/util/free-space.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
+import { isFullSweep } from '../../support/sample.ts';
 import { challenge, checkHosts, course, first, next, task } from './challenge-course.ts';
 
 // Tests other commands while a challenge or an inspection occupies the VMs.
@@ -88,6 +89,43 @@ describe('a challenge', () => {
     await expect(check(next, task)).rejects.toThrow('in use');
   });
 });
+
+it.each([
+  ['a challenge', () => actions.startChallenge(first, ignore), () => actions.endChallenge(ignore)],
+  [
+    'an inspection',
+    () => actions.setInspecting(true, ignore),
+    () => actions.setInspecting(false, ignore),
+  ],
+])(
+  'loses no work, wherever halab is killed while it suspends or resumes %s',
+  async (_, start, end) => {
+    await check(first, task);
+    await saveCurrentWork(await openSession('test', ignore), 'failed-cold-start', ignore);
+    memory.executedScripts.node1 = ['WORK'];
+    let crashAt = 0;
+    for (let isKilled = true; isKilled; crashAt += isFullSweep ? 1 : 7) {
+      await start();
+      memory.executedScripts.node1 = ['TEMPORARY'];
+      let count = 0;
+      memory.onCrashPoint = () => {
+        if (count++ >= crashAt) throw new Error('killed');
+      };
+      const suspend = suspendLab({ labName: 'test', emit: ignore });
+      await Promise.allSettled([suspend.then(() => openSession('test', ignore))]);
+      isKilled = count > crashAt;
+      memory.onCrashPoint = ignore;
+      const { lab } = await openSession('test', ignore, { wasInaccessible: true });
+      expect(memory.executedScripts.node1, `crash point ${crashAt}`).toEqual(['TEMPORARY']);
+      expect(lab.state.savedWork).toMatchObject([{ phase: 'open' }]);
+      await end();
+      expect(memory.executedScripts.node1).toEqual(['WORK']);
+      expect(listCheckpoints()).toEqual(['lesson-first', 'failed-cold-start']);
+    }
+    expect(crashAt).toBeGreaterThan(30);
+  },
+  120_000,
+);
 
 it('still offers a challenge after the learner has read a skipped lesson', async () => {
   actions.updateProgress((progress) => {

@@ -34,8 +34,6 @@ export interface HeartbeatNode {
   readonly name: string;
   /** For example "active", "dead", or "up" (started but not participating yet). */
   readonly status: string;
-  /** The state of the link to this node on each network device. */
-  readonly links: readonly { readonly device: string; readonly isUp: boolean }[];
 }
 
 /**

@@ -29,11 +29,7 @@ export interface CorosyncConf {
   readonly defect: string | null;
   /** Why `corosync -t` rejects the file, in the same form as `defect`. Null if it does not. */
   readonly rejection: string | null;
-  readonly nodes: readonly {
-    readonly name: string;
-    readonly nodeId: number;
-    readonly addresses: readonly string[];
-  }[];
+  readonly nodes: readonly { readonly name: string; readonly addresses: readonly string[] }[];
   /** The hex SHA-256 of the file, for comparing it between nodes. */
   readonly sha256: string;
 }
@@ -98,7 +94,6 @@ export interface Fencing {
 
 export interface PacemakerNode {
   readonly name: string;
-  readonly id: string;
   readonly online: boolean;
   readonly standby: boolean;
   readonly maintenance: boolean;
@@ -149,8 +144,6 @@ export interface Failure {
   readonly exitReason: string;
   /** True if Pacemaker killed the agent because the operation exceeded its timeout. */
   readonly timedOut: boolean;
-  /** The time of the failure as the node formatted it, or "" if unknown. */
-  readonly when: string;
 }
 
 export interface FailCount {

@@ -151,7 +151,6 @@ function parseMachine(
   const machine: ReachableMachine = {
     name,
     reachable: true,
-    hostname: text('hostname').trim(),
     ...parseSection('addresses', 'addresses', parseDevices, {
       addresses: [],
       carrier: {},

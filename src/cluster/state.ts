@@ -60,8 +60,6 @@ export interface StackNode {
 
 export interface ReachableMachine extends StackNode {
   readonly reachable: true;
-  /** The kernel's host name (hostname(1)). */
-  readonly hostname: string;
   readonly addresses: readonly Address[];
   /** Whether each network device has a carrier (a working link), by device name. */
   readonly carrier: Readonly<Record<string, boolean>>;
@@ -103,7 +101,6 @@ export interface Problem {
 export interface Address {
   readonly device: string;
   readonly ip: string;
-  readonly prefix: number;
   readonly family: 'inet' | 'inet6';
 }
 
@@ -137,10 +134,8 @@ export interface Unit {
 
 export interface DrbdResource {
   readonly name: string;
-  /** The version of the DRBD kernel module. */
-  readonly generation: '8.4' | '9';
   readonly role: string;
-  readonly volumes: readonly { readonly number: number; readonly disk: string }[];
+  readonly volumes: readonly { readonly disk: string }[];
   readonly peers: readonly DrbdPeer[];
 }
 
@@ -150,7 +145,6 @@ export interface DrbdPeer {
   readonly connection: string;
   readonly role: string;
   readonly volumes: readonly {
-    readonly number: number;
     readonly disk: string;
     readonly replication: string;
     /** The percentage of the volume that is in sync. Present only during a resync. */

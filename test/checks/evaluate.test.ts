@@ -497,7 +497,7 @@ function findVipPrimitive(cib: ReturnType<typeof getNodeView>['cib']) {
 }
 
 const addAddress = (draft: Draft<ClusterState>, name: string, device = 'eth1'): void =>
-  void getMachine(draft, name).addresses.push({ device, ip, prefix: 24, family: 'inet' });
+  void getMachine(draft, name).addresses.push({ device, ip, family: 'inet' });
 
 describe('does not pass an edited state with', () => {
   const variations: Variation[] = [
@@ -1144,7 +1144,7 @@ describe('does not pass an edited state with', () => {
       'corosync-conf-only',
       (draft) => {
         const nodes = getMachine(draft, 'node1').corosyncConf?.nodes;
-        if (nodes?.[1]) nodes.push({ ...nodes[1], nodeId: 3 });
+        if (nodes?.[1]) nodes.push({ ...nodes[1] });
       },
       conf,
       'corosync.conf on node1 has two nodes with the name node2.',

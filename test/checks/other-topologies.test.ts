@@ -16,7 +16,6 @@ describe('a virtual IP address on a bonded second network', () => {
   const createAddress = (device: string, ip: string) => ({
     device,
     ip,
-    prefix: 24,
     family: 'inet' as const,
   });
 

@@ -87,8 +87,8 @@ describe('the system parsers', () => {
     const lo = { ifname: 'lo', flags: ['LOOPBACK', 'UP', 'LOWER_UP'] };
     expect(parseDevices(JSON.stringify([lo, link]))).toEqual({
       addresses: [
-        { device: 'eth1', ip: '192.168.56.100', prefix: 24, family: 'inet' },
-        { device: 'eth1', ip: 'fe80::1', prefix: 64, family: 'inet6' },
+        { device: 'eth1', ip: '192.168.56.100', family: 'inet' },
+        { device: 'eth1', ip: 'fe80::1', family: 'inet6' },
       ],
       masters: {},
       carrier: { lo: true, eth1: false },
@@ -213,8 +213,8 @@ quorum {
     const { clusterName, twoNode, nodes, defect, sha256 } = parseCorosyncConf(conf);
     expect({ clusterName, twoNode }).toEqual({ clusterName: 'halab', twoNode: true });
     expect(nodes).toEqual([
-      { name: 'node1', nodeId: 1, addresses: ['192.168.56.11', '10.1.1.1'] },
-      { name: 'node2', nodeId: 2, addresses: ['node2'] },
+      { name: 'node1', addresses: ['192.168.56.11', '10.1.1.1'] },
+      { name: 'node2', addresses: ['node2'] },
     ]);
     expect(defect).toBeNull();
     expect(sha256).not.toBe(parseCorosyncConf(`${conf} `).sha256);
@@ -329,20 +329,16 @@ srcversion: 637677C4EAFCF5D1D5446B0
     expect(parseDrbdText(text, proc)).toEqual([
       {
         name: 'r0',
-        generation: '8.4',
         role: 'Primary',
-        volumes: [
-          { number: 0, disk: 'UpToDate' },
-          { number: 1, disk: 'Inconsistent' },
-        ],
+        volumes: [{ disk: 'UpToDate' }, { disk: 'Inconsistent' }],
         peers: [
           {
             name: 'peer',
             connection: 'Connected',
             role: 'Secondary',
             volumes: [
-              { number: 0, disk: 'UpToDate', replication: 'Established' },
-              { number: 1, disk: 'UpToDate', replication: 'SyncTarget', syncPercent: 19.4 },
+              { disk: 'UpToDate', replication: 'Established' },
+              { disk: 'UpToDate', replication: 'SyncTarget', syncPercent: 19.4 },
             ],
           },
         ],
@@ -368,17 +364,16 @@ srcversion: 637677C4EAFCF5D1D5446B0
     expect(others).toEqual([]);
     expect(parsed).toEqual({
       name,
-      generation: '8.4',
       role: 'Secondary',
-      volumes: [{ number: 0, disk: 'Inconsistent' }],
+      volumes: [{ disk: 'Inconsistent' }],
       peers: [
         {
           name: 'peer',
           connection: 'Connected',
           role: 'Primary',
           volumes: [
-            { number: 0, disk: 'UpToDate', replication: 'SyncTarget', syncPercent: 19.4 },
-            { number: 1, disk: 'UpToDate', replication: 'PausedSyncT', syncPercent: 0 },
+            { disk: 'UpToDate', replication: 'SyncTarget', syncPercent: 19.4 },
+            { disk: 'UpToDate', replication: 'PausedSyncT', syncPercent: 0 },
           ],
         },
       ],
@@ -392,7 +387,7 @@ srcversion: 637677C4EAFCF5D1D5446B0
         name: 'peer',
         connection: 'StandAlone',
         role: 'Unknown',
-        volumes: [{ number: 0, disk: 'DUnknown', replication: 'Off' }],
+        volumes: [{ disk: 'DUnknown', replication: 'Off' }],
       },
     ]);
     expect(parseDrbdText(text, '')[0]?.peers).toEqual([]);
@@ -443,17 +438,16 @@ srcversion: 637677C4EAFCF5D1D5446B0
     expect(parseDrbdJson(json)).toEqual([
       {
         name: 'r0',
-        generation: '9',
         role: 'Primary',
-        volumes: [{ number: 0, disk: 'UpToDate' }],
+        volumes: [{ disk: 'UpToDate' }],
         peers: [
           {
             name: 'node2',
             connection: 'Connected',
             role: 'Secondary',
             volumes: [
-              { number: 0, disk: 'UpToDate', replication: 'Established' },
-              { number: 1, disk: 'Inconsistent', replication: 'SyncSource', syncPercent: 42.5 },
+              { disk: 'UpToDate', replication: 'Established' },
+              { disk: 'Inconsistent', replication: 'SyncSource', syncPercent: 42.5 },
             ],
           },
           { name: 'storage', connection: 'Connecting', role: 'Unknown', volumes: [] },

@@ -29,7 +29,6 @@ describe('every recorded state', () => {
     expect(Object.keys(machines)).toEqual(['node1', 'node2', 'storage']);
     for (const machine of Object.values(machines)) {
       if (!machine.reachable) continue;
-      expect(machine.hostname).toBe(machine.name);
       expect(machine.addresses.some(({ device }) => device === 'eth1')).toBe(true);
       expect(machine.mounts.some(({ target, type }) => target === '/' && type === 'ext4')).toBe(
         true,
@@ -91,8 +90,8 @@ describe('before there is a cluster', () => {
     const conf = getMachine('node1', 'corosync-conf-only').corosyncConf;
     expect(conf).toMatchObject({ clusterName: 'halab', twoNode: true, defect: null });
     expect(conf?.nodes).toEqual([
-      { name: 'node1', nodeId: 1, addresses: ['192.168.56.11'] },
-      { name: 'node2', nodeId: 2, addresses: ['192.168.56.12'] },
+      { name: 'node1', addresses: ['192.168.56.11'] },
+      { name: 'node2', addresses: ['192.168.56.12'] },
     ]);
     expect(getMachine('node2', 'corosync-conf-only').corosyncConf).toEqual(conf);
     const other = getMachine('node2', 'corosync-conf-differs').corosyncConf;
@@ -417,16 +416,15 @@ describe('DRBD 8.4', () => {
   const resource = (role: string, disk: string, peer: object): unknown => [
     {
       name: 'r0',
-      generation: '8.4',
       role,
-      volumes: [{ number: 0, disk }],
+      volumes: [{ disk }],
       peers: [{ name: 'peer', ...peer }],
     },
   ];
   const connected = (role: string, disk: string): object => ({
     connection: 'Connected',
     role,
-    volumes: [{ number: 0, disk, replication: 'Established' }],
+    volumes: [{ disk, replication: 'Established' }],
   });
 
   it('is Inconsistent on both sides when new, then UpToDate', () => {

@@ -116,7 +116,7 @@ describe('a failover', () => {
     const placeAddress = (node: string) =>
       editState('bare', (draft) => {
         const { addresses, units } = getMachine(draft, node);
-        addresses.push({ device: 'eth1', ip: '192.168.56.100', prefix: 24, family: 'inet' });
+        addresses.push({ device: 'eth1', ip: '192.168.56.100', family: 'inet' });
         units['keepalived.service'] = {
           load: 'loaded',
           active: 'active',

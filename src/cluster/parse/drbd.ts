@@ -25,12 +25,8 @@ export function parseDrbdText(text: string, proc: string): DrbdResource[] {
     const peers = children.filter(([line]) => line.name !== '');
     return {
       name: head.name,
-      generation: '8.4',
       role: head.keys.role,
-      volumes: volumes.map(({ keys }) => ({
-        number: getVolumeNumber(keys),
-        disk: keys.disk ?? 'Unknown',
-      })),
+      volumes: volumes.map(({ keys }) => ({ disk: keys.disk ?? 'Unknown' })),
       peers:
         peers.length > 0
           ? peers.map(([line, below]) => parsePeer(line, below))
@@ -55,8 +51,6 @@ function joinWrappedLines(lines: readonly string[]): string[] {
   return joined;
 }
 
-const getVolumeNumber = (keys: Line['keys']): number => Number(keys.volume ?? 0);
-
 /**
  * Reads the state of a disconnected DRBD peer from /proc/drbd. The resource is identified there by
  * the minor device numbers of its volumes. A DRBD 8.4 resource always has one peer, but `drbdsetup
@@ -70,9 +64,7 @@ function findDisconnectedPeer(volumes: readonly Line[], proc: string): DrbdPeer[
     );
     if (line === null) return [];
     const [, connection = '', role = '', disk = ''] = line;
-    return [
-      { connection, role, volume: { number: getVolumeNumber(keys), disk, replication: 'Off' } },
-    ];
+    return [{ connection, role, volume: { disk, replication: 'Off' } }];
   });
   const [first] = peerVolumes;
   if (first === undefined) return [];
@@ -121,7 +113,6 @@ function parsePeer({ name, keys }: Line, volumes: readonly Line[]): DrbdPeer {
     connection: keys.connection ?? 'Connected',
     role: keys.role ?? 'Unknown',
     volumes: volumes.map((volume) => ({
-      number: getVolumeNumber(volume.keys),
       disk: volume.keys['peer-disk'] ?? 'DUnknown',
       replication:
         volume.keys.replication ?? (keys.connection === undefined ? 'Established' : 'Off'),
@@ -133,13 +124,12 @@ function parsePeer({ name, keys }: Line, volumes: readonly Line[]): DrbdPeer {
 interface JsonResource {
   name?: string;
   role?: string;
-  devices?: { volume?: number; 'disk-state'?: string }[];
+  devices?: { 'disk-state'?: string }[];
   connections?: {
     name?: string;
     'connection-state'?: string;
     'peer-role'?: string;
     peer_devices?: {
-      volume?: number;
       'peer-disk-state'?: string;
       'replication-state'?: string;
       'percent-in-sync'?: number;
@@ -172,18 +162,13 @@ export function parseDrbdJson(text: string): DrbdResource[] {
     );
   return resources.map(({ name = '', role = 'Unknown', devices = [], connections = [] }) => ({
     name,
-    generation: '9',
     role,
-    volumes: devices.map(({ volume = 0, ...device }) => ({
-      number: volume,
-      disk: device['disk-state'] ?? 'Unknown',
-    })),
+    volumes: devices.map((device) => ({ disk: device['disk-state'] ?? 'Unknown' })),
     peers: connections.map(({ name: peer = '', peer_devices = [], ...connection }) => ({
       name: peer,
       connection: connection['connection-state'] ?? 'Unknown',
       role: connection['peer-role'] ?? 'Unknown',
-      volumes: peer_devices.map(({ volume = 0, ...device }) => ({
-        number: volume,
+      volumes: peer_devices.map((device) => ({
         disk: device['peer-disk-state'] ?? 'DUnknown',
         replication: device['replication-state'] ?? 'Off',
         ...getSyncProgress(device),

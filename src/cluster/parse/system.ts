@@ -7,7 +7,7 @@ interface IpLink {
   ifname?: string;
   flags?: string[];
   master?: string;
-  addr_info?: { family?: string; local?: string; prefixlen?: number }[];
+  addr_info?: { family?: string; local?: string }[];
 }
 
 /**
@@ -24,10 +24,10 @@ export function parseDevices(text: string): {
   if (!Array.isArray(links))
     throw new Error(`unexpected output from ip -j addr: ${quoteFirstLine(text)}`);
   const addresses = links.flatMap(({ ifname, addr_info }) =>
-    (addr_info ?? []).flatMap(({ family, local, prefixlen }) => {
-      if (ifname === undefined || local === undefined || prefixlen === undefined) return [];
+    (addr_info ?? []).flatMap(({ family, local }) => {
+      if (ifname === undefined || local === undefined) return [];
       if (family !== 'inet' && family !== 'inet6') return [];
-      return [{ device: ifname, ip: local, prefix: prefixlen, family } as const];
+      return [{ device: ifname, ip: local, family } as const];
     }),
   );
   const carrier = links.flatMap(({ ifname, flags = [] }) =>

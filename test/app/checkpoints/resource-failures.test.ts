@@ -63,7 +63,6 @@ describe('restoring a Pacemaker cluster', () => {
         exitStatus: 'Error occurred',
         exitReason: timeouts[resource] ?? '',
         timedOut: resource in timeouts,
-        when: '',
       }),
     );
     const machines = Object.entries(state.machines).map(([name, machine]) =>

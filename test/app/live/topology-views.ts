@@ -54,7 +54,7 @@ export function createBareState({ machines }: Lab): Draft<ClusterState> {
 }
 
 function addVip(machine: Draft<ReachableMachine>, device = 'eth1'): void {
-  machine.addresses.push({ device, ip: balancerLab.variables.vip, prefix: 24, family: 'inet' });
+  machine.addresses.push({ device, ip: balancerLab.variables.vip, family: 'inet' });
 }
 
 function setService(machine: Draft<ReachableMachine>, name: string, active = 'active'): void {
@@ -156,7 +156,6 @@ setService(getMachine(failing, 'lb1'), 'haproxy', 'failed');
 getMachine(failing, 'lb2').addresses.push({
   device: 'eth1',
   ip: balancerLab.variables.vip2,
-  prefix: 24,
   family: 'inet',
 });
 makeUnreachable(failing, 'web2');

@@ -116,16 +116,12 @@ node1\tactive\t(nodetype: normal)
 \t192.168.56.13\tup
 `;
 
-  it('is parsed into nodes and links', () => {
+  it('lists the nodes, but no links or ping targets', () => {
     expect(parseStatus(status, 'all\n')).toEqual({
       holds: 'all',
       nodes: [
-        { name: 'node2', status: 'dead', links: [{ device: 'eth1', isUp: false }] },
-        {
-          name: 'node1',
-          status: 'active',
-          links: [{ device: 'eth1', isUp: true }],
-        },
+        { name: 'node2', status: 'dead' },
+        { name: 'node1', status: 'active' },
       ],
     });
   });

@@ -4,7 +4,6 @@ import type {
   HaCf,
   Haresources,
   Heartbeat,
-  HeartbeatNode,
   HeartbeatStatus,
   HeldResources,
   ResourceScript,
@@ -135,21 +134,10 @@ const HELD_RESOURCES: readonly HeldResources[] = ['all', 'local', 'foreign', 'no
 export function parseStatus(status: string, resources: string): HeartbeatStatus | null {
   const held = HELD_RESOURCES.find((value) => value === resources.trim());
   if (held === undefined) return null;
-  return { nodes: status.split(/\n(?=\S)/).flatMap(parseNode), holds: held };
-}
-
-/**
- * Parses one node entry, with its network links, from the output of `cl_status hbstatus -v`.
- * Returns an array with that node as its only element. The array is empty if the entry describes
- * something other than a cluster node, such as a ping target.
- */
-function parseNode(text: string): HeartbeatNode[] {
-  const [first = '', ...rest] = text.split('\n');
-  const [, name, status] = /^(\S+)\s+(\S+)\s+\(nodetype: normal\)$/.exec(first) ?? [];
-  if (name === undefined || status === undefined) return [];
-  const links = rest.flatMap((line) => {
-    const [, device, link] = /^\s+(\S+)\s+(up|dead)$/.exec(line) ?? [];
-    return device === undefined ? [] : [{ device, isUp: link === 'up' }];
-  });
-  return [{ name, status, links }];
+  // The other entries are indented links, and ping targets, which have another node type.
+  const entries = status.matchAll(/^(\S+)[ \t]+(\S+)[ \t]+\(nodetype: normal\)$/gm);
+  return {
+    nodes: [...entries].map(([, name = '', status = '']) => ({ name, status })),
+    holds: held,
+  };
 }

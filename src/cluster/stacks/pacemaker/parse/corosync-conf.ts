@@ -11,28 +11,25 @@ import { escapeInvisible } from './escape-invisible.ts';
  */
 export function parseCorosyncConf(text: string): Omit<CorosyncConf, 'rejection'> {
   const { values, nodes } = parseLines(text);
-  const nodesWithLinks = nodes.map((node) => ({
-    node,
-    links: [...node.keys()].flatMap((key) => /^ring(\d+)_addr$/.exec(key)?.[1] ?? []).map(Number),
-  }));
   return {
     clusterName: escapeInvisible(values.get('totem.cluster_name') ?? ''),
     twoNode: Number(values.get('quorum.two_node') ?? 0) !== 0,
     device: parseQuorumDevice(values),
-    nodes: nodesWithLinks.map(({ node, links }) => {
-      const addresses = links
-        .sort((a, b) => a - b)
-        .map((link) => escapeInvisible(node.get(`ring${link}_addr`) ?? ''));
-      return {
-        // A node without a name is identified by its address (corosync.conf(5), nodelist).
-        name: escapeInvisible(node.get('name') ?? node.get('ring0_addr') ?? addresses[0] ?? ''),
-        nodeId: Number(node.get('nodeid') ?? 0),
-        addresses,
-      };
-    }),
+    nodes: nodes.map(parseNode),
     defect: findQuorumDefect(values),
     sha256: createHash('sha256').update(text).digest('hex'),
   };
+}
+
+function parseNode(node: ConfValues): CorosyncConf['nodes'][number] {
+  const addresses = [...node.keys()]
+    .flatMap((key) => /^ring(\d+)_addr$/.exec(key)?.[1] ?? [])
+    .map(Number)
+    .sort((a, b) => a - b)
+    .map((link) => escapeInvisible(node.get(`ring${link}_addr`) ?? ''));
+  // A node without a name is identified by its address (corosync.conf(5), nodelist).
+  const name = escapeInvisible(node.get('name') ?? node.get('ring0_addr') ?? addresses[0] ?? '');
+  return { name, addresses };
 }
 
 /**

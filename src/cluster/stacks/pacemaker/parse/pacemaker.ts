@@ -60,7 +60,6 @@ export function parseResult(tool: string, text: string): XmlElement {
 function parseNode(node: XmlElement): PacemakerNode {
   return {
     name: node.attributes.name ?? '',
-    id: node.attributes.id ?? '',
     online: readBoolean(node, 'online'),
     standby: readBoolean(node, 'standby') || readBoolean(node, 'standby_onfail'),
     maintenance: readBoolean(node, 'maintenance'),
@@ -137,7 +136,6 @@ function parseFailure(failure: XmlElement): Failure {
     exitStatus: failure.attributes.exitstatus ?? '',
     exitReason: failure.attributes.exitreason ?? '',
     timedOut: failure.attributes.status?.toLowerCase() === 'timed out',
-    when: failure.attributes['last-rc-change'] ?? '',
   };
 }
 

@@ -96,7 +96,6 @@ describe('parseCrmMon', () => {
         exitStatus: 'not running',
         exitReason: 'gone',
         timedOut: false,
-        when: '2026-11-22 23:55:01Z',
       },
     ]);
     expect(status.failCounts).toEqual([

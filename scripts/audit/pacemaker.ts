@@ -1,10 +1,10 @@
-import type { StackNode } from '../../src/cluster/state.ts';
+import type { ReachableMachine } from '../../src/cluster/state.ts';
 
 /**
  * Searches an idle Pacemaker cluster for inconsistencies: resources that are active on several
  * nodes, CIB versions that differ, and incorrect quorum. Returns one sentence per problem.
  */
-export const auditPacemaker = (machines: readonly StackNode[]): string[] => [
+export const auditPacemaker = (machines: readonly ReachableMachine[]): string[] => [
   ...findMultiplyActive(machines),
   ...findCibMismatches(machines),
   ...findQuorumErrors(machines),
@@ -16,7 +16,7 @@ export const auditPacemaker = (machines: readonly StackNode[]): string[] => [
  * active on a node only if that node itself reports so, because a node's information about other
  * nodes may be stale.
  */
-function findMultiplyActive(machines: readonly StackNode[]): string[] {
+function findMultiplyActive(machines: readonly ReachableMachine[]): string[] {
   const nodesByResource = new Map<string, string[]>();
   for (const { name, pacemaker } of machines) {
     for (const { id, active, role, nodes, parents } of pacemaker?.resources ?? []) {
@@ -34,7 +34,7 @@ function findMultiplyActive(machines: readonly StackNode[]): string[] {
     );
 }
 
-function findCibMismatches(machines: readonly StackNode[]): string[] {
+function findCibMismatches(machines: readonly ReachableMachine[]): string[] {
   const versions = machines.flatMap(({ name, cib, pacemaker }) =>
     cib === null || pacemaker === null ? [] : [{ name, dc: pacemaker.dc, version: cib.version }],
   );
@@ -49,7 +49,7 @@ function findCibMismatches(machines: readonly StackNode[]): string[] {
   );
 }
 
-function findQuorumErrors(machines: readonly StackNode[]): string[] {
+function findQuorumErrors(machines: readonly ReachableMachine[]): string[] {
   return machines.flatMap(({ name, corosync }) => {
     if (corosync === null) return [];
     const { totalVotes, expectedVotes, quorate } = corosync;
@@ -73,7 +73,7 @@ function findQuorumErrors(machines: readonly StackNode[]): string[] {
  * configured node, plus one vote if there is a quorum device. The two_node option should be off if
  * there is a quorum device (votequorum(5)).
  */
-function findQuorumConfigMismatches({ name, corosync, corosyncConf }: StackNode): string[] {
+function findQuorumConfigMismatches({ name, corosync, corosyncConf }: ReachableMachine): string[] {
   if (corosync === null || corosyncConf === null) return [];
   const hasDevice = corosyncConf.device !== null;
   const votes = corosyncConf.nodes.length + (hasDevice ? 1 : 0);

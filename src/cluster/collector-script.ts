@@ -1,8 +1,8 @@
 import { shellQuote } from '../util/quote.ts';
 import { loadShellScript } from '../util/shell-script.ts';
 import { scaleTimeout } from '../util/timeouts.ts';
-import { clusterUnits, stacks } from './stacks/index.ts';
-import { QUERY_TIMEOUT_SECONDS } from './stacks/stack.ts';
+import { clusterUnits } from './stacks/index.ts';
+import { QUERY_TIMEOUT_SECONDS } from './stacks/pacemaker/wait-idle.ts';
 
 /**
  * The cluster's systemd units, which every observation includes. A course adds the units of its
@@ -66,9 +66,10 @@ export function buildCollectorScript(
     .concat(units, commands)
     .map((arg) => shellQuote(String(arg)));
   return [
-    ...stacks.map(({ collector }) => loadShellScript(collector.scriptPath)),
+    loadShellScript('cluster/stacks/pacemaker/scripts/collect.sh'),
+    loadShellScript('cluster/stacks/heartbeat/scripts/collect.sh'),
     loadShellScript('cluster/scripts/collect.sh', {
-      stack_collectors: stacks.map(({ collector }) => collector.functionName).join(' '),
+      stack_collectors: 'collect_pacemaker collect_heartbeat',
       query_timeout_seconds: scaleTimeout(QUERY_TIMEOUT_SECONDS),
     }),
     // The redirection keeps the commands from reading the script's standard input.

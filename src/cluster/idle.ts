@@ -1,4 +1,6 @@
-import { getMembersSeenBy, stacks } from './stacks/index.ts';
+import { getHeartbeatBusyReason } from './stacks/heartbeat/status.ts';
+import { getMembersSeenBy } from './stacks/index.ts';
+import { getPacemakerBusyReason } from './stacks/pacemaker/busy-reason.ts';
 import type { ClusterState, ReachableMachine } from './state.ts';
 
 /**
@@ -49,8 +51,9 @@ export function getBusyReason(state: ClusterState): string | null {
   for (const machine of reachable) {
     const reason =
       describeChangingUnit(machine) ??
-      stacks.flatMap((stack) => stack.getBusyReason(machine, reachable) ?? [])[0];
-    if (reason !== undefined) return reason;
+      getPacemakerBusyReason(machine, reachable) ??
+      getHeartbeatBusyReason(machine, machine.units['heartbeat.service']?.active === 'active');
+    if (reason !== null) return reason;
   }
   return describeUndetectedLoss(state);
 }

@@ -32,11 +32,9 @@ export interface UnreachableMachine {
   readonly down?: 'off' | 'paused' | 'rebooting';
 }
 
-/** The part of a reachable machine's state that the cluster stacks use. */
-export interface StackNode {
+export interface ReachableMachine {
   readonly name: string;
-  readonly units: Readonly<Record<string, { readonly active: string }>>;
-  readonly problems: readonly { readonly part: string }[];
+  readonly reachable: true;
   /**
    * Null if Corosync is not running, did not respond or was not queried
    * (`ObserveOptions.membership`).
@@ -56,10 +54,6 @@ export interface StackNode {
   readonly cib: Cib | null;
   /** Null if Heartbeat is not running and has no configuration files on this machine. */
   readonly heartbeat: Heartbeat | null;
-}
-
-export interface ReachableMachine extends StackNode {
-  readonly reachable: true;
   readonly addresses: readonly Address[];
   /** Whether each network device has a carrier (a working link), by device name. */
   readonly carrier: Readonly<Record<string, boolean>>;

@@ -1,16 +1,8 @@
-import type { ClusterState, StackNode } from '../state.ts';
-import { heartbeat } from './heartbeat/index.ts';
-import { pacemaker } from './pacemaker/index.ts';
-import type { Stack } from './stack.ts';
+import type { ClusterState, ReachableMachine } from '../state.ts';
+import { getActiveNodes } from './heartbeat/status.ts';
 
-/**
- * All supported cluster stacks. Every course collects all of them, because the classic course ends
- * with a migration to Pacemaker and running both stacks at once is a common mistake.
- */
-export const stacks: readonly Stack[] = [pacemaker, heartbeat];
-
-/** The systemd units that run a cluster, for all stacks. */
-export const clusterUnits = stacks.flatMap(({ units }) => units);
+/** The systemd units that run a cluster, for all stacks and in start order. */
+export const clusterUnits = ['corosync.service', 'pacemaker.service', 'heartbeat.service'];
 
 /**
  * Returns the cluster's systemd units (such as pacemaker.service) that are active on the named
@@ -26,5 +18,7 @@ export function getRunningClusterUnits(state: ClusterState, name: string): strin
 /**
  * Returns the names of the nodes that the given node currently considers members of its cluster.
  */
-export const getMembersSeenBy = (node: StackNode): string[] =>
-  stacks.flatMap((stack) => stack.getMembers(node));
+export const getMembersSeenBy = ({ pacemaker, heartbeat }: ReachableMachine): string[] => [
+  ...(pacemaker?.nodes ?? []).filter(({ online }) => online).map(({ name }) => name),
+  ...getActiveNodes(heartbeat),
+];

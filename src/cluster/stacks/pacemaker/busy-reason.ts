@@ -1,13 +1,13 @@
 import type { PacemakerStatus } from '../../pacemaker-state.ts';
-import type { StackNode } from '../../state.ts';
+import type { ReachableMachine } from '../../state.ts';
 
 /**
  * Returns a sentence that explains why Corosync or Pacemaker is busy on a node, or null if both are
  * idle.
  */
 export function getPacemakerBusyReason(
-  { name, units, problems, pacemaker }: StackNode,
-  nodes: readonly StackNode[],
+  { name, units, problems, pacemaker }: ReachableMachine,
+  nodes: readonly ReachableMachine[],
 ): string | null {
   // A missing membership proves nothing, because it is only queried on request.
   const isUnresponsive = problems.some(({ part }) => part === 'corosync');
@@ -24,7 +24,7 @@ export function getPacemakerBusyReason(
 
 function describeTransition(
   { dc, dcState, nodes, resources }: PacemakerStatus,
-  machines: readonly StackNode[],
+  machines: readonly ReachableMachine[],
 ): string | null {
   if (dc === null)
     return 'Pacemaker has not elected a designated controller (DC) yet. The first election takes about 20 s.';
@@ -47,7 +47,7 @@ function describeTransition(
  * designated controller (DC) but different CIB versions. Returns a sentence that names the two
  * nodes, or null if the versions match.
  */
-function describeUnsyncedCib(nodes: readonly StackNode[]): string | null {
+function describeUnsyncedCib(nodes: readonly ReachableMachine[]): string | null {
   const views = nodes.flatMap(({ name, pacemaker, cib }) =>
     pacemaker === null || cib === null ? [] : [{ name, dc: pacemaker.dc, version: cib.version }],
   );

@@ -1,7 +1,9 @@
 import type { Machine, Shell } from '../../../lab/state/machine.ts';
 import { loadShellScript } from '../../../util/shell-script.ts';
 import { scaleTimeout } from '../../../util/timeouts.ts';
-import { QUERY_TIMEOUT_SECONDS } from '../stack.ts';
+
+/** How long a script on a guest waits for one answer from a cluster daemon. */
+export const QUERY_TIMEOUT_SECONDS = 2;
 
 /** The exit code of `wait-idle.sh` on a node where Pacemaker is not running. */
 const NOT_RUNNING_EXIT_CODE = 33;

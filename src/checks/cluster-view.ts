@@ -1,8 +1,9 @@
-import type {
-  Cib,
-  CibResource,
-  PacemakerStatus,
-  RunningResource,
+import {
+  type Cib,
+  type CibResource,
+  getConfigVersion,
+  type PacemakerStatus,
+  type RunningResource,
 } from '../cluster/pacemaker-state.ts';
 import { formatList } from '../util/format-list.ts';
 import { normalizeProperties } from './cluster-options.ts';
@@ -94,12 +95,6 @@ export function getNodeViews(context: CheckContext): NodeView[] {
     return [{ reportedBy: name, status: pacemaker, cib: { ...cib, properties } }];
   });
 }
-
-/**
- * Returns the configuration part of the CIB version, such as "0.12" for "0.12.5". The last number
- * is dropped because it changes with every status update.
- */
-const getConfigVersion = ({ version }: Cib): string => version.split('.').slice(0, 2).join('.');
 
 function explainMissingView(context: CheckContext): CheckResult {
   const nodes = getReachableNodes(context);

@@ -30,7 +30,7 @@ export interface RawObservation {
   readonly commands?: readonly string[];
   readonly observedAt: number;
   /** A copy of `ObserveOptions.fenceEvents`. */
-  readonly fenceEvents?: readonly FenceEvent[];
+  readonly fenceEvents?: readonly FenceEvent[] | undefined;
   readonly responses: Readonly<Record<string, RawResponse>>;
 }
 
@@ -91,10 +91,7 @@ export async function collect(
   const token = randomBytes(8).toString('hex');
   const units = [...new Set([...STANDARD_UNITS, ...(options.units ?? [])])];
   const clock = options.setClocks === true ? new Date() : null;
-  const membership = options.membership ?? true;
-  const fencing = options.fencing ?? false;
-  const commandsOnly = options.commandsOnly ?? false;
-  const dc = options.dc ?? null;
+  const { membership = true, fencing = false, commandsOnly = false, dc = null } = options;
   const requested = options.commands ?? [];
   const commands = [...new Set(requested.map(({ run }) => run))];
   const responses = await Promise.all(
@@ -118,12 +115,11 @@ export async function collect(
       return [name, await runCollector(shell, name, script, timeoutMs)] as const;
     }),
   );
-  const { fenceEvents } = options;
   return {
     token,
     commands,
     observedAt: Date.now(),
-    ...(fenceEvents === undefined ? {} : { fenceEvents }),
+    fenceEvents: options.fenceEvents,
     responses: Object.fromEntries(responses),
   };
 }

@@ -178,10 +178,10 @@ export interface CibResource {
   readonly parameters: Readonly<Record<string, string>>;
   readonly meta: Readonly<Record<string, string>>;
   readonly operations: readonly CibOperation[];
-  /** Set if a rule decides about one of the resource's own parameter sets, or its template's. */
-  readonly hasParameterRules?: true;
+  /** True if a rule decides about one of the resource's own parameter sets, or its template's. */
+  readonly hasParameterRules?: boolean;
   /** The ID of the resource template that this resource uses. */
-  readonly template?: string;
+  readonly template?: string | undefined;
   /** The ID of the enclosing group or clone, or null for a top-level resource. */
   readonly parent: string | null;
 }
@@ -214,3 +214,10 @@ export interface CibConstraint {
   /** True if the constraint contains rules. halab does not evaluate them. */
   readonly hasRules: boolean;
 }
+
+/**
+ * Returns the configuration part of the CIB version, such as "0.12" for "0.12.5". The last number
+ * is dropped because it changes with every status update.
+ */
+export const getConfigVersion = ({ version }: Cib): string =>
+  version.split('.').slice(0, 2).join('.');

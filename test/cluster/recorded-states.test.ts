@@ -198,6 +198,7 @@ describe('a virtual IP', () => {
             enabled: true,
           },
         ],
+        hasParameterRules: false,
         parent: null,
       },
     ]);

@@ -1,4 +1,4 @@
-import type { PacemakerStatus } from '../../pacemaker-state.ts';
+import { getConfigVersion, type PacemakerStatus } from '../../pacemaker-state.ts';
 import type { ReachableMachine } from '../../state.ts';
 
 /**
@@ -48,15 +48,10 @@ function describeTransition(
  * nodes, or null if the versions match.
  */
 function describeUnsyncedCib(nodes: readonly ReachableMachine[]): string | null {
-  const views = nodes.flatMap(({ name, pacemaker, cib }) =>
-    pacemaker === null || cib === null ? [] : [{ name, dc: pacemaker.dc, version: cib.version }],
+  const [first, ...others] = nodes.flatMap(({ name, pacemaker, cib }) =>
+    pacemaker && cib ? { name, dc: pacemaker.dc, version: getConfigVersion(cib) } : [],
   );
-  const getConfigVersion = (version: string): string => version.split('.').slice(0, 2).join('.');
-  const [first] = views;
-  const other = views.find(
-    ({ dc, version }) =>
-      dc === first?.dc && getConfigVersion(version) !== getConfigVersion(first?.version ?? ''),
-  );
+  const other = others.find(({ dc, version }) => dc === first?.dc && version !== first.version);
   if (first === undefined || other === undefined) return null;
   return `${first.name} and ${other.name} do not have the same configuration yet.`;
 }

@@ -34,12 +34,11 @@ export function mergeAttributeSets(
   const sorted = applicableSets
     .reverse()
     .sort((a, b) => (rank(a) === rank(b) ? 0 : rank(b) > rank(a) ? 1 : -1));
-  for (const pair of sorted
-    .flatMap((set) => findChildren(set, 'nvpair'))
-    .map((pair) => ({ pair, target: resolve(pair) }))) {
+  for (const pair of sorted.flatMap((set) => findChildren(set, 'nvpair'))) {
+    const target = resolve(pair);
     // A reference to an nvpair may override its name.
-    const name = pair.pair.attributes.name ?? pair.target.attributes.name;
-    const { value } = pair.target.attributes;
+    const name = pair.attributes.name ?? target.attributes.name;
+    const { value } = target.attributes;
     if (name === undefined || value === undefined) continue;
     if (value.toLowerCase() === '#default') delete merged[name];
     else if (!(name in merged)) merged[name] = value;

@@ -23,6 +23,8 @@ export function parseCib(text: string): Cib {
   const resolve = createReferenceResolver(cib);
   const configuration = findChild(cib, 'configuration');
   const section = (name: string): XmlElement | undefined => findChild(configuration, name);
+  const templates = findChildren(section('resources'), 'template');
+  const resources = parseResources(section('resources'), templates, resolve);
   const { admin_epoch = '0', epoch = '0', num_updates = '0' } = cib.attributes;
   return {
     version: `${admin_epoch}.${epoch}.${num_updates}`,
@@ -33,7 +35,7 @@ export function parseCib(text: string): Cib {
         first: 'cib-bootstrap-options',
       },
     ),
-    ...applyDefaults(parseResources(section('resources'), null, resolve), configuration, resolve),
+    ...applyDefaults(resources, configuration, resolve),
     constraints: (section('constraints')?.children ?? []).flatMap((item) =>
       parseConstraint(item, resolve),
     ),
@@ -48,108 +50,66 @@ export function parseCib(text: string): Cib {
   };
 }
 
+const resourceKinds = ['primitive', 'group', 'clone', 'bundle'] as const;
+
+/** Returns the resources inside an element. Each group or clone is followed by its members. */
 function parseResources(
   element: XmlElement | undefined,
-  parent: string | null,
+  templates: readonly XmlElement[],
   resolve: ResolveReference,
-  inheritedParameters: Readonly<Record<string, string>> = {},
+  parent?: CibResource,
 ): CibResource[] {
-  const templates = findChildren(element, 'template');
   return (element?.children ?? []).flatMap((child): CibResource[] => {
-    const id = child.attributes.id ?? '';
-    switch (child.name) {
-      case 'primitive': {
-        const template = templates.find(
-          (candidate) => candidate.attributes.id === child.attributes.template,
-        );
-        const primitive = parsePrimitive(child, template, parent, resolve);
-        // A primitive inherits unset parameters from its parents (get_rsc_attributes).
-        return [{ ...primitive, parameters: { ...inheritedParameters, ...primitive.parameters } }];
-      }
-      case 'group':
-      case 'clone':
-      case 'bundle': {
-        const parameters = {
-          ...inheritedParameters,
-          ...mergeAttributeSets(findChildren(child, 'instance_attributes'), resolve),
-        };
-        const collective: CibResource = {
-          id,
-          kind: child.name,
-          agent: '',
-          parameters,
-          meta: mergeAttributeSets(findChildren(child, 'meta_attributes'), resolve),
-          operations: [],
-          ...markParameterRules([child], resolve),
-          parent,
-        };
-        // Templates are only defined at the top level, so pass them down.
-        return [
-          collective,
-          ...parseResources(
-            { ...child, children: [...child.children, ...templates] },
-            id,
-            resolve,
-            parameters,
-          ),
-        ];
-      }
-      default:
-        return [];
-    }
+    const kind = resourceKinds.find((name) => name === child.name);
+    if (kind === undefined) return [];
+    const template = templates.find(
+      ({ attributes }) => attributes.id === child.attributes.template,
+    );
+    const own = parseResource(child, template, resolve);
+    // A resource inherits unset parameters from its parents (get_rsc_attributes).
+    const parameters = { ...parent?.parameters, ...own.parameters };
+    const resource = { ...own, kind, parameters, parent: parent?.id ?? null };
+    return [resource, ...parseResources(child, templates, resolve, resource)];
   });
 }
 
 /**
- * Parses a `<primitive>` resource from the CIB and merges it with its resource template, if it has
- * one. If the primitive and the template both define an operation with the same name and role, the
- * primitive's operation wins, even if the intervals differ (Pacemaker 3.0.0, unpack_template in
- * lib/pengine/complex.c).
+ * Parses a resource from the CIB and merges it with its resource template, if it has one. Only a
+ * primitive has an agent, operations or a template. If the primitive and the template both define
+ * an operation with the same name and role, the primitive's operation wins, even if the intervals
+ * differ (Pacemaker 3.0.0, unpack_template in lib/pengine/complex.c).
  */
-function parsePrimitive(
-  primitive: XmlElement,
+function parseResource(
+  element: XmlElement,
   template: XmlElement | undefined,
-  parent: string | null,
   resolve: ResolveReference,
-): CibResource {
-  const sources = template === undefined ? [primitive] : [template, primitive];
-  const mergeSets = (name: string): Record<string, string> =>
-    mergeAttributeSets(
-      sources.flatMap((part) => findChildren(part, name)),
-      resolve,
-    );
+): Omit<CibResource, 'kind' | 'parent'> {
+  const sources = template === undefined ? [element] : [template, element];
+  const findSets = (name: string): XmlElement[] =>
+    sources.flatMap((source) => findChildren(source, name));
+  const parameterSets = findSets('instance_attributes');
   const {
     class: kind = '',
     provider,
     type = '',
-  } = { ...primitive.attributes, ...template?.attributes };
+  } = { ...element.attributes, ...template?.attributes };
   const parseOperations = (part: XmlElement | undefined): CibOperation[] =>
     findChildren(part, 'operations').flatMap((list) =>
       findChildren(resolve(list), 'op').map((op) => parseOperation(resolve(op), resolve)),
     );
-  const declared = parseOperations(primitive);
+  const declared = parseOperations(element);
   const inherited = parseOperations(template).filter(
     (item) => !declared.some((other) => getOperationKey(other) === getOperationKey(item)),
   );
   return {
-    id: primitive.attributes.id ?? '',
-    kind: 'primitive',
+    id: element.attributes.id ?? '',
     agent: [kind, provider, type].filter((part) => part !== undefined && part !== '').join(':'),
-    parameters: mergeSets('instance_attributes'),
-    meta: mergeSets('meta_attributes'),
+    parameters: mergeAttributeSets(parameterSets, resolve),
+    meta: mergeAttributeSets(findSets('meta_attributes'), resolve),
     operations: [...declared, ...inherited],
-    ...markParameterRules(sources, resolve),
-    ...(template?.attributes.id === undefined ? {} : { template: template.attributes.id }),
-    parent,
+    hasParameterRules: parameterSets.some((set) => findChild(resolve(set), 'rule')),
+    template: template?.attributes.id,
   };
-}
-
-function markParameterRules(
-  sources: readonly XmlElement[],
-  resolve: ResolveReference,
-): Pick<CibResource, 'hasParameterRules'> {
-  const sets = sources.flatMap((source) => findChildren(source, 'instance_attributes'));
-  return sets.some((set) => findChild(resolve(set), 'rule')) ? { hasParameterRules: true } : {};
 }
 
 /**

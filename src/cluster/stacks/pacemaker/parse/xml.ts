@@ -49,11 +49,9 @@ function toElements(ordered: unknown): XmlElement[] {
   });
 }
 
-/**
- * Returns the direct children that have one of the given names, or [] if `element` is undefined.
- */
-export const findChildren = (element: XmlElement | undefined, ...names: string[]): XmlElement[] =>
-  element === undefined ? [] : element.children.filter(({ name }) => names.includes(name));
+/** Returns the direct children that have the given name, or [] if `element` is undefined. */
+export const findChildren = (element: XmlElement | undefined, name: string): XmlElement[] =>
+  element?.children.filter((child) => child.name === name) ?? [];
 
 /** Returns the first direct child with the given name, if there is one. */
 export const findChild = (element: XmlElement | undefined, name: string): XmlElement | undefined =>

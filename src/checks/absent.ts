@@ -1,10 +1,9 @@
 import { formatList } from '../util/format-list.ts';
 import { isSameAgent } from './agents/index.ts';
-import { defineCheck } from './check.ts';
-import { getClusterView } from './cluster-view.ts';
+import { definePacemakerCheck } from './check.ts';
 import { defineMessages } from './messages.ts';
 import { findResources, formatSelector, type Selector, selectorSchema } from './selector.ts';
-import { failed, isCheckResult, passed } from './verdict.ts';
+import { failed, passed } from './verdict.ts';
 
 const message = defineMessages({
   'absent.expected': (selector: Selector) =>
@@ -17,11 +16,9 @@ const message = defineMessages({
 });
 
 /** Checks that no matching resource is configured or still running as an orphan. */
-export const absentCheck = defineCheck(selectorSchema, {
+export const absentCheck = definePacemakerCheck(selectorSchema, {
   describe: (selector) => message('absent.expected', selector),
-  evaluate(selector, context) {
-    const view = getClusterView(context);
-    if (isCheckResult(view)) return view;
+  evaluate(selector, view) {
     const ids = findResources(view, selector).map(({ id }) => id);
     if (ids.length > 0) return failed(message('absent.still-configured', { ids }));
     const orphan = view.status.resources.find(

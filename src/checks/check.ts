@@ -1,9 +1,10 @@
 import type * as z from 'zod';
 import type { GuestCommand } from '../cluster/collect.ts';
 import type { Machine } from '../lab/state/machine.ts';
+import { type ClusterView, getClusterView } from './cluster-view.ts';
 import type { CheckContext } from './machines.ts';
 import type { Message } from './messages.ts';
-import type { CheckResult } from './verdict.ts';
+import { type CheckResult, isCheckResult } from './verdict.ts';
 
 /** A kind of check. `Spec` is the parsed value of the kind's key in lesson.yaml. */
 export interface CheckKind<Spec> {
@@ -41,3 +42,25 @@ export const defineCheck = <Schema extends z.ZodType>(
   schema: Schema,
   kind: CheckKind<z.infer<Schema>>,
 ): CheckKind<z.infer<Schema>> & { readonly schema: Schema } => ({ ...kind, schema });
+
+/**
+ * Defines a check whose `evaluate` also receives Pacemaker's status and configuration. If those are
+ * unavailable, the check's result is the reason that `getClusterView` gives.
+ */
+export const definePacemakerCheck = <Schema extends z.ZodType>(
+  schema: Schema,
+  kind: Omit<CheckKind<z.infer<Schema>>, 'evaluate'> & {
+    readonly evaluate: (
+      spec: z.infer<Schema>,
+      view: ClusterView,
+      context: CheckContext,
+    ) => CheckResult;
+  },
+) =>
+  defineCheck(schema, {
+    ...kind,
+    evaluate(spec, context) {
+      const view = getClusterView(context);
+      return isCheckResult(view) ? view : kind.evaluate(spec, view, context);
+    },
+  });

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { Cib } from '../cluster/pacemaker-state.ts';
-import { defineCheck } from './check.ts';
-import { type ClusterView, getActiveNodes, getClusterView } from './cluster-view.ts';
+import { definePacemakerCheck } from './check.ts';
+import { type ClusterView, getActiveNodes } from './cluster-view.ts';
 import { hasSameNames } from './machines.ts';
 import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
 import { type Endpoint, getColocations, isCloned, type Relation } from './relations.ts';
@@ -59,11 +59,9 @@ const message = defineMessages({
 });
 
 /** Checks that the configuration, and not chance, keeps one resource on the node of another. */
-export const colocatedCheck = defineCheck(schema, {
+export const colocatedCheck = definePacemakerCheck(schema, {
   describe: (spec) => message('colocated.expected', spec),
-  evaluate(spec, context) {
-    const view = getClusterView(context);
-    if (isCheckResult(view)) return view;
+  evaluate(spec, view) {
     const dependent = requireResource(view, spec.resource);
     if (isCheckResult(dependent)) return misconfigured(dependent);
     const primary = requireResource(view, spec.with);

@@ -12,9 +12,9 @@ import {
   parseHostMap,
   usesReservations,
 } from './agents/fencing.ts';
-import { defineCheck } from './check.ts';
+import { definePacemakerCheck } from './check.ts';
 import { isFencingEnabled } from './cluster-options.ts';
-import { type ClusterView, getClusterView, getSelfAndAncestorIds } from './cluster-view.ts';
+import { type ClusterView, getSelfAndAncestorIds } from './cluster-view.ts';
 import { checkLocationIsCertain, checkManagedAndHealthy, checkStarted } from './health.ts';
 import { type CheckContext, getNodeNames } from './machines.ts';
 import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
@@ -108,12 +108,10 @@ const message = defineMessages({
  * The log of the lab's fence device must confirm it, unless SBD or a SCSI reservation may have
  * done the fencing. Pacemaker's history does not name the device.
  */
-export const fencingCheck = defineCheck(schema, {
+export const fencingCheck = definePacemakerCheck(schema, {
   describe: (spec) => message('fencing.expected', spec),
   needsFencingHistory: true,
-  evaluate({ proven }, context) {
-    const view = getClusterView(context);
-    if (isCheckResult(view)) return view;
+  evaluate({ proven }, view, context) {
     const { cib, status } = view;
     const allDevices = cib.resources.filter(({ agent }) => isFenceAgent(agent));
     if (allDevices.length === 0) return misconfigured(message('fencing.no-device'));

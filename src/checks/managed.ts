@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { formatList } from '../util/format-list.ts';
-import { defineCheck } from './check.ts';
+import { definePacemakerCheck } from './check.ts';
 import { isInMaintenanceMode } from './cluster-options.ts';
-import { type ClusterView, getActiveNodes, getClusterView, getInstances } from './cluster-view.ts';
+import { type ClusterView, getActiveNodes, getInstances } from './cluster-view.ts';
 import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
 import { formatSelector, requireResource, selectorSchema } from './selector.ts';
 import { failed, isCheckResult, misconfigured, passed } from './verdict.ts';
@@ -37,11 +37,9 @@ const message = defineMessages({
 });
 
 /** Checks whether the cluster manages a resource and, optionally, which role it reports for it. */
-export const managedCheck = defineCheck(schema, {
+export const managedCheck = definePacemakerCheck(schema, {
   describe: (spec) => message('managed.expected', spec),
-  evaluate(spec, context) {
-    const view = getClusterView(context);
-    if (isCheckResult(view)) return view;
+  evaluate(spec, view) {
     const resource = requireResource(view, spec);
     if (isCheckResult(resource)) return resource;
     const { id } = resource;

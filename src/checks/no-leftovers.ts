@@ -1,12 +1,7 @@
 import type { CibResource } from '../cluster/pacemaker-state.ts';
 import { formatList } from '../util/format-list.ts';
-import { defineCheck } from './check.ts';
-import {
-  type ClusterView,
-  getClusterView,
-  getSelfAndAncestorIds,
-  isInstanceOf,
-} from './cluster-view.ts';
+import { definePacemakerCheck } from './check.ts';
+import { type ClusterView, getSelfAndAncestorIds, isInstanceOf } from './cluster-view.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import {
   findResources,
@@ -15,7 +10,7 @@ import {
   type Selector,
   selectorSchema,
 } from './selector.ts';
-import { type CheckResult, failed, isCheckResult, misconfigured, passed } from './verdict.ts';
+import { type CheckResult, failed, misconfigured, passed } from './verdict.ts';
 
 type MoveConstraint = Strings<'constraint' | 'id'> & {
   node: string | null;
@@ -63,11 +58,9 @@ const message = defineMessages({
  * Checks that a resource has no cli-ban or cli-prefer constraint from a manual move
  * (crm_resource(8), --ban and --move), no active ban, and no recorded failure.
  */
-export const noLeftoversCheck = defineCheck(selectorSchema, {
+export const noLeftoversCheck = definePacemakerCheck(selectorSchema, {
   describe: (selector) => message('no-leftovers.expected', selector),
-  evaluate(selector, context) {
-    const view = getClusterView(context);
-    if (isCheckResult(view)) return view;
+  evaluate(selector, view) {
     const resources = findResources(view, selector);
     if (resources.length === 0) return reportNoMatch(selector);
     for (const resource of resources) {

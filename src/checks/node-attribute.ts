@@ -1,12 +1,11 @@
 import * as z from 'zod';
 import { formatList } from '../util/format-list.ts';
-import { defineCheck } from './check.ts';
-import { getClusterView } from './cluster-view.ts';
+import { definePacemakerCheck } from './check.ts';
 import { nodeSelectorSchema } from './machine-selector.ts';
 import { checkEachMachine, resolveMachineNames } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { settingSchema } from './settings.ts';
-import { failed, isCheckResult, misconfigured, passed } from './verdict.ts';
+import { failed, misconfigured, passed } from './verdict.ts';
 
 const schema = z
   .strictObject({
@@ -42,12 +41,10 @@ const isSame = (actual: string | undefined, wanted: string): boolean =>
   actual?.toLowerCase() === wanted.toLowerCase();
 
 /** Checks the value of a Pacemaker node attribute on the selected nodes. */
-export const nodeAttributeCheck = defineCheck(schema, {
+export const nodeAttributeCheck = definePacemakerCheck(schema, {
   describe: (spec, machines) =>
     message('node-attribute.expected', { ...spec, nodes: resolveMachineNames(spec.on, machines) }),
-  evaluate(spec, context) {
-    const view = getClusterView(context);
-    if (isCheckResult(view)) return view;
+  evaluate(spec, view, context) {
     const { name, value, not = '', permanent } = spec;
     const nodes = resolveMachineNames(spec.on, context.machines);
     const problem = checkEachMachine(context, nodes, (node) => {

@@ -5,8 +5,7 @@ import {
   parseDurationSeconds,
 } from '../cluster/stacks/pacemaker/parse/duration.ts';
 import { formatList } from '../util/format-list.ts';
-import { defineCheck } from './check.ts';
-import { getClusterView } from './cluster-view.ts';
+import { definePacemakerCheck } from './check.ts';
 import {
   createDefaultOperation,
   getEffectiveOnFail,
@@ -82,11 +81,9 @@ const message = defineMessages({
 });
 
 /** Checks the effective settings of one of a resource's operations. */
-export const operationCheck = defineCheck(schema, {
+export const operationCheck = definePacemakerCheck(schema, {
   describe: (spec) => message('operation.expected', spec),
-  evaluate(spec, context) {
-    const view = getClusterView(context);
-    if (isCheckResult(view)) return view;
+  evaluate(spec, view) {
     const resource = requireResource(view, spec);
     if (isCheckResult(resource)) return misconfigured(resource);
     const { id } = resource;

@@ -1,6 +1,5 @@
 import * as z from 'zod';
-import { defineCheck } from './check.ts';
-import { getClusterView } from './cluster-view.ts';
+import { definePacemakerCheck } from './check.ts';
 import { defineMessages, type Strings, withRelated } from './messages.ts';
 import { getOrderings, isPromotable, type Relation } from './relations.ts';
 import { formatSelector, requireResource, selectorSchema } from './selector.ts';
@@ -46,11 +45,9 @@ const message = defineMessages({
  * Checks that the configuration starts or promotes one resource before it starts another, and stops
  * them in the opposite order.
  */
-export const orderedCheck = defineCheck(schema, {
+export const orderedCheck = definePacemakerCheck(schema, {
   describe: (spec) => message('ordered.expected', spec),
-  evaluate(spec, context) {
-    const view = getClusterView(context);
-    if (isCheckResult(view)) return view;
+  evaluate(spec, view) {
     const firstResource = requireResource(view, spec.first);
     if (isCheckResult(firstResource)) return misconfigured(firstResource);
     const secondResource = requireResource(view, spec.then);

@@ -3,8 +3,8 @@ import type { Cib, CibResource } from '../cluster/pacemaker-state.ts';
 import { parseSimulation, type Simulation } from '../cluster/stacks/pacemaker/parse/simulation.ts';
 import type { Machine } from '../lab/state/machine.ts';
 import { formatList } from '../util/format-list.ts';
-import { defineCheck } from './check.ts';
-import { type ClusterView, getActiveNodes, getAncestors, getClusterView } from './cluster-view.ts';
+import { definePacemakerCheck } from './check.ts';
+import { type ClusterView, getActiveNodes, getAncestors } from './cluster-view.ts';
 import { createNodeSchema, nodeSelectorSchema } from './machine-selector.ts';
 import { type CheckContext, getNodeNames, resolveMachineNames } from './machines.ts';
 import { defineMessages, type Strings, withRelated } from './messages.ts';
@@ -110,13 +110,11 @@ function getCommands(spec: Spec, machines: readonly Machine[]): { run: string; o
 }
 
 /** Checks where a resource runs, or asks the scheduler where it would run under other conditions. */
-export const placementCheck = defineCheck(schema, {
+export const placementCheck = definePacemakerCheck(schema, {
   describe: ({ description }) => message('placement.expected', { description }),
   getCommands,
-  evaluate(spec, context) {
+  evaluate(spec, view, context) {
     const { machines } = context;
-    const view = getClusterView(context);
-    if (isCheckResult(view)) return view;
     const resource = selectResource(view, spec.resource);
     if (isCheckResult(resource)) return resource;
     const other = spec['apart-from'] && selectResource(view, spec['apart-from']);

@@ -1,14 +1,8 @@
 import * as z from 'zod';
 import type { Cib, CibResource } from '../cluster/pacemaker-state.ts';
 import { formatList } from '../util/format-list.ts';
-import { defineCheck } from './check.ts';
-import {
-  type ClusterView,
-  getActiveNodes,
-  getAncestors,
-  getClusterView,
-  getInstances,
-} from './cluster-view.ts';
+import { definePacemakerCheck } from './check.ts';
+import { type ClusterView, getActiveNodes, getAncestors, getInstances } from './cluster-view.ts';
 import {
   getEffectiveOnFail,
   getRecurringOperations,
@@ -72,11 +66,9 @@ const message = defineMessages({
  * Checks that a promotable clone is promoted on one node, unpromoted on every other online node,
  * managed, and monitored in both roles.
  */
-export const promotedCheck = defineCheck(schema, {
+export const promotedCheck = definePacemakerCheck(schema, {
   describe: (spec) => message('promoted.expected', spec),
-  evaluate(spec, context) {
-    const view = getClusterView(context);
-    if (isCheckResult(view)) return view;
+  evaluate(spec, view, context) {
     const resource = requireResource(view, spec);
     if (isCheckResult(resource)) return resource;
     const configError =

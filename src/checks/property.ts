@@ -1,10 +1,9 @@
 import * as z from 'zod';
-import { defineCheck } from './check.ts';
+import { definePacemakerCheck } from './check.ts';
 import { findNewName, toLegacyName } from './cluster-options.ts';
-import { getClusterView } from './cluster-view.ts';
 import { defineMessages, type Strings, withRelated } from './messages.ts';
 import { isSameSetting, parseBoolean, settingSchema } from './settings.ts';
-import { failed, isCheckResult, misconfigured, passed } from './verdict.ts';
+import { failed, misconfigured, passed } from './verdict.ts';
 
 type Property = Strings<'name' | 'value'>;
 
@@ -29,38 +28,42 @@ const message = defineMessages({
 });
 
 /** Checks that a cluster property is set under a name that Pacemaker supports, and is in effect. */
-export const propertyCheck = defineCheck(z.strictObject({ name: z.string(), is: settingSchema }), {
-  describe: ({ name, is }) => message('property.expected', { name, value: is }),
-  evaluate(spec, context) {
-    const view = getClusterView(context);
-    if (isCheckResult(view)) return view;
-    const { properties } = view.cib;
-    const { options, version } = view.status;
-    const name = toLegacyName(spec.name);
-    const effective = options[name];
-    const effectiveNote =
-      effective === undefined
-        ? null
-        : message('property.effective-value', { name, value: effective });
-    const value = properties[name];
-    if (value === undefined) {
-      const newName = findNewName(name);
-      const ignoredValue = newName === undefined ? undefined : properties[newName];
-      if (newName === undefined || ignoredValue === undefined)
-        return misconfigured(message('property.not-set', { name, wanted: spec.is }));
-      return withRelated(
-        misconfigured(
-          message('property.unsupported-name', { name, newName, value: ignoredValue, version }),
-        ),
-        effectiveNote,
-      );
-    }
-    if (!isSameSetting(spec.is, value))
-      return misconfigured(message('property.wrong-value', { name, value, wanted: spec.is }));
-    const wanted = parseBoolean(spec.is);
-    if (wanted !== null && effective !== undefined && parseBoolean(effective) === !wanted) {
-      return withRelated(failed(message('property.not-in-effect', { name, value })), effectiveNote);
-    }
-    return passed(message('property.ok', { name, value }));
+export const propertyCheck = definePacemakerCheck(
+  z.strictObject({ name: z.string(), is: settingSchema }),
+  {
+    describe: ({ name, is }) => message('property.expected', { name, value: is }),
+    evaluate(spec, view) {
+      const { properties } = view.cib;
+      const { options, version } = view.status;
+      const name = toLegacyName(spec.name);
+      const effective = options[name];
+      const effectiveNote =
+        effective === undefined
+          ? null
+          : message('property.effective-value', { name, value: effective });
+      const value = properties[name];
+      if (value === undefined) {
+        const newName = findNewName(name);
+        const ignoredValue = newName === undefined ? undefined : properties[newName];
+        if (newName === undefined || ignoredValue === undefined)
+          return misconfigured(message('property.not-set', { name, wanted: spec.is }));
+        return withRelated(
+          misconfigured(
+            message('property.unsupported-name', { name, newName, value: ignoredValue, version }),
+          ),
+          effectiveNote,
+        );
+      }
+      if (!isSameSetting(spec.is, value))
+        return misconfigured(message('property.wrong-value', { name, value, wanted: spec.is }));
+      const wanted = parseBoolean(spec.is);
+      if (wanted !== null && effective !== undefined && parseBoolean(effective) === !wanted) {
+        return withRelated(
+          failed(message('property.not-in-effect', { name, value })),
+          effectiveNote,
+        );
+      }
+      return passed(message('property.ok', { name, value }));
+    },
   },
-});
+);

@@ -1,9 +1,8 @@
 import * as z from 'zod';
-import { defineCheck } from './check.ts';
-import { getClusterView } from './cluster-view.ts';
+import { definePacemakerCheck } from './check.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { isSameSetting, settingSchema, tryParseScore } from './settings.ts';
-import { isCheckResult, misconfigured, passed } from './verdict.ts';
+import { misconfigured, passed } from './verdict.ts';
 
 const schema = z
   .strictObject({
@@ -32,11 +31,9 @@ const message = defineMessages({
 });
 
 /** Checks that a resource default (rsc_defaults) has an exact value or a minimum score. */
-export const resourceDefaultCheck = defineCheck(schema, {
+export const resourceDefaultCheck = definePacemakerCheck(schema, {
   describe: (spec) => message('resource-default.expected', spec),
-  evaluate(spec, context) {
-    const view = getClusterView(context);
-    if (isCheckResult(view)) return view;
+  evaluate(spec, view) {
     const { name } = spec;
     const value = view.cib.resourceDefaults[name];
     if (value === undefined) return misconfigured(message('resource-default.not-set', spec));

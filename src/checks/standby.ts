@@ -1,11 +1,10 @@
 import * as z from 'zod';
 import { formatList } from '../util/format-list.ts';
-import { defineCheck } from './check.ts';
-import { getClusterView } from './cluster-view.ts';
+import { definePacemakerCheck } from './check.ts';
 import { nodesSchema } from './machine-selector.ts';
 import { hasSameNames } from './machines.ts';
 import { defineMessages } from './messages.ts';
-import { isCheckResult, misconfigured, passed } from './verdict.ts';
+import { misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({
   nodes: z.union([z.enum(['one', 'none']), nodesSchema]),
@@ -35,11 +34,9 @@ const message = defineMessages({
 });
 
 /** Checks which nodes are in standby: none, exactly one, or exactly the listed nodes. */
-export const standbyCheck = defineCheck(schema, {
+export const standbyCheck = definePacemakerCheck(schema, {
   describe: (spec) => message('standby.expected', spec),
-  evaluate({ nodes: wanted }, context) {
-    const view = getClusterView(context);
-    if (isCheckResult(view)) return view;
+  evaluate({ nodes: wanted }, view) {
     const nodes = view.status.nodes.filter(({ standby }) => standby).map(({ name }) => name);
     const isMatch =
       wanted === 'one' ? nodes.length === 1 : hasSameNames(nodes, wanted === 'none' ? [] : wanted);

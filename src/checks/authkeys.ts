@@ -2,9 +2,9 @@ import * as z from 'zod';
 import { formatList } from '../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { nodesOrAllSchema } from './machine-selector.ts';
-import { checkEachMachine, requireMachine, resolveNodeNames } from './machines.ts';
+import { checkEachMachine, resolveNodeNames } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
-import { isCheckResult, misconfigured, passed } from './verdict.ts';
+import { misconfigured, passed } from './verdict.ts';
 
 const message = defineMessages({
   'authkeys.expected': ({ nodes }: { nodes: string[] }) =>
@@ -26,13 +26,10 @@ export const authkeysCheck = defineCheck(z.strictObject({ nodes: nodesOrAllSchem
   describe: ({ nodes }, machines) =>
     message('authkeys.expected', { nodes: resolveNodeNames(nodes, machines) }),
   evaluate(spec, context) {
-    const { state, machines } = context;
-    const nodes = resolveNodeNames(spec.nodes, machines);
+    const nodes = resolveNodeNames(spec.nodes, context.machines);
     const checksums = new Set<string>();
-    const problem = checkEachMachine(context, nodes, (node) => {
-      const machine = requireMachine(state, node);
-      if (isCheckResult(machine)) return machine;
-      const authkeys = machine.heartbeat?.authkeys ?? null;
+    const problem = checkEachMachine(context, nodes, ({ name: node, heartbeat }) => {
+      const authkeys = heartbeat?.authkeys ?? null;
       if (authkeys === null) return misconfigured(message('authkeys.missing', { node }));
       const { mode, method } = authkeys;
       if ((Number.parseInt(mode, 8) & 0o066) !== 0)

@@ -4,7 +4,7 @@ import { summarizeOutput } from '../util/excerpt.ts';
 import { formatList } from '../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { placementSchema } from './machine-selector.ts';
-import { checkEachMachine, getCheckedMachines, requireMachine } from './machines.ts';
+import { checkEachName, getCheckedMachines, requireMachine } from './machines.ts';
 import { defineMessages, type Message, type Strings, toMessage } from './messages.ts';
 import { isValidPattern, testPattern } from './pattern.ts';
 import {
@@ -102,7 +102,7 @@ export const commandCheck = defineCheck(schema, {
     const matched = passed(message('command.matched', match));
     const worst = findWorst(others.map(({ checkResult }) => checkResult));
     if (spec.on !== 'nowhere' && spec.on !== 'one-node') {
-      const mismatch = checkEachMachine({ state, machines }, names, (name) => {
+      const mismatch = checkEachName({ state, machines }, names, (name) => {
         const result = results[names.indexOf(name)];
         return result?.kind === 'mismatch' ? result.checkResult : null;
       });

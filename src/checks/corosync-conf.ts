@@ -6,7 +6,7 @@ import type { Machine } from '../lab/state/machine.ts';
 import { formatList } from '../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { nodesSchema } from './machine-selector.ts';
-import { checkEachMachine, requireMachine } from './machines.ts';
+import { checkEachMachine } from './machines.ts';
 import { defineMessages, type Message, type Strings } from './messages.ts';
 import { reportUnreadable } from './unknown.ts';
 import { type CheckResult, isCheckResult, misconfigured, passed } from './verdict.ts';
@@ -73,19 +73,16 @@ const message = defineMessages({
 export const corosyncConfCheck = defineCheck(schema, {
   describe: (spec) => message('corosync-conf.expected', spec),
   evaluate(spec, context) {
-    const { state, machines } = context;
     const { nodes } = spec;
     const checksums = new Set<string>();
-    const problem = checkEachMachine(context, nodes, (name) => {
-      const machine = requireMachine(state, name);
-      if (isCheckResult(machine)) return machine;
+    const problem = checkEachMachine(context, nodes, (machine) => {
       const conf = requireCorosyncConf(machine);
       if (isCheckResult(conf)) return conf;
       checksums.add(conf.sha256);
       // Corosync rejects some mistakes in the node list too, but its messages are less clear.
-      const error = findNodeListError(conf, spec, machine, machines);
+      const error = findNodeListError(conf, spec, machine, context.machines);
       if (error !== null) return misconfigured(error);
-      return checkConfIsValid(machine, conf) ?? checkTwoNode(name, conf, spec);
+      return checkConfIsValid(machine, conf) ?? checkTwoNode(machine.name, conf, spec);
     });
     if (problem !== null) return problem;
     if (checksums.size > 1) return misconfigured(message('corosync-conf.differs', { nodes }));

@@ -95,7 +95,8 @@ export const drbdCheck = defineCheck(schema, {
   evaluate(spec, context) {
     const nodes = getReachableNodes(context);
     if (nodes.length === 0) return reportNoNodeReachable(context);
-    const problem = checkEachMachine(context, nodes, (node) => checkDrbdOnNode(node, spec));
+    const names = nodes.map(({ name }) => name);
+    const problem = checkEachMachine(context, names, (node) => checkDrbdOnNode(node, spec));
     if (problem !== null) return problem;
     const findNodes = (predicate: (resource: DrbdResource) => boolean): string[] =>
       nodes.filter(({ drbd }) => drbd.some(predicate)).map(({ name }) => name);

@@ -9,11 +9,10 @@ import {
   checkEachMachine,
   findClusterInterface,
   hasSameNames,
-  requireMachine,
   resolveNodeNames,
 } from './machines.ts';
 import { defineMessages, type Message, type Strings } from './messages.ts';
-import { isCheckResult, misconfigured, passed } from './verdict.ts';
+import { misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({
   nodes: nodesOrAllSchema,
@@ -97,9 +96,8 @@ export const haCfCheck = defineCheck(schema, {
     const { 'auto-failback': autoFailback, ping } = spec;
     const nodes = resolveNodeNames(spec.nodes, context.machines);
     const files: NodeFile[] = [];
-    const problem = checkEachMachine(context, nodes, (node) => {
-      const machine = requireMachine(context.state, node);
-      if (isCheckResult(machine)) return machine;
+    const problem = checkEachMachine(context, nodes, (machine) => {
+      const node = machine.name;
       const haCf = machine.heartbeat?.haCf ?? null;
       if (haCf === null) return misconfigured(message('ha-cf.missing', { node }));
       const error =

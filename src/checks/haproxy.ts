@@ -4,7 +4,7 @@ import { formatList } from '../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { urlSchema } from './http.ts';
 import { createMachineSchema, machineSelectorSchema } from './machine-selector.ts';
-import { checkEachMachine, resolveMachineNames } from './machines.ts';
+import { checkEachName, resolveMachineNames } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { loadScriptCommand } from './script-command.ts';
 import { requireScriptOutput } from './script-output.ts';
@@ -126,7 +126,7 @@ export const haproxyCheck = defineCheck(schema, {
   ],
   evaluate(spec, context) {
     const nodes = resolveMachineNames(spec.on, context.machines);
-    const problem = checkEachMachine(context, nodes, (node) => {
+    const problem = checkEachName(context, nodes, (node) => {
       const result = requireScriptOutput(context.state, node, getCommand(spec));
       if (isCheckResult(result)) return result;
       if (result.output === '') return failed(message('haproxy.not-running', { node }));

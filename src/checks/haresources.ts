@@ -16,10 +16,9 @@ import {
   checkEachMachine,
   getNodeNames,
   getReachableNodes,
-  requireMachine,
 } from './machines.ts';
 import { defineMessages, type Message, type Strings } from './messages.ts';
-import { type CheckResult, failed, isCheckResult, misconfigured, passed } from './verdict.ts';
+import { type CheckResult, failed, misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({
   ip: ipSchema,
@@ -88,10 +87,8 @@ export const haresourcesCheck = defineCheck(schema, {
   evaluate(spec, context) {
     const nodes = getNodeNames(context.machines);
     const contents = new Set<string>();
-    const problem = checkEachMachine(context, nodes, (node) => {
-      const machine = requireMachine(context.state, node);
-      if (isCheckResult(machine)) return machine;
-      const file = machine.heartbeat?.haresources ?? null;
+    const problem = checkEachMachine(context, nodes, ({ name: node, heartbeat }) => {
+      const file = heartbeat?.haresources ?? null;
       if (file === null) return misconfigured(message('haresources.missing', { node }));
       contents.add(JSON.stringify(file.groups));
       const error = findHaresourcesLineError(node, file.groups, spec, buildHostMap(context));

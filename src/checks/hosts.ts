@@ -6,11 +6,10 @@ import {
   checkEachMachine,
   checkStateWasRead,
   getCheckedMachines,
-  requireMachine,
   resolveMachineNames,
 } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
-import { isCheckResult, misconfigured, passed } from './verdict.ts';
+import { misconfigured, passed } from './verdict.ts';
 
 const schema = z.strictObject({
   name: z.string().min(1),
@@ -45,9 +44,8 @@ export const hostsCheck = defineCheck(schema, {
   getMachines: getCheckedMachines,
   evaluate({ name, ip, on }, context) {
     const machines = resolveMachineNames(on, context.machines);
-    const problem = checkEachMachine(context, machines, (machine) => {
-      const machineState = requireMachine(context.state, machine);
-      if (isCheckResult(machineState)) return machineState;
+    const problem = checkEachMachine(context, machines, (machineState) => {
+      const machine = machineState.name;
       const unread = checkStateWasRead(context.state, [machine], 'hosts');
       if (unread !== null) return unread;
       const lines = machineState.hosts.filter(({ names }) =>
@@ -62,7 +60,6 @@ export const hostsCheck = defineCheck(schema, {
       }
       return null;
     });
-    if (problem !== null) return problem;
-    return passed(message('hosts.ok', { name, ip, machines }));
+    return problem ?? passed(message('hosts.ok', { name, ip, machines }));
   },
 });

@@ -3,7 +3,7 @@ import { summarizeOutput } from '../util/excerpt.ts';
 import { formatList } from '../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { machineSelectorSchema } from './machine-selector.ts';
-import { checkEachMachine, resolveMachineNames } from './machines.ts';
+import { checkEachName, resolveMachineNames } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { loadScriptCommand } from './script-command.ts';
 import { reportScriptError, requireScriptOutput } from './script-output.ts';
@@ -90,7 +90,7 @@ export const httpCheck = defineCheck(schema, {
   ],
   evaluate(spec, context) {
     const machines = resolveMachineNames(spec.from, context.machines);
-    const problem = checkEachMachine(context, machines, (machine) => {
+    const problem = checkEachName(context, machines, (machine) => {
       const result = requireScriptOutput(context.state, machine, getCommand(spec));
       return isCheckResult(result) ? result : checkResponses(spec, machine, result.output);
     });

@@ -39,27 +39,36 @@ const message = defineMessages({
  * Returns the first result of a check that applies to each machine, or null if there is none. A
  * failure also names the other machines on which the check fails.
  */
-export function checkEachMachine<T extends string | ReachableMachine>(
+export function checkEachName(
   { incompleteMachines = [] }: CheckContext,
-  machines: readonly T[],
-  check: (machine: T) => CheckResult | null,
+  names: readonly string[],
+  check: (name: string) => CheckResult | null,
 ): CheckResult | null {
-  const getName = (machine: T): string => (typeof machine === 'string' ? machine : machine.name);
-  for (const [index, machine] of machines.entries()) {
-    const result = check(machine);
+  for (const [index, name] of names.entries()) {
+    const result = check(name);
     if (result === null) continue;
     if (!isFailed(result)) return result;
-    const others = machines
+    const others = names
       .slice(index + 1)
       // Reading an incomplete state would turn the proven failure into an unknown result.
-      .filter((other) => !incompleteMachines.includes(getName(other)))
-      .filter((other) => check(other)?.status === 'failed')
-      .map(getName);
+      .filter((other) => !incompleteMachines.includes(other))
+      .filter((other) => check(other)?.status === 'failed');
     if (others.length === 0) return result;
     return withRelated(result, message('machine.also-failed', { machines: others }));
   }
   return null;
 }
+
+/** Like `checkEachName`, but passes each machine's state, as `requireMachine` returns it. */
+export const checkEachMachine = (
+  context: CheckContext,
+  names: readonly string[],
+  check: (machine: ReachableMachine) => CheckResult | null,
+): CheckResult | null =>
+  checkEachName(context, names, (name) => {
+    const machine = requireMachine(context.state, name);
+    return isCheckResult(machine) ? machine : check(machine);
+  });
 
 /** Returns true if both lists contain the same names, in any order. */
 export const hasSameNames = (a: readonly string[], b: readonly string[]): boolean =>

@@ -12,7 +12,6 @@ import {
   checkStateWasRead,
   getCheckedMachines,
   getReachableMachines,
-  requireMachine,
   resolveMachineNames,
 } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
@@ -143,16 +142,12 @@ export const mountCheck = defineCheck(schema, {
       on === 'one-node'
         ? mountedOn.filter((name) => checked.includes(name))
         : resolveMachineNames(on, context.machines);
-    if (on === 'one-node' && machines.length !== 1) {
-      const locations = message('mount.wrong-machines', {
-        target,
-        machines: mountedOn,
-        wanted: 'one-node',
-      });
-      return failed(locations);
-    }
-    const problem = checkEachMachine(context, machines, (name) =>
-      checkMountOnMachine(name, spec, context),
+    if (on === 'one-node' && machines.length !== 1)
+      return failed(
+        message('mount.wrong-machines', { target, machines: mountedOn, wanted: 'one-node' }),
+      );
+    const problem = checkEachMachine(context, machines, (machine) =>
+      checkMountOnMachine(machine, spec, context),
     );
     if (problem !== null) return problem;
     return passed(message('mount.ok', { target, machines, managed: spec.managed === true }));
@@ -182,10 +177,12 @@ const findMount = ({ mounts }: ReachableMachine, target: string): Mount | undefi
  * `spec.managed` is set, the cluster must also manage the mount. Returns the first problem, or null
  * if there is none.
  */
-function checkMountOnMachine(name: string, spec: Spec, context: CheckContext): CheckResult | null {
-  const machine = requireMachine(context.state, name);
-  if (isCheckResult(machine)) return machine;
-  const point = { machine: name, target: spec.target };
+function checkMountOnMachine(
+  machine: ReachableMachine,
+  spec: Spec,
+  context: CheckContext,
+): CheckResult | null {
+  const point = { machine: machine.name, target: spec.target };
   const mount = findMount(machine, spec.target);
   if (mount === undefined) return failed(message('mount.missing', point));
   return (

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { formatList } from '../util/format-list.ts';
 import { definePacemakerCheck } from './check.ts';
 import { nodeSelectorSchema } from './machine-selector.ts';
-import { checkEachMachine, resolveMachineNames } from './machines.ts';
+import { checkEachName, resolveMachineNames } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { settingSchema } from './settings.ts';
 import { failed, misconfigured, passed } from './verdict.ts';
@@ -47,7 +47,7 @@ export const nodeAttributeCheck = definePacemakerCheck(schema, {
   evaluate(spec, view, context) {
     const { name, value, not = '', permanent } = spec;
     const nodes = resolveMachineNames(spec.on, context.machines);
-    const problem = checkEachMachine(context, nodes, (node) => {
+    const problem = checkEachName(context, nodes, (node) => {
       const actual = view.cib.nodeAttributes[node]?.[name];
       if (actual === undefined)
         return value === undefined

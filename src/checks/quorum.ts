@@ -124,7 +124,7 @@ export const quorumCheck = defineCheck(schema, {
     if (isCheckResult(witnessState)) return witnessState;
     const nodeStates = requireMachines(context.state, nodes);
     if (isCheckResult(nodeStates)) return nodeStates;
-    const problem = checkEachMachine(context, nodeStates, (machine) =>
+    const problem = checkEachMachine(context, nodes, (machine) =>
       checkQuorumDeviceConfig(machine, witness, context),
     );
     if (problem !== null) return problem;

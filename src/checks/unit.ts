@@ -5,21 +5,9 @@ import { formatList } from '../util/format-list.ts';
 import { normalizeUnitName } from './agents/service.ts';
 import { defineCheck } from './check.ts';
 import { machineSelectorSchema } from './machine-selector.ts';
-import {
-  checkEachMachine,
-  getCheckedMachines,
-  requireMachine,
-  resolveMachineNames,
-} from './machines.ts';
+import { checkEachMachine, getCheckedMachines, resolveMachineNames } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
-import {
-  type CheckResult,
-  failed,
-  isCheckResult,
-  misconfigured,
-  passed,
-  unknown,
-} from './verdict.ts';
+import { type CheckResult, failed, misconfigured, passed, unknown } from './verdict.ts';
 
 const schema = z
   .strictObject({
@@ -76,14 +64,11 @@ export const unitCheck = defineCheck(schema, {
   describe: (spec, machines) => message('unit.expected', toRequirement(spec, machines)),
   getMachines: getCheckedMachines,
   evaluate(spec, context) {
-    const { state, machines } = context;
-    const requirement = toRequirement(spec, machines);
-    const problem = checkEachMachine(context, requirement.machines, (name) => {
-      const machine = requireMachine(state, name);
-      return isCheckResult(machine) ? machine : checkUnit(machine, requirement);
-    });
-    if (problem !== null) return problem;
-    return passed(message('unit.ok', requirement));
+    const requirement = toRequirement(spec, context.machines);
+    const problem = checkEachMachine(context, requirement.machines, (machine) =>
+      checkUnit(machine, requirement),
+    );
+    return problem ?? passed(message('unit.ok', requirement));
   },
 });
 

@@ -8,7 +8,7 @@ import type { Machine } from '../lab/state/machine.ts';
 import { formatList } from '../util/format-list.ts';
 import { defineCheck } from './check.ts';
 import { createNodeSchema, ipSchema } from './machine-selector.ts';
-import { type CheckContext, checkEachMachine, getNodeNames } from './machines.ts';
+import { type CheckContext, checkEachName, getNodeNames } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { loadScriptCommand } from './script-command.ts';
 import { requireScriptOutput } from './script-output.ts';
@@ -108,14 +108,14 @@ export const vrrpCheck = defineCheck(schema, {
   evaluate(spec, context) {
     const nodes = getNodeNames(context.machines);
     const routers: Router[] = [];
-    const unusable = checkEachMachine(context, nodes, (node) => {
+    const unusable = checkEachName(context, nodes, (node) => {
       const router = readRouter(spec, node, context);
       if (isCheckResult(router)) return router;
       routers.push(router);
       return null;
     });
     if (unusable !== null) return unusable;
-    const wrongSetting = checkEachMachine(context, nodes, (node) => {
+    const wrongSetting = checkEachName(context, nodes, (node) => {
       const router = routers[nodes.indexOf(node)] as Router;
       const others = routers.filter((other) => other !== router);
       return (

@@ -102,11 +102,12 @@ export const watchdogCheck = defineCheck(z.strictObject({ nodes: nodesOrAllSchem
   getCommands: ({ nodes }, machines) => [
     { run: loadWatchdogCommand(), on: resolveNodeNames(nodes, machines) },
   ],
-  evaluate({ nodes }, context) {
-    const nodeStates = requireMachines(context.state, resolveNodeNames(nodes, context.machines));
+  evaluate(spec, context) {
+    const nodes = resolveNodeNames(spec.nodes, context.machines);
+    const nodeStates = requireMachines(context.state, nodes);
     if (isCheckResult(nodeStates)) return nodeStates;
     const watchdogTimeouts: number[] = [];
-    const problem = checkEachMachine(context, nodeStates, (machine) => {
+    const problem = checkEachMachine(context, nodes, (machine) => {
       const result = machine.commandOutputs[loadWatchdogCommand()];
       if (result === undefined || result.exitCode === null)
         return unknown(message('watchdog.timed-out', { node: machine.name }));

@@ -10,6 +10,7 @@ import { normalizeProperties } from './cluster-options.ts';
 import { buildHostMap, type HostMap } from './host-names.ts';
 import { type CheckContext, getReachableNodes, reportNoNodeReachable } from './machines.ts';
 import { defineMessages, type Strings } from './messages.ts';
+import { parseBoolean } from './settings.ts';
 import { type CheckResult, failed, unknown } from './verdict.ts';
 
 /** The Pacemaker status and configuration as one node reports them. */
@@ -143,3 +144,16 @@ export function getAncestors(cib: Cib, { parent }: CibResource): CibResource[] {
  */
 export const getSelfAndAncestorIds = (cib: Cib, resource: CibResource): string[] =>
   [resource, ...getAncestors(cib, resource)].map(({ id }) => id);
+
+/** Returns the clone that contains a primitive, directly or through a group. */
+export function findClone(cib: Cib, id: string): CibResource | undefined {
+  const resource = cib.resources.find((candidate) => candidate.id === id);
+  return resource && getAncestors(cib, resource).find(({ kind }) => kind === 'clone');
+}
+
+/** Returns true if a primitive is inside a clone, directly or through a group. */
+export const isCloned = (cib: Cib, id: string): boolean => findClone(cib, id) !== undefined;
+
+/** Returns true if a primitive is inside a clone that has promotable=true. */
+export const isPromotable = (cib: Cib, id: string): boolean =>
+  parseBoolean(findClone(cib, id)?.meta.promotable ?? 'false') === true;

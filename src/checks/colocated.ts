@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import type { Cib } from '../cluster/pacemaker-state.ts';
 import { definePacemakerCheck } from './check.ts';
-import { type ClusterView, getActiveNodes } from './cluster-view.ts';
+import { type ClusterView, getActiveNodes, isCloned } from './cluster-view.ts';
 import { hasSameNames } from './machines.ts';
 import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
-import { type Endpoint, getColocations, isCloned, type Relation } from './relations.ts';
+import { type Endpoint, getColocations, type Relation } from './relations.ts';
 import { formatSelector, requireResource, selectorSchema } from './selector.ts';
 import { isCheckResult, misconfigured, passed } from './verdict.ts';
 

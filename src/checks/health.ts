@@ -16,6 +16,7 @@ import {
   getAncestors,
   getInstances,
   getSelfAndAncestorIds,
+  isCloned,
   isInstanceOf,
 } from './cluster-view.ts';
 import { createDefaultOperation, getEffectiveOnFail } from './effective-operations.ts';
@@ -172,7 +173,7 @@ function explainBlocked(resource: CibResource, { status, cib }: ClusterView): Me
   const culprit = [resource, ...members].find(
     (member) =>
       getActiveNodes(status, member.id).length > 1 &&
-      !getAncestors(cib, member).some(({ kind }) => kind === 'clone') &&
+      !isCloned(cib, member.id) &&
       getMetaAttribute(member, 'multiple-active', cib)?.toLowerCase() === 'block',
   );
   if (culprit !== undefined) {

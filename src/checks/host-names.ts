@@ -1,6 +1,6 @@
 // Normalises host names, mount sources and networks, so that checks accept any valid spelling.
 
-import { isIpv4 } from './machine-selector.ts';
+import { isIPv4 } from 'node:net';
 import { type CheckContext, getReachableMachines } from './machines.ts';
 
 /** IPv4 addresses by lowercase host name. */
@@ -20,7 +20,7 @@ export function buildHostMap({ state, machines }: CheckContext): HostMap {
   for (const { name, ip } of machines) if (ip !== '') add(name, ip);
   for (const { ip, names } of getReachableMachines(state).flatMap(({ hosts }) => hosts)) {
     // A loopback address means a different machine on each machine.
-    if (!ip.startsWith('127.') && isIpv4(ip)) for (const name of names) add(name, ip);
+    if (!ip.startsWith('127.') && isIPv4(ip)) for (const name of names) add(name, ip);
   }
   return hostMap;
 }
@@ -51,7 +51,7 @@ export const normalizeMountSource = (source: string, hostMap: HostMap): string =
 export function normalizeExportClient(client: string, hostMap: HostMap): string {
   const [, base = '', mask = ''] = /^([^/]+)\/([^/]+)$/.exec(client.trim()) ?? [];
   const length = /^\d+$/.test(mask) ? Number(mask) : (parseNetmask(mask) ?? Number.NaN);
-  if (!isIpv4(base) || !(length >= 0 && length <= 32)) return resolveHostName(client, hostMap);
+  if (!isIPv4(base) || !(length >= 0 && length <= 32)) return resolveHostName(client, hostMap);
   if (length === 32) return base;
   const address = base.split('.').reduce((sum, byte) => sum * 256 + Number(byte), 0);
   const size = 2 ** (32 - length);
@@ -62,7 +62,7 @@ export function normalizeExportClient(client: string, hostMap: HostMap): string 
 
 /** Returns the prefix length of a netmask such as "255.255.255.0", or null if it is not valid. */
 export function parseNetmask(mask: string): number | null {
-  if (!isIpv4(mask)) return null;
+  if (!isIPv4(mask)) return null;
   const bits = mask
     .split('.')
     .map((byte) => Number(byte).toString(2).padStart(8, '0'))

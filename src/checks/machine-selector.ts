@@ -1,3 +1,4 @@
+import { isIPv4 } from 'node:net';
 import * as z from 'zod';
 import { MACHINE_COUNT, type MachineSpec } from '../lab/state/topology.ts';
 
@@ -76,11 +77,7 @@ export const nodeSelectorSchema = z.union([nodesSchema, createNodeSchema('nodes'
 /** `all`, or a list of cluster node names. */
 export const nodesOrAllSchema = z.union([z.literal('all'), nodesSchema]);
 
-// Building a zod schema is slower than using it, and checks test every line of /etc/hosts.
-const ipv4 = z.ipv4();
-export const isIpv4 = (text: string): boolean => ipv4.safeParse(text).success;
-
 /** An IPv4 address, or "" for the address of an optional machine that the lab does not have. */
 export const ipSchema = z
   .string()
-  .refine((text) => text === '' || isIpv4(text), 'expected an IPv4 address');
+  .refine((text) => text === '' || isIPv4(text), 'expected an IPv4 address');

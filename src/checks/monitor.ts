@@ -1,7 +1,7 @@
 import type { Cib, CibResource } from '../cluster/pacemaker-state.ts';
+import { isPromotable } from './cluster-view.ts';
 import { getEffectiveOnFail, getRecurringOperations } from './effective-operations.ts';
 import { defineMessages, type Strings } from './messages.ts';
-import { isPromotable } from './relations.ts';
 import { type CheckResult, misconfigured } from './verdict.ts';
 
 type Interval = { id: string; intervalSeconds: number };

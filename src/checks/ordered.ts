@@ -1,7 +1,8 @@
 import * as z from 'zod';
 import { definePacemakerCheck } from './check.ts';
+import { isPromotable } from './cluster-view.ts';
 import { defineMessages, type Strings, withRelated } from './messages.ts';
-import { getOrderings, isPromotable, type Relation } from './relations.ts';
+import { getOrderings, type Relation } from './relations.ts';
 import { formatSelector, requireResource, selectorSchema } from './selector.ts';
 import { isCheckResult, misconfigured, passed } from './verdict.ts';
 

@@ -2,7 +2,13 @@ import * as z from 'zod';
 import type { Cib, CibResource } from '../cluster/pacemaker-state.ts';
 import { formatList } from '../util/format-list.ts';
 import { definePacemakerCheck } from './check.ts';
-import { type ClusterView, getActiveNodes, getAncestors, getInstances } from './cluster-view.ts';
+import {
+  type ClusterView,
+  findClone,
+  getActiveNodes,
+  getInstances,
+  isPromotable,
+} from './cluster-view.ts';
 import {
   getEffectiveOnFail,
   getRecurringOperations,
@@ -13,7 +19,7 @@ import { type CheckContext, getNodeNames } from './machines.ts';
 import { defineMessages, type Strings, withRelated } from './messages.ts';
 import { checkMetaAttributes } from './meta.ts';
 import { formatSelector, requireResource, selectorSchema } from './selector.ts';
-import { parseBoolean, settingSchema } from './settings.ts';
+import { settingSchema } from './settings.ts';
 import { type CheckResult, failed, isCheckResult, misconfigured, passed } from './verdict.ts';
 
 const schema = selectorSchema.extend({
@@ -93,13 +99,11 @@ export const promotedCheck = definePacemakerCheck(schema, {
  * Checks that the resource is in a promotable clone that allows one promoted instance
  * (promoted-max=1). Returns null if so, or a permanent failure.
  */
-function checkPromotable(resource: CibResource, cib: Cib): CheckResult | null {
-  const clone = getAncestors(cib, resource).find(({ kind }) => kind === 'clone');
-  if (clone === undefined)
-    return misconfigured(message('promoted.not-cloned', { id: resource.id }));
-  if (parseBoolean(clone.meta.promotable ?? 'false') !== true) {
+function checkPromotable({ id }: CibResource, cib: Cib): CheckResult | null {
+  const clone = findClone(cib, id);
+  if (clone === undefined) return misconfigured(message('promoted.not-cloned', { id }));
+  if (!isPromotable(cib, id))
     return misconfigured(message('promoted.not-promotable', { clone: clone.id }));
-  }
   const promotedMax = clone.meta['promoted-max'] ?? clone.meta['master-max'] ?? '1';
   if (promotedMax === '1') return null;
   return misconfigured(message('promoted.wrong-promoted-max', { clone: clone.id, promotedMax }));

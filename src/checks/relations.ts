@@ -71,18 +71,6 @@ function getPrimitives(cib: Cib, id: string): CibResource[] {
   );
 }
 
-/** Returns true if a primitive is inside a clone, directly or through a group. */
-export const isCloned = (cib: Cib, id: string): boolean => findClone(cib, id) !== undefined;
-
-/** Returns true if a primitive is inside a clone that has promotable=true. */
-export const isPromotable = (cib: Cib, id: string): boolean =>
-  parseBoolean(findClone(cib, id)?.meta.promotable ?? 'false') === true;
-
-function findClone(cib: Cib, id: string): CibResource | undefined {
-  const resource = cib.resources.find((candidate) => candidate.id === id);
-  return resource && getAncestors(cib, resource).find(({ kind }) => kind === 'clone');
-}
-
 /**
  * Returns the resource group with the given ID. If the ID belongs to a clone, returns the group
  * inside that clone. Returns undefined if there is no such group.

@@ -3,7 +3,7 @@ import type { CibResource } from '../cluster/pacemaker-state.ts';
 import { formatList } from '../util/format-list.ts';
 import { findAgent, getAgentUnits, isAgentForUnit, isSameAgent } from './agents/index.ts';
 import { defineCheck } from './check.ts';
-import { type ClusterView, getActiveNodes, getAncestors, getClusterView } from './cluster-view.ts';
+import { type ClusterView, findClone, getActiveNodes, getClusterView } from './cluster-view.ts';
 import {
   checkLocationIsCertain,
   checkManagedAndHealthy,
@@ -224,16 +224,15 @@ function checkInterface(
  * particular node. Returns a failure, or null if the placement is correct.
  */
 function checkResourcePlacement(
-  resource: CibResource,
+  { id }: CibResource,
   { started, on }: Spec,
   { cib, status }: ClusterView,
   { machines }: CheckContext,
 ): CheckResult | null {
-  const { id } = resource;
   const nodes = getActiveNodes(status, id);
   if (started === 'once') {
     if (nodes.length > 1) return failed(message('resource.multiple-active', { id, nodes }));
-    const clone = getAncestors(cib, resource).find(({ kind }) => kind === 'clone');
+    const clone = findClone(cib, id);
     if (clone !== undefined && clone.meta['clone-max'] !== '1')
       return failed(message('resource.cloned', { id, clone: clone.id }));
   } else {

@@ -3,7 +3,7 @@ import type { CibResource } from '../../cluster/pacemaker-state.ts';
 import type { ReachableMachine } from '../../cluster/state.ts';
 import { formatList } from '../../util/format-list.ts';
 import { findAgent, getAgentUnits } from '../agents/index.ts';
-import { getActiveNodes } from '../cluster-view.ts';
+import { getActiveNodes, isCloned } from '../cluster-view.ts';
 import { defineMessages, type Strings } from '../messages.ts';
 import { loadScriptCommand } from '../script-command.ts';
 import { failed, misconfigured } from '../verdict.ts';
@@ -14,7 +14,7 @@ import {
   splitLines,
   summarizeResult,
 } from './condition.ts';
-import { isCloned, listActiveResources } from './resources.ts';
+import { listActiveResources } from './resources.ts';
 
 /** The protocols that connect-as-client.sh supports. */
 type Protocol = 'ping' | 'HTTP' | 'IPP' | 'NFS';
@@ -74,7 +74,7 @@ export function listClientConditions(cluster: PacemakerCluster): Condition[] {
       return [
         createClientCondition(cluster, server, service.protocol, addresses),
         // A clone uses its port on every node.
-        ...(isCloned(resource, cluster.view) ? [] : standbys).map((standby) =>
+        ...(isCloned(cluster.view.cib, resource.id) ? [] : standbys).map((standby) =>
           createPortCondition(cluster, server, standby, service.port),
         ),
       ];

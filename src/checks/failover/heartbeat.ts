@@ -1,4 +1,5 @@
 import type { ResourceScript } from '../../cluster/heartbeat-state.ts';
+import { getResourceAddress } from '../../cluster/stacks/heartbeat/status.ts';
 import { authkeysCheck } from '../authkeys.ts';
 import { heartbeatMembersCheck } from '../heartbeat-members.ts';
 import type { CheckContext } from '../machines.ts';
@@ -72,9 +73,8 @@ export function listHeartbeatRebootConditions(
 /** Each address must respond to ping. halab cannot know which service a resource script starts. */
 export const listHeartbeatClientConditions = (cluster: Cluster): Condition[] =>
   listResources(cluster)
-    .filter(({ script }) => /^IPaddr2?$/.test(script))
-    .flatMap(({ args: [argument = ''] }) => {
-      const [ip = ''] = argument.split('/');
+    .flatMap((resource) => getResourceAddress(resource) ?? [])
+    .flatMap((ip) => {
       const server = cluster.nodes.find(({ addresses }) => addresses.some((its) => its.ip === ip));
       return server === undefined ? [] : [createClientCondition(cluster, server, 'ping', [ip])];
     });

@@ -1,5 +1,6 @@
 import type { ReachableMachine } from '../../cluster/state.ts';
 import { getAgentUnits } from '../agents/index.ts';
+import { isCloned } from '../cluster-view.ts';
 import { defineMessages, type Strings } from '../messages.ts';
 import { loadScriptCommand } from '../script-command.ts';
 import { type CheckResult, misconfigured } from '../verdict.ts';
@@ -13,12 +14,7 @@ import {
   splitLines,
   summarizeResult,
 } from './condition.ts';
-import {
-  type ClusterMount,
-  isCloned,
-  listActiveResources,
-  listClusterMounts,
-} from './resources.ts';
+import { type ClusterMount, listActiveResources, listClusterMounts } from './resources.ts';
 
 type NodeUnit = Strings<'node' | 'unit'>;
 
@@ -50,7 +46,7 @@ export function listRebootConditions(cluster: PacemakerCluster): Condition[] {
   const { view, nodes } = cluster;
   const managedUnits = listActiveResources(view)
     // A cloned service may start at boot, because it runs everywhere. DRBD must not.
-    .filter((resource) => !isCloned(resource, view) || resource.agent === 'ocf:linbit:drbd')
+    .filter((resource) => !isCloned(view.cib, resource.id) || resource.agent === 'ocf:linbit:drbd')
     .flatMap(({ agent, parameters }) => getAgentUnits(agent, parameters));
   return [
     ...listCorosyncConditions(cluster),

@@ -1,6 +1,6 @@
 import type { CibResource } from '../../cluster/pacemaker-state.ts';
 import { isFenceAgent } from '../agents/fencing.ts';
-import { type ClusterView, getActiveNodes, getAncestors } from '../cluster-view.ts';
+import { type ClusterView, getActiveNodes, isCloned } from '../cluster-view.ts';
 
 /** Lists the primitive resources that are active on some node. Fence devices are left out. */
 export const listActiveResources = ({ cib, status }: ClusterView): CibResource[] =>
@@ -8,9 +8,6 @@ export const listActiveResources = ({ cib, status }: ClusterView): CibResource[]
     ({ id, kind, agent }) =>
       kind === 'primitive' && !isFenceAgent(agent) && getActiveNodes(status, id).length > 0,
   );
-
-export const isCloned = (resource: CibResource, { cib }: ClusterView): boolean =>
-  getAncestors(cib, resource).some(({ kind }) => kind === 'clone');
 
 /** A file system that only the cluster may mount: on one node at a time, or with DLM locking. */
 export interface ClusterMount {
@@ -23,7 +20,7 @@ export const listClusterMounts = (view: ClusterView): ClusterMount[] =>
     .filter((resource) => resource.agent === 'ocf:heartbeat:Filesystem')
     .filter(
       (resource) =>
-        !isCloned(resource, view) || /^(gfs2|ocfs2)$/.test(resource.parameters.fstype ?? ''),
+        !isCloned(view.cib, resource.id) || /^(gfs2|ocfs2)$/.test(resource.parameters.fstype ?? ''),
     )
     .map(({ parameters: { device = '', directory = '' } }) => ({
       device,

@@ -37,6 +37,7 @@ type Spec = z.infer<typeof schema>;
 
 /** Identifies an operation by its resource's ID and its name. */
 type OperationId = Strings<'id' | 'name'>;
+type LimitCode = `operation.${'interval-too-long' | 'timeout-too-short' | 'timeout-too-long'}`;
 type LimitViolation = OperationId & { actualSeconds: number; limitSeconds: number };
 
 const formatOperationName = ({ id, name }: OperationId): string => `The ${name} operation of ${id}`;
@@ -170,30 +171,14 @@ function findViolation(id: string, operation: CibOperation, spec: Spec, cib: Cib
     'on-fail': wanted,
     'check-level': wantedLevel,
   } = spec;
-  if (maxInterval !== undefined && (intervalSeconds === 0 || intervalSeconds > maxInterval)) {
-    return message('operation.interval-too-long', {
-      id,
-      name,
-      actualSeconds: intervalSeconds,
-      limitSeconds: maxInterval,
-    });
-  }
-  if (minTimeout !== undefined && timeout < minTimeout) {
-    return message('operation.timeout-too-short', {
-      id,
-      name,
-      actualSeconds: timeout,
-      limitSeconds: minTimeout,
-    });
-  }
-  if (maxTimeout !== undefined && timeout > maxTimeout) {
-    return message('operation.timeout-too-long', {
-      id,
-      name,
-      actualSeconds: timeout,
-      limitSeconds: maxTimeout,
-    });
-  }
+  const describeLimit = (code: LimitCode, actualSeconds: number, limitSeconds: number): Message =>
+    message(code, { id, name, actualSeconds, limitSeconds });
+  if (maxInterval !== undefined && (intervalSeconds === 0 || intervalSeconds > maxInterval))
+    return describeLimit('operation.interval-too-long', intervalSeconds, maxInterval);
+  if (minTimeout !== undefined && timeout < minTimeout)
+    return describeLimit('operation.timeout-too-short', timeout, minTimeout);
+  if (maxTimeout !== undefined && timeout > maxTimeout)
+    return describeLimit('operation.timeout-too-long', timeout, maxTimeout);
   if (wantedLevel !== undefined && checkLevel !== String(wantedLevel)) {
     return message('operation.wrong-check-level', {
       id,

@@ -33,7 +33,7 @@ export interface Endpoint {
   readonly qualifier: string | null;
 }
 
-type Attributes = Readonly<Record<string, string>>;
+type Attributes = Readonly<Record<string, string | undefined>>;
 type ResourceSet = CibConstraint['sets'][number];
 type Pair<T> = readonly [T, T];
 
@@ -81,24 +81,22 @@ const findGroup = (cib: Cib, id: string): CibResource | undefined =>
   );
 
 /**
- * Returns each pair of consecutive members in every resource group. For example, a group with the
- * members a, b and c gives (a, b) and (b, c).
- * @param option The name of a boolean meta attribute of groups. For example, if the name is
- * "ordered", groups with ordered=false are skipped.
+ * Returns the mandatory relations between consecutive members of every resource group. For example,
+ * a group with the members a, b and c starts a before b and b before c, and keeps b with a and c
+ * with b.
+ * @param option The boolean meta attribute of groups that enables this kind of relation. For
+ * example, if the name is "ordered", groups with ordered=false are skipped.
  */
-const getConsecutiveGroupMembers = (
-  cib: Cib,
-  option: 'collocated' | 'ordered',
-): Strings<'group' | 'earlier' | 'later'>[] =>
+const getGroupRelations = (cib: Cib, option: 'collocated' | 'ordered'): Relation[] =>
   cib.resources
     .filter((group) => group.kind === 'group' && isGroupOptionEnabled(cib, group, option))
-    .flatMap(({ id }) =>
-      getAdjacentPairs(getPrimitives(cib, id)).map(([earlier, later]) => ({
-        group: id,
-        earlier: earlier.id,
-        later: later.id,
-      })),
-    );
+    .flatMap(({ id }) => {
+      const members = getEndpoints(cib, id, option === 'ordered' ? 'start' : undefined);
+      return getAdjacentPairs(members).map(([earlier, later]) => {
+        const [from, to] = option === 'ordered' ? [earlier, later] : [later, earlier];
+        return { constraint: id, from, to, notMandatoryReason: null };
+      });
+    });
 
 const isGroupOptionEnabled = (cib: Cib, group: CibResource, option: string): boolean =>
   parseBoolean(getMetaAttribute(group, option, cib) ?? 'true') !== false;
@@ -109,14 +107,7 @@ const isGroupOptionEnabled = (cib: Cib, group: CibResource, option: string): boo
  * keep resources apart, are left out.
  */
 export function getColocations(cib: Cib): Relation[] {
-  const fromGroups = getConsecutiveGroupMembers(cib, 'collocated').map(
-    ({ group, earlier, later }): Relation => ({
-      constraint: group,
-      from: { id: later, qualifier: null },
-      to: { id: earlier, qualifier: null },
-      notMandatoryReason: null,
-    }),
-  );
+  const fromGroups = getGroupRelations(cib, 'collocated');
   const fromConstraints = cib.constraints
     .filter(({ kind }) => kind === 'colocation')
     .flatMap((constraint) =>
@@ -222,14 +213,7 @@ function getColocationEndpoints(
  * A, then start B". Both resource groups and order constraints define orderings.
  */
 export function getOrderings(cib: Cib): Relation[] {
-  const fromGroups = getConsecutiveGroupMembers(cib, 'ordered').map(
-    ({ group, earlier, later }): Relation => ({
-      constraint: group,
-      from: { id: earlier, qualifier: 'start' },
-      to: { id: later, qualifier: 'start' },
-      notMandatoryReason: null,
-    }),
-  );
+  const fromGroups = getGroupRelations(cib, 'ordered');
   const fromConstraints = cib.constraints
     .filter(({ kind }) => kind === 'order')
     .flatMap((constraint) =>
@@ -298,10 +282,7 @@ function mergeSetAttributes(
   { kind, score: scoreText, symmetrical }: Attributes,
 ): Attributes {
   const inherited = set.kind === undefined ? { kind, score: scoreText } : {};
-  const merged = { ...inherited, symmetrical, ...set };
-  return Object.fromEntries(
-    Object.entries(merged).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
-  );
+  return { ...inherited, symmetrical, ...set };
 }
 
 /**

@@ -3,17 +3,33 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import type { LabVariables } from '../../lab/state/variables.ts';
 import { lessonsDir } from '../../util/paths.ts';
-import { LESSON_FORMAT } from '../model/lesson.ts';
+import { LESSON_FORMAT, textSchema } from '../model/lesson.ts';
 import { formatSuggestion } from '../model/suggest.ts';
 import { type Diagnostic, LessonError, type ReportProblem } from '../yaml/diagnostic.ts';
 import { readText } from '../yaml/read-text.ts';
 import { YamlFile } from '../yaml/yaml-file.ts';
 import { maskNonProse } from './lint/prose.ts';
 
-const text = z.string().trim().min(1);
-
 /** A longer explanation belongs in a lesson. */
 const MAX_DEFINITION_LENGTH = 260;
+
+const entrySchema = z.strictObject({
+  term: textSchema,
+  /** Other names for the term. */
+  aliases: z.array(textSchema).default([]),
+  /** One or two sentences of Markdown. */
+  definition: textSchema.max(
+    MAX_DEFINITION_LENGTH,
+    `expected one or two sentences of at most ${MAX_DEFINITION_LENGTH} characters`,
+  ),
+  /** The id of the lesson that explains the term. */
+  lesson: textSchema,
+  /** The term is also an ordinary word, so lint does not report uses before its explanation. */
+  ambiguous: z.boolean().default(false),
+});
+
+/** An entry in a course's glossary. */
+export type GlossaryEntry = z.infer<typeof entrySchema>;
 
 /** The schema of glossary.yaml. */
 const glossarySchema = z.strictObject({
@@ -23,32 +39,8 @@ const glossarySchema = z.strictObject({
     .string()
     .regex(/^[a-z][a-z0-9-]*$/)
     .optional(),
-  terms: z.array(
-    z.strictObject({
-      term: text,
-      aliases: z.array(text).default([]),
-      definition: text.max(
-        MAX_DEFINITION_LENGTH,
-        `expected one or two sentences of at most ${MAX_DEFINITION_LENGTH} characters`,
-      ),
-      lesson: text,
-      ambiguous: z.boolean().default(false),
-    }),
-  ),
+  terms: z.array(entrySchema),
 });
-
-/** An entry in a course's glossary. */
-export interface GlossaryEntry {
-  readonly term: string;
-  /** Other names for the term. */
-  readonly aliases: readonly string[];
-  /** One or two sentences of Markdown. */
-  readonly definition: string;
-  /** The id of the lesson that explains the term. */
-  readonly lesson: string;
-  /** The term is also an ordinary word, so lint does not report uses before its explanation. */
-  readonly ambiguous: boolean;
-}
 
 /** A lesson's Markdown source, with a reporter for problems in that file. */
 export interface LessonSource {

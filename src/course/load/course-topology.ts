@@ -6,7 +6,6 @@ import { topologySchema } from '../../lab/state/topology-schema.ts';
 import { getLabVariables } from '../../lab/state/variables.ts';
 import { getCourseDir } from '../model/courses.ts';
 import { type Diagnostic, LessonError } from '../yaml/diagnostic.ts';
-import { readText } from '../yaml/read-text.ts';
 import { YamlFile } from '../yaml/yaml-file.ts';
 import { readValidTopology } from './lint/topology.ts';
 
@@ -17,7 +16,7 @@ import { readValidTopology } from './lint/topology.ts';
 export function readCourseTopology(dir: string): Topology {
   const diagnostics: Diagnostic[] = [];
   const variables = getLabVariables(defaultLayout);
-  const yaml = new YamlFile(join(dir, 'course.yaml'), variables, diagnostics, readText);
+  const yaml = new YamlFile(join(dir, 'course.yaml'), variables, { diagnostics });
   const file = yaml.read(z.looseObject({ topology: z.optional(topologySchema) }));
   const topology = file && readValidTopology(yaml);
   if (topology === null) throw new LessonError(dir, diagnostics);

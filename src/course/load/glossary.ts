@@ -6,7 +6,6 @@ import { lessonsDir } from '../../util/paths.ts';
 import { LESSON_FORMAT, textSchema } from '../model/lesson.ts';
 import { formatSuggestion } from '../model/suggest.ts';
 import { type Diagnostic, LessonError, type ReportProblem } from '../yaml/diagnostic.ts';
-import { readText } from '../yaml/read-text.ts';
 import { YamlFile } from '../yaml/yaml-file.ts';
 import { maskNonProse } from './lint/prose.ts';
 
@@ -73,7 +72,7 @@ function readGlossary(
 ): { yaml: YamlFile | null; entries: GlossaryEntry[] } {
   const path = join(dir, 'glossary.yaml');
   if (!existsSync(path)) return { yaml: null, entries: [] };
-  const yaml = new YamlFile(path, variables, diagnostics, readText);
+  const yaml = new YamlFile(path, variables, { diagnostics });
   const file = yaml.read(glossarySchema);
   const entries = file?.terms ?? [];
   const shared =
@@ -117,7 +116,7 @@ function loadSharedEntries(
 ): GlossaryEntry[] {
   const path = join(lessonsDir, course, 'glossary.yaml');
   const { terms: entries = [] } =
-    new YamlFile(path, variables, diagnostics, readText).read(glossarySchema) ?? {};
+    new YamlFile(path, variables, { diagnostics }).read(glossarySchema) ?? {};
   return entries.filter(({ lesson }) => lessons.includes(lesson));
 }
 

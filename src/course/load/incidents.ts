@@ -14,7 +14,6 @@ import {
   ticketsFileSchema,
 } from '../model/incident.ts';
 import { createReporter } from '../yaml/diagnostic.ts';
-import { readText } from '../yaml/read-text.ts';
 import type { YamlFile } from '../yaml/yaml-file.ts';
 import { openCourseYaml } from './includes.ts';
 import {
@@ -53,7 +52,7 @@ export function readIncidents(context: LoadContext): Incident[] {
   const secondary = nodes[(nodes.indexOf(primary) + 1) % nodes.length] ?? primary;
   const variables = { ...context.variables, primary, secondary };
   const open = (name: string, known: LabVariables): YamlFile =>
-    openCourseYaml(join(dir, `${name}.yaml`), known, { ...context, read: readText });
+    openCourseYaml(join(dir, `${name}.yaml`), known, context);
   // The cluster is saved as an image, so it must not depend on the seed.
   const clusters = readClusters(open('clusters', context.variables), context);
   const ticketsFile = open('tickets', variables);

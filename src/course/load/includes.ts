@@ -4,21 +4,18 @@ import { lessonsDir } from '../../util/paths.ts';
 import { CHECKS_DIR, FILES_DIR, isIncludedFileName } from '../model/file-names.ts';
 import { checkReferenceSchema, namedCheckSchema } from '../model/named-check.ts';
 import { expandTemplate } from '../model/template.ts';
-import { createReporter, type Diagnostic } from '../yaml/diagnostic.ts';
-import type { ReadText } from '../yaml/read-text.ts';
-import { type Includes, type ParseYaml, YamlFile } from '../yaml/yaml-file.ts';
+import { createReporter } from '../yaml/diagnostic.ts';
+import { type ReadText, readText } from '../yaml/read-text.ts';
+import { type Includes, type ReadContext, YamlFile } from '../yaml/yaml-file.ts';
 import { getField } from './lint/rules.ts';
 
 // A course's YAML files can refer to its files/ and checks/ directories. The loader replaces each
 // reference with the content, so a loaded script is complete, and image hashes cover the files.
 
-export interface IncludeContext {
+export interface IncludeContext extends ReadContext {
   readonly courseDir: string;
   /** The lab's variables. An included file does not see the variables of the file that uses it. */
   readonly variables: LabVariables;
-  readonly diagnostics: Diagnostic[];
-  readonly read: ReadText;
-  readonly parse: ParseYaml | undefined;
 }
 
 type Report = (message: string) => void;
@@ -38,16 +35,12 @@ export const openCourseYaml = (
   variables: ConstructorParameters<typeof YamlFile>[1],
   context: IncludeContext,
 ): YamlFile =>
-  new YamlFile(
-    path,
-    variables,
-    context.diagnostics,
-    context.read,
-    context.parse,
-    createIncludes({ ...context, read: limitReading(context.read) }),
-  );
+  new YamlFile(path, variables, {
+    ...context,
+    includes: createIncludes({ ...context, read: limitReading(context.read) }),
+  });
 
-function limitReading(read: ReadText): ReadText {
+function limitReading(read = readText): ReadText {
   let chars = 0;
   return (path, report) => {
     if (chars > MAX_INCLUDED_CHARS) {
@@ -89,7 +82,8 @@ function readIncluded(subdir: string, reference: string, context: IncludeContext
   }
   const courseDir = course === undefined ? context.courseDir : join(lessonsDir, course);
   const path = join(courseDir, subdir, name);
-  const text = context.read(path, (message) => report(`${join(subdir, name)}: ${message}`));
+  const { read = readText } = context;
+  const text = read(path, (message) => report(`${join(subdir, name)}: ${message}`));
   return text === null ? null : { path, text, context: { ...context, courseDir } };
 }
 
@@ -174,13 +168,17 @@ function resolveCheck(reference: unknown, context: IncludeContext, report: Repor
     });
     return { ...context.variables, ...Object.fromEntries(parameters) };
   };
-  const { diagnostics, parse } = context;
-  const yaml = new YamlFile(file.path, getVariables, diagnostics, () => file.text, parse, {
+  const includes: Includes = {
     ...createIncludes(file.context),
     resolveCheck(_, reportNested) {
       reportNested('a named check cannot use another named check');
       return null;
     },
+  };
+  const yaml = new YamlFile(file.path, getVariables, {
+    ...context,
+    read: () => file.text,
+    includes,
   });
   if (yaml.read(namedCheckSchema) === null) return null;
   return { ...Object(getField(yaml.data, 'check')), ...conditions };

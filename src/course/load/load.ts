@@ -1,16 +1,8 @@
 import { basename, dirname, join, resolve } from 'node:path';
+import { createStubLab } from '../../lab/state/lab.ts';
 import type { Machine } from '../../lab/state/machine.ts';
-import {
-  createLayout,
-  defaultLayout,
-  defaultTopology,
-  getMachines,
-  getMinMachineCount,
-  listMachineCounts,
-  type Topology,
-} from '../../lab/state/topology.ts';
+import { getMinMachineCount, listMachineCounts, type Topology } from '../../lab/state/topology.ts';
 import type { LabVariables } from '../../lab/state/variables.ts';
-import { getLabVariables } from '../../lab/state/variables.ts';
 import { usageError } from '../../util/errors.ts';
 import { getPackageVersion, lessonsDir } from '../../util/paths.ts';
 import { CHALLENGE_ID } from '../model/challenge.ts';
@@ -35,7 +27,12 @@ import {
   sortDiagnostics,
 } from '../yaml/diagnostic.ts';
 import { type ReadText, readText } from '../yaml/read-text.ts';
-import { createCachingParser, type ParseYaml, YamlFile } from '../yaml/yaml-file.ts';
+import {
+  createCachingParser,
+  type ParseYaml,
+  type ReadContext,
+  YamlFile,
+} from '../yaml/yaml-file.ts';
 import { readCourseTopology } from './course-topology.ts';
 import { readAllVariants } from './exams.ts';
 import { lintGlossary } from './glossary.ts';
@@ -92,22 +89,18 @@ export function loadCourse(dir: string, lab: CourseTarget, read: ReadText = read
  */
 export function lintCourse(dir: string): Diagnostic[] {
   const parse = createCachingParser();
+  const defaultLab = createStubLab('any');
   // readCourse reports the problems of course.yaml.
-  const yaml = new YamlFile(
-    join(dir, 'course.yaml'),
-    getLabVariables(defaultLayout),
-    [],
-    readText,
+  const yaml = new YamlFile(join(dir, 'course.yaml'), defaultLab.variables, {
+    diagnostics: [],
     parse,
-  );
+  });
   const topology = readValidTopology(yaml);
   if (topology === null)
-    return sortDiagnostics(
-      readCourse(dir, createLintTarget(defaultTopology), readText, parse).diagnostics,
-    );
-  const { variables } = createLintTarget(topology);
-  const results = listMachineCounts(topology).map((count) =>
-    readCourse(dir, createLintTarget(topology, count), readText, parse),
+    return sortDiagnostics(readCourse(dir, defaultLab, readText, parse).diagnostics);
+  const { variables } = createStubLab('any', { topology, machineCount: topology.machines.length });
+  const results = listMachineCounts(topology).map((machineCount) =>
+    readCourse(dir, createStubLab('any', { topology, machineCount }), readText, parse),
   );
   const lessonDirs: LessonDirs = results[0]?.lessonDirs ?? new Map();
   const diagnostics = [
@@ -152,18 +145,6 @@ function lintLessonProse(
   return diagnostics;
 }
 
-/**
- * Returns the machines and template variables of a lab with the given topology and size, so
- * that a course can be linted without a real lab.
- */
-function createLintTarget(
-  topology: Topology,
-  machineCount = topology.machines.length,
-): CourseTarget {
-  const layout = { ...createLayout(topology), machineCount };
-  return { machines: getMachines(layout), variables: getLabVariables(layout) };
-}
-
 /** A larger course would slow down every command. */
 const MAX_LESSONS = 100;
 
@@ -187,7 +168,7 @@ function readCourse(
   parse?: ParseYaml,
 ): { course: Course | null; lessonDirs: LessonDirs; diagnostics: Diagnostic[] } {
   const diagnostics: Diagnostic[] = [];
-  const yaml = new YamlFile(join(dir, 'course.yaml'), lab.variables, diagnostics, read, parse);
+  const yaml = new YamlFile(join(dir, 'course.yaml'), lab.variables, { diagnostics, read, parse });
   assertMinimumVersion(dir, getField(yaml.data, 'halab'));
   reportPlaceholders(yaml.source, createReporter(yaml.path, diagnostics));
   const courseFile = yaml.read(courseSchema);
@@ -273,22 +254,20 @@ function assertMinimumVersion(dir: string, minimumVersion: unknown): void {
 }
 
 /** The state that is shared while the lessons of a course are loaded. */
-interface LoadContext {
+interface LoadContext extends ReadContext {
   readonly lessonDirs: LessonDirs;
   readonly topology: Topology;
   readonly lab: CourseTarget;
-  readonly diagnostics: Diagnostic[];
   readonly read: ReadText;
-  readonly parse: ParseYaml | undefined;
   /** The valid lessons that precede the one being loaded. */
   readonly earlier: readonly Lesson[];
 }
 
 function readLesson(context: LoadContext, name: string): Lesson | null {
-  const { lessonDirs, topology, lab, diagnostics, read, parse } = context;
+  const { lessonDirs, topology, lab, diagnostics, read } = context;
   const dir = lessonDirs.get(name) ?? name;
   const { variables } = lab;
-  const includeContext = { courseDir: dirname(dir), variables, diagnostics, read, parse };
+  const includeContext = { ...context, courseDir: dirname(dir), variables };
   const yaml = openCourseYaml(join(dir, 'lesson.yaml'), variables, includeContext);
   const file = yaml.read(lessonSchema, topology);
   reportIdMismatch(yaml, name);

@@ -7,8 +7,7 @@ import { pickBySeed } from '../model/seed.ts';
 import { ACTIVE_NODE, expandTemplate, HALAB_PLACEHOLDER } from '../model/template.ts';
 import { valueLimits } from '../model/values-schema.ts';
 import { createReporter, type Diagnostic, LessonError } from '../yaml/diagnostic.ts';
-import { readText } from '../yaml/read-text.ts';
-import { createCachingParser, type ParseYaml, type YamlFile } from '../yaml/yaml-file.ts';
+import { createCachingParser, type ReadContext, type YamlFile } from '../yaml/yaml-file.ts';
 import { openCourseYaml } from './includes.ts';
 import { getField, getStrings } from './lint/rules.ts';
 
@@ -23,10 +22,7 @@ export interface SeededSource {
   readonly variables: LabVariables;
 }
 
-export interface LoadContext extends SeededSource {
-  /** Receives the problems that are found. */
-  readonly diagnostics: Diagnostic[];
-  readonly parse: ParseYaml;
+export interface LoadContext extends SeededSource, ReadContext {
   /** Selects one of the possible values of the named template variable. */
   readonly selectValue: (values: readonly string[], name: string) => string;
 }
@@ -110,7 +106,7 @@ export function openSeededFile(
     const selected = declared.map(([name, values]) => [name, selectValue(values, name)]);
     return { ...Object.fromEntries(selected), ...builtIn };
   };
-  const yaml = openCourseYaml(path, getVariables, { ...context, read: readText });
+  const yaml = openCourseYaml(path, getVariables, context);
   reportInvalidValues(yaml, declared, builtIn);
   return yaml;
 }

@@ -17,7 +17,6 @@ import { loadCourse } from '../load/load.ts';
 import { getCourseDir, listCourses } from '../model/courses.ts';
 import type { Course } from '../model/lesson.ts';
 import { type Diagnostic, sortDiagnostics, summarizeDiagnostics } from '../yaml/diagnostic.ts';
-import { readText } from '../yaml/read-text.ts';
 import { YamlFile } from '../yaml/yaml-file.ts';
 import { type GuestFile, hashHostInputs, readGuestFiles } from './files.ts';
 import { lintMachines, lintSteps, lintTrialIds, lintTrust } from './lint.ts';
@@ -90,7 +89,7 @@ type Start = Pick<Scenario, 'topology' | 'from'>;
 
 /** Reads the keys that determine the machines, and with them the variables of the other keys. */
 function readStart(path: string, diagnostics: Diagnostic[]): Start | null {
-  const yaml = new YamlFile(path, getLabVariables(defaultLayout), diagnostics, readText);
+  const yaml = new YamlFile(path, getLabVariables(defaultLayout), { diagnostics });
   // The second reading reports the unknown variables, once the right ones are known.
   if (yaml.data !== undefined) diagnostics.length = 0;
   const file = yaml.read(
@@ -121,7 +120,7 @@ function readScenario(
 ): Omit<Scenario, 'source'> | null {
   const lab = createStubLab(DEFAULT_LAB_NAME, { topology: start.topology });
   const { machines } = lab;
-  const yaml = new YamlFile(path, lab.variables, diagnostics, readText);
+  const yaml = new YamlFile(path, lab.variables, { diagnostics });
   const file = yaml.read(scenarioFileSchema, start.topology);
   if (file === null) return null;
   const client = resolveClient(file.client);

@@ -17,7 +17,7 @@ import { LESSON_FORMAT } from '../model/lesson.ts';
 import { ACTIVE_NODE, expandTemplate, HALAB_PLACEHOLDER } from '../model/template.ts';
 import { createReporter, type Diagnostic, type ReportProblem } from './diagnostic.ts';
 import { findUnknownMachines } from './machine-names.ts';
-import type { ReadText } from './read-text.ts';
+import { type ReadText, readText } from './read-text.ts';
 import { describeIssues } from './zod-errors.ts';
 
 type Path = readonly PropertyKey[];
@@ -94,6 +94,15 @@ export interface Includes {
   resolveCheck(reference: unknown, report: (message: string) => void): object | null;
 }
 
+/** How the files of a course are read. By default, they come from the disk and include nothing. */
+export interface ReadContext {
+  /** Receives the problems that are found. */
+  readonly diagnostics: Diagnostic[];
+  readonly read?: ReadText;
+  readonly parse?: ParseYaml | undefined;
+  readonly includes?: Includes;
+}
+
 /** A YAML file of a course. Reports problems with their line and column. */
 export class YamlFile {
   /**
@@ -119,10 +128,7 @@ export class YamlFile {
   constructor(
     path: string,
     variables: LabVariables | ((data: unknown) => LabVariables),
-    diagnostics: Diagnostic[],
-    read: ReadText,
-    parse: ParseYaml = parseYaml,
-    includes?: Includes,
+    { diagnostics, read = readText, parse = parseYaml, includes }: ReadContext,
   ) {
     this.#includes = includes;
     this.path = path;

@@ -44,7 +44,18 @@ export function expandTemplate(
       control[0],
     );
   }
-  const resolve = (placeholder: string, offset: number): string => {
+  // Without closing braces, the match extends to the end of the line.
+  const variable = /\{\{[^\n]*?(\}\}|(?=\n|$))/g;
+  return text.replace(variable, (placeholder, closing: string, offset: number) => {
+    if (closing === '') {
+      const excerpt = placeholder.slice(0, 30);
+      report(
+        `the variable "${excerpt}" is not closed; expected {{name}} on one line`,
+        offset,
+        excerpt,
+      );
+      return placeholder;
+    }
     const name = placeholder.slice(2, -2).trim();
     const normalized = `{{${name}}}`;
     const scope = placeholderScopes.get(normalized);
@@ -61,44 +72,5 @@ export function expandTemplate(
       placeholder,
     );
     return placeholder;
-  };
-  let lineOffset = 0;
-  const lines = text.split('\n').map((line) => {
-    const expanded = expandLine(line, resolve, report, lineOffset);
-    lineOffset += line.length + 1;
-    return expanded;
   });
-  return lines.join('\n');
-}
-
-/**
- * Replaces each `{{name}}` in one line of text with the value that the `resolve` callback returns.
- * Reports an error if a `{{` has no matching `}}` on the same line.
- * @param lineOffset The position of the line within the full text. It is added to the position of
- * each error.
- */
-function expandLine(
-  line: string,
-  resolve: (placeholder: string, offset: number) => string,
-  report: ReportTemplateError,
-  lineOffset: number,
-): string {
-  let expanded = '';
-  let position = 0;
-  for (let open = line.indexOf('{{'); open >= 0; open = line.indexOf('{{', position)) {
-    const close = line.indexOf('}}', open + 2);
-    if (close < 0) {
-      const excerpt = line.slice(open, open + 30);
-      report(
-        `the variable "${excerpt}" is not closed; expected {{name}} on one line`,
-        lineOffset + open,
-        excerpt,
-      );
-      break;
-    }
-    expanded +=
-      line.slice(position, open) + resolve(line.slice(open, close + 2), lineOffset + open);
-    position = close + 2;
-  }
-  return expanded + line.slice(position);
 }

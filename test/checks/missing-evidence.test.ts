@@ -13,7 +13,7 @@ import { parseSections } from '../../src/cluster/collector-script.ts';
 import { parseObservation } from '../../src/cluster/parse-observation.ts';
 import type { ClusterState } from '../../src/cluster/state.ts';
 import { createCourseStubLab } from '../../src/course/load/course-topology.ts';
-import { listCourseChecks } from '../../src/course/model/units.ts';
+import { listLessonChecks } from '../../src/course/model/units.ts';
 import type { Machine } from '../../src/lab/state/machine.ts';
 import { loadBuiltInCourse } from '../fixtures/built-in-course.ts';
 import {
@@ -103,7 +103,7 @@ function pickChecks(checks: readonly CheckSpec[], state: ClusterState, lab: read
 
 const checksByFixtureSet: Record<string, readonly CheckSpec[]> = {
   'pacemaker-3.0.0': courseChecks,
-  'heartbeat-3.0.6': listCourseChecks(loadBuiltInCourse('heartbeat')),
+  'heartbeat-3.0.6': loadBuiltInCourse('heartbeat').lessons.flatMap(listLessonChecks),
   [FAILOVER_FIXTURES]: [{ failover: {} }],
   ...Object.fromEntries(
     CHECK_STATE_COURSES.map((course) => [

@@ -5,6 +5,7 @@ import { type Exam, listCriteria } from '../model/exam.ts';
 import { flavours, hasCommonSolution } from '../model/flavours.ts';
 import type { Incident, IncidentCluster, IncidentStep } from '../model/incident.ts';
 import type { ColdStartTrial, Lesson, SolutionStep } from '../model/lesson.ts';
+import { listLessonChecks } from '../model/units.ts';
 import { extractCommands } from '../text/extract-commands.ts';
 
 /** A bash script from a course. It runs on the VMs as root, or as a user with sudo rights. */
@@ -19,17 +20,11 @@ export interface Script {
  * Lists every shell script that a lesson can run on the VMs, so that a user can review the scripts.
  */
 export function listScripts(lesson: Lesson): Script[] {
-  const { start, entry, challenge, drills } = lesson;
-  const tasks = listTasksAndChallenge(lesson);
-  const allChecks = [
-    ...entry,
-    ...tasks.flatMap(({ checks }) => checks),
-    ...drills.flatMap(({ then = [], never = [], after }) => [...then, ...never, ...after]),
-  ];
+  const { start, challenge, drills } = lesson;
   return [
     ...labelSteps('start', start?.steps ?? []),
     ...labelSteps('challenge, setup', challenge?.setup ?? []),
-    ...tasks.flatMap(({ id, solution, hints, undo }) => [
+    ...listTasksAndChallenge(lesson).flatMap(({ id, solution, hints, undo }) => [
       ...(hasCommonSolution({ solution })
         ? labelSteps(`${id}, solution`, solution.pcs)
         : flavours.flatMap((flavour) => labelSteps(`${id}, ${flavour}`, solution[flavour]))),
@@ -40,48 +35,39 @@ export function listScripts(lesson: Lesson): Script[] {
         run: input === null ? command : `printf %s ${shellQuote(input)} | ${command}`,
       })),
       ...undo.flatMap(({ description, on, run, redo }) => [
-        ...labelSteps(`${id}, undo ${description}`, [{ on, run }]),
-        ...(redo === undefined
-          ? []
-          : labelSteps(`${id}, redo ${description}`, [{ on, run: redo }])),
+        ...labelScript(`${id}, undo ${description}`, on, run),
+        ...labelScript(`${id}, redo ${description}`, on, redo),
       ]),
     ]),
-    ...labelChecks(allChecks),
+    ...labelChecks(listLessonChecks(lesson)),
     ...drills.filter((drill) => drill.fault === undefined).flatMap(listColdStartScripts),
     ...drills
       .filter((drill) => drill.fault !== undefined)
       .flatMap(({ id, fault, outage, repair }) => [
         ...labelSteps(`${id}, repair`, repair ?? []),
-        ...(['run', 'undo'] as const).flatMap((name) => {
-          const run = fault.parameters[name];
-          return run === undefined
-            ? []
-            : labelSteps(`${id}, ${name}`, [{ on: [fault.machine], run }]);
-        }),
-        ...(outage?.command === undefined
-          ? []
-          : labelSteps(`${id}, outage command`, [{ on: [outage.from], run: outage.command }])),
+        ...labelScript(`${id}, run`, [fault.machine], fault.parameters.run),
+        ...labelScript(`${id}, undo`, [fault.machine], fault.parameters.undo),
+        ...(outage ? labelScript(`${id}, outage command`, [outage.from], outage.command) : []),
       ]),
   ];
 }
 
 const listColdStartScripts = ({ id, start, leave, nodes, client }: ColdStartTrial): Script[] => [
   ...labelSteps(`${id}, start`, start),
-  ...labelSteps(`${id}, leave`, leave ? [{ on: nodes, run: leave }] : []),
-  ...labelSteps(
-    `${id}, client`,
-    client.command ? [{ on: [client.from], run: client.command }] : [],
-  ),
+  ...labelScript(`${id}, leave`, nodes, leave),
+  ...labelScript(`${id}, client`, [client.from], client.command),
 ];
 
+/** Returns an empty list for an optional script that the course does not define. */
+const labelScript = (label: string, on: readonly string[], run: string | undefined): Script[] =>
+  run === undefined ? [] : [{ label, on: on.join(' and '), run }];
+
 const labelSteps = (label: string, steps: readonly SolutionStep[]): Script[] =>
-  steps.map(({ on, run }) => ({ label, on: on.join(' and '), run }));
+  steps.flatMap(({ on, run }) => labelScript(label, on, run));
 
 const labelChecks = (checks: readonly CheckSpec[]): Script[] =>
   checks.flatMap(({ command }) =>
-    command === undefined
-      ? []
-      : labelSteps(command.description, [{ on: [command.on].flat(), run: command.run }]),
+    command ? labelScript(command.description, [command.on].flat(), command.run) : [],
   );
 
 /** The scripts of one lesson, incident, cluster or exam. */
@@ -133,13 +119,11 @@ const listClusterScripts = ({
   requirements,
 }: IncidentCluster): Script[] => [
   ...labelIncidentSteps('setup', setup),
-  ...Object.entries(client).map(([key, run]) => ({
-    label: `client, ${key}`,
-    on: clientMachine,
-    run,
-  })),
+  ...Object.entries(client).flatMap(([key, run]) =>
+    labelScript(`client, ${key}`, [clientMachine], run),
+  ),
   ...Object.entries(switchover).flatMap(([key, run]) =>
-    run === undefined ? [] : { label: `switchover, ${key}`, on: 'nodes', run },
+    labelScript(`switchover, ${key}`, ['nodes'], run),
   ),
   ...labelChecks(requirements.flatMap(({ checks }) => checks)),
 ];
@@ -163,7 +147,5 @@ const listVariantScripts = ({
 
 const labelIncidentSteps = (label: string, steps: readonly IncidentStep[]): Script[] =>
   steps.flatMap(({ on, run, 'wait-for': checks = [] }) =>
-    on === undefined || run === undefined
-      ? labelChecks(checks)
-      : labelSteps(label, [{ on: [on].flat(), run }]),
+    on === undefined ? labelChecks(checks) : labelScript(label, [on].flat(), run),
   );

@@ -226,6 +226,24 @@ export const listTaskEntries = ({ tasks, challenge }: LessonFile) => [
   ...(challenge === undefined ? [] : [{ path: ['challenge'], task: challenge }]),
 ];
 
+/** Returns every list of checks in a lesson, with its path in lesson.yaml. */
+export const listCheckLists = (
+  file: LessonFile,
+): { path: PropertyKey[]; checks: CheckSpec[] }[] => [
+  { path: ['entry'], checks: file.entry },
+  { path: ['coldStart', 'checks'], checks: file.coldStart?.checks ?? [] },
+  ...listTaskEntries(file).map(({ path, task }) => ({
+    path: [...path, 'checks'],
+    checks: task.checks,
+  })),
+  ...file.drills.flatMap((drill, index) =>
+    (['then', 'never', 'after'] as const).map((key) => ({
+      path: ['drills', index, key],
+      checks: drill[key] ?? [],
+    })),
+  ),
+];
+
 /**
  * An entry in the lesson list of course.yaml: the id of a lesson in the same course, or
  * COURSE/LESSON for a lesson of a built-in course.

@@ -1,18 +1,17 @@
 import type { CheckSpec } from '../../checks/index.ts';
 import { listCheckUnits } from '../../checks/units.ts';
-import type { Course } from './lesson.ts';
+import { listTasksAndChallenge } from './challenge.ts';
+import type { Course, Lesson } from './lesson.ts';
 
 /**
- * Returns every check (a condition that halab verifies on the VMs) that a course defines. The
- * result includes each lesson's preconditions, and the checks of all tasks and drills.
+ * Returns every check (a condition that halab verifies on the VMs) that a lesson defines. The
+ * result includes the lesson's preconditions, and the checks of all tasks and drills.
  */
-export const listCourseChecks = (course: Course): CheckSpec[] =>
-  course.lessons.flatMap(({ entry, tasks, challenge, drills }) => [
-    ...entry,
-    ...tasks.flatMap((task) => task.checks),
-    ...(challenge?.checks ?? []),
-    ...drills.flatMap(({ then = [], never = [], after }) => [...then, ...never, ...after]),
-  ]);
+export const listLessonChecks = (lesson: Lesson): CheckSpec[] => [
+  ...lesson.entry,
+  ...listTasksAndChallenge(lesson).flatMap(({ checks }) => checks),
+  ...lesson.drills.flatMap(({ then = [], never = [], after }) => [...then, ...never, ...after]),
+];
 
 /**
  * Lists the systemd units that a course's checks depend on, so that halab can read the state of
@@ -20,7 +19,8 @@ export const listCourseChecks = (course: Course): CheckSpec[] =>
  * the unit. Each returned name includes its suffix, as in "apache2.service".
  */
 export function listCourseUnits(course: Course): readonly string[] {
-  const units = unitsByCourse.get(course) ?? listCheckUnits(listCourseChecks(course));
+  const units =
+    unitsByCourse.get(course) ?? listCheckUnits(course.lessons.flatMap(listLessonChecks));
   unitsByCourse.set(course, units);
   return units;
 }

@@ -8,7 +8,7 @@ import {
 } from '../../../lab/state/topology.ts';
 import { listLinkNames } from '../../../trial/faults/links.ts';
 import { validateMachineCount } from '../../model/lab-sizes.ts';
-import { type LessonFile, listTaskEntries } from '../../model/lesson.ts';
+import { type LessonFile, listCheckLists } from '../../model/lesson.ts';
 import { formatSuggestion } from '../../model/suggest.ts';
 import { ACTIVE_NODE } from '../../model/template.ts';
 import { findUnknownMachines } from '../../yaml/machine-names.ts';
@@ -18,22 +18,6 @@ import { getField } from './rules.ts';
 // Lint rules that compare a lesson with the topology of its course.
 
 type Path = readonly PropertyKey[];
-
-/** Returns every list of checks in a lesson, with its path in lesson.yaml. */
-const listCheckLists = (file: LessonFile): { path: Path; checks: readonly CheckSpec[] }[] => [
-  { path: ['entry'], checks: file.entry },
-  { path: ['coldStart', 'checks'], checks: file.coldStart?.checks ?? [] },
-  ...listTaskEntries(file).map(({ path, task }) => ({
-    path: [...path, 'checks'],
-    checks: task.checks,
-  })),
-  ...file.drills.flatMap((drill, index) =>
-    (['then', 'never', 'after'] as const).map((key) => ({
-      path: ['drills', index, key],
-      checks: drill[key] ?? [],
-    })),
-  ),
-];
 
 /** Reports each `machines` key whose value is not a possible size of the lab. */
 export function reportInvalidSizes(yaml: YamlFile, file: LessonFile, topology: Topology): void {

@@ -1,4 +1,4 @@
-import { type CheckSpec, getCheckKind, isExpensiveCheck } from '../../../checks/index.ts';
+import { getCheckKind, isExpensiveCheck } from '../../../checks/index.ts';
 import { machineMemoryMiB, type Topology } from '../../../lab/state/topology.ts';
 import { CHALLENGE_ID } from '../../model/challenge.ts';
 import { validateMachineCount } from '../../model/lab-sizes.ts';
@@ -6,6 +6,7 @@ import {
   type Lesson,
   type LessonFile,
   type LessonText,
+  listCheckLists,
   listTaskEntries,
 } from '../../model/lesson.ts';
 import { formatSuggestion } from '../../model/suggest.ts';
@@ -199,7 +200,9 @@ export function reportMissingCommands(yaml: YamlFile, file: LessonFile, text: Le
  * run after the other checks of a task, so they need a task that has other checks.
  */
 export function reportMisplacedExpensiveChecks(yaml: YamlFile, file: LessonFile): void {
-  const reportEach = (path: (string | number)[], checks: readonly CheckSpec[] = []): void => {
+  for (const { path, checks } of listCheckLists(file)) {
+    const isTask = path[0] === 'tasks' || path[0] === 'challenge';
+    if (isTask && !checks.every(isExpensiveCheck)) continue;
     for (const [index, check] of checks.entries()) {
       if (!isExpensiveCheck(check)) continue;
       yaml.report(
@@ -207,14 +210,7 @@ export function reportMisplacedExpensiveChecks(yaml: YamlFile, file: LessonFile)
         `the check "${getCheckKind(check)}" can only be used in a task that also has checks of other kinds`,
       );
     }
-  };
-  reportEach(['entry'], file.entry);
-  reportEach(['coldStart', 'checks'], file.coldStart?.checks);
-  for (const { path, task } of listTaskEntries(file))
-    if (task.checks.every(isExpensiveCheck)) reportEach([...path, 'checks'], task.checks);
-  for (const [index, drill] of file.drills.entries())
-    for (const key of ['then', 'never', 'after'] as const)
-      reportEach(['drills', index, key], drill[key]);
+  }
 }
 
 /** Reports each entry of `coldStart.tasks` that names no task of the lesson. */

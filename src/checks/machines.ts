@@ -113,7 +113,7 @@ export const resolveNodeNames = (
 ): string[] => (nodes === 'all' ? getNodeNames(machines) : [...nodes]);
 
 /** Returns the names of the cluster nodes. */
-export const getNodeNames = (machines: readonly Machine[]): string[] =>
+export const getNodeNames = (machines: readonly Pick<Machine, 'name' | 'role'>[]): string[] =>
   machines.filter(({ role }) => role === 'node').map(({ name }) => name);
 
 /**

@@ -116,7 +116,8 @@ export async function unpackCourse(archive: Buffer, onUnused?: OnUnused): Promis
   return { name, files: new Map(relativeFiles.filter(([file]) => isCourseFile(file))) };
 }
 
-function assertCourseName(name: string): void {
+/** @throws HalabError (exit 2) if the name of a directory is not a valid course name. */
+export function assertCourseName(name: string): void {
   if (isCourseName(name)) return;
   throw usageError(
     `The directory name ${JSON.stringify(name)} is not a valid course name.`,

@@ -7,11 +7,11 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { getPackageVersion, lessonsDir, makeDir, packageRoot } from '../../util/paths.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { readCourseTopology } from '../load/course-topology.ts';
-import { isCourseName } from '../model/courses.ts';
 import { explainReservedLessonId } from '../model/file-names.ts';
 import { parseLessonId } from '../model/lesson.ts';
 import { createReporter, type Diagnostic, formatDiagnostic } from '../yaml/diagnostic.ts';
 import { readText } from '../yaml/read-text.ts';
+import { assertCourseName } from './archive.ts';
 
 /**
  * Creates the files of a new course in `dir`: course.yaml, glossary.yaml and a JSON Schema for
@@ -20,12 +20,7 @@ import { readText } from '../yaml/read-text.ts';
  * already contains a course.
  */
 export function createCourse(dir: string): void {
-  const name = basename(resolve(dir));
-  if (!isCourseName(name))
-    throw usageError(
-      `"${name}" is not a valid course name.`,
-      'Use up to 31 lowercase letters, digits and hyphens, starting with a letter.',
-    );
+  assertCourseName(basename(resolve(dir)));
   if (existsSync(join(dir, 'course.yaml'))) throw usageError(`${dir} already contains a course.`);
   assertOutsideInstallation(dir);
   makeDir(resolve(dir), 0o777);

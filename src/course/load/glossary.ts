@@ -5,7 +5,12 @@ import type { LabVariables } from '../../lab/state/variables.ts';
 import { lessonsDir } from '../../util/paths.ts';
 import { LESSON_FORMAT, textSchema } from '../model/lesson.ts';
 import { formatSuggestion } from '../model/suggest.ts';
-import { type Diagnostic, LessonError, type ReportProblem } from '../yaml/diagnostic.ts';
+import {
+  type Diagnostic,
+  LessonError,
+  type ReportProblem,
+  toLineAndColumn,
+} from '../yaml/diagnostic.ts';
 import { YamlFile } from '../yaml/yaml-file.ts';
 import { maskNonProse } from './lint/prose.ts';
 
@@ -198,11 +203,6 @@ function findExplanation(markdown: string, pattern: RegExp): number {
 /** Returns the offset at which the Markdown paragraph that contains `offset` starts. */
 const findParagraphStart = (markdown: string, offset: number): number =>
   markdown.lastIndexOf('\n\n', offset) + 1;
-
-function toLineAndColumn(text: string, offset: number): [line: number, column: number] {
-  const before = text.slice(0, offset).split('\n');
-  return [before.length, (before.at(-1)?.length ?? 0) + 1];
-}
 
 /** Normalizes a term for lookup, so that "Meta-attribute" equals "meta attribute". */
 const normalizeTerm = (term: string): string => term.toLowerCase().replaceAll('-', ' ');

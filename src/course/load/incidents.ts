@@ -1,4 +1,5 @@
 import { basename, join, resolve } from 'node:path';
+import { getNodeNames } from '../../checks/machines.ts';
 import { createLayout, findClientMachine, getMachines } from '../../lab/state/topology.ts';
 import type { LabVariables } from '../../lab/state/variables.ts';
 import { INCIDENTS_DIR } from '../model/file-names.ts';
@@ -47,7 +48,7 @@ export function readIncidents(context: LoadContext): Incident[] {
   const names = listSeededFiles(dir, context.diagnostics);
   if (names.length === 0) return [];
   const { topology } = context;
-  const nodes = topology.machines.filter(({ role }) => role === 'node').map(({ name }) => name);
+  const nodes = getNodeNames(topology.machines);
   const primary = context.selectValue(nodes, 'primary');
   const secondary = nodes[(nodes.indexOf(primary) + 1) % nodes.length] ?? primary;
   const variables = { ...context.variables, primary, secondary };
@@ -109,8 +110,7 @@ function readClusters(
   const file = yaml.read(clustersFileSchema, topology);
   if (file === null) return null;
   const clientMachine = findClientMachine(getMachines(createLayout(topology)))?.name;
-  const nodeCount = topology.machines.filter(({ role }) => role === 'node').length;
-  if (clientMachine === undefined || nodeCount < 2) {
+  if (clientMachine === undefined || getNodeNames(topology.machines).length < 2) {
     yaml.report(
       ['clusters'],
       'incidents need a topology with at least two nodes, and another machine for the client; that machine must have the role "client" or be on the first network',

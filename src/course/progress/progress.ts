@@ -272,16 +272,12 @@ export function getCurrentLesson(course: Course, progress: Progress): Lesson | n
 
 /** Lists the direct and indirect prerequisites of a lesson, in course order. */
 export function getPrerequisites(course: Course, lesson: Lesson): Lesson[] {
-  const visited = new Set<string>();
-  const visit = (id: string): void => {
-    // Visit each lesson once. If every lesson requires all earlier ones, the number of paths is
-    // exponential.
-    if (visited.has(id)) return;
-    visited.add(id);
-    course.lessons.find((candidate) => candidate.id === id)?.requires.forEach(visit);
-  };
-  lesson.requires.forEach(visit);
-  return course.lessons.filter(({ id }) => visited.has(id));
+  const required = new Set(lesson.requires);
+  // Iterating over a set also visits the entries that the loop adds, and visits each only once.
+  for (const id of required)
+    for (const next of course.lessons.find((other) => other.id === id)?.requires ?? [])
+      required.add(next);
+  return course.lessons.filter(({ id }) => required.has(id));
 }
 
 /**

@@ -12,7 +12,7 @@ import { resolveMachineNames } from '../../checks/machines.ts';
 import type { Lab } from '../../lab/state/lab.ts';
 import { readRegularFile } from '../../util/read-file.ts';
 import { expandTemplate } from '../model/template.ts';
-import { createReporter, type Diagnostic } from '../yaml/diagnostic.ts';
+import { createReporter, type Diagnostic, toLineAndColumn } from '../yaml/diagnostic.ts';
 import { readText } from '../yaml/read-text.ts';
 import type { YamlFile } from '../yaml/yaml-file.ts';
 import type { ScenarioFile } from './schema.ts';
@@ -102,10 +102,9 @@ function expandFile(path: string, { variables }: Lab, machine: string, diagnosti
   const text = readText(path, report) ?? '';
   const all = { ...variables, hostname: machine, ip: variables[`${machine}_ip`] ?? '' };
   return Buffer.from(
-    expandTemplate(text, all, [], (message, offset) => {
-      const lines = text.slice(0, offset).split('\n');
-      report(message, lines.length, (lines.at(-1)?.length ?? 0) + 1);
-    }),
+    expandTemplate(text, all, [], (message, offset) =>
+      report(message, ...toLineAndColumn(text, offset)),
+    ),
   );
 }
 

@@ -78,3 +78,9 @@ export const createReporter =
   (file: string, diagnostics: Diagnostic[]): ReportProblem =>
   (message, line = 0, column = line === 0 ? 0 : 1) =>
     void diagnostics.push({ file, line, column, message });
+
+/** Converts a character offset in a text to a line and a column, which start at 1. */
+export function toLineAndColumn(text: string, offset: number): [line: number, column: number] {
+  const before = text.slice(0, offset).split('\n');
+  return [before.length, (before.at(-1)?.length ?? 0) + 1];
+}

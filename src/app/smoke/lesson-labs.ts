@@ -25,7 +25,6 @@ import {
 } from '../lifecycle/up.ts';
 import { openSession } from '../saved-work/open.ts';
 import { deleteStaleCheckpoints, type ImageSource } from '../tasks/reset.ts';
-import { saveFailureReport } from './failure-report.ts';
 import type { SmokeContext, SmokeLab } from './orchestrate.ts';
 import { buildSkippedResults, type SolveMode } from './plan.ts';
 import { runLessons } from './run-lessons.ts';
@@ -105,7 +104,7 @@ async function runOnLab(
   isReused: boolean,
   context: LabRunContext,
 ): Promise<void> {
-  const { settings, emit, signal } = context;
+  const { settings, emit } = context;
   const rebuild = (): Promise<Session> =>
     context.startupMutex(async () => {
       await removeMachines(readLab(labName), runLocally);
@@ -127,10 +126,9 @@ async function runOnLab(
   else if (!isReused) await ensureBaseImage(session, lessons[0]?.id ?? '', context);
   const lessonIds = lessons.map(({ id }) => id);
   await runLessons(session, selectLessons(session.course, lessonIds), {
+    ...context,
     by: settings.by,
     flavour: settings.flavour,
-    emit,
-    signal,
     keepStarts: settings.keep,
     rebuild: async () => {
       if (!isPristine) return rebuild();
@@ -138,8 +136,6 @@ async function runOnLab(
       return session;
     },
     images,
-    onResult: context.onResult,
-    onFailure: () => saveFailureReport(labName, emit),
   });
 }
 

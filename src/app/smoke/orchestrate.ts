@@ -1,14 +1,15 @@
 import { withEventLog } from '../../lab/state/event-log.ts';
 import type { Emit } from '../../util/events.ts';
 import { type TemporaryLab, withTemporaryLab } from '../lifecycle/temporary-lab.ts';
+import { saveFailureReport } from './failure-report.ts';
 import type { SmokeResult } from './results.ts';
+import type { CaseOptions } from './run-case.ts';
 
-export interface SmokeContext {
+export interface SmokeContext extends CaseOptions {
   /** Installs missing host packages instead of failing. */
   readonly installMissing: boolean;
   readonly signal: AbortSignal;
   readonly emit: Emit;
-  readonly onResult: (result: SmokeResult) => void;
   /** Formats the error that stopped a lab, for the detail of its failed result. */
   readonly formatError: (error: unknown) => string;
 }
@@ -29,7 +30,7 @@ export interface SmokeLab extends TemporaryLab {
  */
 export async function executeSmokeRun(
   labs: readonly SmokeLab[],
-  { keep, ...context }: SmokeContext & { readonly keep: boolean },
+  { keep, ...context }: Omit<SmokeContext, 'onFailure'> & { readonly keep: boolean },
 ): Promise<{ results: SmokeResult[]; errors: unknown[] }> {
   const errors: unknown[] = [];
   const runLab = async (lab: SmokeLab): Promise<SmokeResult[]> => {
@@ -43,9 +44,12 @@ export async function executeSmokeRun(
       labName,
       labs.length === 1 ? context.emit : prefixEvents(labName, context.emit),
     );
+    // Later failures may follow from the first, so they do not replace its report.
+    let report: Promise<void> | undefined;
+    const onFailure = () => (report ??= saveFailureReport(labName, emit));
     try {
       await withTemporaryLab(lab, { keep, emit, create }, (isReused) =>
-        lab.runTests({ ...context, emit, onResult }, isReused),
+        lab.runTests({ ...context, emit, onResult, onFailure }, isReused),
       );
     } catch (error) {
       errors.push(error);

@@ -1,6 +1,6 @@
 import { type Flavour, hasCommonSolution } from '../../course/model/flavours.ts';
 import type { Drill, Lesson, Task, UndoStep } from '../../course/model/lesson.ts';
-import type { SmokeResult } from './results.ts';
+import { createSkippedResult, type SmokeResult } from './results.ts';
 
 /** Selects the commands that solve tasks: the solutions or the last hints, for one tool. */
 export interface SolveMode {
@@ -89,14 +89,7 @@ export const buildSkippedResults = (
     .filter(
       (name) => !results.some((result) => result.lesson === lesson.id && result.name === name),
     )
-    .map((name) => ({
-      lesson: lesson.id,
-      name,
-      passed: false,
-      isSkipped: true,
-      seconds: 0,
-      detail: `skipped because ${reason}`,
-    }));
+    .map((name) => createSkippedResult(lesson.id, name, reason));
 
 /**
  * Lists the names of the test cases for a task's undo steps, in run order. An undo step removes

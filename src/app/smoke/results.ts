@@ -22,6 +22,16 @@ export interface SmokeResult {
   readonly breakdown?: OutageBreakdown;
 }
 
+/** @param reason Completes the sentence "skipped because …". */
+export const createSkippedResult = (lesson: string, name: string, reason: string): SmokeResult => ({
+  lesson,
+  name,
+  passed: false,
+  isSkipped: true,
+  seconds: 0,
+  detail: `skipped because ${reason}`,
+});
+
 /** Returns whether every test case ran and passed. */
 export const haveAllPassed = (results: readonly SmokeResult[]): boolean =>
   results.every(({ passed, isSkipped }) => passed && isSkipped !== true);

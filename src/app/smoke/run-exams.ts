@@ -11,13 +11,10 @@ import { buildExamReport } from '../exams/report.ts';
 import { runIncidentSteps } from '../incidents/steps.ts';
 import { openSession } from '../saved-work/open.ts';
 import type { SmokeLab } from './orchestrate.ts';
+import type { Outcome } from './results.ts';
+import { createCaseRunner } from './run-case.ts';
 import { gradeFix } from './run-incidents.ts';
-import {
-  createCaseRunner,
-  planSeededLab,
-  type SeededSmokeOptions,
-  type SeededSmokeSettings,
-} from './seeded-run.ts';
+import { planSeededLab, type SeededSmokeOptions, type SeededSmokeSettings } from './seeded-run.ts';
 
 /**
  * Returns the exams of a course that the names select, or all of them if there is no name.
@@ -53,31 +50,26 @@ export async function planExamSmoke(
 
 async function testExam(labName: string, exam: Exam, options: SeededSmokeOptions): Promise<void> {
   const runCase = createCaseRunner(exam.id, options);
-  await runCase('the reference solution scores 100%', async () => [
-    true,
-    await takeExam(labName, exam, 'solved', options),
-  ]);
+  await runCase('the reference solution scores 100%', () =>
+    takeExam(labName, exam, 'solved', options),
+  );
   for (const mistake of exam.mistakes)
-    await runCase(`a mistake loses its points: ${mistake.description}`, async () => [
-      true,
-      await testMistake(labName, exam, mistake, options),
-    ]);
-  await runCase('an untouched lab scores 0%', async () => [
-    true,
-    await takeExam(labName, exam, 'untouched', options),
-  ]);
+    await runCase(`a mistake loses its points: ${mistake.description}`, () =>
+      testMistake(labName, exam, mistake, options),
+    );
+  await runCase('an untouched lab scores 0%', () => takeExam(labName, exam, 'untouched', options));
 }
 
 /**
- * Takes an exam as a learner does, and returns one line for each criterion.
- * @throws HalabError unless every criterion passes if solved, or none if untouched.
+ * Takes an exam as a learner does. The detail has one line for each criterion.
+ * The case fails unless every criterion passes if solved, or none if untouched.
  */
 async function takeExam(
   labName: string,
   exam: Exam,
   mode: 'solved' | 'untouched',
   options: SeededSmokeOptions,
-): Promise<string> {
+): Promise<Outcome> {
   const { emit, signal, flavour, seed } = options;
   // An earlier test case may have failed in the middle of its exam.
   if (readAttemptFile(readLabOrStub(labName), emit).exam?.endedAt === null)
@@ -97,13 +89,12 @@ async function takeExam(
     .flatMap(({ criteria }) => criteria)
     .map(({ status, description, explanation }) => `${status}: ${description} ${explanation}`)
     .join('\n');
-  if (report === null || report.points !== (mode === 'solved' ? report.maxPoints : 0))
-    throw new HalabError(`The exam scored ${report?.points} points.\n${lines}`);
-  return lines;
+  const passed = report !== null && report.points === (mode === 'solved' ? report.maxPoints : 0);
+  return { passed, detail: passed ? lines : `The exam scored ${report?.points} points.\n${lines}` };
 }
 
 /**
- * Grades the reference solution with a mistake, and returns one line for each lost criterion.
+ * Grades the reference solution with a mistake, and gives one line for each lost criterion.
  * @throws HalabError if other criteria are lost than the mistake lists.
  */
 const testMistake = (
@@ -111,7 +102,7 @@ const testMistake = (
   exam: Exam,
   { steps, loses }: Exam['mistakes'][number],
   options: SeededSmokeOptions,
-): Promise<string> =>
+): Promise<Outcome> =>
   withLock(labName, 'running the smoke test', async () => {
     const grade = async () => {
       const session = await resetToExam(labName, exam, options);
@@ -128,5 +119,5 @@ const testMistake = (
       throw new HalabError(['A criterion could not be checked.', ...lines].join('\n'));
     if (lostIds.toSorted().join() !== loses.toSorted().join())
       throw new HalabError([`Expected to lose ${loses.join(', ')}.`, ...lines].join('\n'));
-    return lines.join('\n');
+    return { passed: true, detail: lines.join('\n') };
   });

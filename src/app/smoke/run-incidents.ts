@@ -16,30 +16,14 @@ import { type PrepareOptions, prepareIncident } from '../incidents/prepare.ts';
 import type { Grade } from '../incidents/requirements.ts';
 import { runIncidentSteps } from '../incidents/steps.ts';
 import type { SmokeLab } from './orchestrate.ts';
-import {
-  createCaseRunner,
-  planSeededLab,
-  type SeededSmokeOptions,
-  type SeededSmokeSettings,
-} from './seeded-run.ts';
-
-/**
- * Returns the incidents of a course that the names select, or all of them if there is no name.
- * @throws HalabError (exit 2) if a name is unknown, or the course has no incidents.
- */
-async function selectSmokeIncidents(
-  labName: string,
-  names: readonly string[],
-  options: Pick<SeededSmokeOptions, 'course' | 'seed'>,
-): Promise<Incident[]> {
-  const all = await loadCatalog(readLabOrStub(labName), options);
-  const filters = names.length === 0 ? [{}] : names.map((name) => ({ name }));
-  return [...new Set(filters.flatMap((filter) => filterIncidents(all, filter)))];
-}
+import type { Outcome } from './results.ts';
+import { createCaseRunner } from './run-case.ts';
+import { planSeededLab, type SeededSmokeOptions, type SeededSmokeSettings } from './seeded-run.ts';
 
 /**
  * Plans the test of incidents on VMs: the symptom appears, the grading refuses the broken cluster
  * and each wrong fix, and it accepts each repair.
+ * @param names Select the incidents. An empty list selects all incidents of the course.
  * @throws HalabError (exit 2) if a name is unknown, or the course has no incidents.
  */
 export async function planIncidentSmoke(
@@ -47,7 +31,9 @@ export async function planIncidentSmoke(
   names: readonly string[],
   settings: SeededSmokeSettings,
 ): Promise<SmokeLab[]> {
-  const incidents = await selectSmokeIncidents(labName, names, settings);
+  const all = await loadCatalog(readLabOrStub(labName), settings);
+  const filters = names.length === 0 ? [{}] : names.map((name) => ({ name }));
+  const incidents = [...new Set(filters.flatMap((filter) => filterIncidents(all, filter)))];
   return [
     planSeededLab(labName, incidents, settings, (incident, options) =>
       withLock(labName, 'running the smoke test', () => testIncident(labName, incident, options)),
@@ -60,33 +46,32 @@ const PLANTED_CHECKPOINT = 'planted';
 async function testIncident(labName: string, incident: Incident, options: SeededSmokeOptions) {
   const { emit, signal, flavour } = options;
   const runCase = createCaseRunner(incident.id, options);
-  const session = await runCase('the symptom appears', async () => {
-    const prepared = await prepareIncident(labName, incident, options);
-    return [prepared, `Seed ${options.seed}; the service ran on ${incident.primary}.`];
+  let planted: Session | undefined;
+  await runCase('the symptom appears', async () => {
+    planted = await prepareIncident(labName, incident, options);
+    const detail = `Seed ${options.seed}; the service ran on ${incident.primary}.`;
+    return { passed: true, detail };
   });
-  if (session === null) return;
-  await runCase("the debrief's evidence is on the VMs", async () => [
-    true,
-    await verifyEvidence(session, incident),
-  ]);
+  const session = planted;
+  if (session === undefined) return;
+  await runCase("the debrief's evidence is on the VMs", () => verifyEvidence(session, incident));
   await runCase('the grading refuses the broken cluster', async () => {
     let grade = await evaluateRepair(session, incident, options);
     if (grade.status === 'unknown') grade = await evaluateRepair(session, incident, options);
-    if (grade.status !== 'failed') throw new HalabError(describeGrade(grade));
-    return [true, describeGrade(grade)];
+    return { passed: grade.status === 'failed', detail: describeGrade(grade) };
   });
   const isSaved = await runCase('the broken cluster is saved', async () => {
     await saveCurrentWork(session, PLANTED_CHECKPOINT, emit);
-    return [true, 'Each fix starts from this checkpoint.'];
+    return { passed: true, detail: 'Each fix starts from this checkpoint.' };
   });
-  if (isSaved === null) return;
+  if (!isSaved) return;
   for (const [index, fix] of listFixes(incident, flavour).entries())
     await runCase(fix.name, async () => {
       if (index > 0) await restoreCheckpoint(session, PLANTED_CHECKPOINT, emit);
       const grade = await gradeFix(session, incident, fix, { emit, signal });
       if (!isExpected(grade, fix.refusedBy))
         throw new HalabError(`Expected ${fix.refusedBy ?? 'a pass'}. ${describeGrade(grade)}`);
-      return [true, describeGrade(grade)];
+      return { passed: true, detail: describeGrade(grade) };
     });
 }
 
@@ -125,7 +110,7 @@ function listFixes({ wrongFixes, repair, otherRepairs }: Incident, flavour: Flav
  * Runs the commands that a debrief shows, and returns their output.
  * @throws HalabError if the output differs from the debrief's.
  */
-async function verifyEvidence({ shell }: Session, { debrief }: Incident): Promise<string> {
+async function verifyEvidence({ shell }: Session, { debrief }: Incident): Promise<Outcome> {
   const outputs: string[] = [];
   const missing: string[] = [];
   for (const { on, run, output } of debrief.evidence) {
@@ -134,7 +119,7 @@ async function verifyEvidence({ shell }: Session, { debrief }: Incident): Promis
     missing.push(findMissingOutput(output.split('\n'), stdout) ?? '');
   }
   const transcript = outputs.join('\n');
-  if (missing.join('') === '') return transcript;
+  if (missing.join('') === '') return { passed: true, detail: transcript };
   throw new HalabError(`The output lacks: ${missing.join(' ').trim()}\n${transcript}`);
 }
 

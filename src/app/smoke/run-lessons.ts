@@ -4,10 +4,7 @@ import type { ClusterState } from '../../cluster/state.ts';
 import type { Drill, Lesson, Task } from '../../course/model/lesson.ts';
 import { getPrerequisites } from '../../course/progress/progress.ts';
 import { abortOn } from '../../trial/cluster-handle.ts';
-import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
-import { describeOverload, watchLoadPerCore } from '../../util/host-speed.ts';
-import { throwIfAborted } from '../../util/interruption.ts';
 import type { Session } from '../course/session.ts';
 import { runDrill } from '../drills/run.ts';
 import { defaultFlavour } from '../images/identity.ts';
@@ -40,10 +37,11 @@ import {
   selectDrills,
   selectUndoSteps,
 } from './plan.ts';
-import { haveAllPassed, type Outcome, type SmokeResult } from './results.ts';
+import type { Outcome, SmokeResult } from './results.ts';
+import { type CaseOptions, type CaseOutcome, createCaseRunner, type RunCase } from './run-case.ts';
 import { runUndoSteps } from './undo-steps.ts';
 
-export interface RunOptions extends SolveMode {
+export interface RunOptions extends SolveMode, CaseOptions {
   readonly emit: Emit;
   /** Whether to save a checkpoint at the start of each lesson. */
   readonly keepStarts: boolean;
@@ -51,10 +49,6 @@ export interface RunOptions extends SolveMode {
   readonly rebuild: () => Promise<Session>;
   /** Null or absent if lessons must not start from lab images. */
   readonly images?: ImageSource | null;
-  readonly onResult: (result: SmokeResult) => void;
-  /** Called on the first failure, before anything changes the VMs again. */
-  readonly onFailure: () => Promise<void>;
-  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -73,81 +67,28 @@ export async function runLessons(
   options: RunOptions,
 ): Promise<SmokeResult[]> {
   const results: SmokeResult[] = [];
+  const onResult = (result: SmokeResult): void => {
+    results.push(result);
+    options.onResult(result);
+  };
   let session = initialSession;
   /** The lessons that are solved on the VMs, or null if the state of the VMs is unknown. */
-  let solved: ReadonlySet<string> | null = null;
+  let solved: string[] | null = null;
   for (const lesson of lessons) {
-    const runCase = createCaseRunner(lesson, results, options);
-    const reached = await reachLessonStart(session, lesson, solved, options, runCase);
-    if (reached !== null) {
-      session = reached.session;
-      solved = new Set([...reached.solved, lesson.id]);
+    const runCase = createCaseRunner(lesson.id, { ...options, onResult });
+    const prepared = await reachLessonStart(session, lesson, solved, options, runCase);
+    session = prepared ?? session;
+    if (prepared !== null && (await runLesson(session, lesson, options, runCase))) {
+      solved ??= [];
+      solved.push(lesson.id, ...getPrerequisites(session.course, lesson).map(({ id }) => id));
+    } else {
+      solved = null;
+      const reason = `"${results.findLast(({ passed }) => !passed)?.name}" failed`;
+      for (const skipped of buildSkippedResults(lesson, options, results, reason))
+        onResult(skipped);
     }
-    if (reached !== null && (await runLesson(session, lesson, options, runCase))) continue;
-    reportSkipped(lesson, results, options);
-    solved = null;
   }
   return results;
-}
-
-/** An outcome. A drill adds its own description of host overload while its fault was active. */
-type CaseOutcome = Outcome & { readonly overload?: string | null };
-
-/** Runs one test case, stores and reports its result, and returns whether it passed. */
-type RunCase = (name: string, work: () => Promise<CaseOutcome>) => Promise<boolean>;
-
-const createCaseRunner =
-  (lesson: Lesson, results: SmokeResult[], { signal, onResult, onFailure }: RunOptions): RunCase =>
-  async (name, work) => {
-    throwIfAborted(signal, createInterruptedError);
-    const startedAtMs = performance.now();
-    const outcome = await captureOutcome(work);
-    // An interrupted wait says nothing about the lesson.
-    if (!outcome.passed) throwIfAborted(signal, createInterruptedError);
-    const seconds = (performance.now() - startedAtMs) / 1000;
-    const result = { lesson: lesson.id, name, seconds, ...outcome };
-    const isFirstFailure = !result.passed && haveAllPassed(results);
-    results.push(result);
-    onResult(result);
-    if (isFirstFailure) await onFailure();
-    return result.passed;
-  };
-
-const createInterruptedError = (): HalabError =>
-  new HalabError('The smoke test was interrupted.', { exitCode: ExitCode.interrupted });
-
-/**
- * Runs a test case and returns its outcome. A thrown HalabError becomes a failed outcome. If the
- * test case fails while the host is overloaded, the failure text also mentions the overload.
- */
-async function captureOutcome(work: () => Promise<CaseOutcome>): Promise<Outcome> {
-  const { value, loadPerCore } = await watchLoadPerCore(() =>
-    work().catch((error: unknown): Outcome => {
-      if (!(error instanceof HalabError) || error.exitCode === ExitCode.interrupted) throw error;
-      return { passed: false, detail: [error.message, error.reason].filter(Boolean).join('\n') };
-    }),
-  );
-  const { overload: drillOverload, ...outcome }: CaseOutcome = value;
-  const overload = outcome.passed ? null : (drillOverload ?? describeOverload(loadPerCore));
-  return overload === null ? outcome : { ...outcome, detail: `${outcome.detail}\n${overload}` };
-}
-
-/** Reports a "skipped" result for each of the lesson's test cases that did not run. */
-function reportSkipped(
-  lesson: Lesson,
-  results: SmokeResult[],
-  { by, flavour, onResult }: RunOptions,
-): void {
-  const failedCase = results.findLast(({ passed }) => !passed)?.name ?? '';
-  for (const skipped of buildSkippedResults(
-    lesson,
-    { by, flavour },
-    results,
-    `"${failedCase}" failed`,
-  )) {
-    results.push(skipped);
-    onResult(skipped);
-  }
 }
 
 /**
@@ -158,13 +99,13 @@ function reportSkipped(
 async function reachLessonStart(
   initialSession: Session,
   lesson: Lesson,
-  solved: ReadonlySet<string> | null,
+  solved: readonly string[] | null,
   options: RunOptions,
   runCase: RunCase,
-): Promise<{ session: Session; solved: ReadonlySet<string> } | null> {
+): Promise<Session | null> {
   const prerequisiteOptions = { ...options, flavour: defaultFlavour };
   const prerequisites = getPrerequisites(initialSession.course, lesson);
-  const missing = prerequisites.filter(({ id }) => solved?.has(id) !== true);
+  const missing = prerequisites.filter(({ id }) => !solved?.includes(id));
   let session = initialSession;
   const reach = async (): Promise<Outcome> => {
     if (solved === null) session = await resetToLessonStart(session, lesson, prerequisiteOptions);
@@ -175,18 +116,16 @@ async function reachLessonStart(
     }
     return { passed: true, detail: '' };
   };
-  if (solved === null || missing.length > 0) {
-    if (!(await runCase(caseNames.start, reach))) return null;
-  } else {
-    // When the previous lesson leads straight to this one, report only a failure.
-    try {
-      await reach();
-    } catch (error) {
-      await runCase(caseNames.start, () => Promise.reject(error));
-      return null;
-    }
+  if (solved === null || missing.length > 0)
+    return (await runCase(caseNames.start, reach)) ? session : null;
+  // When the previous lesson leads straight to this one, report only a failure.
+  try {
+    await reach();
+    return session;
+  } catch (error) {
+    await runCase(caseNames.start, () => Promise.reject(error));
+    return null;
   }
-  return { session, solved: new Set([...(solved ?? []), ...prerequisites.map(({ id }) => id)]) };
 }
 
 /**
@@ -198,35 +137,29 @@ async function runLesson(
   session: Session,
   lesson: Lesson,
   options: RunOptions,
-  runCase: RunCase,
+  reportCase: RunCase,
 ): Promise<boolean> {
   const { emit, signal } = options;
-  /** The last polled state, or null if the VMs may have changed since. */
+  /** The state that the last test case has polled, or null if the VMs may have changed since. */
   let knownState: ClusterState | null = null;
-  const remember = ({ state, ...outcome }: ObservedOutcome): Outcome => {
-    knownState = state;
-    return outcome;
-  };
-  const enter = async () => remember(await checkEntry(session, lesson, signal));
-  if (!(await runCase(caseNames.entry, enter))) return false;
-  const testTask = async (task: Task, next: readonly CheckSpec[] = []): Promise<boolean> => {
-    const undos = selectUndoSteps(task, options);
-    await runCase(caseNames.before(task), () =>
-      verifyTaskUnsolved(session, task, knownState, signal),
-    );
-    const isSolved = await runCase(caseNames.after(task, options), async () =>
-      remember(await solveTask(session, task, options, undos.length === 0 ? next : [])),
-    );
-    if (!isSolved) return false;
-    if (undos.length === 0) return true;
-    const undone = await runUndoSteps(session, task, {
-      emit,
-      nextChecks: next,
-      runCase,
-      signal,
+  const runCase = (name: string, work: () => Promise<CaseOutcome & Partial<ObservedOutcome>>) => {
+    knownState = null;
+    return reportCase(name, async () => {
+      const { state = null, ...outcome } = await work();
+      knownState = state;
+      return outcome;
     });
-    knownState = undone.knownState;
-    return undone.solved;
+  };
+  if (!(await runCase(caseNames.entry, () => checkEntry(session, lesson, signal)))) return false;
+  const testTask = async (task: Task, nextChecks: readonly CheckSpec[] = []): Promise<boolean> => {
+    const hasUndoSteps = selectUndoSteps(task, options).length > 0;
+    const state = knownState;
+    await runCase(caseNames.before(task), () => verifyTaskUnsolved(session, task, state, signal));
+    const isSolved = await runCase(caseNames.after(task, options), () =>
+      solveTask(session, task, options, hasUndoSteps ? [] : nextChecks),
+    );
+    if (!isSolved || !hasUndoSteps) return isSolved;
+    return runUndoSteps(session, task, { emit, nextChecks, runCase, signal });
   };
   for (const [index, task] of lesson.tasks.entries())
     if (!(await testTask(task, lesson.tasks[index + 1]?.checks))) return false;
@@ -239,7 +172,6 @@ async function runLesson(
   if (!drillResults.every(Boolean)) return false;
   const { challenge } = lesson;
   if (challenge === undefined) return true;
-  knownState = null;
   const pass = (): Outcome => ({ passed: true, detail: '' });
   return (
     (await runCase(caseNames.challengeStart, () =>

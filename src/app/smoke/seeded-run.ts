@@ -1,9 +1,7 @@
 import type { Flavour } from '../../course/model/flavours.ts';
-import { ExitCode, HalabError } from '../../util/errors.ts';
-import { throwIfAborted } from '../../util/interruption.ts';
 import { ensureIncidentLab } from '../incidents/prepare.ts';
-import { saveFailureReport } from './failure-report.ts';
 import type { SmokeContext, SmokeLab } from './orchestrate.ts';
+import { createSkippedResult } from './results.ts';
 
 // What the smoke tests of incidents and of exams have in common.
 
@@ -13,10 +11,7 @@ export interface SeededSmokeSettings {
   readonly seed: number;
 }
 
-export interface SeededSmokeOptions extends SeededSmokeSettings, SmokeContext {
-  /** Runs after each failed case. If a cause could not be planted, the VMs are already restored. */
-  readonly onFailure: () => Promise<void>;
-}
+export type SeededSmokeOptions = SeededSmokeSettings & SmokeContext;
 
 /** Plans a lab that tests incidents or exams one after another. */
 export const planSeededLab = <Subject extends { readonly id: string }>(
@@ -29,50 +24,10 @@ export const planSeededLab = <Subject extends { readonly id: string }>(
   purpose: 'incident-smoke',
   create: () => ensureIncidentLab(labName, 'incident-smoke'),
   async runTests(context) {
-    // Later failures may follow from the first, so they do not replace its report.
-    let report: Promise<void> | undefined;
-    const onFailure = () => (report ??= saveFailureReport(labName, context.emit));
-    for (const subject of subjects) await test(subject, { ...settings, ...context, onFailure });
+    for (const subject of subjects) await test(subject, { ...settings, ...context });
   },
   listSkipped: (results) =>
     subjects
       .filter(({ id }) => !results.some(({ lesson }) => lesson === id))
-      .map(({ id }) => ({
-        lesson: id,
-        name: 'all test cases',
-        passed: false,
-        isSkipped: true,
-        detail: 'skipped because its lab stopped early',
-        seconds: 0,
-      })),
+      .map(({ id }) => createSkippedResult(id, 'all test cases', 'its lab stopped early')),
 });
-
-/**
- * Returns a function that runs one test case and reports its result. A case returns a value and its
- * evidence, or throws a HalabError. The function returns that value, or null if the case failed.
- * @param id The incident or exam that is being tested.
- */
-export const createCaseRunner =
-  (id: string, { onResult, onFailure, signal }: SeededSmokeOptions) =>
-  async <Value>(name: string, run: () => Promise<[Value, string]>): Promise<Value | null> => {
-    const startedAt = performance.now();
-    const report = (passed: boolean, detail: string): void =>
-      onResult({
-        lesson: id,
-        name,
-        passed,
-        detail,
-        seconds: (performance.now() - startedAt) / 1000,
-      });
-    try {
-      const [value, evidence] = await run();
-      report(true, evidence);
-      return value;
-    } catch (error) {
-      if (!(error instanceof HalabError) || error.exitCode === ExitCode.interrupted) throw error;
-      throwIfAborted(signal);
-      report(false, `${error.message} ${error.reason ?? ''}`.trim());
-      await onFailure();
-      return null;
-    }
-  };

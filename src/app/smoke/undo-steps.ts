@@ -1,5 +1,4 @@
 import type { CheckSpec } from '../../checks/index.ts';
-import type { ClusterState } from '../../cluster/state.ts';
 import { REDO_CONFIGURATION, type Task, type UndoStep } from '../../course/model/lesson.ts';
 import type { Emit } from '../../util/events.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
@@ -12,11 +11,11 @@ import type { Session } from '../course/session.ts';
 import { runSteps } from '../tasks/solve.ts';
 import { verifyTaskUnsolved, waitUntilTaskSolved } from './expectations.ts';
 import { caseNames } from './plan.ts';
-import type { Outcome } from './results.ts';
+import type { RunCase } from './run-case.ts';
 
 interface UndoOptions {
   readonly emit: Emit;
-  readonly runCase: (name: string, work: () => Promise<Outcome>) => Promise<boolean>;
+  readonly runCase: RunCase;
   /** The checks of the next task. The last poll also collects what they need. */
   readonly nextChecks: readonly CheckSpec[];
   readonly signal?: AbortSignal | undefined;
@@ -32,15 +31,13 @@ const solvedCheckpoint = 'smoke-solved';
  *
  * If a step has no `redo` script, the VMs are restored from a checkpoint (VM snapshots) instead. On
  * emulated VMs, this is several times slower, because QEMU must translate all guest code again.
- * @returns An object with two fields. `solved` is true if the task is solved at the end.
- * `knownState` is the last cluster state that was read, or null if a checkpoint was restored or
- * there were no steps.
+ * @returns True if the task is solved at the end.
  */
 export async function runUndoSteps(
   session: Session,
   task: Task,
   { emit, runCase, nextChecks, signal }: UndoOptions,
-): Promise<{ readonly solved: boolean; readonly knownState: ClusterState | null }> {
+): Promise<boolean> {
   const undo = async (step: UndoStep): Promise<void> => {
     await runCase(caseNames.undone(task, step.description), async () => {
       if (step.redo === REDO_CONFIGURATION)
@@ -56,7 +53,6 @@ export async function runUndoSteps(
 
   const withoutRedo = task.undo.filter((step) => step.redo === undefined);
   const lastWithRedo = task.undo.findLast((step) => step.redo !== undefined);
-  let knownState: ClusterState | null = null;
 
   for (const step of task.undo) {
     const { redo } = step;
@@ -65,19 +61,12 @@ export async function runUndoSteps(
     const run = redo === REDO_CONFIGURATION ? loadRestoreScript() : redo;
     const solved = await runCase(caseNames.redone(task, step.description), async () => {
       await runSteps(session, [{ ...step, run }], `Restoring ${step.description}`);
-      const { state, ...outcome } = await waitUntilTaskSolved(
-        session,
-        task,
-        step === lastWithRedo ? nextChecks : [],
-        signal,
-      );
-      knownState = state;
-      return outcome;
+      return waitUntilTaskSolved(session, task, step === lastWithRedo ? nextChecks : [], signal);
     });
-    if (!solved) return { solved, knownState };
+    if (!solved) return false;
   }
 
-  if (withoutRedo.length === 0) return { solved: true, knownState };
+  if (withoutRedo.length === 0) return true;
   await deleteCheckpoints(session, [solvedCheckpoint]);
   await saveCheckpoint(session, { name: solvedCheckpoint, lesson: null, builtFrom: null }, emit);
   for (const step of withoutRedo) {
@@ -85,7 +74,7 @@ export async function runUndoSteps(
     await restoreCheckpoint(session, solvedCheckpoint, emit);
   }
   await deleteCheckpoints(session, [solvedCheckpoint]);
-  return { solved: true, knownState: null };
+  return true;
 }
 
 const savedCibPath = '/run/halab-kept.xml';

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Session } from '../../../src/app/course/session.ts';
+import type { ObservedOutcome } from '../../../src/app/smoke/expectations.ts';
 import type { Outcome } from '../../../src/app/smoke/results.ts';
 import { runUndoSteps } from '../../../src/app/smoke/undo-steps.ts';
 import type { ClusterState } from '../../../src/cluster/state.ts';
@@ -44,12 +45,14 @@ async function run(
   undo: readonly UndoStep[],
 ): Promise<{ solved: boolean; knownState: ClusterState | null; results: string[] }> {
   const results: string[] = [];
-  const runCase = async (name: string, work: () => Promise<Outcome>): Promise<boolean> => {
-    const { passed } = await work();
+  let knownState: ClusterState | null = null;
+  const runCase = async (name: string, work: () => Promise<Outcome & Partial<ObservedOutcome>>) => {
+    const { passed, state = null } = await work();
+    knownState = state;
     results.push(`${passed ? 'ok' : 'not ok'} ${name}`);
     return passed;
   };
-  const { solved, knownState } = await runUndoSteps(createSession(), vipTask(undo), {
+  const solved = await runUndoSteps(createSession(), vipTask(undo), {
     emit: () => {},
     runCase,
     nextChecks: [],

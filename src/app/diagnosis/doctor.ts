@@ -1,13 +1,12 @@
 import { observe } from '../../cluster/observe.ts';
 import { createEngine } from '../../lab/engine/create-engine.ts';
-import { createManualFix, type DoctorResult } from '../../lab/host/doctor-result.ts';
+import type { DoctorResult } from '../../lab/host/doctor-result.ts';
 import { createSshShell } from '../../lab/ssh/ssh.ts';
 import { type Lab, runsIncidents } from '../../lab/state/lab.ts';
-import { halabCommand } from '../../util/halab-command.ts';
 import { runLocally } from '../../util/local-runner.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
 import { findOverdueFaults } from '../lab/active-faults.ts';
-import { diagnoseIncidentLab, diagnoseLabFacts } from './diagnose.ts';
+import { diagnoseIncidentLab, diagnoseLabFacts, toWarning } from './diagnose.ts';
 import { diagnoseFailover } from './failover.ts';
 import { readVitals } from './vitals.ts';
 
@@ -25,31 +24,25 @@ export async function diagnoseLab(lab: Lab, isHostReady: boolean): Promise<Docto
  * fault is overdue if the lab's state file still lists it as active after that time.
  */
 const diagnoseOverdueFaults = ({ state }: Lab): DoctorResult[] =>
-  findOverdueFaults(state, new Date()).map(({ kind, machine, until }) => ({
-    id: `fault-${kind}-${machine}`,
-    title: machine,
-    status: 'warning',
-    found: `the injected fault "${kind}" is still listed as active, but it should have ended at ${until === null ? '' : formatTimeOfDay(until)}`,
-    needed: 'the fault must be reverted',
-    fix: {
+  findOverdueFaults(state, new Date()).map(({ kind, machine, until }) =>
+    toWarning(state.name, machine, {
+      id: `fault-${kind}-${machine}`,
+      found: `the injected fault "${kind}" is still listed as active, but it should have ended at ${until === null ? '' : formatTimeOfDay(until)}`,
+      needed: 'the fault must be reverted',
       explanation:
         'The fault is still recorded as active. You can safely revert the fault, even if it has already ended.',
-      packages: [],
-      commands: [halabCommand(state.name, `fault --undo ${kind} ${machine}`)],
-    },
-  }));
+      commands: [`fault --undo ${kind} ${machine}`],
+    }),
+  );
 
-const createDaemonResult = (labName: string): DoctorResult => ({
-  id: 'daemon',
-  title: 'Virtual switch and fence device',
-  status: 'warning',
-  found: "the lab's daemon is not running",
-  needed: 'the daemon must serve the virtual switch and the fence device',
-  fix: createManualFix(
-    'To restart the daemon, run any halab command that uses the cluster.',
-    halabCommand(labName, 'up'),
-  ),
-});
+const createDaemonResult = (labName: string): DoctorResult =>
+  toWarning(labName, 'Virtual switch and fence device', {
+    id: 'daemon',
+    found: "the lab's daemon is not running",
+    needed: 'the daemon must serve the virtual switch and the fence device',
+    explanation: 'To restart the daemon, run any halab command that uses the cluster.',
+    commands: ['up'],
+  });
 
 /**
  * Queries the power state and health of each VM once, and returns the problems found with the
@@ -59,13 +52,12 @@ async function diagnoseMachines(lab: Lab): Promise<DoctorResult[]> {
   const shell = createSshShell(lab, runLocally);
   const engine = createEngine(lab, runLocally);
   const daemonResults = engine.isPrepared() ? [] : [createDaemonResult(lab.state.name)];
-  if (runsIncidents(lab.state)) {
-    const facts = { labName: lab.state.name, machines: lab.machines };
+  const facts = { labName: lab.state.name, machines: lab.machines };
+  if (runsIncidents(lab.state))
     return [
       ...daemonResults,
       ...diagnoseIncidentLab({ ...facts, power: await engine.getStates() }),
     ];
-  }
   const [power, state, vitals] = await Promise.all([
     engine.getStates(),
     observe(shell, lab.machines),
@@ -73,7 +65,7 @@ async function diagnoseMachines(lab: Lab): Promise<DoctorResult[]> {
   ]);
   return [
     ...daemonResults,
-    ...diagnoseLabFacts({ labName: lab.state.name, machines: lab.machines, power, state, vitals }),
+    ...diagnoseLabFacts({ ...facts, power, state, vitals }),
     ...(await diagnoseFailover(lab, shell, state)),
   ];
 }

@@ -1,9 +1,9 @@
-import { drawTimeline, type TimelineRow } from '../../src/app/drills/timeline.ts';
 import { buildOutageRows, outageColumns } from '../../src/app/smoke/outage-table.ts';
 import type { SmokeResult } from '../../src/app/smoke/results.ts';
 import type { Flavour } from '../../src/course/model/flavours.ts';
 import type { Drill, OutageSpec } from '../../src/course/model/lesson.ts';
 import { OUTAGE_PHASES, type OutageBreakdown } from '../../src/util/events.ts';
+import { drawTimeline, type TimelineRow } from './outage-chart.ts';
 
 /** The page's table also says when each drill was measured, and has a note about the drill. */
 const pageColumns = [...outageColumns, 'measured', 'note'];

@@ -1,6 +1,6 @@
 import { XMLParser } from 'fast-xml-parser';
 import { expect, it } from 'vitest';
-import { drawTimeline } from '../../../src/app/drills/timeline.ts';
+import { drawTimeline } from '../../scripts/docs/outage-chart.ts';
 
 interface Rect {
   readonly x: number;

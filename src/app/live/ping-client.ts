@@ -86,7 +86,7 @@ export class PingClient {
     }: { connected(): string[]; onChange(): void; signal: AbortSignal },
   ): Promise<void> {
     const replaced = new AbortController();
-    await shell.runAsRoot(from, `exec ${buildPingCommand(this.lab.variables.vip, 1)}`, {
+    await shell.runAsRoot(from, `exec ${buildPingCommand(this.lab.variables.vip)}`, {
       onLine: (line) => {
         const sample = parsePingSample(line);
         if (this.selectSource(connected()) !== from) replaced.abort();

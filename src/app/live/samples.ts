@@ -1,5 +1,3 @@
-import type { PingSample } from './ping.ts';
-
 /** The result of one ping. `skipped` means that no machine could ping in that second. */
 export type SampleResult = 'answered' | 'lost' | 'skipped';
 
@@ -13,8 +11,7 @@ const MAX_SAMPLES = 600;
  * Returns the ping history with a new result appended. A late reply to a ping that was already
  * counted as lost adds no entry. Instead, the existing entry is marked as answered.
  */
-export function addSample(samples: Samples, { sequence, receivedAt }: PingSample): Samples {
-  const result: SampleResult = receivedAt === null ? 'lost' : 'answered';
+export function addSample(samples: Samples, { sequence, result }: Samples[number]): Samples {
   // Samples before a gap came from an earlier ping process, which used the same sequence numbers.
   const gapIndex = samples.findLastIndex((sample) => sample.result === 'skipped');
   const matchIndex = samples.findLastIndex(

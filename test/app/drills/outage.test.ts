@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { evaluateOutage } from '../../../src/app/drills/client.ts';
-import type { Outage } from '../../../src/app/drills/outage.ts';
-import { computeOutage, toClientSpec } from '../../../src/app/drills/outage.ts';
+import { computeOutage, type Outage, toClientSpec } from '../../../src/app/drills/outage.ts';
 import { buildPingCommand } from '../../../src/app/live/ping.ts';
 import { formatVerdict } from '../../../src/checks/verdict.ts';
 import type { OutageSpec } from '../../../src/course/model/lesson.ts';
@@ -13,8 +12,8 @@ const evaluate = (outage: Outage, spec: OutageSpec) =>
   formatVerdict(evaluateOutage(outage, spec, 'storage'), 'test');
 
 it('quotes the address in the ping command', () => {
-  expect(buildPingCommand('192.168.56.100', 1)).toBe('ping -n -D -O -i 1 192.168.56.100');
-  expect(buildPingCommand('192.168.56.100; reboot', 1)).toBe(
+  expect(buildPingCommand('192.168.56.100')).toBe('ping -n -D -O -i 1 192.168.56.100');
+  expect(buildPingCommand('192.168.56.100; reboot')).toBe(
     "ping -n -D -O -i 1 '192.168.56.100; reboot'",
   );
 });

@@ -92,9 +92,9 @@ it("takes a drill's title from the lesson that was entered last before the drill
 });
 
 describe('ping samples', () => {
-  const lost = (sequence: number) => ({ sequence, receivedAt: null });
-  const answered = (sequence: number) => ({ sequence, receivedAt: 1 });
-  const getResults = (given: readonly { sequence: number; receivedAt: number | null }[]) =>
+  const lost = (sequence: number) => ({ sequence, result: 'lost' as const });
+  const answered = (sequence: number) => ({ sequence, result: 'answered' as const });
+  const getResults = (given: Samples) =>
     given.reduce(addSample, [] as Samples).map(({ result }) => result);
 
   it('count a late reply as answered', () => {

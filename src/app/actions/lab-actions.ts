@@ -4,6 +4,7 @@ import type { Progress } from '../../course/progress/progress.ts';
 import type { DoctorResult } from '../../lab/host/doctor-result.ts';
 import type { Machine } from '../../lab/state/machine.ts';
 import type { Topology } from '../../lab/state/topology.ts';
+import type { SettleResult } from '../../trial/settle.ts';
 import type { Emit } from '../../util/events.ts';
 import type { DrillResult } from '../drills/run.ts';
 import type { ResetPlan } from '../lessons/reset-lesson.ts';
@@ -130,12 +131,7 @@ export interface LabActions {
     onWait: (reason: string) => void,
     signal: AbortSignal,
     emit: Emit,
-  ): Promise<{
-    readonly passed: boolean;
-    readonly verdicts: readonly FormattedVerdict[];
-    /** Common mistakes that were detected in addition to the verdicts. */
-    readonly commonMistakes: readonly string[];
-  }>;
+  ): Promise<Pick<SettleResult, 'passed' | 'verdicts' | 'commonMistakes'>>;
   /** Returns how many of the task's hints the learner has seen. */
   countHintsShown(lesson: Lesson, task: Task): number;
   /**

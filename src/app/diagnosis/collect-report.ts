@@ -1,13 +1,12 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { create } from 'tar';
 import { type Lab, labFiles } from '../../lab/state/lab.ts';
 import type { Shell } from '../../lab/state/machine.ts';
 import { HalabError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { describeFailure } from '../../util/local-runner.ts';
 import { tryReadText } from '../../util/read-file.ts';
 import { redact } from '../../util/redact.ts';
-import type { Runner } from '../../util/run.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 import { makeTempDir } from '../../util/temp-dir.ts';
 import { scaleTimeout } from '../../util/timeouts.ts';
@@ -42,19 +41,17 @@ export function parseSchedulerInputs(
 export async function collectReport(
   lab: Lab,
   archive: string,
-  deps: { shell: Shell; run: Runner; facts: Readonly<Record<string, unknown>> },
+  deps: { shell: Shell; facts: Readonly<Record<string, unknown>> },
 ): Promise<string[]> {
   const variables = { timeout_seconds: scaleTimeout(20) };
   const reportScript = loadShellScript('app/diagnosis/scripts/machine-report.sh', variables);
   const schedulerScript = loadShellScript('app/diagnosis/scripts/scheduler-inputs.sh', variables);
-  const scratch = makeTempDir('report');
+  const dir = makeTempDir('report');
   const stem = basename(archive).replace(/\.tar\.gz$/, '');
-  const name = ['', '.', '..'].includes(stem) ? 'halab-report' : stem;
-  const dir = join(scratch, name);
+  const prefix = ['', '.', '..'].includes(stem) ? 'halab-report' : stem;
   const writeRedacted = (file: string, text: string): void =>
     writeFileSync(join(dir, file), redact(text), { mode: 0o600 });
   try {
-    mkdirSync(dir);
     writeRedacted('halab.json', `${JSON.stringify(deps.facts, null, 2)}\n`);
     for (const file of listLabFiles(lab)) {
       const text = tryReadText(file);
@@ -81,26 +78,17 @@ export async function collectReport(
         return [];
       }),
     );
-    const packed = await deps.run([
-      'tar',
-      '--create',
-      '--gzip',
-      '--file',
-      archive,
-      '--directory',
-      scratch,
-      '--',
-      name,
-    ]);
-    if (packed.exitCode !== 0) {
-      throw new HalabError('The report could not be written.', {
-        reason: describeFailure(packed),
-        next: `Choose a file in another directory: ${halabCommand(lab.state.name, 'report FILE')}`,
-      });
-    }
+    await create({ file: archive, cwd: dir, prefix, gzip: true }, readdirSync(dir)).catch(
+      (error: Error) => {
+        throw new HalabError('The report could not be written.', {
+          reason: error.message,
+          next: `Choose a file in another directory: ${halabCommand(lab.state.name, 'report FILE')}`,
+        });
+      },
+    );
     return unreachable.flat();
   } finally {
-    rmSync(scratch, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   }
 }
 

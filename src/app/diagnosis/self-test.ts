@@ -134,11 +134,7 @@ async function saveLogs(results: readonly SelfTestResult[], { emit, run, deps }:
   const lab = readLab(LAB_NAME);
   const archive = join(getHalabHome(), `${LAB_NAME}-failed.tar.gz`);
   const saving = runStep(emit, { step: 'report', title: 'Saving the logs' }, async () => {
-    await collectReport(lab, archive, {
-      shell: deps.createShell(lab, run),
-      run,
-      facts: { results },
-    });
+    await collectReport(lab, archive, { shell: deps.createShell(lab, run), facts: { results } });
     return archive;
   });
   return warnOnFailure(saving, (text) => emit({ type: 'note', code: 'report-failed', text }));

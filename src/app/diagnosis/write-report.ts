@@ -28,7 +28,7 @@ export function writeReport(lab: Lab, archive: string, emit: Emit): Promise<read
       ),
       state: await observe(shell, lab.machines),
     };
-    return collectReport(lab, archive, { shell, run: runLocally, facts });
+    return collectReport(lab, archive, { shell, facts });
   });
 }
 

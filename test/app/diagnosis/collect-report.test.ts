@@ -6,7 +6,6 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { collectReport } from '../../../src/app/diagnosis/collect-report.ts';
 import { createLabState, labFiles, writeLab } from '../../../src/lab/state/lab.ts';
 import type { Shell } from '../../../src/lab/state/machine.ts';
-import { runLocally } from '../../../src/util/local-runner.ts';
 
 let home = '';
 const originalHome = process.env.HALAB_HOME;
@@ -37,7 +36,7 @@ it('writes a report even if a log file vanishes or the log directory is missing'
   symlinkSync('/nowhere', join(labFiles.logs(lab), 'gone.log'));
   writeFileSync(join(labFiles.logs(lab), 'there.log'), 'said\n');
   const archive = join(home, 'a.tar.gz');
-  const deps = { shell: unreachable, run: runLocally, facts: {} };
+  const deps = { shell: unreachable, facts: {} };
   expect(await collectReport(lab, archive, deps)).toEqual(lab.machines.map(({ name }) => name));
   const text = (name: string): string =>
     execFileSync('tar', ['-xzOf', archive, `a/${name}`], { encoding: 'utf8' });
@@ -51,7 +50,6 @@ it('writes a report even if a log file vanishes or the log directory is missing'
 const collectTo = (archive: string) =>
   collectReport(writeLab(createLabState('one')), archive, {
     shell: unreachable,
-    run: runLocally,
     facts: {},
   });
 
@@ -74,5 +72,12 @@ it('explains how to fix a TMPDIR that does not exist', async () => {
   await expect(collectTo(join(home, 'a.tar.gz'))).rejects.toMatchObject({
     exitCode: 3,
     next: expect.stringContaining('Set TMPDIR to a directory'),
+  });
+});
+
+it('suggests another directory if the archive cannot be written', async () => {
+  await expect(collectTo(join(home, 'nope', 'a.tar.gz'))).rejects.toMatchObject({
+    message: 'The report could not be written.',
+    reason: expect.stringContaining('ENOENT'),
   });
 });

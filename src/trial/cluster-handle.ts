@@ -6,6 +6,7 @@ import {
   needsFencingHistory,
   needsMembership,
 } from '../checks/index.ts';
+import { getReachableMachines } from '../checks/machines.ts';
 import { listCheckUnits } from '../checks/units.ts';
 import { FOLLOW_UP_TIMEOUT_MS, MACHINE_TIMEOUT_MS } from '../cluster/collect.ts';
 import { findAgreedDc } from '../cluster/idle.ts';
@@ -131,7 +132,8 @@ export function createCluster(lab: Lab, deps: ClusterDeps, units: readonly strin
       });
       if (!commandsOnly) dc = findAgreedDc(state);
       const seconds = (performance.now() - startedAt) / 1000;
-      const { reachable, unreachable } = groupByReachability(state);
+      const reachable = getReachableMachines(state).map(({ name }) => name);
+      const unreachable = Object.keys(state.machines).filter((name) => !reachable.includes(name));
       logEvent(lab.state.name, { type: 'observed', reachable, unreachable, seconds });
       for (const name of reachable) respondedAt.set(name, sentAt);
       return unreachable.length === 0 ? state : addHostFacts(state);
@@ -161,18 +163,3 @@ export const abortOn = <Handle extends Cluster>(
   observe: (options) => raceWithAbort(() => cluster.observe(options), signal, createError),
   waitForIdle: (seconds) => raceWithAbort(() => cluster.waitForIdle(seconds), signal, createError),
 });
-
-/**
- * Returns two lists of VM names: the VMs that responded when halab read the cluster state, and the
- * VMs that did not respond.
- */
-function groupByReachability({ machines }: ClusterState): {
-  reachable: string[];
-  unreachable: string[];
-} {
-  const names = (reachable: boolean): string[] =>
-    Object.values(machines)
-      .filter((machine) => machine.reachable === reachable)
-      .map(({ name }) => name);
-  return { reachable: names(true), unreachable: names(false) };
-}

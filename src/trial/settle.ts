@@ -148,7 +148,7 @@ async function pollUntilStable(options: Polling): Promise<SettleResult> {
     const seconds = Math.min(remainingSeconds, MAX_IDLE_WAIT_SECONDS);
     if (seconds > 0) await cluster.waitForIdle(seconds);
   };
-  const reportWait = deduplicateWaitReasons(options.onWait);
+  const reported = new Set<string>();
   let previous: readonly Verdict[] | null = null;
   let hadExtraPoll = false;
   if (expectsPass && !options.isIdle) await waitUntilIdle();
@@ -183,7 +183,9 @@ async function pollUntilStable(options: Polling): Promise<SettleResult> {
     hadExtraPoll ||= isTimedOut;
     const failure = verdicts.find((verdict) => !isPassed(verdict));
     if (previous !== null && failure !== undefined) {
-      reportWait(poll.busyReason ?? formatMessage(failure, labName));
+      const reason = poll.busyReason ?? formatMessage(failure, labName);
+      if (!reported.has(reason)) options.onWait?.(reason);
+      reported.add(reason);
     }
     previous = verdicts;
     await Promise.all([
@@ -301,18 +303,6 @@ function getDeadlineSeconds({ passed, state }: Poll, options: Polling): number {
   const hasUnreachable = Object.values(state.machines).some((machine) => !machine.reachable);
   const hasGrace = options.policy === 'expect-pass' && hasUnreachable && !passed;
   return scaleTimeout(options.timeoutSeconds + (hasGrace ? UNREACHABLE_GRACE_SECONDS : 0));
-}
-
-/**
- * Returns a wrapper for the progress callback `onWait`. The wrapper passes each distinct reason to
- * `onWait` once and ignores duplicates.
- */
-function deduplicateWaitReasons(onWait: SettleOptions['onWait']): (reason: string) => void {
-  const reported = new Set<string>();
-  return (reason) => {
-    if (!reported.has(reason)) onWait?.(reason);
-    reported.add(reason);
-  };
 }
 
 /**

@@ -147,7 +147,6 @@ export interface ServiceCondition {
 /** Evaluates checks on an undisturbed cluster as a task does, including the expensive ones. */
 export interface CheckStep {
   readonly type: 'check';
-  readonly phase?: string;
   readonly checks: readonly CheckSpec[];
 }
 

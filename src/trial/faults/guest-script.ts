@@ -73,9 +73,9 @@ export const buildRevertScript = (
 export async function runGuestScript(
   { shell, machine }: Pick<FaultContext, 'shell' | 'machine'>,
   script: string,
-  { message, next, timeoutMs }: { message: string; next: string; timeoutMs: number },
+  { message, next, ...options }: { message: string; next: string; timeoutMs?: number },
 ): Promise<void> {
-  const result = await shell.runAsRoot(machine, script, { timeoutMs });
+  const result = await shell.runAsRoot(machine, script, options);
   if (result.reached && result.exitCode === 0) return;
   throw new HalabError(message, { reason: (result.stderr || result.stdout).trim(), next });
 }
@@ -94,16 +94,6 @@ export const createGuestInjector =
     });
 
 /**
- * Reverts an injected fault by running a shell script in the affected VM. First waits until the VM
- * is reachable, because the cluster may have fenced (rebooted) the VM.
- */
-export const revertInGuest = (
-  kind: string,
-  scripts: GuestScripts,
-  fault: FaultContext,
-): Promise<void> => fault.waitForRecovery([], buildRevertScript(kind, scripts, fault));
-
-/**
  * Builds the `inject` and `revert` functions for a type of fault that needs only shell scripts
  * inside the VM. If such a fault has a duration, a timer in the VM reverts it.
  */
@@ -113,5 +103,6 @@ export const defineGuestFault = (
 ): Pick<FaultKind, 'inject' | 'revert' | 'expiresInGuest'> => ({
   expiresInGuest: true,
   inject: createGuestInjector(kind, scripts),
-  revert: (fault) => revertInGuest(kind, scripts, fault),
+  // The cluster may have fenced the VM, so the script must wait until the VM is reachable.
+  revert: (fault) => fault.waitForRecovery([], buildRevertScript(kind, scripts, fault)),
 });

@@ -1,8 +1,8 @@
 import { findAgent } from '../../../checks/agents/index.ts';
-import type { Shell } from '../../../lab/state/machine.ts';
 import { HalabError } from '../../../util/errors.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
-import type { FaultKind } from '../kind.ts';
+import { runGuestScript } from '../guest-script.ts';
+import type { FaultContext, FaultKind } from '../kind.ts';
 
 export const stopResource = {
   name: 'stop-resource',
@@ -19,8 +19,7 @@ export const stopResource = {
     inProgress: `Stopping ${agent} on ${machine} without telling the cluster`,
     completed: `${agent} was stopped on ${machine} without telling the cluster.`,
   }),
-  inject: ({ labName, shell, machine, parameters: { agent = '', with: parametersJson = '{}' } }) =>
-    killResource(labName, shell, machine, agent, JSON.parse(parametersJson)),
+  inject: killResource,
   // The cluster recovers the resource, which is the point of the drill.
   revert: async () => {},
   expectedOutcomes: [],
@@ -31,23 +30,15 @@ export const stopResource = {
  * removing its IP address.
  * @throws HalabError if halab has no kill script for this resource agent, or if the script fails.
  */
-async function killResource(
-  labName: string,
-  shell: Shell,
-  machine: string,
-  agent: string,
-  parameters: Readonly<Record<string, string>>,
-): Promise<void> {
-  const script = findAgent(agent)?.buildKillScript?.(parameters);
+async function killResource(fault: FaultContext): Promise<void> {
+  const { agent = '', with: parametersJson = '{}' } = fault.parameters;
+  const script = findAgent(agent)?.buildKillScript?.(JSON.parse(parametersJson));
   if (script === undefined)
     throw new HalabError(`A drill cannot stop a resource that uses the resource agent ${agent}.`, {
       next: halabCommand(null, 'lesson lint'),
     });
-  const result = await shell.runAsRoot(machine, script);
-  if (!result.reached || result.exitCode !== 0) {
-    throw new HalabError(`The resource could not be stopped on ${machine}.`, {
-      reason: result.stderr,
-      next: halabCommand(labName, 'status'),
-    });
-  }
+  await runGuestScript(fault, script, {
+    message: `The resource could not be stopped on ${fault.machine}.`,
+    next: halabCommand(fault.labName, 'status'),
+  });
 }

@@ -1,11 +1,10 @@
 import { isAgentForUnit } from '../../../checks/agents/index.ts';
 import { normalizeUnitName } from '../../../checks/agents/service.ts';
 import type { ClusterState } from '../../../cluster/state.ts';
-import type { Shell } from '../../../lab/state/machine.ts';
 import { usageError } from '../../../util/errors.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { shellQuote } from '../../../util/quote.ts';
-import { createGuestInjector, revertInGuest } from '../guest-script.ts';
+import { createGuestInjector } from '../guest-script.ts';
 import type { FaultKind } from '../kind.ts';
 
 const scripts = { buildInject: () => 'systemctl stop "$unit"', revert: 'true' };
@@ -34,37 +33,25 @@ export const stopService = {
         'Use the name that systemctl uses, such as apache2.',
       );
     const unit = normalizeUnitName(name);
-    await assertRunning(labName, shell, machine, unit);
+    // Stopping an inactive unit would have no effect.
+    const test = await shell.runAsRoot(machine, `systemctl is-active --quiet ${shellQuote(unit)}`);
+    if (test.exitCode !== 0)
+      throw usageError(
+        `Cannot stop ${unit} on ${machine}: it is not running there.`,
+        halabCommand(labName, `shell ${machine} -- systemctl status ${unit}`),
+      );
     return { unit };
   },
   inject: createGuestInjector('stop-service', scripts),
   async revert(fault) {
     const { unit = '' } = fault.parameters;
-    await revertInGuest('stop-service', scripts, fault);
+    // The cluster may have fenced the machine.
+    await fault.waitForRecovery([]);
     // Do not start a managed service, because the cluster may run it on another node by now.
     await fault.waitForRecovery(isManagedUnit(await fault.observe(), unit) ? [] : [unit]);
   },
   expectedOutcomes: ['restarted'],
 } as const satisfies FaultKind;
-
-/**
- * Checks that a systemd unit is running on a machine. The fault "stop-service" calls this function
- * first, because stopping an inactive unit would have no effect.
- * @throws HalabError (exit code 2) if the unit is not running.
- */
-async function assertRunning(
-  labName: string,
-  shell: Shell,
-  machine: string,
-  unit: string,
-): Promise<void> {
-  const result = await shell.runAsRoot(machine, `systemctl is-active --quiet ${shellQuote(unit)}`);
-  if (result.exitCode === 0) return;
-  throw usageError(
-    `Cannot stop ${unit} on ${machine}: it is not running there.`,
-    halabCommand(labName, `shell ${machine} -- systemctl status ${unit}`),
-  );
-}
 
 /**
  * Returns true if a cluster resource manages the systemd unit. For example, a resource with the

@@ -31,6 +31,13 @@ export const newMachines = { lesson: null } as const;
 /** The state of the VMs that an image holds. */
 export type ImageTarget = LessonImageTarget | typeof newMachines;
 
+/** An image holds the start of a lesson, so a lesson without tasks stands for any other state. */
+export const createEmptyLesson = (id: string, requires: readonly string[] = []): Lesson => ({
+  ...{ id, title: id, requires, minutes: 1, machines: 2, start: null },
+  ...{ entry: [], tasks: [], drills: [], takeaways: [], manPages: [] },
+  text: { intro: '', tasks: {}, drills: {}, debriefs: {}, summary: '' },
+});
+
 /** Returns the name of a lab's box, even if the lab has not been started yet. */
 export const getBoxName = ({ state }: Lab): string => state.box || getCourseBox(state).name;
 

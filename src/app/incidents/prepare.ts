@@ -19,6 +19,7 @@ import { clearAllFailures, clearFailures, isTimeout } from '../checkpoints/resou
 import { createSession, type Session } from '../course/session.ts';
 import { createImageContext, type ImageContext } from '../images/context.ts';
 import {
+  createEmptyLesson,
   defaultFlavour,
   findBuildRoute,
   findImage,
@@ -180,16 +181,8 @@ export async function listAttemptImageTargets(
  * is then built, saved and shared like any other lab image.
  */
 export function buildImageTarget(course: Course, startingPoint: StartingPoint): LessonImageTarget {
-  const lesson: Lesson = {
-    ...startingPoint,
-    minutes: 0,
-    machines: course.machineCount,
-    tasks: [],
-    drills: [],
-    takeaways: [],
-    manPages: [],
-    text: { intro: '', tasks: {}, drills: {}, debriefs: {}, summary: '' },
-  };
+  const empty = createEmptyLesson(startingPoint.id);
+  const lesson = { ...empty, ...startingPoint, machines: course.machineCount };
   const lessons = [...course.lessons, lesson];
   return { course: { ...course, lessons }, lesson, flavour: defaultFlavour };
 }

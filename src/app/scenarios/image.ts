@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import type { Lesson } from '../../course/model/lesson.ts';
 import { getPrerequisites } from '../../course/progress/progress.ts';
 import type { Scenario } from '../../course/scenario/load.ts';
 import { findBestImage, type Image, listImages, removeImage } from '../../lab/image/store.ts';
@@ -12,6 +11,7 @@ import { enforceImageBudget } from '../images/budget.ts';
 import { ensureImage, saveMachines, startBuildMachines } from '../images/build.ts';
 import type { ImageContext } from '../images/context.ts';
 import {
+  createEmptyLesson,
   defaultFlavour,
   findBuildRoute,
   fitsAccelerator,
@@ -23,13 +23,6 @@ import { markPendingClone } from '../images/start-from-image.ts';
 import type { LabHandle } from '../lab/handle.ts';
 import { listSetupLayers, runSetup } from './setup.ts';
 import { verifyWorking } from './trial.ts';
-
-/** An image holds the start of a lesson, so a lesson without tasks stands for any other state. */
-const createEmptyLesson = (id: string, requires: readonly string[] = []): Lesson => ({
-  ...{ id, title: id, requires, minutes: 1, machines: 2, start: null },
-  ...{ entry: [], tasks: [], drills: [], takeaways: [], manPages: [] },
-  text: { intro: '', tasks: {}, drills: {}, debriefs: {}, summary: '' },
-});
 
 /** Returns the state in which a scenario's own set-up begins. */
 function getBaseTarget({ from }: Scenario): ImageTarget {

@@ -224,14 +224,10 @@ export function configureLab(labName: string, settings: LabSettings, box: Box | 
   assertStateNotLost(labName);
   const planned = planLab(labName, settings);
   if (box !== null) assertBoxHasAddons(box, planned.state.course, planned.state.topology.addons);
-  const size = pickSize(settings);
-  if (labExists(labName)) {
-    const lab = applySize(applyCourse(readLab(labName), planned.state), size);
-    return applyAccelerator(applyBox(lab, box), settings);
-  }
-  const { purpose = 'course' } = settings;
-  const state = { ...planned.state, purpose };
-  return applyAccelerator(applyBox(writeLab(state), box), settings);
+  const lab = labExists(labName)
+    ? applySize(applyCourse(readLab(labName), planned.state), pickSize(settings))
+    : writeLab({ ...planned.state, purpose: settings.purpose ?? 'course' });
+  return applyAccelerator(applyBox(lab, box), settings);
 }
 
 /**

@@ -79,8 +79,6 @@ export interface ResetOptions {
   readonly emit: Emit;
   /** The tool whose solutions are run when the lesson has no checkpoint. */
   readonly flavour: Flavour;
-  /** Set to false to skip saving a checkpoint of the lesson's start. */
-  readonly saveCheckpoint?: boolean;
   /** Recreates all VMs and returns a session on them. Called when no checkpoint is usable. */
   readonly rebuild: () => Promise<Session>;
   /** Null or absent if the reset must not use lab images. */
@@ -94,8 +92,7 @@ export interface ResetOptions {
  *
  * If the lesson has no checkpoint, this may clone the lesson's image (see `shouldCloneImage`).
  * Otherwise it restores an earlier lesson's checkpoint or recreates the VMs. It then runs the
- * solutions of the missing prerequisite lessons and saves a new checkpoint, unless
- * `options.saveCheckpoint` is false.
+ * solutions of the missing prerequisite lessons and saves a new checkpoint.
  * @returns The session to use from now on. This is a new session if the VMs had to be recreated.
  * @throws HalabError if the VMs do not meet the lesson's preconditions afterwards (exit 3), or if
  * the reset is interrupted.
@@ -125,7 +122,7 @@ export async function resetToLessonStart(
   throwIfAborted(signal, () => createInterruptedError(session));
   await runLessonStart(abortSetupOn(currentSession, signal), lesson, emit);
   await assertEntryChecksPass(currentSession, lesson, signal);
-  if (options.saveCheckpoint !== false) await trySaveLessonStart(currentSession, lesson, emit);
+  await trySaveLessonStart(currentSession, lesson, emit);
   return currentSession;
 }
 

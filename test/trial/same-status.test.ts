@@ -1,7 +1,6 @@
 import '../support/shop-mocks.ts';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createSession, type Session } from '../../src/app/course/session.ts';
-import { getDrillStatus } from '../../src/app/drills/drill-status.ts';
 import { runDrill } from '../../src/app/drills/run.ts';
 import { gradeCluster } from '../../src/app/exams/grade.ts';
 import { runFailoverTests } from '../../src/app/incidents/failover-tests.ts';
@@ -64,8 +63,8 @@ const coldStart: ColdStartTrial = {
 
 /** Each function cuts the power to the standby node2, or restarts it, and returns the status. */
 const users = {
-  drill: async () => getDrillStatus(await runDrill(session, drill, getOptions())),
-  'cold start': async () => getDrillStatus(await runDrill(session, coldStart, getOptions())),
+  drill: async () => (await runDrill(session, drill, getOptions())).status,
+  'cold start': async () => (await runDrill(session, coldStart, getOptions())).status,
   async incident() {
     const shop = loadShopIncidents(1)[0] as Incident;
     const requirements = [{ id: 'works', refusal: 'It does not work.', checks }];

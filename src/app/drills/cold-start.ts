@@ -39,6 +39,7 @@ export async function runColdStart(
     );
     const outcome = {
       passed: status === 'passed',
+      status,
       fault,
       verdicts,
       overload,

@@ -179,6 +179,7 @@ function judgeDrill(
   const checked = expectations.flatMap(({ verdicts = [] }) => verdicts);
   return {
     passed: judgement.status === 'passed',
+    status: judgement.status,
     outage,
     verdicts: judgement.verdicts,
     overload: judgement.overload,

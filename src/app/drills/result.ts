@@ -1,4 +1,4 @@
-import type { FormattedVerdict } from '../../checks/verdict.ts';
+import type { FormattedVerdict, VerdictStatus } from '../../checks/verdict.ts';
 import type { OutageExplanation } from '../../cluster/outage/phases.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import type { OutageBreakdown } from '../../util/events.ts';
@@ -22,6 +22,8 @@ export interface ColdStartFailure {
 
 export interface DrillOutcome {
   readonly passed: boolean;
+  /** It is "unknown" for a drill that has not passed only because evidence was missing. */
+  readonly status: VerdictStatus;
   /** One sentence that describes the injected fault. */
   readonly fault: string;
   /** What the client measured, or null if the drill measures no outage. */

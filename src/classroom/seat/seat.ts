@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import type { Logger } from 'pino';
 import * as z from 'zod/mini';
-import { getDrillStatus } from '../../app/drills/drill-status.ts';
 import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { getUsedPercent } from '../../util/free-space.ts';
@@ -173,7 +172,7 @@ export class Seat {
     onAbort(this.interruption.signal, () => void runner.stop());
     const { result } = (await runner.run('drill', request)) as Actions['drill']['response'];
     if (result.passed) return;
-    const outcome = getDrillStatus(result) === 'unknown' ? 'could not be checked' : 'failed';
+    const outcome = result.status === 'unknown' ? 'could not be checked' : 'failed';
     throw new HalabError(`The drill "${result.title}" ${outcome}.`, { exitCode: ExitCode.failed });
   }
 

@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { DRILL_HEADINGS, getDrillStatus } from '../../app/drills/drill-status.ts';
+import { DRILL_HEADINGS } from '../../app/drills/drill-status.ts';
 import { comparePrediction, type Prediction } from '../../app/drills/predictions.ts';
 import { messages } from '../../app/live/messages.ts';
 import type { Actions, DrillView, LessonView, TimelineView } from '../protocol.ts';
@@ -96,8 +96,7 @@ function DrillOutcome({
   name,
   prediction,
 }: Actions['drill']['response'] & { name: string; prediction: Prediction }) {
-  const { fault, outage, verdicts, overload } = result;
-  const status = getDrillStatus(result);
+  const { status, fault, outage, verdicts, overload } = result;
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => {
     // The result often appears just below the visible area. Do not scroll if the user is elsewhere.

@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { getDrillStatus } from '../../../src/app/drills/drill-status.ts';
 import { runDrill } from '../../../src/app/drills/run.ts';
 import { readStateSummary } from '../../../src/app/live/state-summary.ts';
 import { endInspection, startInspection } from '../../../src/app/saved-work/inspection.ts';
@@ -115,7 +114,7 @@ it.each([
   [10_000, 'unknown'],
 ])('reports an unserved client at a load of %i as %s', async (load, status) => {
   Object.assign(world, { load, isServed: false });
-  expect(getDrillStatus(await run())).toBe(status);
+  expect((await run()).status).toBe(status);
 });
 
 it.each([

@@ -18,6 +18,7 @@ vi.mock('../../../src/app/course/course-cache.ts', () => ({
 vi.mock('../../../src/app/drills/run.ts', () => ({
   runDrill: async () => ({
     passed: true,
+    status: 'passed',
     title: '',
     fault: '',
     outage: null,

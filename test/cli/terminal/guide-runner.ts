@@ -249,6 +249,7 @@ function createRecordedActions(scenario: Scenario): LabActions {
         drill: drill.id,
         title: drill.title,
         passed,
+        status: passed ? 'passed' : 'failed',
         fault: 'The power to node1 was cut.',
         overload: null,
         ...(scenario.canInspect && {

@@ -64,6 +64,7 @@ const drill: DrillResult = {
   drill: 'power-cut',
   title: 'Cut the power to the active node',
   passed: true,
+  status: 'passed',
   fault: 'The power to node1 was cut.',
   overload: null,
   answers: {},
@@ -169,7 +170,12 @@ describe('output at 80 columns', () => {
     });
     await expectGolden(
       renderDrill(
-        { ...drill, passed: false, outage: { ...outage, recovered: false, verdict } },
+        {
+          ...drill,
+          passed: false,
+          status: 'failed',
+          outage: { ...outage, recovered: false, verdict },
+        },
         style,
       ),
       'drill-failed',
@@ -257,9 +263,9 @@ describe('renderError', () => {
 });
 
 it('ends a failed drill with the warning about host overload', () => {
-  expect(renderDrill({ ...drill, passed: false, overload: 'Overloaded.' })).toMatch(
-    /Overloaded\.$/,
-  );
+  expect(
+    renderDrill({ ...drill, passed: false, status: 'failed', overload: 'Overloaded.' }),
+  ).toMatch(/Overloaded\.$/);
 });
 
 it('renders a drill with the ID "constructor" that has no text', () => {

@@ -38,6 +38,7 @@ const createVerdict = (status: VerdictStatus, expectation: string, evidence: str
 const verdict = createVerdict('passed', 'The client gets a response again', '5.1 s');
 const result: DrillResult = {
   ...{ drill: 'power-cut', title: 'Cut the power to the active node', passed: true },
+  status: 'passed',
   fault: 'The power to node1 was cut.',
   overload: null,
   answers: { outage: { choice: 'short', evidence: '5.1 s' } },
@@ -338,7 +339,7 @@ it('shows a failed cold start, and offers the way there and back even after a re
   await saveCurrentWork(session, 'failed-cold-start', () => {}, { logs });
   await open();
   const failure = { canInspect: true, logs };
-  const failed = { ...result, passed: false, outage: null, failure };
+  const failed = { ...result, passed: false, status: 'failed' as const, outage: null, failure };
   await page.route('**/api/actions/drill', (route) =>
     route.fulfill({ json: { result: failed, timeline: null } }),
   );

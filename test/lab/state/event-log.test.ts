@@ -151,6 +151,7 @@ describe('the event log', () => {
         drill: 'cut',
         title: 'Cut',
         passed: false,
+        status: 'failed',
         fault: '',
         verdicts: [],
         overload: null,

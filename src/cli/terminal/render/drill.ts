@@ -1,4 +1,4 @@
-import { DRILL_HEADINGS, getDrillStatus } from '../../../app/drills/drill-status.ts';
+import { DRILL_HEADINGS } from '../../../app/drills/drill-status.ts';
 import { formatOutageDuration } from '../../../app/drills/format-outage.ts';
 import type { DrillResult } from '../../../app/drills/run.ts';
 import { stripControlChars } from '../../../util/sanitize.ts';
@@ -12,7 +12,7 @@ import { renderVerdict, renderVerdicts } from './verdicts.ts';
  */
 export function renderDrill(result: DrillResult, style: Style = getStdoutStyle()): string {
   const { symbols } = style;
-  const status = getDrillStatus(result);
+  const { status } = result;
   const symbol = {
     passed: style.good(symbols.good),
     failed: style.bad(symbols.bad),

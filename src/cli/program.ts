@@ -53,7 +53,7 @@ export async function runCommandLine(argv: readonly string[], version: string): 
       assertCourseLab(global.lab);
     }
     const handler = await load();
-    exitCode = await handler(global, ...commandArgs);
+    exitCode = (await handler(global, ...commandArgs)) ?? ExitCode.success;
   };
   const program = buildProgram(version, dispatch);
   try {

@@ -28,7 +28,7 @@ import { listLabNames } from '../../lab/state/lab.ts';
 import { UntrustedArchiveError } from '../../lab/transfer/read-tar.ts';
 import { createBoxServer } from '../../lab/transfer/serve.ts';
 import { describeTampering } from '../../lab/transfer/transfer.ts';
-import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
+import { HalabError, usageError } from '../../util/errors.ts';
 import { formatBytes } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { hashFile } from '../../util/hash-file.ts';
@@ -65,7 +65,7 @@ function selectBox({ course, arch = getDefaultArch() }: BoxSelection): Box {
 export async function runBoxBuildCommand(
   global: GlobalOptions,
   options: BoxSelection & { force: boolean; json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLabName(global);
   const signal = createInterruptSignal();
   const box = selectBox(options);
@@ -78,7 +78,6 @@ export async function runBoxBuildCommand(
   );
   if (options.json) printJson(box);
   else printBox(labName, box);
-  return ExitCode.success;
 }
 
 /**
@@ -89,7 +88,7 @@ export async function runBoxShowCommand(
   _global: GlobalOptions,
   boxFile: string | undefined,
   options: BoxSelection & { json: boolean; sbom: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const selected = selectBox(options);
   if (boxFile === undefined && !isBoxBuilt(selected))
     throw usageError(
@@ -100,7 +99,7 @@ export async function runBoxShowCommand(
   const manifest = await readManifest(file, createInterruptSignal());
   if (options.sbom) {
     printJson(createSbom(manifest));
-    return ExitCode.success;
+    return;
   }
   const { hash, arch, addons, packages, lacksSecurityUpdates } = manifest;
   const isCurrentVersion = isCurrentBox(manifest);
@@ -118,7 +117,7 @@ export async function runBoxShowCommand(
       lacksSecurityUpdates,
       packages,
     });
-    return ExitCode.success;
+    return;
   }
   print(
     renderVagrantBoxInfo(packages, [
@@ -137,7 +136,6 @@ export async function runBoxShowCommand(
       ],
     ]),
   );
-  return ExitCode.success;
 }
 
 async function readManifest(file: string, signal: AbortSignal): Promise<BoxManifest> {
@@ -164,7 +162,7 @@ export async function runBoxExportCommand(
   _global: GlobalOptions,
   file: string,
   options: BoxSelection & { json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const signal = createInterruptSignal();
   const copy = await withProgress({ labName: null, json: options.json }, (emit) =>
     exportBox(selectBox(options), file, emit, signal),
@@ -174,7 +172,6 @@ export async function runBoxExportCommand(
     print(
       `${copy.sha256}  ${copy.file}\nTo import this file on another host, run there:\n  ${halabCommand(null, formatShellCommand(['box', 'import', basename(copy.file), '--sha256', copy.sha256]))}`,
     );
-  return ExitCode.success;
 }
 
 /**
@@ -185,7 +182,7 @@ export async function runBoxImportCommand(
   global: GlobalOptions,
   location: string,
   options: { course?: string; sha256?: string; json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLabName(global);
   const { json, course, sha256 } = options;
   const selected = selectBox(options);
@@ -199,7 +196,6 @@ export async function runBoxImportCommand(
   if (course !== undefined) assertBoxHasAddons(box, course, selected.addons);
   if (json) printJson(box);
   else printBox(labName, { ...selected, ...box });
-  return ExitCode.success;
 }
 
 /**
@@ -225,7 +221,7 @@ const listCourseArguments = ({ course, addons }: Box): string[] =>
 export async function runBoxServeCommand(
   _global: GlobalOptions,
   { address, port }: { address: string; port: number },
-): Promise<ExitCode> {
+): Promise<void> {
   const signal = createInterruptSignal();
   const boxes = archNames
     .flatMap((arch) => listAddonSets().map((addons) => getCurrentBox(arch, addons)))
@@ -269,7 +265,6 @@ export async function runBoxServeCommand(
   await new Promise<void>((resolve) => onAbort(signal, resolve));
   server.close();
   server.closeAllConnections();
-  return ExitCode.success;
 }
 
 const isLoopback = (address: string): boolean => /^(127\.|::1$|localhost$)/.test(address);
@@ -288,7 +283,7 @@ const listServerAddresses = (address: string): string[] =>
  * Deletes the boxes (VM images) that halab has stored, and prints how much space that freed.
  * @throws HalabError (exit 2) if any lab still exists.
  */
-export async function runBoxRemoveCommand(): Promise<ExitCode> {
+export async function runBoxRemoveCommand(): Promise<void> {
   const labs = listLabNames();
   if (labs.length > 0) {
     throw usageError(
@@ -301,5 +296,4 @@ export async function runBoxRemoveCommand(): Promise<ExitCode> {
     printText(
       `halab kept the lab images. To delete them too: ${halabCommand(null, 'image remove --all')}`,
     );
-  return ExitCode.success;
 }

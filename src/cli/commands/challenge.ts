@@ -3,7 +3,6 @@ import { assertCourseLab } from '../../app/lab/incident-lab.ts';
 import { messages } from '../../app/live/messages.ts';
 import { endChallenge, startChallenge } from '../../app/saved-work/challenge.ts';
 import { pickChallenge } from '../../course/progress/challenge.ts';
-import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print } from '../context.ts';
 import { requireConsent } from '../require-consent.ts';
@@ -11,24 +10,23 @@ import { withProgress } from '../with-progress.ts';
 import { printNextStep } from './learn.ts';
 
 /** Starts the challenge of the lesson that the learner has just finished, and prints its text. */
-export async function runChallengeStartCommand(global: GlobalOptions): Promise<ExitCode> {
+export async function runChallengeStartCommand(global: GlobalOptions): Promise<void> {
   const labName = getLabName(global);
   assertCourseLab(labName);
   const courseState = await openCourseState(labName);
   const { lesson } = pickChallenge(labName, courseState.course, courseState.progress());
   await withProgress({ labName }, (emit) => startChallenge({ labName, emit }, lesson));
   printNextStep(labName, courseState, lesson);
-  return ExitCode.success;
 }
 
 /** Restores the VMs to their state before the challenge. An unsolved challenge needs consent. */
-export async function runChallengeEndCommand(global: GlobalOptions): Promise<ExitCode> {
+export async function runChallengeEndCommand(global: GlobalOptions): Promise<void> {
   const labName = getLabName(global);
   assertCourseLab(labName);
   const { challenge } = (await openCourseState(labName)).progress();
   if (challenge === undefined) {
     print('No challenge is in progress.');
-    return ExitCode.success;
+    return;
   }
   if (challenge.phase === 'open')
     await requireConsent(
@@ -38,5 +36,4 @@ export async function runChallengeEndCommand(global: GlobalOptions): Promise<Exi
     );
   await withProgress({ labName }, (emit) => endChallenge({ labName, emit }));
   print(`The challenge has ended. To continue: ${halabCommand(labName, 'learn')}`);
-  return ExitCode.success;
 }

@@ -5,7 +5,6 @@ import {
   saveNamedCheckpoint,
 } from '../../app/lifecycle/checkpoints.ts';
 import { formatLoginCommand, readLab, runsScenario } from '../../lab/state/lab.ts';
-import { ExitCode } from '../../util/errors.ts';
 import { printNotesToStderr } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson, printText } from '../context.ts';
@@ -17,16 +16,12 @@ import { withProgress } from '../with-progress.ts';
  * Saves a checkpoint (a snapshot of all VMs) under the given name, and prints the command that
  * restores it.
  */
-export async function runCheckpointSaveCommand(
-  global: GlobalOptions,
-  name: string,
-): Promise<ExitCode> {
+export async function runCheckpointSaveCommand(global: GlobalOptions, name: string): Promise<void> {
   const labName = getLabName(global);
   await withProgress({ labName }, (emit) => saveNamedCheckpoint(labName, name, emit));
   printText(
     `Saved the checkpoint. To restore it later: ${halabCommand(labName, `checkpoint restore ${name}`)}`,
   );
-  return ExitCode.success;
 }
 
 /**
@@ -36,18 +31,18 @@ export async function runCheckpointSaveCommand(
 export async function runCheckpointListCommand(
   global: GlobalOptions,
   options: { json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLabName(global);
   const checkpoints = await createLabHandle(readLab(labName), printNotesToStderr).checkpoints();
   if (options.json) {
     printJson(checkpoints.map(({ name, lesson, createdAt }) => ({ name, lesson, createdAt })));
-    return ExitCode.success;
+    return;
   }
   if (checkpoints.length === 0) {
     printText(
       `There are no checkpoints yet. halab saves one when you begin a lesson. To save one now: ${halabCommand(labName, 'checkpoint save NAME')}`,
     );
-    return ExitCode.success;
+    return;
   }
   print(
     renderCheckpoints(
@@ -62,14 +57,13 @@ export async function runCheckpointListCommand(
   printText(
     'Each checkpoint contains the memory and disks of all machines, saved at the same instant.',
   );
-  return ExitCode.success;
 }
 
 /** Restores all VMs from a checkpoint. Prompts for confirmation unless `--yes` is given. */
 export async function runCheckpointRestoreCommand(
   global: GlobalOptions,
   name: string,
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLabName(global);
   // Report a missing lab before prompting.
   const lab = readLab(labName);
@@ -81,7 +75,6 @@ export async function runCheckpointRestoreCommand(
       ? `Restored the checkpoint. Log in to a VM: ${formatLoginCommand(lab)}`
       : `Restored the checkpoint. Your course progress was not changed. To reset both your progress and the VMs to the start of the lesson: ${halabCommand(labName, 'reset')}`,
   );
-  return ExitCode.success;
 }
 
 /**
@@ -91,9 +84,8 @@ export async function runCheckpointRestoreCommand(
 export async function runCheckpointDeleteCommand(
   global: GlobalOptions,
   name: string,
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLabName(global);
   await withProgress({ labName }, (emit) => deleteNamedCheckpoint(labName, name, emit));
   printText(`Deleted the checkpoint "${name}".`);
-  return ExitCode.success;
 }

@@ -3,7 +3,7 @@ import { createLogger } from '../../classroom/log.ts';
 import { defaultSeatLabs, type SeatSettings } from '../../classroom/seat/labs.ts';
 import { startSeatServer } from '../../classroom/seat/server.ts';
 import { isSeatKey } from '../../classroom/seat/tls.ts';
-import { ExitCode, usageError } from '../../util/errors.ts';
+import { usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { waitForAbort } from '../../util/interruption.ts';
 import { getHalabHome } from '../../util/paths.ts';
@@ -20,7 +20,7 @@ interface SeatOptions extends Pick<SeatSettings, 'course' | 'accelerator'> {
 export async function runClassroomSeatCommand(
   _global: GlobalOptions,
   { listen: address, logToStderr, ...options }: SeatOptions,
-): Promise<ExitCode> {
+): Promise<void> {
   const key = process.env.HALAB_SEAT_KEY ?? '';
   if (!isSeatKey(key))
     throw usageError(
@@ -40,5 +40,4 @@ export async function runClassroomSeatCommand(
     log.fatal({ err: error }, 'seat failed');
     throw error;
   }
-  return ExitCode.success;
 }

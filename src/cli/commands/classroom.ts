@@ -22,7 +22,7 @@ import {
 } from '../../classroom/start.ts';
 import { readCourseTopology } from '../../course/load/course-topology.ts';
 import { getCourseDir } from '../../course/model/courses.ts';
-import { ExitCode, usageError } from '../../util/errors.ts';
+import { usageError } from '../../util/errors.ts';
 import { formatGiB } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { waitForAbort } from '../../util/interruption.ts';
@@ -41,7 +41,7 @@ import { withProgress } from '../with-progress.ts';
 export async function runClassroomStartCommand(
   global: GlobalOptions,
   options: Omit<ClassroomRequest, 'installMissing'>,
-): Promise<ExitCode> {
+): Promise<void> {
   const signal = createInterruptSignal();
   // A dropped SSH connection must not end the class.
   process.on('SIGHUP', () => {});
@@ -61,7 +61,6 @@ export async function runClassroomStartCommand(
     printParagraphs(
       'The classroom has stopped. To continue the class, run the same command again.',
     );
-  return ExitCode.success;
 }
 
 /** Returns whether standard output goes to systemd's journal (systemd.exec(5), $JOURNAL_STREAM). */
@@ -111,7 +110,7 @@ ${renderUnicodeCompact(join, { border: 2 }).replaceAll(/^/gm, '    ')}
 export async function runClassroomLinksCommand(
   _global: GlobalOptions,
   { json }: { json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const state = readClassroomState();
   if (state === null || state.url === '')
     throw usageError(
@@ -120,13 +119,12 @@ export async function runClassroomLinksCommand(
     );
   if (json) printJson({ ...getLinks(state), joinCode: state.joinCode });
   else print(formatLinks(state));
-  return ExitCode.success;
 }
 
 export async function runClassroomPlanCommand(
   _global: GlobalOptions,
   { seats, course, json }: { seats: number; course: string; json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   makeDir(getHalabHome());
   const name = await (await import('./course.ts')).resolveCourseOption(course);
   const seatLimits = getSeatLimits(readCourseTopology(getCourseDir(name)));
@@ -134,7 +132,7 @@ export async function runClassroomPlanCommand(
   const fittingSeats = countFittingSeats(host, seatLimits);
   if (json) {
     printJson({ seats, needed, host, fittingSeats, seatLimits });
-    return ExitCode.success;
+    return;
   }
   const formatRow = (title: string, key: keyof typeof host, format: (n: number) => string) => [
     title,
@@ -153,13 +151,12 @@ export async function runClassroomPlanCommand(
     `Each seat may use ${formatGiB(seatLimits.memoryMiB)} of memory and ${formatGiB(seatLimits.diskMiB)} of disk space. The lab images take further disk space.`,
     `This host has the memory and disk space for ${formatSeats(fittingSeats)}.${host.cpus < needed.cpus ? ' With fewer CPUs than planned, the seats are slower, and drills may fail.' : ''}`,
   );
-  return ExitCode.success;
 }
 
-export async function runClassroomDestroyCommand(global: GlobalOptions): Promise<ExitCode> {
+export async function runClassroomDestroyCommand(global: GlobalOptions): Promise<void> {
   if (!classroomExists()) {
     printText('There is no classroom, so there is nothing to delete.');
-    return ExitCode.success;
+    return;
   }
   await requireConsent(
     global,
@@ -168,7 +165,6 @@ export async function runClassroomDestroyCommand(global: GlobalOptions): Promise
   );
   await withProgress({ labName: null }, destroyClassroom);
   printText('Deleted the classroom. halab kept the lab images for future classes.');
-  return ExitCode.success;
 }
 
 const formatSeats = (count: number): string => (count === 1 ? '1 seat' : `${count} seats`);

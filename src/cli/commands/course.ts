@@ -14,7 +14,6 @@ import { readAllVariants } from '../../course/load/exams.ts';
 import { lintCourse } from '../../course/load/load.ts';
 import { getCourseDir, isCourseName, listCourses } from '../../course/model/courses.ts';
 import { LessonError } from '../../course/yaml/diagnostic.ts';
-import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { type GlobalOptions, print, printNotice, printText } from '../context.ts';
@@ -54,17 +53,13 @@ function reportUnusedFiles(paths: readonly string[]): void {
 }
 
 /** Adds a course from a directory or an archive. No code from the course runs on the host. */
-export async function runCourseAddCommand(
-  _global: GlobalOptions,
-  source: string,
-): Promise<ExitCode> {
+export async function runCourseAddCommand(_global: GlobalOptions, source: string): Promise<void> {
   const { name, message } = await addCourseWithMessage(source);
   printText(message);
   printText(
     `To review the scripts that the course runs on the VMs: ${halabCommand(null, `course show ${name}`)}`,
   );
   printText(`To start the course in a separate lab: ${halabCommand(name, `up --course ${name}`)}`);
-  return ExitCode.success;
 }
 
 /**
@@ -72,10 +67,7 @@ export async function runCourseAddCommand(
  * course can include lessons from halab's built-in courses. The scripts of those lessons are not
  * printed. The scripts of an incident or an exam are printed with each value of its variables.
  */
-export async function runCourseShowCommand(
-  _global: GlobalOptions,
-  name: string,
-): Promise<ExitCode> {
+export async function runCourseShowCommand(_global: GlobalOptions, name: string): Promise<void> {
   const dir = getCourseDir(name);
   const lab = createCourseStubLab('any', name);
   const { lessons } = await loadLabCourse(lab);
@@ -92,36 +84,30 @@ export async function runCourseShowCommand(
   print(
     renderScripts([...lessonScripts, ...listIncidentScripts(incidents), ...listExamScripts(exams)]),
   );
-  return ExitCode.success;
 }
 
-export async function runCourseRemoveCommand(
-  _global: GlobalOptions,
-  name: string,
-): Promise<ExitCode> {
+export async function runCourseRemoveCommand(_global: GlobalOptions, name: string): Promise<void> {
   removeCourse(name);
   printText(`Removed the course "${name}".`);
-  return ExitCode.success;
 }
 
 /**
  * Creates the skeleton of a new course, including its course.yaml, in `dir`. Prints the command
  * that creates the first lesson.
  */
-export async function runCourseNewCommand(_global: GlobalOptions, dir: string): Promise<ExitCode> {
+export async function runCourseNewCommand(_global: GlobalOptions, dir: string): Promise<void> {
   createCourse(dir);
   printText(`Created ${join(dir, 'course.yaml')}. Edit it to give the course a title.`);
   printText(
     `Then create the first lesson: ${halabCommand(null, formatShellCommand(['lesson', 'new', 'LESSON', dir]))}`,
   );
-  return ExitCode.success;
 }
 
 /**
  * Packs a course into NAME.tar.gz in the current directory.
  * @throws LessonError if the course has lint errors.
  */
-export async function runCoursePackCommand(_global: GlobalOptions, dir = '.'): Promise<ExitCode> {
+export async function runCoursePackCommand(_global: GlobalOptions, dir = '.'): Promise<void> {
   const unused: string[] = [];
   const archive = await packCourse(dir, (path) => unused.push(path));
   const problems = lintCourse(dir);
@@ -134,5 +120,4 @@ export async function runCoursePackCommand(_global: GlobalOptions, dir = '.'): P
   printText(
     `Created ${file}. Other users can add the course with this command: ${halabCommand(null, `course add ${file}`)}`,
   );
-  return ExitCode.success;
 }

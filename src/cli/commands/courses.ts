@@ -1,6 +1,5 @@
 import { summarizeCourses } from '../../app/lessons/summarize-courses.ts';
 import { labExists, readLab } from '../../lab/state/lab.ts';
-import { ExitCode } from '../../util/errors.ts';
 import { type GlobalOptions, getLabName, print, printJson, printNotice } from '../context.ts';
 import { renderCourses } from '../terminal/render/course.ts';
 
@@ -8,7 +7,7 @@ import { renderCourses } from '../terminal/render/course.ts';
 export async function runCoursesCommand(
   global: GlobalOptions,
   options: { json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLabName(global);
   const labCourse = labExists(labName) ? readLab(labName).state.course : null;
   const summaries = await summarizeCourses(labName, (event) => {
@@ -25,5 +24,4 @@ export async function runCoursesCommand(
         labName,
       ),
     );
-  return ExitCode.success;
 }

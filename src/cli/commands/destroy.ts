@@ -3,7 +3,7 @@ import { classroomExists } from '../../classroom/hub/state.ts';
 import { listImages } from '../../lab/image/store.ts';
 import { listLabNames } from '../../lab/state/lab.ts';
 import { hasLabData } from '../../lab/state/layout.ts';
-import { ExitCode, usageError } from '../../util/errors.ts';
+import { usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';
 import { type GlobalOptions, getLabName, printNotice, printText } from '../context.ts';
@@ -14,7 +14,7 @@ import { withProgress } from '../with-progress.ts';
 export async function runDestroyCommand(
   global: GlobalOptions,
   options: { all: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   if (options.all && global.isLabExplicit)
     throw usageError(
       `The options conflict: "--lab ${global.lab}" selects one lab, but "--all" selects every lab.`,
@@ -27,11 +27,11 @@ export async function runDestroyCommand(
   const labNames = options.all ? listLabNames() : [getLabName(global)];
   if (!options.all && !hasLabData(global.lab)) {
     printText(`There is no lab named "${global.lab}", so there is nothing to delete.`);
-    return ExitCode.success;
+    return;
   }
   if (labNames.length === 0) {
     printText('There are no labs to delete.');
-    return ExitCode.success;
+    return;
   }
   const subject = `the ${labNames.length === 1 ? 'lab' : 'labs'} "${labNames.join('", "')}"`;
   if (!global.yes) {
@@ -53,5 +53,4 @@ export async function runDestroyCommand(
     printText(
       `halab also kept the lab images. To delete them: ${halabCommand(null, 'image remove --all')}`,
     );
-  return ExitCode.success;
 }

@@ -39,7 +39,10 @@ export async function runDrillCommand(
   options: { lesson?: string; timeline?: string; inspect?: true; return?: true; json: boolean },
 ): Promise<ExitCode> {
   const labName = getLabName(global);
-  if (options.inspect || options.return) return setInspecting(labName, !options.return, options);
+  if (options.inspect || options.return) {
+    await setInspecting(labName, !options.return, options);
+    return ExitCode.success;
+  }
   // Report a missing or incomplete lab before any question is asked.
   assertStartupComplete(readLab(labName));
   const courseState = await openCourseState(labName);
@@ -111,5 +114,4 @@ async function setInspecting(labName: string, isInspecting: boolean, { json }: {
   if (json) printJson({ isInspecting });
   else if (isInspecting) printActiveFaults(readLab(labName));
   else print('The machines show your work.');
-  return ExitCode.success;
 }

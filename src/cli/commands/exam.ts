@@ -24,7 +24,7 @@ import {
 import { examCommand, getIncidentLabName } from '../../app/lab/incident-lab.ts';
 import type { Flavour } from '../../course/model/flavours.ts';
 import { formatLoginCommand, readLabOrStub } from '../../lab/state/lab.ts';
-import { ExitCode, usageError } from '../../util/errors.ts';
+import { usageError } from '../../util/errors.ts';
 import { printNotesToStderr } from '../../util/events.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
@@ -43,7 +43,7 @@ const getLab = (global: GlobalOptions): string => getIncidentLabName(getLabName(
 export async function runExamListCommand(
   global: GlobalOptions,
   { json }: JsonOption,
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLab(global);
   const exams = await listExams(labName);
   if (json) printJson(exams);
@@ -51,14 +51,13 @@ export async function runExamListCommand(
     print(renderExams(exams, detectStyle(process.stdout)));
     print(`\nTo start one: ${examCommand(labName, 'start [EXAM]')}`);
   }
-  return ExitCode.success;
 }
 
 export async function runExamStartCommand(
   global: GlobalOptions,
   name: string | undefined,
   { json, ...request }: Omit<ExamRequest, 'name'> & JsonOption,
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLab(global);
   assertNoOpenExam(labName, printNotesToStderr);
   const choice = await chooseExam(labName, { ...request, name });
@@ -80,7 +79,7 @@ export async function runExamStartCommand(
 export async function runExamStatusCommand(
   global: GlobalOptions,
   { json }: JsonOption,
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLab(global);
   return printExam(labName, readExamAttempt(labName, printNotesToStderr), json);
 }
@@ -88,7 +87,7 @@ export async function runExamStatusCommand(
 export async function runExamSubmitCommand(
   global: GlobalOptions,
   { json }: JsonOption,
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLab(global);
   const view = await buildOpenExamView(labName, readOpenExamAttempt(labName, printNotesToStderr));
   if (view.phase === 'working')
@@ -107,7 +106,7 @@ export async function runExamSubmitCommand(
 export async function runExamGiveUpCommand(
   global: GlobalOptions,
   { json }: JsonOption,
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLab(global);
   readOpenExamAttempt(labName, printNotesToStderr);
   await requireConsent(
@@ -121,7 +120,7 @@ export async function runExamGiveUpCommand(
 export async function runExamReportCommand(
   global: GlobalOptions,
   { json, html }: JsonOption & { readonly html?: string },
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLab(global);
   const view = await buildExamView(labName, readExamAttempt(labName, printNotesToStderr));
   if (view.phase !== 'finished')
@@ -135,25 +134,20 @@ export async function runExamReportCommand(
     print(`Wrote ${html}. Open it in a browser to print it.`);
   } else if (json) printJson(view.report);
   else printView(labName, view);
-  return ExitCode.success;
 }
 
 export async function runExamAnswerCommand(
   global: GlobalOptions,
   part: number,
   { flavour = 'pcs' }: { readonly flavour?: Flavour },
-): Promise<ExitCode> {
+): Promise<void> {
   const answer = await loadModelAnswer(getLab(global), { part, flavour }, printNotesToStderr);
   print(
     renderMarkdown(`## Model answer for part ${part}\n\n${answer}`, detectStyle(process.stdout)),
   );
-  return ExitCode.success;
 }
 
-export async function runExamInspectCommand(
-  global: GlobalOptions,
-  part: number,
-): Promise<ExitCode> {
+export async function runExamInspectCommand(global: GlobalOptions, part: number): Promise<void> {
   const labName = getLab(global);
   assertCanInspect(labName, part, printNotesToStderr);
   await requireConsent(
@@ -168,14 +162,12 @@ export async function runExamInspectCommand(
   printParagraphs(examMessages.inspecting(part));
   print(`To log in:            ${formatLoginCommand(readLabOrStub(labName))}`);
   print(`For the model answer: ${examCommand(labName, `answer ${part}`)}`);
-  return ExitCode.success;
 }
 
-async function printExam(labName: string, attempt: ExamAttempt, json: boolean): Promise<ExitCode> {
+async function printExam(labName: string, attempt: ExamAttempt, json: boolean): Promise<void> {
   const view = await buildExamView(labName, attempt);
   if (json) printJson(view);
   else printView(labName, view);
-  return ExitCode.success;
 }
 
 /** Prints the tasks of an open exam, or the report of a finished one, with the next steps. */

@@ -7,7 +7,7 @@ import {
 } from '../../course/load/glossary.ts';
 import { getCourseDir } from '../../course/model/courses.ts';
 import { formatSuggestion } from '../../course/model/suggest.ts';
-import { ExitCode, usageError } from '../../util/errors.ts';
+import { usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson } from '../context.ts';
 import { renderMarkdown } from '../terminal/markdown.ts';
@@ -21,7 +21,7 @@ export async function runGlossaryCommand(
   global: GlobalOptions,
   termArgs: readonly string[],
   options: { json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const { course, lab } = await openCourseState(getLabName(global));
   const lessonIds = course.lessons.map(({ id }) => id);
   const entries = loadGlossary(getCourseDir(lab.state.course), lessonIds, lab.variables);
@@ -30,7 +30,7 @@ export async function runGlossaryCommand(
   if (term === '') {
     if (options.json) printJson(entries);
     else print(renderMarkdown(formatGlossary(entries), style));
-    return ExitCode.success;
+    return;
   }
   const entry = findGlossaryEntry(entries, term);
   if (entry === undefined) {
@@ -52,5 +52,4 @@ export async function runGlossaryCommand(
       renderMarkdown(`${formatGlossaryEntry(entry)}\n\nExplained in the lesson: ${title}`, style),
     );
   }
-  return ExitCode.success;
 }

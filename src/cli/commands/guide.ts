@@ -30,12 +30,11 @@ export async function runGuideCommand(global: GlobalOptions): Promise<ExitCode> 
     return runGuide(actions, options, () =>
       openIncidents(getIncidentLabName(DEFAULT_LAB_NAME), options),
     );
-  if (!options.yes) {
-    await printSetupPreview(actions);
-    return ExitCode.success;
-  }
-  await ensureLabRunning(actions, options);
-  return runLearnCommand(global, undefined);
+  if (options.yes) {
+    await ensureLabRunning(actions, options);
+    await runLearnCommand(global, undefined);
+  } else await printSetupPreview(actions);
+  return ExitCode.success;
 }
 
 async function openIncidents(labName: string, options: GuideOptions): Promise<IncidentContext> {

@@ -1,5 +1,5 @@
 import type { CommandUnknownOpts as Command } from '@commander-js/extra-typings';
-import { ExitCode, usageError } from '../../util/errors.ts';
+import { usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, print } from '../context.ts';
 import { findSubcommand } from '../find-subcommand.ts';
@@ -12,12 +12,12 @@ import { detectStyle } from '../terminal/style.ts';
  */
 export const createHelpAction =
   (program: Command) =>
-  async (_global: GlobalOptions, args: readonly string[]): Promise<ExitCode> => {
+  async (_global: GlobalOptions, args: readonly string[]): Promise<void> => {
     const topic =
       args.length === 1 ? helpTopics.find((candidate) => candidate === args[0]) : undefined;
     if (topic !== undefined) {
       print(renderMarkdown(readHelpTopic(topic).trim(), detectStyle(process.stdout)));
-      return ExitCode.success;
+      return;
     }
     const command = findSubcommand(program, args);
     if (command === undefined)
@@ -26,5 +26,4 @@ export const createHelpAction =
         halabCommand(null, 'help'),
       );
     command.outputHelp();
-    return ExitCode.success;
   };

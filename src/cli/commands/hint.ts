@@ -1,7 +1,6 @@
 import { openCourseState, revealNextHint } from '../../app/course/course-state.ts';
 import { pickLesson, pickTask } from '../../course/progress/pick.ts';
 import { readLab } from '../../lab/state/lab.ts';
-import { ExitCode } from '../../util/errors.ts';
 import { type GlobalOptions, getLabName, print } from '../context.ts';
 import { renderHint } from '../terminal/render/lesson.ts';
 
@@ -12,7 +11,7 @@ import { renderHint } from '../terminal/render/lesson.ts';
 export async function runHintCommand(
   global: GlobalOptions,
   taskId: string | undefined,
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLabName(global);
   // A hint is recorded in the progress, which must not exist without a lab.
   readLab(labName);
@@ -21,5 +20,4 @@ export async function runHintCommand(
   const lesson = pickLesson(labName, courseState.course, progress, undefined);
   const task = pickTask(labName, lesson, progress, taskId);
   print(renderHint(task, revealNextHint(courseState, lesson, task)));
-  return ExitCode.success;
 }

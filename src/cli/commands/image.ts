@@ -17,7 +17,7 @@ import { exportImages, importImages, removeTransferFiles } from '../../lab/image
 import { defaultCourse } from '../../lab/state/layout.ts';
 import { defaultTopology, machineMemoryMiB, sumMemoryMiB } from '../../lab/state/topology.ts';
 import { measureRemovableBytes } from '../../util/disk-usage.ts';
-import { ExitCode, usageError } from '../../util/errors.ts';
+import { usageError } from '../../util/errors.ts';
 import { formatBytes } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';
@@ -41,7 +41,7 @@ export async function runImageBuildCommand(
     json: boolean;
     incidents: boolean;
   },
-): Promise<ExitCode> {
+): Promise<void> {
   const signal = createInterruptSignal();
   const course =
     settings.course === undefined
@@ -65,7 +65,6 @@ export async function runImageBuildCommand(
       printText(
         `The image for ${lesson} is listed as "${describeImage(image)}", because both start in the same state. To export or remove it, use its id, ${image.id}.`,
       );
-  return ExitCode.success;
 }
 
 /** Prints images that were just built or imported, and how to start a lab from the last one. */
@@ -139,7 +138,7 @@ function renderImages(images: readonly Image[]): string {
 export async function runImageListCommand(
   _global: GlobalOptions,
   { json }: { json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const images = listImages();
   if (json) printJson(images.map(toJson));
   else if (images.length === 0)
@@ -150,7 +149,6 @@ export async function runImageListCommand(
     const total = `Images share common files, and use ${formatBytes(measureImageBytes(images))} together. The limit is ${formatBytes(getImageBudgetBytes())} (HALAB_IMAGE_BUDGET_GB).`;
     print(`${renderImages(images)}\n\n${renderText(total)}`);
   }
-  return ExitCode.success;
 }
 
 /**
@@ -161,7 +159,7 @@ export async function runImageRemoveCommand(
   _global: GlobalOptions,
   names: string[],
   { all }: { all: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   if (all === names.length > 0)
     throw usageError(
       'Either name the images to remove, or pass --all.',
@@ -180,7 +178,6 @@ export async function runImageRemoveCommand(
       `Kept ${image.id}, because these labs use it: ${listLabsUsingImage(image.id).join(', ')}.`,
     );
   printText(`Freed ${formatBytes(bytesBefore - measureBytes())}.`);
-  return ExitCode.success;
 }
 
 /** Writes images to a file, and prints its checksum and the command that imports it. */
@@ -189,7 +186,7 @@ export async function runImageExportCommand(
   file: string,
   names: string[],
   { json }: { json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const signal = createInterruptSignal();
   const images = selectImages(names);
   if (images.length === 0)
@@ -205,7 +202,6 @@ export async function runImageExportCommand(
     print(
       `${result.sha256}  ${result.file}\nTo import this file on another host, run there:\n  ${halabCommand(null, formatShellCommand(['image', 'import', basename(result.file), '--sha256', result.sha256]))}`,
     );
-  return ExitCode.success;
 }
 
 /** Imports the images in a file or at a URL, and lists them. */
@@ -213,7 +209,7 @@ export async function runImageImportCommand(
   global: GlobalOptions,
   source: string,
   { json, sha256 }: { json: boolean; sha256?: string },
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLabName(global);
   const signal = createInterruptSignal();
   const images = await withImportConsent(global, (consent) =>
@@ -224,5 +220,4 @@ export async function runImageImportCommand(
     }),
   );
   printNewImages(labName, images, json);
-  return ExitCode.success;
 }

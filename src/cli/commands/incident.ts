@@ -36,7 +36,7 @@ const getLab = (global: GlobalOptions): string => getIncidentLabName(getLabName(
 export async function runIncidentListCommand(
   global: GlobalOptions,
   { json }: { json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLab(global);
   const tickets = await listTickets(labName, printNotesToStderr);
   if (json) printJson(tickets);
@@ -45,14 +45,13 @@ export async function runIncidentListCommand(
     printParagraphs('', 'One ticket can have several causes. Each cause is one incident.');
     print(`To start one that you have not solved: ${incidentCommand(labName, 'start [NAME]')}`);
   }
-  return ExitCode.success;
 }
 
 export async function runIncidentStartCommand(
   global: GlobalOptions,
   name: string | undefined,
   { json, ...request }: Omit<IncidentRequest, 'name'> & { json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLab(global);
   assertNoOpenExam(labName, printNotesToStderr);
   const choice = await chooseIncident(labName, { ...request, name }, printNotesToStderr);
@@ -68,21 +67,18 @@ export async function runIncidentStartCommand(
     startIncident(labName, choice, { emit, signal, installMissing: global.yes }),
   );
   printAttempt(started, json);
-  return ExitCode.success;
 }
 
 export async function runIncidentShowCommand(
   global: GlobalOptions,
   { json }: { json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   printAttempt(await loadAttempt(getLab(global), printNotesToStderr), json);
-  return ExitCode.success;
 }
 
-export async function runIncidentHintCommand(global: GlobalOptions): Promise<ExitCode> {
+export async function runIncidentHintCommand(global: GlobalOptions): Promise<void> {
   const view = buildAttemptView(await revealHint(getLab(global), printNotesToStderr));
   print(renderIncidentHints(view, detectStyle(process.stdout)));
-  return ExitCode.success;
 }
 
 /** Grades the repair. The exit code is 1 if it fails, and 3 if it could not be checked. */
@@ -126,7 +122,7 @@ export async function runIncidentCheckCommand(
 export async function runIncidentGiveUpCommand(
   global: GlobalOptions,
   { json }: { json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLab(global);
   await loadOpenAttempt(labName, printNotesToStderr);
   await requireConsent(
@@ -135,7 +131,6 @@ export async function runIncidentGiveUpCommand(
     incidentCommand(labName, 'give-up --yes'),
   );
   printAttempt(await giveUp(labName, printNotesToStderr), json);
-  return ExitCode.success;
 }
 
 /** Prints the ticket of an open attempt, or the debrief of a finished one, with the next steps. */

@@ -1,14 +1,12 @@
 import { installHalabCommand, uninstallHalabCommand } from '../../app/actions/cli-installation.ts';
-import { ExitCode } from '../../util/errors.ts';
 import { type GlobalOptions, printText } from '../context.ts';
 
 /** Installs the `halab` command on the user's PATH, or uninstalls it with `--remove`. */
 export async function runInstallCliCommand(
   _global: GlobalOptions,
   { remove }: { remove: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   printText(remove ? formatRemoval(uninstallHalabCommand()) : installHalabCommand());
-  return ExitCode.success;
 }
 
 const formatRemoval = (changedFiles: readonly string[]): string =>

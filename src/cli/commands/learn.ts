@@ -14,7 +14,6 @@ import {
 } from '../../course/progress/progress.ts';
 import { isWalkedThrough, markTaskShown } from '../../course/progress/walk-through.ts';
 import { formatLoginCommand, labExists, readLab, readLabOrStub } from '../../lab/state/lab.ts';
-import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printText } from '../context.ts';
 import {
@@ -35,7 +34,7 @@ import { renderVerdicts } from '../terminal/render/verdicts.ts';
 export async function runLearnCommand(
   global: GlobalOptions,
   lessonArg: string | undefined,
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLabName(global);
   const courseState = await openCourseState(labName);
   if (lessonArg === undefined) await endFinishedChallenge(labName, courseState.progress());
@@ -57,7 +56,6 @@ export async function runLearnCommand(
     printText(
       `There are no VMs to practise on yet. To create them: ${halabCommand(labName, 'up')}`,
     );
-  return ExitCode.success;
 }
 
 /** Ends a challenge that is solved or was interrupted, so that the next lesson becomes current. */

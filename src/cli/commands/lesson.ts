@@ -38,7 +38,7 @@ export async function runLessonNewCommand(
   _global: GlobalOptions,
   id: string,
   dir = '.',
-): Promise<ExitCode> {
+): Promise<void> {
   const lessonDir = createLesson(dir, id);
   printText(
     `Created ${lessonDir} and added it to the end of course.yaml. Fill in the parts marked TODO.`,
@@ -47,10 +47,8 @@ export async function runLessonNewCommand(
   printText(
     `Then check the lesson for errors: ${halabCommand(null, formatShellCommand(['lesson', 'lint', ...(dir === '.' ? [] : [dir])]))}`,
   );
-  return ExitCode.success;
 }
 
-export async function runLessonSchemaCommand(_: GlobalOptions, kind: FileKind): Promise<ExitCode> {
+export async function runLessonSchemaCommand(_: GlobalOptions, kind: FileKind): Promise<void> {
   printJson(buildJsonSchema(kind));
-  return ExitCode.success;
 }

@@ -1,7 +1,6 @@
 import { openCourseState } from '../../app/course/course-state.ts';
 import { countSolved, getChallengeResult } from '../../course/progress/help.ts';
 import { getLessonStatus } from '../../course/progress/progress.ts';
-import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printActiveFaults, printJson } from '../context.ts';
 import { renderLessons } from '../terminal/render/course.ts';
@@ -10,7 +9,7 @@ import { renderLessons } from '../terminal/render/course.ts';
 export async function runLessonsCommand(
   global: GlobalOptions,
   options: { json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLabName(global);
   const courseState = await openCourseState(labName);
   const progress = courseState.progress();
@@ -34,5 +33,4 @@ export async function runLessonsCommand(
     );
     printActiveFaults(courseState.lab);
   }
-  return ExitCode.success;
 }

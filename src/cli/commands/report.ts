@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { writeReport } from '../../app/diagnosis/write-report.ts';
 import { readLab } from '../../lab/state/lab.ts';
-import { ExitCode, usageError } from '../../util/errors.ts';
+import { usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { type GlobalOptions, getLabName, print, printActiveFaults, printText } from '../context.ts';
@@ -14,7 +14,7 @@ import { withProgress } from '../with-progress.ts';
 export async function runReportCommand(
   global: GlobalOptions,
   file: string | undefined,
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLabName(global);
   const lab = readLab(labName);
   const time = new Date().toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
@@ -34,5 +34,4 @@ export async function runReportCommand(
   printText(
     'halab removed the passwords and private keys that it recognised. The archive contains host names and addresses, so review it before you share it.',
   );
-  return ExitCode.success;
 }

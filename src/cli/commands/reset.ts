@@ -4,7 +4,7 @@ import { openSessionWithoutRecovery } from '../../app/saved-work/open.ts';
 import type { Flavour } from '../../course/model/flavours.ts';
 import { assertLessonFitsLab, getLessonOrCurrent } from '../../course/progress/pick.ts';
 import { readLab } from '../../lab/state/lab.ts';
-import { ExitCode, usageError } from '../../util/errors.ts';
+import { usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { isInteractive } from '../../util/tty.ts';
 import { type GlobalOptions, getLabName, printText } from '../context.ts';
@@ -20,7 +20,7 @@ export async function runResetCommand(
   global: GlobalOptions,
   lessonArg: string | undefined,
   options: { forgetLater: boolean; flavour: Flavour },
-): Promise<ExitCode> {
+): Promise<void> {
   const signal = createInterruptSignal();
   const labName = getLabName(global);
   // Report a missing lab before any problem with the lesson.
@@ -48,5 +48,4 @@ export async function runResetCommand(
   printText(
     `The VMs have been reset to the start of the lesson "${lesson.title}".\nTo continue: ${halabCommand(labName, 'learn')}`,
   );
-  return ExitCode.success;
 }

@@ -14,7 +14,7 @@ import { selectTrials, type TrialSelection } from '../../course/scenario/plan.ts
 import { createScenario } from '../../course/scenario/scaffold.ts';
 import { scenarioFileSchema } from '../../course/scenario/schema.ts';
 import { formatLoginCommand, labExists, readLab } from '../../lab/state/lab.ts';
-import { ExitCode, usageError } from '../../util/errors.ts';
+import { type ExitCode, usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { formatList } from '../../util/format-list.ts';
 import { DEFAULT_LAB_NAME, halabCommand } from '../../util/halab-command.ts';
@@ -62,25 +62,19 @@ async function confirmHostAccess(global: GlobalOptions, scenario: Scenario): Pro
   );
 }
 
-export async function runScenarioNewCommand(
-  { lab }: GlobalOptions,
-  file: string,
-): Promise<ExitCode> {
+export async function runScenarioNewCommand({ lab }: GlobalOptions, file: string): Promise<void> {
   print(`Created ${formatList(createScenario(file))}.`);
   print(`List the trials: ${halabCommand(null, formatShellCommand(['scenario', 'lint', file]))}`);
   print(`Run them:        ${halabCommand(lab, formatShellCommand(['scenario', 'run', file]))}`);
-  return ExitCode.success;
 }
 
 /** Validates a scenario and prints its trials. It starts no VM and runs no host command. */
-export async function runScenarioLintCommand(_: GlobalOptions, file: string): Promise<ExitCode> {
+export async function runScenarioLintCommand(_: GlobalOptions, file: string): Promise<void> {
   print(renderPlan(loadScenario(file)));
-  return ExitCode.success;
 }
 
-export async function runScenarioSchemaCommand(): Promise<ExitCode> {
+export async function runScenarioSchemaCommand(): Promise<void> {
   printJson(z.toJSONSchema(scenarioFileSchema, { io: 'input' }));
-  return ExitCode.success;
 }
 
 /** Starts a scenario's cluster. Asks before it replaces an existing playground. */
@@ -88,7 +82,7 @@ export async function runScenarioUpCommand(
   global: GlobalOptions,
   file: string,
   { rebuild }: { rebuild: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const scenario = loadScenario(file);
   const labName = chooseLabName(global, 'playground');
   assertCanReplaceLab({ labName, purpose: 'playground' });
@@ -110,7 +104,6 @@ export async function runScenarioUpCommand(
   Break it:    ${halabCommand(labName, 'fault')}
   Start over:  ${halabCommand(labName, `checkpoint restore ${START_CHECKPOINT}`)}
   Delete it:   ${halabCommand(labName, 'destroy')}`);
-  return ExitCode.success;
 }
 
 /** Runs a scenario's trials. Returns 1 if a trial failed, and 3 if a trial has no verdict. */

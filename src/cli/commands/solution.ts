@@ -3,7 +3,6 @@ import type { Flavour } from '../../course/model/flavours.ts';
 import { assertLessonStarted, pickLesson, pickTask } from '../../course/progress/pick.ts';
 import { markSolutionShown } from '../../course/progress/progress.ts';
 import { labExists } from '../../lab/state/lab.ts';
-import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printText } from '../context.ts';
 import { renderSolution } from '../terminal/render/lesson.ts';
@@ -13,7 +12,7 @@ export async function runSolutionCommand(
   global: GlobalOptions,
   taskId: string | undefined,
   options: { flavour?: Flavour; run: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLabName(global);
   const flavour = options.flavour ?? 'pcs';
   const courseState = await openCourseState(labName);
@@ -26,12 +25,11 @@ export async function runSolutionCommand(
     courseState.update((latest) => markSolutionShown(latest, lesson.id, task.id));
   if (!options.run) {
     print(renderSolution(task, flavour));
-    return ExitCode.success;
+    return;
   }
   // Import these lazily, so that printing a solution is quick.
   const { solveTask } = await import('../../app/lessons/tasks.ts');
   const { withProgress } = await import('../with-progress.ts');
   await withProgress({ labName }, (emit) => solveTask(labName, task, flavour, emit));
   printText(`The solution has run. To check the result: ${halabCommand(labName, 'check')}`);
-  return ExitCode.success;
 }

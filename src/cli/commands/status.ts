@@ -8,7 +8,6 @@ import { formatSolvedCounts } from '../../course/progress/help.ts';
 import { formatFenceEvent } from '../../lab/engine/engine.ts';
 import { accelerators } from '../../lab/state/accelerator.ts';
 import { labExists, runsIncidents, runsScenario } from '../../lab/state/lab.ts';
-import { ExitCode } from '../../util/errors.ts';
 import { formatBytes } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { formatTimeOfDay } from '../../util/time-format.ts';
@@ -31,7 +30,7 @@ const NOTICE_DELAY_MS = 3000;
 export async function runStatusCommand(
   global: GlobalOptions,
   options: { json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLabName(global);
   if (!labExists(labName)) {
     const command = isMeantForIncidents(labName)
@@ -39,14 +38,13 @@ export async function runStatusCommand(
       : halabCommand(labName, 'up');
     if (options.json) printJson({ lab: labName, exists: false });
     else printText(`There is no lab named "${labName}" yet. To create it: ${command}`);
-    return ExitCode.success;
+    return;
   }
   const notice = 'Waiting for the VMs to respond. This takes longer while a VM boots.';
   const timer = options.json ? undefined : setTimeout(printNotice, NOTICE_DELAY_MS, notice);
   const report = await collectStatus(labName).finally(() => clearTimeout(timer));
   if (options.json) printJson(toJson(report));
   else print(formatStatus(report));
-  return ExitCode.success;
 }
 
 function toJson(report: StatusReport): object {

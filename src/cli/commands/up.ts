@@ -6,7 +6,7 @@ import { getLesson } from '../../course/progress/pick.ts';
 import { getPrerequisites } from '../../course/progress/progress.ts';
 import { formatLoginCommand, runsIncidents, runsScenario } from '../../lab/state/lab.ts';
 import type { ImportConsent } from '../../lab/transfer/transfer.ts';
-import { ExitCode, usageError } from '../../util/errors.ts';
+import { usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { withImportConsent } from '../confirm-import.ts';
 import { type GlobalOptions, getLabName, printJson, printText } from '../context.ts';
@@ -20,7 +20,7 @@ import { withProgress } from '../with-progress.ts';
 export async function runUpCommand(
   global: GlobalOptions,
   { json, ...settings }: Omit<LabSettings, 'purpose' | keyof ImportConsent> & { json: boolean },
-): Promise<ExitCode> {
+): Promise<void> {
   const labName = getLabName(global);
   if (settings.sha256 !== undefined && settings.box === undefined)
     throw usageError(
@@ -51,7 +51,6 @@ export async function runUpCommand(
           : `Start the guided course: ${halabCommand(labName)}`,
       );
   }
-  return ExitCode.success;
 }
 
 /** Says at which lesson a new lab starts, and how to take the skipped lessons later. */

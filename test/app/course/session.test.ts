@@ -99,7 +99,7 @@ describe('halab solution --run', () => {
       );
     });
     expect(listExecutedScripts()).toEqual([]);
-    expect(await runSolutionCommand(options, undefined, { run: true })).toBe(0);
+    await runSolutionCommand(options, undefined, { run: true });
     expect(listExecutedScripts().length).toBeGreaterThan(0);
     expect(readFileSync(join(dir, 'states'), 'utf8')).toMatch(/^(held\n)+$/);
   });

@@ -120,7 +120,7 @@ describe('a lesson with start commands', () => {
       'You have not started the lesson',
     );
     await runLearn();
-    expect(await runSolutionCommand(global, undefined, { run: true })).toBe(0);
+    await runSolutionCommand(global, undefined, { run: true });
   });
 
   it('retries the start commands on the next "halab learn" if they failed', async () => {

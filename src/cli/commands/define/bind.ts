@@ -1,11 +1,14 @@
 import type { ExitCode } from '../../../util/errors.ts';
 import type { GlobalOptions } from '../../context.ts';
 
-/** A command's implementation. It receives the global options, then its arguments and options. */
+/**
+ * A command's implementation. It receives the global options, then its arguments and options. If it
+ * returns no exit code, the command has succeeded.
+ */
 export type Handler<Inputs extends unknown[] = unknown[]> = (
   global: GlobalOptions,
   ...inputs: Inputs
-) => Promise<ExitCode>;
+) => Promise<ExitCode> | Promise<void>;
 
 /**
  * Resolves to `unknown` if two types have the same keys. Otherwise it resolves to a type that no

@@ -41,7 +41,7 @@ import { formatShellCommand } from '../../util/quote.ts';
 import { withImportConsent } from '../confirm-import.ts';
 import { type GlobalOptions, getLabName, print, printJson, printText } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
-import { renderVagrantBoxInfo } from '../terminal/render/lab.ts';
+import { renderTableWithDetails } from '../terminal/render/lab.ts';
 import { withProgress } from '../with-progress.ts';
 
 interface BoxSelection {
@@ -120,7 +120,7 @@ export async function runBoxShowCommand(
     return;
   }
   print(
-    renderVagrantBoxInfo(packages, [
+    renderTableWithDetails(['Package', 'Version'], Object.entries(packages), [
       ['Box', getBoxByHash(hash).name],
       ['File', `${file} (${formatBytes(size)})`],
       ['SHA-256', sha256],

@@ -19,7 +19,7 @@ import {
   printNotice,
   printText,
 } from '../context.ts';
-import { renderStatus } from '../terminal/render/lab.ts';
+import { renderTableWithDetails } from '../terminal/render/lab.ts';
 
 const NOTICE_DELAY_MS = 3000;
 
@@ -79,32 +79,26 @@ function formatStatus(report: StatusReport): string {
       ? ''
       : ` (VM memory snapshots account for ${formatBytes(checkpointSizeBytes)} of the lab's disk usage)`;
   const solved = formatSolvedCounts(report.solved);
-  return renderStatus({
-    lab: lab.state.name,
-    hypervisor: `QEMU (${accelerators[lab.state.accelerator].title})`,
-    machines: report.machines.map(({ unreachableReason, ...machine }) => ({
-      ...machine,
-      ip: hasSeveralLinks(lab) ? machine.links.map(formatLink).join('\n') : machine.ip,
-      state:
-        unreachableReason === null
-          ? machine.power
-          : `${machine.power}, no SSH: ${unreachableReason}`,
-    })),
-    details: [
-      ...(pendingStartup === null
-        ? []
-        : [['State', formatPendingStartup(pendingStartup)] as const]),
-      runsIncidents(lab.state)
-        ? [report.exam ? 'Exam' : 'Incident', formatExercise(report.exam ?? report.incident)]
-        : ['Lesson', formatLesson(report)],
-      ...(solved === '' ? [] : [['Tasks solved', solved] as const]),
-      ['Disk', `${formatBytes(report.diskBytes)} in ${lab.dir}`],
-      ['Checkpoints', `${report.checkpointNames.length}${checkpointSize}`],
-      ['Fence device', formatFenceDeviceStatus(report)],
-      ...describeActiveFaults(lab.state, new Date()).map((text) => ['Broken', text] as const),
-      ...report.problems.map((text) => ['Problem', text] as const),
-    ],
-  });
+  const rows = report.machines.map(({ name, role, ip, links, power, unreachableReason }) => [
+    name,
+    role,
+    hasSeveralLinks(lab) ? links.map(formatLink).join('\n') : ip,
+    unreachableReason === null ? power : `${power}, no SSH: ${unreachableReason}`,
+  ]);
+  return renderTableWithDetails(['Machine', 'Role', 'Address', 'State'], rows, [
+    ['Lab', lab.state.name],
+    ['Hypervisor', `QEMU (${accelerators[lab.state.accelerator].title})`],
+    ...(pendingStartup === null ? [] : [['State', formatPendingStartup(pendingStartup)] as const]),
+    runsIncidents(lab.state)
+      ? [report.exam ? 'Exam' : 'Incident', formatExercise(report.exam ?? report.incident)]
+      : ['Lesson', formatLesson(report)],
+    ...(solved === '' ? [] : [['Tasks solved', solved] as const]),
+    ['Disk', `${formatBytes(report.diskBytes)} in ${lab.dir}`],
+    ['Checkpoints', `${report.checkpointNames.length}${checkpointSize}`],
+    ['Fence device', formatFenceDeviceStatus(report)],
+    ...describeActiveFaults(lab.state, new Date()).map((text) => ['Broken', text] as const),
+    ...report.problems.map((text) => ['Problem', text] as const),
+  ]);
 }
 
 /** Formats a link for the table of machines, such as "192.168.57.11 on backup: eth2 down". */

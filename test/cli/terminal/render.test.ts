@@ -6,7 +6,7 @@ import { renderLessons } from '../../../src/cli/terminal/render/course.ts';
 import { renderDoctorResults } from '../../../src/cli/terminal/render/doctor.ts';
 import { renderDrill } from '../../../src/cli/terminal/render/drill.ts';
 import { renderError } from '../../../src/cli/terminal/render/error.ts';
-import { renderStatus } from '../../../src/cli/terminal/render/lab.ts';
+import { renderTableWithDetails } from '../../../src/cli/terminal/render/lab.ts';
 import {
   renderDrillIntroduction,
   renderHint,
@@ -188,22 +188,22 @@ describe('output at 80 columns', () => {
 
   it('renders a lab status', () =>
     expectGolden(
-      renderStatus(
-        {
-          lab: 'default',
-          hypervisor: 'QEMU (software emulation)',
-          machines: machines.map((machine) => ({
-            ...machine,
-            state:
-              machine.name === 'node2'
-                ? 'running, but does not answer: connection refused after 5 seconds of trying'
-                : 'running',
-          })),
-          details: [
-            ['Lesson', 'A virtual IP that moves, task 2 of 4'],
-            ['Disk', '1.2 GiB'],
-          ],
-        },
+      renderTableWithDetails(
+        ['Machine', 'Role', 'Address', 'State'],
+        machines.map(({ name, role, ip }) => [
+          name,
+          role,
+          ip,
+          name === 'node2'
+            ? 'running, but does not answer: connection refused after 5 seconds of trying'
+            : 'running',
+        ]),
+        [
+          ['Lab', 'default'],
+          ['Hypervisor', 'QEMU (software emulation)'],
+          ['Lesson', 'A virtual IP that moves, task 2 of 4'],
+          ['Disk', '1.2 GiB'],
+        ],
         style,
       ),
       'status',

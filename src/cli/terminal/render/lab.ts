@@ -2,70 +2,23 @@ import { stripControlChars } from '../../../util/sanitize.ts';
 import { renderTable, type Style, wrap } from '../style.ts';
 import { getStdoutStyle } from './text.ts';
 
-/** The summary of a lab that `halab status` shows. */
-export interface StatusView {
-  readonly lab: string;
-  /** The hypervisor and its accelerator, such as "QEMU (KVM)". */
-  readonly hypervisor: string;
-  /** `state` is a short description, such as "running" or "off", with the reason if unreachable. */
-  readonly machines: readonly {
-    readonly name: string;
-    readonly role: string;
-    readonly ip: string;
-    readonly state: string;
-  }[];
-  /** Additional rows as name and value, such as ["Disk", "1.2 GB"]. */
-  readonly details: readonly (readonly [string, string])[];
-}
-
-/** Renders a lab's machines as a table, followed by its other details as "Name: value" lines. */
-export function renderStatus(view: StatusView, style: Style = getStdoutStyle()): string {
-  const rows = view.machines.map(({ name, role, ip, state }) =>
-    [name, role, ip, state].map(stripControlChars),
-  );
-  const details: readonly (readonly [string, string])[] = [
-    ['Lab', view.lab],
-    ['Hypervisor', view.hypervisor],
-    ...view.details,
-  ];
-  return [
-    renderTable(['Machine', 'Role', 'Address', 'State'], rows, style),
-    '',
-    ...formatDetails(details, style),
-  ].join('\n');
-}
-
-/** Formats "Name: value" lines, with the values aligned and wrapped. */
-function formatDetails(details: readonly (readonly [string, string])[], style: Style): string[] {
-  const widest = Math.max(...details.map(([name]) => name.length));
-  return details.map(([name, value]) =>
-    wrap(
-      stripControlChars(value),
-      style.width,
-      `${`${name}:`.padEnd(widest + 2)}`,
-      ' '.repeat(widest + 2),
-    ),
-  );
-}
-
 /**
- * Renders information about a Vagrant box (the base image of the VMs): a table of its packages and
- * their versions, followed by "Name: value" lines.
+ * Renders a table, followed by "Name: value" lines whose values are aligned and wrapped.
+ * @param details Pairs of a name and a value, such as ["Disk", "1.2 GB"].
  */
-export const renderVagrantBoxInfo = (
-  packages: Readonly<Record<string, string>>,
+export function renderTableWithDetails(
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
   details: readonly (readonly [string, string])[],
   style: Style = getStdoutStyle(),
-): string =>
-  [
-    renderTable(
-      ['Package', 'Version'],
-      Object.entries(packages).map((row) => row.map(stripControlChars)),
-      style,
-    ),
-    '',
-    ...formatDetails(details, style),
-  ].join('\n');
+): string {
+  const cells = rows.map((row) => row.map(stripControlChars));
+  const indent = ' '.repeat(Math.max(...details.map(([name]) => name.length)) + 2);
+  const lines = details.map(([name, value]) =>
+    wrap(stripControlChars(value), style.width, `${name}:`.padEnd(indent.length), indent),
+  );
+  return [renderTable(head, cells, style), '', ...lines].join('\n');
+}
 
 /**
  * One kind of fault in a list. `durationSeconds` is null unless the fault reverts automatically.

@@ -44,16 +44,7 @@ export async function runCheckpointListCommand(
     );
     return;
   }
-  print(
-    renderCheckpoints(
-      checkpoints.map(({ name, lessonTitle, createdAt }) => ({
-        name,
-        createdAt,
-        lesson: lessonTitle ?? null,
-      })),
-    ),
-  );
-  print('');
+  print(`${renderCheckpoints(checkpoints)}\n`);
   printText(
     'Each checkpoint contains the memory and disks of all machines, saved at the same instant.',
   );

@@ -13,15 +13,10 @@ export async function runCoursesCommand(
   const summaries = await summarizeCourses(labName, (event) => {
     if (event.type === 'note') printNotice(event.text);
   });
-  if (options.json)
-    printJson(
-      summaries.map((course) => ({ ...course, lab: course.name === labCourse ? labName : null })),
-    );
-  else
-    print(
-      renderCourses(
-        summaries.map((course) => ({ ...course, isCurrent: course.name === labCourse })),
-        labName,
-      ),
-    );
+  const courses = summaries.map((course) => ({
+    ...course,
+    lab: course.name === labCourse ? labName : null,
+  }));
+  if (options.json) printJson(courses);
+  else print(renderCourses(courses, labName));
 }

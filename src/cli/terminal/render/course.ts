@@ -20,8 +20,8 @@ interface CourseSummary {
   readonly title: string;
   readonly lessons: number;
   readonly minutes: number;
-  /** True if the current lab uses this course. */
-  readonly isCurrent: boolean;
+  /** The name of the current lab if it uses this course, or else null. */
+  readonly lab: string | null;
 }
 
 /** Renders the list of courses, followed by the command that creates a lab for another course. */
@@ -30,13 +30,13 @@ export function renderCourses(
   labName: string,
   style: Style = getStdoutStyle(),
 ): string {
-  const lines = courses.map(({ name, title, lessons, minutes, isCurrent }) => {
+  const lines = courses.map(({ name, title, lessons, minutes, lab }) => {
     const size = `${lessons} ${lessons === 1 ? 'lesson' : 'lessons'}, about ${Math.max(1, Math.round(minutes / 60))} h`;
-    const usage = isCurrent ? `; used by the lab "${labName}"` : '';
+    const usage = lab === null ? '' : `; used by the lab "${lab}"`;
     return wrap(stripControlChars(`${name}: ${title} (${size}${usage})`), style.width, '', '  ');
   });
-  const other = courses.find(({ isCurrent }) => !isCurrent)?.name;
-  const advice = courses.some(({ isCurrent }) => isCurrent)
+  const other = courses.find(({ lab }) => lab === null)?.name;
+  const advice = courses.some(({ lab }) => lab !== null)
     ? `To take another course, create a second lab: ${halabCommand(other ?? null, `up --course ${other}`)}`
     : `To create a lab for a course, run: ${halabCommand(labName, `up --course ${other}`)}`;
   return [...lines, ...(other === undefined ? [] : ['', advice])].join('\n');

@@ -5,19 +5,14 @@ import { stripControlChars } from '../../../util/sanitize.ts';
 import { type Style, wrap } from '../style.ts';
 import { renderExplanation } from './outage.ts';
 import { getStdoutStyle } from './text.ts';
-import { renderVerdict, renderVerdicts } from './verdicts.ts';
+import { renderStatusSymbol, renderVerdict, renderVerdicts } from './verdicts.ts';
 
 /**
  * Renders a drill's result: the injected fault, the measured outage and the result of each check.
  */
 export function renderDrill(result: DrillResult, style: Style = getStdoutStyle()): string {
-  const { symbols } = style;
   const { status } = result;
-  const symbol = {
-    passed: style.good(symbols.good),
-    failed: style.bad(symbols.bad),
-    unknown: style.warning('?'),
-  }[status];
+  const symbol = renderStatusSymbol(status, style);
   const head = style.bold(`${DRILL_HEADINGS[status]}: ${stripControlChars(result.title)}`);
   const parts = [
     wrap(head, style.width, `${symbol} `, '  '),

@@ -56,12 +56,12 @@ export const renderFaults = (
     .join('\n');
 
 /**
- * One checkpoint in a list. `lesson` is the title of the lesson at whose start it was taken, or
- * null if the user created it.
+ * One checkpoint in a list. `lessonTitle` names the lesson at whose start it was taken, and is
+ * absent if the user created it.
  */
 export interface CheckpointView {
   readonly name: string;
-  readonly lesson: string | null;
+  readonly lessonTitle?: string | undefined;
   readonly createdAt: string;
 }
 
@@ -73,11 +73,11 @@ export function renderCheckpoints(
   checkpoints: readonly CheckpointView[],
   style: Style = getStdoutStyle(),
 ): string {
-  const rows = checkpoints.map(({ name, lesson, createdAt }) =>
+  const rows = checkpoints.map(({ name, lessonTitle, createdAt }) =>
     [
       name,
       new Date(createdAt).toLocaleString('sv-SE'),
-      lesson === null ? 'created manually' : `start of "${lesson}"`,
+      lessonTitle ? `start of "${lessonTitle}"` : 'created manually',
     ].map(stripControlChars),
   );
   return renderTable(['Name', 'Taken', 'Description'], rows, style);

@@ -10,7 +10,7 @@ import {
   machinesOption,
   memoryOption,
   parsePositiveInteger,
-  parseShard,
+  shardOption,
 } from './options.ts';
 
 const formats = ['tap', 'junit', 'json'] as const;
@@ -156,17 +156,13 @@ function defineSmokeCommand(program: Command, bind: Bind): void {
       'do not delete the VMs after the test, so that the next "halab smoke --keep" can reuse them',
       false,
     )
-    .addOption(
-      new Option('--labs <count>', 'number of labs that run lessons in parallel')
-        .argParser(parsePositiveInteger)
-        .default(1),
+    .option(
+      '--labs <count>',
+      'number of labs that run lessons in parallel',
+      parsePositiveInteger,
+      1,
     )
-    .addOption(
-      new Option(
-        '--shard <i/n>',
-        'run only one part of the lessons; for example, 1/2 runs the first of two parts',
-      ).argParser(parseShard),
-    )
+    .addOption(shardOption('lessons'))
     .addOption(
       new Option('--incidents', 'test the named incidents (default: all) instead of lessons')
         .default(false)
@@ -177,10 +173,11 @@ function defineSmokeCommand(program: Command, bind: Bind): void {
         .default(false)
         .conflicts([...lessonOptions, 'incidents']),
     )
-    .addOption(
-      new Option('--seed <number>', 'seed that selects the values of each incident or exam')
-        .argParser(parsePositiveInteger)
-        .default(1),
+    .option(
+      '--seed <number>',
+      'seed that selects the values of each incident or exam',
+      parsePositiveInteger,
+      1,
     )
     .action(bind(async () => (await import('../smoke.ts')).runSmokeCommand));
 }

@@ -51,7 +51,7 @@ export function parsePort(text: string): number {
  * Parses the value of `--shard`. For example, "2/3" splits the lessons into three parts and selects
  * the second.
  */
-export function parseShard(text: string): { readonly index: number; readonly count: number } {
+function parseShard(text: string): { readonly index: number; readonly count: number } {
   const [, index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
   if (index < 1 || index > count)
     throw new InvalidArgumentError(
@@ -59,6 +59,12 @@ export function parseShard(text: string): { readonly index: number; readonly cou
     );
   return { index, count };
 }
+
+export const shardOption = (items: string) =>
+  new Option(
+    '--shard <i/n>',
+    `run only one part of the ${items}; for example, 1/2 runs the first of two parts`,
+  ).argParser(parseShard);
 
 export const boxOption = () =>
   new Option(

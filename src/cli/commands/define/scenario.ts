@@ -1,6 +1,6 @@
 import { Argument, type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { Bind } from './bind.ts';
-import { jsonOption, parsePositiveInteger, parseShard } from './options.ts';
+import { jsonOption, parsePositiveInteger, shardOption } from './options.ts';
 
 const MAX_REPEAT = 100;
 
@@ -47,17 +47,8 @@ export function defineScenarioCommands(program: Command, bind: Bind): void {
         .default([] as string[], 'all')
         .argParser((text, previous: string[]) => [...previous, ...text.split(',')]),
     )
-    .addOption(
-      new Option('--repeat <count>', 'number of runs of each trial')
-        .argParser(parseRepeat)
-        .default(1),
-    )
-    .addOption(
-      new Option(
-        '--shard <i/n>',
-        'run only one part of the trials; for example, 1/2 runs the first of two parts',
-      ).argParser(parseShard),
-    )
+    .option('--repeat <count>', 'number of runs of each trial', parseRepeat, 1)
+    .addOption(shardOption('trials'))
     .option('--output <directory>', 'directory for the reports (default: halab-results/NAME)')
     .option('--no-keep', 'do not keep the VMs of failed trials')
     .addOption(rebuildOption())

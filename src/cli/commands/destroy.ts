@@ -5,9 +5,8 @@ import { listLabNames } from '../../lab/state/lab.ts';
 import { hasLabData } from '../../lab/state/layout.ts';
 import { usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
-import { isInteractive } from '../../util/tty.ts';
 import { type GlobalOptions, getLabName, printNotice, printText } from '../context.ts';
-import { confirm } from '../terminal/prompt.ts';
+import { requireConsent } from '../require-consent.ts';
 import { withProgress } from '../with-progress.ts';
 
 /** Deletes the lab, or every lab with `--all`. Prompts for confirmation unless `--yes` is given. */
@@ -34,17 +33,13 @@ export async function runDestroyCommand(
     return;
   }
   const subject = `the ${labNames.length === 1 ? 'lab' : 'labs'} "${labNames.join('", "')}"`;
-  if (!global.yes) {
-    if (!isInteractive())
-      throw usageError(
-        'Deleting a lab needs confirmation, but there is no terminal to prompt in.',
-        options.all
-          ? halabCommand(null, 'destroy --all --yes')
-          : halabCommand(global.lab, 'destroy --yes'),
-      );
-    const question = `Delete ${subject}, including all VMs, disks and progress?`;
-    if (!(await confirm(question, false))) throw usageError('Nothing was deleted.');
-  }
+  await requireConsent(
+    global,
+    `Delete ${subject}, including all VMs, disks and progress?`,
+    options.all
+      ? halabCommand(null, 'destroy --all --yes')
+      : halabCommand(global.lab, 'destroy --yes'),
+  );
   await withProgress({ labName: null }, (emit) => destroyLabs(labNames, emit));
   printText(
     `Deleted ${subject}. halab kept the base box (the VM image) for future labs.\nTo delete the box too: ${halabCommand(null, 'box remove')}`,

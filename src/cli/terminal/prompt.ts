@@ -13,7 +13,7 @@ export interface Menu<T> {
   readonly message: string;
   readonly choices: readonly Choice<T>[];
   /** The value that Enter selects without other input. */
-  readonly default?: T;
+  readonly default?: T | undefined;
 }
 
 /**

@@ -1,7 +1,6 @@
 import type { LabActions } from '../../../app/actions/lab-actions.ts';
 import { messages } from '../../../app/live/messages.ts';
-import type { Flavour } from '../../../course/model/flavours.ts';
-import { hasCommonSolution } from '../../../course/model/flavours.ts';
+import { type Flavour, hasCommonSolution } from '../../../course/model/flavours.ts';
 import type { Course, Drill, Lesson, Task } from '../../../course/model/lesson.ts';
 import { getPendingDrills, markSolutionShown } from '../../../course/progress/progress.ts';
 import { HalabError } from '../../../util/errors.ts';
@@ -36,6 +35,12 @@ export interface LessonContext {
   solutionConfirmedFor: string | null;
 }
 
+/** Like `runInterruptibly`, but prints an empty line above the progress display. */
+export const runWithProgress: typeof runInterruptibly = (operation) => {
+  printParagraphs('');
+  return runInterruptibly(operation);
+};
+
 /**
  * Runs an operation that queries the VMs, and shows the progress line "Checking the machines" while
  * the operation runs. The operation can call `onWait(reason)` to show the reason for a delay on
@@ -44,12 +49,29 @@ export interface LessonContext {
 export const runWithCheckingProgress = <T>(
   operation: (onWait: (reason: string) => void, signal: AbortSignal, emit: Emit) => Promise<T>,
 ): Promise<T> =>
-  runInterruptibly((emit, signal) => {
-    printParagraphs('');
-    return runStep(emit, { step: 'poll', title: 'Checking the machines' }, (onWait) =>
+  runWithProgress((emit, signal) =>
+    runStep(emit, { step: 'poll', title: 'Checking the machines' }, (onWait) =>
       operation(onWait, signal, emit),
-    );
-  });
+    ),
+  );
+
+/**
+ * Returns an action's result. If the action throws a HalabError, prints it, calls `afterError` and
+ * returns null.
+ */
+export async function tryAction<T>(
+  action: () => Promise<T>,
+  afterError?: () => Promise<void>,
+): Promise<T | null> {
+  try {
+    return await action();
+  } catch (error) {
+    if (!(error instanceof HalabError)) throw error;
+    printBlock(renderError(error, { style: detectStyle(process.stdout) }));
+    await afterError?.();
+    return null;
+  }
+}
 
 /**
  * Runs an action that the learner chose from the course menu. If the action throws a HalabError,
@@ -57,24 +79,18 @@ export const runWithCheckingProgress = <T>(
  * error, this function also offers to start the VMs.
  * @returns The action's result, or null if the action failed.
  */
-export async function tryMenuAction<T>(
+export const tryMenuAction = <T>(
   { actions, options }: Pick<LessonContext, 'actions' | 'options'>,
   action: () => Promise<T>,
-): Promise<T | null> {
-  try {
-    return await action();
-  } catch (error) {
-    if (!(error instanceof HalabError)) throw error;
-    printBlock(renderError(error, { style: detectStyle(process.stdout) }));
+): Promise<T | null> =>
+  tryAction(action, async () => {
     if ((await actions.getLabStatus()).state === 'down')
       await offerToStartMachines(
         actions,
         options,
         'Some machines are not running. Start them now?',
       );
-    return null;
-  }
-}
+  });
 
 /**
  * Runs a task's checks against the VMs and prints the result of each check.
@@ -148,9 +164,8 @@ export async function resetLesson(context: LessonContext): Promise<boolean> {
     confirmReset(await actions.planReset(lesson)),
   );
   if (answer === null) return false;
-  printParagraphs('');
   const done = await tryMenuAction(context, async () => {
-    await runInterruptibly((emit, signal) =>
+    await runWithProgress((emit, signal) =>
       actions.resetLesson(lesson, answer.forget, emit, signal),
     );
     return true;
@@ -166,9 +181,8 @@ export async function runDrill(context: LessonContext, drill: Drill): Promise<vo
   const { actions, lesson, options } = context;
   const isPending = getPendingDrills(lesson, actions.readProgress()).includes(drill);
   const prediction = isPending && !options.yes ? await promptPrediction(drill) : {};
-  printParagraphs('');
   const result = await tryMenuAction(context, () =>
-    runInterruptibly((emit, signal) => actions.runDrill(lesson, drill, emit, signal)),
+    runWithProgress((emit, signal) => actions.runDrill(lesson, drill, emit, signal)),
   );
   if (result === null) return;
   printBlock([renderDrill(result), ...renderPrediction(prediction, result)].join('\n\n'));
@@ -203,9 +217,8 @@ export async function offerReturnToWork({ actions }: LessonContext): Promise<voi
 }
 
 export async function startChallenge(context: LessonContext): Promise<void> {
-  printParagraphs('');
   await tryMenuAction(context, () =>
-    runInterruptibly((emit) => context.actions.startChallenge(context.lesson, emit)),
+    runWithProgress((emit) => context.actions.startChallenge(context.lesson, emit)),
   );
 }
 
@@ -214,7 +227,6 @@ export async function endChallenge(context: LessonContext): Promise<boolean> {
   const { actions } = context;
   const isUnsolved = actions.readProgress().challenge?.phase === 'open';
   if (isUnsolved && !(await confirm(messages.challenge.confirmEnd, false))) return false;
-  printParagraphs('');
-  await tryMenuAction(context, () => runInterruptibly((emit) => actions.endChallenge(emit)));
+  await tryMenuAction(context, () => runWithProgress(actions.endChallenge));
   return actions.readProgress().challenge?.phase !== 'open';
 }

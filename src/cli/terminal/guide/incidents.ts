@@ -2,13 +2,11 @@ import type { IncidentActions } from '../../../app/actions/incident-actions.ts';
 import type { LabActions } from '../../../app/actions/lab-actions.ts';
 import type { AttemptView } from '../../../app/incidents/views.ts';
 import { messages } from '../../../app/live/messages.ts';
-import { HalabError } from '../../../util/errors.ts';
-import { runInterruptibly } from '../interruptible.ts';
 import { printBlock, printParagraphs } from '../print.ts';
 import { confirm } from '../prompt.ts';
-import { renderError } from '../render/error.ts';
 import { renderIncidentHints, renderIncidentResult, renderTicket } from '../render/incident.ts';
 import { detectStyle } from '../style.ts';
+import { runWithProgress, tryAction } from './actions.ts';
 import {
   type IncidentChoice,
   promptIncidentMenu,
@@ -48,22 +46,6 @@ export async function runIncidentMenu(
   if (attempt !== null && (await confirm("Shut down the incident's machines?", false)))
     await tryAction(() => runWithProgress(context.lab.shutDown));
 }
-
-/** Returns an action's result. If the action throws a HalabError, prints it and returns null. */
-async function tryAction<T>(action: () => Promise<T>): Promise<T | null> {
-  try {
-    return await action();
-  } catch (error) {
-    if (!(error instanceof HalabError)) throw error;
-    printBlock(renderError(error, { style: detectStyle(process.stdout) }));
-    return null;
-  }
-}
-
-const runWithProgress: typeof runInterruptibly = (operation) => {
-  printParagraphs('');
-  return runInterruptibly(operation);
-};
 
 const handlers: Record<IncidentChoice, (context: IncidentContext) => Promise<void>> = {
   start: startIncident,

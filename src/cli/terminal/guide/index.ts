@@ -10,12 +10,12 @@ import {
 import { ExitCode, usageError } from '../../../util/errors.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { Interrupted } from '../../../util/interruption.ts';
-import { runInterruptibly } from '../interruptible.ts';
+import { isInteractive } from '../../../util/tty.ts';
 import { printBlock, printParagraphs } from '../print.ts';
 import { confirm } from '../prompt.ts';
 import { describeLabTooSmall } from '../render/course.ts';
 import { renderHeading } from '../render/text.ts';
-import { type LessonContext, tryMenuAction } from './actions.ts';
+import { type LessonContext, runWithProgress, tryMenuAction } from './actions.ts';
 import { type IncidentContext, runIncidentMenu } from './incidents.ts';
 import { type Destination, pickLesson, runLesson } from './lesson.ts';
 import { promptCourseEndMenu } from './menus.ts';
@@ -50,7 +50,7 @@ export async function runGuide(
 /** Like `runGuide`, but for a lab for incidents, which has only the incident menu. */
 export async function runIncidentGuide(context: IncidentContext): Promise<ExitCode> {
   const { labName } = context.incidents;
-  if (process.stdin.isTTY !== true || process.stdout.isTTY !== true)
+  if (!isInteractive())
     throw usageError(
       'The incident menu needs an interactive terminal.',
       `Use the individual commands instead: ${incidentCommand(labName, '--help')}`,
@@ -129,9 +129,6 @@ async function quit(actions: LabActions): Promise<void> {
     '',
     'The machines keep running unless you shut them down. Shutting them down does not delete their data.',
   );
-  if (await confirm('Shut down the machines?', false)) {
-    printParagraphs('');
-    await runInterruptibly((emit, signal) => actions.shutDown(emit, signal));
-  }
+  if (await confirm('Shut down the machines?', false)) await runWithProgress(actions.shutDown);
   printParagraphs('', `To continue, run: ${halabCommand(actions.labName)}`);
 }

@@ -34,6 +34,9 @@ const commonChoices: readonly Choice<CommonChoice | 'read'>[] = [
   { key: 'q', name: 'quit', value: 'quit' },
 ];
 
+const promptNext = <T>(choices: readonly Choice<T>[], defaultChoice: T | undefined): Promise<T> =>
+  choose({ message: 'What next?', choices, default: defaultChoice });
+
 type TaskChoice = 'check' | 'hint' | 'solution' | 'read' | 'end' | 'walk-through' | CommonChoice;
 
 /** The entries of the task menu that only some tasks have. */
@@ -45,11 +48,7 @@ export const extraTaskChoices = {
 
 /** Asks what to do after a challenge. The learner may still want to look at the cluster. */
 export const promptChallengeEndMenu = (): Promise<'end' | 'read' | CommonChoice> =>
-  choose<'end' | 'read' | CommonChoice>({
-    message: 'What next?',
-    choices: [extraTaskChoices.endChallenge, ...commonChoices],
-    default: 'end',
-  });
+  promptNext([extraTaskChoices.endChallenge, ...commonChoices], 'end');
 
 /**
  * Shows the menu for an unsolved task and returns the learner's choice.
@@ -59,9 +58,8 @@ export const promptTaskMenu = (
   hintsLeft: number,
   extraChoices: readonly Choice<TaskChoice>[],
 ): Promise<TaskChoice> =>
-  choose<TaskChoice>({
-    message: 'What next?',
-    choices: [
+  promptNext(
+    [
       { key: 'c', name: 'check my work', value: 'check' },
       {
         key: 'h',
@@ -72,19 +70,15 @@ export const promptTaskMenu = (
       ...extraChoices,
       ...commonChoices,
     ],
-    default: 'check',
-  });
+    'check',
+  );
 
 /** Asks the learner what to do after solving a task. The default is to start the next task. */
 export const promptTaskPassedMenu = (nextTask: Task): Promise<'continue' | 'read' | CommonChoice> =>
-  choose<'continue' | 'read' | CommonChoice>({
-    message: 'What next?',
-    choices: [
-      { key: 'g', name: `continue: ${nextTask.title}`, value: 'continue' },
-      ...commonChoices,
-    ],
-    default: 'continue',
-  });
+  promptNext(
+    [{ key: 'g', name: `continue: ${nextTask.title}`, value: 'continue' }, ...commonChoices],
+    'continue',
+  );
 
 /**
  * Shows the menu that follows a lesson's last task, and returns the learner's choice. The menu
@@ -106,26 +100,11 @@ export function promptDrillMenu(
   }));
   const defaultChoice =
     continueLabel === null ? (pendingDrills[0] ?? lesson.drills[0]) : 'continue';
-  return choose<Drill | 'challenge' | 'continue' | 'read' | CommonChoice>({
-    message: 'What next?',
-    choices: [
-      ...(continueLabel === null
-        ? []
-        : [{ key: 'g', name: continueLabel, value: 'continue' as const }]),
-      ...(challenge === undefined
-        ? []
-        : [
-            {
-              key: 'c',
-              name: `optional challenge: ${challenge.title}`,
-              value: 'challenge' as const,
-            },
-          ]),
-      ...drills,
-      ...commonChoices,
-    ],
-    ...(defaultChoice === undefined ? {} : { default: defaultChoice }),
-  });
+  const choices: Choice<Drill | 'challenge' | 'continue' | 'read' | CommonChoice>[] = [];
+  if (continueLabel !== null) choices.push({ key: 'g', name: continueLabel, value: 'continue' });
+  if (challenge !== undefined)
+    choices.push({ key: 'c', name: `optional challenge: ${challenge.title}`, value: 'challenge' });
+  return promptNext([...choices, ...drills, ...commonChoices], defaultChoice);
 }
 
 /**
@@ -135,9 +114,8 @@ export function promptDrillMenu(
 export const promptPrerequisitesMenu = (
   canContinue: boolean,
 ): Promise<'retry' | 'continue' | CommonChoice> =>
-  choose<'retry' | 'continue' | CommonChoice>({
-    message: 'What next?',
-    choices: [
+  promptNext(
+    [
       { key: 'c', name: 'check again', value: 'retry' },
       { key: 'x', name: 'reset this lesson', value: 'reset' },
       { key: 's', name: 'open a shell on a machine', value: 'shell' },
@@ -145,20 +123,19 @@ export const promptPrerequisitesMenu = (
       { key: 'l', name: 'list the lessons', value: 'list' },
       { key: 'q', name: 'quit', value: 'quit' },
     ],
-    default: 'retry',
-  });
+    'retry',
+  );
 
 /** Shows the menu at the end of the course. */
 export const promptCourseEndMenu = (): Promise<'list' | 'incidents' | 'quit'> =>
-  choose<'list' | 'incidents' | 'quit'>({
-    message: 'What next?',
-    choices: [
+  promptNext(
+    [
       incidentsChoice,
       { key: 'l', name: 'list the lessons', value: 'list' },
       { key: 'q', name: 'quit', value: 'quit' },
     ],
-    default: 'quit',
-  });
+    'quit',
+  );
 
 /**
  * Asks the learner to choose one of the unlocked lessons. Returns null if the learner returns to
@@ -205,7 +182,7 @@ export function promptIncidentMenu(
       ? { key: 'b', name: 'back to the course', value: 'leave' }
       : { key: 'q', name: 'quit', value: 'leave' },
   );
-  return choose({ message: 'What next?', choices, default: isOpen ? 'shell' : 'start' });
+  return promptNext(choices, isOpen ? 'shell' : 'start');
 }
 
 /** Asks the learner to choose a ticket. Returns null if the learner goes back instead. */
@@ -257,7 +234,7 @@ export const promptMachine = (machines: readonly Machine[]): Promise<string> =>
       name: `${name} (${role === 'node' ? 'cluster node' : 'storage and client'}, ${ip})`,
       value: name,
     })),
-    ...(machines[0] === undefined ? {} : { default: machines[0].name }),
+    default: machines[0]?.name,
   });
 
 /** Asks the learner to choose the course for a new lab. The default is the first course. */
@@ -269,7 +246,7 @@ export const promptCourse = (courses: readonly CourseChoice[]): Promise<CourseCh
       name: course.title,
       value: course,
     })),
-    ...(courses[0] === undefined ? {} : { default: courses[0] }),
+    default: courses[0],
   });
 
 /** Returns a number of machines as a word. */

@@ -164,10 +164,7 @@ async function prepareHost(
   if (problems.length > 0) printBlock(render(problems));
   if (isReady && diagnosis.fixSummary === null) return true;
   if (diagnosis.fixSummary === null)
-    throw createHostError(
-      actions.labName,
-      problems.filter(isBlocking).map(({ title }) => title),
-    );
+    throw createHostError(actions.labName, problems.filter(isBlocking));
   printParagraphs('', diagnosis.fixSummary);
   if (!options.yes && !(await confirm('Apply these changes now?'))) {
     if (isReady) return true;
@@ -189,15 +186,12 @@ async function prepareHost(
   );
   if (toShow.length > 0) printBlock(renderDoctorResults(toShow));
   if (remaining.length === 0) return true;
-  throw createHostError(
-    actions.labName,
-    remaining.map(({ title }) => title),
-  );
+  throw createHostError(actions.labName, remaining);
 }
 
-const createHostError = (labName: string, unmet: readonly string[]): HalabError =>
+const createHostError = (labName: string, unmet: readonly DoctorResult[]): HalabError =>
   new HalabError('This host cannot run the lab yet.', {
-    reason: `Unmet requirements: ${unmet.join(', ')}.`,
+    reason: `Unmet requirements: ${unmet.map(({ title }) => title).join(', ')}.`,
     next: `Fix the unmet requirements, then check the host again: ${halabCommand(labName, 'doctor')}`,
   });
 

@@ -1,13 +1,10 @@
-import * as z from 'zod/mini';
 import type { IncidentActions } from '../app/actions/incident-actions.ts';
 import type { LabActions } from '../app/actions/lab-actions.ts';
 import { renderReportPage } from '../app/exams/report-page.ts';
 import { assertCourseLab } from '../app/lab/incident-lab.ts';
 import { messages } from '../app/live/messages.ts';
 import { COLD_START_ID } from '../course/model/cold-start.ts';
-import { flavours } from '../course/model/flavours.ts';
 import type { Lesson, Task } from '../course/model/lesson.ts';
-import { levels } from '../course/model/levels.ts';
 import {
   assertLessonFitsLab,
   assertLessonStarted,
@@ -24,49 +21,12 @@ import { halabCommand } from '../util/halab-command.ts';
 import { throwIfAborted } from '../util/interruption.ts';
 import { runStep } from '../util/step.ts';
 import { adaptAdvice } from './advice.ts';
-import type { ActionName, Actions, ActionView } from './protocol.ts';
+import type { ActionName, ActionResults, Actions, ActionView } from './protocol.ts';
+import { requestSchemas } from './requests.ts';
 import { applyActionEvent, buildTimelineView } from './views.ts';
 
 /** Thrown when an action is requested while another one is running. */
 export class ServerBusyError extends HalabError {}
-
-const lessonRequest = z.object({ lesson: z.string() });
-const taskRequest = z.object({ lesson: z.string(), task: z.string() });
-
-/** The schema of each action's request body. */
-const requestSchemas = {
-  check: taskRequest,
-  hint: taskRequest,
-  solution: z.object({ lesson: z.string(), task: z.string(), flavour: z.enum(flavours) }),
-  'walk-through': z.object({ isOn: z.boolean() }),
-  'show-task': taskRequest,
-  'challenge-start': lessonRequest,
-  'challenge-end': z.object({}),
-  drill: z.object({ lesson: z.string(), drill: z.string() }),
-  begin: z.object({ lesson: z.string(), force: z.optional(z.boolean()) }),
-  'plan-reset': lessonRequest,
-  reset: z.object({ lesson: z.string(), forget: z.boolean() }),
-  'incident-start': z.object({
-    ticket: z.optional(z.object({ course: z.string(), name: z.string() })),
-    level: z.optional(z.enum(levels)),
-  }),
-  'incident-hint': z.object({}),
-  'incident-check': z.object({ mayDisturb: z.boolean() }),
-  'incident-give-up': z.object({}),
-  'exam-start': z.object({ course: z.string(), name: z.string() }),
-  'exam-submit': z.object({ part: z.int() }),
-  'exam-give-up': z.object({}),
-  'exam-answer': z.object({ part: z.int(), flavour: z.enum(flavours) }),
-  'exam-inspect': z.object({ part: z.int() }),
-  'exam-report': z.object({}),
-  inspect: z.object({ isInspecting: z.boolean() }),
-  up: z.object({}),
-  down: z.object({}),
-  stop: z.object({}),
-} satisfies Record<ActionName, z.ZodMiniType>;
-
-export const isActionName = (name: string): name is ActionName =>
-  Object.hasOwn(requestSchemas, name);
 
 interface ActionRunnerOptions {
   /** Returns the lab's actions. Called for each request, because the lab may have changed. */
@@ -117,8 +77,8 @@ export class ActionRunner {
     const handler = this.handlers[name] as (
       request: unknown,
       actions: LabActions,
-    ) => Promise<Actions[ActionName]['response']>;
-    return handler(parsed.data, actions);
+    ) => Promise<Actions[ActionName]['response'] | undefined>;
+    return (await handler(parsed.data, actions)) ?? {};
   }
 
   /** The title of the running action, or null if there is none. */
@@ -147,7 +107,7 @@ export class ActionRunner {
     readonly [Name in Exclude<ActionName, 'stop'>]: (
       request: Actions[Name]['request'],
       actions: LabActions,
-    ) => Promise<Actions[Name]['response']>;
+    ) => Name extends keyof ActionResults ? Promise<ActionResults[Name]> : Promise<void>;
   } = {
     check: async (request, actions) => {
       const { lesson, task } = findTask(actions, request);
@@ -171,23 +131,19 @@ export class ActionRunner {
     },
     'walk-through': async ({ isOn }, actions) => {
       actions.updateProgress((progress) => ({ ...progress, isWalkThrough: isOn }));
-      return { isOn };
     },
     'show-task': async (request, actions) => {
       const { lesson, task } = findTask(actions, request);
       actions.updateProgress((progress) => markTaskShown(progress, lesson, task));
-      return { shown: true };
     },
     'challenge-start': async (request, actions) => {
       const lesson = findUnlockedLesson(actions, request.lesson);
       await this.runInTurn('challenge-start', messages.challenge.starting, (emit) =>
         actions.startChallenge(lesson, emit),
       );
-      return { started: true };
     },
     'challenge-end': async (_, actions) => {
       await this.runInTurn('challenge-end', messages.challenge.ending, actions.endChallenge);
-      return { ended: true };
     },
     drill: async (request, actions) => {
       const lesson = findUnlockedLesson(actions, request.lesson);
@@ -235,18 +191,15 @@ export class ActionRunner {
       await this.runExclusive('reset', messages.actions.reset(lesson.title), (emit, signal) =>
         actions.resetLesson(lesson, request.forget, emit, signal),
       );
-      return { reset: true };
     },
     'incident-start': async ({ ticket, level }) => {
       const incidents = this.getIncidents();
       await this.runExclusive('incident-start', messages.actions.startIncident, (emit, signal) =>
         incidents.start({ ...ticket, level }, emit, signal),
       );
-      return { started: true };
     },
     'incident-hint': async () => {
       await this.getIncidents().revealHint();
-      return { revealed: true };
     },
     'incident-check': async ({ mayDisturb }) => {
       const incidents = this.getIncidents();
@@ -264,26 +217,22 @@ export class ActionRunner {
       await this.runExclusive('incident-give-up', messages.actions.giveUp, () =>
         incidents.giveUp(),
       );
-      return { ended: true };
     },
     'exam-start': async (request) => {
       const { exams } = this.getIncidents();
       await this.runExclusive('exam-start', messages.actions.startExam, (emit, signal) =>
         exams.start(request, emit, signal),
       );
-      return { started: true };
     },
     'exam-submit': async ({ part }) => {
       const { exams } = this.getIncidents();
       await this.runExclusive('exam-submit', messages.actions.submitExam, (emit, signal) =>
         exams.submit(part, emit, signal),
       );
-      return { submitted: true };
     },
     'exam-give-up': async () => {
       const { exams } = this.getIncidents();
       await this.runExclusive('exam-give-up', messages.actions.giveUpExam, exams.giveUp);
-      return { ended: true };
     },
     'exam-answer': async (request) => ({
       markdown: await this.getIncidents().exams.readAnswer(request),
@@ -305,19 +254,12 @@ export class ActionRunner {
       await this.runInTurn('inspect', messages.coldStart.restoring(isInspecting), (emit) =>
         actions.setInspecting(isInspecting, emit),
       );
-      return { restored: true };
     },
     up: async (_, actions) => {
-      await this.runInTurn('up', messages.actions.up, (emit, signal) =>
-        actions.bringUp(emit, signal),
-      );
-      return { up: true };
+      await this.runInTurn('up', messages.actions.up, actions.bringUp);
     },
     down: async (_, actions) => {
-      await this.runExclusive('down', messages.actions.down, (emit, signal) =>
-        actions.shutDown(emit, signal),
-      );
-      return { down: true };
+      await this.runExclusive('down', messages.actions.down, actions.shutDown);
     },
   };
 

@@ -12,12 +12,13 @@ import { getCourseDir } from '../course/model/courses.ts';
 import type { Lab } from '../lab/state/lab.ts';
 import type { Shell } from '../lab/state/machine.ts';
 import { HalabError } from '../util/errors.ts';
-import { type ActionBody, ActionRunner, isActionName, ServerBusyError } from './actions.ts';
+import { type ActionBody, ActionRunner, ServerBusyError } from './actions.ts';
 import { Broadcaster } from './broadcaster.ts';
 import { createIncidentPublisher } from './incident-publisher.ts';
 import { limitBodySize } from './middleware.ts';
 import type { ServerMessage } from './protocol.ts';
 import { enforceRateLimit, MESSAGE_RATE_LIMIT, TokenBucket } from './rate-limit.ts';
+import { isActionName } from './requests.ts';
 import { parseTerminalSize, type ServeTerminal } from './terminal.ts';
 import { buildCourseView, buildErrorView, buildLessonView, buildTermView } from './views.ts';
 

@@ -6,10 +6,10 @@ import type { AttemptView, TicketSummary } from '../app/incidents/views.ts';
 import type { LabView } from '../app/live/lab-view.ts';
 import type { FormattedVerdict } from '../checks/verdict.ts';
 import type { Flavour } from '../course/model/flavours.ts';
-import type { Level } from '../course/model/levels.ts';
 import type { SolvedBy } from '../course/progress/help.ts';
 import type { LessonStatus } from '../course/progress/progress.ts';
 import type { PlanEvent, StageEvent } from '../util/events.ts';
+import type { ActionName, ActionRequest } from './requests.ts';
 
 // The API between the web UI's server and its page. This file contains only types, because the page
 // imports it too. All paths are relative to the secret base path (see auth.ts).
@@ -184,121 +184,56 @@ export interface ActionView {
  * Only one action that uses the VMs runs at a time; a second one gets status 409. `stop` aborts the
  * running action like Ctrl-C, and that action then fails with exit code 130.
  */
-export interface Actions {
-  /** Evaluates a task's checks. Takes as long as the cluster needs to settle. */
-  check: {
-    request: { readonly lesson: string; readonly task: string };
-    response: {
-      readonly passed: boolean;
-      readonly verdicts: readonly FormattedVerdict[];
-      /** Common mistakes that were detected in addition to the verdicts. */
-      readonly commonMistakes: readonly string[];
-    };
+export type Actions = {
+  [Name in ActionName]: {
+    request: ActionRequest<Name>;
+    response: Name extends keyof ActionResults ? ActionResults[Name] : Record<string, never>;
   };
-  /** Reveals the next hint, or repeats the last one. This works during any other action. */
+};
+
+/** The responses of the actions that have a result. The other actions respond with `{}`. */
+export interface ActionResults {
+  check: {
+    readonly passed: boolean;
+    readonly verdicts: readonly FormattedVerdict[];
+    /** Common mistakes that were detected in addition to the verdicts. */
+    readonly commonMistakes: readonly string[];
+  };
   hint: {
-    request: { readonly lesson: string; readonly task: string };
-    response: {
-      /** The hint as Markdown. */
-      readonly hint: string;
-      /** The hint's position among `total` hints, starting at 1. */
-      readonly number: number;
-      readonly total: number;
-    };
+    /** The hint as Markdown. */
+    readonly hint: string;
+    /** The hint's position among `total` hints, starting at 1. */
+    readonly number: number;
+    readonly total: number;
   };
   solution: {
-    request: { readonly lesson: string; readonly task: string; readonly flavour: Flavour };
-    response: {
-      /** The scripts to run as root, in order, each with the VMs to run it on. */
-      readonly solution: readonly { readonly on: readonly string[]; readonly run: string }[];
-    };
+    /** The scripts to run as root, in order, each with the VMs to run it on. */
+    readonly solution: readonly { readonly on: readonly string[]; readonly run: string }[];
   };
-  /** Swaps the learner's work for the state in which a cold start failed, or swaps it back. */
-  inspect: { request: { readonly isInspecting: boolean }; response: { readonly restored: true } };
-  'walk-through': { request: { readonly isOn: boolean }; response: { readonly isOn: boolean } };
-  /** Records that the learner has opened a task. The `lesson` message then carries its commands. */
-  'show-task': {
-    request: { readonly lesson: string; readonly task: string };
-    response: { readonly shown: true };
-  };
-  'challenge-start': { request: { readonly lesson: string }; response: { readonly started: true } };
-  /** Restores the VMs to their state before the challenge. */
-  'challenge-end': { request: Record<string, never>; response: { readonly ended: true } };
   drill: {
-    request: { readonly lesson: string; readonly drill: string };
-    response: {
-      readonly result: DrillResult;
-      /** Null if the drill measures no outage. */
-      readonly timeline: TimelineView | null;
-    };
+    readonly result: DrillResult;
+    /** Null if the drill measures no outage. */
+    readonly timeline: TimelineView | null;
   };
-  /**
-   * Makes a lesson the current one if its entry checks pass. `force` ignores the entry checks, and
-   * is only allowed for a lesson whose `start` is null.
-   */
   begin: {
-    request: { readonly lesson: string; readonly force?: boolean };
-    response: {
-      readonly started: boolean;
-      /** The entry checks that did not pass. */
-      readonly unmetChecks: readonly FormattedVerdict[];
-    };
+    readonly started: boolean;
+    /** The entry checks that did not pass. */
+    readonly unmetChecks: readonly FormattedVerdict[];
   };
-  /** Previews a reset to the lesson's start. The page shows this before it requests `reset`. */
   'plan-reset': {
-    request: { readonly lesson: string };
-    response: {
-      /** Says what will happen to the VMs and how long it takes. */
-      readonly summary: string;
-      /** Titles of dependent lessons that have progress. `forget` clears that progress. */
-      readonly laterLessons: readonly string[];
-    };
+    /** Says what will happen to the VMs and how long it takes. */
+    readonly summary: string;
+    /** Titles of dependent lessons that have progress. `forget` clears that progress. */
+    readonly laterLessons: readonly string[];
   };
-  /** Resets the VMs to the lesson's start, discarding all later changes on them. */
-  reset: {
-    request: { readonly lesson: string; readonly forget: boolean };
-    response: { readonly reset: true };
-  };
-  /**
-   * Prepares an incident, and discards any open attempt. Without `ticket`, any ticket is chosen.
-   * The `incidents` message carries the new attempt, and later its hints and its result.
-   */
-  'incident-start': {
-    request: {
-      readonly ticket?: Pick<TicketSummary, 'course' | 'name'> | undefined;
-      readonly level?: Level | undefined;
-    };
-    response: { readonly started: true };
-  };
-  'incident-hint': { request: Record<string, never>; response: { readonly revealed: true } };
-  /** Grades the repair. The failover tests run only with `mayDisturb`. */
-  'incident-check': { request: { readonly mayDisturb: boolean }; response: RepairResult };
-  'incident-give-up': { request: Record<string, never>; response: { readonly ended: true } };
-  /** Prepares an exam. The `incidents` message carries its tasks, and later its report. */
-  'exam-start': {
-    request: Pick<ExamSummary, 'course' | 'name'>;
-    response: { readonly started: true };
-  };
-  /** Grades the current part, or continues an interrupted submission. */
-  'exam-submit': { request: { readonly part: number }; response: { readonly submitted: true } };
-  'exam-give-up': { request: Record<string, never>; response: { readonly ended: true } };
-  /** Returns the model answer of a part of the finished exam. */
-  'exam-answer': {
-    request: { readonly part: number; readonly flavour: Flavour };
-    response: { readonly markdown: string };
-  };
-  /** Restores the VMs that the learner submitted in a part of the finished exam. */
-  'exam-inspect': { request: { readonly part: number }; response: { readonly part: number } };
-  /** Returns the report of the finished exam as an HTML document. */
-  'exam-report': { request: Record<string, never>; response: { readonly html: string } };
-  /** Starts the VMs from any state. */
-  up: { request: Record<string, never>; response: { readonly up: true } };
-  /** Shuts the VMs down and keeps their disks. It cannot be stopped once it has started. */
-  down: { request: Record<string, never>; response: { readonly down: true } };
-  stop: { request: Record<string, never>; response: { readonly stopped: boolean } };
+  'incident-check': RepairResult;
+  'exam-answer': { readonly markdown: string };
+  'exam-inspect': { readonly part: number };
+  'exam-report': { readonly html: string };
+  stop: { readonly stopped: boolean };
 }
 
-export type ActionName = keyof Actions;
+export type { ActionName };
 
 /** An error in the form in which the page displays it. */
 export interface ErrorView {

@@ -143,7 +143,7 @@ it('shuts the VMs down through LabActions and publishes the action', async () =>
     getActions: actions,
     onProgress: (action) => titles.push(action?.title),
   });
-  expect(await runner.run('down', {})).toEqual({ down: true });
+  expect(await runner.run('down', {})).toEqual({});
   expect(shutDown).toHaveBeenCalledOnce();
   expect(titles).toEqual(['Shutting down the machines', undefined]);
   await withLock('test', 'something else', async () => {

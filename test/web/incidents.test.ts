@@ -37,7 +37,7 @@ it('sends a hint only on request, and the cause only after the learner gives up'
   await client.runAction('incident-hint', {});
   await until(() => expect(getIncidents()?.attempt?.hints).toHaveLength(1));
   expect(JSON.stringify(page.received)).not.toMatch(/\bban\b/);
-  expect(await client.runAction('incident-give-up', {})).toEqual({ ended: true });
+  expect(await client.runAction('incident-give-up', {})).toEqual({});
   await until(() => expect(getIncidents()?.attempt?.result?.debrief).toMatch(/\bban\b/));
 });
 

@@ -237,7 +237,7 @@ it('asks for confirmation before a shutdown, and then offers to start the VMs', 
   await page.route('**/api/actions/down', (route) => {
     requestCount += 1;
     showView(scenes.dead?.[0] as LabView);
-    return route.fulfill({ json: { down: true } });
+    return route.fulfill({ json: {} });
   });
   await button('Shut down').click();
   await page.getByRole('dialog', { name: 'Shut down the machines?' }).waitFor();

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { useEffect, useId, useRef } from 'preact/hooks';
+import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { messages } from '../../app/live/messages.ts';
 
 interface ConfirmDialogProps {
@@ -41,5 +41,29 @@ export function ConfirmDialog({ title, children, choices, onClose }: ConfirmDial
         ))}
       </div>
     </dialog>
+  );
+}
+
+interface ConfirmButtonProps extends Omit<ConfirmDialogProps, 'onClose'> {
+  readonly label: string;
+  readonly isLink?: boolean;
+  readonly isDisabled?: boolean;
+}
+
+/** Renders a button that opens a confirmation dialog. */
+export function ConfirmButton({ label, isLink, isDisabled, ...dialog }: ConfirmButtonProps) {
+  const [isConfirming, setConfirming] = useState(false);
+  return (
+    <>
+      <button
+        type="button"
+        class={isLink ? 'link-button' : ''}
+        disabled={isDisabled}
+        onClick={() => setConfirming(true)}
+      >
+        {label}
+      </button>
+      {isConfirming && <ConfirmDialog {...dialog} onClose={() => setConfirming(false)} />}
+    </>
   );
 }

@@ -3,7 +3,7 @@ import { examMessages } from '../../app/exams/messages.ts';
 import type { ReachedPart } from '../../app/exams/submitted-work.ts';
 import { type Flavour, flavours } from '../../course/model/flavours.ts';
 import { useAction } from './actions.ts';
-import { ConfirmDialog } from './confirm-dialog.tsx';
+import { ConfirmButton } from './confirm-dialog.tsx';
 import { ErrorPanel } from './error-panel.tsx';
 import { Prose } from './prose.tsx';
 
@@ -17,7 +17,6 @@ export function ExamReview({ parts, isBusy }: ExamReviewProps) {
   const answer = useAction('exam-answer');
   const inspect = useAction('exam-inspect');
   const [shown, setShown] = useState<{ part: number; flavour: Flavour } | null>(null);
-  const [partToConfirm, setPartToConfirm] = useState<number | null>(null);
   const isShown = (part: number, flavour: Flavour): boolean =>
     shown?.part === part && shown.flavour === flavour;
   const toggleAnswer = (part: number, flavour: Flavour): void => {
@@ -51,9 +50,16 @@ export function ExamReview({ parts, isBusy }: ExamReviewProps) {
               </button>
             ))}
             {canInspect && (
-              <button type="button" disabled={isBusy} onClick={() => setPartToConfirm(part)}>
-                {text.inspect}
-              </button>
+              <ConfirmButton
+                label={text.inspect}
+                isDisabled={isBusy}
+                title={text.confirmInspect(part)}
+                choices={[
+                  { label: text.confirmInspectButton, onSelect: () => inspect.run({ part }) },
+                ]}
+              >
+                <p>{text.confirmInspectDetail}</p>
+              </ConfirmButton>
             )}
           </div>
           {shown?.part === part && answer.error !== null && (
@@ -64,20 +70,6 @@ export function ExamReview({ parts, isBusy }: ExamReviewProps) {
           )}
         </section>
       ))}
-      {partToConfirm !== null && (
-        <ConfirmDialog
-          title={text.confirmInspect(partToConfirm)}
-          choices={[
-            {
-              label: text.confirmInspectButton,
-              onSelect: () => void inspect.run({ part: partToConfirm }),
-            },
-          ]}
-          onClose={() => setPartToConfirm(null)}
-        >
-          <p>{text.confirmInspectDetail}</p>
-        </ConfirmDialog>
-      )}
     </section>
   );
 }

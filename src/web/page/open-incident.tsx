@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { AttemptView } from '../../app/incidents/views.ts';
 import { messages } from '../../app/live/messages.ts';
 import { useAction } from './actions.ts';
-import { ConfirmDialog } from './confirm-dialog.tsx';
+import { ConfirmButton, ConfirmDialog } from './confirm-dialog.tsx';
 import { ErrorPanel } from './error-panel.tsx';
 import { Prose } from './prose.tsx';
 import { StatusIcon } from './status-icon.tsx';
@@ -22,7 +22,6 @@ export function OpenIncident({ attempt, isHidden, isBusy, onNeedsAttention }: Op
   const hint = useAction('incident-hint');
   const giveUp = useAction('incident-give-up');
   const [warning, setWarning] = useState<string | null>(null);
-  const [isGivingUp, setGivingUp] = useState(false);
   const runCheck = async (mayDisturb: boolean): Promise<void> => {
     const { response } = await check.run({ mayDisturb });
     onNeedsAttention();
@@ -74,9 +73,14 @@ export function OpenIncident({ attempt, isHidden, isBusy, onNeedsAttention }: Op
         >
           {messages.hint(hintsLeft)}
         </button>
-        <button type="button" disabled={isBusy} onClick={() => setGivingUp(true)}>
-          {text.giveUp}
-        </button>
+        <ConfirmButton
+          label={text.giveUp}
+          isDisabled={isBusy}
+          title={text.confirmGiveUp}
+          choices={[{ label: text.confirmGiveUpButton, onSelect: () => void giveUp.run({}) }]}
+        >
+          <p>{text.confirmGiveUpDetail}</p>
+        </ConfirmButton>
       </div>
       {warning !== null && (
         <ConfirmDialog
@@ -85,15 +89,6 @@ export function OpenIncident({ attempt, isHidden, isBusy, onNeedsAttention }: Op
           onClose={() => setWarning(null)}
         >
           <p>{warning}</p>
-        </ConfirmDialog>
-      )}
-      {isGivingUp && (
-        <ConfirmDialog
-          title={text.confirmGiveUp}
-          choices={[{ label: text.confirmGiveUpButton, onSelect: () => void giveUp.run({}) }]}
-          onClose={() => setGivingUp(false)}
-        >
-          <p>{text.confirmGiveUpDetail}</p>
         </ConfirmDialog>
       )}
     </article>

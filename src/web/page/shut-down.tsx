@@ -1,33 +1,23 @@
-import { useState } from 'preact/hooks';
 import { messages } from '../../app/live/messages.ts';
 import { useAction } from './actions.ts';
-import { ConfirmDialog } from './confirm-dialog.tsx';
+import { ConfirmButton } from './confirm-dialog.tsx';
 import { ErrorPanel } from './error-panel.tsx';
 
 /** Renders the button that shuts the VMs down. The user is asked to confirm first. */
 export function ShutDownButton({ isBusy }: { isBusy: boolean }) {
   const { error, run } = useAction('down');
-  const [isConfirming, setConfirming] = useState(false);
   return (
     <>
-      <button
-        type="button"
-        class="link-button"
-        disabled={isBusy}
-        onClick={() => setConfirming(true)}
+      <ConfirmButton
+        label={messages.shutDown}
+        isLink
+        isDisabled={isBusy}
+        title={messages.confirmShutDown}
+        choices={[{ label: messages.confirmShutDownButton, onSelect: () => void run({}) }]}
       >
-        {messages.shutDown}
-      </button>
+        <p>{messages.confirmShutDownDetail}</p>
+      </ConfirmButton>
       {error !== null && <ErrorPanel error={error} isBusy={isBusy} />}
-      {isConfirming && (
-        <ConfirmDialog
-          title={messages.confirmShutDown}
-          choices={[{ label: messages.confirmShutDownButton, onSelect: () => void run({}) }]}
-          onClose={() => setConfirming(false)}
-        >
-          <p>{messages.confirmShutDownDetail}</p>
-        </ConfirmDialog>
-      )}
     </>
   );
 }

@@ -1,9 +1,8 @@
-import { useState } from 'preact/hooks';
 import { messages } from '../../app/live/messages.ts';
 import type { Flavour } from '../../course/model/flavours.ts';
 import { formatScriptBlock } from '../../course/text/render-html.ts';
 import type { Actions, ErrorView, TaskView } from '../protocol.ts';
-import { ConfirmDialog } from './confirm-dialog.tsx';
+import { ConfirmButton } from './confirm-dialog.tsx';
 import { ErrorPanel } from './error-panel.tsx';
 import { Prose } from './prose.tsx';
 
@@ -17,26 +16,14 @@ interface SolutionProps {
  * task has different solutions for pcs and crmsh, the user also chooses one of those tools.
  */
 export function SolutionButton({ task, onShow }: SolutionProps) {
-  const [isConfirming, setConfirming] = useState(false);
   const choices = task.flavours.map((flavour) => ({
     label: task.flavours.length === 1 ? messages.showSolution : messages.withFlavour(flavour),
     onSelect: () => onShow(flavour),
   }));
   return (
-    <>
-      <button type="button" onClick={() => setConfirming(true)}>
-        {messages.solution}
-      </button>
-      {isConfirming && (
-        <ConfirmDialog
-          title={messages.confirmSolution}
-          choices={choices}
-          onClose={() => setConfirming(false)}
-        >
-          <p>{messages.confirmSolutionDetail}</p>
-        </ConfirmDialog>
-      )}
-    </>
+    <ConfirmButton label={messages.solution} title={messages.confirmSolution} choices={choices}>
+      <p>{messages.confirmSolutionDetail}</p>
+    </ConfirmButton>
   );
 }
 

@@ -413,9 +413,13 @@ export function limitChips(
   ];
 }
 
-/** Returns the y coordinate of a chip that is `offset` below a card's top, but within the card. */
-const getChipY = (card: Card, offset: number): number =>
-  card.y + Math.min(offset, card.height - ROW_HEIGHT - 4);
+/** Returns the box of a chip that fills a row `offset` below a card's top, but within the card. */
+const getRowBox = (card: Card, offset: number): Box => ({
+  x: card.x + CARD_PADDING,
+  y: card.y + Math.min(offset, card.height - ROW_HEIGHT - 4),
+  width: card.width - 2 * CARD_PADDING,
+  height: CHIP_HEIGHT,
+});
 
 /**
  * Positions the chips of one DRBD resource.
@@ -437,21 +441,13 @@ function layOutDiskChips(
     ].find(({ sign }) => sign !== 'good');
     const cell =
       problem === undefined ? role : { sign: problem.sign, text: `${role.text}, ${problem.text}` };
-    const box = {
-      x: card.x + CARD_PADDING,
-      y: getChipY(card, y),
-      width: card.width - 2 * CARD_PADDING,
-      height: CHIP_HEIGHT,
+    return {
+      ...getRowBox(card, y),
+      key: `disk ${name} ${drbdNode.node}`,
+      kind: 'disk',
+      label: messages.drbdResource(name),
+      cell,
     };
-    return [
-      {
-        ...box,
-        key: `disk ${name} ${drbdNode.node}`,
-        kind: 'disk' as const,
-        label: messages.drbdResource(name),
-        cell,
-      },
-    ];
   });
 }
 
@@ -463,21 +459,14 @@ function layOutAddressChips(
   return address.holders.flatMap((holder) => {
     const card = cards.find(({ name }) => name === holder.machine);
     if (card === undefined) return [];
-    const key = address.holders.length > 1 ? `${address.ip} ${holder.machine}` : address.ip;
-    const width = card.width - 2 * CARD_PADDING;
-    const x = card.x + CARD_PADDING;
-    const top = getChipY(card, y);
-    const box = { x, y: top, width, height: CHIP_HEIGHT };
-    return [
-      {
-        ...box,
-        key,
-        kind: 'address' as const,
-        label: address.ip,
-        cell: getAddressHolderCell(holder, address.holders),
-        isTextOptional: address.holders.length === 1 && !holder.isManual,
-      },
-    ];
+    return {
+      ...getRowBox(card, y),
+      key: address.holders.length > 1 ? `${address.ip} ${holder.machine}` : address.ip,
+      kind: 'address',
+      label: address.ip,
+      cell: getAddressHolderCell(holder, address.holders),
+      isTextOptional: address.holders.length === 1 && !holder.isManual,
+    };
   });
 }
 

@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { examMessages } from '../../app/exams/messages.ts';
 import type { ExamView } from '../../app/exams/views.ts';
 import { messages } from '../../app/live/messages.ts';
@@ -8,6 +8,7 @@ import { ErrorPanel } from './error-panel.tsx';
 import { ExamResult } from './exam-result.tsx';
 import { ExamReview } from './exam-review.tsx';
 import { Prose } from './prose.tsx';
+import { useReveal } from './reveal.ts';
 
 interface ExamProps {
   readonly exam: ExamView;
@@ -22,11 +23,8 @@ export function Exam({ exam, isBusy, nowMs }: ExamProps) {
   const giveUp = useAction('exam-give-up');
   const [question, setQuestion] = useState<'submit' | 'give-up' | null>(null);
   const error = submit.error ?? giveUp.error;
-  const end = useRef<HTMLDivElement>(null);
-  useEffect(() => {
-    // An error appears below the tasks, which are longer than the pane.
-    if (error !== null) end.current?.scrollIntoView({ block: 'nearest' });
-  }, [error]);
+  // An error appears below the tasks, which are longer than the pane.
+  const end = useReveal(error);
   // A question is about one part, which another page or a terminal may have submitted.
   useEffect(() => setQuestion(null), [exam.phase]);
   if (exam.phase === 'finished')

@@ -12,8 +12,7 @@ export function truncateToWidth(
   fontSize: number,
   weight = 400,
 ): string {
-  context.font = `${weight} ${fontSize}px ${getComputedStyle(document.body).fontFamily}`;
-  const fits = (part: string): boolean => context.measureText(part).width <= maxWidth;
+  const fits = (part: string): boolean => measureTextWidth(part, fontSize, weight) <= maxWidth;
   if (fits(text)) return text;
   let length = text.length - 1;
   while (length > 0 && !fits(`${text.slice(0, length)}…`)) length -= 1;

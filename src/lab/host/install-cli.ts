@@ -1,12 +1,4 @@
-import {
-  accessSync,
-  constants,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+import { constants, existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { writeFileDurably } from '../../util/durable-file.ts';
 import { packageRoot } from '../../util/paths.ts';
@@ -108,11 +100,8 @@ function findStartupFile(
 
 /** Returns the path of the first `halab` executable on the given PATH, or null if there is none. */
 export function findHalabOnPath(path: string): string | null {
-  for (const dir of path.split(':').filter((entry) => entry !== '')) {
-    const file = join(dir, COMMAND_NAME);
-    if (isExecutableFile(file)) return file;
-  }
-  return null;
+  const dirs = path.split(':').filter((entry) => entry !== '');
+  return dirs.map((dir) => join(dir, COMMAND_NAME)).find(isExecutableFile) ?? null;
 }
 
 const isExecutableFile = (file: string): boolean =>
@@ -124,12 +113,7 @@ const isExecutableFile = (file: string): boolean =>
  */
 export function canWrite(dir: string): boolean {
   if (!existsSync(dir)) return dir !== dirname(dir) && canWrite(dirname(dir));
-  try {
-    accessSync(dir, constants.W_OK | constants.X_OK);
-    return statSync(dir).isDirectory();
-  } catch {
-    return false;
-  }
+  return hasAccess(dir, constants.W_OK | constants.X_OK) && statSync(dir).isDirectory();
 }
 
 /**

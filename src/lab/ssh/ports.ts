@@ -1,4 +1,5 @@
-import { createServer } from 'node:net';
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Server } from 'node:net';
 
 /**
  * Returns `count` distinct loopback ports that are currently free.
@@ -7,14 +8,7 @@ import { createServer } from 'node:net';
 export async function findFreePorts(count: number): Promise<number[]> {
   // Keep all ports open until the last one is assigned, or the kernel might assign one twice.
   const servers = await Promise.all(Array.from({ length: count }, () => listen(0)));
-  const ports = servers.map((server) => {
-    const address = server.address();
-    if (address === null || typeof address === 'string')
-      throw new Error(
-        'Internal error: halab opened a temporary server to find a free TCP port, but the server did not report its port number.',
-      );
-    return address.port;
-  });
+  const ports = servers.map((server) => (server.address() as AddressInfo).port);
   await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
   return ports;
 }
@@ -31,10 +25,8 @@ export async function isPortFree(port: number): Promise<boolean> {
   }
 }
 
-function listen(port: number): Promise<ReturnType<typeof createServer>> {
-  const server = createServer();
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen({ port, host: '127.0.0.1', exclusive: true }, () => resolve(server));
-  });
+async function listen(port: number): Promise<Server> {
+  const server = createServer().listen({ port, host: '127.0.0.1', exclusive: true });
+  await once(server, 'listening');
+  return server;
 }

@@ -4,7 +4,6 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { runStep, scaleEstimate } from '../../util/step.ts';
-import type { PowerState } from '../engine/engine.ts';
 import { accelerators } from '../state/accelerator.ts';
 import { type Lab, labFiles } from '../state/lab.ts';
 import { createVagrantError, type VagrantLine, type VagrantOutcome } from '../vagrant/cli.ts';
@@ -33,17 +32,6 @@ export const stopUntrackedMachines: BringUpStep = async (lab, options) => {
 export const startDaemon: BringUpStep = async (lab, options) => {
   await getEngine(lab, options).prepare();
   return lab;
-};
-
-const listMachinesInStates = async (
-  lab: Lab,
-  options: BringUpOptions,
-  wantedStates: readonly PowerState[],
-): Promise<string[]> => {
-  const states = await getEngine(lab, options).getStates();
-  return lab.machines
-    .map(({ name }) => name)
-    .filter((name) => wantedStates.includes(states[name] ?? 'absent'));
 };
 
 /** Starts the machines that exist and creates the missing ones. */
@@ -135,8 +123,8 @@ async function listMachinesNotRunning(
 ): Promise<string[]> {
   // After an interruption, do not make the user wait for a status query.
   if (options.signal?.aborted === true) return [...names];
-  const notRunning = await listMachinesInStates(lab, options, ['off', 'paused', 'absent']);
-  return names.filter((name) => notRunning.includes(name));
+  const states = await getEngine(lab, options).getStates();
+  return names.filter((name) => states[name] !== 'running');
 }
 
 function assertCreated(

@@ -88,18 +88,18 @@ export async function destroyLab(
   const title = `Removing lab "${name}"`;
   await runStep(emit, { step: `destroy-${name}`, title, estimateSeconds: 3 }, async () => {
     // Save no state here, because the disk may be full.
-    for (const step of removalSteps) await step(lab, run, deps);
+    await disposeMachines(lab, run, deps);
     rmSync(getLabDir(name), { recursive: true, force: true });
   });
 }
 
-/** The steps that remove a lab's machines, in order. Each step skips work that is already done. */
-const removalSteps: readonly ((lab: Lab, run: Runner, deps: LabDeps) => Promise<void>)[] = [
-  stopFaultTimers,
-  stopVagrant,
-  closeConnections,
-  disposeEngine,
-];
+/** Stops a lab's processes and deletes its machines. Each step skips work that is already done. */
+async function disposeMachines(lab: Lab, run: Runner, deps: LabDeps): Promise<void> {
+  for (const fault of lab.state.activeFaults) await terminateFaultTimer(fault);
+  await stopVagrant(lab);
+  await closeConnections(lab, run);
+  await deps.createEngine(lab, run).dispose();
+}
 
 /**
  * Removes a lab's machines, disks, checkpoints and daemons. Keeps the lab's settings and the
@@ -110,12 +110,8 @@ export async function removeMachines(
   run: Runner,
   deps: LabDeps = defaultLabDeps,
 ): Promise<void> {
-  for (const step of removalSteps) await step(lab, run, deps);
+  await disposeMachines(lab, run, deps);
   clearMachineState(lab);
-}
-
-async function stopFaultTimers(lab: Lab): Promise<void> {
-  for (const fault of lab.state.activeFaults) await terminateFaultTimer(fault);
 }
 
 /**
@@ -133,10 +129,6 @@ async function stopVagrant(lab: Lab): Promise<void> {
 async function closeConnections(lab: Lab, run: Runner): Promise<void> {
   if (!existsSync(labFiles.sshConfig(lab))) return;
   await Promise.all(lab.machines.map(({ name }) => closeAllConnections(lab, name, run)));
-}
-
-async function disposeEngine(lab: Lab, run: Runner, deps: LabDeps): Promise<void> {
-  await deps.createEngine(lab, run).dispose();
 }
 
 function clearMachineState(lab: Lab): void {

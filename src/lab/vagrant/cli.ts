@@ -215,16 +215,11 @@ export function createVagrantError(
   outcome: VagrantOutcome,
 ): HalabError {
   const logFile = join(labFiles.logs(lab), log);
+  const errorLine =
+    outcome.lines.find(({ type }) => type === 'error-exit') ??
+    outcome.lines.findLast(({ type, data }) => type === 'ui' && data[0] === 'error');
   const lastError =
-    outcome.lines
-      .find((line) => line.type === 'error-exit')
-      ?.data.slice(1)
-      .join(', ') ??
-    outcome.lines
-      .filter((line) => line.type === 'ui' && line.data[0] === 'error')
-      .at(-1)
-      ?.data.slice(1)
-      .join(', ') ??
+    errorLine?.data.slice(1).join(', ') ??
     (tryReadText(logFile) ?? '').trim().split('\n').slice(-6).join('\n');
   return new HalabError(message, {
     reason: `\`${formatShellCommand(['vagrant', ...args])}\` exited with code ${outcome.exitCode}: ${lastError.trim()}\nFull log: ${logFile}`,

@@ -24,7 +24,7 @@ export interface Reports {
 export function openReports(targets: readonly ReportTarget[]): Reports {
   const reports = targets.map(({ format, file }) => ({
     reporter: reporters[format](),
-    write: file === null ? writeToStdout : createFileWriter(file),
+    write: createWriter(file),
   }));
   const writeAll = (render: (reporter: SmokeReporter) => string): void => {
     for (const { reporter, write } of reports) write(render(reporter));
@@ -35,11 +35,8 @@ export function openReports(targets: readonly ReportTarget[]): Reports {
   };
 }
 
-const writeToStdout = (text: string): void => {
-  process.stdout.write(text);
-};
-
-function createFileWriter(file: string): (text: string) => void {
+function createWriter(file: string | null): (text: string) => void {
+  if (file === null) return (text) => process.stdout.write(text);
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, '');
   return (text) => appendFileSync(file, text);

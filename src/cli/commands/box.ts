@@ -32,7 +32,7 @@ import { HalabError, usageError } from '../../util/errors.ts';
 import { formatBytes } from '../../util/format-size.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { hashFile } from '../../util/hash-file.ts';
-import { Interrupted, onAbort } from '../../util/interruption.ts';
+import { Interrupted, waitForAbort } from '../../util/interruption.ts';
 import { listenOn } from '../../util/listen.ts';
 import { formatUrlHost, listExternalAddresses } from '../../util/local-addresses.ts';
 import { withLock } from '../../util/lock.ts';
@@ -232,17 +232,15 @@ export async function runBoxServeCommand(
       'There is no box to serve, because none has been built or imported.',
       halabCommand(null, 'box build'),
     );
+  const files = boxes.map((box) => ({
+    file: box.file,
+    name: getSharedFileName(box),
+    command: 'box import',
+  }));
+  if (imageFile !== null)
+    files.push({ file: imageFile, name: basename(imageFile), command: 'image import' });
   const served = await Promise.all(
-    [
-      ...boxes.map((box) => ({
-        file: box.file,
-        name: getSharedFileName(box),
-        command: 'box import',
-      })),
-      ...(imageFile === null
-        ? []
-        : [{ file: imageFile, name: basename(imageFile), command: 'image import' }]),
-    ].map(async (entry) => ({ ...entry, sha256: await hashFile(entry.file) })),
+    files.map(async (entry) => ({ ...entry, sha256: await hashFile(entry.file) })),
   );
   const server = createBoxServer(served);
   await listenOn(
@@ -262,7 +260,7 @@ export async function runBoxServeCommand(
         `  ${halabCommand(null, `${command} http://${host}:${port}/${name} --sha256 ${sha256}`)}`,
       );
   printText('Press Ctrl-C to stop.');
-  await new Promise<void>((resolve) => onAbort(signal, resolve));
+  await waitForAbort(signal);
   server.close();
   server.closeAllConnections();
 }

@@ -27,6 +27,10 @@ import type { Expectation } from './steps.ts';
 
 /** A failover takes a minute under emulation, and a monitor operation adds its interval. */
 const TIMEOUT_SECONDS = 120;
+/** A cluster that has had less time than this has not failed to react. */
+const MIN_TIMEOUT_SECONDS = 90;
+/** The wait ends this long before a fault expires, so that the last poll still sees the fault. */
+const LAST_POLL_SECONDS = 15;
 /** This covers several Corosync token timeouts, even under emulation. */
 const UNAFFECTED_SECONDS = 30;
 /** A cluster can take this long to detect a killed daemon, so an earlier status proves nothing. */
@@ -179,10 +183,10 @@ export async function waitForReaction(
   if (obstacles[0]) return { status: null, message: obstacles[0] };
   const expected = candidates.filter((_, index) => obstacles[index] === null);
 
-  const remainingSeconds = (Date.parse(fault.until ?? '') - Date.now()) / 1000;
+  const expiresAtMs = fault.until === null ? Number.POSITIVE_INFINITY : Date.parse(fault.until);
   const limitSeconds = Math.min(
     scaleTimeout(optional ? UNAFFECTED_SECONDS : TIMEOUT_SECONDS),
-    fault.until === null ? Number.POSITIVE_INFINITY : Math.max(0, remainingSeconds),
+    Math.max(0, (expiresAtMs - Date.now()) / 1000 - LAST_POLL_SECONDS),
   );
   const expectation: Expectation = {
     type: 'expect',
@@ -203,8 +207,9 @@ export async function waitForReaction(
   const { status, verdicts } = judgeTrial(evidence, state.name);
   const { state: last, result } = evidence.steps.at(-1) ?? {};
   const changes = last ? describeChanges(compare(last)) : '';
-  if (result?.code === 'trial.fault-ended')
-    return { status: null, message: `The fault ended before the cluster had settled. ${changes}` };
+  const isTooShort = status !== 'passed' && !optional && limitSeconds < MIN_TIMEOUT_SECONDS;
+  if (isTooShort || result?.code === 'trial.fault-ended')
+    return { status: null, message: `The fault is too short for a verdict. ${changes}` };
   const problems = optional ? [] : verdicts.map((verdict) => verdict.evidence);
   const message = [...problems, changes].join(' ').trim() || 'The cluster has settled.';
   return { status: optional ? null : status, message };

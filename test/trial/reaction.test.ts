@@ -97,8 +97,13 @@ describe('a failover', () => {
     const until = new Date(Date.now() + 5000).toISOString();
     expect(await react({ kind: 'hang', until }, 'vip-started', [])).toEqual({
       status: null,
-      message: 'The fault ended before the cluster had settled. Still on node1: vip.',
+      message: 'The fault is too short for a verdict. Still on node1: vip.',
     });
+  });
+
+  it('is required of a fault with the default duration', async () => {
+    const until = new Date(Date.now() + 120_000).toISOString();
+    expect((await react({ kind: 'hang', until }, 'vip-started', []))?.status).toBe('failed');
   });
 
   it('is recognized with Heartbeat', async () => {

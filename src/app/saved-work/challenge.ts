@@ -21,8 +21,8 @@ export const startChallenge = (context: LabContext, lesson: Lesson): Promise<voi
 
 /** Restores the VMs to their state before the challenge, if a challenge occupies them. */
 export const endChallenge = (context: LabContext): Promise<void> =>
-  withLab(context, 'manage', 'ending a challenge', (session) =>
-    returnToWork(session, 'challenge', context.emit),
+  withLab(context, 'manage', 'ending a challenge', (handle) =>
+    returnToWork(handle, 'challenge', context.emit),
   );
 
 /**

@@ -111,7 +111,7 @@ async function reachLessonStart(
     if (solved === null) session = await resetToLessonStart(session, lesson, prerequisiteOptions);
     else {
       await solveLessons(session, missing, prerequisiteOptions);
-      await runLessonStart(session, lesson, options.emit);
+      await runLessonStart(abortOn(session, options.signal), lesson, options.emit);
       if (options.keepStarts) await saveLessonStart(session, lesson, options.emit);
     }
     return { passed: true, detail: '' };
@@ -199,7 +199,7 @@ async function solveTask(
     await runSolution(abortOn(session, signal), task, flavour);
     return waitUntilTaskSolved(session, task, extraChecks, signal);
   }
-  const runs = await runLastHint(session, task, flavour);
+  const runs = await runLastHint(abortOn(session, signal), task, flavour);
   const outcome = await waitUntilTaskSolved(session, task, extraChecks, signal);
   if (!outcome.passed)
     return { ...outcome, detail: `${outcome.detail}\n${formatTranscript(runs)}` };

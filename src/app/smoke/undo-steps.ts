@@ -1,5 +1,6 @@
 import type { CheckSpec } from '../../checks/index.ts';
 import { REDO_CONFIGURATION, type Task, type UndoStep } from '../../course/model/lesson.ts';
+import { abortOn } from '../../trial/cluster-handle.ts';
 import type { Emit } from '../../util/events.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 import {
@@ -38,15 +39,16 @@ export async function runUndoSteps(
   task: Task,
   { emit, runCase, nextChecks, signal }: UndoOptions,
 ): Promise<boolean> {
+  const abortable = abortOn(session, signal);
   const undo = async (step: UndoStep): Promise<void> => {
     await runCase(caseNames.undone(task, step.description), async () => {
       if (step.redo === REDO_CONFIGURATION)
         await runSteps(
-          session,
+          abortable,
           [{ ...step, run: saveConfiguration }],
           'Saving the cluster configuration',
         );
-      await runSteps(session, [step], `Undoing ${step.description}`);
+      await runSteps(abortable, [step], `Undoing ${step.description}`);
       return verifyTaskUnsolved(session, task, null, signal);
     });
   };
@@ -60,7 +62,7 @@ export async function runUndoSteps(
     await undo(step);
     const run = redo === REDO_CONFIGURATION ? loadRestoreScript() : redo;
     const solved = await runCase(caseNames.redone(task, step.description), async () => {
-      await runSteps(session, [{ ...step, run }], `Restoring ${step.description}`);
+      await runSteps(abortable, [{ ...step, run }], `Restoring ${step.description}`);
       return waitUntilTaskSolved(session, task, step === lastWithRedo ? nextChecks : [], signal);
     });
     if (!solved) return false;

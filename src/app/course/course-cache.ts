@@ -8,13 +8,12 @@ import { getCourseDir } from '../../course/model/courses.ts';
 import { expandHalabInCourse } from '../../course/model/halab-placeholder.ts';
 import type { Course } from '../../course/model/lesson.ts';
 import { readText } from '../../course/yaml/read-text.ts';
-import { runsScenario } from '../../lab/state/layout.ts';
+import { createScenarioLabError, runsScenario } from '../../lab/state/layout.ts';
 import { normalizeTopology, type Topology } from '../../lab/state/topology.ts';
 import { writeFileDurably } from '../../util/durable-file.ts';
 import { usageError } from '../../util/errors.ts';
 import { getHalabHome, makeDir } from '../../util/paths.ts';
 import { decodeUtf8, readRegularFile } from '../../util/read-file.ts';
-import { createScenarioLabError } from '../lab/incident-lab.ts';
 
 // Loading a course (YAML, schema validation, lesson text) takes about half a second. The result is
 // cached as JSON, which loads 100 times faster and needs neither yaml nor zod. The cache holds only

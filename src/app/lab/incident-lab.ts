@@ -1,5 +1,6 @@
 import { labExists, readLab, runsIncidents, runsScenario } from '../../lab/state/lab.ts';
-import { type HalabError, usageError } from '../../util/errors.ts';
+import { createScenarioLabError } from '../../lab/state/layout.ts';
+import { usageError } from '../../util/errors.ts';
 import {
   DEFAULT_INCIDENT_LAB_NAME,
   DEFAULT_LAB_NAME,
@@ -60,10 +61,3 @@ export function assertCourseLab(labName: string): void {
       `Show the current incident: ${incidentCommand(labName, 'show')}`,
     );
 }
-
-/** Returns the error (exit 2) for a command that needs a course, in the lab of a scenario. */
-export const createScenarioLabError = (labName: string): HalabError =>
-  usageError(
-    `The lab "${labName}" holds the cluster of a scenario, so it has no lessons.`,
-    `To return to a saved state, choose one from: ${halabCommand(labName, 'checkpoint list')}`,
-  );

@@ -1,5 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { type HalabError, usageError } from '../../util/errors.ts';
+import { halabCommand } from '../../util/halab-command.ts';
 import { getLabsDir } from '../../util/paths.ts';
 
 // File paths and defaults of a lab. They are separate from lab.ts because shell completion
@@ -69,3 +71,10 @@ export function listLabNames(): string[] {
 /** Returns whether a lab holds the cluster of a scenario, and therefore has no lessons. */
 export const runsScenario = ({ purpose }: { readonly purpose?: string | undefined }): boolean =>
   purpose === 'scenario' || purpose === 'playground';
+
+/** Returns the error (exit 2) for a command that needs a course, in the lab of a scenario. */
+export const createScenarioLabError = (labName: string): HalabError =>
+  usageError(
+    `The lab "${labName}" holds the cluster of a scenario, so it has no lessons.`,
+    `To return to a saved state, choose one from: ${halabCommand(labName, 'checkpoint list')}`,
+  );

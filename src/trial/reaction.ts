@@ -38,7 +38,7 @@ const DETECTION_SECONDS = 10;
 
 interface Outcome {
   /** Returns why the outcome cannot be expected, or null. It is given the state before the fault. */
-  findObstacle(comparison: Comparison, unit: string): string | null;
+  findObstacle(comparison: Comparison, unit: string | undefined): string | null;
   /** Returns a sentence about what is missing, or null if the outcome has occurred. */
   findProblem(comparison: Comparison): string | null;
   readonly stableSeconds?: number;
@@ -102,10 +102,13 @@ const outcomes: Readonly<Record<ExpectedOutcome, Outcome>> = {
     stableSeconds: DETECTION_SECONDS,
   },
   restarted: {
-    findObstacle: ({ before }, unit) =>
-      isManagedUnit(before, unit)
+    findObstacle({ before }, unit) {
+      if (unit === undefined)
+        return 'halab cannot tell which resource a process belongs to, so it expects no reaction.';
+      return isManagedUnit(before, unit)
         ? null
-        : `The cluster does not manage ${unit}, so it does not react when that service stops.`,
+        : `The cluster does not manage ${unit}, so it does not react when that service stops.`;
+    },
     findProblem: (comparison) =>
       countFailures(comparison.now, comparison.machine) >
       countFailures(comparison.before, comparison.machine)
@@ -177,7 +180,7 @@ export async function waitForReaction(
     (usesKeepalived(before) && 'failover') || (sparesSomeLinks(machines, fault) && 'unaffected');
   const candidates = (optional ? [optional] : expectedOutcomes).map((name) => outcomes[name]);
   const obstacles = candidates.map(({ findObstacle }) =>
-    findObstacle(compare(before), fault.parameters.unit ?? ''),
+    findObstacle(compare(before), fault.parameters.unit),
   );
   // The later outcomes are only alternatives to the first, so none is required on its own.
   if (obstacles[0]) return { status: null, message: obstacles[0] };

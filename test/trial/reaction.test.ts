@@ -192,6 +192,11 @@ describe('a stopped service', () => {
     expect((await react(stop('cups.service'), 'cups-clone', [failed]))?.status).toBe('passed');
   });
 
+  it('needs no reaction if only its process is named', async () => {
+    const fault = { kind: 'kill-service', parameters: { process: 'cupsd' } };
+    expect((await react(fault, 'cups-clone', []))?.message).toContain('cannot tell which resource');
+  });
+
   it('needs no reaction if the cluster does not manage it', async () => {
     expect(await react(stop('a.service'), 'cups-clone', [])).toEqual({
       status: null,

@@ -102,13 +102,19 @@ export async function powerOnMachines({ cluster, signal }: TrialContext): Promis
 export async function runCommand(context: TrialContext, step: RunStep): Promise<StepOutcome> {
   const machines = step.on.flatMap((target) => resolveTarget(context, target));
   if (step.event) logEvent(context, 'fault', `${step.event} on ${formatList(machines)}`);
-  try {
-    await forEachMachine(machines, (machine) =>
-      runScript(context.cluster, machine, step.script, step.description),
-    );
-    return {};
-  } catch (error) {
-    if (!(error instanceof ScriptError)) throw error;
-    return { result: failed(toProblem(`${error.message} ${error.reason}`)) };
-  }
+  const results = await forEachMachine(machines, async (node) => {
+    try {
+      await runScript(context.cluster, node, step.script, step.description);
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof ScriptError)) throw error;
+      const text = `${error.message} ${error.reason}`;
+      // systemctl only names the service that has failed. The reason is in the journal.
+      const subject = /Job for (\S+)\.service failed/.exec(text)?.[1];
+      return failed(
+        subject ? message('trial.failed-script', { text, subject, node }) : toProblem(text),
+      );
+    }
+  });
+  return { result: results.find(Boolean) };
 }

@@ -39,6 +39,7 @@ export const message = defineMessages({
     `${subject} has failed ${count} times on ${node}.`,
   'trial.failed-action': (data: Strings<'subject' | 'node' | 'operation' | 'reason'>) =>
     `The ${data.operation} of ${data.subject} failed on ${data.node} (${data.reason}).`,
+  'trial.failed-script': ({ text }: Strings<'text' | 'subject' | 'node'>) => text,
   'trial.failed-unit': ({ subject, node }: Strings<'subject' | 'node'>) =>
     `${subject}.service has failed on ${node}.`,
   'trial.disabled-unit': ({ unit, node }: Strings<'unit' | 'node'>) =>

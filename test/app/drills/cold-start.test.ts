@@ -141,6 +141,19 @@ it('names a resource that fails after each start, and does not wait for it', asy
   expect(world.timeMs - startMs).toBeLessThan(480_000);
 });
 
+it('quotes the journal if a service does not start', async () => {
+  const { respond } = memory;
+  const stderr = 'Job for corosync.service failed because the control process exited.';
+  memory.respond = (machine, script) => ({
+    ...respond(machine, script),
+    ...(script.includes('START') && { exitCode: 1, stderr }),
+    ...(script.includes('journalctl --all') && { stdout: 'corosync[7]: parser error: line 9' }),
+  });
+  expect((await run()).verdicts[0]?.evidence).toBe(
+    `The start of the cluster failed on node1. Exit code 1: ${stderr} The journal says: corosync[7]: parser error: line 9`,
+  );
+});
+
 it('restores the lab after Ctrl-C', async () => {
   const stop = new AbortController();
   memory.beforeCall = (call) => call.endsWith('START') && stop.abort();

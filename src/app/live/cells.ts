@@ -5,7 +5,6 @@ import type {
   HeartbeatView,
   NodeStatus,
   NodeView,
-  ResourceProblem,
   ResourceView,
 } from './cluster-view.ts';
 import type { MachineView } from './lab-view.ts';
@@ -15,7 +14,6 @@ import type { ServiceView } from './services.ts';
 
 // Maps each status in the lab view to a symbol and a short label. The terminal and the web UI share
 // this mapping, and each draws the symbols in its own way.
-// With three machines in 80 columns, a label has room for 18 characters.
 
 export type SymbolName = 'good' | 'bad' | 'warning' | 'started' | 'open' | 'locked' | 'bullet';
 
@@ -29,12 +27,14 @@ export const cell = (sign: SymbolName, text: string): Cell => ({ sign, text });
 /** Pacemaker's role of a running resource that is not promotable. */
 export const STARTED_ROLE = 'Started';
 
+const labels = messages.cells;
+
 const powerCells: Readonly<Record<NonNullable<MachineView['power']>, Cell>> = {
-  on: cell('good', 'on'),
-  unreachable: cell('bad', 'unreachable'),
-  off: cell('bad', 'off'),
-  paused: cell('warning', 'paused'),
-  absent: cell('bad', 'not created'),
+  on: cell('good', labels.power.on),
+  unreachable: cell('bad', labels.power.unreachable),
+  off: cell('bad', labels.power.off),
+  paused: cell('warning', labels.power.paused),
+  absent: cell('bad', labels.power.absent),
 };
 
 /**
@@ -42,7 +42,7 @@ const powerCells: Readonly<Record<NonNullable<MachineView['power']>, Cell>> = {
  * machine whose links are all down gets "cable unplugged".
  */
 export function getMachineCell({ power, links }: MachineView): Cell {
-  if (power === null) return cell('locked', 'unknown');
+  if (power === null) return cell('locked', labels.unknown);
   return power === 'on' && links.every(({ state }) => state === 'down' || state === 'unused')
     ? cell('bad', messages.cableUnplugged)
     : powerCells[power];
@@ -51,10 +51,10 @@ export function getMachineCell({ power, links }: MachineView): Cell {
 /** Returns the status symbol and label for one link, such as "eth2 (bond0)" or "eth1 down". */
 export function getLinkCell({ device, state, master, fault }: LinkView): Cell {
   if (state === null) return cell('locked', device);
-  if (state === 'unused') return cell('open', `${device} unused`);
-  if (state === 'down') return cell('bad', `${device} down`);
-  if (fault !== null) return cell('warning', `${device} ${fault}`);
-  return cell('good', master === null ? device : `${device} (${master})`);
+  if (state === 'unused') return cell('open', labels.link.unused(device));
+  if (state === 'down') return cell('bad', labels.link.down(device));
+  if (fault !== null) return cell('warning', labels.link.fault(device, fault));
+  return cell('good', master === null ? device : labels.link.inBond(device, master));
 }
 
 /**
@@ -64,12 +64,15 @@ export function getLinkCell({ device, state, master, fault }: LinkView): Cell {
 export function getNetworkCell(machine: Pick<MachineView, 'links'>, network: string): Cell | null {
   const links = machine.links.filter((link) => link.network === network && link.state !== 'unused');
   if (links.length === 0) return null;
-  if (links.every(({ state }) => state === null)) return cell('locked', 'unknown');
+  if (links.every(({ state }) => state === null)) return cell('locked', labels.unknown);
   const joinDevices = (some: readonly LinkView[]): string =>
     some.map(({ device }) => device).join('+');
   const down = links.filter(({ state }) => state === 'down');
   if (down.length > 0)
-    return cell(down.length === links.length ? 'bad' : 'warning', `${joinDevices(down)} down`);
+    return cell(
+      down.length === links.length ? 'bad' : 'warning',
+      labels.link.down(joinDevices(down)),
+    );
   const faulty = links.find(({ fault }) => fault !== null);
   return faulty === undefined ? cell('good', joinDevices(links)) : getLinkCell(faulty);
 }
@@ -95,11 +98,11 @@ export const isHealthyClone = ({ problem, locations }: ResourceView): boolean =>
  * "3 members" or "only member".
  */
 export function getMembershipCell({ membership }: NodeView): Cell {
-  if (membership === null) return cell('locked', 'not a member');
-  if (membership.peers.length > 1) return cell('good', `${membership.peers.length + 1} members`);
+  if (membership === null) return cell('locked', labels.notAMember);
+  if (membership.peers.length > 1) return cell('good', labels.members(membership.peers.length + 1));
   return membership.peers.length === 0
-    ? cell('bad', 'only member')
-    : cell('good', `with ${membership.peers[0]}`);
+    ? cell('bad', labels.onlyMember)
+    : cell('good', labels.withPeers(membership.peers));
 }
 
 /**
@@ -108,27 +111,26 @@ export function getMembershipCell({ membership }: NodeView): Cell {
  */
 export function getQuorumCell({ membership, status }: NodeView): Cell {
   if (membership === null)
-    return cell('locked', status === 'unknown' ? 'votes unknown' : 'no vote');
+    return cell('locked', status === 'unknown' ? labels.votesUnknown : labels.noVote);
   const { votes, expectedVotes, quorate } = membership;
   return quorate
-    ? cell('good', `${votes} of ${expectedVotes} votes`)
-    : cell('bad', `no quorum (${votes}/${expectedVotes})`);
+    ? cell('good', labels.quorate(votes, expectedVotes))
+    : cell('bad', labels.notQuorate(votes, expectedVotes));
 }
 
 const pacemakerCells: Readonly<Record<NodeStatus, Cell>> = {
-  online: cell('good', 'online'),
-  standby: cell('warning', 'standby'),
-  maintenance: cell('warning', 'maintenance'),
-  pending: cell('started', 'pending'),
-  electing: cell('started', 'no DC yet'),
-  // Pacemaker is either starting or too busy to respond in time.
-  starting: cell('started', 'no response yet'),
-  stopped: cell('open', 'not running'),
-  offline: cell('bad', 'offline'),
-  unclean: cell('bad', 'offline, unclean'),
-  undetected: cell('warning', 'lost, undetected'),
-  unconfigured: cell('locked', 'not configured'),
-  unknown: cell('locked', 'unknown'),
+  online: cell('good', labels.pacemaker.online),
+  standby: cell('warning', labels.pacemaker.standby),
+  maintenance: cell('warning', labels.pacemaker.maintenance),
+  pending: cell('started', labels.pacemaker.pending),
+  electing: cell('started', labels.pacemaker.electing),
+  starting: cell('started', labels.pacemaker.starting),
+  stopped: cell('open', labels.pacemaker.stopped),
+  offline: cell('bad', labels.pacemaker.offline),
+  unclean: cell('bad', labels.pacemaker.unclean),
+  undetected: cell('warning', labels.pacemaker.undetected),
+  unconfigured: cell('locked', labels.pacemaker.unconfigured),
+  unknown: cell('locked', labels.pacemaker.unknown),
 };
 
 /**
@@ -149,14 +151,14 @@ export function getPacemakerCell({ status, isDc }: NodeView): Cell {
 }
 
 const heartbeatCells: Readonly<Record<HeartbeatView['status'], Cell>> = {
-  active: cell('good', 'active'),
-  'peer-dead': cell('warning', 'active, peer dead'),
-  joining: cell('started', 'joining'),
-  starting: cell('started', 'waiting for peer'),
-  stopped: cell('open', 'not running'),
-  dead: cell('bad', 'dead'),
-  undetected: cell('warning', 'lost, undetected'),
-  unconfigured: cell('locked', 'not configured'),
+  active: cell('good', labels.heartbeat.active),
+  'peer-dead': cell('warning', labels.heartbeat['peer-dead']),
+  joining: cell('started', labels.heartbeat.joining),
+  starting: cell('started', labels.heartbeat.starting),
+  stopped: cell('open', labels.heartbeat.stopped),
+  dead: cell('bad', labels.heartbeat.dead),
+  undetected: cell('warning', labels.heartbeat.undetected),
+  unconfigured: cell('locked', labels.heartbeat.unconfigured),
 };
 
 /**
@@ -169,9 +171,9 @@ export const getHeartbeatCell = ({ status }: HeartbeatView): Cell => heartbeatCe
  * is "holds" followed by the output of `cl_status rscstatus`, for example "holds all".
  */
 export function getHeldResourcesCell({ holds }: HeartbeatView): Cell {
-  if (holds === null) return cell('locked', 'resources unknown');
-  if (holds === 'transition') return cell('started', 'in transition');
-  return cell(holds === 'none' ? 'open' : 'bullet', `holds ${holds}`);
+  if (holds === null) return cell('locked', labels.holdsUnknown);
+  if (holds === 'transition') return cell('started', labels.inTransition);
+  return cell(holds === 'none' ? 'open' : 'bullet', labels.holds(holds));
 }
 
 /**
@@ -195,13 +197,11 @@ export function getAddressHolderCell(
   { isManual }: AddressHolder,
   holders: readonly AddressHolder[],
 ): Cell {
-  if (holders.length > 1) return cell('bad', 'duplicate IP');
-  return isManual ? cell('warning', 'added manually') : cell('bullet', 'assigned');
+  if (holders.length > 1) return cell('bad', labels.address.duplicate);
+  return isManual
+    ? cell('warning', labels.address.manual)
+    : cell('bullet', labels.address.assigned);
 }
-
-/** Returns the one-word label of a resource's problem. */
-export const formatProblem = (problem: ResourceProblem): string =>
-  problem === 'multiple-active' ? 'duplicate' : problem;
 
 /**
  * Returns the status symbol and label for a resource on one node. The label shows the resource's
@@ -212,7 +212,7 @@ export function getResourceLocationCell(
   { problem }: ResourceView,
   { role, isConfirmed }: ResourceView['locations'][number],
 ): Cell {
-  const text = `${role}${isConfirmed ? '' : '?'}${problem === null ? '' : `, ${formatProblem(problem)}`}`;
+  const text = `${role}${isConfirmed ? '' : '?'}${problem === null ? '' : `, ${labels.problem[problem]}`}`;
   if (problem === 'unmanaged' || !isConfirmed) return cell('warning', text);
   return cell(problem === null ? getRoleSymbol(role) : 'bad', text);
 }
@@ -222,7 +222,7 @@ export function getResourceLocationCell(
  * "disabled" or "failed".
  */
 export const getInactiveResourceCell = ({ problem }: ResourceView): Cell =>
-  cell(problem === 'disabled' ? 'open' : 'bad', formatProblem(problem ?? 'stopped'));
+  cell(problem === 'disabled' ? 'open' : 'bad', labels.problem[problem ?? 'stopped']);
 
 function getRoleSymbol(role: string): SymbolName {
   if ([STARTED_ROLE, 'Promoted', 'Primary'].includes(role)) return 'bullet';
@@ -236,17 +236,17 @@ export const getDrbdRoleCell = ({ role }: DrbdNode): Cell => cell(getRoleSymbol(
 export const getDrbdDiskCell = ({ disk, syncPercent }: DrbdNode): Cell =>
   syncPercent === null
     ? cell(disk === 'UpToDate' ? 'good' : 'warning', disk)
-    : cell('started', `${syncPercent.toFixed(0)}% synced`);
+    : cell('started', labels.synced(syncPercent));
 
 export const getDrbdConnectionCell = ({ connection }: DrbdNode): Cell =>
   cell(connection === 'Connected' ? 'good' : 'bad', connection);
 
 /** The cell for each lesson status. */
 export const lessonCells: Readonly<Record<LessonStatus, Cell>> = {
-  unfit: cell('locked', 'needs a larger lab'),
-  locked: cell('locked', 'locked'),
-  open: cell('open', 'open'),
-  started: cell('started', 'started'),
-  done: cell('good', 'done'),
-  skipped: cell('open', 'skipped'),
+  unfit: cell('locked', labels.lesson.unfit),
+  locked: cell('locked', labels.lesson.locked),
+  open: cell('open', labels.lesson.open),
+  started: cell('started', labels.lesson.started),
+  done: cell('good', labels.lesson.done),
+  skipped: cell('open', labels.lesson.skipped),
 };

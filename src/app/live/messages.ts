@@ -8,6 +8,7 @@ import { DRILL_HEADINGS } from '../drills/drill-status.ts';
 import { formatOutageDuration } from '../drills/format-outage.ts';
 import type { TicketSummary } from '../incidents/views.ts';
 import type { DrillSummary } from './activity.ts';
+import type { HeartbeatView, NodeStatus, ResourceProblem } from './cluster-view.ts';
 
 const formatSeconds = (value: number): string => `${value.toFixed(1)} s`;
 
@@ -111,6 +112,84 @@ export const messages = {
   nodeResources: (resourceNames: readonly string[]): string => `has ${resourceNames.join(', ')}`,
   inactiveResources: (resourceNames: readonly string[]): string =>
     `Not running: ${resourceNames.join(', ')}`,
+
+  // Status labels (see cells.ts). With three machines in 80 columns, a cell fits 18 characters.
+  cells: {
+    power: {
+      on: 'on',
+      unreachable: 'unreachable',
+      off: 'off',
+      paused: 'paused',
+      absent: 'not created',
+    },
+    unknown: 'unknown',
+    notAMember: 'not a member',
+    onlyMember: 'only member',
+    withPeers: (peerNodeNames: readonly string[]): string => `with ${peerNodeNames.join(', ')}`,
+    members: (count: number): string => `${count} members`,
+    link: {
+      down: (device: string): string => `${device} down`,
+      unused: (device: string): string => `${device} unused`,
+      inBond: (device: string, bond: string): string => `${device} (${bond})`,
+      fault: (device: string, faultKind: string): string => `${device} ${faultKind}`,
+    },
+    noVote: 'no vote',
+    votesUnknown: 'votes unknown',
+    quorate: (votes: number, expected: number): string => `${votes} of ${expected} votes`,
+    notQuorate: (votes: number, expected: number): string => `no quorum (${votes}/${expected})`,
+    pacemaker: {
+      online: 'online',
+      standby: 'standby',
+      maintenance: 'maintenance',
+      pending: 'pending',
+      electing: 'no DC yet',
+      // Pacemaker is either starting or too busy to respond in time.
+      starting: 'no response yet',
+      stopped: 'not running',
+      offline: 'offline',
+      unclean: 'offline, unclean',
+      undetected: 'lost, undetected',
+      unconfigured: 'not configured',
+      unknown: 'unknown',
+    } satisfies Record<NodeStatus, string>,
+    heartbeat: {
+      active: 'active',
+      'peer-dead': 'active, peer dead',
+      joining: 'joining',
+      starting: 'waiting for peer',
+      stopped: 'not running',
+      dead: 'dead',
+      undetected: 'lost, undetected',
+      unconfigured: 'not configured',
+    } satisfies Record<HeartbeatView['status'], string>,
+    holds: (heldResources: string): string => `holds ${heldResources}`,
+    holdsUnknown: 'resources unknown',
+    inTransition: 'in transition',
+    address: {
+      assigned: 'assigned',
+      notAssigned: 'not assigned',
+      duplicate: 'duplicate IP',
+      manual: 'added manually',
+    },
+    problem: {
+      blocked: 'blocked',
+      failed: 'failed',
+      orphaned: 'orphaned',
+      'multiple-active': 'duplicate',
+      unmanaged: 'unmanaged',
+      disabled: 'disabled',
+      stopped: 'stopped',
+    } satisfies Record<ResourceProblem, string>,
+    synced: (percent: number): string => `${percent.toFixed(0)}% synced`,
+    lesson: {
+      unfit: 'needs a larger lab',
+      locked: 'locked',
+      open: 'open',
+      started: 'started',
+      done: 'done',
+      skipped: 'skipped',
+    },
+  },
 
   // Text that only `halab watch` shows
   watch: {

@@ -139,8 +139,8 @@ function buildAddressRows({ address, client, machines }: LabView): Row[] {
 /** A node whose interfaces could not be read may still have the address, unless it is off. */
 const getMissingAddressCell = ({ power, links }: MachineView): Cell =>
   power !== 'off' && links.every(({ state }) => state === null)
-    ? cell('locked', 'unknown')
-    : cell('bad', 'not assigned');
+    ? cell('locked', messages.cells.unknown)
+    : cell('bad', messages.cells.address.notAssigned);
 
 function buildResourceRow(resource: ResourceView, nodes: readonly string[]): Row {
   const { id, locations } = resource;

@@ -1,6 +1,5 @@
 import {
   type Cell,
-  formatProblem,
   getAddressHolderCell,
   getClusterCells,
   getDrbdConnectionCell,
@@ -306,7 +305,7 @@ function layOutResourceChips(lab: LabView, card: Card, grid: ResourceGrid): Chip
         // A chip has space for only one word.
         const cell = {
           sign,
-          text: resource.problem === null ? statusText : formatProblem(resource.problem),
+          text: resource.problem === null ? statusText : messages.cells.problem[resource.problem],
         };
         return {
           key,

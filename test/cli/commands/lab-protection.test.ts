@@ -77,7 +77,7 @@ describe.each([
 });
 
 it.each([
-  ['destroy', 'confirmation'],
+  ['destroy', 'Delete the lab'],
   ['reset', 'confirmation'],
   ['checkpoint restore mine', 'will be lost'],
   ['checkpoint save suspended', 'reserved'],
@@ -93,7 +93,7 @@ it.each([
 it.each([
   ['up --at node-setup', 'only to a new lab'],
   ['up --course heartbeat', 'only one course'],
-  ['destroy --all', 'confirmation'],
+  ['destroy --all', 'Delete the lab'],
   ['--lab incident smoke --keep', 'reserved'],
   [`--lab ${'a'.repeat(31)} smoke --labs 2`, 'not a valid lab name'],
 ])('keeps the progress of a lab without VMs after "%s"', (line, message) =>

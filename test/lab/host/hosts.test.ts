@@ -75,7 +75,9 @@ test("quotes QEMU's error and gives advice if HVF does not work", async () => {
   const mac = host('mac-with-apple-silicon-complete');
   const kvm = { accelerator: 'hvf', status: 'unusable', reason: 'no host-arm-cpu.sme' } as const;
   const result = await getResult({ ...mac, recording: { ...mac.recording, kvm } }, 'acceleration');
-  expect(result?.found).toContain('Hypervisor.framework is not usable, because no host-arm-cpu.sme');
+  expect(result?.found).toContain(
+    'Hypervisor.framework is not usable, because no host-arm-cpu.sme',
+  );
   expect(result?.fix?.explanation).toContain('newest QEMU');
 });
 

@@ -26,7 +26,7 @@ export async function runLessonLintCommand(
   let isValid = true;
   for (const course of courses) {
     const problems = lintCourse(course);
-    if (problems.length === 0) printText(`${course}: no problems.`);
+    if (problems.length === 0) print(`${course}: no problems.`);
     else isValid = false;
     for (const problem of problems) print(formatDiagnostic(problem));
   }

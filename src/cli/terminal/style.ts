@@ -1,6 +1,6 @@
 import stringWidth from 'fast-string-width';
 import { wrapAnsi } from 'fast-wrap-ansi';
-import { bold, green, italic, magenta, red, underline } from 'yoctocolors';
+import picocolors from 'picocolors';
 
 type Paint = (text: string) => string;
 
@@ -92,19 +92,19 @@ export function createStyle({
   color = false,
   unicode = true,
 }: StyleOptions = {}): Style {
-  const paint = (apply: Paint): Paint => (color ? apply : (text) => text);
+  const { bold, green, italic, magenta, red, underline } = picocolors.createColors(color);
   return {
     width,
     color,
     symbols: unicode ? unicodeSymbols : asciiSymbols,
-    bold: paint(bold),
-    italic: paint(italic),
-    good: paint(green),
-    bad: paint(red),
-    warning: paint((text) => bold(magenta(text))),
-    code: paint(magenta),
-    heading: paint((text) => underline(bold(text))),
-    accent: paint(bold),
+    bold,
+    italic,
+    good: green,
+    bad: red,
+    warning: (text) => bold(magenta(text)),
+    code: magenta,
+    heading: (text) => underline(bold(text)),
+    accent: bold,
   };
 }
 

@@ -1,13 +1,8 @@
 import { readFileSync } from 'node:fs';
 import stringWidth from 'fast-string-width';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { renderMarkdown } from '../../../src/cli/terminal/markdown.ts';
 import { createStyle } from '../../../src/cli/terminal/style.ts';
-
-// yoctocolors reads the environment only once, when it is loaded.
-vi.hoisted(() => {
-  process.env.FORCE_COLOR = '1';
-});
 
 const example = readFileSync(new URL('golden/example.md', import.meta.url), 'utf8');
 const ascii = createStyle({ unicode: false });

@@ -19,6 +19,7 @@ import type { ExpectedOutcome } from './faults/kind.ts';
 import { getFaultKind } from './faults/kinds/index.ts';
 import { isManagedUnit } from './faults/kinds/stop-service.ts';
 import { sparesSomeLinks } from './faults/links.ts';
+import { listFaults } from './faults/plain.ts';
 import { judgeTrial } from './judge.ts';
 import { runTrial } from './run.ts';
 import type { Expectation } from './steps.ts';
@@ -27,7 +28,7 @@ import type { Expectation } from './steps.ts';
 
 /** A failover takes a minute under emulation, and a monitor operation adds its interval. */
 const TIMEOUT_SECONDS = 120;
-/** A cluster that has had less time than this has not failed to react. */
+/** If the fault expires sooner than this, a missing reaction is no failure. */
 const MIN_TIMEOUT_SECONDS = 90;
 /** The wait ends this long before a fault expires, so that the last poll still sees the fault. */
 const LAST_POLL_SECONDS = 15;
@@ -63,8 +64,11 @@ const listDiskStates = ({ now, machine }: Comparison): string[] =>
 const countFailures = (state: ClusterState, machine: string): number =>
   getStatus(state, machine)?.failCounts.reduce((sum, { count }) => sum + count, 0) ?? 0;
 
+const runsPacemaker = (state: ClusterState, machine: string): boolean =>
+  getReachableMachines(state).some(({ name, pacemaker }) => name === machine && pacemaker);
+
 const findMissingPacemaker = ({ before, machine }: Comparison): string | null =>
-  getReachableMachines(before).some(({ name, pacemaker }) => name === machine && pacemaker)
+  runsPacemaker(before, machine)
     ? null
     : `Pacemaker was not running on ${machine}, so there is no reaction to observe.`;
 
@@ -96,7 +100,7 @@ const outcomes: Readonly<Record<ExpectedOutcome, Outcome>> = {
   rejoined: {
     findObstacle: findMissingPacemaker,
     findProblem: (comparison) =>
-      findMissingPacemaker({ ...comparison, before: comparison.now }) === null
+      runsPacemaker(comparison.now, comparison.machine)
         ? findLoss(comparison)
         : `Pacemaker does not run on ${comparison.machine}.`,
     stableSeconds: DETECTION_SECONDS,
@@ -175,25 +179,32 @@ export async function waitForReaction(
   const { expectedOutcomes } = getFaultKind(fault.kind);
   if (expectedOutcomes.length === 0) return null;
   const compare = (now: ClusterState) => ({ machines, machine: fault.machine, before, now });
-  // These reactions depend on what keepalived tracks, or on which links the cluster uses.
-  const optional: ExpectedOutcome | false =
+  // These outcomes get no verdict: they depend on what keepalived tracks, or on the links in use.
+  const advisoryOutcome: ExpectedOutcome | false =
     (usesKeepalived(before) && 'failover') || (sparesSomeLinks(machines, fault) && 'unaffected');
-  const candidates = (optional ? [optional] : expectedOutcomes).map((name) => outcomes[name]);
+  const candidates = (advisoryOutcome ? [advisoryOutcome] : expectedOutcomes).map(
+    (name) => outcomes[name],
+  );
   const obstacles = candidates.map(({ findObstacle }) =>
     findObstacle(compare(before), fault.parameters.unit),
   );
-  // The later outcomes are only alternatives to the first, so none is required on its own.
+  // The first outcome is the expected one. The others are accepted in its place, but never required.
   if (obstacles[0]) return { status: null, message: obstacles[0] };
   const expected = candidates.filter((_, index) => obstacles[index] === null);
 
   const expiresAtMs = fault.until === null ? Number.POSITIVE_INFINITY : Date.parse(fault.until);
   const limitSeconds = Math.min(
-    scaleTimeout(optional ? UNAFFECTED_SECONDS : TIMEOUT_SECONDS),
+    scaleTimeout(advisoryOutcome ? UNAFFECTED_SECONDS : TIMEOUT_SECONDS),
     Math.max(0, (expiresAtMs - Date.now()) / 1000 - LAST_POLL_SECONDS),
   );
+  // A fault that needs no revert is never listed.
+  const isListed = (): boolean => listFaults(cluster).some(({ since }) => since === fault.since);
+  const wasListed = isListed();
+  const isReverted = (): boolean => wasListed && !isListed();
   const expectation: Expectation = {
     type: 'expect',
     findProblem(now) {
+      if (isReverted()) return null;
       const problems = expected.map(({ findProblem }) => findProblem(compare(now)));
       return problems.includes(null) ? null : (problems[0] ?? null);
     },
@@ -210,10 +221,10 @@ export async function waitForReaction(
   const { status, verdicts } = judgeTrial(evidence, state.name);
   const { state: last, result } = evidence.steps.at(-1) ?? {};
   const changes = last ? describeChanges(compare(last)) : '';
-  const isTooShort = status !== 'passed' && !optional && limitSeconds < MIN_TIMEOUT_SECONDS;
-  if (isTooShort || result?.code === 'trial.fault-ended')
+  const isTooShort = status !== 'passed' && !advisoryOutcome && limitSeconds < MIN_TIMEOUT_SECONDS;
+  if (isTooShort || isReverted() || result?.code === 'trial.fault-ended')
     return { status: null, message: `The fault is too short for a verdict. ${changes}` };
-  const problems = optional ? [] : verdicts.map((verdict) => verdict.evidence);
+  const problems = advisoryOutcome ? [] : verdicts.map((verdict) => verdict.evidence);
   const message = [...problems, changes].join(' ').trim() || 'The cluster has settled.';
-  return { status: optional ? null : status, message };
+  return { status: advisoryOutcome ? null : status, message };
 }

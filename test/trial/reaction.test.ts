@@ -101,6 +101,15 @@ describe('a failover', () => {
     });
   });
 
+  it('is no longer awaited once another command has reverted the fault', async () => {
+    const fault = createFault({ kind: 'unplug' });
+    updateLab(memory.lab, { activeFaults: [fault] });
+    const reaction = react(fault, 'vip-started', ['vip-started']);
+    updateLab(memory.lab, { activeFaults: [] });
+    expect(await reaction).toMatchObject({ status: null });
+    expect(world.sleptMs).toBeLessThan(10_000);
+  });
+
   it('is required of a fault with the default duration', async () => {
     const until = new Date(Date.now() + 120_000).toISOString();
     expect((await react({ kind: 'hang', until }, 'vip-started', []))?.status).toBe('failed');

@@ -77,8 +77,10 @@ export async function waitForExpectation(
     const heldSeconds = findBrokenHold(polls, expectation);
     if (heldSeconds !== null && reading.verdicts.some(isFailed))
       return reportBrokenHold(reading, heldSeconds);
+    const { isTooLate } = expectation;
+    const view = isTooLate && poll.result === 'unmet' && (await context.measurement?.read());
     const decision =
-      loop === null
+      loop === null && !(view && isTooLate(view))
         ? decideWait(polls, allowForNfs(expectation, reading), isFaultActive)
         : 'given up';
     const { state, verdicts, node, problem, response } = reading;

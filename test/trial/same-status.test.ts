@@ -143,6 +143,20 @@ it('does not let a crash of the standby pass before the cluster has noticed it',
   expect(await run('exam', { stopsService: true, survivesRestart: true })).toBe('failed');
 });
 
+it('does not await the checks of a drill whose outage is over its limit', async () => {
+  const outage = { ping: VIP, from: 'storage', maxSeconds: 20, minSeconds: 0 };
+  const { createShell, simulate } = simulatePair(memory, { stopsService: true });
+  world.simulate = simulate;
+  session = await createSession(memory.lab, () => {}, { ...memory.deps, createShell });
+  const { status } = await runDrill(
+    session,
+    { ...drill, outage, timeoutSeconds: 900 },
+    getOptions(),
+  );
+  expect(status).toBe('failed');
+  expect(world.sleptMs).toBeLessThan(900_000);
+});
+
 it.each(userNames)('does not wait for a restart loop to end in the %s', async (user) => {
   await run(user, { restartsForever: true });
   expect(world.sleptMs).toBeLessThan(120_000);

@@ -156,7 +156,7 @@ function measureAround(
   };
   return [
     ...(maxSeconds === null || minSeconds === null ? [] : [waitForOutage]),
-    during,
+    { ...during, isTooLate: (view) => readOutage(view, spec).seconds > (maxSeconds ?? Infinity) },
     ...(maxSeconds === null ? [] : [waitForResponse]),
     { type: 'stop-client', findOutageStart },
   ];

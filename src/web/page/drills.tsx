@@ -122,7 +122,7 @@ function DrillOutcome({
           {timeline !== null && <Timeline {...timeline} name={name} />}
         </>
       )}
-      <Verdicts verdicts={outage === null ? verdicts : [outage.verdict, ...verdicts]} />
+      <Verdicts verdicts={outage === null ? verdicts : [...verdicts, outage.verdict]} />
       {overload !== null && <p>{overload}</p>}
       {/* The lesson shows the journals of a saved failure, so that they survive a reload. */}
       {result.failure?.canInspect === false && <ColdStartEvidence {...result.failure} />}

@@ -5,7 +5,7 @@ import { stripControlChars } from '../../../util/sanitize.ts';
 import { type Style, wrap } from '../style.ts';
 import { renderExplanation } from './outage.ts';
 import { getStdoutStyle } from './text.ts';
-import { renderStatusSymbol, renderVerdict, renderVerdicts } from './verdicts.ts';
+import { renderStatusSymbol, renderVerdicts } from './verdicts.ts';
 
 /**
  * Renders a drill's result: the injected fault, the measured outage and the result of each check.
@@ -32,11 +32,10 @@ export function renderDrill(result: DrillResult, style: Style = getStdoutStyle()
     parts.push(wrap(style.bold(outageLine), style.width, '  '));
     if (outage.recovered && outage.parts !== null)
       parts.push('', renderExplanation({ ...outage, parts: outage.parts }, style));
-    parts.push('', renderVerdict(outage.verdict, style));
-  } else {
-    parts.push('');
   }
-  if (result.verdicts.length > 0) parts.push(renderVerdicts(result.verdicts, style));
+  // A long outage is a consequence, so the checks that name its cause come first.
+  const verdicts = [...result.verdicts, ...(outage === null ? [] : [outage.verdict])];
+  if (verdicts.length > 0) parts.push('', renderVerdicts(verdicts, style));
   for (const { machine, text } of result.failure?.logs ?? [])
     parts.push(
       '',

@@ -15,7 +15,7 @@ export function renderVerdicts(
 }
 
 /** Renders the result of one check. */
-export function renderVerdict(
+function renderVerdict(
   { status, expectation, evidence }: FormattedVerdict,
   style: Style,
 ): string {

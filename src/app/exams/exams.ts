@@ -207,17 +207,18 @@ export async function submitPart(
       const content = await loadPartContent(labName, attempt, submitted);
       const session = await saveOrRestoreWork(labName, submitted, emit);
       updatePart({ stoppedAt: submitted.stoppedAt ?? submittedAt });
-      keepSubmittedWork(session, partNumber, emit);
+      const isKept = keepSubmittedWork(session, partNumber, emit);
       announced = announcePlan(planSubmission(session, attempt, content), options);
       const results = await gradePart(session, content, announced);
       const unchecked = Object.values(results).find(isUnknown);
-      // The second submission goes on, because the learner may have made a node unbootable.
-      if (unchecked !== undefined && submitted.stoppedAt === null)
+      // The second submission goes on, because the learner may have made a node unbootable. The
+      // next part replaces the VMs, so this needs a stash of the ungraded work.
+      if (unchecked !== undefined && (submitted.stoppedAt === null || !isKept))
         throw new HalabError(
           'halab could not check all of your work. Your work is saved, and the clock has stopped.',
           {
             reason: unchecked.evidence,
-            next: `Grade the saved work again: ${examCommand(labName, 'submit')}`,
+            next: `Grade the saved work again: ${examCommand(labName, 'submit')}${isKept ? '' : `\nOr end the exam: ${examCommand(labName, 'give-up')}`}`,
           },
         );
       updatePart({ results });

@@ -14,14 +14,16 @@ export const getPartStash = (partNumber: number) => ({
   checkpoint: internalCheckpoints.submitted,
 });
 
-/** Keeps the submitted VMs of a part. A file system error causes a note, and the exam goes on. */
-export function keepSubmittedWork(session: Session, partNumber: number, emit: Emit): void {
+/** Keeps the submitted VMs of a part. After a file system error, it emits a note and returns false. */
+export function keepSubmittedWork(session: Session, partNumber: number, emit: Emit): boolean {
   try {
     stashCheckpoint(session, getPartStash(partNumber));
+    return true;
   } catch (error) {
     if (!(error instanceof Error && 'syscall' in error)) throw error;
     const text = `halab cannot keep the VMs of part ${partNumber}, so you cannot inspect them after the exam. ${error.message}`;
     emit({ type: 'note', code: 'stash-failed', text });
+    return false;
   }
 }
 

@@ -87,7 +87,9 @@ describe('taking an exam', () => {
     expect(JSON.stringify(report)).not.toContain('typo');
   });
 
-  it('builds every image before the clock starts, and keeps them until the exam ends', async () => {
+  it('builds every image before the clock starts, and keeps them until the exam ends', {
+    tags: 'slow',
+  }, async () => {
     await start();
     pruneImages(0);
     imageLab.events.length = 0;
@@ -95,14 +97,14 @@ describe('taking an exam', () => {
     expect(imageLab.events).not.toContainEqual(expect.objectContaining({ step: 'image-save' }));
   });
 
-  it('releases the images of the later parts when the exam ends', async () => {
+  it('releases the images of the later parts when the exam ends', { tags: 'slow' }, async () => {
     await start();
     pruneImages(0);
     await giveUpExam('test', emit);
     expect(pruneImages(0)).toHaveLength(1);
   });
 
-  it('follows its announced stages for right and wrong work', async () => {
+  it('follows its announced stages for right and wrong work', { tags: 'slow' }, async () => {
     for (const operation of [start, submit, submit, submit]) {
       imageLab.events.length = 0;
       await operation();
@@ -201,12 +203,23 @@ describe('taking an exam', () => {
     await expect(submit()).rejects.toThrow('could not check all of your work');
   });
 
+  it('starts no further part while ungraded work cannot be kept', async () => {
+    await startWithFailingClient(1);
+    const { beforeCall } = memory;
+    memory.beforeCall = (call) => {
+      if (call === 'link the disks') throw Object.assign(new Error('EPERM'), { syscall: 'link' });
+      beforeCall(call);
+    };
+    for (const _ of [1, 2]) await expect(submit()).rejects.toThrow('could not check all');
+  });
+
   it.each([
     [1, 11],
     [2, 11],
     [4, 6],
   ])(
     'grades a repair whose failover test breaks %i times with %i points',
+    { tags: 'slow' },
     async (count, points) => {
       await start();
       await submit();
@@ -242,7 +255,7 @@ describe('taking an exam', () => {
     expect(await readReport()).toMatchObject({ maxPoints: 100 });
   });
 
-  it('suggests the name of an exam', async () => {
+  it('suggests the name of an exam', { tags: 'slow' }, async () => {
     await expect(chooseExam('test', { name: 'shot' })).rejects.toThrow('"short"');
   });
 });
@@ -333,7 +346,7 @@ describe('an interrupted submission', () => {
     expect(await gradeFirstPart()).toMatchObject([{ points: 30 }, { points: 50 }]);
   });
 
-  it('keeps the grade if the next incident cannot be prepared', async () => {
+  it('keeps the grade if the next incident cannot be prepared', { tags: 'slow' }, async () => {
     await start();
     failing.push('test-symptom');
     await expect(submit()).rejects.toMatchObject({

@@ -1,3 +1,4 @@
+import { findPendingRestore } from '../../lab/state/lab.ts';
 import { listStashNames } from '../../lab/state/stashes.ts';
 import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
@@ -62,11 +63,13 @@ export async function restoreNamedCheckpoint(
 }
 
 /**
- * Deletes a checkpoint while holding the lab's lock.
+ * Deletes a checkpoint while holding the lab's lock. It runs no crash recovery, which may be waiting
+ * for the disk space that the deletion frees.
  * @throws HalabError (exit 2) if there is no such checkpoint, or halab still needs it.
  */
 export const deleteNamedCheckpoint = (labName: string, name: string, emit: Emit): Promise<void> =>
-  withLab({ labName, emit }, 'manage', `deleting the checkpoint "${name}"`, async (handle) => {
+  withLock(labName, `deleting the checkpoint "${name}"`, async () => {
+    const handle = await openLabWithoutRecovery(labName, emit, { isLocked: true });
     if (!(await handle.checkpoints()).some((checkpoint) => checkpoint.name === name))
       throw usageError(
         `There is no checkpoint "${name}".`,
@@ -78,6 +81,11 @@ export const deleteNamedCheckpoint = (labName: string, name: string, emit: Emit)
 
 /** Protects the checkpoints that hold the only copy of the learner's work. */
 function assertNotNeeded({ lab }: LabHandle, name: string): void {
+  if (name === findPendingRestore(lab.state))
+    throw usageError(
+      `An interrupted command has yet to restore the checkpoint "${name}".`,
+      `Restore it now: ${halabCommand(lab.state.name, `checkpoint restore ${name}`)}`,
+    );
   if (lab.state.savedWork.some(({ checkpoint }) => checkpoint === name))
     assertAllowed(lab.state.name, 'replace-saved-work');
   // A stash shares the disks with the VMs, and would lose its checkpoint too.

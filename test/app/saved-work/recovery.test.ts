@@ -1,7 +1,9 @@
+import '../../support/file-lock-mocks.ts';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { restoreCheckpoint, saveCheckpoint } from '../../../src/app/checkpoints/checkpoints.ts';
 import { defaultHandleDeps } from '../../../src/app/lab/handle.ts';
 import {
+  deleteNamedCheckpoint,
   restoreNamedCheckpoint,
   saveNamedCheckpoint,
 } from '../../../src/app/lifecycle/checkpoints.ts';
@@ -97,6 +99,16 @@ describe('after a trial was killed', () => {
     expect(readSavedScripts('before-recovery-2')).toContain('SECOND');
   });
 
+  it('lets the learner delete any checkpoint but the saved work, and saves no new one', async () => {
+    await open();
+    await killTrial();
+    await deleteNamedCheckpoint('test', 'before-recovery', emit);
+    await expect(deleteNamedCheckpoint('test', 'your-work', emit)).rejects.toThrow(
+      'yet to restore',
+    );
+    expect(listCheckpoints()).toEqual(['your-work']);
+  });
+
   it('keeps the disks if the memory does not fit', async () => {
     change('LATER');
     vi.spyOn(freeSpace, 'getFreeBytes').mockReturnValue(1e6);
@@ -145,6 +157,7 @@ it.each([
   ['a suspension', () => suspendLab({ labName: 'test', emit })],
 ])(
   'loses neither earlier nor later work, wherever %s is killed',
+  { tags: 'slow' },
   async (_, work) => {
     let crashAt = 0;
     for (let count = 0; await kill(work, () => count++ >= crashAt); count = 0, crashAt += 1) {
@@ -164,7 +177,6 @@ it.each([
     }
     expect(crashAt).toBeGreaterThan(30);
   },
-  120_000,
 );
 
 describe('a restore that must boot a node whose cluster does not start', () => {

@@ -29,13 +29,19 @@ export interface Box {
   readonly course?: string | undefined;
 }
 
+/** The sources of a box are part of halab, so a process hashes them only once. */
+const currentHashes = new Map<string, string>();
+
 /**
  * Returns the box that this halab version uses. The box file may not have been built yet.
  * @throws HalabError (exit 2) if an add-on does not exist.
  */
 export function getCurrentBox(arch = getDefaultArch(), addons: readonly string[] = []): Box {
   const addonDirs = normalizeAddons(addons).map(getAddonDir);
-  return getBoxByHash(hashBaseBox(join(vagrantDir, 'box'), arch, addonDirs), arch, addons);
+  const key = [arch, ...addonDirs].join('\n');
+  const hash = currentHashes.get(key) ?? hashBaseBox(join(vagrantDir, 'box'), arch, addonDirs);
+  currentHashes.set(key, hash);
+  return getBoxByHash(hash, arch, addons);
 }
 
 /** Returns the box that this halab version uses for a new lab with the given settings. */

@@ -138,8 +138,8 @@ export class ActionRunner {
     },
     'challenge-start': async (request, actions) => {
       const lesson = findUnlockedLesson(actions, request.lesson);
-      await this.runInTurn('challenge-start', messages.challenge.starting, (emit) =>
-        actions.startChallenge(lesson, emit),
+      await this.runInTurn('challenge-start', messages.challenge.starting, (emit, signal) =>
+        actions.startChallenge(lesson, emit, signal),
       );
     },
     'challenge-end': async (_, actions) => {
@@ -175,7 +175,7 @@ export class ActionRunner {
           );
           throwIfAborted(signal, createStoppedError);
           const started = unmetChecks.length === 0 || request.force === true;
-          if (started) await actions.beginLesson(lesson, unmetChecks.length === 0, emit);
+          if (started) await actions.beginLesson(lesson, unmetChecks.length === 0, emit, signal);
           return { started, unmetChecks };
         },
       );

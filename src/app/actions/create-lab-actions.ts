@@ -46,7 +46,12 @@ export function createLabActions(
   let courseState = initialState;
   let lastAssessment: (HostAssessment & { lab: Lab }) | null = null;
   const withLog = (emit: Emit): Emit => withEventLog(labName, emit);
-  const toContext = (emit: Emit) => ({ labName, emit: withLog(emit), deps });
+  const toContext = (emit: Emit, signal?: AbortSignal) => ({
+    labName,
+    emit: withLog(emit),
+    signal,
+    deps,
+  });
   return {
     labName,
     getLabPlan: () => ({
@@ -102,12 +107,12 @@ export function createLabActions(
     course: () => courseState.course,
     readProgress: () => courseState.progress(),
     updateProgress: (change) => courseState.update(change),
-    startChallenge: (lesson, emit) => startChallenge(toContext(emit), lesson),
+    startChallenge: (lesson, emit, signal) => startChallenge(toContext(emit, signal), lesson),
     endChallenge: (emit) => endChallenge(toContext(emit)),
     checkPrerequisites: (lesson, signal, emit) =>
-      prepareLessonEntry(toContext(emit), lesson, signal),
-    async beginLesson(lesson, start, emit) {
-      if (start) await prepareLessonOnFirstEntry(toContext(emit), lesson);
+      prepareLessonEntry(toContext(emit, signal), lesson),
+    async beginLesson(lesson, start, emit, signal) {
+      if (start) await prepareLessonOnFirstEntry(toContext(emit, signal), lesson);
       courseState.update((progress) =>
         start
           ? markLessonEntered(progress, lesson.id, new Date())

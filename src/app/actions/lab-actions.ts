@@ -98,7 +98,7 @@ export interface LabActions {
   /** Applies a change to the saved progress, and returns the new progress. */
   updateProgress(change: (progress: Progress) => Progress): Progress;
   /** Saves the VMs, and sets up the challenge of the lesson that the learner has just finished. */
-  startChallenge(lesson: Lesson, emit: Emit): Promise<void>;
+  startChallenge(lesson: Lesson, emit: Emit, signal?: AbortSignal): Promise<void>;
   /** Restores the VMs to their state before the challenge, whether or not it is solved. */
   endChallenge(emit: Emit): Promise<void>;
   /**
@@ -114,7 +114,7 @@ export interface LabActions {
    * Makes a lesson the current one. If `start` is true, this also runs the lesson's start commands,
    * saves a checkpoint, and records that the lesson has begun.
    */
-  beginLesson(lesson: Lesson, start: boolean, emit: Emit): Promise<void>;
+  beginLesson(lesson: Lesson, start: boolean, emit: Emit, signal?: AbortSignal): Promise<void>;
   /** Describes what a reset to the start of the lesson would do, without changing anything. */
   planReset(lesson: Lesson): Promise<ResetPlan>;
   /**

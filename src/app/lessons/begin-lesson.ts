@@ -9,7 +9,7 @@ import {
   unlocksDependents,
 } from '../../course/progress/progress.ts';
 import { isInspecting, readLab } from '../../lab/state/lab.ts';
-import type { Emit } from '../../util/events.ts';
+import { abortOn } from '../../trial/cluster-handle.ts';
 import { type CourseState, loadCourseState } from '../course/course-state.ts';
 import { endChallenge } from '../saved-work/challenge.ts';
 import {
@@ -32,17 +32,16 @@ export type BeginLessonResult =
  * selected, and the next `halab learn` command tries again.
  */
 export async function beginLesson(
-  labName: string,
+  context: LabContext,
   courseState: CourseState,
   lesson: Lesson,
-  emit: Emit,
 ): Promise<BeginLessonResult> {
   courseState.update((progress) => selectLesson(progress, lesson.id));
   // The prerequisites cannot be judged while another process runs a drill.
-  await openSession(labName, emit);
-  const verdicts = await prepareLessonEntry({ labName, emit }, lesson);
+  await openSession(context.labName, context.emit);
+  const verdicts = await prepareLessonEntry(context, lesson);
   if (verdicts.length > 0) return { status: 'prerequisites-unmet', verdicts };
-  await prepareLessonOnFirstEntry({ labName, emit }, lesson);
+  await prepareLessonOnFirstEntry(context, lesson);
   courseState.update((progress) => markLessonEntered(progress, lesson.id, new Date()));
   return { status: 'begun' };
 }
@@ -54,7 +53,6 @@ export async function beginLesson(
 export async function prepareLessonEntry(
   context: LabContext,
   lesson: Lesson,
-  signal?: AbortSignal,
 ): Promise<readonly FormattedVerdict[]> {
   const session = await openSessionAllowingDrill(context.labName, context.emit, context);
   // The checks would fail on these VMs and suggest a reset, which discards the saved work.
@@ -68,14 +66,14 @@ export async function prepareLessonEntry(
   const isResumed =
     lesson.tasks.some(({ id }) => isTaskDone(progress, lesson.id, id)) &&
     hasChangedMachinesLast(session.course, progress, lesson);
-  return isResumed ? [] : findUnmetEntryChecks(session, lesson, signal);
+  return isResumed ? [] : findUnmetEntryChecks(session, lesson, context.signal);
 }
 
 /**
  * Prepares the VMs when the learner opens a lesson for the first time. Runs the lesson's setup
  * scripts, then saves a checkpoint. If the checkpoint cannot be saved, this emits a note instead of
  * throwing, so that the learner can continue.
- * @throws HalabError if a setup script fails.
+ * @throws HalabError if a setup script fails or the signal aborts.
  */
 export async function prepareLessonOnFirstEntry(
   context: LabContext,
@@ -84,7 +82,7 @@ export async function prepareLessonOnFirstEntry(
   const { course, progress } = await loadCourseState(readLab(context.labName), context.emit);
   if (getLessonStatus(course, progress(), lesson.id) !== 'open') return;
   await withSession(context, 'work-on-course', `starting "${lesson.title}"`, async (session) => {
-    await runLessonStart(session, lesson, context.emit);
+    await runLessonStart(abortOn(session, context.signal), lesson, context.emit);
     await trySaveLessonStart(session, lesson, context.emit);
   });
 }

@@ -1,6 +1,6 @@
 import type { Challenge, Lesson } from '../../course/model/lesson.ts';
 import { pickChallenge } from '../../course/progress/challenge.ts';
-import type { Emit } from '../../util/events.ts';
+import { abortOn } from '../../trial/cluster-handle.ts';
 import { runStep } from '../../util/step.ts';
 import type { Session } from '../course/session.ts';
 import { runSteps } from '../tasks/solve.ts';
@@ -16,7 +16,7 @@ export const startChallenge = (context: LabContext, lesson: Lesson): Promise<voi
     const { challenge } = pickChallenge(context.labName, session.course, session.progress(), [
       lesson,
     ]);
-    return setUpChallenge(session, lesson, challenge, context.emit);
+    return setUpChallenge(session, lesson, challenge, context);
   });
 
 /** Restores the VMs to their state before the challenge, if a challenge occupies them. */
@@ -27,20 +27,22 @@ export const endChallenge = (context: LabContext): Promise<void> =>
 
 /**
  * Saves the VMs and runs a challenge's setup. The caller must hold the lab lock.
- * @throws HalabError if the save or a script fails. The VMs are restored after a failed script.
+ * @throws HalabError if the save or a script fails, or the signal aborts. The VMs are restored.
  */
 export async function setUpChallenge(
   session: Session,
   lesson: Lesson,
   { setup }: Challenge,
-  emit: Emit,
+  { emit, signal }: Pick<LabContext, 'emit' | 'signal'>,
 ): Promise<void> {
   session.update((progress) => ({ ...progress, isChallengeSolved: false }));
   await saveWork(session, { reason: 'challenge', lesson: lesson.id }, emit);
   const title = 'Setting up the challenge';
   try {
     if (setup.length > 0)
-      await runStep(emit, { step: 'challenge', title }, () => runSteps(session, setup, title));
+      await runStep(emit, { step: 'challenge', title }, () =>
+        runSteps(abortOn(session, signal), setup, title),
+      );
   } catch (error) {
     await returnToWork(session, 'challenge', emit);
     throw error;

@@ -25,6 +25,8 @@ export interface OpenOptions {
 export interface LabContext extends Pick<OpenOptions, 'deps'> {
   readonly labName: string;
   readonly emit: Emit;
+  /** Ends the scripts that set up a lesson or a challenge. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**

@@ -12,6 +12,7 @@ import { setUpChallenge } from '../saved-work/challenge.ts';
 import { returnToWork } from '../saved-work/saved-work.ts';
 import { evaluateEntryChecks } from '../tasks/entry-checks.ts';
 import {
+  abortSetupOn,
   type ImageSource,
   resetToLessonStart,
   runLessonStart,
@@ -111,7 +112,7 @@ async function reachLessonStart(
     if (solved === null) session = await resetToLessonStart(session, lesson, prerequisiteOptions);
     else {
       await solveLessons(session, missing, prerequisiteOptions);
-      await runLessonStart(abortOn(session, options.signal), lesson, options.emit);
+      await runLessonStart(abortSetupOn(session, options.signal), lesson, options.emit);
       if (options.keepStarts) await saveLessonStart(session, lesson, options.emit);
     }
     return { passed: true, detail: '' };
@@ -175,7 +176,7 @@ async function runLesson(
   const pass = (): Outcome => ({ passed: true, detail: '' });
   return (
     (await runCase(caseNames.challengeStart, () =>
-      setUpChallenge(session, lesson, challenge, emit).then(pass),
+      setUpChallenge(session, lesson, challenge, options).then(pass),
     )) &&
     (await testTask(challenge)) &&
     runCase(caseNames.challengeEnd, () => returnToWork(session, 'challenge', emit).then(pass))
@@ -222,7 +223,7 @@ async function runDrillCase(
     drill,
     options,
   );
-  const allVerdicts = outage === null ? verdicts : [outage.verdict, ...verdicts];
+  const allVerdicts = outage === null ? verdicts : [...verdicts, outage.verdict];
   return {
     passed,
     overload,

@@ -5,6 +5,7 @@ import { endChallenge, startChallenge } from '../../app/saved-work/challenge.ts'
 import { pickChallenge } from '../../course/progress/challenge.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print } from '../context.ts';
+import { createInterruptSignal } from '../interrupt.ts';
 import { requireConsent } from '../require-consent.ts';
 import { withProgress } from '../with-progress.ts';
 import { printNextStep } from './learn.ts';
@@ -15,7 +16,8 @@ export async function runChallengeStartCommand(global: GlobalOptions): Promise<v
   assertCourseLab(labName);
   const courseState = await openCourseState(labName);
   const { lesson } = pickChallenge(labName, courseState.course, courseState.progress());
-  await withProgress({ labName }, (emit) => startChallenge({ labName, emit }, lesson));
+  const signal = createInterruptSignal();
+  await withProgress({ labName }, (emit) => startChallenge({ labName, emit, signal }, lesson));
   printNextStep(labName, courseState, lesson);
 }
 

@@ -81,7 +81,7 @@ async function beginAndPrintNextStep(
   for (const faultNotice of describeActiveFaults(readLab(labName).state, new Date()))
     printText(faultNotice);
   const result = await withProgress({ labName }, (emit) =>
-    beginLesson(labName, courseState, lesson, emit),
+    beginLesson({ labName, emit }, courseState, lesson),
   );
   if (result.status === 'prerequisites-unmet') {
     const command = halabCommand(labName, `reset ${lesson.id}`);

@@ -1,3 +1,4 @@
+import '../../support/file-lock-mocks.ts';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createLabActions } from '../../../src/app/actions/create-lab-actions.ts';
 import type { LabActions } from '../../../src/app/actions/lab-actions.ts';
@@ -99,6 +100,7 @@ it.each([
   ],
 ])(
   'loses no work, wherever halab is killed while it suspends or resumes %s',
+  { tags: 'slow' },
   async (_, start, end) => {
     await check(first, task);
     await saveCurrentWork(await openSession('test', ignore), 'failed-cold-start', ignore);
@@ -124,8 +126,17 @@ it.each([
     }
     expect(crashAt).toBeGreaterThan(30);
   },
-  120_000,
 );
+
+it("ends a challenge's setup on Ctrl-C, and restores the work", async () => {
+  await check(first, task);
+  const stop = new AbortController();
+  memory.beforeCall = (call) => call.includes('set -e\n') && stop.abort();
+  await expect(actions.startChallenge(first, ignore, stop.signal)).rejects.toMatchObject({
+    exitCode: 130,
+  });
+  expect(listCheckpoints()).not.toContain('before-challenge');
+});
 
 it('still offers a challenge after the learner has read a skipped lesson', async () => {
   actions.updateProgress((progress) => {
@@ -215,7 +226,9 @@ describe('a failed cold start', () => {
     expect(listCheckpoints()).toContain('failed-cold-start');
   });
 
-  it('gives the work back, wherever the process dies during an inspection', async () => {
+  it('gives the work back, wherever the process dies during an inspection', {
+    tags: 'slow',
+  }, async () => {
     let crashAt = 0;
     for (let count = 1; count > crashAt - 1; crashAt += 1) {
       count = 0;
@@ -229,5 +242,5 @@ describe('a failed cold start', () => {
       expect(memory.power).toEqual({ node1: 'running', node2: 'running' });
     }
     expect(crashAt).toBeGreaterThan(30);
-  }, 120_000);
+  });
 });

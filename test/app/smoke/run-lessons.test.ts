@@ -22,6 +22,7 @@ vi.mock('../../../src/app/tasks/reset.ts', () => ({
     return session;
   },
   runLessonStart: async (_: Session, lesson: Lesson) => step(`begin ${lesson.id}`),
+  abortSetupOn: (session: Session) => session,
   solveLessons: async () => undefined,
   saveLessonStart: async (_: Session, lesson: Lesson) => step(`save ${lesson.id}`),
 }));

@@ -218,7 +218,7 @@ export async function offerReturnToWork({ actions }: LessonContext): Promise<voi
 
 export async function startChallenge(context: LessonContext): Promise<void> {
   await tryMenuAction(context, () =>
-    runWithProgress((emit) => context.actions.startChallenge(context.lesson, emit)),
+    runWithProgress((emit, signal) => context.actions.startChallenge(context.lesson, emit, signal)),
   );
 }
 

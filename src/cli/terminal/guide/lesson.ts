@@ -126,7 +126,7 @@ async function enterLesson(context: LessonContext): Promise<'entered' | Destinat
 }
 
 async function beginLesson({ actions, lesson }: LessonContext, start: boolean): Promise<'entered'> {
-  await runInterruptibly((emit) => actions.beginLesson(lesson, start, emit));
+  await runInterruptibly((emit, signal) => actions.beginLesson(lesson, start, emit, signal));
   return 'entered';
 }
 

@@ -30,10 +30,18 @@ const skippedFiles =
 export default defineConfig({
   // Vite would warn about every broken source map in @actions/workflow-parser.
   logLevel: 'error',
-  resolve: { alias: stubAliases },
+  resolve: {
+    alias: {
+      ...stubAliases,
+      './parse-observation.ts': join(import.meta.dirname, 'test/support/cached-parser.ts'),
+    },
+  },
   test: {
     globalSetup: ['test/support/global-setup.ts', 'test/support/process-guard.ts'],
     setupFiles: ['test/support/setup.ts'],
+    tags: [{ name: 'slow', description: 'Further cases that `npm test` leaves to `test:full`' }],
+    // A larger young generation spares most garbage collections.
+    execArgv: ['--max-semi-space-size=32'],
     // The timeouts should catch a test that hangs, not a slow or busy host. Some tests evaluate
     // every lesson, and others wait for many conditions in turn (see test/support/wait.ts).
     testTimeout: 300_000,

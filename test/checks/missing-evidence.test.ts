@@ -125,7 +125,10 @@ const states = Object.keys(checksByFixtureSet)
 // The full sweep takes nearly four minutes on a slow host, and twice as long beside a lab. The
 // sample tries each distinct result of a check with each timeout once, in the sampled states. It
 // uses the other states only for the kinds of check that the sampled states do not cover.
-it('gives the same status or "unknown" whichever machine or section times out', () => {
+it('gives the same status or "unknown" whichever machine or section times out', {
+  tags: 'slow',
+  timeout: 900_000,
+}, () => {
   const mistakes = new Map<string, string>();
   const covered = new Set<string>();
   const tried = new Set<string>();
@@ -176,4 +179,4 @@ it('gives the same status or "unknown" whichever machine or section times out', 
   expect(Object.fromEntries(mistakes)).toEqual({});
   const required = kindNames.flatMap((kind) => [`${kind} passed`, `${kind} failed`]);
   expect(required.filter((entry) => !covered.has(entry))).toEqual([]);
-}, 900_000);
+});

@@ -61,13 +61,17 @@ describe('a check whose pattern times out', () => {
   };
 
   // "nowhere" would pass if a timeout counted as "no match".
-  it.each(['nodes', 'one-node', 'nowhere'] as const)('is unknown with on: %s', (on) => {
-    const check = {
-      command: { description: 'The output matches', run, on, matches: '(a+)+$', exit: 0 },
-    };
-    expect(formatVerdict(evaluateCheck(check, withOutput, machines), 'default')).toMatchObject({
-      status: 'unknown',
-      evidence: expect.stringContaining('takes too long. This is a bug in the lesson.'),
-    });
-  });
+  it.each(['nodes', 'one-node', 'nowhere'] as const)(
+    'is unknown with on: %s',
+    { tags: 'slow' },
+    (on) => {
+      const check = {
+        command: { description: 'The output matches', run, on, matches: '(a+)+$', exit: 0 },
+      };
+      expect(formatVerdict(evaluateCheck(check, withOutput, machines), 'default')).toMatchObject({
+        status: 'unknown',
+        evidence: expect.stringContaining('takes too long. This is a bug in the lesson.'),
+      });
+    },
+  );
 });

@@ -234,7 +234,7 @@ describe('floods', () => {
     await until(() => expect(terminal.text).toContain('42\r\n'));
   });
 
-  it('slows down a program that floods its terminal', async () => {
+  it('slows down a program that floods its terminal', { tags: 'slow' }, async () => {
     const terminal = new TerminalClient(mallory.socket('api/terminals/node2'));
     await until(() => expect(terminal.received).toContain('connected'));
     const startedAtMs = performance.now();

@@ -81,7 +81,7 @@ describe.runIf(process.platform === 'linux')('classroom backup and restore', () 
     });
   });
 
-  it("keeps a moved seat's images and SSH configuration usable", async () => {
+  it("keeps a moved seat's images and SSH configuration usable", { tags: 'slow' }, async () => {
     const prepareLab = async () => {
       const lab = readLab('default');
       onTestFinished(() => removeRunDir(lab.runDir));
@@ -104,7 +104,9 @@ describe.runIf(process.platform === 'linux')('classroom backup and restore', () 
     await prepareLab();
   });
 
-  it('stops the seats of a killed hub, and returns them to their --seat-dir', async () => {
+  it('stops the seats of a killed hub, and returns them to their --seat-dir', {
+    tags: 'slow',
+  }, async () => {
     seats = createLocalSeats(getPath('disk'));
     const seat = await seats.startSeat(1);
     await backUpAndLoseServer();
@@ -120,7 +122,7 @@ describe.runIf(process.platform === 'linux')('classroom backup and restore', () 
     expect(result).toEqual({ code: 2, output: expect.stringContaining('systemctl stop') });
   });
 
-  it('overwrites neither seats nor other data', async () => {
+  it('overwrites neither seats nor other data', { tags: 'slow' }, async () => {
     await run('backup');
     expect((await run('restore')).output).toContain('still exist');
     await backUpAndLoseServer();
@@ -129,7 +131,7 @@ describe.runIf(process.platform === 'linux')('classroom backup and restore', () 
     expect(existsSync(getPath('new/courses/mine'))).toBe(true);
   });
 
-  it('checks a backup while the hub runs, and restores nothing', async () => {
+  it('checks a backup while the hub runs, and restores nothing', { tags: 'slow' }, async () => {
     await backUpAndLoseServer();
     const result = await withClassroomLock('running the classroom', () =>
       run('restore', '--check'),
@@ -154,7 +156,9 @@ describe.runIf(process.platform === 'linux')('classroom backup and restore', () 
     expect(existsSync(getPath('class.tar.gz'))).toBe(false);
   });
 
-  it("drops a seat's files that name programs, and the setgid bit of a directory", async () => {
+  it("drops a seat's files that name programs, and the setgid bit of a directory", {
+    tags: 'slow',
+  }, async () => {
     const files = ['labs/a/ssh-config', 'labs/a/lab.yaml', 'vagrant/Vagrantfile'];
     for (const file of files) write(join(seats.getHome(1), file));
     chmodSync(seats.getHome(1), 0o2700);

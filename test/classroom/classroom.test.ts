@@ -152,7 +152,9 @@ it("reports a job that fails, and leaves the learner's desk open", async () => {
   await expect(unknown).rejects.toThrow('There is no drill "other".');
 });
 
-it('restarts a crashed seat with its progress, and tells its learner', async () => {
+it('restarts a crashed seat with its progress, and tells its learner', {
+  tags: 'slow',
+}, async () => {
   writeFileSync(join(hub.getSeatHome(1), 'fixture'), 'hosts-right');
   expect(await (await ada.post('api/actions/check', firstTask)).json()).toMatchObject({
     passed: true,
@@ -167,7 +169,7 @@ it('restarts a crashed seat with its progress, and tells its learner', async () 
   await until(() => expect(page.lessons['node-setup']?.tasks[0]?.done).toBe(true));
 });
 
-it('restarts a seat whose process hangs, with its progress', async () => {
+it('restarts a seat whose process hangs, with its progress', { tags: 'slow' }, async () => {
   const pid = readSeatPid(1);
   process.kill(pid, 'SIGSTOP');
   await instructor.command({ kind: 'restart', seat: hub.getSeatId(1) });
@@ -186,7 +188,9 @@ it('keeps the seats, the sessions and the queue when the hub restarts', async ()
   expect(readSeatPid(1)).toBe(pid);
 });
 
-it('ends the process of a suspended seat, and resumes its VMs from the checkpoint', async () => {
+it('ends the process of a suspended seat, and resumes its VMs from the checkpoint', {
+  tags: 'slow',
+}, async () => {
   await until(() => expect(getProcessIdentity(readSeatPid(2))).toBeNull());
   const vms = JSON.parse(readFileSync(join(hub.getSeatHome(2), 'vms.json'), 'utf8'));
   expect(vms.power).toEqual({ node1: 'off', node2: 'off', storage: 'off' });
@@ -241,7 +245,9 @@ it('exports the results, the metrics and an audit log', async () => {
   expect(entries.at(-1)).toMatchObject({ kind: 'export', address: '127.0.0.1' });
 });
 
-it("deletes a removed learner's seat, and gives the next learner a new one", async () => {
+it("deletes a removed learner's seat, and gives the next learner a new one", {
+  tags: 'slow',
+}, async () => {
   const socket = ada.socket('api/seat');
   await until(() => expect(socket.readyState).toBe(socket.OPEN));
   const pid = readSeatPid(1);

@@ -129,7 +129,9 @@ it('stops reading from a seat while the page reads nothing', async () => {
   expect(sentCount).toBeLessThan(100);
 });
 
-it('slows down a seat that sends large messages to a page that reads them all', async () => {
+it('slows down a seat that sends large messages to a page that reads them all', {
+  tags: 'slow',
+}, async () => {
   const { page, socket } = await openRelay();
   let receivedCount = 0;
   page.on('message', () => {

@@ -52,7 +52,7 @@ describe.runIf(process.platform === 'linux')('seats on this host', () => {
     expect(existsSync(seats.getHome(1))).toBe(true);
   });
 
-  it('lists and keeps seats that the state does not know', async () => {
+  it('lists and keeps seats that the state does not know', { tags: 'slow' }, async () => {
     for (const number of [10, 2]) await seats.startSeat(number);
     expect(await runHub()).toMatchObject({ code: 0 });
     expect(await seats.spawner.list()).toEqual([2, 10]);
@@ -89,7 +89,7 @@ describe.runIf(process.platform === 'linux')('seats on this host', () => {
     expect(isProcessAlive(seat)).toBe(false);
   });
 
-  it('prints the links unless its output goes to the journal', async () => {
+  it('prints the links unless its output goes to the journal', { tags: 'slow' }, async () => {
     const { dev, ino } = fstatSync(1, { bigint: true });
     // A terminal may inherit the variable from the service of the desktop.
     vi.stubEnv('JOURNAL_STREAM', `${dev}:${ino + 1n}`);

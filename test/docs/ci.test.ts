@@ -80,7 +80,7 @@ it("halab's own workflow tests every major version of Node.js in `engines`", () 
 it("halab's own workflow runs the full sweeps", () => {
   const { steps } = readYaml('.github/workflows/ci.yml').jobs.sweeps;
   const [, script = ''] = runScript(steps.at(-1).run);
-  expect(readYaml('package.json').scripts[script]).toContain('TEST_SWEEPS=full npm test');
+  expect(readYaml('package.json').scripts[script]).toMatch(/TEST_SWEEPS=full exec vitest run$/);
 });
 
 describe('the GitHub action', () => {

@@ -41,7 +41,7 @@ it('destroys a lab and a classroom whose state files and backups are corrupt', (
 describe.each([
   ['tmpfs', 'mount -t tmpfs -o size=1m tmpfs home'],
   ['ext4', 'truncate -s 4M disk && mkfs.ext4 -q -m 0 disk && mount -o loop disk home'],
-])('on a small %s', (_, mount) => {
+])('on a small %s', { tags: 'slow' }, (_, mount) => {
   // The mount ends with its namespace, even if the test is killed. A user who is mapped to root
   // returns to their own ID, because halab would otherwise use root's directory in /tmp.
   const uid = process.getuid?.();

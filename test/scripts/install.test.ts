@@ -32,7 +32,10 @@ function runTestScript() {
 }
 
 it('keeps a complete installation, and passes the arguments to Vitest', () => {
-  expect(runTestScript()).toMatchObject({ status: 0, stderr: 'vitest run FILE\n' });
+  expect(runTestScript()).toMatchObject({
+    status: 0,
+    stderr: 'vitest run --tags-filter=!slow FILE\n',
+  });
 });
 
 it.each([
@@ -44,7 +47,9 @@ it.each([
   ['after an upgrade', () => writeLock(HIDDEN_LOCK, { 'node_modules/vitest': { version: '1' } })],
 ])('installs the packages first %s', (_, prepare) => {
   prepare();
-  expect(runTestScript().stderr).toMatch(/npm ci --include=dev .*\nvitest run FILE\n$/);
+  expect(runTestScript().stderr).toMatch(
+    /npm ci --include=dev .*\nvitest run --tags-filter=!slow FILE\n$/,
+  );
 });
 
 it('runs no test if the installation fails', () => {

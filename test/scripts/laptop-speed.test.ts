@@ -30,7 +30,7 @@ describe('judgeBoots', () => {
 
 const canCompile = process.platform === 'linux' && spawnSync('cc', ['--version']).status === 0;
 
-describe.skipIf(!canCompile)('the slowed clock', () => {
+describe.skipIf(!canCompile)('the slowed clock', { tags: 'slow' }, () => {
   const clockFile = join(homedir(), 'clock');
 
   /** Runs JavaScript on the clock, and returns the JSON that it prints. */

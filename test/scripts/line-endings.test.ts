@@ -20,6 +20,7 @@ function checkOut(autocrlf: boolean): string {
 
 it.runIf(existsSync(join(packageRoot, '.git')))(
   'a checkout by Git for Windows has the same files and the same box hash',
+  { tags: 'slow' },
   () => {
     const [windows, linux] = [checkOut(true), checkOut(false)];
     const files = git('ls-files', '-z').split('\0').slice(0, -1);

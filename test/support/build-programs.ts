@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { Plugin } from 'vite';
+import type { Plugin } from 'rolldown';
 import { stubAliases } from '../../scripts/stubs/aliases.ts';
 import { getRunCachePath } from './run-cache.ts';
 
@@ -12,8 +12,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
  * next to their source (package.json, lessons, fixtures).
  */
 const preserveImportMetaUrl: Plugin = {
-  name: 'at-home',
-  enforce: 'pre',
+  name: 'preserve-import-meta-url',
   transform: {
     // The filter runs in native code, which spares thousands of modules a call into JavaScript.
     filter: { code: 'import.meta.url' },
@@ -24,7 +23,6 @@ const preserveImportMetaUrl: Plugin = {
 
 const replaceModules = (replacements: Readonly<Record<string, string>>): Plugin => ({
   name: 'replace-modules',
-  enforce: 'pre',
   resolveId(source, importer = '') {
     const path = source.startsWith('.') ? relative(root, join(importer, '..', source)) : source;
     const replacement = replacements[path.replace(/\.ts$/, '')];
@@ -77,33 +75,21 @@ async function bundle(
   replacements: Readonly<Record<string, string>>,
   outDir: string,
 ): Promise<void> {
-  // Most callers find their programs in the cache, and need not load Vite.
-  const { build } = await import('vite');
+  // Most callers find their programs in the cache, and need not load Rolldown.
+  const { build } = await import('rolldown');
   await build({
-    configFile: false,
-    logLevel: 'error',
+    input: Object.fromEntries(
+      Object.entries(modules).map(([name, path]) => [name, join(root, `${path}.ts`)]),
+    ),
+    platform: 'node',
+    logLevel: 'silent',
     plugins: [
       preserveImportMetaUrl,
       Object.keys(replacements).length > 0 && replaceModules(replacements),
     ],
-    // As in scripts/build/cli.ts: loading 190 syntax highlighting languages would dominate startup.
-    resolve: {
-      alias: stubAliases,
-    },
-    // Bundle the dependencies, because Node takes a third of a second to resolve hundreds of files.
-    ssr: { noExternal: true },
-    build: {
-      ssr: true,
-      target: 'node20',
-      outDir,
-      emptyOutDir: false,
-      minify: false,
-      rollupOptions: {
-        input: Object.fromEntries(
-          Object.entries(modules).map(([name, path]) => [name, join(root, `${path}.ts`)]),
-        ),
-        output: { entryFileNames: '[name].js' },
-      },
-    },
+    // The rest is as in scripts/build/cli.ts.
+    resolve: { alias: stubAliases },
+    transform: { define: { __filename: 'import.meta.filename', __dirname: 'import.meta.dirname' } },
+    output: { dir: outDir, comments: false },
   });
 }

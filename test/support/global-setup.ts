@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestProject } from 'vitest/node';
+import { findFastTempDir } from './fast-temp-dir.ts';
 import { createMacEnvironment } from './macos/simulate.ts';
 
 declare module 'vitest' {
@@ -15,6 +16,7 @@ declare module 'vitest' {
 
 /** Creates the shared directories before the first test file and removes them after the last. */
 export default function setup(project: TestProject): () => void {
+  process.env.TMPDIR ??= findFastTempDir() ?? tmpdir();
   const shared = mkdtempSync(join(tmpdir(), 'halab-shared-'));
   project.provide('shared', shared);
   // In watch mode, the results that run-cache.ts has stored may be older than the source.

@@ -1,4 +1,6 @@
-import { rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { HandleDeps } from '../../src/app/lab/handle.ts';
 import type { RawObservation } from '../../src/cluster/collect.ts';
 import type { Engine, PowerState } from '../../src/lab/engine/engine.ts';
@@ -7,7 +9,6 @@ import type { Shell, ShellOptions, ShellResult } from '../../src/lab/state/machi
 import { HalabError } from '../../src/util/errors.ts';
 import { removeRunDir } from '../../src/util/private-dir.ts';
 import { recordedRaw } from '../fixtures/load.ts';
-import { makeFastTempDir } from './fast-temp-dir.ts';
 import { shareCourseCache } from './global-setup.ts';
 
 /** The result of a script that succeeded without output. */
@@ -75,7 +76,7 @@ export const unreachable: ShellResult = {
 
 /** Creates an in-memory lab and points HALAB_HOME at its directory until `remove()` is called. */
 export function createInMemoryLab(state: Partial<LabState> = {}): InMemoryLab {
-  const home = makeFastTempDir('halab-memory-');
+  const home = mkdtempSync(join(tmpdir(), 'halab-memory-'));
   shareCourseCache(home);
   const previousHome = process.env.HALAB_HOME;
   process.env.HALAB_HOME = home;

@@ -39,7 +39,7 @@ async function startRun(ending: string) {
   return { run, pids };
 }
 
-describe.runIf(process.platform === 'linux')('the process guard', () => {
+describe.runIf(process.platform === 'linux')('the process guard', { tags: 'slow' }, () => {
   it('passes a run that stops its daemon', async () => {
     const { run } = await startRun('daemon.kill();');
     expect((await run).exitCode).toBe(0);

@@ -20,6 +20,8 @@ const USER_VARIABLE_PATTERN =
   /^(HALAB|VAGRANT|XDG|LC|GIT)_|^(LANGUAGE|COLUMNS|LINES|(NO|FORCE)_COLOR|COLORTERM|(BASH_)?ENV|TAR_OPTIONS)$|_proxy$/i;
 for (const name of Object.keys(process.env))
   if (USER_VARIABLE_PATTERN.test(name)) delete process.env[name];
+// Every Node process that a test starts would parse these certificates first.
+delete process.env.NODE_EXTRA_CA_CERTS;
 const defaultEnv = {
   HOME: home,
   SHELL: '/bin/bash',

@@ -171,7 +171,7 @@ describe('withLock', () => {
     });
   });
 
-  it('never admits two holders, even when holders are killed', async () => {
+  it('never admits two holders, even when holders are killed', { tags: 'slow' }, async () => {
     const running = [startContender(loopScript), startContender(loopScript)];
     const killed: number[] = [];
     for (let kills = 0; kills < 20; kills++) {

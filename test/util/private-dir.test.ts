@@ -105,7 +105,9 @@ describe('ensurePrivateDir', () => {
   });
 });
 
-it('creates a runtime directory while another process removes the shared parent', async () => {
+it('creates a runtime directory while another process removes the shared parent', {
+  tags: 'slow',
+}, async () => {
   const built = await buildPrograms({ 'private-dir': 'src/util/private-dir' });
   const script = `
     const [, module, dir] = process.argv;

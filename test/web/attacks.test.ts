@@ -122,6 +122,7 @@ describe('resource limits', () => {
 
   it.each(['/api/events', '/api/terminals/node1'])(
     'close the socket on a 100 MB message to %s without reading it',
+    { tags: 'slow' },
     async (path) => {
       const socket = createClient().socket(path);
       await once(socket, 'open');
@@ -135,7 +136,9 @@ describe('resource limits', () => {
     },
   );
 
-  it('reject a ninth terminal on a VM, and a terminal on an unknown VM', async () => {
+  it('reject a ninth terminal on a VM, and a terminal on an unknown VM', {
+    tags: 'slow',
+  }, async () => {
     const open = Array.from({ length: 8 }, () => createClient().socket('/api/terminals/node2'));
     await Promise.all(open.map((socket) => once(socket, 'open')));
     expect(await waitForClose(createClient().socket('/api/terminals/node2'))).toBe(503);
@@ -148,7 +151,9 @@ describe('resource limits', () => {
     });
   });
 
-  it('keep existing pages connected during 1,000 idle connections, and then accept new ones', async () => {
+  it('keep existing pages connected during 1,000 idle connections, and then accept new ones', {
+    tags: 'slow',
+  }, async () => {
     const page = new EventSubscriber(createClient().socket('/api/events'));
     await until(() => expect(page.received.lab).toBeDefined());
     const idle: Socket[] = [];

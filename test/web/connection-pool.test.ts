@@ -42,7 +42,9 @@ describe.each([
     expect(await owner().request('/')).toMatchObject({ status: 200 });
   });
 
-  it('cannot lock out or disconnect the user by holding every connection', async () => {
+  it('cannot lock out or disconnect the user by holding every connection', {
+    tags: 'slow',
+  }, async () => {
     const page = new EventSubscriber(owner().socket('/api/events'));
     await until(() => expect(page.received.lab).toBeDefined());
     const held: Socket[] = [];

@@ -23,7 +23,7 @@ afterEach(() => served.close());
 
 const getIncidents = () => page.received.incidents?.incidents;
 
-it('shows the cluster, but no course, task or verdict', async () => {
+it('shows the cluster, but no course, task or verdict', { tags: 'slow' }, async () => {
   await until(() => expect(page.received.lab?.lab.resources[0]).toHaveProperty('id'));
   expect(page.received.lab?.lab.position).toBeNull();
   expect(Object.keys(page.received).sort()).toEqual(['action', 'incidents', 'lab']);
@@ -31,7 +31,9 @@ it('shows the cluster, but no course, task or verdict', async () => {
   expect(lines.join('\n')).not.toMatch(/lesson|task/i);
 });
 
-it('sends a hint only on request, and the cause only after the learner gives up', async () => {
+it('sends a hint only on request, and the cause only after the learner gives up', {
+  tags: 'slow',
+}, async () => {
   recordOpenAttempt('test');
   await until(() => expect(getIncidents()?.attempt).toMatchObject({ hints: [], result: null }));
   await client.runAction('incident-hint', {});
@@ -41,7 +43,9 @@ it('sends a hint only on request, and the cause only after the learner gives up'
   await until(() => expect(getIncidents()?.attempt?.result?.debrief).toMatch(/\bban\b/));
 });
 
-it('still lists the tickets if the incident of the attempt no longer exists', async () => {
+it('still lists the tickets if the incident of the attempt no longer exists', {
+  tags: 'slow',
+}, async () => {
   recordOpenAttempt('test', 'removed');
   await until(() => expect(getIncidents()?.error).toMatchObject({ exitCode: 2 }));
   expect(getIncidents()?.tickets).not.toEqual([]);

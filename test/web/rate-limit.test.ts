@@ -53,7 +53,9 @@ describe('TokenBucket', () => {
 });
 
 describe('requests', () => {
-  it('get 429 above the limit, including actions and new sockets, until the bucket refills', async () => {
+  it('get 429 above the limit, including actions and new sockets, until the bucket refills', {
+    tags: 'slow',
+  }, async () => {
     const terminal = await openTerminal();
     expect(await collectStatuses(owner(), REQUEST_RATE_LIMIT.burst - 1)).toEqual([200]);
     expect(await owner().request('/')).toMatchObject({
@@ -74,7 +76,7 @@ describe('requests', () => {
   it.each([
     ['without the token', { cookie: '' }, 401],
     ['from another site', { origin: 'https://evil.example' }, 403],
-  ])("%s do not use up the user's quota", async (_, headers, status) => {
+  ])("%s do not use up the user's quota", { tags: 'slow' }, async (_, headers, status) => {
     const attacker = new TestClient(served.server, headers);
     expect(await collectStatuses(attacker, REQUEST_RATE_LIMIT.burst + 1)).toEqual([status]);
     expect(await waitForClose(attacker.socket('/api/events'))).toBe(status);

@@ -103,7 +103,7 @@ describe('a server started with --listen', () => {
     ]);
   });
 
-  it('closes idle connections, before and after the TLS handshake', async () => {
+  it('closes idle connections, before and after the TLS handshake', { tags: 'slow' }, async () => {
     const { port } = createClient();
     const silent: Socket[] = [
       createConnection({ host: address, port }),

@@ -326,7 +326,7 @@ describe('saving a checkpoint', () => {
     },
   };
 
-  it('is recovered by the next command after a crash', async () => {
+  it('is recovered by the next command after a crash', { tags: 'slow' }, async () => {
     expect(await crashEverywhere(scenario)).toBeGreaterThan(30);
   });
 
@@ -401,7 +401,7 @@ describe('restoring a checkpoint', () => {
     expect(await crashEverywhere(scenario)).toBeGreaterThan(15);
   });
 
-  it('can be repeated directly after a crash', async () => {
+  it('can be repeated directly after a crash', { tags: 'slow' }, async () => {
     await crashEverywhere({
       ...scenario,
       async after() {
@@ -423,7 +423,7 @@ describe('restoring a checkpoint', () => {
     });
   });
 
-  it('works after an interrupted save', async () => {
+  it('works after an interrupted save', { tags: 'slow' }, async () => {
     await crashEverywhere({
       lab: scenario.lab,
       async work() {
@@ -548,7 +548,7 @@ describe('entering a lesson', () => {
   };
   const names = ['lesson-rich', 'lesson-three', 'lesson-two', 'mine'];
 
-  it('reaches the same state when it is repeated after a crash', async () => {
+  it('reaches the same state when it is repeated after a crash', { tags: 'slow' }, async () => {
     const point = await crashEverywhere({
       ...scenario,
       async after(error) {
@@ -645,7 +645,9 @@ describe.each(['a checkpoint', 'new machines'])('a reset that starts from %s', (
     expectScripts(['harm']);
   });
 
-  it('leaves the lab usable after a crash, and succeeds when repeated', async () => {
+  it('leaves the lab usable after a crash, and succeeds when repeated', {
+    tags: 'slow',
+  }, async () => {
     const point = await crashEverywhere({
       ...scenario,
       async after(error) {
@@ -657,7 +659,7 @@ describe.each(['a checkpoint', 'new machines'])('a reset that starts from %s', (
     expect(point).toBeGreaterThan(50);
   });
 
-  it('reports a failure and succeeds when repeated', async () => {
+  it('reports a failure and succeeds when repeated', { tags: 'slow' }, async () => {
     await failEverywhere({
       ...scenario,
       async after(error) {
@@ -667,7 +669,7 @@ describe.each(['a checkpoint', 'new machines'])('a reset that starts from %s', (
     });
   });
 
-  it('either succeeds or says what to run next after Ctrl-C', async () => {
+  it('either succeeds or says what to run next after Ctrl-C', { tags: 'slow' }, async () => {
     await abortEverywhere({
       ...scenario,
       async after(error) {

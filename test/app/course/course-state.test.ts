@@ -42,7 +42,9 @@ const completeTask = async () =>
     markTaskDone(progress, 'lesson', 'task', '', new Date()),
   );
 
-it('loses no update when several processes change the progress at once', async () => {
+it('loses no update when several processes change the progress at once', {
+  tags: 'slow',
+}, async () => {
   const courseState = await openCourseState('test');
   const writers = await Promise.all(['25', '25', '25', '25'].map(startWriter));
   for (const { child } of writers) child.stdin.end();
@@ -50,7 +52,9 @@ it('loses no update when several processes change the progress at once', async (
   expect(countHintsShown(courseState.progress(), 'lesson', 'task')).toBe(100);
 });
 
-it('waits for the lock holder, and continues once that process is killed', async () => {
+it('waits for the lock holder, and continues once that process is killed', {
+  tags: 'slow',
+}, async () => {
   const { child, exited } = await startWriter('hang');
   child.stdin.end();
   await once(child.stdout, 'data');

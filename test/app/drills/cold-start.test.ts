@@ -1,3 +1,4 @@
+import '../../support/file-lock-mocks.ts';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { runDrill } from '../../../src/app/drills/run.ts';
 import { readStateSummary } from '../../../src/app/live/state-summary.ts';
@@ -167,7 +168,7 @@ it.each([
   'before: save failed-cold-start',
   'after: save failed-cold-start',
   'node1 is restored',
-])('loses no work if halab is killed at "%s"', async (point) => {
+])('loses no work if halab is killed at "%s"', { tags: 'slow' }, async (point) => {
   world.isServed = false;
   let isKilled = false;
   memory.onCrashPoint = (reached) => {

@@ -71,7 +71,9 @@ it('counts a late collection as punctual, even if a VM is off', async () => {
   expect(readStatus().result).toMatchObject({ score: 80, outcome: 'passed', seconds: 1800 });
 });
 
-it('waits for a cluster that is still starting before it grades an incident', async () => {
+it('waits for a cluster that is still starting before it grades an incident', {
+  tags: 'slow',
+}, async () => {
   await submit(false);
   await grade();
   memory.executedScripts.node1 = [...(memory.executedScripts.node1 ?? []), 'pcs-clear'];
@@ -85,7 +87,7 @@ it('waits for a cluster that is still starting before it grades an incident', as
   expect(readExamAttempt('test', emit).parts[1]?.results?.repair?.status).toBe('passed');
 });
 
-it('keeps a verdict of the first grading when it grades again', async () => {
+it('keeps a verdict of the first grading when it grades again', { tags: 'slow' }, async () => {
   await submit(false);
   await grade();
   memory.executedScripts.node1 = [...(memory.executedScripts.node1 ?? []), 'pcs-clear'];
@@ -131,7 +133,9 @@ it('adds the extra time once, and never takes it away', () => {
   expect(readStatus().deadline).toBe('2026-01-01T10:40:00.000Z');
 });
 
-it('does not grade an incident that was prepared after the collection', async () => {
+it('does not grade an incident that was prepared after the collection', {
+  tags: 'slow',
+}, async () => {
   const collectedAt = new Date().toISOString();
   await submit(false);
   passMinutes(5);
@@ -159,7 +163,9 @@ it.each([
   expect(readStatus()).toMatchObject({ phase: 'finished', result: expected });
 });
 
-it('skips only the named incident if it cannot be prepared, and takes no points', async () => {
+it('skips only the named incident if it cannot be prepared, and takes no points', {
+  tags: 'slow',
+}, async () => {
   await submit(false);
   failing.push('test-symptom');
   await expect(grade()).rejects.toThrow('could not be prepared');

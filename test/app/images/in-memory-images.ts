@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ImageContext } from '../../../src/app/images/context.ts';
 import { getAddedBoxDir, getCurrentBox } from '../../../src/lab/box/box.ts';
@@ -8,7 +8,7 @@ import type { Image } from '../../../src/lab/image/store.ts';
 import { type Lab, type LabState, readLab } from '../../../src/lab/state/lab.ts';
 import type { Shell } from '../../../src/lab/state/machine.ts';
 import type { WorkEvent } from '../../../src/util/events.ts';
-import { makeDir } from '../../../src/util/paths.ts';
+import { getHalabHome, makeDir } from '../../../src/util/paths.ts';
 import type { Runner } from '../../../src/util/run.ts';
 import { createQcow2, MIB } from '../../lab/image/small-image.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
@@ -27,6 +27,8 @@ const success = { reached: true, exitCode: 0, stdout: '', stderr: '', durationMs
 
 export function createImageLab(state: Partial<LabState> = {}): ImageLab {
   const memory = createInMemoryLab({ complete: false, memory: 1, ...state });
+  // These labs copy their course to a new path, which would push others out of the shared cache.
+  rmSync(join(getHalabHome(), 'cache'), { force: true });
   const boxDir = getAddedBoxDir(getCurrentBox().name);
   makeDir(boxDir);
   for (const name of ['box.img', 'vmlinuz', 'initrd.img', 'metadata.json'])

@@ -326,7 +326,7 @@ describe('an interrupted `up --at`', () => {
   const isStep = (call: string): boolean =>
     !call.includes('collect_state') && !/^(on|set the identity of) node1/.test(call);
 
-  it('is finished by a plain `up` after a failure at each step', async () => {
+  it('is finished by a plain `up` after a failure at each step', { tags: 'slow' }, async () => {
     await up('third');
     const steps = fake.memory.calls.filter(isStep);
     expect(steps.length).toBeGreaterThan(10);

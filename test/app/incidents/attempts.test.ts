@@ -85,13 +85,17 @@ describe('starting an incident', () => {
     expect(isBanned()).toBe(false);
   });
 
-  it.each(['test-banned', 'test-symptom'])('restores the cluster if %s fails', async (command) => {
-    failing.push(command);
-    await expect(start()).rejects.toThrow('could not be prepared');
-    expect(isBanned()).toBe(false);
-    expect(listScripts()).toContain('set-up-cluster');
-    expect(readFile().attempt).toBeNull();
-  });
+  it.each(['test-banned', 'test-symptom'])(
+    'restores the cluster if %s fails',
+    { tags: 'slow' },
+    async (command) => {
+      failing.push(command);
+      await expect(start()).rejects.toThrow('could not be prepared');
+      expect(isBanned()).toBe(false);
+      expect(listScripts()).toContain('set-up-cluster');
+      expect(readFile().attempt).toBeNull();
+    },
+  );
 
   it('leaves no attempt if it is interrupted, and plants only once when repeated', async () => {
     await start('typo');

@@ -1,3 +1,4 @@
+import '../../support/file-lock-mocks.ts';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createLabActions } from '../../../src/app/actions/create-lab-actions.ts';
 import type { LabActions } from '../../../src/app/actions/lab-actions.ts';
@@ -88,7 +89,9 @@ describe('a challenge', () => {
     expect(emit).toHaveBeenCalledWith(expect.objectContaining({ code: 'checkpoint-missing' }));
   });
 
-  it('leaves the VMs ready for the next lesson, wherever the process dies', async () => {
+  it('leaves the VMs ready for the next lesson, wherever the process dies', {
+    tags: 'slow',
+  }, async () => {
     finishLesson();
     let crashAt = 0;
     for (let hasCrashed = true; hasCrashed; crashAt += 1) {
@@ -110,7 +113,7 @@ describe('a challenge', () => {
       expect(actions.readProgress().challenge).toBeUndefined();
     }
     expect(crashAt).toBeGreaterThan(30);
-  }, 120_000);
+  });
 });
 
 describe('the help that a learner has used', () => {

@@ -100,7 +100,9 @@ printf 'given'; printf '[%s]' "$@"; echo .
 }
 
 describe.each(Object.keys(shells) as Shell[])('tab completion in %s', (shell) => {
-  it('completes commands, arguments, and names with special characters', async (context) => {
+  it('completes commands, arguments, and names with special characters', {
+    tags: 'slow',
+  }, async (context) => {
     if (!isInstalled(shell)) context.skip(`${shell} is not installed`);
     const specialName = "it's $(touch broken) odd";
     const checkpoints = [{ name: specialName, createdAt: '' }];

@@ -45,6 +45,7 @@ it.each(['--incidents', '--exams'])(
 
 it.each(['node-setup', '--exams'])(
   'deletes the lab that "smoke %s --keep" left',
+  { tags: 'slow' },
   async (subject) => {
     await halab.run('smoke', subject, '--keep');
     expect(listLabNames()).toEqual(['smoke']);

@@ -65,7 +65,9 @@ const wrong = 'hosts-wrong-address';
 const learnerStates = [wrong, 'hosts-right'] as const;
 
 describe('the guide in a terminal', () => {
-  it('does not report the course as finished if the machines have too little memory', async () => {
+  it('does not report the course as finished if the machines have too little memory', {
+    tags: 'slow',
+  }, async () => {
     markLabUp();
     const course = join(dir, 'roomy');
     cpSync(fileURLToPath(new URL('course', import.meta.url)), course, { recursive: true });
@@ -80,7 +82,7 @@ describe('the guide in a terminal', () => {
     expect(user.screen()).not.toContain('finished');
   });
 
-  it('offers to install the halab command only once', async () => {
+  it('offers to install the halab command only once', { tags: 'slow' }, async () => {
     markLabUp();
     const first = startGuide({ states: learnerStates, missingCli: true });
     await first.waitForText('install-cli --remove');
@@ -97,7 +99,7 @@ describe('the guide in a terminal', () => {
     await second.answer('What next?', 'q');
   });
 
-  it('installs the halab command after confirmation', async () => {
+  it('installs the halab command after confirmation', { tags: 'slow' }, async () => {
     markLabUp();
     const user = startGuide({ states: learnerStates, missingCli: true });
     await user.answer('Install the halab command?', 'y');
@@ -107,7 +109,9 @@ describe('the guide in a terminal', () => {
     await user.answer('What next?', 'q');
   });
 
-  it("does not push a drill's result off the screen with the introduction", async () => {
+  it("does not push a drill's result off the screen with the introduction", {
+    tags: 'slow',
+  }, async () => {
     markLabUp();
     const user = startGuide({
       states: ['hosts-right', 'hosts-right', 'hosts-right', 'vip-on-node2'],
@@ -119,7 +123,7 @@ describe('the guide in a terminal', () => {
     expect(user.screen().match(/Drill: Pull the plug/g)).toHaveLength(1);
   });
 
-  it('offers to end an inspection that is still open', async () => {
+  it('offers to end an inspection that is still open', { tags: 'slow' }, async () => {
     markLabUp();
     const user = startGuide({ states: ['hosts-right'], isInspecting: true });
     await user.answer('Return to your work?', 'y');
@@ -127,7 +131,9 @@ describe('the guide in a terminal', () => {
     expect(user.screen()).toContain('Inspecting: false');
   });
 
-  it('offers a shell in a failed cold start, and then returns to the work', async () => {
+  it('offers a shell in a failed cold start, and then returns to the work', {
+    tags: 'slow',
+  }, async () => {
     markLabUp();
     const user = startGuide({
       states: ['hosts-right', 'hosts-right', 'hosts-right', 'vip-on-node2'],
@@ -211,7 +217,9 @@ describe('the guide in a terminal', () => {
     expect(user.screen()).toContain('Welcome to halab');
   });
 
-  it('does not call a task failed if its checks could not be evaluated', async () => {
+  it('does not call a task failed if its checks could not be evaluated', {
+    tags: 'slow',
+  }, async () => {
     markLabUp();
     const user = startGuide({ states: ['one-node-down'] });
     await user.answer('What next?', 'c');
@@ -220,7 +228,7 @@ describe('the guide in a terminal', () => {
     expect(readDoneIds('names')).toEqual([]);
   });
 
-  it('resumes where the learner left off', async () => {
+  it('resumes where the learner left off', { tags: 'slow' }, async () => {
     markLabUp();
     const first = startGuide({ states: ['hosts-right'] });
     await first.answer('What next?', 'c');
@@ -240,7 +248,7 @@ describe('the guide in a terminal', () => {
     expect(second.screen()).not.toContain('Names for the machines');
   });
 
-  it("lists a lesson's prerequisites that are no longer met", async () => {
+  it("lists a lesson's prerequisites that are no longer met", { tags: 'slow' }, async () => {
     markLabUp();
     const first = startGuide({ states: ['hosts-right'] });
     await first.answer('What next?', 'c');
@@ -274,7 +282,7 @@ describe('the guide in a terminal', () => {
     expect(readDoneIds('names')).toEqual([]);
   });
 
-  it('asks whether a reset should also clear the dependent lessons', async () => {
+  it('asks whether a reset should also clear the dependent lessons', { tags: 'slow' }, async () => {
     markLabUp();
     const user = startGuide({ states: ['hosts-right'] });
     await user.answer('What next?', 'c');
@@ -290,7 +298,7 @@ describe('the guide in a terminal', () => {
     expect(readDoneIds('address')).toEqual(['free']);
   });
 
-  it('exits without an error message on Ctrl-C at a prompt', async () => {
+  it('exits without an error message on Ctrl-C at a prompt', { tags: 'slow' }, async () => {
     markLabUp();
     const user = startGuide({ states: learnerStates });
     await user.waitForPrompt('What next?');
@@ -300,7 +308,7 @@ describe('the guide in a terminal', () => {
     expect(user.written()).not.toMatch(/at .*\.ts|Error/);
   });
 
-  it('exits on Ctrl-D at a prompt', async () => {
+  it('exits on Ctrl-D at a prompt', { tags: 'slow' }, async () => {
     markLabUp();
     const user = startGuide({ states: learnerStates });
     await user.waitForPrompt('What next?');
@@ -325,7 +333,7 @@ describe('the guide in a terminal', () => {
     );
   });
 
-  it('exits on the second Ctrl-C if the operation does not stop', async () => {
+  it('exits on the second Ctrl-C if the operation does not stop', { tags: 'slow' }, async () => {
     const user = startGuide({ states: learnerStates, yes: true, endless: 'uninterruptible' });
     await user.waitForText('Creating node2: waiting for ssh');
     user.type('\u0003');
@@ -334,14 +342,14 @@ describe('the guide in a terminal', () => {
     expect(await user.exit).toBe(130);
   });
 
-  it('asks no setup questions with --yes', async () => {
+  it('asks no setup questions with --yes', { tags: 'slow' }, async () => {
     const user = startGuide({ states: learnerStates, yes: true, missingVagrant: true });
     await user.waitForPrompt('What next?');
     expect(readFileSync(join(dir, 'lab'), 'utf8')).toBe('up');
     expect(user.screen()).not.toMatch(/Apply these changes|How many|Create and start/);
   });
 
-  it('asks for the course of a new lab if there are several', async () => {
+  it('asks for the course of a new lab if there are several', { tags: 'slow' }, async () => {
     const courses = ["Today's stack", 'The classic'];
     const readChosenCourse = (): string => readFileSync(join(dir, 'course'), 'utf8');
     const user = startGuide({ states: learnerStates, courses });
@@ -364,7 +372,7 @@ describe('the guide in a terminal', () => {
     expect(readChosenCourse()).toBe('course1');
   });
 
-  it('creates nothing if the learner declines', async () => {
+  it('creates nothing if the learner declines', { tags: 'slow' }, async () => {
     const user = startGuide({ states: learnerStates });
     await user.answer('How many machines?', '2');
     await user.answer('Create and start two machines?', 'n');
@@ -373,7 +381,7 @@ describe('the guide in a terminal', () => {
     expect(existsSync(join(dir, 'lab'))).toBe(false);
   });
 
-  it('writes no colour with NO_COLOR', async () => {
+  it('writes no colour with NO_COLOR', { tags: 'slow' }, async () => {
     markLabUp();
     const user = startGuide({ states: learnerStates }, { env: { NO_COLOR: '1' } });
     await user.waitForPrompt('What next?');
@@ -388,7 +396,7 @@ describe('the guide in a terminal', () => {
     expect(user.raw).not.toMatch(sgrSequence);
   });
 
-  it('fits its output into a narrow terminal', async () => {
+  it('fits its output into a narrow terminal', { tags: 'slow' }, async () => {
     markLabUp();
     const user = startGuide({ states: learnerStates }, { columns: 50 });
     await user.answer('What next?', 'c');
@@ -399,7 +407,7 @@ describe('the guide in a terminal', () => {
     expect(user.wrappedLines()).toEqual([]);
   });
 
-  it('writes only ASCII in a non-UTF-8 locale', async () => {
+  it('writes only ASCII in a non-UTF-8 locale', { tags: 'slow' }, async () => {
     markLabUp();
     const user = startGuide({ states: learnerStates }, { env: { LANG: 'C' } });
     await user.answer('What next?', 'c');
@@ -410,7 +418,7 @@ describe('the guide in a terminal', () => {
   });
 });
 
-it('shows a menu that offers a shell if a lesson cannot start', async () => {
+it('shows a menu that offers a shell if a lesson cannot start', { tags: 'slow' }, async () => {
   markLabUp();
   const terminal = startGuide({ states: [wrong], busy: true });
   await terminal.waitForText('Another halab process is using this lab.');
@@ -440,7 +448,9 @@ describe('the incident menu', () => {
     await user.waitForText('check my work');
   });
 
-  it('opens directly in a lab for incidents, and asks before it shows the cause', async () => {
+  it('opens directly in a lab for incidents, and asks before it shows the cause', {
+    tags: 'slow',
+  }, async () => {
     markLabUp();
     const user = startGuide({ states: [], isForIncidents: true });
     await user.answer('What next?', 'n');

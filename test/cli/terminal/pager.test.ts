@@ -110,7 +110,7 @@ describe('the pager during bring-up', () => {
     expect(readPage(user)).toEqual(last);
   });
 
-  it('reports when the machines are up, and continues on "g"', async () => {
+  it('reports when the machines are up, and continues on "g"', { tags: 'slow' }, async () => {
     const user = await bringUp({ endless: 'interruptible' });
     await waitForPage(user, 'page 1 of');
     // "g" is ignored until then, so Space still turns the page.
@@ -136,7 +136,9 @@ describe('the pager during bring-up', () => {
     expect(user.raw.lastIndexOf('\u001b[?25l')).toBeLessThan(user.raw.lastIndexOf('\u001b[?25h'));
   });
 
-  it('repaints only the progress line, and uses no colour with NO_COLOR', async () => {
+  it('repaints only the progress line, and uses no colour with NO_COLOR', {
+    tags: 'slow',
+  }, async () => {
     const user = await bringUp({ endless: 'interruptible' }, { NO_COLOR: '1' });
     await user.waitForFrame(/page 1 of \d+$/);
     const written = user.raw.length;
@@ -147,7 +149,7 @@ describe('the pager during bring-up', () => {
     expect(user.raw).not.toMatch(/\u001b\[\d[\d;:]*m/);
   });
 
-  it('adapts to a resized terminal', async () => {
+  it('adapts to a resized terminal', { tags: 'slow' }, async () => {
     const user = await bringUp({ endless: 'interruptible' });
     await waitForPage(user, 'page 1 of');
     user.type(' ');
@@ -167,7 +169,9 @@ describe('the pager during bring-up', () => {
     expect(user.alternateScreen()).toMatch(/Creating node1 \(\+2 more\) · 0:\d\d of about 1:20/);
   });
 
-  it('closes and shows the error on the normal screen if the bring-up fails', async () => {
+  it('closes and shows the error on the normal screen if the bring-up fails', {
+    tags: 'slow',
+  }, async () => {
     const user = await bringUp({ endless: 'interruptible', failing: true });
     await waitForPage(user, 'page 1 of');
     endBringUp();
@@ -188,7 +192,7 @@ describe('the pager during bring-up', () => {
     expect(await user.exit).toBe(130);
   });
 
-  it('exits on the second Ctrl-C if the operation does not stop', async () => {
+  it('exits on the second Ctrl-C if the operation does not stop', { tags: 'slow' }, async () => {
     const user = await bringUp({ endless: 'uninterruptible' });
     await waitForPage(user, 'page 1 of');
     user.type('\u0003');
@@ -197,7 +201,7 @@ describe('the pager during bring-up', () => {
     expect(await user.exit).toBe(130);
   });
 
-  it('exits on Ctrl-C after the machines are up', async () => {
+  it('exits on Ctrl-C after the machines are up', { tags: 'slow' }, async () => {
     const user = await bringUp({});
     await waitForPage(user, 'The machines are up.');
     user.type('\u0003');
@@ -205,7 +209,7 @@ describe('the pager during bring-up', () => {
     expect(await user.exit).toBe(130);
   });
 
-  it('is not shown with --yes', async () => {
+  it('is not shown with --yes', { tags: 'slow' }, async () => {
     writeFileSync(join(dir, 'lab'), 'down');
     program = new TerminalProgram(getRunnerPath(), {
       env: { GUIDE: JSON.stringify({ dir, states: ['bare'], yes: true }) },
@@ -218,7 +222,9 @@ describe('the pager during bring-up', () => {
 describe('paginate', () => {
   const text = ['a', 'b', 'c', 'd', '', 'e', 'f', 'g', 'h', 'i', 'j', 'k'];
 
-  it('prefers paragraph breaks and skips empty lines at the top of a page', () => {
+  it('prefers paragraph breaks and skips empty lines at the top of a page', {
+    tags: 'slow',
+  }, () => {
     expect(paginate(text, 5)).toEqual([
       ['a', 'b', 'c', 'd'],
       ['e', 'f', 'g', 'h', 'i'],

@@ -89,7 +89,9 @@ describe('halab watch', () => {
     expect(user.screen()).toBe('');
   });
 
-  it('repaints only changed lines, and uses no colour with NO_COLOR', async () => {
+  it('repaints only changed lines, and uses no colour with NO_COLOR', {
+    tags: 'slow',
+  }, async () => {
     open({ NO_COLOR: '1' });
     await waitForScreen(/vip +• Started/);
     await waitForScreen('192.168.56.100 is reachable');
@@ -103,7 +105,7 @@ describe('halab watch', () => {
     expect(user.raw).not.toMatch(/\u001b\[\d[\d;:]*m/);
   });
 
-  it('adapts to a resized terminal', async () => {
+  it('adapts to a resized terminal', { tags: 'slow' }, async () => {
     open();
     await waitForScreen(/vip +• Started/);
     user.resize(120, 40);
@@ -119,7 +121,7 @@ describe('halab watch', () => {
     });
   });
 
-  it('runs a check on "c" and pauses on "p"', async () => {
+  it('runs a check on "c" and pauses on "p"', { tags: 'slow' }, async () => {
     open();
     await waitForScreen(/vip +• Started/);
     user.type('c');
@@ -140,7 +142,9 @@ describe('halab watch', () => {
     await waitForScreen(/Pacemaker +· not configured/);
   });
 
-  it("asks before it runs a drill, and asks which machine's log to show", async () => {
+  it("asks before it runs a drill, and asks which machine's log to show", {
+    tags: 'slow',
+  }, async () => {
     open();
     await waitForScreen(/vip +• Started/);
     user.type('d');
@@ -159,7 +163,9 @@ describe('halab watch', () => {
     await user.waitForText('\nran: --lab test shell storage -- sudo journalctl');
   });
 
-  it('keeps showing the lab during a drill that was started with a key', async () => {
+  it('keeps showing the lab during a drill that was started with a key', {
+    tags: 'slow',
+  }, async () => {
     await startDrill();
     setScenario({ state: 'one-node-down', off: ['node2'] });
     await waitForScreen(/Machine .*off/);
@@ -168,7 +174,7 @@ describe('halab watch', () => {
     expect(user.raw).not.toContain('ran: --lab');
   });
 
-  it('shows the output of a failed drill', async () => {
+  it('shows the output of a failed drill', { tags: 'slow' }, async () => {
     await startDrill();
     setScenario({ drillExitCode: 1 });
     await user.waitForText('ran: --lab test drill\n\nPress any key');
@@ -179,7 +185,7 @@ describe('halab watch', () => {
   it.each([
     ['q', 'q'],
     ['Ctrl-C', '\u0003'],
-  ])('stops its drill cleanly when the user quits with %s', async (_, key) => {
+  ])('stops its drill cleanly when the user quits with %s', { tags: 'slow' }, async (_, key) => {
     await startDrill();
     user.type(key);
     await user.exit;
@@ -187,7 +193,9 @@ describe('halab watch', () => {
     await user.waitForText('fault reverted');
   });
 
-  it('paints nothing on the normal screen after Ctrl-Z, and resumes on SIGCONT', async () => {
+  it('paints nothing on the normal screen after Ctrl-Z, and resumes on SIGCONT', {
+    tags: 'slow',
+  }, async () => {
     open();
     await waitForScreen(/storage pings +\|\|/);
     // Without a parent shell, the kernel does not stop the process. That reproduces the moment
@@ -205,7 +213,7 @@ describe('halab watch', () => {
     ['SIGTERM', () => user.kill('SIGTERM'), 130],
     ['a hangup', () => user.kill('SIGHUP'), 0],
     ['a crash', () => setScenario({ crash: 'a bug in halab' }), 1],
-  ])('restores the terminal after %s', async (_, end, code) => {
+  ])('restores the terminal after %s', { tags: 'slow' }, async (_, end, code) => {
     open();
     await waitForScreen(/vip +• Started/);
     end();
@@ -215,7 +223,7 @@ describe('halab watch', () => {
   });
 });
 
-it('prints the lab as JSON and exits with --json', async () => {
+it('prints the lab as JSON and exits with --json', { tags: 'slow' }, async () => {
   open({ JSON: '1' });
   expect(await user.exit).toBe(0);
   expect(JSON.parse(user.raw)).toMatchObject({

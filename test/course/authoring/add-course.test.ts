@@ -347,11 +347,15 @@ describe('a malicious course directory', () => {
 it.each([
   ['packed', () => Buffer.alloc(17 * 1024 * 1024)],
   ['unpacked', () => buildArchive(entry('friday/big', Buffer.alloc(40 * 1024 * 1024)))],
-])('asks for a smaller course if the %s archive is too large', async (_, create) => {
-  const file = join(sandbox, 'friday.tar.gz');
-  writeFileSync(file, create());
-  expect((await halab.run('course', 'add', file)).output).toMatch(/too large.*course smaller/);
-});
+])(
+  'asks for a smaller course if the %s archive is too large',
+  { tags: 'slow' },
+  async (_, create) => {
+    const file = join(sandbox, 'friday.tar.gz');
+    writeFileSync(file, create());
+    expect((await halab.run('course', 'add', file)).output).toMatch(/too large.*course smaller/);
+  },
+);
 
 describe('the note about unused files', () => {
   it('names the unused entries of an archive', async () => {

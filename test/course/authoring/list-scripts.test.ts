@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { listScripts } from '../../../src/course/authoring/list-scripts.ts';
 import { listBuiltInCourses } from '../../../src/course/model/courses.ts';
 import { loadBuiltInCourse } from '../../fixtures/built-in-course.ts';
@@ -50,19 +50,15 @@ it('lists the commands of the last hint, with their input', () => {
   );
 });
 
-describe.runIf(isLinux).each(
-  listBuiltInCourses()
-    .flatMap((name) => loadBuiltInCourse(name).lessons)
-    .map((lesson) => [lesson.id, lesson] as const),
-)('the scripts of %s', (_, lesson) => {
-  const scripts = listScripts(lesson);
-  const results = checkSyntax(scripts.map(({ run }) => run));
-  it.each(scripts.map(({ label }, index) => ({ label, result: results[index] })))(
-    '$label has valid syntax',
-    ({ result }) => {
-      expect(result).toEqual({ status: 0, output: '' });
-    },
+it.runIf(isLinux).each(listBuiltInCourses())('the lessons of %s have valid scripts', (name) => {
+  const scripts = loadBuiltInCourse(name).lessons.flatMap((lesson) =>
+    listScripts(lesson).map(({ label, run }) => ({ label: `${lesson.id}, ${label}`, run })),
   );
+  const problems = checkSyntax(scripts.map(({ run }) => run))
+    .map((result, index) => ({ label: scripts[index]?.label, ...result }))
+    .filter(({ status, output }) => status !== 0 || output !== '');
+  expect(scripts).not.toEqual([]);
+  expect(problems).toEqual([]);
 });
 
 it.runIf(isLinux).each(listBuiltInCourses())(

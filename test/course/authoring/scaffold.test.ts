@@ -17,7 +17,7 @@ beforeEach(() => {
 afterEach(() => rmSync(course, { recursive: true, force: true }));
 
 describe('a new lesson', () => {
-  it('fails lint only because of its TODO placeholders', () => {
+  it('fails lint only because of its TODO placeholders', { tags: 'slow' }, () => {
     const dir = createLesson(course, 'my-own');
     const problems = lintCourse(course);
     expect(problems.map(({ file }) => file)).toEqual([
@@ -27,7 +27,7 @@ describe('a new lesson', () => {
     expect(problems.map(({ message }) => message).join()).toContain('found a TODO placeholder');
   });
 
-  it('becomes the last lesson of a valid course once it is filled in', () => {
+  it('becomes the last lesson of a valid course once it is filled in', { tags: 'slow' }, () => {
     const dir = createLesson(course, 'my-own');
     for (const name of ['lesson.yaml', 'lesson.md']) {
       const file = join(dir, name);

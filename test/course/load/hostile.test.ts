@@ -124,7 +124,7 @@ describe('loading an untrusted course', () => {
     ['an undefined alias', 'x: *nothing'],
     ['many unclosed variables', `x: "${'{{'.repeat(100_000)}"`],
     ['keys from Object.prototype', '__proto__: {a: 1}\nconstructor: 1'],
-  ])('rejects lesson.yaml in bounded time: %s', (_, yaml) => {
+  ])('rejects lesson.yaml in bounded time: %s', { tags: 'slow' }, (_, yaml) => {
     appendFileSync(lesson(), `\n${yaml}\n`);
     let messages: string[] = [];
     const seconds = measureCpuSeconds(() => {
@@ -139,7 +139,7 @@ describe('loading an untrusted course', () => {
     ['a very long line', 'x'.repeat(10_000_000)],
     ['a marker that does not end', `<!-- task: ${' '.repeat(200_000)}x`],
     ['a variable that does not end', '{{'.repeat(20_000)],
-  ])('checks lesson.md in bounded time: %s', (_, markdown) => {
+  ])('checks lesson.md in bounded time: %s', { tags: 'slow' }, (_, markdown) => {
     appendFileSync(text(), `\n${markdown}\n`);
     expect(measureCpuSeconds(lintAndLoad)).toBeLessThan(MAX_CPU_SECONDS);
   });
@@ -152,7 +152,7 @@ describe('loading an untrusted course', () => {
     );
   });
 
-  it('rejects a course with too many lessons', () => {
+  it('rejects a course with too many lessons', { tags: 'slow' }, () => {
     const names = Array.from({ length: 20_000 }, (_, index) => `a${index}`);
     replace(
       join(course, 'course.yaml'),
@@ -220,7 +220,7 @@ describe('loading an untrusted course', () => {
     expect(lintAndLoad()[0]).toContain('unknown key "\\u001b[2J"');
   });
 
-  it('does not crash wherever lesson.yaml is truncated', () => {
+  it('does not crash wherever lesson.yaml is truncated', { tags: 'slow' }, () => {
     const source = readFileSync(lesson(), 'utf8');
     for (let length = 0; length < source.length - 2; length += 11) {
       writeFileSync(lesson(), source.slice(0, length));

@@ -35,7 +35,9 @@ it('finds programs by their position, but not in a here-document', () => {
   expect(programs).toEqual(['sudo', 'pcs', 'tee', 'id']);
 });
 
-it('yields a complete shell command for every prompt in the built-in courses', () => {
+it('yields a complete shell command for every prompt in the built-in courses', {
+  tags: 'slow',
+}, () => {
   const commands = readdirSync(lessonsDir, { recursive: true, encoding: 'utf8' })
     .filter((path) => /\.(md|yaml)$/.test(path))
     .flatMap((path) => parseMarkdown(readFileSync(join(lessonsDir, path), 'utf8')))

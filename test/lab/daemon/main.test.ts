@@ -23,25 +23,29 @@ async function fence(guest: TinyLab['node1'], action: number, plug: string): Pro
   }
 }
 
-it.skipIf(!hasQemu)('fences VMs, which outlive the daemon (needs QEMU)', async () => {
-  const { lab, engine, listStates, node1, node2 } = await startTinyLab();
-  await engine.prepare();
-  const bootId = await node2.readBootId();
-  await engine.pause('node2');
-  await fence(node1, Action.reboot, 'halab_node2');
-  expect(await node2.readBootId()).not.toBe(bootId);
-  // The QEMU that the daemon has started must not have inherited the daemon's lock.
-  await stopLabDaemon(lab);
-  await engine.prepare();
-  await engine.saveCheckpoint('a');
-  await engine.restoreCheckpoint('a');
-  await fence(node2, Action.off, 'halab_node1');
-  expect(await listStates()).toEqual(['off', 'running']);
-  expect(engine.getFenceEvents().map(formatFenceEvent)).toEqual([
-    'node1 turned node2 off and on',
-    'node2 turned node1 off',
-  ]);
-});
+it.skipIf(!hasQemu)(
+  'fences VMs, which outlive the daemon (needs QEMU)',
+  { tags: 'slow' },
+  async () => {
+    const { lab, engine, listStates, node1, node2 } = await startTinyLab();
+    await engine.prepare();
+    const bootId = await node2.readBootId();
+    await engine.pause('node2');
+    await fence(node1, Action.reboot, 'halab_node2');
+    expect(await node2.readBootId()).not.toBe(bootId);
+    // The QEMU that the daemon has started must not have inherited the daemon's lock.
+    await stopLabDaemon(lab);
+    await engine.prepare();
+    await engine.saveCheckpoint('a');
+    await engine.restoreCheckpoint('a');
+    await fence(node2, Action.off, 'halab_node1');
+    expect(await listStates()).toEqual(['off', 'running']);
+    expect(engine.getFenceEvents().map(formatFenceEvent)).toEqual([
+      'node1 turned node2 off and on',
+      'node2 turned node1 off',
+    ]);
+  },
+);
 
 it('connects to machines that start later, and keeps the networks apart', async () => {
   const topology = { ...largeTopology, networks: [...largeTopology.networks, 'spare'] };

@@ -34,7 +34,7 @@ describe.skipIf(!hasQemu)('checkpoints (needs QEMU)', () => {
     expect(engine.isPrepared()).toBe(true);
   });
 
-  it('keeps a checkpoint if QEMU is killed right after saving it', async () => {
+  it('keeps a checkpoint if QEMU is killed right after saving it', { tags: 'slow' }, async () => {
     const { engine, node1 } = await startTinyLab(['node1']);
     const bootId = await node1.readBootId();
     await node1.writeDisks(1);
@@ -45,7 +45,9 @@ describe.skipIf(!hasQemu)('checkpoints (needs QEMU)', () => {
     expect([await node1.readBootId(), await node1.readDisks()]).toEqual([bootId, [1, 1]]);
   });
 
-  it('restores the disks of a machine that was saved while off, and leaves it off', async () => {
+  it('restores the disks of a machine that was saved while off, and leaves it off', {
+    tags: 'slow',
+  }, async () => {
     const { engine, listStates, node1 } = await startTinyLab(['node1']);
     await node1.writeDisks(1);
     await engine.powerOff('node1');
@@ -58,7 +60,9 @@ describe.skipIf(!hasQemu)('checkpoints (needs QEMU)', () => {
     expect(await node1.readDisks()).toEqual([1, 1]);
   });
 
-  it('deletes complete and partial checkpoints, and no other snapshot', async () => {
+  it('deletes complete and partial checkpoints, and no other snapshot', {
+    tags: 'slow',
+  }, async () => {
     const { lab, engine } = await startTinyLab([]);
     const disks = lab.machines.flatMap(({ name }) => listDisks(lab, name));
     for (const disk of [disks[0], disks[3]])
@@ -78,7 +82,9 @@ describe.skipIf(!hasQemu)('checkpoints (needs QEMU)', () => {
     expect(await listStates()).toEqual(['running', 'off']);
   });
 
-  it('reports a snapshot that does not load, and can then restore another', async () => {
+  it('reports a snapshot that does not load, and can then restore another', {
+    tags: 'slow',
+  }, async () => {
     const { lab, engine, listStates } = await startTinyLab();
     for (const name of ['good', 'bad']) await engine.saveCheckpoint(name);
     await engine.powerOff('node2');
@@ -90,7 +96,9 @@ describe.skipIf(!hasQemu)('checkpoints (needs QEMU)', () => {
     expect(await listStates()).toEqual(['running', 'running']);
   });
 
-  it('saves only the disks if QEMU cannot save memory, and boots the machines that were on', async () => {
+  it('saves only the disks if QEMU cannot save memory, and boots the machines that were on', {
+    tags: 'slow',
+  }, async () => {
     const { engine, listStates, node1 } = await startTinyLab(['node1']);
     const bootId = await node1.readBootId();
     await node1.writeDisks(1);
@@ -106,7 +114,7 @@ describe.skipIf(!hasQemu)('checkpoints (needs QEMU)', () => {
     expect(await engine.listCheckpoints()).toEqual([]);
   });
 
-  it('boots from the saved disks if the caller gives a reason', async () => {
+  it('boots from the saved disks if the caller gives a reason', { tags: 'slow' }, async () => {
     const { engine, node1 } = await startTinyLab(['node1']);
     const bootId = await node1.readBootId();
     await engine.saveCheckpoint('a');
@@ -114,7 +122,9 @@ describe.skipIf(!hasQemu)('checkpoints (needs QEMU)', () => {
     expect(await node1.readBootId()).not.toBe(bootId);
   });
 
-  it('boots from the saved disks if the memory does not fit the machine', async () => {
+  it('boots from the saved disks if the memory does not fit the machine', {
+    tags: 'slow',
+  }, async () => {
     const { lab, engine, listStates, node1 } = await startTinyLab(['node1']);
     await node1.readBootId();
     await node1.writeDisks(1);

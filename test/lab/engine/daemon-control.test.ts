@@ -51,7 +51,7 @@ describe.each([...new Set([process.platform, 'darwin'] as const)])('on %s', (pla
     await until(() => expect(spawnSync(locker, args).status).toBe(0));
   });
 
-  it('finds the daemon if its pid file is invalid or missing', async () => {
+  it('finds the daemon if its pid file is invalid or missing', { tags: 'slow' }, async () => {
     const pid = await ensureDaemon();
     writeFileSync(pidFile, `${pid}\n`);
     expect(await ensureDaemon()).toBe(pid);
@@ -60,13 +60,17 @@ describe.each([...new Set([process.platform, 'darwin'] as const)])('on %s', (pla
     expect(getProcessIdentity(pid)).toBeNull();
   });
 
-  it.each(['SIGSTOP', 'SIGKILL'])('replaces the daemon after %s', async (signal) => {
-    const pid = await ensureDaemon();
-    process.kill(pid, signal);
-    await until(() => expect(isLabDaemonRunning(lab)).toBe(false));
-    expect(await ensureDaemon()).not.toBe(pid);
-    expect(getProcessIdentity(pid)).toBeNull();
-  });
+  it.each(['SIGSTOP', 'SIGKILL'])(
+    'replaces the daemon after %s',
+    { tags: 'slow' },
+    async (signal) => {
+      const pid = await ensureDaemon();
+      process.kill(pid, signal);
+      await until(() => expect(isLabDaemonRunning(lab)).toBe(false));
+      expect(await ensureDaemon()).not.toBe(pid);
+      expect(getProcessIdentity(pid)).toBeNull();
+    },
+  );
 });
 
 it('replaces a daemon that is suspended while another process waits for it', async () => {

@@ -76,7 +76,9 @@ describe.skipIf(!hasQemu)('images (needs QEMU)', () => {
     await expectIntact(image);
   });
 
-  it('restores a stashed checkpoint repeatedly after its machines were replaced', async () => {
+  it('restores a stashed checkpoint repeatedly after its machines were replaced', {
+    tags: 'slow',
+  }, async () => {
     const { image, bootId } = await buildImage();
     const { lab, engine, node1 } = await cloneImage(image);
     const stashDir = join(labFiles.stashes(lab), 'work');
@@ -94,7 +96,9 @@ describe.skipIf(!hasQemu)('images (needs QEMU)', () => {
     }
   });
 
-  it('builds an image on top of another, with a node that was fenced meanwhile', async () => {
+  it('builds an image on top of another, with a node that was fenced meanwhile', {
+    tags: 'slow',
+  }, async () => {
     const { image: parent, bootId } = await buildImage();
     const builder = await cloneImage(parent, { name: 'child', isBuildingImage: true });
     await builder.engine.powerOff('node2');
@@ -108,7 +112,9 @@ describe.skipIf(!hasQemu)('images (needs QEMU)', () => {
     for (const each of [parent, image]) await expectIntact(each);
   });
 
-  it('compresses the memory and the disks, and keeps the zeros that a guest wrote', async () => {
+  it('compresses the memory and the disks, and keeps the zeros that a guest wrote', {
+    tags: 'slow',
+  }, async () => {
     const builder = await startTinyLab(undefined, { name: 'builder', isBuildingImage: true });
     await builder.node1.writeDisks(0, 1024 * 1024);
     await builder.node2.writeDisks(1, 1024 * 1024);
@@ -120,7 +126,9 @@ describe.skipIf(!hasQemu)('images (needs QEMU)', () => {
     expect([...(await node1.readDisks()), ...(await node2.readDisks())]).toEqual([0, 0, 1, 1]);
   });
 
-  it('decompresses the memory once for all clones, and keeps it in a reset', async () => {
+  it('decompresses the memory once for all clones, and keeps it in a reset', {
+    tags: 'slow',
+  }, async () => {
     const { image } = await buildImage();
     const clones = await Promise.all(['one', 'two'].map((name) => cloneImage(image, { name })));
     const { sha256 = '' } = image.manifest.machines[0]?.memory?.ram ?? {};
@@ -134,7 +142,7 @@ describe.skipIf(!hasQemu)('images (needs QEMU)', () => {
     expect(readFileSync(two).equals(content)).toBe(true);
   });
 
-  it("leaves the box's disk readable for classroom seats", async () => {
+  it("leaves the box's disk readable for classroom seats", { tags: 'slow' }, async () => {
     const builder = await startTinyLab(undefined, { isBuildingImage: true });
     const boxDisk = join(getAddedBoxDir(builder.lab.state.box), 'box.img');
     chmodSync(boxDisk, 0o644);
@@ -142,7 +150,9 @@ describe.skipIf(!hasQemu)('images (needs QEMU)', () => {
     expect(statSync(boxDisk).mode & 0o777).toBe(0o644);
   });
 
-  it('saves only the disks if QEMU cannot save memory, and boots a clone', async () => {
+  it('saves only the disks if QEMU cannot save memory, and boots a clone', {
+    tags: 'slow',
+  }, async () => {
     const builder = await startTinyLab(undefined, { name: 'builder', isBuildingImage: true });
     await builder.node1.writeDisks(1);
     await builder.node1.blockMigration();
@@ -154,16 +164,22 @@ describe.skipIf(!hasQemu)('images (needs QEMU)', () => {
     expect(await node1.readDisks()).toEqual([1, 1]);
   });
 
-  it.skipIf(!isInstalled('qemu-system-aarch64'))('clones and restores arm64 machines', async () => {
-    const state = { name: 'builder', arch: 'arm64', isBuildingImage: true } as const;
-    const image = await captureImage(await startTinyLab(undefined, state));
-    const { engine, listStates } = await cloneImage(image, { arch: 'arm64' });
-    await engine.saveCheckpoint('a');
-    expect(await engine.restoreCheckpoint('a')).toEqual({ bootReason: null });
-    expect(await listStates()).toEqual(['running', 'running']);
-  });
+  it.skipIf(!isInstalled('qemu-system-aarch64'))(
+    'clones and restores arm64 machines',
+    { tags: 'slow' },
+    async () => {
+      const state = { name: 'builder', arch: 'arm64', isBuildingImage: true } as const;
+      const image = await captureImage(await startTinyLab(undefined, state));
+      const { engine, listStates } = await cloneImage(image, { arch: 'arm64' });
+      await engine.saveCheckpoint('a');
+      expect(await engine.restoreCheckpoint('a')).toEqual({ bootReason: null });
+      expect(await listStates()).toEqual(['running', 'running']);
+    },
+  );
 
-  it('boots all machines from the disks if the memory of one cannot be used', async () => {
+  it('boots all machines from the disks if the memory of one cannot be used', {
+    tags: 'slow',
+  }, async () => {
     const { image, bootId } = await buildImage();
     const { lab, engine, listStates, node1 } = await defineTinyLab();
     linkImage(lab, image);

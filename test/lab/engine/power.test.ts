@@ -45,7 +45,9 @@ describe.skipIf(!hasQemu)('the power of a machine (needs QEMU)', () => {
     },
   );
 
-  it('boots a machine without the links that a fault keeps unplugged', async () => {
+  it('boots a machine without the links that a fault keeps unplugged', {
+    tags: 'slow',
+  }, async () => {
     const { lab, engine, node1, node2 } = await startTinyLab([]);
     const fault = { kind: 'unplug', machine: 'node1', parameters: {}, unpluggedDevices: ['eth1'] };
     const rest = { since: new Date().toISOString(), until: null, units: [], drill: null };
@@ -57,7 +59,7 @@ describe.skipIf(!hasQemu)('the power of a machine (needs QEMU)', () => {
     expect([await hasCarrier(node1), await hasCarrier(node2)]).toEqual([false, true]);
   });
 
-  it('serializes concurrent operations', async () => {
+  it('serializes concurrent operations', { tags: 'slow' }, async () => {
     const { lab, engine } = await startTinyLab([]);
     const { start, powerOff, pause } = engine;
     await Promise.all([start, powerOff, start, pause, powerOff].map((act) => act('node1')));
@@ -66,7 +68,7 @@ describe.skipIf(!hasQemu)('the power of a machine (needs QEMU)', () => {
     expect(findQemuPids(lab)).toHaveLength(1);
   });
 
-  it('reports a paused machine to many clients at once', async () => {
+  it('reports a paused machine to many clients at once', { tags: 'slow' }, async () => {
     const { engine, listStates } = await startTinyLab(['node1']);
     await engine.pause('node1');
     vi.stubEnv('HALAB_TIMEOUT_SCALE', '10');
@@ -74,7 +76,9 @@ describe.skipIf(!hasQemu)('the power of a machine (needs QEMU)', () => {
     expect(results).toEqual(Array(8).fill(['paused', 'off']));
   });
 
-  it('controls a QEMU that SIGSTOP has suspended, and replaces one that was killed', async () => {
+  it('controls a QEMU that SIGSTOP has suspended, and replaces one that was killed', {
+    tags: 'slow',
+  }, async () => {
     const { engine, listStates, node1 } = await startTinyLab(['node1']);
     const bootId = await node1.readBootId();
     node1.signal('SIGSTOP');
@@ -88,7 +92,9 @@ describe.skipIf(!hasQemu)('the power of a machine (needs QEMU)', () => {
     expect(await listStates()).toEqual(['off', 'off']);
   });
 
-  it("reports QEMU's message if the SSH port is taken, and starts with a new port", async () => {
+  it("reports QEMU's message if the SSH port is taken, and starts with a new port", {
+    tags: 'slow',
+  }, async () => {
     const { lab, engine, listStates } = await startTinyLab([]);
     const server = createServer().listen(lab.state.ports.node1, '127.0.0.1');
     onTestFinished(() => void server.close());
@@ -114,7 +120,9 @@ describe.skipIf(!hasQemu)('the power of a machine (needs QEMU)', () => {
     });
   });
 
-  it('keeps the disks if the definition is lost, or names an unknown machine type', async () => {
+  it('keeps the disks if the definition is lost, or names an unknown machine type', {
+    tags: 'slow',
+  }, async () => {
     const { lab, engine, listStates, node1 } = await startTinyLab(['node1']);
     await node1.writeDisks(1);
     await engine.powerOff('node1');
@@ -132,7 +140,7 @@ describe.skipIf(!hasQemu)('the power of a machine (needs QEMU)', () => {
     expect(await node1.readDisks()).toEqual([1, 1]);
   });
 
-  it('stops only the machines whose sockets are missing', async () => {
+  it('stops only the machines whose sockets are missing', { tags: 'slow' }, async () => {
     const { lab, engine, listStates } = await startTinyLab();
     rmSync(getSocket(lab, 'node2', 'fence'));
     expect(await engine.stopUntrackedMachines()).toEqual(['node2']);
@@ -143,7 +151,9 @@ describe.skipIf(!hasQemu)('the power of a machine (needs QEMU)', () => {
     expect(await engine.stopUntrackedMachines()).toEqual([]);
   });
 
-  it('destroys a lab with a corrupt state completely, and no other lab', async () => {
+  it('destroys a lab with a corrupt state completely, and no other lab', {
+    tags: 'slow',
+  }, async () => {
     const other = await startTinyLab(['node1'], { name: 'other', box: 'other' });
     const { lab, engine, listStates } = await startTinyLab();
     await engine.prepare();

@@ -45,53 +45,59 @@ const hasHugePages = (pid: number): boolean =>
   process.platform === 'linux' &&
   readFileSync(`/proc/${pid}/status`, 'utf8').includes('THP_enabled:\t1');
 
-describe.skipIf(!hasQemu || !isInstalled('vagrant'))('the provider (needs QEMU, Vagrant)', () => {
-  it('shows, halts and destroys machines that Vagrant did not create', async () => {
-    const tiny = await startTinyLab(['node1']);
-    // A clone has no box.
-    const lab = updateLab(tiny.lab, { box: '' });
-    expect((await vagrant(lab, 'status'))('state')).toEqual(['running', 'poweroff']);
-    const [config] = (await vagrant(lab, 'ssh-config', 'node1'))('ssh-config');
-    expect(config).toContain(`Port ${lab.state.ports.node1}`);
-    expect(config).toContain(labFiles.key(lab));
-    const requests = serveQmp(getSocket(lab, 'node1', 'agent'), (request) => {
-      if (request.execute === 'guest-exec') tiny.node1.signal('SIGTERM');
-      return scriptResult;
+describe.skipIf(!hasQemu || !isInstalled('vagrant'))(
+  'the provider (needs QEMU, Vagrant)',
+  { tags: 'slow' },
+  () => {
+    it('shows, halts and destroys machines that Vagrant did not create', async () => {
+      const tiny = await startTinyLab(['node1']);
+      // A clone has no box.
+      const lab = updateLab(tiny.lab, { box: '' });
+      expect((await vagrant(lab, 'status'))('state')).toEqual(['running', 'poweroff']);
+      const [config] = (await vagrant(lab, 'ssh-config', 'node1'))('ssh-config');
+      expect(config).toContain(`Port ${lab.state.ports.node1}`);
+      expect(config).toContain(labFiles.key(lab));
+      const requests = serveQmp(getSocket(lab, 'node1', 'agent'), (request) => {
+        if (request.execute === 'guest-exec') tiny.node1.signal('SIGTERM');
+        return scriptResult;
+      });
+      await vagrant(lab, 'halt');
+      expect(requests.map(decodeScript).join()).toContain('systemctl poweroff');
+      expect(await tiny.listStates()).toEqual(['off', 'off']);
+      await tiny.engine.start('node1');
+      const messages = (await vagrant(lab, 'destroy', '--force', 'node1'))('ui');
+      expect(messages.join()).toContain('loses all its checkpoints');
+      expect(await tiny.listStates()).toEqual(['absent', 'off']);
+      expect(existsSync(getMachineDir(lab, 'node1'))).toBe(false);
+      await expect(vagrant(lab, 'up', 'node1')).rejects.toThrow(
+        "the lab's box or image is missing",
+      );
     });
-    await vagrant(lab, 'halt');
-    expect(requests.map(decodeScript).join()).toContain('systemctl poweroff');
-    expect(await tiny.listStates()).toEqual(['off', 'off']);
-    await tiny.engine.start('node1');
-    const messages = (await vagrant(lab, 'destroy', '--force', 'node1'))('ui');
-    expect(messages.join()).toContain('loses all its checkpoints');
-    expect(await tiny.listStates()).toEqual(['absent', 'off']);
-    expect(existsSync(getMachineDir(lab, 'node1'))).toBe(false);
-    await expect(vagrant(lab, 'up', 'node1')).rejects.toThrow("the lab's box or image is missing");
-  });
 
-  it('provisions each new machine, and no existing one', async () => {
-    const { lab, engine, listStates } = await defineTinyLab();
-    addTinyBox(lab);
-    await engine.prepare();
-    const socket = getSocket(lab, 'node2', 'agent');
-    const up = async (): Promise<string> => {
-      const scripts = await startNode2(lab);
-      expect(await listStates()).toEqual(['absent', 'running']);
-      return scripts;
-    };
-    const provisioning = /NAME=node2.*ADDRESSES=192.168.56.12\/24.*KEY=a key.*authorized_keys/s;
-    expect(await up()).toMatch(provisioning);
-    expect(await up()).not.toMatch(provisioning);
-    await vagrant(lab, 'destroy', '--force', 'node2');
-    rmSync(socket, { force: true });
-    expect(await up()).toMatch(provisioning);
-  });
+    it('provisions each new machine, and no existing one', async () => {
+      const { lab, engine, listStates } = await defineTinyLab();
+      addTinyBox(lab);
+      await engine.prepare();
+      const socket = getSocket(lab, 'node2', 'agent');
+      const up = async (): Promise<string> => {
+        const scripts = await startNode2(lab);
+        expect(await listStates()).toEqual(['absent', 'running']);
+        return scripts;
+      };
+      const provisioning = /NAME=node2.*ADDRESSES=192.168.56.12\/24.*KEY=a key.*authorized_keys/s;
+      expect(await up()).toMatch(provisioning);
+      expect(await up()).not.toMatch(provisioning);
+      await vagrant(lab, 'destroy', '--force', 'node2');
+      rmSync(socket, { force: true });
+      expect(await up()).toMatch(provisioning);
+    });
 
-  it.runIf(hasHugePages(process.pid))('lets QEMU use transparent huge pages', async () => {
-    const { lab, engine } = await defineTinyLab();
-    addTinyBox(lab);
-    await engine.prepare();
-    await startNode2(lab);
-    expect(findQemuPids(lab).map(hasHugePages)).toEqual([true]);
-  });
-});
+    it.runIf(hasHugePages(process.pid))('lets QEMU use transparent huge pages', async () => {
+      const { lab, engine } = await defineTinyLab();
+      addTinyBox(lab);
+      await engine.prepare();
+      await startNode2(lab);
+      expect(findQemuPids(lab).map(hasHugePages)).toEqual([true]);
+    });
+  },
+);

@@ -145,7 +145,11 @@ interface Startable extends Named {
 /** What the instructor can choose from. */
 export interface Catalog {
   readonly courseTitle: string;
-  readonly lessons: readonly (Startable & { readonly drills: readonly Named[] })[];
+  /** `part` is the title of a lesson's part, or '' if the course has no parts. */
+  readonly lessons: readonly (Startable & {
+    readonly part: string;
+    readonly drills: readonly Named[];
+  })[];
   /** The title of an incident names its cause. */
   readonly incidents: readonly (Startable & { readonly ticket: Named; readonly level: Level })[];
   readonly exams: readonly Startable[];

@@ -13,7 +13,7 @@ import {
   pickLesson,
   pickTask,
 } from '../course/progress/pick.ts';
-import { markSolutionShown } from '../course/progress/progress.ts';
+import { getFlavour, markSolutionShown } from '../course/progress/progress.ts';
 import { markTaskShown } from '../course/progress/walk-through.ts';
 import { ExitCode, HalabError, usageError } from '../util/errors.ts';
 import type { Emit } from '../util/events.ts';
@@ -120,14 +120,15 @@ export class ActionRunner {
     },
     hint: async (request, actions) => {
       const { lesson, task } = findTask(actions, request);
-      const index = actions.revealNextHint(lesson, task);
-      const hint = task.hints[index] ?? '';
-      return { hint, number: index + 1, total: task.hints.length };
+      actions.revealNextHint(lesson, task);
     },
     solution: async (request, actions) => {
       const { lesson, task } = findTask(actions, request);
       actions.updateProgress((progress) => markSolutionShown(progress, lesson.id, task.id));
-      return { solution: task.solution[request.flavour] };
+      return { solution: task.solution[getFlavour(actions.readProgress())] };
+    },
+    flavour: async ({ flavour }, actions) => {
+      actions.updateProgress((progress) => ({ ...progress, flavour }));
     },
     'walk-through': async ({ isOn }, actions) => {
       actions.updateProgress((progress) => ({ ...progress, isWalkThrough: isOn }));

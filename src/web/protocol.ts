@@ -1,11 +1,11 @@
 import type { RepairResult } from '../app/actions/incident-actions.ts';
-import type { QuestionId } from '../app/drills/predictions.ts';
 import type { DrillResult } from '../app/drills/run.ts';
 import type { ExamSummary, ExamView } from '../app/exams/views.ts';
 import type { AttemptView, TicketSummary } from '../app/incidents/views.ts';
 import type { LabView } from '../app/live/lab-view.ts';
 import type { FormattedVerdict } from '../checks/verdict.ts';
 import type { Flavour } from '../course/model/flavours.ts';
+import type { Question } from '../course/model/lesson.ts';
 import type { SolvedBy } from '../course/progress/help.ts';
 import type { LessonStatus } from '../course/progress/progress.ts';
 import type { PlanEvent, StageEvent } from '../util/events.ts';
@@ -70,10 +70,14 @@ export interface CourseView {
     readonly title: string;
     readonly minutes: number;
     readonly status: LessonStatus;
+    /** The heading of the lesson's part, or '' if the course has no parts. */
+    readonly part: string;
     /** How the tasks and the challenge were solved, or '' if no task is. */
     readonly work: string;
   }[];
   readonly isWalkThrough: boolean;
+  /** False if no task differs between pcs and crmsh. */
+  readonly hasFlavours: boolean;
   /** The id of the learner's current lesson, or null if no lesson is left. */
   readonly current: string | null;
 }
@@ -91,19 +95,24 @@ export interface LessonView {
    * the tasks can be done, but the status stays `open` until the first one passes.
    */
   readonly status: LessonStatus;
+  /** The tool that the texts show. */
+  readonly flavour: Flavour;
   readonly intro: string;
   /** Describes what halab does to the VMs when the lesson begins, or null if it does nothing. */
   readonly start: string | null;
   /** The tasks in order. The first one that is not done is the current task. */
   readonly tasks: readonly TaskView[];
-  /** The drills, which become available when all tasks are done. */
   readonly drills: readonly DrillView[];
+  /** The id of a drill that is the next step although tasks remain, or null. */
+  readonly dueDrill: string | null;
   /** Null until the lesson is done, or if it has no challenge. */
   readonly challenge: ChallengeView | null;
   /** What the learner knows after the lesson, as Markdown. */
   readonly takeaways: readonly string[];
   /** The Markdown that follows the takeaways, or '' if the lesson has no summary. */
   readonly summary: string;
+  /** Markdown about the part that this lesson has finished, or ''. */
+  readonly partEnd: string;
   /** Man pages for further reading, such as "crm_mon(8)". */
   readonly manPages: readonly string[];
 }
@@ -117,6 +126,8 @@ export interface TaskView {
   readonly id: string;
   readonly title: string;
   readonly text: string;
+  /** The explanation of the result. It is "" until the task has passed. */
+  readonly debrief: string;
   readonly done: boolean;
   readonly solvedBy: SolvedBy | null;
   /** True if `text` lacks commands of the walk-through, which `show-task` adds. */
@@ -125,8 +136,8 @@ export interface TaskView {
   readonly hints: readonly string[];
   /** The number of hints not yet revealed. */
   readonly hintsLeft: number;
-  /** The tools that have a solution. With only one, the page offers no choice. */
-  readonly flavours: readonly Flavour[];
+  /** True if the task depends on the tool, and the learner has not chosen one. */
+  readonly needsFlavour: boolean;
 }
 
 export interface DrillView {
@@ -136,8 +147,10 @@ export interface DrillView {
   readonly text: string;
   /** The explanation of the result. It is "" until the drill has passed. */
   readonly debrief: string;
-  /** What the learner may predict. */
-  readonly questions: readonly QuestionId[];
+  /** The id of the task that unlocks the drill, or null if the drill needs all tasks. */
+  readonly follows: string | null;
+  /** What the learner may predict. The answer is "" until the drill has passed. */
+  readonly question: Question | null;
   /** ISO time of the last passing run, or null if the drill has never passed. */
   readonly passedAt: string | null;
   /**
@@ -198,13 +211,6 @@ export interface ActionResults {
     readonly verdicts: readonly FormattedVerdict[];
     /** Common mistakes that were detected in addition to the verdicts. */
     readonly commonMistakes: readonly string[];
-  };
-  hint: {
-    /** The hint as Markdown. */
-    readonly hint: string;
-    /** The hint's position among `total` hints, starting at 1. */
-    readonly number: number;
-    readonly total: number;
   };
   solution: {
     /** The scripts to run as root, in order, each with the VMs to run it on. */

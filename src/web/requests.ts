@@ -9,9 +9,11 @@ const taskRequest = z.object({ lesson: z.string(), task: z.string() });
 export const requestSchemas = {
   /** Evaluates a task's checks. Takes as long as the cluster needs to settle. */
   check: taskRequest,
-  /** Reveals the next hint, or repeats the last one. This works during any other action. */
+  /** Adds the next hint to the `lesson` message. This works during any other action. */
   hint: taskRequest,
-  solution: z.object({ lesson: z.string(), task: z.string(), flavour: z.enum(flavours) }),
+  solution: taskRequest,
+  /** Chooses the tool that all texts, hints and solutions show. */
+  flavour: z.object({ flavour: z.enum(flavours) }),
   'walk-through': z.object({ isOn: z.boolean() }),
   /** Records that the learner has opened a task. The `lesson` message then carries its commands. */
   'show-task': taskRequest,

@@ -1,23 +1,27 @@
-import { listQuestions } from '../app/drills/predictions.ts';
 import { getPhaseSegments } from '../app/drills/timeline.ts';
 import { drawOutage } from '../app/live/drill-timeline.ts';
 import { messages } from '../app/live/messages.ts';
 import { tabulateExplanation } from '../cluster/outage/phases.ts';
 import { buildTermPattern, type GlossaryEntry } from '../course/load/glossary.ts';
-import { flavours, hasCommonSolution } from '../course/model/flavours.ts';
-import type { Course, Lesson, Task } from '../course/model/lesson.ts';
+import type { Course, Drill, Lesson, Task } from '../course/model/lesson.ts';
 import { canStartChallenge } from '../course/progress/challenge.ts';
 import { describeLessonWork, getSolvedBy } from '../course/progress/help.ts';
+import { describePart, describePartEnd, listParts } from '../course/progress/parts.ts';
 import {
   countHintsShown,
+  findDueDrill,
   getCurrentLesson,
+  getFlavour,
+  getLessonProgress,
   getLessonStatus,
   isTaskDone,
   type Progress,
   wasSolutionShown,
 } from '../course/progress/progress.ts';
 import type { SavedTimeline } from '../course/progress/progress-schema.ts';
+import { getText, usesTool } from '../course/progress/reached-texts.ts';
 import { isWalkedThrough } from '../course/progress/walk-through.ts';
+import { selectFlavour } from '../course/text/layers.ts';
 import { selectSolutionSections } from '../course/text/solution-sections.ts';
 import { ExitCode, explainFileSystemError, HalabError } from '../util/errors.ts';
 import type { WorkEvent } from '../util/events.ts';
@@ -25,6 +29,7 @@ import type {
   ActionView,
   ChallengeView,
   CourseView,
+  DrillView,
   ErrorView,
   LessonView,
   TaskView,
@@ -44,53 +49,62 @@ export const buildTermView = (entry: GlossaryEntry): TermView => ({
 /** Builds the course overview: every lesson with its status, and the current lesson. */
 export const buildCourseView = (course: Course, progress: Progress): CourseView => ({
   title: course.title,
-  lessons: course.lessons.map((lesson) => ({
-    id: lesson.id,
-    title: lesson.title,
-    minutes: lesson.minutes,
-    status: getLessonStatus(course, progress, lesson.id),
-    work: describeLessonWork(progress, lesson),
-  })),
+  lessons: listParts(course).flatMap((part) =>
+    part.lessons.map((lesson) => ({
+      id: lesson.id,
+      title: lesson.title,
+      minutes: lesson.minutes,
+      status: getLessonStatus(course, progress, lesson.id),
+      part: part.title && describePart(part),
+      work: describeLessonWork(progress, lesson),
+    })),
+  ),
+  hasFlavours: course.lessons.some((lesson) => lesson.tasks.some((task) => usesTool(lesson, task))),
   isWalkThrough: progress.isWalkThrough === true,
   current: getCurrentLesson(course, progress)?.id ?? null,
 });
 
 /**
- * Builds the data that the page needs to display a lesson. The data includes only those solutions
- * and hints that the learner has already revealed.
+ * Builds the data that the page needs to display a lesson. The data includes only those solutions,
+ * hints and debriefs that the learner has reached, and only the text for the learner's tool.
  */
 export function buildLessonView(course: Course, lesson: Lesson, progress: Progress): LessonView {
   const { id, title, minutes, start, text, takeaways, manPages } = lesson;
-  const passed = Object.hasOwn(progress.lessons, id) ? progress.lessons[id]?.drills : undefined;
+  const flavour = getFlavour(progress);
   return {
     id,
     title,
     minutes,
     status: getLessonStatus(course, progress, id),
-    intro: text.intro,
+    flavour,
+    intro: selectFlavour(text.intro, flavour),
     start: start?.description ?? null,
     tasks: lesson.tasks.map((task) => buildTaskView(lesson, task, progress)),
-    drills: lesson.drills.map((drill) => {
-      const last =
-        passed !== undefined && Object.hasOwn(passed, drill.id) ? passed[drill.id] : null;
-      return {
-        id: drill.id,
-        title: drill.title,
-        text: text.drills[drill.id] ?? '',
-        debrief: last ? (text.debriefs[drill.id] ?? '') : '',
-        questions: listQuestions(drill),
-        passedAt: last?.passedAt ?? null,
-        outageSeconds: last?.outageSeconds ?? null,
-        timeline: buildTimelineView({
-          title: drill.title,
-          outage: last?.timeline ?? null,
-        }),
-      };
-    }),
+    drills: lesson.drills.map((drill) => buildDrillView(lesson, drill, progress)),
+    dueDrill: findDueDrill(lesson, progress)?.id ?? null,
     challenge: buildChallengeView(course, lesson, progress),
     takeaways,
-    summary: text.summary,
+    summary: selectFlavour(text.summary, flavour),
+    partEnd: describePartEnd(course, progress, lesson),
     manPages,
+  };
+}
+
+function buildDrillView(lesson: Lesson, drill: Drill, progress: Progress): DrillView {
+  const { id, title, follows, question } = drill;
+  const passed = getLessonProgress(progress, lesson.id).drills;
+  const last = Object.hasOwn(passed, id) ? passed[id] : null;
+  const flavour = getFlavour(progress);
+  return {
+    id,
+    title,
+    text: selectFlavour(getText(lesson.text.drills, id), flavour),
+    debrief: last ? selectFlavour(getText(lesson.text.drillDebriefs, id), flavour) : '',
+    follows: follows ?? null,
+    question: question ? { ...question, answer: last ? question.answer : '' } : null,
+    passedAt: last?.passedAt ?? null,
+    outageSeconds: last?.outageSeconds ?? null,
+    timeline: buildTimelineView({ title, outage: last?.timeline ?? null }),
   };
 }
 
@@ -114,16 +128,19 @@ function buildTaskView(lesson: Lesson, task: Task, progress: Progress): TaskView
   const wantsCommands = isWalkedThrough(progress, lesson, task);
   // The page receives all tasks at once, but only those that the learner opens count as shown.
   const showsCommands = wantsCommands && wasSolutionShown(progress, lesson.id, task.id);
+  const done = isTaskDone(progress, lesson.id, task.id);
+  const selectTool = (markdown: string): string => selectFlavour(markdown, getFlavour(progress));
   return {
     id: task.id,
     title: task.title,
-    text: selectSolutionSections(lesson.text.tasks[task.id] ?? '', showsCommands),
+    text: selectTool(selectSolutionSections(getText(lesson.text.tasks, task.id), showsCommands)),
+    debrief: done ? selectTool(getText(lesson.text.taskDebriefs, task.id)) : '',
     hasPendingCommands: wantsCommands && !showsCommands,
     solvedBy: getSolvedBy(progress, lesson, task),
-    done: isTaskDone(progress, lesson.id, task.id),
-    hints: task.hints.slice(0, shown),
+    done,
+    hints: task.hints.slice(0, shown).map(selectTool),
     hintsLeft: task.hints.length - shown,
-    flavours: hasCommonSolution(task) ? ['pcs'] : flavours,
+    needsFlavour: progress.flavour === undefined && usesTool(lesson, task),
   };
 }
 

@@ -48,20 +48,16 @@ it('runs a task from begin through a failed check, hints and solution to a passe
   expect(refused.passed).toBe(false);
   expect(refused.verdicts?.[0]).toMatchObject({ status: 'failed', evidence: expect.any(String) });
 
-  const [first, second] = [
-    await client.runAction('hint', names),
-    await client.runAction('hint', names),
-  ];
-  expect(first).toMatchObject({ number: 1, total: 3 });
-  expect(second).toMatchObject({ number: 2 });
+  await client.runAction('hint', names);
+  await client.runAction('hint', names);
   await until(() =>
     expect(page.lessons[lesson]?.tasks[0]).toMatchObject({
-      ...{ done: false, hints: [first.hint, second.hint], hintsLeft: 1 },
-      flavours: ['pcs'],
+      ...{ done: false, hints: [expect.any(String), expect.any(String)], hintsLeft: 1 },
+      needsFlavour: false,
     }),
   );
 
-  const { solution } = await client.runAction('solution', { ...names, flavour: 'pcs' });
+  const { solution } = await client.runAction('solution', names);
   expect(solution?.[0]?.on).toEqual(['node1', 'node2', 'storage']);
 
   served.memory.fixture = () => 'hosts-right';
@@ -77,9 +73,7 @@ it('runs one action at a time, publishes its progress and stops it on request', 
   expect(await client.runAction('check', names)).toMatchObject({
     error: { message: 'Another action is still running.' },
   });
-  expect(await client.runAction('solution', { ...names, flavour: 'pcs' })).toHaveProperty(
-    'solution',
-  );
+  expect(await client.runAction('solution', names)).toHaveProperty('solution');
   const stop = vi.spyOn(ActionRunner.prototype, 'stop');
   const stopping = client.runAction('stop', {});
   await until(() => expect(stop).toHaveBeenCalled());
@@ -94,10 +88,11 @@ it('runs one action at a time, publishes its progress and stops it on request', 
 it('reveals hints while the VMs do not respond, also during a check', async () => {
   await client.runAction('begin', { lesson });
   const release = blockCommands();
-  expect(await client.runAction('hint', names)).toMatchObject({ number: 1 });
+  await client.runAction('hint', names);
   const checking = client.runAction('check', names);
   await until(() => expect(page.received.action?.action).toMatchObject({ name: 'check' }));
-  expect(await client.runAction('hint', names)).toMatchObject({ number: 2 });
+  await client.runAction('hint', names);
+  await until(() => expect(page.lessons[lesson]?.tasks[0]?.hints).toHaveLength(2));
   release();
   await checking;
 });
@@ -105,7 +100,8 @@ it('reveals hints while the VMs do not respond, also during a check', async () =
 it('reveals a hint even if the lab cannot be polled', async () => {
   served.memory.isPrepared = false;
   const response = await withLock('test', 'something else', () => client.runAction('hint', names));
-  expect(response).toEqual({ hint: expect.any(String), number: 1, total: 3 });
+  expect(response).toEqual({});
+  await until(() => expect(page.lessons[lesson]?.tasks[0]?.hints).toHaveLength(1));
 });
 
 it('returns errors with a message and a next step', async () => {

@@ -7,12 +7,13 @@ import { loadCourse } from '../../course/load/load.ts';
 import { getCourseDir } from '../../course/model/courses.ts';
 import { expandHalabInCourse } from '../../course/model/halab-placeholder.ts';
 import type { Course, Lesson } from '../../course/model/lesson.ts';
+import { describePart, findPart, listParts } from '../../course/progress/parts.ts';
 import { getLesson } from '../../course/progress/pick.ts';
 import type { Machine } from '../../lab/state/machine.ts';
 import { formatList } from '../../util/format-list.ts';
 import { DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
 import { getPackageVersion, packageRoot } from '../../util/paths.ts';
-import { type Html, listSections, renderProse } from './sections.ts';
+import { type Html, listSections, renderProse, type TextOptions } from './sections.ts';
 
 export interface Handout {
   readonly course: Course;
@@ -44,23 +45,26 @@ export function loadHandout(name: string, lessonNames: readonly string[] = []): 
 }
 
 /** Renders a printable HTML document that runs no script and loads no other file. */
-export function renderHandout(handout: Handout, hasSolutions: boolean): string {
+export function renderHandout(handout: Handout, options: TextOptions): string {
+  const hasSolutions = options.mode === 'shown';
   const { course, lessons, glossary } = handout;
-  return html`<!doctype html>
+  const page = html`<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; img-src data:">
 <meta name="viewport" content="width=device-width">
 <title>${course.title}</title>
 <style>${raw(buildStyleSheet(handout))}</style>
 <body class="lesson-text">
 ${renderCover(handout, hasSolutions)}
 ${renderPreface(handout, hasSolutions)}
-${lessons.map((lesson) => renderLesson(course, lesson, hasSolutions))}
+${lessons.map((lesson) => renderLesson(course, lesson, options))}
 ${glossary.length > 0 && html`<article id="glossary"><header><h1>Glossary</h1></header>${renderProse(formatGlossary(glossary))}</article>`}
 </body>
 </html>
-`.toString();
+`;
+  // A browser does not print the content of a closed details element.
+  return page.toString().replaceAll('<details class="detail">', '<details class="detail" open>');
 }
 
 const getNumber = ({ lessons }: Course, id: string): number =>
@@ -73,7 +77,7 @@ const quoteCss = (text: string): string =>
 /** Browsers lack `string-set`, so each lesson gets its running head from a named page. */
 const buildStyleSheet = ({ course, lessons }: Handout): string =>
   [
-    ...['lesson-text.css', 'handout.css'].map((file) =>
+    ...['layers.css', 'lesson-text.css', 'handout.css'].map((file) =>
       readFileSync(join(packageRoot, 'src/app/handout', file), 'utf8'),
     ),
     `@page { @bottom-left { content: ${quoteCss(course.title)} } }`,
@@ -85,9 +89,14 @@ const buildStyleSheet = ({ course, lessons }: Handout): string =>
   ].join('\n');
 
 function renderCover({ course, lessons }: Handout, hasSolutions: boolean): Html {
-  const rows = lessons.map(({ id, title, minutes }) => {
-    const number = getNumber(course, id);
-    return html`<li><b>${number}</b><a href="#lesson-${number}">${title}</a><span>${minutes} min</span></li>`;
+  const parts = listParts(course).map((part) => {
+    const selected = lessons.filter(({ id }) => part.lessons.some((lesson) => lesson.id === id));
+    const rows = selected.map(({ id, title, minutes }) => {
+      const number = getNumber(course, id);
+      return html`<li><b>${number}</b><a href="#lesson-${number}">${title}</a><span>${minutes} min</span></li>`;
+    });
+    const heading = part.title && html`<p class="label">${describePart(part)}</p>`;
+    return rows.length > 0 && html`${heading}<ol>${rows}</ol>`;
   });
   return html`<div class="cover">
 <header>
@@ -95,7 +104,7 @@ function renderCover({ course, lessons }: Handout, hasSolutions: boolean): Html 
 <h1>${course.title}</h1>
 <p>A hands-on course for halab ${getPackageVersion()}</p>
 </header>
-<nav aria-label="Lessons"><ol>${rows}</ol></nav>
+<nav aria-label="Lessons">${parts}</nav>
 </div>`;
 }
 
@@ -127,20 +136,21 @@ Predict the result before you start the drill. Then compare it with what happene
 </article>`;
 }
 
-function renderLesson(course: Course, lesson: Lesson, hasSolutions: boolean): Html {
+function renderLesson(course: Course, lesson: Lesson, options: TextOptions): Html {
   const number = getNumber(course, lesson.id);
+  const part = findPart(course, lesson)?.title;
   const required = lesson.requires.map((id) => `lesson ${getNumber(course, id)}`);
-  const sections = listSections(lesson, hasSolutions ? 'shown' : 'omitted').map(
+  const sections = listSections(course, lesson, options).map(
     ({ label, title, body }) =>
       html`<section><h2><span class="label">${label}</span> ${title}</h2>\n${body}</section>`,
   );
   return html`<article id="lesson-${number}">
 <header>
-<p class="label">Lesson ${number}</p>
+<p class="label">${part && `${part} · `}Lesson ${number}</p>
 <h1>${lesson.title}</h1>
 <p>About ${lesson.minutes} minutes${required.length > 0 && ` · Builds on ${formatList(required)}`}</p>
 </header>
-${renderProse(lesson.text.intro)}
+${renderProse(lesson.text.intro, options.flavour)}
 ${sections}
 </article>`;
 }

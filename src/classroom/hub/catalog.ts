@@ -7,6 +7,7 @@ import { formatDebrief } from '../../app/incidents/views.ts';
 import { createCourseStubLab } from '../../course/load/course-topology.ts';
 import { flavours } from '../../course/model/flavours.ts';
 import type { Course } from '../../course/model/lesson.ts';
+import { findPart } from '../../course/progress/parts.ts';
 import { listImages } from '../../lab/image/store.ts';
 import { usageError } from '../../util/errors.ts';
 import { DEFAULT_INCIDENT_LAB_NAME, DEFAULT_LAB_NAME } from '../../util/halab-command.ts';
@@ -32,6 +33,7 @@ export async function loadCatalog(name: string): Promise<Catalog> {
     courseTitle: course.title,
     lessons: course.lessons.map((lesson) => ({
       ...pickName(lesson),
+      part: findPart(course, lesson)?.title ?? '',
       drills: lesson.drills.map(pickName),
       hasImages: hasImage({ course, lesson, flavour: defaultFlavour }),
     })),

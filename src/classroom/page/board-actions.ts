@@ -66,8 +66,9 @@ function listWorkActions({ lessons, incidents, exams }: Catalog, seat: Target): 
     {
       title: 'Reset to a lesson',
       effect: `The VMs return to the start of the lesson, and the progress from that lesson on is cleared. ${ENDS_EXAM}`,
-      choices: numbered.map(({ id, title, hasImages }) => ({
+      choices: numbered.map(({ id, title, part, hasImages }) => ({
         title,
+        group: part,
         hasImages,
         command: { kind: 'assign', seat, assignment: { kind: 'reset', lesson: id } },
       })),
@@ -75,10 +76,10 @@ function listWorkActions({ lessons, incidents, exams }: Catalog, seat: Target): 
     {
       title: 'Run a drill',
       effect: 'The drill runs for each learner who has begun its lesson.',
-      choices: numbered.flatMap(({ id: lesson, title: group, drills }) =>
+      choices: numbered.flatMap(({ id: lesson, title: lessonTitle, part, drills }) =>
         drills.map(({ id: drill, title }) => ({
           title,
-          group,
+          group: part === '' ? lessonTitle : `${part}: ${lessonTitle}`,
           command: { kind: 'drill', seat, lesson, drill },
         })),
       ),

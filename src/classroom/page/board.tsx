@@ -9,7 +9,7 @@ import type {
 } from '../protocol.ts';
 import { Answer } from './answer.tsx';
 import { describeAssignment } from './board-actions.ts';
-import { CommandDialog } from './command-dialog.tsx';
+import { CommandDialog, GroupedOptions } from './command-dialog.tsx';
 import { useHubRequest, useHubSocket } from './hub.ts';
 import { ConnectionNotice, ErrorText } from './notices.tsx';
 import { JoinCode } from './projector.tsx';
@@ -158,11 +158,13 @@ const Toolbar = ({ catalog, view, send, onAct }: ToolbarProps) => (
         }
       >
         <option value="">the end of the course</option>
-        {catalog.lessons.map(({ id, title }, index) => (
-          <option key={id} value={id}>
-            {index + 1}. {title}
-          </option>
-        ))}
+        <GroupedOptions
+          items={catalog.lessons.map(({ id, title, part }, index) => ({
+            value: id,
+            title: `${index + 1}. ${title}`,
+            group: part,
+          }))}
+        />
       </select>
     </label>
     <button

@@ -90,23 +90,28 @@ const Select = ({ label, items, index, onSelect }: SelectProps) => (
   <label>
     {label}
     <select value={index} onChange={({ currentTarget }) => onSelect(Number(currentTarget.value))}>
-      {[...new Set(items.map(({ group }) => group))].map((group) => {
-        const options = items.map(
-          (item, position) =>
-            item.group === group && (
-              <option key={item.title} value={position}>
-                {item.title}
-              </option>
-            ),
-        );
-        return group === undefined ? (
-          options
-        ) : (
-          <optgroup key={group} label={group}>
-            {options}
-          </optgroup>
-        );
-      })}
+      <GroupedOptions items={items.map((item, value) => ({ ...item, value }))} />
     </select>
   </label>
 );
+
+type Option = SelectProps['items'][number] & { readonly value: string | number };
+
+/** Renders the options of a select element below the labels of their groups. */
+export const GroupedOptions = ({ items }: { items: readonly Option[] }) =>
+  [...new Set(items.map(({ group }) => group))].map((group) => {
+    const options = items
+      .filter((item) => item.group === group)
+      .map(({ title, value }) => (
+        <option key={value} value={value}>
+          {title}
+        </option>
+      ));
+    return group ? (
+      <optgroup key={group} label={group}>
+        {options}
+      </optgroup>
+    ) : (
+      options
+    );
+  });

@@ -2,6 +2,7 @@ import { messages } from '../../app/live/messages.ts';
 import type { LessonView } from '../protocol.ts';
 import { useAction } from './actions.ts';
 import { ErrorPanel } from './error-panel.tsx';
+import { ResetButton } from './reset.tsx';
 import { useReveal } from './reveal.ts';
 import { Verdicts } from './verdicts.tsx';
 
@@ -31,6 +32,7 @@ export function BeginLesson({ lesson, isBusy }: { lesson: LessonView; isBusy: bo
         <>
           <p>{messages.prerequisitesMissing}</p>
           <Verdicts verdicts={unmetChecks} />
+          <ResetButton lesson={lesson} isBusy={isBusy} />
           {lesson.start === null && (
             <button
               type="button"

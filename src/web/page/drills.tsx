@@ -1,13 +1,13 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { DRILL_HEADINGS } from '../../app/drills/drill-status.ts';
-import { comparePrediction, type Prediction } from '../../app/drills/predictions.ts';
+import { type Comparison, comparePrediction } from '../../app/drills/predictions.ts';
 import { messages } from '../../app/live/messages.ts';
 import type { Actions, DrillView, LessonView, TimelineView } from '../protocol.ts';
 import { useAction } from './actions.ts';
 import { ColdStartEvidence } from './cold-start.tsx';
 import { download, renderPng, toSvgDataUrl } from './download.ts';
 import { ErrorPanel } from './error-panel.tsx';
-import { PredictionForm, PredictionTable } from './prediction.tsx';
+import { PredictionForm, PredictionResult } from './prediction.tsx';
 import { Prose } from './prose.tsx';
 import { StatusIcon } from './status-icon.tsx';
 import { VERDICT_ICONS, Verdicts } from './verdicts.tsx';
@@ -15,22 +15,26 @@ import { VERDICT_ICONS, Verdicts } from './verdicts.tsx';
 interface DrillsProps {
   readonly lesson: LessonView;
   readonly isBusy: boolean;
-  /** Whether all tasks are done, which unlocks the drills. */
+  /** Whether the tasks that precede the drills are done. */
   readonly isUnlocked: boolean;
 }
 
-/**
- * Lists a lesson's drills (automated failure tests). Each entry has a run button and shows the
- * drill's last result.
- */
+/** Lists the drills that follow the last task, and points to any earlier one that is pending. */
 export function Drills({ lesson, isBusy, isUnlocked }: DrillsProps) {
+  const drills = lesson.drills.filter(({ follows }) => follows === null);
+  const postponed = lesson.drills.find(({ follows, passedAt }) => follows && passedAt === null);
   return (
     <section class="drills">
-      <h2>{messages.drills}</h2>
-      <p class="muted">
-        {messages.drillsIntro} {!isUnlocked && messages.drillsLocked}
-      </p>
-      {lesson.drills.map((drill) => (
+      {isUnlocked && postponed && <p class="note">{messages.drillPostponed(postponed.title)}</p>}
+      {drills.length > 0 && (
+        <>
+          <h2>{messages.drills}</h2>
+          <p class="muted">
+            {messages.drillsIntro} {!isUnlocked && messages.drillsLocked}
+          </p>
+        </>
+      )}
+      {drills.map((drill) => (
         <DrillItem
           key={drill.id}
           lesson={lesson}
@@ -43,28 +47,39 @@ export function Drills({ lesson, isBusy, isUnlocked }: DrillsProps) {
   );
 }
 
-function DrillItem({ lesson, drill, isBusy, isUnlocked }: DrillsProps & { drill: DrillView }) {
+interface DrillItemProps extends DrillsProps {
+  readonly drill: DrillView;
+  /** Present if the drill is the next step. It lets the learner continue with the next task. */
+  readonly onPostpone?: (() => void) | undefined;
+}
+
+/** Shows a drill with its question, a run button and its last result. */
+export function DrillItem({ lesson, drill, isBusy, isUnlocked, onPostpone }: DrillItemProps) {
   const { response, error, run, clear, isBusy: isRunning } = useAction('drill');
-  const [prediction, setPrediction] = useState<Prediction>({});
+  const [prediction, setPrediction] = useState<string | null>(null);
   // Drill ids are only unique within a lesson.
   const name = `${lesson.id}-${drill.id}`;
-  const storedTimeline = drill.timeline;
+  const { question, timeline: storedTimeline } = drill;
   const hasPassed = drill.passedAt !== null;
+  const isProven = hasPassed && response?.result.passed === true;
+  const comparison =
+    question && prediction ? comparePrediction(question, prediction, isProven) : null;
   useEffect(() => {
     // Another run or a reset has changed the stored result, so this page's response is outdated.
     if (response !== null && response.timeline?.svg !== storedTimeline?.svg) clear();
   }, [storedTimeline?.svg]);
   return (
-    <section class="drill">
+    <section class={onPostpone ? 'drill current' : 'drill'}>
       <h3>
         <StatusIcon name={hasPassed ? 'good' : 'open'} />
-        <span>{drill.title}</span>
+        <span>{drill.follows === null ? drill.title : messages.drillRunning(drill.title)}</span>
         {hasPassed && <small>{messages.drillPassed(drill.outageSeconds)}</small>}
       </h3>
       {drill.text !== '' && <Prose markdown={drill.text} />}
-      {isUnlocked && !hasPassed && response === null && (
+      {isUnlocked && !hasPassed && response === null && question !== null && (
         <PredictionForm
-          questions={drill.questions}
+          name={name}
+          question={question}
           prediction={prediction}
           isDisabled={isRunning}
           onChange={setPrediction}
@@ -80,8 +95,13 @@ function DrillItem({ lesson, drill, isBusy, isUnlocked }: DrillsProps & { drill:
           {hasPassed ? messages.runAgain : messages.runDrill}
         </button>
       )}
+      {onPostpone && (
+        <button type="button" class="link-button" disabled={isBusy} onClick={onPostpone}>
+          {messages.postponeDrill}
+        </button>
+      )}
       {error !== null && <ErrorPanel error={error} isBusy={isBusy} />}
-      {response !== null && <DrillOutcome {...response} name={name} prediction={prediction} />}
+      {response !== null && <DrillOutcome {...response} name={name} comparison={comparison} />}
       {response === null && !isRunning && storedTimeline !== null && (
         <Timeline {...storedTimeline} name={name} />
       )}
@@ -94,8 +114,8 @@ function DrillOutcome({
   result,
   timeline,
   name,
-  prediction,
-}: Actions['drill']['response'] & { name: string; prediction: Prediction }) {
+  comparison,
+}: Actions['drill']['response'] & { name: string; comparison: Comparison | null }) {
   const { status, fault, outage, verdicts, overload } = result;
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => {
@@ -110,7 +130,7 @@ function DrillOutcome({
         {DRILL_HEADINGS[status]}
       </h4>
       <p>{messages.injectedFault(fault)}</p>
-      <PredictionTable rows={comparePrediction(prediction, result.answers)} />
+      {comparison !== null && <PredictionResult {...comparison} />}
       {outage !== null && (
         <>
           <p>

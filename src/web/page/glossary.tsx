@@ -25,7 +25,8 @@ function findFirstUse(root: Node, { pattern, isAmbiguous }: TermView): Range | n
   const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT);
   for (let node = walker.nextNode(); node !== null; node = walker.nextNode()) {
     const match = expression.exec(node.textContent ?? '');
-    if (match === null || node.parentElement?.closest('code,a,h1,h2,h3,h4,th,.term')) continue;
+    if (match === null || node.parentElement?.closest('code,a,h1,h2,h3,h4,th,summary,.term'))
+      continue;
     if (isAmbiguous && node.parentElement?.closest('strong')?.textContent !== match[0]) continue;
     const range = new Range();
     range.setStart(node, match.index);

@@ -9,16 +9,15 @@ interface LessonListProps {
   readonly onShow: (lesson: string) => void;
 }
 
-/**
- * Lists all lessons with their status. Every lesson can be opened for reading, even a locked one.
- */
+/** Lists the lessons of each part. Every lesson can be opened for reading, even a locked one. */
 export function LessonList({ course, shown, onShow }: LessonListProps) {
   return (
     <article>
       <h1>{course.title}</h1>
       <ol class="lessons">
-        {course.lessons.map(({ id, title, minutes, status, work }) => (
+        {course.lessons.map(({ id, title, minutes, status, part }, index) => (
           <li key={id}>
+            {part !== (course.lessons[index - 1]?.part ?? '') && <h2>{part}</h2>}
             <button
               type="button"
               aria-current={id === shown ? 'true' : undefined}
@@ -26,11 +25,10 @@ export function LessonList({ course, shown, onShow }: LessonListProps) {
             >
               <StatusIcon name={lessonCells[status].sign} />
               <span>
-                {title}
-                {work !== '' && <small class="lesson-work">{work}</small>}
+                {index + 1}. {title}
               </span>
               <small>
-                {lessonCells[status].text}, {messages.minutes(minutes)}
+                {lessonCells[status].text}, {messages.shortMinutes(minutes)}
               </small>
             </button>
           </li>

@@ -11,7 +11,8 @@ import { BeginLesson } from './begin-lesson.tsx';
 import { Challenge } from './challenge.tsx';
 import { ColdStartEvidence, InspectionOffer } from './cold-start.tsx';
 import { isDown } from './diagram-layout.ts';
-import { Drills } from './drills.tsx';
+import { DrillItem, Drills } from './drills.tsx';
+import { FlavourButtons } from './flavour.tsx';
 import { LessonList } from './lesson-list.tsx';
 import { PowerNote } from './power-note.tsx';
 import { Prose } from './prose.tsx';
@@ -46,8 +47,8 @@ export function LessonPane({ course, lesson, lab, action, nowMs, onShow }: Lesso
     if (!isInProgress) pane.current?.scrollTo(0, 0);
   }, [isInProgress]);
   useEffect(() => {
-    // When the learner returns to a lesson in progress, scroll to the current task.
-    const currentItem = pane.current?.querySelector<HTMLElement>('.tasks > .current');
+    // When the learner returns to a lesson in progress, scroll to the current task or drill.
+    const currentItem = pane.current?.querySelector<HTMLElement>('.tasks .current');
     const headerHeight = pane.current?.querySelector('header')?.clientHeight ?? 0;
     pane.current?.scrollTo(
       0,
@@ -55,10 +56,10 @@ export function LessonPane({ course, lesson, lab, action, nowMs, onShow }: Lesso
     );
   }, [id, isListOpen]);
   const number = course.lessons.findIndex((entry) => entry.id === id) + 1;
+  const work = course.lessons[number - 1]?.work;
   const isOpen = canBeEntered(status);
   const isInChallenge = status === 'done' && course.current === id;
   const areAllOff = lab.machines.every(isDown);
-  const current = tasks.find(({ done }) => !done);
   const show = (other: string): void => {
     setListOpen(false);
     onShow(other);
@@ -70,6 +71,7 @@ export function LessonPane({ course, lesson, lab, action, nowMs, onShow }: Lesso
           {messages.lessons}
         </button>
         <span>{messages.lessonNumber(number, course.lessons.length)}</span>
+        {course.hasFlavours && <FlavourButtons chosen={lesson.flavour} />}
         {isOpen && <ResetButton lesson={lesson} isBusy={action !== null} />}
         {!areAllOff && <ShutDownButton isBusy={action !== null} />}
         <progress
@@ -87,32 +89,20 @@ export function LessonPane({ course, lesson, lab, action, nowMs, onShow }: Lesso
           <h1>{title}</h1>
           <p class="muted">
             {messages.minutes(minutes)}, {lessonCells[status].text}
+            {work && `. ${work}`}
           </p>
           <CurrentLessonLink course={course} shown={id} onShow={show} />
           {status === 'open' && <BeginLesson lesson={lesson} isBusy={action !== null} />}
           <Prose markdown={lesson.intro} />
           {status === 'locked' && <p class="note">{messages.lessonLocked}</p>}
           {isOpen && <WalkThroughSetting isOn={course.isWalkThrough} />}
-          <ol class="tasks">
-            {tasks.map((task, index) => (
-              <TaskItem
-                key={task.id}
-                lesson={lesson}
-                task={task}
-                lab={lab}
-                number={index + 1}
-                isCurrent={task === current && status === 'started'}
-                isBusy={action !== null}
-              />
-            ))}
-          </ol>
-          {lesson.drills.length > 0 && (
-            <Drills
-              lesson={lesson}
-              isBusy={action !== null || isInChallenge}
-              isUnlocked={isOpen && current === undefined}
-            />
-          )}
+          <h2 class="visually-hidden">{messages.tasks}</h2>
+          <Tasks lesson={lesson} lab={lab} isBusy={action !== null || isInChallenge} />
+          <Drills
+            lesson={lesson}
+            isBusy={action !== null || isInChallenge}
+            isUnlocked={isOpen && doneCount === tasks.length}
+          />
           {hasColdStart && lab.failedColdStartLogs !== null && (
             <>
               <ColdStartEvidence logs={lab.failedColdStartLogs} />
@@ -134,6 +124,43 @@ export function LessonPane({ course, lesson, lab, action, nowMs, onShow }: Lesso
         </article>
       )}
     </main>
+  );
+}
+
+/** Lists the tasks, each with the drills that follow it. */
+function Tasks({ lesson, lab, isBusy }: Pick<LessonProps, 'lesson' | 'lab'> & { isBusy: boolean }) {
+  // Postponing a drill also postpones the other drills that follow the same task.
+  const [postponed, setPostponed] = useState<string | null>(null);
+  const { tasks, drills, status, dueDrill } = lesson;
+  const nextDrill = drills.find(({ id }) => id === dueDrill && id !== postponed);
+  const current = nextDrill ?? tasks.find(({ done }) => !done);
+  return (
+    <ol class="tasks">
+      {tasks.map((task, index) => (
+        <TaskItem
+          key={task.id}
+          lesson={lesson}
+          task={task}
+          lab={lab}
+          number={index + 1}
+          isCurrent={task === current && status === 'started'}
+          isBusy={isBusy}
+        >
+          {drills
+            .filter(({ follows }) => follows === task.id)
+            .map((drill) => (
+              <DrillItem
+                key={drill.id}
+                lesson={lesson}
+                drill={drill}
+                isBusy={isBusy}
+                isUnlocked={task.done && canBeEntered(status)}
+                onPostpone={drill === current ? () => setPostponed(drill.id) : undefined}
+              />
+            ))}
+        </TaskItem>
+      ))}
+    </ol>
   );
 }
 
@@ -177,6 +204,7 @@ function LessonSummary({
       )}
       {lesson.summary !== '' && <Prose markdown={lesson.summary} />}
       {lesson.manPages.length > 0 && <p class="muted">{messages.manPages(lesson.manPages)}</p>}
+      {lesson.partEnd !== '' && <Prose markdown={lesson.partEnd} />}
       {children}
       {next === undefined && <p>{messages.noLessonsLeft}</p>}
       {/* A finished lesson is the current one during its challenge. */}

@@ -2,12 +2,12 @@ import DOMPurify from 'dompurify';
 import { renderHtml } from '../../course/text/render-html.ts';
 
 const ALLOWED_TAGS =
-  'p br hr h1 h2 h3 h4 ul ol li blockquote pre code span strong em del a table thead tbody tr th td';
+  'p br hr h1 h2 h3 h4 ul ol li blockquote pre code span strong em del a table thead tbody tr th td img details summary';
 
 // A course may be untrusted. `renderHtml` escapes its markup, and this is the second defence.
 const sanitizerConfig = {
   ALLOWED_TAGS: ALLOWED_TAGS.split(' '),
-  ALLOWED_ATTR: ['href', 'class', 'start', 'align'],
+  ALLOWED_ATTR: ['href', 'class', 'start', 'align', 'src', 'alt'],
   // DOMPurify keeps these by default, whatever ALLOWED_ATTR says. A lesson could use them to
   // mislead a screen reader or to pose as part of the page.
   ALLOW_ARIA_ATTR: false,
@@ -22,8 +22,10 @@ DOMPurify.addHook('afterSanitizeAttributes', (node) => {
     node.setAttribute('target', '_blank');
     node.setAttribute('rel', 'noopener noreferrer');
   }
-  // Make wide code blocks scrollable with the keyboard.
-  if (node.matches('pre:not(.session)')) node.setAttribute('tabindex', '0');
+  // The only images are diagrams, which load nothing.
+  if (!node.getAttribute('src')?.startsWith('data:image/svg+xml,')) node.removeAttribute('src');
+  // Make wide code blocks and diagrams scrollable with the keyboard.
+  if (node.matches('pre:not(.session), .picture')) node.setAttribute('tabindex', '0');
 });
 
 /** Renders Markdown as sanitised elements that cannot run scripts or load resources. */

@@ -1,12 +1,13 @@
+import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { LabView } from '../../app/live/lab-view.ts';
 import { messages } from '../../app/live/messages.ts';
 import type { FormattedVerdict } from '../../checks/verdict.ts';
-import type { Flavour } from '../../course/model/flavours.ts';
 import { canBeEntered } from '../../course/progress/progress.ts';
 import type { LessonView, TaskView } from '../protocol.ts';
 import { useAction } from './actions.ts';
 import { ErrorPanel } from './error-panel.tsx';
+import { FlavourButtons } from './flavour.tsx';
 import { Prose } from './prose.tsx';
 import { useReveal } from './reveal.ts';
 import { SolutionButton, SolutionText } from './solution.tsx';
@@ -22,17 +23,22 @@ interface TaskProps {
   readonly number: number | null;
   readonly isCurrent: boolean;
   readonly isBusy: boolean;
+  /** The drills that follow the task. */
+  readonly children?: ComponentChildren;
 }
 
 /**
  * Renders a lesson task as a collapsible list item. The item expands when the learner reaches the
- * task. The item stays expanded after the task is done, because the learner may still be reading.
+ * task. The item stays expanded after the task is done, so that the learner can read its debrief.
  */
-export function TaskItem({ lesson, task, lab, number, isCurrent, isBusy }: TaskProps) {
+export function TaskItem({ lesson, task, lab, number, isCurrent, isBusy, children }: TaskProps) {
   const [isOpen, setOpen] = useState(isCurrent);
+  const wasCurrent = useRef(false);
   useEffect(() => {
     if (isCurrent) setOpen(true);
+    wasCurrent.current ||= isCurrent;
   }, [isCurrent]);
+  const debriefRef = useReveal<HTMLElement>(task.done && wasCurrent.current ? task.id : null);
   const sign = task.done ? 'good' : isCurrent ? 'started' : 'open';
   const statusLabel = task.solvedBy
     ? messages.taskSolved(task.solvedBy)
@@ -50,9 +56,21 @@ export function TaskItem({ lesson, task, lab, number, isCurrent, isBusy }: TaskP
             {statusLabel}
           </small>
         </summary>
+        {isCurrent && task.needsFlavour && (
+          <div class="note">
+            {messages.flavourQuestion}
+            <FlavourButtons chosen={null} />
+          </div>
+        )}
         <Prose markdown={task.text} />
         {isOpen && task.hasPendingCommands && canBeEntered(lesson.status) && (
           <PendingCommands lesson={lesson.id} task={task.id} />
+        )}
+        {task.debrief !== '' && (
+          <section class="task-debrief" ref={debriefRef}>
+            <h3>{messages.taskDebrief}</h3>
+            <Prose markdown={task.debrief} />
+          </section>
         )}
       </details>
       {isCurrent && (
@@ -63,6 +81,7 @@ export function TaskItem({ lesson, task, lab, number, isCurrent, isBusy }: TaskP
           checks={getLiveChecks(lab, lesson, task)}
         />
       )}
+      {children}
     </li>
   );
 }
@@ -83,21 +102,23 @@ function CurrentTask({ lesson, task, checks, isBusy }: CurrentTaskProps) {
   const check = useAction('check');
   const hint = useAction('hint');
   const solution = useAction('solution');
-  const show = (flavour: Flavour): void => void solution.run({ ...request, flavour });
+  useEffect(() => {
+    if (solution.response !== null) void solution.run(request);
+  }, [lesson.flavour]);
   const isPassing = checks?.every(({ status }) => status === 'passed') === true;
   // A refusal is shown, because the live checks omit expensive checks and so cannot explain it. An
   // error is not shown, because the user did not request this check.
   useAutoCheck(isPassing, isBusy, async () => {
     if ((await check.run(request)).error !== null) check.clear();
   });
-  const error = check.error ?? hint.error;
+  const error = check.error ?? hint.error ?? solution.error;
   const { response } = check;
   const isCoveredByRefusal =
     response?.passed === false &&
     checks?.every((live) => response.verdicts.some((verdict) => isSameVerdict(live, verdict)));
   const resultRef = useReveal(response);
   const hintRef = useReveal<HTMLElement>(hint.response && task.hints.length);
-  const endRef = useReveal(error ?? solution.error ?? solution.response);
+  const endRef = useReveal(error ?? solution.response);
   return (
     <>
       <div class="current-task">
@@ -126,12 +147,7 @@ function CurrentTask({ lesson, task, checks, isBusy }: CurrentTaskProps) {
         </div>
         <div ref={endRef}>
           {error !== null && <ErrorPanel error={error} isBusy={isBusy} />}
-          <SolutionText
-            task={task}
-            onShow={show}
-            response={solution.response}
-            error={solution.error}
-          />
+          {solution.response !== null && <SolutionText {...solution.response} />}
         </div>
       </div>
       <div class="buttons task-toolbar">
@@ -145,7 +161,7 @@ function CurrentTask({ lesson, task, checks, isBusy }: CurrentTaskProps) {
         >
           {messages.hint(task.hintsLeft)}
         </button>
-        <SolutionButton task={task} onShow={show} />
+        <SolutionButton onShow={() => solution.run(request)} />
         {checks !== null && <CheckSummary checks={checks} />}
       </div>
     </>

@@ -71,6 +71,43 @@ it("emits none of a hostile course's markup", () => {
   expect(new Set(tags)).toEqual(new Set(['<p>', '<ul>', '<li>']));
 });
 
+const renderDiagram = (text: string): string => renderHtml(`~~~diagram\n${text}\n~~~`);
+
+it('collapses the detail, and marks the goal', () => {
+  expect(renderHtml('**Your task:** go.\n\n<!-- detail -->\nLater.')).toBe(
+    '<p class="goal"><strong>Your task:</strong> go.</p>\n' +
+      '<details class="detail"><summary>More detail</summary>\n<p>Later.</p>\n</details>\n',
+  );
+  expect(renderHtml('Now.\n\n<!-- detail -->\n')).toBe('<p>Now.</p>\n');
+});
+
+it('describes a diagram by its labels and arrows', () => {
+  expect(renderDiagram('+-----+\n| a-1 |<--> b --> c\n+-----+')).toContain(
+    'alt="Diagram: a-1 ↔ b → c"',
+  );
+});
+
+it("lets a diagram's text add no markup to the page or to the image", () => {
+  for (const attack of [...attacks('//elsewhere'), '"><b>]]></text></style><script>&x;']) {
+    const html = renderDiagram(attack.replace(/.{90}/g, '$&\n'));
+    const picture =
+      /^<p class="picture"><img src="data:image\/svg\+xml,([^"<>]*)" alt="[^"<>]*"><\/p>\n$/;
+    expect(html).toMatch(picture);
+    const svg = decodeURIComponent(picture.exec(html)?.[1] ?? '');
+    expect(svg).not.toMatch(/<(?!\/?(?:svg|style|g|path|polygon|circle|text)[ >])/);
+    expect(svg.match(/<style>[^<]*/g)?.join()).not.toMatch(/elsewhere|red/);
+    expect(svg.match(/<[^>]*>/g)?.join()).not.toMatch(/ (?:on\w+|href|style)=/);
+  }
+});
+
+it.each([
+  ['too wide', '+'.repeat(101)],
+  ['too high', '+\n'.repeat(51)],
+  ['not valid in XML', 'a \u0001 \ud800'],
+])('shows a diagram that is %s as text', (_, text) => {
+  expect(renderDiagram(text)).toMatch(/^<pre class="listing">/);
+});
+
 it('keeps a script with a code fence in one block', () => {
   expect(renderHtml(formatScriptBlock('a\n```\nb\n')).match(/<p[^>]*>/g)).toEqual([
     '<pre class="script">',

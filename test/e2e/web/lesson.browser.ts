@@ -149,6 +149,8 @@ describe.each([
   it.each(lesson.tasks.map((task) => [task.title, task] as const))('%s', async (title, task) => {
     // Match the title only, because another task's text may contain the same words.
     const item = page.locator('.tasks > li', { has: page.locator('.title', { hasText: title }) });
+    // The drills run after all tasks, including a drill that follows an earlier task.
+    if (await button('Run it later').isVisible()) await press(button('Run it later'));
     // Hints survive a reset, so a reused lab eventually has none left.
     if ((await item.locator('.hint').count()) < task.hints.length)
       await press(item.getByRole('button', { name: /^Hint/ }));

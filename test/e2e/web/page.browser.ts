@@ -41,7 +41,6 @@ const result: DrillResult = {
   status: 'passed',
   fault: 'The power to node1 was cut.',
   overload: null,
-  answers: { outage: { choice: 'short', evidence: '5.1 s' } },
   outage: { ...recordedOutage('link-back'), limitSeconds: 120, verdict },
   verdicts: [],
 };
@@ -93,6 +92,11 @@ const screenshot = async (name: string): Promise<void> => {
 };
 
 const button = (name: string | RegExp) => page.getByRole('button', { name });
+const runPowerCut = () =>
+  page
+    .locator('.drill', { hasText: result.title })
+    .getByRole('button', { name: 'Run the drill' })
+    .click();
 
 describe.each([
   ['light', { width: 1280, height: 800 }],
@@ -122,19 +126,22 @@ describe.each([
 });
 
 it('completes a task automatically when its checks pass, and opens the next one', async () => {
-  // The first task has a failover check, whose commands the in-memory lab cannot answer.
-  (await openCourseState('test')).update(() => progressAt('virtual-ip', 'standby'));
+  // The earlier tasks have checks with commands, which the in-memory lab cannot answer.
+  (await openCourseState('test')).update(() => progressAt('virtual-ip', 'stickiness'));
   await open();
-  const second = page.locator('.tasks > li').nth(1);
-  await second.getByText('0 of 3 passed').waitFor();
-  served.memory.fixture = () => 'node1-standby';
-  await second.locator('small', { hasText: 'solved' }).waitFor();
-  await page
-    .locator('.tasks > li.current')
-    .getByText('Set a default resource stickiness')
-    .waitFor();
+  const third = page.locator('.tasks > li').nth(2);
+  await third.getByText('0 of 1 passed').waitFor();
+  // The next task would pass in this state too, and replace the announcement.
+  await page.route('**/api/actions/check', (route) =>
+    route.request().postDataJSON().task === 'stickiness'
+      ? route.continue()
+      : route.fulfill({ json: { passed: false, verdicts: [], commonMistakes: [] } }),
+  );
+  served.memory.fixture = () => 'stickiness-set';
+  await third.locator('small', { hasText: 'solved' }).waitFor();
+  await page.locator('.tasks > li.current .title', { hasText: 'out of standby' }).waitFor();
   expect(await page.getByRole('status').textContent()).toBe(
-    'Task done: Put the active node in standby',
+    'Task done: Set a default resource stickiness',
   );
   await screenshot('ticked');
 });
@@ -151,10 +158,8 @@ it('shows check results, hints and, after confirmation, the solution', async () 
   await button('Cancel').click();
   expect(await page.getByText('As root on node1').count()).toBe(0);
   await button('Solution').click();
-  await button('With crmsh').click();
-  await page.getByText('crm configure primitive vip').last().waitFor();
-  await button('With pcs').click();
-  await page.getByText('pcs resource create vip').last().waitFor();
+  await button('Show solution').click();
+  await page.locator('.solution', { hasText: 'pcs resource create vip' }).waitFor();
   await screenshot('solution');
 });
 
@@ -267,7 +272,7 @@ it.each([
     await page.route('**/api/actions/drill', (route) =>
       route.fulfill({ json: { result, timeline } }),
     );
-    await button('Run the drill').nth(1).click();
+    await runPowerCut();
     const figure = page.getByRole('figure');
     await figure.getByText('detection 3.3 s, start 1.8 s. storage lost 46 samples.').waitFor();
     const timelineImage = figure.locator('img');
@@ -283,7 +288,7 @@ it.each([
     const imageUrl = (await timelineImage.getAttribute('src')) ?? '';
     await expect(tab.goto(imageUrl)).rejects.toThrow('ERR_FILE_NOT_FOUND');
     await tab.close();
-    expect((await new AxeBuilder({ page }).include('.drills').analyze()).violations).toEqual([]);
+    expect((await new AxeBuilder({ page }).include('.drill').analyze()).violations).toEqual([]);
 
     const saved = async (format: string): Promise<Buffer> => {
       const download = page.waitForEvent('download');
@@ -315,7 +320,7 @@ it('shows the stored timeline of a CLI drill, also after a reload, until a reset
   await page.route('**/api/actions/drill', (route) =>
     route.fulfill({ json: { result, timeline: buildTimelineView(result) } }),
   );
-  await button('Run the drill').nth(1).click();
+  await runPowerCut();
   const figure = page.getByRole('figure');
   await figure.getByText('lost 46 samples').waitFor();
   const later = recordedOutage('link-down');
@@ -557,19 +562,6 @@ it('scrolls a lesson to the top after a reset', async () => {
   await expect.poll(scrolled, { timeout: 20_000 }).toBe(0);
 });
 
-it('shows a prediction beside the measurement', async () => {
-  (await openCourseState('test')).update(allTasksDone);
-  await open();
-  await page.route('**/api/actions/drill', (route) =>
-    route.fulfill({ json: { result, timeline: null } }),
-  );
-  await page.getByLabel('How long will the outage be').first().selectOption('Over a minute');
-  await button('Run the drill').first().click();
-  await page.getByRole('row', { name: /Over a minute 3 to 15 seconds/ }).waitFor();
-  await screenshot('prediction');
-  expect((await new AxeBuilder({ page }).include('.drills').analyze()).violations).toEqual([]);
-});
-
 it('starts a challenge, hides its commands in a walk-through, and restores the VMs', async () => {
   const { course, update } = await openCourseState('test');
   update(allTasksDone);
@@ -577,7 +569,8 @@ it('starts a challenge, hides its commands in a walk-through, and restores the V
     update((progress) => markDrillPassed(progress, 'virtual-ip', id, null, new Date()));
   await open();
   await button('Lessons').click();
-  await page.getByText(/Tasks solved: \d alone. Challenge: not solved/).click();
+  await button('Virtual IP failover').click();
+  await page.getByText(/Tasks solved: \d alone. Challenge: not solved/).waitFor();
   await page.getByLabel('Show all commands').click();
   await button('Start the challenge').click();
   await page.locator('.challenge .current-task').scrollIntoViewIfNeeded();

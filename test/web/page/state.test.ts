@@ -16,12 +16,21 @@ import { scenes } from '../scenes.ts';
 
 const course = (current: string | null): CourseView => ({
   title: 'Pacemaker',
-  lessons: ['one', 'two'].map((id) => ({ id, title: id, minutes: 5, status: 'open', work: '' })),
+  lessons: ['one', 'two'].map((id) => ({
+    id,
+    title: id,
+    minutes: 5,
+    status: 'open',
+    part: '',
+    work: '',
+  })),
   isWalkThrough: false,
+  hasFlavours: false,
   current,
 });
 const task = (id: string, done: boolean) => ({
-  ...{ id, title: `Task ${id}`, text: '', done, hints: [], hintsLeft: 0, flavours: [] },
+  ...{ id, title: `Task ${id}`, text: '', done, hints: [], hintsLeft: 0, debrief: '' },
+  needsFlavour: false,
   solvedBy: null,
   hasPendingCommands: false,
 });
@@ -29,7 +38,10 @@ const lesson = (id: string, done: readonly boolean[], part: Partial<LessonView> 
   ...{ id, title: id, minutes: 5, status: 'started' as const, intro: '', start: null },
   ...{
     tasks: done.map((isDone, at) => task(`${at}`, isDone)),
+    flavour: 'pcs' as const,
     drills: [],
+    dueDrill: null,
+    partEnd: '',
     challenge: null,
     takeaways: [],
     summary: '',
@@ -132,7 +144,8 @@ describe("a drill's result", () => {
       outageSeconds: null,
       timeline: null,
       debrief: '',
-      questions: [],
+      follows: null,
+      question: null,
     };
     return { kind: 'lesson', lesson: lesson('one', [true, true], { drills: [drill], ...part }) };
   };

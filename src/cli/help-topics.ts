@@ -16,6 +16,6 @@ export const helpTopics = [
   'scenarios',
 ] as const;
 
-/** Reads the Markdown text of a help topic from docs/help. */
-export const readHelpTopic = (topic: (typeof helpTopics)[number]): string =>
-  readFileSync(join(packageRoot, 'docs', 'help', `${topic}.md`), 'utf8');
+/** Reads a file in docs/help. A topic's text is in TOPIC.md. */
+export const readHelpFile = (name: string): string =>
+  readFileSync(join(packageRoot, 'docs', 'help', name), 'utf8');

@@ -9,6 +9,7 @@ import { ExitCode, explainFileSystemError, HalabError, usageError } from '../uti
 import { DEFAULT_LAB_NAME, halabCommand, setStartedByNpm } from '../util/halab-command.ts';
 import { readConfiguredScale } from '../util/host-speed.ts';
 import { Interrupted } from '../util/interruption.ts';
+import { formatShellCommand } from '../util/quote.ts';
 import { defineAuthoringCommands } from './commands/define/authoring.ts';
 import type { Bind, Handler } from './commands/define/bind.ts';
 import { defineClassroomCommands } from './commands/define/classroom.ts';
@@ -17,6 +18,7 @@ import { defineFaultCommands, defineLabCommands } from './commands/define/lab.ts
 import { defineScenarioCommands } from './commands/define/scenario.ts';
 import { defineSkillCommands, defineStudyCommands } from './commands/define/study.ts';
 import type { GlobalOptions } from './context.ts';
+import { readHelpFile } from './help-topics.ts';
 import { wasInterrupted } from './interrupt.ts';
 
 /** Imports a command's implementation and calls it with the global options and its arguments. */
@@ -37,6 +39,8 @@ const COURSE_COMMANDS = [
   'drill',
   'reset',
   'walk-through',
+  'detail',
+  'flavour',
 ];
 
 /**
@@ -144,7 +148,8 @@ export function buildProgram(version: string, dispatch: Dispatch): CommandUnknow
         false,
       ),
     );
-  // The help lists the commands in this order.
+  program.helpInformation = () => readHelpFile('overview.txt');
+  // `halab help all` lists the commands in this order.
   defineLabCommands(program, bind);
   defineStudyCommands(program, bind);
   defineSkillCommands(program, bind);
@@ -168,6 +173,12 @@ function convertUsageErrors(command: CommandUnknownOpts, path: readonly string[]
     // Example message: "error: unknown option '--froce'\n(Did you mean --force?)"
     const [problem = '', suggestion = ''] = error.message.replace(/^error: /, '').split('\n');
     const message = `${problem.charAt(0).toUpperCase()}${problem.slice(1).replace(/\.?$/, '.')}`;
+    // `halab lesson` is for authors, but a learner may expect it to open a lesson.
+    if (path.join() === 'lesson' && error.code === 'commander.unknownCommand' && suggestion === '')
+      throw usageError(
+        'The command "lesson" is for authors, and does not open a lesson.',
+        `To open the lesson, run: ${halabCommand(null, formatShellCommand(['learn', ...command.args]))}`,
+      );
     throw usageError(
       `${message} ${suggestion.replace(/^\((.*)\)$/, '$1')}`.trim(),
       halabCommand(null, [...path, '--help'].join(' ')),
@@ -215,7 +226,7 @@ async function rejectExcessArguments(command: CommandUnknownOpts): Promise<void>
         extraArgument,
         command.commands.map((child) => child.name()),
       ),
-      `${halabCommand(null, '--help')} lists the commands`,
+      `${halabCommand(null, 'help all')} lists the commands`,
     );
   }
   const { isLabName, labExists } = await import('../lab/state/lab.ts');

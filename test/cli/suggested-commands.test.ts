@@ -79,7 +79,7 @@ describe('when started by npm start', () => {
   it.each([
     ['status', 'To create it: npm start -- up'],
     ['--lab classic status', 'To create it: npm start -- --lab classic up'],
-    ['destory', 'npm start -- --help lists the commands'],
+    ['destory', 'npm start -- help all lists the commands'],
     ['box build --froce', 'Next: npm start -- box build --help'],
   ])('halab %s prints "%s"', async (commandLine, suggestion) => {
     expect(await run(commandLine)).toContain(suggestion);

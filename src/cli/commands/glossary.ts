@@ -4,6 +4,7 @@ import {
   formatGlossary,
   formatGlossaryEntry,
   loadGlossary,
+  loadHalabTerms,
 } from '../../course/load/glossary.ts';
 import { getCourseDir } from '../../course/model/courses.ts';
 import { formatSuggestion } from '../../course/model/suggest.ts';
@@ -24,12 +25,15 @@ export async function runGlossaryCommand(
 ): Promise<void> {
   const { course, lab } = await openCourseState(getLabName(global));
   const lessonIds = course.lessons.map(({ id }) => id);
-  const entries = loadGlossary(getCourseDir(lab.state.course), lessonIds, lab.variables);
+  const courseTerms = loadGlossary(getCourseDir(lab.state.course), lessonIds, lab.variables);
+  const halabTerms = loadHalabTerms(lab.variables);
+  const entries = [...courseTerms, ...halabTerms];
   const style = detectStyle(process.stdout);
   const term = termArgs.join(' ');
   if (term === '') {
+    const markdown = `${formatGlossary(courseTerms)}\n\n## The terms of halab\n\n${formatGlossary(halabTerms)}`;
     if (options.json) printJson(entries);
-    else print(renderMarkdown(formatGlossary(entries), style));
+    else print(renderMarkdown(markdown, style));
     return;
   }
   const entry = findGlossaryEntry(entries, term);
@@ -47,9 +51,8 @@ export async function runGlossaryCommand(
   if (options.json) {
     printJson(entry);
   } else {
-    const title = course.lessons.find(({ id }) => id === entry.lesson)?.title ?? entry.lesson;
-    print(
-      renderMarkdown(`${formatGlossaryEntry(entry)}\n\nExplained in the lesson: ${title}`, style),
-    );
+    const title = course.lessons.find(({ id }) => id === entry.lesson)?.title;
+    const source = title === undefined ? '' : `\n\nExplained in the lesson: ${title}`;
+    print(renderMarkdown(`${formatGlossaryEntry(entry)}${source}`, style));
   }
 }

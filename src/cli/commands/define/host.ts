@@ -73,10 +73,9 @@ export function defineHostCommands(program: Command, bind: Bind): void {
     .action(bind(async () => (await import('../completion.ts')).runCompletionCommand));
   program
     .command('help')
-    .argument('[topic...]', `a command, or one of these topics: ${helpTopics.join(', ')}`)
+    .argument('[topic...]', `"all", a command, or one of these topics: ${helpTopics.join(', ')}`)
     .description('show help for a command or a topic')
     .action(bind(async () => (await import('../help.ts')).createHelpAction(program)));
-  program.addHelpText('after', `\nHelp topics: halab help ${helpTopics.join(' | ')}`);
 }
 
 function defineBoxCommand(program: Command, bind: Bind): void {

@@ -27,12 +27,14 @@ import { runSolution } from '../src/app/tasks/solve.ts';
 import { flavours as allFlavours, type Flavour } from '../src/course/model/flavours.ts';
 import type { Lesson } from '../src/course/model/lesson.ts';
 import { getPrerequisites } from '../src/course/progress/progress.ts';
+import { getText } from '../src/course/progress/reached-texts.ts';
 import {
   extractCommands,
   extractCommandsForFlavour,
   findAssumedActiveNode,
   type LessonCommand,
 } from '../src/course/text/extract-commands.ts';
+import { selectFlavour, splitDetail } from '../src/course/text/layers.ts';
 import { findServiceNode } from '../src/trial/active-node.ts';
 import { evaluateTask } from '../src/trial/settle.ts';
 import { mainScript } from '../src/util/paths.ts';
@@ -111,7 +113,9 @@ async function runLessonTexts(lessons: readonly Lesson[], flavour: Flavour) {
 async function runLessonText(session: Session, lesson: Lesson, flavour: Flavour) {
   const swappedNames = new Map<string, string>();
   for (const task of lesson.tasks) {
-    const text = lesson.text.tasks[task.id] ?? '';
+    const text = [lesson.text.tasks, lesson.text.taskDebriefs]
+      .map((texts) => splitDetail(selectFlavour(getText(texts, task.id), flavour)).main)
+      .join('\n\n');
     console.log(`\n=== ${lesson.id}, ${task.id}, with ${flavour}: ${task.title}`);
     const assumed = findAssumedActiveNode(text);
     if (swappedNames.size === 0 && assumed !== undefined) {
@@ -119,7 +123,6 @@ async function runLessonText(session: Session, lesson: Lesson, flavour: Flavour)
       swappedNames.set(assumed, actual).set(actual, assumed);
     }
     for (const printed of extractCommands(text, { includeInline: true })) {
-      if (printed.flavour !== null && printed.flavour !== flavour) continue;
       await typePrinted(session, renameNodes(printed, swappedNames), `${lesson.id}, ${task.id}`);
     }
     const { passed, verdicts } = await evaluateTask(session, task, waitForPass);
@@ -132,8 +135,8 @@ async function runLessonText(session: Session, lesson: Lesson, flavour: Flavour)
     await evaluateTask(session, task, waitForPass);
   }
   // These commands depend on the state after a drill, and no drill runs here.
-  const { intro, drills, debriefs, summary } = lesson.text;
-  for (const text of [intro, ...Object.values(drills), ...Object.values(debriefs), summary])
+  const { intro, drills, drillDebriefs, summary } = lesson.text;
+  for (const text of [intro, ...Object.values(drills), ...Object.values(drillDebriefs), summary])
     for (const { command } of extractCommandsForFlavour(text, flavour))
       totals.skipped.push(`${lesson.id}, outside its tasks: ${command}`);
 }

@@ -2,6 +2,12 @@ import { listBuiltInCourses } from '../../src/course/model/courses.ts';
 import { defaultCourse } from '../../src/lab/state/layout.ts';
 import { readYaml } from './read-yaml.ts';
 
+interface CourseOutline {
+  readonly title: string;
+  readonly lessons: readonly string[];
+  readonly parts?: readonly { readonly title: string; readonly from: string }[];
+}
+
 interface LessonOutline {
   readonly id: string;
   readonly title: string;
@@ -12,28 +18,29 @@ interface LessonOutline {
 
 /** Reads the title and the lessons of a built-in course, including those it shares with another. */
 export function readCourseOutline(name: string) {
-  const { title, lessons } = readYaml<{ title: string; lessons: string[] }>(name, 'course.yaml');
+  const { title, lessons, parts = [] } = readYaml<CourseOutline>(name, 'course.yaml');
   return {
     title,
+    parts,
     lessons: lessons
       .map((path) => (path.includes('/') ? path : `${name}/${path}`))
       .map((dir) => ({ ...readYaml<LessonOutline>(dir, 'lesson.yaml'), dir })),
   };
 }
 
-function renderCourse(name: string): string {
-  const { title, lessons } = readCourseOutline(name);
-  const rows = lessons.map(
-    (lesson, index) =>
-      `| ${index + 1} | \`${lesson.id}\` | [${lesson.title}](../../lessons/${lesson.dir}/lesson.md) | ${lesson.minutes} |`,
-  );
-  return `\
-## ${title} (\`${name}\`)
+const TABLE_HEAD = '| # | Lesson | Title | Minutes |\n|--:|---|---|--:|';
 
-| # | Lesson | Title | Minutes |
-|--:|---|---|--:|
-${rows.join('\n')}
-`;
+function renderCourse(name: string): string {
+  const { title, parts, lessons } = readCourseOutline(name);
+  const rows = lessons.flatMap((lesson, index) => {
+    const part = parts.find(({ from }) => from === lesson.id);
+    return [
+      ...(part === undefined ? [] : ['', `### ${part.title}`]),
+      ...(part === undefined && index > 0 ? [] : ['', TABLE_HEAD]),
+      `| ${index + 1} | \`${lesson.id}\` | [${lesson.title}](../../lessons/${lesson.dir}/lesson.md) | ${lesson.minutes} |`,
+    ];
+  });
+  return `## ${title} (\`${name}\`)\n${rows.join('\n')}\n`;
 }
 
 /** Returns the Markdown of docs/learners/lessons.md. */

@@ -44,7 +44,6 @@ export async function runColdStart(
       verdicts,
       overload,
       outage: null,
-      answers: {},
     };
     if (outcome.passed) return outcome;
     const logs = [...evidence.journals];

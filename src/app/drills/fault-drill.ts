@@ -1,5 +1,3 @@
-import { listActiveNodes } from '../../checks/active-node.ts';
-import { formatVerdict } from '../../checks/verdict.ts';
 import { explainOutage } from '../../cluster/outage/phases.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import type { Fault, FaultDrill, OutageSpec } from '../../course/model/lesson.ts';
@@ -17,7 +15,6 @@ import { halabCommand } from '../../util/halab-command.ts';
 import { scaleTimeout } from '../../util/timeouts.ts';
 import { evaluateOutage, hasReacted, pickClient } from './client.ts';
 import { describeFault, substituteActiveNode } from './describe-fault.ts';
-import { answerData, answerOutage, answerPlacement } from './measure-answers.ts';
 import { computeOutage, describeSampler, type Outage, toClientSpec } from './outage.ts';
 import type { DrillOutcome, StartState } from './result.ts';
 
@@ -53,7 +50,7 @@ export async function runFaultDrill(
       },
     );
   const { completed } = describeFault(fault);
-  return { fault: completed, ...judgeDrill(lab, drill, { ...start, client }, evidence) };
+  return { fault: completed, ...judgeDrill(lab.state.name, drill, client, evidence) };
 }
 
 function buildTrial(lab: Lab, drill: FaultDrill, fault: Fault, before: ClusterState): Trial {
@@ -163,34 +160,21 @@ function measureAround(
 }
 
 function judgeDrill(
-  { machines, state: { name: labName } }: Lab,
+  labName: string,
   drill: FaultDrill,
-  { active, client }: StartState & { readonly client: string },
+  client: string,
   evidence: Evidence,
 ): Omit<DrillOutcome, 'fault'> {
   const measured = measureOutage(drill, client, evidence);
   const judgement = judgeTrial(evidence, labName, measured ? [measured.verdict] : []);
   const [verdict] = judgement.measured;
   const outage = measured && verdict ? { ...measured, verdict } : null;
-  const expectations = evidence.steps.filter(({ step }) => step.type === 'expect');
-  const state = expectations[0]?.state;
-  const activeNodes =
-    drill.active && state ? listActiveNodes(drill.active, { state, machines }) : null;
-  const checked = expectations.flatMap(({ verdicts = [] }) => verdicts);
   return {
     passed: judgement.status === 'passed',
     status: judgement.status,
     outage,
     verdicts: judgement.verdicts,
     overload: judgement.overload,
-    answers: {
-      placement: answerPlacement(active, activeNodes),
-      outage: answerOutage(outage),
-      data: answerData(
-        [...drill.then, ...drill.after],
-        checked.map((found) => formatVerdict(found, labName)),
-      ),
-    },
   };
 }
 

@@ -4,7 +4,6 @@ import type { ClusterState } from '../../cluster/state.ts';
 import type { OutageBreakdown } from '../../util/events.ts';
 import type { JournalExcerpt } from '../lab/checkpoint-file.ts';
 import type { Outage } from './outage.ts';
-import type { MeasuredAnswers } from './predictions.ts';
 
 /** The state in which a drill starts. `active` is null if the drill needs no active node. */
 export interface StartState {
@@ -45,8 +44,6 @@ export interface DrillOutcome {
   readonly verdicts: readonly FormattedVerdict[];
   /** Says that the host's load has made a failure unknown. It is null otherwise. */
   readonly overload: string | null;
-  /** The measured answers to the questions of a prediction. */
-  readonly answers: MeasuredAnswers;
   /** Set if a cold-start trial has not passed. */
   readonly failure?: ColdStartFailure;
 }

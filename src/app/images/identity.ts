@@ -35,7 +35,7 @@ export type ImageTarget = LessonImageTarget | typeof newMachines;
 export const createEmptyLesson = (id: string, requires: readonly string[] = []): Lesson => ({
   ...{ id, title: id, requires, minutes: 1, machines: 2, start: null },
   ...{ entry: [], tasks: [], drills: [], takeaways: [], manPages: [] },
-  text: { intro: '', tasks: {}, drills: {}, debriefs: {}, summary: '' },
+  text: { intro: '', tasks: {}, drills: {}, taskDebriefs: {}, drillDebriefs: {}, summary: '' },
 });
 
 /** Returns the name of a lab's box, even if the lab has not been started yet. */

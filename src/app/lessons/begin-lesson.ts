@@ -1,15 +1,23 @@
-import type { FormattedVerdict } from '../../checks/verdict.ts';
-import type { Lesson } from '../../course/model/lesson.ts';
+import {
+  type FormattedVerdict,
+  failed,
+  formatVerdict,
+  type Verdict,
+} from '../../checks/verdict.ts';
+import type { Course, Lesson } from '../../course/model/lesson.ts';
 import { hasChangedMachinesLast } from '../../course/progress/challenge.ts';
+import { listConflictingLessons } from '../../course/progress/parts.ts';
 import {
   getLessonStatus,
   isTaskDone,
   markLessonEntered,
+  type Progress,
   selectLesson,
   unlocksDependents,
 } from '../../course/progress/progress.ts';
 import { isInspecting, readLab } from '../../lab/state/lab.ts';
 import { abortOn } from '../../trial/cluster-handle.ts';
+import { toProblem } from '../../trial/messages.ts';
 import { type CourseState, loadCourseState } from '../course/course-state.ts';
 import { endChallenge } from '../saved-work/challenge.ts';
 import {
@@ -62,11 +70,25 @@ export async function prepareLessonEntry(
     if (unlocksDependents(getLessonStatus(session.course, progress, lesson.id))) return [];
     await endChallenge(context);
   }
+  const conflict = describeConflict(session.course, progress, lesson);
+  if (conflict !== null) return [formatVerdict(conflict, context.labName)];
   // A lesson's tasks may undo its own preconditions, for example by putting a node in standby.
   const isResumed =
     lesson.tasks.some(({ id }) => isTaskDone(progress, lesson.id, id)) &&
     hasChangedMachinesLast(session.course, progress, lesson);
   return isResumed ? [] : findUnmetEntryChecks(session, lesson, context.signal);
+}
+
+/** Returns a failed verdict if an optional lesson would begin on the cluster of another lesson. */
+function describeConflict(course: Course, progress: Progress, lesson: Lesson): Verdict | null {
+  const workedOn = course.lessons.filter((other) =>
+    other.tasks.some(({ id }) => isTaskDone(progress, other.id, id)),
+  );
+  const other = listConflictingLessons(course, lesson, workedOn).at(-1);
+  if (other === undefined || getLessonStatus(course, progress, lesson.id) !== 'open') return null;
+  const expected = toProblem('The cluster has only what this optional lesson builds on');
+  const text = `You have also worked on "${other.title}". A reset sets up the right cluster, and keeps your progress.`;
+  return { ...failed(toProblem(text)), expected };
 }
 
 /**

@@ -233,6 +233,7 @@ export const messages = {
   lessons: 'Lessons',
   lessonNumber: (number: number, total: number): string => `Lesson ${number} of ${total}`,
   minutes: (count: number): string => `about ${count} minutes`,
+  shortMinutes: (count: number): string => `${count} min`,
   currentLesson: (title: string): string => `Your current lesson: ${title}`,
   goToCurrentLesson: 'Go to it',
   startLesson: 'Start this lesson',
@@ -240,7 +241,8 @@ export const messages = {
   startingLesson: 'Checking the machines …',
   lessonLocked: 'This lesson unlocks when you finish the earlier ones. You can read it now.',
   prerequisitesMissing:
-    'Some of the configuration that this lesson needs is missing on the machines. Add it in a terminal (the previous lesson shows how), or reset the lab to the start of this lesson.',
+    'The machines are not in the state that this lesson starts from. A reset sets them up for you. If only some configuration is missing, you can also add it in a terminal.',
+  tasks: 'Tasks',
   tasksDone: (doneCount: number, total: number): string => `${doneCount} of ${total} tasks done`,
   taskNumber: (number: number | null, total: number): string =>
     number === null ? 'Challenge' : `Task ${number} of ${total}`,
@@ -249,6 +251,9 @@ export const messages = {
     label: 'Show all commands',
     explanation: 'Tasks that state only a goal then count as solved by the solution.',
   },
+  flavourLabel: 'Cluster tool',
+  flavourQuestion:
+    'Which tool should the lessons show? pcs is usual on Red Hat and Debian, and crmsh on SUSE. You can switch at any time, at the top of the page.',
   challenge: {
     heading: 'Challenge',
     title: (title: string): string => `Challenge: ${title}`,
@@ -264,13 +269,12 @@ export const messages = {
     solved: 'You have solved the challenge. End it to restore the VMs and continue.',
   },
   prediction: {
-    title: 'Your prediction (optional)',
-    skip: 'No prediction',
-    question: 'Question',
+    title: (question: string): string => `Your prediction (optional): ${question}`,
     predicted: 'You predicted',
-    measured: 'Measured',
+    observed: 'Observed',
   },
   taskCurrent: 'current',
+  taskDebrief: 'Task done',
   liveChecks: 'Checks (updated live)',
   passedCount: (passedChecks: number, totalChecks: number): string =>
     `${passedChecks} of ${totalChecks} passed`,
@@ -282,7 +286,6 @@ export const messages = {
   hint: (left: number): string => (left === 0 ? 'No more hints' : `Hint (${left} left)`),
   hintTitle: (number: number): string => `Hint ${number}`,
   solution: 'Solution',
-  withFlavour: (toolName: string): string => `With ${toolName}`,
   confirmSolution: 'Show the solution?',
   confirmSolutionDetail:
     'You learn more if you solve the task yourself. The last hint gives most of the answer.',
@@ -300,7 +303,10 @@ export const messages = {
   drills: 'Drills',
   drillsIntro:
     'A drill injects a fault, measures the outage that a client sees, and then reverts the fault.',
-  drillsLocked: 'Drills unlock when all tasks are done.',
+  drillsLocked: 'These drills unlock when all tasks are done.',
+  postponeDrill: 'Run it later',
+  drillPostponed: (title: string): string =>
+    `To finish the lesson, run the drill "${title}" above.`,
   runDrill: 'Run the drill',
   runAgain: 'Run it again',
   drillPassed: (outageSeconds: number | null): string =>

@@ -50,9 +50,10 @@ export const selectUndoSteps = (task: Task, { by }: SolveMode): readonly UndoSte
  * The smoke test can solve tasks with their solutions (the default) or with the commands in their
  * hints. In hint mode, this function returns [], because the default mode builds the same cluster
  * and already runs the drills.
+ * @param task Selects the drills that follow this task, instead of those at the end of the lesson.
  */
-export const selectDrills = (lesson: Lesson, { by }: SolveMode): readonly Drill[] =>
-  by === 'hints' ? [] : lesson.drills;
+export const selectDrills = (lesson: Lesson, { by }: SolveMode, task?: Task): readonly Drill[] =>
+  by === 'hints' ? [] : lesson.drills.filter(({ follows }) => follows === task?.id);
 
 /**
  * Lists the names of the test cases that the smoke test runs for a lesson, in order.
@@ -62,7 +63,10 @@ export const selectDrills = (lesson: Lesson, { by }: SolveMode): readonly Drill[
  */
 export const listTestCases = (lesson: Lesson, mode: SolveMode): readonly string[] => [
   caseNames.entry,
-  ...lesson.tasks.flatMap((task) => listTaskCases(task, mode)),
+  ...lesson.tasks.flatMap((task) => [
+    ...listTaskCases(task, mode),
+    ...selectDrills(lesson, mode, task).map(({ id }) => caseNames.drill(id)),
+  ]),
   ...selectDrills(lesson, mode).map(({ id }) => caseNames.drill(id)),
   ...(lesson.challenge === undefined
     ? []

@@ -2,6 +2,7 @@ import type { CheckSpec } from '../../checks/index.ts';
 import { isPassed } from '../../checks/verdict.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import type { Drill, Lesson, Task } from '../../course/model/lesson.ts';
+import { listConflictingLessons } from '../../course/progress/parts.ts';
 import { getPrerequisites } from '../../course/progress/progress.ts';
 import { abortOn } from '../../trial/cluster-handle.ts';
 import type { Emit } from '../../util/events.ts';
@@ -77,6 +78,8 @@ export async function runLessons(
   let solved: string[] | null = null;
   for (const lesson of lessons) {
     const runCase = createCaseRunner(lesson.id, { ...options, onResult });
+    const workedOn = session.course.lessons.filter(({ id }) => solved?.includes(id));
+    if (listConflictingLessons(session.course, lesson, workedOn).length > 0) solved = null;
     const prepared = await reachLessonStart(session, lesson, solved, options, runCase);
     session = prepared ?? session;
     if (prepared !== null && (await runLesson(session, lesson, options, runCase))) {
@@ -162,15 +165,19 @@ async function runLesson(
     if (!isSolved || !hasUndoSteps) return isSolved;
     return runUndoSteps(session, task, { emit, nextChecks, runCase, signal });
   };
+  /** Returns false if a drill has failed, which may have left the cluster broken. */
+  const testDrills = async (task?: Task): Promise<boolean> => {
+    const results: boolean[] = [];
+    for (const drill of selectDrills(lesson, options, task))
+      results.push(
+        await runCase(caseNames.drill(drill.id), () => runDrillCase(session, drill, options)),
+      );
+    return results.every(Boolean);
+  };
   for (const [index, task] of lesson.tasks.entries())
-    if (!(await testTask(task, lesson.tasks[index + 1]?.checks))) return false;
-  const drillResults: boolean[] = [];
-  for (const drill of selectDrills(lesson, options))
-    drillResults.push(
-      await runCase(caseNames.drill(drill.id), () => runDrillCase(session, drill, options)),
-    );
-  // A failed drill may have left the cluster broken.
-  if (!drillResults.every(Boolean)) return false;
+    if (!(await testTask(task, lesson.tasks[index + 1]?.checks)) || !(await testDrills(task)))
+      return false;
+  if (!(await testDrills())) return false;
   const { challenge } = lesson;
   if (challenge === undefined) return true;
   const pass = (): Outcome => ({ passed: true, detail: '' });

@@ -1,13 +1,15 @@
 import { openCourseState } from '../../app/course/course-state.ts';
 import { checkSelectedTask } from '../../app/lessons/tasks.ts';
 import { isChallenge } from '../../course/model/challenge.ts';
+import { getFlavour } from '../../course/progress/progress.ts';
 import { ExitCode } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printJson, printText } from '../context.ts';
 import { createInterruptSignal } from '../interrupt.ts';
+import { getDebrief, renderDebriefs } from '../terminal/render/lesson.ts';
 import { renderCommonMistakes, renderVerdicts } from '../terminal/render/verdicts.ts';
 import { withProgress } from '../with-progress.ts';
-import { printLessonEnd } from './learn.ts';
+import { printDetailCommand, printLessonEnd } from './learn.ts';
 
 /**
  * Evaluates a task's checks on the VMs, to find out whether the learner has completed the task.
@@ -41,9 +43,15 @@ export async function runCheckCommand(
       ? 'The challenge is solved. To restore the VMs and continue'
       : 'The task is done. To see the next step';
     print('');
-    if (finishesLesson) printLessonEnd(labName, await openCourseState(labName), lesson);
-    else if (result.passed) printText(`${done}: ${halabCommand(labName, 'learn')}`);
-    else printText(`The task is not done yet. For a hint: ${halabCommand(labName, 'hint')}`);
+    const courseState = await openCourseState(labName);
+    const flavour = getFlavour(courseState.progress());
+    for (const text of renderDebriefs(lesson, result.passed ? [task] : [], flavour))
+      print(`${text}\n`);
+    if (finishesLesson) printLessonEnd(labName, courseState, lesson);
+    else if (result.passed) {
+      printDetailCommand(labName, lesson, getDebrief(lesson, task).markdown);
+      printText(`${done}: ${halabCommand(labName, 'learn')}`);
+    } else printText(`The task is not done yet. For a hint: ${halabCommand(labName, 'hint')}`);
   }
   return result.passed ? ExitCode.success : ExitCode.failed;
 }

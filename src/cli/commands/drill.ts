@@ -9,7 +9,7 @@ import { drawOutage } from '../../app/live/drill-timeline.ts';
 import { endInspection, startInspection } from '../../app/saved-work/inspection.ts';
 import type { Drill } from '../../course/model/lesson.ts';
 import { assertLessonStarted, pickDrill, pickLesson } from '../../course/progress/pick.ts';
-import { getLessonStatus, getPendingDrills } from '../../course/progress/progress.ts';
+import { getFlavour, getLessonStatus, getPendingDrills } from '../../course/progress/progress.ts';
 import { readLab } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -54,8 +54,8 @@ export async function runDrillCommand(
   if (options.timeline !== undefined) prepareTimelineFile(drill, options.timeline);
   const isPending = getPendingDrills(lesson, progress).includes(drill);
   const mayAsk = isInteractive() && !global.yes && !options.json && isPending;
-  if (mayAsk) print(renderDrillIntroduction(lesson, drill));
-  const prediction = mayAsk ? await promptPrediction(drill) : {};
+  if (mayAsk) print(renderDrillIntroduction(lesson, drill, getFlavour(progress)));
+  const prediction = mayAsk ? await promptPrediction(drill) : null;
   const signal = createInterruptSignal();
   const result = await withProgress({ labName, json: options.json }, (emit) =>
     runAndRecordDrill({ labName, emit }, lesson, drill, signal),
@@ -66,8 +66,8 @@ export async function runDrillCommand(
     print(
       [
         renderDrill(result),
-        ...renderPrediction(prediction, result),
-        ...renderDebriefs(lesson, result.passed ? [drill] : []),
+        ...renderPrediction(drill, prediction, result),
+        ...renderDebriefs(lesson, result.passed ? [drill] : [], getFlavour(progress)),
       ].join('\n\n'),
     );
     if (result.passed && isPending) {

@@ -1,5 +1,6 @@
 import { openCourseState, revealNextHint } from '../../app/course/course-state.ts';
 import { pickLesson, pickTask } from '../../course/progress/pick.ts';
+import { getFlavour } from '../../course/progress/progress.ts';
 import { readLab } from '../../lab/state/lab.ts';
 import { type GlobalOptions, getLabName, print } from '../context.ts';
 import { renderHint } from '../terminal/render/lesson.ts';
@@ -19,5 +20,5 @@ export async function runHintCommand(
   const progress = courseState.progress();
   const lesson = pickLesson(labName, courseState.course, progress, undefined);
   const task = pickTask(labName, lesson, progress, taskId);
-  print(renderHint(task, revealNextHint(courseState, lesson, task)));
+  print(renderHint(task, revealNextHint(courseState, lesson, task), getFlavour(progress)));
 }

@@ -5,14 +5,18 @@ import type { Lesson } from '../../course/model/lesson.ts';
 import { canStartChallenge } from '../../course/progress/challenge.ts';
 import { pickLesson } from '../../course/progress/pick.ts';
 import {
+  findDueDrill,
   getCurrentLesson,
   getCurrentTask,
+  getFlavour,
   getLessonStatus,
   getPendingDrills,
   isTaskDone,
   type Progress,
 } from '../../course/progress/progress.ts';
+import { getText } from '../../course/progress/reached-texts.ts';
 import { isWalkedThrough, markTaskShown } from '../../course/progress/walk-through.ts';
+import { dependsOnFlavour, splitDetail } from '../../course/text/layers.ts';
 import { formatLoginCommand, labExists, readLab, readLabOrStub } from '../../lab/state/lab.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printText } from '../context.ts';
@@ -20,6 +24,7 @@ import {
   renderChallengeOffer,
   renderDebriefs,
   renderDrillIntroduction,
+  renderGoalReminder,
   renderLesson,
   renderLessonEnd,
   renderTask,
@@ -46,7 +51,7 @@ export async function runLearnCommand(
   ) {
     printText(`You are in the lesson "${lesson.title}".`);
     printText(`Read its introduction: ${halabCommand(labName, `learn ${lesson.id}`)}`);
-  } else print(renderLesson(courseState.course, lesson, labName));
+  } else print(renderLesson(courseState.course, lesson, labName, getFlavour(progress)));
   print('');
   if (getLessonStatus(courseState.course, progress, lesson.id) === 'skipped') {
     printText('You skipped this lesson, and the VMs already have its solution.');
@@ -98,29 +103,47 @@ async function beginAndPrintNextStep(
  */
 export function printNextStep(labName: string, courseState: CourseState, lesson: Lesson): void {
   const progress = courseState.progress();
+  const flavour = getFlavour(progress);
+  const dueDrill = findDueDrill(lesson, progress);
   const task = getCurrentTask(lesson, progress);
-  const [drill] = getPendingDrills(lesson, progress);
-  if (task !== null) {
+  const drill = dueDrill ?? getPendingDrills(lesson, progress)[0];
+  if (task !== null && dueDrill === undefined) {
     const shown = courseState.update((latest) => markTaskShown(latest, lesson, task));
-    print(`${renderTask(lesson, task, isWalkedThrough(shown, lesson, task))}\n`);
+    const text = renderTask(lesson, task, isWalkedThrough(shown, lesson, task), flavour);
+    const reminder = renderGoalReminder(lesson, task, flavour, text, COMMAND_ROWS);
+    print(reminder === '' ? `${text}\n` : `${text}\n\n${reminder}\n`);
     printText(`Log in to a VM: ${formatLoginCommand(readLabOrStub(labName))}`);
     printText(`Check your work: ${halabCommand(labName, 'check')}`);
     printText(`Get a hint: ${halabCommand(labName, 'hint')}`);
+    const markdown = getText(lesson.text.tasks, task.id);
+    printDetailCommand(labName, lesson, markdown);
+    if (progress.flavour === undefined && dependsOnFlavour(markdown))
+      printText(`Use crmsh instead of pcs: ${halabCommand(labName, 'flavour crmsh')}`);
     if (isChallenge(task)) print(`End the challenge: ${halabCommand(labName, 'challenge end')}`);
   } else if (drill !== undefined) {
-    print(`${renderDrillIntroduction(lesson, drill)}\n`);
+    print(`${renderDrillIntroduction(lesson, drill, flavour)}\n`);
     printText(`Run the drill: ${halabCommand(labName, 'drill')}`);
   } else {
-    for (const debrief of renderDebriefs(lesson, lesson.drills)) print(`${debrief}\n`);
+    for (const debrief of renderDebriefs(lesson, lesson.drills, flavour)) print(`${debrief}\n`);
     printLessonEnd(labName, courseState, lesson);
   }
+}
+
+/** The most rows that follow a task: an empty line, the suggested commands and the prompt. */
+const COMMAND_ROWS = 7;
+
+/** Prints the command that shows a text's "More detail", if the text has one. */
+export function printDetailCommand(labName: string, lesson: Lesson, markdown: string): void {
+  if (splitDetail(markdown).detail !== '')
+    printText(`More detail: ${halabCommand(labName, `detail ${lesson.id}`)}`);
 }
 
 /** Prints a finished lesson's summary, and the commands for its challenge and the next lesson. */
 export function printLessonEnd(labName: string, courseState: CourseState, lesson: Lesson): void {
   const { course } = courseState;
   const progress = courseState.progress();
-  print(renderLessonEnd(lesson));
+  print(renderLessonEnd(course, progress, lesson));
+  printDetailCommand(labName, lesson, lesson.text.summary);
   if (progress.challenge !== undefined) return;
   const hasChallenge = canStartChallenge(course, progress, lesson);
   if (hasChallenge) {

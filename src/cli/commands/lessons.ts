@@ -1,5 +1,6 @@
 import { openCourseState } from '../../app/course/course-state.ts';
 import { countSolved, getChallengeResult } from '../../course/progress/help.ts';
+import { findPart } from '../../course/progress/parts.ts';
 import { getLessonStatus } from '../../course/progress/progress.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printActiveFaults, printJson } from '../context.ts';
@@ -19,6 +20,7 @@ export async function runLessonsCommand(
       course.lessons.map((lesson) => ({
         id: lesson.id,
         title: lesson.title,
+        part: findPart(course, lesson)?.title || null,
         minutes: lesson.minutes,
         status: getLessonStatus(course, progress, lesson.id),
         tasks: lesson.tasks.map((task) => task.id),

@@ -1,7 +1,7 @@
 import { openCourseState } from '../../app/course/course-state.ts';
 import type { Flavour } from '../../course/model/flavours.ts';
 import { assertLessonStarted, pickLesson, pickTask } from '../../course/progress/pick.ts';
-import { markSolutionShown } from '../../course/progress/progress.ts';
+import { getFlavour, markSolutionShown } from '../../course/progress/progress.ts';
 import { labExists } from '../../lab/state/lab.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { type GlobalOptions, getLabName, print, printText } from '../context.ts';
@@ -14,9 +14,9 @@ export async function runSolutionCommand(
   options: { flavour?: Flavour; run: boolean },
 ): Promise<void> {
   const labName = getLabName(global);
-  const flavour = options.flavour ?? 'pcs';
   const courseState = await openCourseState(labName);
   const progress = courseState.progress();
+  const flavour = options.flavour ?? getFlavour(progress);
   const lesson = pickLesson(labName, courseState.course, progress, undefined);
   const task = pickTask(labName, lesson, progress, taskId);
   if (options.run) assertLessonStarted(labName, courseState.course, progress, lesson);

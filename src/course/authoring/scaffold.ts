@@ -172,11 +172,9 @@ manPages: ["crm_mon(8)"]
 const lessonTextTemplate = `TODO: why the reader needs this, with a diagram.
 
 <!-- task: first -->
-## TODO
-
-TODO: the idea, then the command.
-
 **Your task:** TODO.
+
+TODO: what the reader needs to know to reach this goal.
 
 <!-- example -->
 On every node:
@@ -186,7 +184,11 @@ $ echo TODO | sudo tee /etc/TODO
 \`\`\`
 <!-- end -->
 
+<!-- debrief -->
+TODO: what the result means, for the reader whose check has passed.
+
 <!-- summary -->
+<!-- detail -->
 ## In production
 
 - TODO: a checklist of what a real cluster needs beyond this lesson.

@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import type { LabVariables } from '../../lab/state/variables.ts';
 import { lessonsDir } from '../../util/paths.ts';
-import { LESSON_FORMAT, textSchema } from '../model/lesson.ts';
+import { type Course, LESSON_FORMAT, textSchema } from '../model/lesson.ts';
 import { formatSuggestion } from '../model/suggest.ts';
+import { getPrerequisites } from '../progress/progress.ts';
 import {
   type Diagnostic,
   LessonError,
@@ -45,6 +46,14 @@ const glossarySchema = z.strictObject({
     .optional(),
   terms: z.array(entrySchema),
 });
+
+const halabGlossarySchema = z.object({ terms: z.array(entrySchema.omit({ lesson: true })) });
+
+/** Loads the terms of halab itself, such as "drill". Their `lesson` is ''. */
+export function loadHalabTerms(variables: LabVariables): GlossaryEntry[] {
+  const yaml = new YamlFile(join(lessonsDir, 'glossary.yaml'), variables, { diagnostics: [] });
+  return halabGlossarySchema.parse(yaml.data).terms.map((entry) => ({ ...entry, lesson: '' }));
+}
 
 /** A lesson's Markdown source, with a reporter for problems in that file. */
 export interface LessonSource {
@@ -126,52 +135,54 @@ function loadSharedEntries(
 }
 
 /**
- * Validates a course's glossary.yaml. Also adds a diagnostic if a lesson uses a glossary term
- * before the course has explained that term.
+ * Validates a course's glossary.yaml. Also adds a diagnostic if a lesson uses a glossary term that
+ * neither it nor one of its prerequisites has explained. Text under "More detail" is exempt, and
+ * does not count as an explanation for other text.
+ * @param course Undefined if the course could not be loaded.
  */
 export function lintGlossary(
   dir: string,
   lessons: readonly LessonSource[],
+  course: Course | undefined,
   variables: LabVariables,
   diagnostics: Diagnostic[],
 ): void {
   const ids = lessons.map(({ id }) => id);
   const { yaml, entries } = readGlossary(dir, ids, variables, diagnostics);
-  const texts = lessons.map((lesson) => ({ ...lesson, prose: maskNonProse(lesson.markdown) }));
+  const texts = lessons.map((source) => {
+    const main = maskDetail(source.markdown);
+    const lesson = course?.lessons.find(({ id }) => id === source.id);
+    const required = course && lesson && getPrerequisites(course, lesson).map(({ id }) => id);
+    return { ...source, main, prose: maskNonProse(main), required };
+  });
   for (const [index, entry] of entries.entries()) {
     const pattern = buildTermPattern(entry);
-    const earlyUsePattern = entry.ambiguous ? /(?!)/ : pattern;
-    const lessonIndex = texts.findIndex(({ id }) => id === entry.lesson);
-    for (const { markdown, prose, report } of texts.slice(0, Math.max(0, lessonIndex))) {
-      const offset = prose.search(earlyUsePattern);
-      if (offset >= 0)
-        report(
-          describeEarlyUse(entry, `the lesson "${entry.lesson}"`),
-          ...toLineAndColumn(markdown, offset),
-        );
-    }
-    const lesson = texts[lessonIndex];
-    if (lesson === undefined) continue;
-    const { markdown, prose, report } = lesson;
-    const explanationOffset = findExplanation(markdown, pattern);
-    if (explanationOffset < 0) {
+    const source = texts.find(({ id }) => id === entry.lesson);
+    if (source !== undefined && findExplanation(source.markdown, pattern) < 0)
       yaml?.report(
         ['terms', index, 'lesson'],
         `the lesson "${entry.lesson}" does not explain "${entry.term}"; expected the term in bold in that lesson`,
       );
-      continue;
-    }
-    const offset = prose.search(earlyUsePattern);
-    if (offset >= 0 && offset < findParagraphStart(markdown, explanationOffset))
+    if (entry.ambiguous) continue;
+    const offsets = new Map(texts.map(({ id, main }) => [id, findExplanation(main, pattern)]));
+    for (const { id, main, prose, required, report } of texts) {
+      if (required?.some((other) => (offsets.get(other) ?? -1) >= 0) !== false) continue;
+      const [use, explanation = -1] = [prose.search(pattern), offsets.get(id)];
+      if (use < 0 || (explanation >= 0 && use >= findParagraphStart(main, explanation))) continue;
       report(
-        describeEarlyUse(entry, `line ${toLineAndColumn(markdown, explanationOffset)[0]}`),
-        ...toLineAndColumn(markdown, offset),
+        `"${entry.term}" is used here, but no earlier text of this lesson or of a lesson that it requires explains it; explain it in bold or rephrase`,
+        ...toLineAndColumn(main, use),
       );
+    }
   }
 }
 
-const describeEarlyUse = ({ term }: GlossaryEntry, where: string): string =>
-  `"${term}" is used here but not explained until ${where}; explain it first or rephrase`;
+/** Replaces the text under "More detail" in a lesson.md with spaces. */
+const maskDetail = (markdown: string): string =>
+  markdown.replace(
+    /^<!-- detail -->$[\s\S]*?(?=^<!-- (?:task|drill|debrief|challenge|summary)\b|$(?![\s\S]))/gm,
+    (detail) => detail.replace(/[^\n]/g, ' '),
+  );
 
 /**
  * Builds a regular expression that matches a glossary term or any of its aliases. It matches only

@@ -44,7 +44,7 @@ import {
   reportTooLittleMemory,
   reportUnknownLinks,
 } from './lint/lesson-machines.ts';
-import { reportWideLines } from './lint/prose.ts';
+import { reportUnlayeredTasks, reportWideLines } from './lint/prose.ts';
 import {
   getField,
   getIds,
@@ -52,6 +52,7 @@ import {
   reportDuplicateIds,
   reportIdMismatch,
   reportInvalidHints,
+  reportInvalidParts,
   reportInvalidRequires,
   reportInvalidStart,
   reportLargerPrerequisites,
@@ -105,7 +106,12 @@ export function lintCourse(dir: string): Diagnostic[] {
   const lessonDirs: LessonDirs = results[0]?.lessonDirs ?? new Map();
   const diagnostics = [
     ...results.flatMap((result) => result.diagnostics),
-    ...lintLessonProse(dir, lessonDirs, variables),
+    ...lintLessonProse(
+      dir,
+      lessonDirs,
+      variables,
+      results.flatMap(({ course }) => course ?? []),
+    ),
     ...readAllVariants({
       courseDir: dir,
       topology,
@@ -123,13 +129,15 @@ export function lintCourse(dir: string): Diagnostic[] {
 }
 
 /**
- * Lints the lesson.md files and the glossary of a course for readability problems: overlong lines,
- * and terms that are used before they are explained. These problems do not prevent loading.
+ * Lints the lesson.md files and the glossary of a course for readability problems: overlong lines
+ * and tasks, and terms that are used before they are explained. They do not prevent loading.
+ * @param variants The course as it is loaded for each size of lab.
  */
 function lintLessonProse(
   dir: string,
   lessonDirs: LessonDirs,
   variables: LabVariables,
+  variants: readonly Course[],
 ): Diagnostic[] {
   const diagnostics: Diagnostic[] = [];
   const expandLine = (line: string): string =>
@@ -140,8 +148,12 @@ function lintLessonProse(
     const markdown = readText(path, () => undefined);
     return markdown === null ? [] : [{ id, markdown, report: createReporter(path, diagnostics) }];
   });
-  for (const { markdown, report } of texts) reportWideLines(markdown, expandLine, report);
-  lintGlossary(dir, texts, variables, diagnostics);
+  for (const { id, markdown, report } of texts) {
+    reportWideLines(markdown, expandLine, report);
+    for (const lesson of variants.flatMap(({ lessons }) => lessons))
+      if (lesson.id === id) reportUnlayeredTasks(markdown, lesson.text, report);
+  }
+  lintGlossary(dir, texts, variants[0], variables, diagnostics);
   return diagnostics;
 }
 
@@ -195,6 +207,7 @@ function readCourse(
       );
     }
   }
+  reportInvalidParts(yaml, courseFile?.parts ?? [], ids);
   const validLessons: Lesson[] = [];
   for (const name of lessonDirs.keys()) {
     const lesson = readLesson(
@@ -212,6 +225,7 @@ function readCourse(
       title: courseFile.title,
       machineCount: lab.machines.length,
       lessons: validLessons,
+      parts: courseFile.parts,
     },
     lessonDirs,
     diagnostics,

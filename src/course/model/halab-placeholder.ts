@@ -10,6 +10,7 @@ const labIndependentArgs = new Set([
   'courses',
   'help',
   'image',
+  'incident',
   'install-cli',
   'lesson',
   'smoke',
@@ -44,7 +45,8 @@ export function expandHalabInCourse(course: Course, labName: string): Course {
       intro: expand(lesson.text.intro),
       tasks: expandValues(lesson.text.tasks),
       drills: expandValues(lesson.text.drills),
-      debriefs: expandValues(lesson.text.debriefs),
+      taskDebriefs: expandValues(lesson.text.taskDebriefs),
+      drillDebriefs: expandValues(lesson.text.drillDebriefs),
       summary: expand(lesson.text.summary),
     },
   }));

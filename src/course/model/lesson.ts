@@ -141,10 +141,22 @@ const outageSchema = z
     'expected minSeconds to be less than maxSeconds',
   );
 
+const questionSchema = z
+  .strictObject({ text, choices: z.array(text).min(2).max(5), answer: text })
+  .refine(({ choices, answer }) => choices.includes(answer), {
+    path: ['answer'],
+    message: 'expected one of the choices',
+  });
+
+/** What the learner predicts before a drill. The drill's checks must prove the answer. */
+export type Question = z.infer<typeof questionSchema>;
+
 const drillSchema = z
   .strictObject({
     id: id.refine((name) => name !== COLD_START_ID, `the id "${COLD_START_ID}" is reserved`),
     title: text,
+    follows: id.optional(),
+    question: questionSchema.optional(),
     fault: faultSchema,
     active: activeNodeSchema.optional(),
     outage: outageSchema.optional(),
@@ -268,6 +280,18 @@ export const isLessonReference = (text: string): boolean => lessonReference.safe
 export const parseLessonId = (reference: string): string =>
   reference.slice(reference.indexOf('/') + 1);
 
+const partSchema = z.strictObject({
+  title: text,
+  /** The id of the part's first lesson. The part ends where the next one starts. */
+  from: id,
+  /** If true, the lessons do not continue from each other. See `listConflictingLessons`. */
+  optional: z.boolean().default(false),
+  /** Markdown that says what the learner has built at the end of the part. */
+  summary: z.string().trim().default(''),
+});
+
+export type Part = z.infer<typeof partSchema>;
+
 /** The schema of course.yaml. */
 export const courseSchema = z.strictObject({
   format: z.literal(LESSON_FORMAT),
@@ -282,6 +306,7 @@ export const courseSchema = z.strictObject({
     .optional(),
   topology: z.optional(topologySchema),
   lessons: z.array(lessonReference).min(1),
+  parts: z.array(partSchema).default([]),
 });
 
 export interface Course {
@@ -294,6 +319,8 @@ export interface Course {
   /** The memory of the smallest node in MiB. Undefined if the course was loaded without a lab. */
   readonly memory?: number | undefined;
   readonly lessons: readonly Lesson[];
+  /** Use `listParts` to get the lessons of each part. */
+  readonly parts?: readonly Part[];
 }
 
 /**
@@ -322,15 +349,17 @@ export interface Lesson {
   readonly text: LessonText;
 }
 
-/** The sections of lesson.md, as Markdown. */
+/** The sections of lesson.md, as Markdown with the markers of `course/text/layers.ts`. */
 export interface LessonText {
   readonly intro: string;
   /** The text of each task and of the challenge, by task id. See `selectSolutionSections`. */
   readonly tasks: Readonly<Record<string, string>>;
+  /** The text that halab shows only after a task has passed, by task id. */
+  readonly taskDebriefs: Readonly<Record<string, string>>;
   /** The text of each drill that has one, by drill id. */
   readonly drills: Readonly<Record<string, string>>;
   /** The text that halab shows only after a drill has run, by drill id. */
-  readonly debriefs: Readonly<Record<string, string>>;
+  readonly drillDebriefs: Readonly<Record<string, string>>;
   /** The text that halab shows when the lesson is finished, or '' if the lesson has none. */
   readonly summary: string;
 }
@@ -404,6 +433,9 @@ export interface ColdStartTrial
 export interface FaultDrill {
   readonly id: string;
   readonly title: string;
+  /** The task after which halab offers the drill. By default, drills follow the last task. */
+  readonly follows?: string | undefined;
+  readonly question?: Question | undefined;
   readonly fault: Fault;
   /** The resource or address whose location defines the active node. */
   readonly active?: z.infer<typeof activeNodeSchema> | undefined;

@@ -6,6 +6,7 @@ import type { Course, Drill, Lesson, Task } from '../model/lesson.ts';
 import { appendSuggestion } from '../model/suggest.ts';
 import {
   describeLabShortfall,
+  findDueDrill,
   fitsLab,
   getCurrentLesson,
   getCurrentTask,
@@ -163,7 +164,9 @@ export function pickDrill(
 ): Drill {
   const drill =
     name === undefined
-      ? (getPendingDrills(lesson, progress)[0] ?? lesson.drills[0])
+      ? (findDueDrill(lesson, progress) ??
+        getPendingDrills(lesson, progress)[0] ??
+        lesson.drills[0])
       : lesson.drills.find(({ id }) => id === name);
   if (drill !== undefined) return drill;
   if (lesson.drills.length === 0)

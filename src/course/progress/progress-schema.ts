@@ -1,5 +1,6 @@
 import * as z from 'zod/mini';
 import { OUTAGE_PHASES } from '../../util/events.ts';
+import { flavours } from '../model/flavours.ts';
 
 const format = 1;
 const time = z.iso.datetime();
@@ -28,6 +29,8 @@ const progressSchema = z.object({
   chosen: z.nullable(z.string()),
   /** True if tasks that state only a goal are shown with their commands. */
   isWalkThrough: z.optional(z.boolean()),
+  /** The tool whose commands the lessons show. It is absent until the learner has chosen one. */
+  flavour: z.optional(z.enum(flavours)),
   /** True if the challenge that started last has been solved. */
   isChallengeSolved: z.optional(z.boolean()),
   lessons: z.record(

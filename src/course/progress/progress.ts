@@ -1,5 +1,6 @@
 import { CHALLENGE_ID } from '../model/challenge.ts';
 import { COLD_START_ID } from '../model/cold-start.ts';
+import type { Flavour } from '../model/flavours.ts';
 import type { Course, Drill, Lesson, Task } from '../model/lesson.ts';
 import type { Progress, SavedTimeline } from './progress-schema.ts';
 
@@ -152,6 +153,18 @@ export const getPendingDrills = (lesson: Lesson, progress: Progress): Drill[] =>
   lesson.drills.filter(
     ({ id }) => !Object.hasOwn(getLessonProgress(progress, lesson.id).drills, id),
   );
+
+/** Returns a pending drill that follows the last finished task, while later tasks remain. */
+export function findDueDrill(lesson: Lesson, progress: Progress): Drill | undefined {
+  const nextIndex = lesson.tasks.findIndex(({ id }) => !isTaskDone(progress, lesson.id, id));
+  const previous = lesson.tasks[nextIndex - 1];
+  return (
+    previous && getPendingDrills(lesson, progress).find(({ follows }) => follows === previous.id)
+  );
+}
+
+/** Returns the tool whose commands the learner sees. */
+export const getFlavour = ({ flavour }: Progress): Flavour => flavour ?? 'pcs';
 
 /** Returns the open challenge or the first unfinished task of a lesson, or null if it has neither. */
 export function getCurrentTask(lesson: Lesson, progress: Progress): Task | null {

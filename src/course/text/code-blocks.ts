@@ -1,5 +1,4 @@
 import type { Topology } from '../../lab/state/topology.ts';
-import { type Flavour, flavours } from '../model/flavours.ts';
 import { formatSuggestion } from '../model/suggest.ts';
 
 /** Matches a line with a shell prompt, and captures the machine name (if any) and the command. */
@@ -12,8 +11,6 @@ export const shellPrompt = /^([a-z][a-z0-9-]*|)\$ ([\s\S]*)$/;
 export interface BlockMarkers {
   /** The machines on which the block's commands run, whatever their prompts say. */
   readonly on?: string;
-  /** Restricts the block to users of one tool. Commands of pcs and crm need no such marker. */
-  readonly flavour?: Flavour | 'both';
   /** The block is the new content of the file at this path. */
   readonly write?: string;
   /** The block is appended to the file at this path. */
@@ -30,7 +27,6 @@ type MarkerValues = Readonly<Record<keyof BlockMarkers, readonly string[] | 'pat
 /** The values that are valid in some course. `findMarkerErrors` narrows them to one topology. */
 const markerValues: MarkerValues = {
   on: 'name',
-  flavour: [...flavours, 'both'],
   write: 'path',
   append: 'path',
   active: 'name',

@@ -1,5 +1,6 @@
 import { type Flavour, flavours } from '../model/flavours.ts';
 import { type BlockMarkers, type CodeBlock, parseMarkdown, shellPrompt } from './code-blocks.ts';
+import { selectFlavour } from './layers.ts';
 
 /** A command that a lesson or hint tells the learner to run. */
 export interface LessonCommand {
@@ -9,8 +10,6 @@ export interface LessonCommand {
   readonly input: string | null;
   /** The lines that the lesson prints below the command. */
   readonly expectedOutput: readonly string[];
-  /** The tool whose users run this command, or null if everyone does. */
-  readonly flavour: Flavour | null;
   /** The command is repeated until its output matches this extended regex. */
   readonly until?: string;
 }
@@ -48,9 +47,7 @@ export function extractCommands(markdown: string, { includeInline = false } = {}
       commands = replaceEditorCommand(commands, part);
     }
   }
-  return commands.map((command) =>
-    isFileCreatedByPcs(command, commands) ? { ...command, flavour: 'crmsh' } : command,
-  );
+  return commands;
 }
 
 /**
@@ -58,21 +55,11 @@ export function extractCommands(markdown: string, { includeInline = false } = {}
  * hint. Commands that are meant only for the other tool are left out.
  */
 export const extractCommandsForFlavour = (markdown: string, flavour: Flavour): LessonCommand[] =>
-  extractCommands(markdown).filter(
-    (command) => command.flavour === null || command.flavour === flavour,
-  );
+  extractCommands(selectFlavour(markdown, flavour));
 
-/**
- * Lists the cluster tools (pcs, crmsh) for which a lesson or hint gives no commands. For example,
- * the result is ['crmsh'] if the Markdown has pcs commands but no crmsh commands. The result is []
- * if the Markdown has only general commands, such as `systemctl`. Both tools are listed if the
- * Markdown has no commands at all.
- */
-export function findFlavoursWithoutCommands(markdown: string): Flavour[] {
-  const commands = extractCommands(markdown);
-  const tools = new Set(commands.flatMap(({ flavour }) => flavour ?? []));
-  return flavours.filter((tool) => commands.length === 0 || (tools.size > 0 && !tools.has(tool)));
-}
+/** Lists the cluster tools whose users find no command in a text. */
+export const findFlavoursWithoutCommands = (markdown: string): Flavour[] =>
+  flavours.filter((flavour) => extractCommandsForFlavour(markdown, flavour).length === 0);
 
 /**
  * Returns the node on which a lesson's text assumes the clustered service to run, or undefined. An
@@ -82,32 +69,6 @@ export const findAssumedActiveNode = (markdown: string): string | undefined =>
   parseMarkdown(markdown).flatMap((part) =>
     typeof part === 'string' ? [] : (part.markers.active ?? []),
   )[0];
-
-/**
- * Returns whether a lesson command writes a file (with `sudo tee PATH`) that pcs creates by itself.
- * pcs refuses to overwrite such a file, so pcs users must skip the command. The function assumes
- * that pcs creates the file if a pcs command in `commands` contains the text `=PATH`.
- */
-function isFileCreatedByPcs(
-  { command }: LessonCommand,
-  commands: readonly LessonCommand[],
-): boolean {
-  const [, path] = /^sudo tee (?:-a )?(\S+) > \/dev\/null$/.exec(command) ?? [];
-  return (
-    path !== undefined &&
-    commands.some((other) => other.flavour === 'pcs' && other.command.includes(`=${path}`))
-  );
-}
-
-/**
- * Returns the cluster tool that a shell command invokes: 'pcs' for `sudo pcs …`, 'crmsh' for `sudo
- * crm …`, and null for any other command.
- */
-function detectFlavour(command: string): Flavour | null {
-  const [program] = /(?<=^sudo (?:-\S+ )*)(pcs|crm)\b/.exec(command) ?? [];
-  if (program === undefined) return null;
-  return program === 'pcs' ? 'pcs' : 'crmsh';
-}
 
 /**
  * Parses a code block that shows a terminal session. Each line with a shell prompt (`node1$ …`)
@@ -128,8 +89,6 @@ function parseShellSession({ lines, markers }: CodeBlock): LessonCommand[] {
         command,
         input: null,
         expectedOutput: [],
-        flavour:
-          markers.flavour === 'both' ? null : (detectFlavour(command) ?? markers.flavour ?? null),
       });
     } else if (last === undefined) continue;
     else if (crmInput !== undefined) last.input = `${last.input ?? ''}${crmInput}\n`;
@@ -224,7 +183,6 @@ function buildWriteFileCommand(
     command: `sudo tee ${markers.write ?? `-a ${markers.append}`} > /dev/null`,
     input: `${lines.join('\n')}\n`,
     expectedOutput: [],
-    flavour: markers.flavour === 'both' ? null : (markers.flavour ?? null),
   };
 }
 
@@ -236,6 +194,5 @@ function extractInlineCommands(paragraph: string, on: CommandTarget): LessonComm
     command,
     input: null,
     expectedOutput: [],
-    flavour: detectFlavour(command),
   }));
 }

@@ -1,12 +1,14 @@
 import type { Topology } from '../../lab/state/topology.ts';
 import type { LabVariables } from '../../lab/state/variables.ts';
 import { CHALLENGE_ID } from '../model/challenge.ts';
+import { flavours, isFlavour } from '../model/flavours.ts';
 import { validateMachineCount } from '../model/lab-sizes.ts';
 import type { LessonText } from '../model/lesson.ts';
 import { formatSuggestion } from '../model/suggest.ts';
 import { expandTemplate, HALAB_PLACEHOLDER } from '../model/template.ts';
 import type { ReportProblem } from '../yaml/diagnostic.ts';
 import { findMarkerErrors } from './code-blocks.ts';
+import { DETAIL_MARKER } from './layers.ts';
 import { solutionMarkers } from './solution-sections.ts';
 
 export interface TextOptions {
@@ -41,7 +43,9 @@ const markerKinds = [
   'debrief',
   'challenge',
   'summary',
+  'detail',
   'machines',
+  ...flavours,
   ...solutionMarkers,
   'end',
 ];
@@ -51,14 +55,14 @@ const markerKinds = [
  * an optional summary. A section begins at a line of the form `<!-- task: ID -->`,
  * `<!-- drill: ID -->` or `<!-- summary -->`. The function also expands `{{name}}` variables. Lines
  * between `<!-- machines: N -->` and `<!-- end -->` are kept only if the lab has N VMs.
- * `<!-- challenge -->` starts the text of the challenge, and `<!-- debrief -->` starts the part of a
- * drill's text that follows the drill.
+ * `<!-- challenge -->` starts the text of the challenge, and `<!-- debrief -->` starts the text that
+ * follows a task or a drill. The markers of `layers.ts` stay in the text.
  */
 export function splitLessonText(markdown: string, options: TextOptions): LessonText {
   const { machines, topology, ids, report } = options;
   const intro: Part = { line: 1, lines: [] };
   const parts = { task: new Map<string, Part>(), drill: new Map<string, Part>() };
-  const debriefs = new Map<string, Part>();
+  const debriefs = { task: new Map<string, Part>(), drill: new Map<string, Part>() };
   let summary: Part | undefined;
   let part = intro;
   const sections: Section[] = [];
@@ -84,12 +88,20 @@ export function splitLessonText(markdown: string, options: TextOptions): LessonT
   }
 
   function startDebrief(line: number): void {
-    const [id] = [...parts.drill].find(([, drillPart]) => drillPart === part) ?? [];
+    const kind = [...parts.task.values()].includes(part) ? 'task' : 'drill';
+    const [id] = [...parts[kind]].find(([, markedPart]) => markedPart === part) ?? [];
     reportOpenSection('the debrief', line);
     part = { line, lines: [] };
     if (id === undefined)
-      report('<!-- debrief --> is allowed only once in the text of each drill', line);
-    else debriefs.set(id, part);
+      report('<!-- debrief --> is allowed only once in the text of each task or drill', line);
+    else debriefs[kind].set(id, part);
+  }
+
+  function startDetail(line: number): void {
+    if (part.lines.includes(DETAIL_MARKER))
+      report(`the marker ${DETAIL_MARKER} appears more than once in this text`, line);
+    reportOpenSection('the detail', line);
+    part.lines.push(DETAIL_MARKER);
   }
 
   function startSummary(line: number): void {
@@ -103,19 +115,24 @@ export function splitLessonText(markdown: string, options: TextOptions): LessonT
     if (sections.every(({ isVisible }) => isVisible)) part.lines.push(text);
   }
 
-  /** A "machines" section can contain an example or a solution, and the other way round. */
+  /** Sections of different kinds can be nested, except that a tool's section is the innermost. */
   function startSection(section: Section): void {
-    const isMachines = ({ kind }: Section): boolean => kind === 'machines';
-    if (sections.some((open) => isMachines(open) === isMachines(section))) {
+    const getGroup = ({ kind }: Section) => (solutionMarkers.includes(kind) ? 'commands' : kind);
+    if (sections.some((open) => isFlavour(open.kind) || getGroup(open) === getGroup(section))) {
       reportOpenSection('the next section', section.line);
       sections.pop();
     }
     sections.push(section);
   }
 
+  function startFlavour(kind: string, line: number): void {
+    if (!isFlavour(sections.at(-1)?.kind)) startSection({ kind, line, isVisible: true });
+    addLine(`<!-- ${kind} -->`);
+  }
+
   function startCommands(kind: string, line: number): void {
-    if (![...parts.task.values()].includes(part))
-      report(`<!-- ${kind} --> is allowed only in the text of a task or a challenge`, line);
+    if (![...parts.task.values()].includes(part) || part.lines.includes(DETAIL_MARKER))
+      report(`<!-- ${kind} --> is allowed only in the main text of a task or a challenge`, line);
     startSection({ kind, line, isVisible: true });
     addLine(`<!-- ${kind} -->`);
   }
@@ -124,6 +141,7 @@ export function splitLessonText(markdown: string, options: TextOptions): LessonT
     const kind = sections.pop()?.kind;
     if (kind === undefined) report('found <!-- end --> without an open section', line);
     else if (solutionMarkers.includes(kind)) addLine(`<!-- /${kind} -->`);
+    else if (isFlavour(kind)) addLine('<!-- end -->');
   }
 
   function reportOpenSection(nextPart: string, line: number): void {
@@ -138,7 +156,7 @@ export function splitLessonText(markdown: string, options: TextOptions): LessonT
   for (const [index, content] of markdown.split(/\r?\n/).entries()) {
     const line = index + 1;
     const { kind, value } = parseMarker(content);
-    if (value !== '' && (kind === 'summary' || kind === 'challenge' || kind === 'debrief'))
+    if (value !== '' && ['summary', 'challenge', 'debrief', 'detail'].includes(kind ?? ''))
       report(`found "${kind}: ${value}"; expected <!-- ${kind} -->`, line);
     if (kind === 'task' || kind === 'drill') {
       startPart(kind, value, line);
@@ -148,6 +166,10 @@ export function splitLessonText(markdown: string, options: TextOptions): LessonT
       startChallenge(line);
     } else if (kind === 'debrief') {
       startDebrief(line);
+    } else if (kind === 'detail') {
+      startDetail(line);
+    } else if (isFlavour(kind)) {
+      startFlavour(kind, line);
     } else if (kind === 'machines') {
       const error = validateMachineCount(value, topology);
       if (error !== null) report(error, line);
@@ -188,8 +210,9 @@ export function splitLessonText(markdown: string, options: TextOptions): LessonT
   return {
     intro: joinLines(intro),
     tasks: joinParts(parts.task),
+    taskDebriefs: joinParts(debriefs.task),
     drills: joinParts(parts.drill),
-    debriefs: joinParts(debriefs),
+    drillDebriefs: joinParts(debriefs.drill),
     summary: summary === undefined ? '' : joinLines(summary),
   };
 }
@@ -210,7 +233,7 @@ function parseMarker(line: string): { kind?: string; value: string } {
   return /^[a-z]+$/.test(kind) ? { kind, value } : { value: '' };
 }
 
-const formatMarker = (kind: 'task' | 'drill', id: string): string =>
+export const formatMarker = (kind: 'task' | 'drill', id: string): string =>
   kind === 'task' && id === CHALLENGE_ID ? '<!-- challenge -->' : `<!-- ${kind}: ${id} -->`;
 
 const joinLines = ({ lines }: Part): string => lines.join('\n').trim();

@@ -121,7 +121,7 @@ const task = (id: string, exercise: boolean): Task => ({
 const lesson = (id: string, requires: string[], rest: Partial<Lesson>): Lesson => ({
   ...{ id, title: id, minutes: 1, machines: 2, requires, entry: [], start: null },
   ...{ drills: [], takeaways: [], manPages: [] },
-  text: { intro: '', tasks: {}, drills: {}, debriefs: {}, summary: '' },
+  text: { intro: '', tasks: {}, drills: {}, taskDebriefs: {}, drillDebriefs: {}, summary: '' },
   tasks: [task(`${id}-task`, false)],
   ...rest,
 });

@@ -18,7 +18,7 @@ export const createTask = (id: string): Task => ({
 const createLesson = (id: string, requires: string[], rest: Partial<Lesson> = {}): Lesson => ({
   ...{ id, title: id, minutes: 1, machines: 2, requires, entry: [], start: null },
   ...{ drills: [], takeaways: [], manPages: [] },
-  text: { intro: '', tasks: {}, drills: {}, debriefs: {}, summary: '' },
+  text: { intro: '', tasks: {}, drills: {}, taskDebriefs: {}, drillDebriefs: {}, summary: '' },
   tasks: [createTask(id)],
   ...rest,
 });

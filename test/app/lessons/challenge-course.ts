@@ -37,7 +37,7 @@ export const next: Lesson = {
     intro: '',
     tasks: { task: text, challenge: text },
     drills: {},
-    debriefs: {},
+    taskDebriefs: {}, drillDebriefs: {},
     summary: '',
   },
 };

@@ -106,7 +106,7 @@ describe('runLessonCommands', () => {
 
 it('runs the last hint for one tool and formats a transcript', async () => {
   const { session } = createSession('fine');
-  const last = `${block('', 'node1$ sudo pcs status')}\n${block('', 'node2$ sudo crm status')}`;
+  const last = `<!-- pcs -->\n${block('', 'node1$ sudo pcs status')}\n<!-- crmsh -->\n${block('', 'node2$ sudo crm status')}\n<!-- end -->`;
   const run = await runLastHint(session, { hints: ['A nudge.', last] } as unknown as Task, 'crmsh');
   expect(formatTranscript(run)).toBe('node2$ sudo crm status\nfine');
 });

@@ -37,7 +37,7 @@ it("only says what it would do, even if npm's own setting says yes", async () =>
 });
 
 it('prints the introduction only until a task is solved', async () => {
-  expect(await run('test', true)).toContain('This lesson takes');
+  expect(await run('test', true)).toContain('takes about 20 minutes');
   const { course, update } = await openCourseState('test');
   const [lesson] = course.lessons;
   assert(lesson?.tasks[0]);
@@ -46,7 +46,7 @@ it('prints the introduction only until a task is solved', async () => {
   vi.mocked(process.stdout.write).mockClear();
   const output = await run('test', true);
   expect(output).toMatch(/test learn.*Task 2/s);
-  expect(output).not.toContain('This lesson takes');
+  expect(output).not.toContain('takes about 20 minutes');
 });
 
 it('creates the VMs with --yes, and prints the task and the next commands', async () => {

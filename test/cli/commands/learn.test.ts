@@ -31,7 +31,10 @@ const createHostsCheck = (name: string, ip: string) =>
   checkSchema.parse({ hosts: { name, ip, on: 'nodes' } });
 const lesson: Lesson = {
   ...{ id: 'late', title: 'Late', minutes: 1, machines: 2, requires: [], tasks: [], takeaways: [] },
-  ...{ manPages: [], text: { intro: '', tasks: {}, drills: {}, debriefs: {}, summary: '' } },
+  ...{
+    manPages: [],
+    text: { intro: '', tasks: {}, drills: {}, taskDebriefs: {}, drillDebriefs: {}, summary: '' },
+  },
   entry: [createHostsCheck('node2', '192.168.56.12')],
   start: { description: 'Clearing away', steps: [{ on: ['node1', 'node2'], run: 'clear away' }] },
   tasks: [

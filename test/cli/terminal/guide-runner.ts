@@ -7,7 +7,6 @@ import type { LabActions } from '../../../src/app/actions/lab-actions.ts';
 import { revealNextHint } from '../../../src/app/course/course-state.ts';
 import { readProgress, writeProgress } from '../../../src/app/course/progress-file.ts';
 import { evaluateOutage } from '../../../src/app/drills/client.ts';
-import { answerOutage } from '../../../src/app/drills/measure-answers.ts';
 import type { AttemptView } from '../../../src/app/incidents/views.ts';
 import { type CheckSpec, evaluateCheck } from '../../../src/checks/index.ts';
 import { type FormattedVerdict, formatVerdict, isPassed } from '../../../src/checks/verdict.ts';
@@ -258,7 +257,6 @@ function createRecordedActions(scenario: Scenario): LabActions {
             logs: [{ machine: 'node1', text: 'ERROR: [findif] failed' }],
           },
         }),
-        answers: { outage: answerOutage(outage) },
         outage: {
           ...outage,
           client: 'storage',

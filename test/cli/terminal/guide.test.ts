@@ -116,8 +116,10 @@ describe('the guide in a terminal', () => {
     const user = startGuide({
       states: ['hosts-right', 'hosts-right', 'hosts-right', 'vip-on-node2'],
     });
-    for (const key of ['c', 'g', 'c', 'd']) await user.answer('What next?', key);
-    await user.answer('Predict:', 's');
+    for (const key of ['c', 'g']) await user.answer('What next?', key);
+    await user.answer('Which tool', '1');
+    for (const key of ['c', 'd']) await user.answer('What next?', key);
+    await user.answer('Your prediction?', 's');
     await user.waitForText('Drill failed');
     await user.waitForPrompt('What next?');
     expect(user.screen().match(/Drill: Pull the plug/g)).toHaveLength(1);
@@ -139,8 +141,10 @@ describe('the guide in a terminal', () => {
       states: ['hosts-right', 'hosts-right', 'hosts-right', 'vip-on-node2'],
       canInspect: true,
     });
-    for (const key of ['c', 'g', 'c', 'd']) await user.answer('What next?', key);
-    await user.answer('Predict:', 's');
+    for (const key of ['c', 'g']) await user.answer('What next?', key);
+    await user.answer('Which tool', '1');
+    for (const key of ['c', 'd']) await user.answer('What next?', key);
+    await user.answer('Your prediction?', 's');
     await user.answer('Inspect them', 'y');
     await user.answer('On which machine?', '2');
     await user.answer('Return to your work?', 'y');
@@ -192,19 +196,22 @@ describe('the guide in a terminal', () => {
     await user.waitForText('Done: Write the names into /etc/hosts');
     expect(readDoneIds('names')).toEqual(['hosts']);
     await user.waitForText('What you have learned');
-    await user.waitForText('For more details, read these man pages on the VMs: hosts(5)');
+    await user.waitForText('Man pages on the VMs: hosts(5)');
 
     await user.answer('What next?', 'g');
     await user.waitForText('Lesson 2 of 2: Nobody has the address');
+    await user.answer('Which tool', '1');
     await user.answer('What next?', 'c');
     await user.waitForText('Done: See that the virtual address is free');
     await user.answer('What next?', 'd');
-    await user.answer('Predict: How long', '3');
+    await user.answer('Your prediction?', '2');
     await user.waitForText('Drill passed: Pull the plug');
     await user.waitForText('Outage: 4.6 s; the longest allowed outage is 60 s.');
-    await user.waitForText('You predicted: 15 to 60 seconds');
-    await user.waitForText('3 to 15 seconds (4.6 s)');
+    await user.waitForText('You predicted: The other node');
+    await user.waitForText('Observed:      Nobody');
     expect(readDoneIds('address')).toEqual(['free', 'cut']);
+    await user.answer('What next?', 'g');
+    await user.waitForText('Lesson done: Nobody has the address');
     await user.answer('What next?', 'g');
     await user.waitForText('You have finished the course');
     await user.answer('What next?', 'q');
@@ -228,11 +235,36 @@ describe('the guide in a terminal', () => {
     expect(readDoneIds('names')).toEqual([]);
   });
 
+  it('keeps the goal on the screen, and shows each layer of a lesson at its time', async () => {
+    markLabUp();
+    const course = fileURLToPath(new URL('layered-course', import.meta.url));
+    const user = startGuide({ states: ['hosts-right'], course });
+    await user.answer('Which tool', '2');
+    await user.waitForPrompt('What next?');
+    expect(user.lines().slice(-24)).toContain('Your task: reach the goal.');
+    expect(user.screen()).toContain('sudo crm status');
+    expect(user.screen()).not.toMatch(/pcs status|caveat|surprising/);
+    await user.answer('What next?', 'm');
+    await user.waitForText('A caveat for experts.');
+    await user.answer('What next?', 't');
+    await user.waitForText('sudo pcs status');
+    await user.answer('What next?', 'c');
+    await user.waitForText('The surprising result.');
+    for (const key of ['g', 'd']) await user.answer('What next?', key);
+    await user.waitForText('Drill passed: Pull the plug');
+    expect(readDoneIds('layers')).toEqual(['first', 'cut']);
+    for (const key of ['g', 'c']) await user.answer('What next?', key);
+    await user.waitForText('You have finished "Core"');
+    await user.waitForText('The cluster is unsafe without fencing.');
+    expect(user.screen()).toMatch(/Layers +Pull the plug +4\.6 s/);
+  });
+
   it('resumes where the learner left off', { tags: 'slow' }, async () => {
     markLabUp();
     const first = startGuide({ states: ['hosts-right'] });
     await first.answer('What next?', 'c');
     await first.answer('What next?', 'g');
+    await first.answer('Which tool', '1');
     await first.waitForText('Task 1 of 1: See that');
     await first.answer('What next?', 'q');
     await first.answer('Shut down the machines?', '');
@@ -253,6 +285,7 @@ describe('the guide in a terminal', () => {
     const first = startGuide({ states: ['hosts-right'] });
     await first.answer('What next?', 'c');
     await first.answer('What next?', 'g');
+    await first.answer('Which tool', '1');
     await first.waitForPrompt('What next?');
     first.end();
     await first.exit;
@@ -287,6 +320,7 @@ describe('the guide in a terminal', () => {
     const user = startGuide({ states: ['hosts-right'] });
     await user.answer('What next?', 'c');
     await user.answer('What next?', 'g');
+    await user.answer('Which tool', '1');
     await user.answer('What next?', 'c');
     await user.waitForText('Done: See that the virtual address is free');
     await user.answer('What next?', 'l');

@@ -33,7 +33,13 @@ function getLessonLines(columns: number): string[] {
   const [lesson] = course.lessons;
   if (lesson === undefined) throw new Error('The test course has no lessons.');
   return stripVTControlCharacters(
-    renderLesson(course, lesson, 'default', createStyle({ width: columns - 1, color: true })),
+    renderLesson(
+      course,
+      lesson,
+      'default',
+      'pcs',
+      createStyle({ width: columns - 1, color: true }),
+    ),
   )
     .split('\n')
     .filter((line) => line.trim() !== '');

@@ -67,7 +67,6 @@ const drill: DrillResult = {
   status: 'passed',
   fault: 'The power to node1 was cut.',
   overload: null,
-  answers: {},
   outage: {
     seconds: 29.31,
     longestSeconds: 29.31,
@@ -218,12 +217,12 @@ describe('output at 80 columns', () => {
   it('renders a lesson, a task, a hint, a solution and the end of a lesson', () =>
     expectGolden(
       [
-        renderLesson(course, names, 'default', style),
-        renderTask(names, hosts, false, style),
-        renderHint(hosts, 1, style),
+        renderLesson(course, names, 'default', 'pcs', style),
+        renderTask(names, hosts, false, 'pcs', style),
+        renderHint(hosts, 1, 'pcs', style),
         renderSolution(hosts, 'pcs', style),
         renderSolution(free, 'crmsh', style),
-        renderLessonEnd(names, style),
+        renderLessonEnd(course, createEmptyProgress(), names, style),
       ].join('\n\n'),
       'lesson',
     ));
@@ -271,22 +270,27 @@ it('ends a failed drill with the warning about host overload', () => {
 it('renders a drill with the ID "constructor" that has no text', () => {
   const [cut] = address.drills;
   if (cut === undefined) throw new Error('The test lesson must have a drill.');
-  expect(renderDrillIntroduction(address, { ...cut, id: 'constructor' }, style)).toMatch(
+  expect(renderDrillIntroduction(address, { ...cut, id: 'constructor' }, 'pcs', style)).toMatch(
     /^Drill: /,
   );
 });
 
 it('includes the lab name in the glossary command', () => {
-  expect(renderLesson(course, names, 'b', style)).toContain('halab --lab b glossary');
+  expect(renderLesson(course, names, 'b', 'pcs', style)).toContain('halab --lab b glossary');
 });
 
 describe('renderLessonEnd', () => {
   const renderWithSummary = (summary: string): string =>
-    renderLessonEnd({ ...names, text: { ...names.text, summary } }, style);
+    renderLessonEnd(
+      course,
+      createEmptyProgress(),
+      { ...names, text: { ...names.text, summary } },
+      style,
+    );
 
   it('shows the summary between the takeaways and the man pages', () => {
     expect(renderWithSummary('## In production\n\n- Use DNS.')).toMatch(
-      /What you have learned\n.*\n\nIn production\n\n• Use DNS\.\n\nFor more details/s,
+      /What you have learned\n.*\n\nIn production\n\n• Use DNS\.\n\nMan pages/s,
     );
   });
 

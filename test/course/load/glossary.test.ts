@@ -102,22 +102,37 @@ describe('glossary.yaml', () => {
 });
 
 describe('a term that is used before it is explained', () => {
-  const earlyUseMessage = (word: string, where: string): string =>
-    `"${word}" is used here but not explained until ${where}; explain it first or rephrase`;
+  const earlyUseMessage = (word: string): string =>
+    `"${word}" is used here, but no earlier text of this lesson or of a lesson that it requires explains it; explain it in bold or rephrase`;
+
+  it('is reported if only a lesson that is not required explains it', () => {
+    writeGlossary('term: quorum, lesson: names');
+    prependText('names', '**Quorum** is a majority.');
+    prependText('service', 'No quorum.');
+    expect(lint()).toEqual([]);
+    const file = join(dir, 'service', 'lesson.yaml');
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/^requires: .*/m, 'requires: []'));
+    expect(lint()).toEqual([`service/lesson.md:1:4: ${earlyUseMessage('quorum')}`]);
+  });
+
+  it('is allowed under "More detail", whose explanations count for no other text', () => {
+    writeGlossary('term: quorum, lesson: names');
+    prependText('names', 'Names.\n<!-- detail -->\nNo quorum.\n\n**Quorum** is a majority.');
+    prependText('service', 'No quorum.');
+    expect(lint()).toEqual([`service/lesson.md:1:4: ${earlyUseMessage('quorum')}`]);
+  });
 
   it('is reported once in an earlier lesson, with its position', () => {
     writeGlossary('term: quorum');
     prependText('service', '**Quorum** is a majority.');
     prependText('names', 'A cluster\nneeds quorum. Quorum!');
-    expect(lint()).toEqual([
-      `names/lesson.md:2:7: ${earlyUseMessage('quorum', 'the lesson "service"')}`,
-    ]);
+    expect(lint()).toEqual([`names/lesson.md:2:7: ${earlyUseMessage('quorum')}`]);
   });
 
   it('is reported in the lesson that explains it', () => {
     writeGlossary('term: quorum');
     prependText('service', 'No quorum.\n\nHere is\n**quorum**.');
-    expect(lint()).toEqual([`service/lesson.md:1:4: ${earlyUseMessage('quorum', 'line 4')}`]);
+    expect(lint()).toEqual([`service/lesson.md:1:4: ${earlyUseMessage('quorum')}`]);
   });
 
   it('is allowed in the paragraph that explains it', () => {
@@ -140,9 +155,7 @@ describe('a term that is used before it is explained', () => {
     writeGlossary(word);
     prependText('service', 'A **clone**.');
     prependText('names', text);
-    expect(lint()).toEqual([
-      expect.stringContaining(earlyUseMessage('clone', 'the lesson "service"')),
-    ]);
+    expect(lint()).toEqual([expect.stringContaining(earlyUseMessage('clone'))]);
   });
 
   it.each([

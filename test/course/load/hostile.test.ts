@@ -32,11 +32,11 @@ const text = (): string => join(course, 'names', 'lesson.md');
 
 /**
  * Returns the lint diagnostics, and asserts that loading agrees with them by throwing a
- * LessonError. Overlong lines are reported only by lint.
+ * LessonError. Overlong lines and missing goals are reported only by lint.
  */
 function lintAndLoad(): string[] {
   const diagnostics = lintCourse(course);
-  const fatal = diagnostics.filter(({ message }) => !message.startsWith('the line has'));
+  const fatal = diagnostics.filter(({ message }) => !/^the line has|its goal/.test(message));
   for (const machineCount of [3, 2] as const) {
     const load = () => loadCourse(course, createStubLab('test', { machineCount }));
     if (fatal.length === 0) expect(load).not.toThrow();

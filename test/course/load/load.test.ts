@@ -44,7 +44,7 @@ describe('a valid course', () => {
     });
     expect(names?.tasks[0]?.hints[1]).toBe('Add 192.168.56.11.');
     expect(names?.text.intro).toContain('The network is 192.168.56.0/24.');
-    expect(service?.text.tasks.vip).toContain('Create 192.168.56.100.');
+    expect(service?.text.tasks.vip).toContain('create 192.168.56.100.');
   });
 
   it('resolves machine selectors and omits what needs another lab size', () => {
@@ -110,7 +110,7 @@ describe('a valid course', () => {
       parameters: { agent: 'ocf:heartbeat:IPaddr2', with: '{"ip":"192.168.56.100"}' },
     });
     expect(service?.text.drills).toEqual({ 'power-cut': 'Watch it move.' });
-    expect(service?.text.tasks.stickiness).toMatch(/^Make it stay\..*<!-- \/solution -->$/s);
+    expect(service?.text.tasks.stickiness).toMatch(/make it stay\..*<!-- \/solution -->$/s);
   });
 });
 

@@ -40,7 +40,7 @@ describe('the target of a command', () => {
 
   it('never depends on the surrounding sentences', () => {
     const text = `With crmsh, on both nodes:\n\n${block('', 'node1$ a')}\nThe same on node2.`;
-    expect(extractCommands(text)).toMatchObject([{ on: 'node1', command: 'a', flavour: null }]);
+    expect(extractCommands(text)).toMatchObject([{ on: 'node1', command: 'a' }]);
   });
 });
 
@@ -69,13 +69,11 @@ describe('a command', () => {
     ]);
   });
 
-  it('appends a marked block to its file, unless pcs creates that file', () => {
+  it('appends a marked block to its file', () => {
     const file = block('on=all append=/etc/a', 'b');
     expect(extractCommands(file)).toMatchObject([
-      { on: 'all', command: 'sudo tee -a /etc/a > /dev/null', input: 'b\n', flavour: null },
+      { on: 'all', command: 'sudo tee -a /etc/a > /dev/null', input: 'b\n' },
     ]);
-    const withPcs = `${file}${block('', 'node1$ sudo pcs setup --conf=/etc/a')}`;
-    expect(extractCommands(withPcs).map(({ flavour }) => flavour)).toEqual(['crmsh', 'pcs']);
   });
 
   it('is not generated for an unmarked block without prompts', () => {
@@ -95,19 +93,19 @@ describe('a command', () => {
     const text = 'Or run `sudo crm configure show apache`.';
     expect(extractCommands(text)).toEqual([]);
     expect(extractCommands(text, { includeInline: true })).toMatchObject([
-      { on: FIRST_NODE, command: 'sudo crm configure show apache', flavour: 'crmsh' },
+      { on: FIRST_NODE, command: 'sudo crm configure show apache' },
     ]);
   });
 });
 
 describe('code block markers', () => {
   it('are optional, as is the language', () => {
-    for (const info of ['', 'sh', 'on=all', 'flavour=both', 'text on=all flavour=pcs write=/etc/a'])
+    for (const info of ['', 'sh', 'on=all', 'text on=all write=/etc/a'])
       expect(findMarkerErrors(`\`\`\`${info}\n\`\`\``, defaultTopology)).toEqual([]);
   });
 
   it.each([
-    ['flavor=pcs', /^unknown code block marker "flavor"; .* Did you mean "flavour"\?$/],
+    ['untill=a', /^unknown code block marker "untill"; .* Did you mean "until"\?$/],
     ['all', /^unknown code block marker "all"/],
     ['on=both', /^found on=both; expected one of node1, /],
     ['write=/a;b', /^found write=\/a;b; expected an absolute path/],
@@ -130,34 +128,26 @@ describe('code block markers', () => {
   });
 });
 
-describe('the flavour of a command', () => {
-  const text =
-    block('', 'node1$ sudo pcs status') +
-    block('flavour=crmsh', 'node1$ sudo tee /etc/a') +
-    block('', 'node1$ sudo crm_mon -1');
+it.each([
+  ['pcs', ['sudo pcs status', 'sudo pcs cluster sync']],
+  ['crmsh', ['sudo tee /etc/a', 'sudo pcs cluster sync']],
+] as const)(
+  'gives a user of %s their own commands, and those for everyone',
+  (flavour, commands) => {
+    const text = [
+      `<!-- pcs -->\n${block('', 'node1$ sudo pcs status')}`,
+      `<!-- crmsh -->\n${block('', 'node1$ sudo tee /etc/a')}`,
+      `<!-- end -->\n${block('', 'node1$ sudo pcs cluster sync')}`,
+    ].join('');
+    expect(extractCommandsForFlavour(text, flavour).map(({ command }) => command)).toEqual(
+      commands,
+    );
+  },
+);
 
-  it.each(['pcs', 'crmsh'] as const)('includes %s if the block has flavour=both', (flavour) => {
-    const shared = block('flavour=both', 'node1$ sudo pcs cluster sync');
-    expect(extractCommandsForFlavour(shared, flavour).map(({ command }) => command)).toEqual([
-      'sudo pcs cluster sync',
-    ]);
-  });
-
-  it('comes from the program that it runs, or from the flavour marker', () => {
-    expect(extractCommandsForFlavour(text, 'pcs').map(({ command }) => command)).toEqual([
-      'sudo pcs status',
-      'sudo crm_mon -1',
-    ]);
-    expect(extractCommandsForFlavour(text, 'crmsh').map(({ command }) => command)).toEqual([
-      'sudo tee /etc/a',
-      'sudo crm_mon -1',
-    ]);
-  });
-
-  it('reveals which tools a text has no commands for', () => {
-    expect(findFlavoursWithoutCommands(text)).toEqual([]);
-    expect(findFlavoursWithoutCommands(block('', 'node1$ sudo crm_mon -1'))).toEqual([]);
-    expect(findFlavoursWithoutCommands(block('', 'node1$ sudo pcs status'))).toEqual(['crmsh']);
-    expect(findFlavoursWithoutCommands('Type `sudo pcs status`.')).toEqual(['pcs', 'crmsh']);
-  });
+it('reveals which tools a text has no commands for', () => {
+  const commands = block('', 'node1$ sudo crm_mon -1');
+  expect(findFlavoursWithoutCommands(commands)).toEqual([]);
+  expect(findFlavoursWithoutCommands(`<!-- pcs -->\n${commands}<!-- end -->`)).toEqual(['crmsh']);
+  expect(findFlavoursWithoutCommands('Type `sudo pcs status`.')).toEqual(['pcs', 'crmsh']);
 });

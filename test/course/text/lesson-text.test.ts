@@ -80,7 +80,9 @@ describe.each(listBuiltInCourses())('the built-in course %s', (name) => {
         name,
         createStubLab('test', { topology, machineCount }),
       );
-      const others = lessons.filter(({ text }) => !text.summary.startsWith('## In production\n'));
+      const others = lessons.filter(
+        ({ text }) => !/<!-- detail -->.*\n## In production\n/s.test(text.summary),
+      );
       expect(others.map(({ id }) => id)).toEqual([]);
     },
   );
@@ -100,18 +102,18 @@ describe('debriefs and the challenge', () => {
       ),
     ).toMatchObject({
       drills: { a: 'Fault' },
-      debriefs: { a: 'Result' },
+      drillDebriefs: { a: 'Result' },
       tasks: { challenge: 'Goal' },
       problems: [],
     });
   });
 
   it.each([
-    ['<!-- drill: a -->', '<!-- task: a -->'],
+    ['<!-- task: a -->', '<!-- debrief -->'],
     ['<!-- drill: a -->', '<!-- debrief -->'],
   ])('rejects a debrief after %s and %s', (...markers) => {
     expect(splitLines('Intro', ...markers, '<!-- debrief -->').problems).toEqual([
-      '4: <!-- debrief --> is allowed only once in the text of each drill',
+      '4: <!-- debrief --> is allowed only once in the text of each task or drill',
     ]);
   });
 });

@@ -45,7 +45,7 @@ it('leaves out the commands for labs of another size, however the sections nest'
 it.each([
   [['<solution>', 'A'], 'has no <!-- end -->'],
   [['<solution>', '<example>', '<end>'], 'the "solution" section that starts on line 3 needs'],
-  [['<summary>', '<solution>', '<end>'], 'allowed only in the text of a task'],
+  [['<summary>', '<solution>', '<end>'], 'allowed only in the main text of a task'],
 ])('refuses %j', (lines, problem) => {
   expect(split(...lines).problems).toEqual([expect.stringContaining(problem)]);
 });
@@ -55,10 +55,10 @@ it('converts the commands of one tool to a script for each target', () => {
     '```',
     'node1$ sudo -u postgres psql',
     'output',
-    'node1$ sudo pcs status',
     'node1$ sudo crm configure',
     'crm(live/node1)configure# commit',
     '```',
+    '<!-- pcs -->\n```\nnode1$ sudo pcs status\n```\n<!-- end -->',
     '```text on=active until=^Primary',
     '$ sudo drbdadm up r0',
     '$ sudo drbdadm role r0',

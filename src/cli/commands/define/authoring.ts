@@ -72,7 +72,8 @@ function defineCourseCommand(program: Command, bind: Bind): void {
     .argument('<course>', 'name of the course')
     .argument('[lessons...]', 'lesson names or numbers (default: all)')
     .description('write a printable handout as one HTML file')
-    .option('--solutions', 'include the solutions and the debriefs of the drills', false)
+    .option('--solutions', 'include the solutions and the debriefs', false)
+    .addOption(flavourOption('show only the commands of this tool (default: both)'))
     .option('--output <file>', 'file to write (default: COURSE.html or COURSE-solutions.html)')
     .action(bind(async () => (await import('../course-export.ts')).runCourseExportCommand));
   course

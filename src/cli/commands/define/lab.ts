@@ -139,7 +139,7 @@ export function defineFaultCommands(program: Command, bind: Bind): void {
       '[lesson]',
       'lesson name, or its number in "halab lessons" (default: the current lesson)',
     )
-    .description('reset all VMs to the start of a lesson')
+    .description('put the VMs at the start of a lesson, to retry it or to skip ahead')
     .option(
       '--forget-later',
       'also clear your progress in later lessons that depend on this lesson',

@@ -1,4 +1,5 @@
 import { Argument, type Command, Option } from '@commander-js/extra-typings';
+import { flavours } from '../../../course/model/flavours.ts';
 import { levels } from '../../../course/model/levels.ts';
 import type { Bind } from './bind.ts';
 import { flavourOption, jsonOption, parsePositiveInteger } from './options.ts';
@@ -36,7 +37,7 @@ export function defineStudyCommands(program: Command, bind: Bind): void {
     .command('solution')
     .argument('[task]', 'task whose solution is shown (default: the next task)')
     .description('show or run the solution of a task')
-    .addOption(flavourOption('cluster tool that the solution uses (default: pcs)'))
+    .addOption(flavourOption('cluster tool that the solution uses (default: your choice, or pcs)'))
     .option('--run', 'run the solution on the VMs instead of printing it', false)
     .action(bind(async () => (await import('../solution.ts')).runSolutionCommand));
   const challenge = program
@@ -51,6 +52,18 @@ export function defineStudyCommands(program: Command, bind: Bind): void {
     .description('restore the VMs to their state before the challenge')
     .action(bind(async () => (await import('../challenge.ts')).runChallengeEndCommand));
   program
+    .command('detail')
+    .argument('[lesson]', 'lesson name or number (default: the current lesson)')
+    .description('show the caveats and production notes of a lesson')
+    .action(bind(async () => (await import('../detail.ts')).runDetailCommand));
+  program
+    .command('flavour')
+    .addArgument(
+      new Argument('[tool]', 'the new tool (default: show the current one)').choices(flavours),
+    )
+    .description('choose whether the lessons show pcs or crmsh')
+    .action(bind(async () => (await import('../flavour.ts')).runFlavourCommand));
+  program
     .command('walk-through')
     .addArgument(
       new Argument('[setting]', 'the new setting (default: show the current one)').choices([
@@ -63,7 +76,7 @@ export function defineStudyCommands(program: Command, bind: Bind): void {
   program
     .command('glossary')
     .argument('[term...]', 'term to look up (default: all terms)')
-    .description('explain the terms that the course uses')
+    .description('explain the terms of the course and of halab')
     .addOption(jsonOption())
     .action(bind(async () => (await import('../glossary.ts')).runGlossaryCommand));
   program

@@ -1,8 +1,13 @@
 import type { LabActions } from '../../../app/actions/lab-actions.ts';
 import { messages } from '../../../app/live/messages.ts';
-import { type Flavour, hasCommonSolution } from '../../../course/model/flavours.ts';
+import type { Flavour } from '../../../course/model/flavours.ts';
 import type { Course, Drill, Lesson, Task } from '../../../course/model/lesson.ts';
-import { getPendingDrills, markSolutionShown } from '../../../course/progress/progress.ts';
+import {
+  getFlavour,
+  getPendingDrills,
+  markSolutionShown,
+} from '../../../course/progress/progress.ts';
+import type { TitledText } from '../../../course/progress/reached-texts.ts';
 import { HalabError } from '../../../util/errors.ts';
 import type { Emit } from '../../../util/events.ts';
 import { runStep } from '../../../util/step.ts';
@@ -13,10 +18,10 @@ import { printBlock, printParagraphs } from '../print.ts';
 import { confirm } from '../prompt.ts';
 import { renderDrill } from '../render/drill.ts';
 import { renderError } from '../render/error.ts';
-import { renderDebriefs, renderHint, renderSolution } from '../render/lesson.ts';
+import { getDebrief, renderDebriefs, renderHint, renderSolution } from '../render/lesson.ts';
 import { renderCommonMistakes, renderVerdicts } from '../render/verdicts.ts';
 import { detectStyle } from '../style.ts';
-import { promptFlavour, promptMachine } from './menus.ts';
+import { promptMachine } from './menus.ts';
 import type { GuideOptions } from './options.ts';
 import { offerToStartMachines } from './setup.ts';
 
@@ -30,10 +35,14 @@ export interface LessonContext {
   readonly practise: () => Promise<void>;
   readonly course: Course;
   readonly lesson: Lesson;
-  flavour: Flavour;
+  /** The texts that the learner has seen last. The menus offer their "More detail". */
+  shownTexts: readonly TitledText[];
   /** The ID of the task whose solution the learner has already agreed to see, or null. */
   solutionConfirmedFor: string | null;
 }
+
+export const readFlavour = ({ actions }: Pick<LessonContext, 'actions'>): Flavour =>
+  getFlavour(actions.readProgress());
 
 /** Like `runInterruptibly`, but prints an empty line above the progress display. */
 export const runWithProgress: typeof runInterruptibly = (operation) => {
@@ -116,13 +125,12 @@ export async function checkTask(context: LessonContext, task: Task): Promise<boo
 
 /** Prints the next hint for a task, or repeats the last one. This contacts no VM. */
 export function showHint({ actions, lesson }: LessonContext, task: Task): void {
-  printBlock(renderHint(task, actions.revealNextHint(lesson, task)));
+  printBlock(renderHint(task, actions.revealNextHint(lesson, task), readFlavour({ actions })));
 }
 
 /**
  * Prints the task's solution. The first time that the learner requests this solution, halab asks
- * for confirmation. If the task has separate solutions for pcs and crmsh, halab also asks which
- * solution to show.
+ * for confirmation.
  */
 export async function showSolution(context: LessonContext, task: Task): Promise<void> {
   if (context.solutionConfirmedFor !== task.id) {
@@ -133,13 +141,10 @@ export async function showSolution(context: LessonContext, task: Task): Promise<
     if (!(await confirm('Show the solution anyway?', false))) return;
     context.solutionConfirmedFor = task.id;
   }
-  if (!hasCommonSolution(task)) {
-    context.flavour = await promptFlavour(context.flavour);
-  }
   context.actions.updateProgress((progress) =>
     markSolutionShown(progress, context.lesson.id, task.id),
   );
-  printBlock(renderSolution(task, context.flavour));
+  printBlock(renderSolution(task, readFlavour(context)));
 }
 
 /**
@@ -180,14 +185,15 @@ export async function resetLesson(context: LessonContext): Promise<boolean> {
 export async function runDrill(context: LessonContext, drill: Drill): Promise<void> {
   const { actions, lesson, options } = context;
   const isPending = getPendingDrills(lesson, actions.readProgress()).includes(drill);
-  const prediction = isPending && !options.yes ? await promptPrediction(drill) : {};
+  const prediction = isPending && !options.yes ? await promptPrediction(drill) : null;
   const result = await tryMenuAction(context, () =>
     runWithProgress((emit, signal) => actions.runDrill(lesson, drill, emit, signal)),
   );
   if (result === null) return;
-  printBlock([renderDrill(result), ...renderPrediction(prediction, result)].join('\n\n'));
+  printBlock([renderDrill(result), ...renderPrediction(drill, prediction, result)].join('\n\n'));
+  if (result.passed) context.shownTexts = [getDebrief(lesson, drill)];
   // Without the question, the debrief would push the result off the screen.
-  for (const debrief of renderDebriefs(lesson, result.passed ? [drill] : []))
+  for (const debrief of renderDebriefs(lesson, result.passed ? [drill] : [], readFlavour(context)))
     if (options.yes || (await confirm('Read the debrief?'))) printBlock(debrief);
   if (result.failure?.canInspect) await tryMenuAction(context, () => offerInspection(context));
 }

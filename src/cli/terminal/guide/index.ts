@@ -86,7 +86,7 @@ async function runLessons(guide: GuideContext, isFirstIntroductionRead: boolean)
     if (destination === 'quit') return quit(actions);
     if (destination === 'finished') continue;
     destination = await runLesson(
-      { ...guide, course, lesson: destination, flavour: 'pcs', solutionConfirmedFor: null },
+      { ...guide, course, lesson: destination, shownTexts: [], solutionConfirmedFor: null },
       isIntroductionRead,
     );
     isIntroductionRead = false;

@@ -1,23 +1,29 @@
 import type { LabActions } from '../../../app/actions/lab-actions.ts';
 import { type FormattedVerdict, isPassed } from '../../../checks/verdict.ts';
 import { isChallenge } from '../../../course/model/challenge.ts';
-import type { Lesson, Task } from '../../../course/model/lesson.ts';
+import type { Drill, Lesson, Task } from '../../../course/model/lesson.ts';
 import { canStartChallenge } from '../../../course/progress/challenge.ts';
 import {
+  findDueDrill,
   getCurrentLesson,
   getCurrentTask,
+  getFlavour,
   getLessonStatus,
   getPendingDrills,
 } from '../../../course/progress/progress.ts';
+import { getText, listReachedTexts, usesTool } from '../../../course/progress/reached-texts.ts';
 import { isWalkedThrough, markTaskShown } from '../../../course/progress/walk-through.ts';
 import { hidesCommands } from '../../../course/text/solution-sections.ts';
 import { runInterruptibly } from '../interruptible.ts';
 import { printBlock, printParagraphs } from '../print.ts';
 import { renderLessons } from '../render/course.ts';
 import {
+  getDebrief,
   renderChallengeOffer,
   renderDebriefs,
+  renderDetails,
   renderDrillIntroduction,
+  renderGoalReminder,
   renderLesson,
   renderLessonEnd,
   renderTask,
@@ -29,6 +35,7 @@ import {
   type LessonContext,
   offerReturnToWork,
   openShell,
+  readFlavour,
   resetLesson,
   runDrill,
   runWithCheckingProgress,
@@ -42,6 +49,7 @@ import {
   extraTaskChoices,
   promptChallengeEndMenu,
   promptDrillMenu,
+  promptFlavour,
   promptLesson,
   promptPrerequisitesMenu,
   promptTaskMenu,
@@ -63,34 +71,47 @@ export async function runLesson(
   const initialStatus = getLessonStatus(course, actions.readProgress(), lesson.id);
   const isInChallenge = () => actions.readProgress().challenge?.lesson === lesson.id;
   if (initialStatus !== 'started' && !isInChallenge() && !isIntroductionRead)
-    printBlock(renderLesson(course, lesson, actions.labName));
+    printIntroduction(context);
   await tryMenuAction(context, () => offerReturnToWork(context));
   const entered = await enterLesson(context);
   if (entered !== 'entered') return entered;
   let isEndShown = initialStatus === 'done';
-  let hasJustRunDrill = false;
   for (;;) {
     const task = getCurrentTask(lesson, actions.readProgress());
+    const [pendingDrill] = getPendingDrills(lesson, actions.readProgress());
+    let destination: Destination | 'done';
     if (task !== null) {
-      const destination = await runTask(context, task);
-      if (destination !== 'done') return destination;
-      continue;
-    }
-    if (!isEndShown && getLessonStatus(course, actions.readProgress(), lesson.id) === 'done') {
+      const dueDrill = findDueDrill(lesson, actions.readProgress());
+      destination = dueDrill ? await offerDrill(context, dueDrill, task) : 'done';
+      if (destination === 'done') destination = await runTask(context, task);
+    } else if (pendingDrill !== undefined) {
+      destination = await offerDrill(context, pendingDrill, null);
+    } else {
+      if (!isEndShown) printLessonEnd(context);
       isEndShown = true;
-      printBlock(renderLessonEnd(lesson));
-      if (canStartChallenge(course, actions.readProgress(), lesson))
-        printBlock(renderChallengeOffer(lesson));
+      destination = await (isInChallenge() ? runChallengeEndMenu(context) : runEndMenu(context));
     }
-    // Repeating the introductions after a drill would push its result off the screen.
-    if (!hasJustRunDrill) printDrillIntroductions(context);
-    const destination = await (isInChallenge()
-      ? runChallengeEndMenu(context)
-      : runDrillMenu(context));
-    hasJustRunDrill = destination === 'drill-run';
-    if (destination !== 'stay' && destination !== 'drill-run') return destination;
+    if (destination !== 'done') return destination;
   }
 }
+
+function printIntroduction(context: LessonContext): void {
+  const { actions, course, lesson } = context;
+  printBlock(renderLesson(course, lesson, actions.labName, readFlavour(context)));
+}
+
+function printLessonEnd(context: LessonContext): void {
+  const { actions, course, lesson } = context;
+  const progress = actions.readProgress();
+  printBlock(renderLessonEnd(course, progress, lesson));
+  if (canStartChallenge(course, progress, lesson)) printBlock(renderChallengeOffer(lesson));
+  context.shownTexts = [{ title: lesson.title, markdown: lesson.text.summary }];
+}
+
+const renderShownDetails = (context: LessonContext): string =>
+  renderDetails(context.shownTexts, readFlavour(context));
+
+const hasDetail = (context: LessonContext): boolean => renderShownDetails(context) !== '';
 
 /**
  * Starts a lesson after verifying that the VMs meet its prerequisites. If a prerequisite is not
@@ -114,14 +135,14 @@ async function enterLesson(context: LessonContext): Promise<'entered' | Destinat
       printBlock(renderVerdicts(failures));
       printParagraphs(
         '',
-        'Open a shell on the machines and complete the missing setup, as the previous lesson describes. Then choose "check again". Alternatively, choose "reset this lesson" to reset the lab to the start of this lesson.',
+        'Choose "reset this lesson", and halab sets up the machines for it. To keep your own cluster, complete the setup in a shell, and choose "check again".',
       );
     }
     // A lesson's start commands cannot be skipped, because its checks assume that they have run.
     const selected = await promptPrerequisitesMenu(lesson.start === null);
     if (selected === 'continue') return beginLesson(context, false);
-    const destination = await handleCommonChoice(context, selected === 'retry' ? 'stay' : selected);
-    if (destination !== 'stay') return destination;
+    const destination = await handleCommonChoice(context, selected);
+    if (destination !== 'done') return destination;
   }
 }
 
@@ -145,39 +166,40 @@ const checkPrerequisites = (
       );
 
 /**
- * Performs one of the choices that every lesson menu offers: open a shell, reset the lesson, list
+ * Performs one of the choices that every lesson menu offers: show more detail, open a shell, reset the lesson, list
  * the lessons, practise on incidents, or quit.
- * @returns "stay" if the caller should show the same menu again. Any other value tells the guided
+ * @returns "done" if the learner stays in the lesson. Any other value tells the guided
  * course to leave the lesson, for example to quit.
  */
 async function handleCommonChoice(
   context: LessonContext,
-  choice: CommonChoice | 'stay',
-): Promise<Destination | 'stay'> {
+  choice: CommonChoice | 'retry',
+): Promise<Destination | 'done'> {
   if (choice === 'quit') return 'quit';
+  if (choice === 'detail') printBlock(renderShownDetails(context));
   if (choice === 'shell') await openShell(context);
   if (choice === 'incidents') await tryMenuAction(context, context.practise);
   if (choice === 'reset' && (await resetLesson(context))) return context.lesson;
-  if (choice === 'list') return (await pickLesson(context)) ?? 'stay';
-  return 'stay';
+  if (choice === 'list') return (await pickLesson(context)) ?? 'done';
+  return 'done';
 }
 
-/** The rows that the task menu takes below a task, including an empty line and the question. */
-const TASK_MENU_ROWS = 12;
+/** The most rows that the task menu takes, including an empty line and the question. */
+const TASK_MENU_ROWS = 14;
 
-/**
- * Prints the instructions for one task of a lesson. If they do not fit above the menu, the
- * function also tells the learner to scroll up.
- */
-function showTask({ actions, lesson }: LessonContext, task: Task): void {
+/** Prints a task, so that its goal is on the screen together with the menu. */
+function showTask(context: LessonContext, task: Task): void {
+  const { actions, lesson } = context;
   const progress = actions.updateProgress((latest) => markTaskShown(latest, lesson, task));
-  const text = renderTask(lesson, task, isWalkedThrough(progress, lesson, task));
+  const flavour = getFlavour(progress);
+  const text = renderTask(lesson, task, isWalkedThrough(progress, lesson, task), flavour);
   printBlock(text);
-  if (text.split('\n').length + TASK_MENU_ROWS > process.stdout.rows)
-    printParagraphs(
-      '',
-      `The task description is longer than the screen. To read it from the start, scroll up to the heading "${task.title}".`,
-    );
+  const reminder = renderGoalReminder(lesson, task, flavour, text, TASK_MENU_ROWS);
+  if (reminder !== '') printBlock(reminder);
+  context.shownTexts = [
+    ...(task === lesson.tasks[0] ? [{ title: lesson.title, markdown: lesson.text.intro }] : []),
+    { title: task.title, markdown: getText(lesson.text.tasks, task.id) },
+  ];
 }
 
 /**
@@ -185,11 +207,19 @@ function showTask({ actions, lesson }: LessonContext, task: Task): void {
  * leaves the lesson.
  */
 async function runTask(context: LessonContext, task: Task): Promise<'done' | Destination> {
-  const { actions, lesson } = context;
+  const { actions, lesson, options } = context;
+  if (actions.readProgress().flavour === undefined && usesTool(lesson, task) && !options.yes) {
+    const flavour = await promptFlavour();
+    actions.updateProgress((progress) => ({ ...progress, flavour }));
+  }
   showTask(context, task);
   for (;;) {
     const hintsLeft = task.hints.length - actions.countHintsShown(lesson, task);
-    const selected = await promptTaskMenu(hintsLeft, listExtraChoices(context, task));
+    const selected = await promptTaskMenu(
+      hintsLeft,
+      listExtraChoices(context, task),
+      hasDetail(context),
+    );
     if (selected === 'check') {
       if (await checkTask(context, task)) return runTaskPassedMenu(context, task);
     } else if (selected === 'hint') {
@@ -204,97 +234,132 @@ async function runTask(context: LessonContext, task: Task): Promise<'done' | Des
         isWalkThrough: !progress.isWalkThrough,
       }));
       showTask(context, task);
+    } else if (selected === 'flavour') {
+      const flavour = readFlavour(context) === 'pcs' ? 'crmsh' : 'pcs';
+      actions.updateProgress((progress) => ({ ...progress, flavour }));
+      showTask(context, task);
     } else if (selected === 'read') {
-      printBlock(renderLesson(context.course, lesson, actions.labName));
+      printIntroduction(context);
       showTask(context, task);
     } else {
       const destination = await handleCommonChoice(context, selected);
-      if (destination !== 'stay') return destination;
+      if (destination !== 'done') return destination;
     }
   }
 }
 
 function listExtraChoices({ actions, lesson }: LessonContext, task: Task) {
-  if (isChallenge(task)) return [extraTaskChoices.endChallenge];
-  if (actions.readProgress().isWalkThrough) return [extraTaskChoices.hideCommands];
-  return hidesCommands(lesson.text.tasks[task.id] ?? '') ? [extraTaskChoices.showCommands] : [];
+  const { endChallenge, hideCommands, showCommands, switchFlavour } = extraTaskChoices;
+  const choices = usesTool(lesson, task) ? [switchFlavour] : [];
+  if (isChallenge(task)) return [endChallenge, ...choices];
+  if (actions.readProgress().isWalkThrough) return [hideCommands, ...choices];
+  return hidesCommands(getText(lesson.text.tasks, task.id)) ? [showCommands, ...choices] : choices;
 }
 
 /** Shows the menu that follows a solved challenge, and performs the learner's choice. */
-async function runChallengeEndMenu(context: LessonContext): Promise<'stay' | Destination> {
-  const selected = await promptChallengeEndMenu();
+async function runChallengeEndMenu(context: LessonContext): Promise<'done' | Destination> {
+  const selected = await promptChallengeEndMenu(hasDetail(context));
   const { challenge } = context.lesson;
   if (selected === 'end') await endChallenge(context);
   else if (selected !== 'read') return handleCommonChoice(context, selected);
   else if (challenge !== undefined) showTask(context, challenge);
-  return 'stay';
+  return 'done';
 }
 
 /**
- * Asks the learner what to do after solving a task.
- * @returns "done" if the learner chooses to continue, or if this was the last task. If the learner
- * leaves the lesson instead, returns the chosen destination.
+ * Prints the debrief of a task that has passed, and asks the learner what to do.
+ * @returns "done" if the learner continues, or else the chosen destination.
  */
 async function runTaskPassedMenu(
   context: LessonContext,
   task: Task,
 ): Promise<'done' | Destination> {
   const { actions, lesson } = context;
-  const upcoming = getCurrentTask(lesson, actions.readProgress());
-  // After the last task, `runDrillMenu` takes over.
-  if (upcoming === null) return 'done';
-  for (;;) {
-    const selected = await promptTaskPassedMenu(upcoming);
-    if (selected === 'continue') return 'done';
-    if (selected === 'read') showTask(context, task);
-    const destination = await handleCommonChoice(context, selected === 'read' ? 'stay' : selected);
-    if (destination !== 'stay') return destination;
-  }
+  const [debrief] = renderDebriefs(lesson, [task], readFlavour(context));
+  if (debrief !== undefined) printBlock(debrief);
+  context.shownTexts = [...context.shownTexts.slice(-1), getDebrief(lesson, task)];
+  const progress = actions.readProgress();
+  const nextTask = getCurrentTask(lesson, progress);
+  if (isChallenge(task) || (nextTask === null && debrief === undefined)) return 'done';
+  const next = findDueDrill(lesson, progress) ?? nextTask ?? getPendingDrills(lesson, progress)[0];
+  const label = next ? `continue: ${next.title}` : 'continue to the end of the lesson';
+  return waitForContinue(context, label, () => showTask(context, task));
 }
 
-function printDrillIntroductions({ actions, lesson }: LessonContext): void {
-  for (const drill of getPendingDrills(lesson, actions.readProgress()))
-    printBlock(renderDrillIntroduction(lesson, drill));
+/** Repeats a menu until the learner continues or leaves, so that the text above stays in view. */
+async function waitForContinue(
+  context: LessonContext,
+  label: string,
+  printAgain: () => void,
+): Promise<'done' | Destination> {
+  for (;;) {
+    const selected = await promptTaskPassedMenu(label, hasDetail(context));
+    if (selected === 'continue') return 'done';
+    if (selected === 'read') printAgain();
+    const destination = selected === 'read' ? 'done' : await handleCommonChoice(context, selected);
+    if (destination !== 'done') return destination;
+  }
 }
 
 /**
- * Shows the menu that follows a lesson's last task, and performs the learner's choice. The menu
- * offers the lesson's drills. Once all drills have passed, the menu also offers the next lesson.
- * @returns "stay" or "drill-run" if the caller should show the menu again. Any other value tells the
- * guided course to leave the lesson, for example to quit.
+ * Introduces a pending drill, and repeats its menu until the drill has passed.
+ * @param nextTask The task with which the learner may continue before the drill has passed.
  */
-async function runDrillMenu(context: LessonContext): Promise<'stay' | 'drill-run' | Destination> {
+async function offerDrill(
+  context: LessonContext,
+  drill: Drill,
+  nextTask: Task | null,
+): Promise<'done' | Destination> {
+  const { actions, lesson } = context;
+  const listPending = () => getPendingDrills(lesson, actions.readProgress());
+  const printDrill = (): void => {
+    printBlock(renderDrillIntroduction(lesson, drill, readFlavour(context)));
+    context.shownTexts = [{ title: drill.title, markdown: getText(lesson.text.drills, drill.id) }];
+  };
+  printDrill();
+  while (listPending().includes(drill)) {
+    const label = nextTask && `run it later, and continue: ${nextTask.title}`;
+    const selected = await promptDrillMenu([drill], [drill], label, undefined, hasDetail(context));
+    if (selected === 'continue' || selected === 'challenge') return 'done';
+    if (selected === 'read') printDrill();
+    else if (typeof selected === 'object') await runDrill(context, drill);
+    else {
+      const destination = await handleCommonChoice(context, selected);
+      if (destination !== 'done') return destination;
+    }
+  }
+  const next = nextTask ?? listPending()[0];
+  const label = next ? `continue: ${next.title}` : 'continue to the end of the lesson';
+  return waitForContinue(context, label, () => {
+    for (const text of renderDebriefs(lesson, [drill], readFlavour(context))) printBlock(text);
+  });
+}
+
+/** Shows the menu of a finished lesson, and performs the learner's choice. */
+async function runEndMenu(context: LessonContext): Promise<'done' | Destination> {
   const { actions, course, lesson } = context;
   const progress = actions.readProgress();
-  const pendingDrills = getPendingDrills(lesson, progress);
-  const isDone = getLessonStatus(course, progress, lesson.id) === 'done';
   const upcoming = getCurrentLesson(course, progress);
-  const continueLabel =
+  const selected = await promptDrillMenu(
+    lesson.drills,
+    [],
     upcoming === null
       ? 'continue to the end of the course'
-      : `continue: ${upcoming.title} (${upcoming.minutes} minutes)`;
-  const selected = await promptDrillMenu(
-    lesson,
-    pendingDrills,
-    isDone ? continueLabel : null,
+      : `continue: ${upcoming.title} (${upcoming.minutes} minutes)`,
     canStartChallenge(course, progress, lesson) ? lesson.challenge : undefined,
+    hasDetail(context),
   );
-  if (selected === 'challenge') {
-    await startChallenge(context);
-    return 'stay';
-  }
   if (selected === 'continue') return upcoming ?? 'finished';
-  if (selected === 'read') {
-    printBlock(renderLesson(course, lesson, actions.labName));
-    const passedDrills = lesson.drills.filter((drill) => !pendingDrills.includes(drill));
-    for (const debrief of renderDebriefs(lesson, passedDrills)) printBlock(debrief);
-    return 'stay';
+  if (selected === 'challenge') await startChallenge(context);
+  else if (typeof selected === 'object') await runDrill(context, selected);
+  else if (selected !== 'read') return handleCommonChoice(context, selected);
+  else {
+    printIntroduction(context);
+    const steps = [...lesson.tasks, ...lesson.drills];
+    for (const debrief of renderDebriefs(lesson, steps, readFlavour(context))) printBlock(debrief);
+    context.shownTexts = listReachedTexts(lesson, progress);
   }
-  if (typeof selected === 'object') {
-    await runDrill(context, selected);
-    return 'drill-run';
-  }
-  return handleCommonChoice(context, selected);
+  return 'done';
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { CourseChoice } from '../../../app/actions/lab-actions.ts';
 import type { AttemptView, TicketSummary } from '../../../app/incidents/views.ts';
-import { type Flavour, flavours } from '../../../course/model/flavours.ts';
+import type { Flavour } from '../../../course/model/flavours.ts';
 import type { Course, Drill, Lesson, Task } from '../../../course/model/lesson.ts';
 import { type Level, levels } from '../../../course/model/levels.ts';
 import { canBeEntered, getLessonStatus, type Progress } from '../../../course/progress/progress.ts';
@@ -17,7 +17,7 @@ import { type Choice, choose } from '../prompt.ts';
 // The menus of the guided course. They only return the choice; the callers act on it.
 
 /** The choices that every lesson menu offers. */
-export type CommonChoice = 'shell' | 'reset' | 'list' | 'incidents' | 'quit';
+export type CommonChoice = 'detail' | 'shell' | 'reset' | 'list' | 'incidents' | 'quit';
 
 const incidentsChoice = {
   key: 'p',
@@ -25,7 +25,9 @@ const incidentsChoice = {
   value: 'incidents',
 } as const;
 
-const commonChoices: readonly Choice<CommonChoice | 'read'>[] = [
+/** @param hasDetail Whether the text above the menu has a "More detail". */
+const listCommonChoices = (hasDetail: boolean): Choice<CommonChoice | 'read'>[] => [
+  ...(hasDetail ? [{ key: 'm', name: 'more detail', value: 'detail' } as const] : []),
   { key: 's', name: 'open a shell on a machine', value: 'shell' },
   { key: 'r', name: 'read the text again', value: 'read' },
   { key: 'x', name: 'reset this lesson', value: 'reset' },
@@ -37,18 +39,29 @@ const commonChoices: readonly Choice<CommonChoice | 'read'>[] = [
 const promptNext = <T>(choices: readonly Choice<T>[], defaultChoice: T | undefined): Promise<T> =>
   choose({ message: 'What next?', choices, default: defaultChoice });
 
-type TaskChoice = 'check' | 'hint' | 'solution' | 'read' | 'end' | 'walk-through' | CommonChoice;
+type TaskChoice =
+  | 'check'
+  | 'hint'
+  | 'solution'
+  | 'read'
+  | 'end'
+  | 'walk-through'
+  | 'flavour'
+  | CommonChoice;
 
 /** The entries of the task menu that only some tasks have. */
 export const extraTaskChoices = {
   endChallenge: { key: 'e', name: 'end the challenge and restore the VMs', value: 'end' },
   showCommands: { key: 'w', name: 'walk-through: always show the commands', value: 'walk-through' },
   hideCommands: { key: 'w', name: 'turn the walk-through off', value: 'walk-through' },
+  switchFlavour: { key: 't', name: 'tool: switch between pcs and crmsh', value: 'flavour' },
 } as const;
 
 /** Asks what to do after a challenge. The learner may still want to look at the cluster. */
-export const promptChallengeEndMenu = (): Promise<'end' | 'read' | CommonChoice> =>
-  promptNext([extraTaskChoices.endChallenge, ...commonChoices], 'end');
+export const promptChallengeEndMenu = (
+  hasDetail: boolean,
+): Promise<'end' | 'read' | CommonChoice> =>
+  promptNext([extraTaskChoices.endChallenge, ...listCommonChoices(hasDetail)], 'end');
 
 /**
  * Shows the menu for an unsolved task and returns the learner's choice.
@@ -57,6 +70,7 @@ export const promptChallengeEndMenu = (): Promise<'end' | 'read' | CommonChoice>
 export const promptTaskMenu = (
   hintsLeft: number,
   extraChoices: readonly Choice<TaskChoice>[],
+  hasDetail: boolean,
 ): Promise<TaskChoice> =>
   promptNext(
     [
@@ -68,43 +82,45 @@ export const promptTaskMenu = (
       },
       { key: 'a', name: 'answer: show the solution', value: 'solution' },
       ...extraChoices,
-      ...commonChoices,
+      ...listCommonChoices(hasDetail),
     ],
     'check',
   );
 
-/** Asks the learner what to do after solving a task. The default is to start the next task. */
-export const promptTaskPassedMenu = (nextTask: Task): Promise<'continue' | 'read' | CommonChoice> =>
+/** Asks the learner what to do after solving a task. The default is to continue. */
+export const promptTaskPassedMenu = (
+  continueLabel: string,
+  hasDetail: boolean,
+): Promise<'continue' | 'read' | CommonChoice> =>
   promptNext(
-    [{ key: 'g', name: `continue: ${nextTask.title}`, value: 'continue' }, ...commonChoices],
+    [{ key: 'g', name: continueLabel, value: 'continue' }, ...listCommonChoices(hasDetail)],
     'continue',
   );
 
 /**
- * Shows the menu that follows a lesson's last task, and returns the learner's choice. The menu
- * offers the lesson's drills, which test the cluster by injecting a fault.
+ * Shows a menu that offers drills, and returns the learner's choice.
  * @param pendingDrills The drills that have not passed yet.
- * @param continueLabel The label of the "continue" entry, or null while the lesson is incomplete.
+ * @param continueLabel The label of the "continue" entry, or null if the learner cannot continue.
  * @param challenge The lesson's challenge, if it can start now.
  */
 export function promptDrillMenu(
-  lesson: Lesson,
+  offeredDrills: readonly Drill[],
   pendingDrills: readonly Drill[],
   continueLabel: string | null,
   challenge: Task | undefined,
+  hasDetail: boolean,
 ): Promise<Drill | 'challenge' | 'continue' | 'read' | CommonChoice> {
-  const drills = lesson.drills.map((drill, index) => ({
-    key: lesson.drills.length === 1 ? 'd' : `d${index + 1}`,
+  const drills = offeredDrills.map((drill, index) => ({
+    key: offeredDrills.length === 1 ? 'd' : `d${index + 1}`,
     name: `${pendingDrills.includes(drill) ? 'run the drill' : 'run the drill again'}: ${drill.title}`,
     value: drill,
   }));
-  const defaultChoice =
-    continueLabel === null ? (pendingDrills[0] ?? lesson.drills[0]) : 'continue';
+  const defaultChoice = offeredDrills.find((drill) => pendingDrills.includes(drill)) ?? 'continue';
   const choices: Choice<Drill | 'challenge' | 'continue' | 'read' | CommonChoice>[] = [];
   if (continueLabel !== null) choices.push({ key: 'g', name: continueLabel, value: 'continue' });
   if (challenge !== undefined)
     choices.push({ key: 'c', name: `optional challenge: ${challenge.title}`, value: 'challenge' });
-  return promptNext([...choices, ...drills, ...commonChoices], defaultChoice);
+  return promptNext([...choices, ...drills, ...listCommonChoices(hasDetail)], defaultChoice);
 }
 
 /**
@@ -218,11 +234,14 @@ export async function promptLevel(tickets: readonly TicketSummary[]): Promise<Le
   return level === 'any' ? undefined : level;
 }
 
-export const promptFlavour = (defaultFlavour: Flavour): Promise<Flavour> =>
+export const promptFlavour = (): Promise<Flavour> =>
   choose<Flavour>({
-    message: 'With which tool?',
-    choices: flavours.map((name, index) => ({ key: String(index + 1), name, value: name })),
-    default: defaultFlavour,
+    message: 'Which tool should the lessons show? You can switch at any time.',
+    choices: [
+      { key: '1', name: 'pcs, the usual tool on Red Hat and Debian', value: 'pcs' },
+      { key: '2', name: 'crmsh, the usual tool on SUSE', value: 'crmsh' },
+    ],
+    default: 'pcs',
   });
 
 /** Asks the learner to choose a VM, and returns the VM's name. The default is the first machine. */

@@ -1,5 +1,9 @@
 import type { CourseChoice, LabActions } from '../../../app/actions/lab-actions.ts';
-import { getCurrentLesson, getLessonStatus } from '../../../course/progress/progress.ts';
+import {
+  getCurrentLesson,
+  getFlavour,
+  getLessonStatus,
+} from '../../../course/progress/progress.ts';
 import { type DoctorResult, isBlocking } from '../../../lab/host/doctor-result.ts';
 import type { Topology } from '../../../lab/state/topology.ts';
 import { HalabError } from '../../../util/errors.ts';
@@ -261,7 +265,7 @@ function getNextLessonContent(actions: LabActions, onLastPage: () => void): Page
   const lesson = getCurrentLesson(course, progress);
   if (lesson === null || getLessonStatus(course, progress, lesson.id) === 'started') return null;
   return {
-    render: (style) => renderLesson(course, lesson, actions.labName, style),
+    render: (style) => renderLesson(course, lesson, actions.labName, getFlavour(progress), style),
     doneMessage: 'The machines are up.',
     continueHint: 'to the first task',
     onLastPage,

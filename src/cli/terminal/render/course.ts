@@ -1,13 +1,14 @@
 import { lessonCells } from '../../../app/live/cells.ts';
 import type { ScriptGroup } from '../../../course/authoring/list-scripts.ts';
 import type { Course, Lesson } from '../../../course/model/lesson.ts';
-import { describeLessonWork } from '../../../course/progress/help.ts';
+import { countSolved, formatSolvedCounts } from '../../../course/progress/help.ts';
+import { describePart, listParts } from '../../../course/progress/parts.ts';
 import { suggestLargerLab } from '../../../course/progress/pick.ts';
 import {
   describeLabShortfall,
+  fitsLab,
   getLessonStatus,
   type Progress,
-  unlocksDependents,
 } from '../../../course/progress/progress.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { stripControlChars } from '../../../util/sanitize.ts';
@@ -42,45 +43,33 @@ export function renderCourses(
   return [...lines, ...(other === undefined ? [] : ['', advice])].join('\n');
 }
 
-/**
- * Renders a course's lessons with their status and duration. The entry for a locked lesson also
- * names the lessons that the learner must finish first.
- */
+/** Renders the parts of a course, with one line for each lesson. */
 export function renderLessons(
   course: Course,
   progress: Progress,
   style: Style = getStdoutStyle(),
 ): string {
-  const lines = course.lessons.map((lesson, index) => {
+  const titleWidth = Math.max(...course.lessons.map(({ title }) => title.length));
+  const renderLine = (lesson: Lesson): string => {
     const status = getLessonStatus(course, progress, lesson.id);
-    const { sign: symbol, text } = lessonCells[status];
-    const number = String(index + 1).padStart(String(course.lessons.length).length);
-    const mark = status === 'done' ? style.good(style.symbols[symbol]) : style.symbols[symbol];
-    const head = `${mark} ${number}. `;
-    const indent = ' '.repeat(number.length + 4);
-    const details = `${text}, about ${lesson.minutes} minutes`;
-    const first = wrap(
-      `${style.bold(stripControlChars(lesson.title))} (${details})`,
-      style.width,
-      head,
-      indent,
-    );
-    if (status === 'unfit')
-      return `${first}\n${wrap(stripControlChars(describeLabTooSmall(course, lesson)), style.width, indent)}`;
-    const work = describeLessonWork(progress, lesson);
-    if (status !== 'locked')
-      return work === '' ? first : `${first}\n${wrap(work, style.width, indent)}`;
-    const unfinished = lesson.requires.filter(
-      (id) => !unlocksDependents(getLessonStatus(course, progress, id)),
-    );
-    const titles = unfinished.map(
-      (id) => `"${course.lessons.find((other) => other.id === id)?.title ?? id}"`,
-    );
-    return titles.length === 0
-      ? first
-      : `${first}\n${wrap(stripControlChars(`This lesson unlocks after you finish ${titles.join(' and ')}.`), style.width, indent)}`;
+    const { sign, text } = lessonCells[status];
+    const number = String(course.lessons.indexOf(lesson) + 1).padStart(2);
+    const mark = status === 'done' ? style.good(style.symbols[sign]) : style.symbols[sign];
+    const details = `${String(lesson.minutes).padStart(2)} min  ${text}`;
+    const title = stripControlChars(lesson.title).padEnd(Math.min(titleWidth, style.width - 34));
+    return `${mark} ${number}. ${title}  ${details}`;
+  };
+  const parts = listParts(course).map(({ title, lessons }) => {
+    const heading = style.bold(stripControlChars(describePart({ title, lessons })));
+    return [...(title === '' ? [] : [heading]), ...lessons.map(renderLine)].join('\n');
   });
-  return [renderHeading(course.title, style), '', ...lines].join('\n');
+  const solved = formatSolvedCounts(countSolved(progress, course.lessons));
+  const unfit = course.lessons.find((lesson) => !fitsLab(course, lesson));
+  const notes = [
+    ...(solved === '' ? [] : [`Tasks solved: ${solved}.`]),
+    ...(unfit === undefined ? [] : [`"${unfit.title}": ${describeLabTooSmall(course, unfit)}`]),
+  ].map((note) => wrap(stripControlChars(note), style.width));
+  return [renderHeading(course.title, style), ...parts, ...notes].join('\n\n');
 }
 
 /** Explains why the lab is too small for a lesson and how to create a larger one. */

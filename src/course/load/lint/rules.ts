@@ -8,10 +8,12 @@ import {
   type LessonText,
   listCheckLists,
   listTaskEntries,
+  type Part,
 } from '../../model/lesson.ts';
 import { formatSuggestion } from '../../model/suggest.ts';
 import { findMarkerErrors } from '../../text/code-blocks.ts';
 import { findFlavoursWithoutCommands } from '../../text/extract-commands.ts';
+import { selectFlavour } from '../../text/layers.ts';
 import { extractSolutionText } from '../../text/solution-sections.ts';
 import type { ReportProblem } from '../../yaml/diagnostic.ts';
 import type { YamlFile } from '../../yaml/yaml-file.ts';
@@ -172,11 +174,13 @@ export function reportInvalidHints(yaml: YamlFile, file: LessonFile, topology: T
         const error = validateMachineCount(count, topology);
         if (error !== null) yaml.report([...path, 'hints', hintIndex], error);
       }
-      const strayMarker = /^<!--.*/m.exec(selectSections(hint, topology.machines.length));
+      const strayMarker = /^<!--.*/m.exec(
+        selectFlavour(selectSections(hint, topology.machines.length), null),
+      );
       if (strayMarker !== null)
         yaml.report(
           [...path, 'hints', hintIndex],
-          `"${strayMarker[0]}" is not a valid section marker and would be displayed; expected <!-- machines: N -->, then <!-- end -->, each on its own line`,
+          `"${strayMarker[0]}" is not a valid section marker and would be displayed; expected <!-- machines: N -->, <!-- pcs --> or <!-- crmsh -->, then <!-- end -->, each on its own line`,
         );
     }
   }
@@ -213,13 +217,26 @@ export function reportMisplacedExpensiveChecks(yaml: YamlFile, file: LessonFile)
   }
 }
 
-/** Reports each entry of `coldStart.tasks` that names no task of the lesson. */
-export function reportUnknownTasks(yaml: YamlFile, { tasks, coldStart }: LessonFile): void {
+/** Reports each entry of `coldStart.tasks`, and each `follows`, that names no task of the lesson. */
+export function reportUnknownTasks(yaml: YamlFile, { tasks, drills, coldStart }: LessonFile): void {
   const ids = tasks.map(({ id }) => id);
-  for (const [index, id] of (coldStart?.tasks ?? []).entries())
-    if (!ids.includes(id))
-      yaml.report(
-        ['coldStart', 'tasks', index],
-        `the lesson has no task "${id}"${formatSuggestion(id, ids)}`,
-      );
+  const references = [
+    ...(coldStart?.tasks ?? []).map((id, index) => ({ id, path: ['coldStart', 'tasks', index] })),
+    ...drills.map(({ follows }, index) => ({ id: follows, path: ['drills', index, 'follows'] })),
+  ];
+  for (const { id, path } of references)
+    if (id !== undefined && !ids.includes(id))
+      yaml.report(path, `the lesson has no task "${id}"${formatSuggestion(id, ids)}`);
+}
+
+/** Reports each part of a course that does not start at a lesson after the previous part's start. */
+export function reportInvalidParts(yaml: YamlFile, parts: readonly Part[], ids: string[]): void {
+  const starts = parts.map(({ from }) => ids.indexOf(from));
+  for (const [index, start] of starts.entries()) {
+    const previous = starts[index - 1];
+    if (previous === undefined ? start === 0 : start > previous) continue;
+    const expected =
+      index === 0 ? 'the first lesson' : 'a lesson after the start of the previous part';
+    yaml.report(['parts', index, 'from'], `found "${parts[index]?.from}"; expected ${expected}`);
+  }
 }

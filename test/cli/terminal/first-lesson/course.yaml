@@ -1,4 +1,4 @@
 format: 1
 track: pacemaker
 title: Only the first lesson, which is several pages long
-lessons: [pacemaker/node-setup]
+lessons: [names]

@@ -19,6 +19,7 @@ tasks:
 drills:
   - id: cut
     title: Pull the plug
+    question: { text: Who answers?, choices: [Nobody, The other node], answer: Nobody }
     fault: { power-off: node1 }
     outage: { ping: "{{vip}}", from: storage, maxSeconds: 60, minSeconds: 0 }
     then:

@@ -70,6 +70,13 @@ tasks:
 drills:
   - id: power-cut
     title: Cut the power to node1, then restore it
+    question:
+      text: haresources still prefers node1. Where is the address once node1 has rejoined?
+      choices:
+        - On node1
+        - On node2
+        - On neither node
+      answer: On node2
     active: { address: "{{vip}}" }
     fault: { power-off: node1 }
     outage: { ping: "{{vip}}", from: storage, maxSeconds: 90, minSeconds: 0 }

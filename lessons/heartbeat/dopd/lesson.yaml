@@ -67,7 +67,7 @@ tasks:
         redo: "{{run pacemaker/restore-file.sh}} /etc/drbd.d/r0.res"
 
   - id: outdate
-    title: Cut the replication link and watch dopd outdate the secondary
+    title: Cut only the replication link
     timeout: 60
     exercise: true
     checks:
@@ -99,6 +99,13 @@ tasks:
 drills:
   - id: power-cut
     title: Cut the power to the DRBD primary while dopd is configured
+    question:
+      text: dopd cannot reach a node that has no power. What does the survivor do?
+      choices:
+        - It stays secondary until its peer is back
+        - It marks its own disk as Outdated
+        - It becomes primary and mounts the disk
+      answer: It becomes primary and mounts the disk
     active: { address: "{{vip}}" }
     fault: { power-off: "{{active}}" }
     outage: { ping: "{{vip}}", from: storage, maxSeconds: 240, minSeconds: 0 }

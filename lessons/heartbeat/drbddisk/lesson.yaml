@@ -111,6 +111,13 @@ tasks:
 drills:
   - id: power-cut
     title: Cut the power to the DRBD primary
+    question:
+      text: What does the surviving node do?
+      choices:
+        - It mounts the disk, and your file is there
+        - It mounts the disk, but your file is missing
+        - It refuses to become primary without its peer
+      answer: It mounts the disk, and your file is there
     active: { address: "{{vip}}" }
     fault: { power-off: "{{active}}" }
     outage: { ping: "{{vip}}", from: storage, maxSeconds: 240, minSeconds: 0 }

@@ -62,6 +62,13 @@ tasks:
 drills:
   - id: stopped
     title: Stop Heartbeat on the active node
+    question:
+      text: The node itself keeps running. What happens to the address?
+      choices:
+        - It stays on that node
+        - It stays down
+        - It moves to the peer
+      answer: It moves to the peer
     active: { address: "{{vip}}" }
     fault:
       on: "{{active}}"
@@ -77,6 +84,13 @@ drills:
       - address: { ip: "{{vip}}", on: node1, managed: true }
   - id: power-cut
     title: Cut the power to the active node
+    question:
+      text: Where is the address once both nodes are running again?
+      choices:
+        - On node1
+        - On node2
+        - On both nodes
+      answer: On node1
     compare: power cut, virtual IP
     active: { address: "{{vip}}" }
     fault: { power-off: "{{active}}" }
@@ -112,5 +126,4 @@ takeaways:
   - Heartbeat reads haresources when it acquires or releases resources, not when you edit the file.
   - hb_standby hands resources to the peer, and hb_takeover takes them from the peer. Both perform a switchover, in which the nodes cooperate.
   - "With auto_failback on, a failure of the preferred node causes two outages: the takeover and the failback."
-  - In haresources mode, Heartbeat monitors only nodes. It does not notice if the address disappears.
 manPages: ["cl_status(1)", "hb_standby(1)", "hb_takeover(1)", "ocf_heartbeat_IPaddr2(7)"]

@@ -104,6 +104,13 @@ tasks:
 drills:
   - id: hiccup
     title: Freeze Heartbeat on node2 for six seconds
+    question:
+      text: What does node1 do?
+      choices:
+        - It notices nothing
+        - It only logs a warning
+        - It declares node2 dead
+      answer: It only logs a warning
     fault:
       on: node2
       description: Heartbeat on node2 was frozen for six seconds, as if the node were overloaded.
@@ -128,6 +135,13 @@ drills:
       - heartbeat-members: { nodes: all }
   - id: power-cut
     title: Cut the power to node2
+    question:
+      text: node1 cannot verify that node2 is off. What does it do?
+      choices:
+        - It declares node2 dead anyway
+        - It waits for your confirmation
+        - It leaves the cluster too
+      answer: It declares node2 dead anyway
     fault: { power-off: node2 }
     timeout: 60
     then:

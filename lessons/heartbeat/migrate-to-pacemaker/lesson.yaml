@@ -129,6 +129,13 @@ tasks:
 drills:
   - id: apache-ends
     title: Apache exits under Pacemaker
+    question:
+      text: What does Pacemaker do?
+      choices:
+        - It starts Apache again
+        - It reports the failure and waits
+        - It notices nothing
+      answer: It starts Apache again
     active: { address: "{{vip}}" }
     compare: apache crashes
     fault:

@@ -115,7 +115,7 @@ tasks:
         redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
 
   - id: silence
-    title: Kill Heartbeat on node1 and watch node2 wait
+    title: Kill Heartbeat on node1
     timeout: 180
     exercise: true
     checks:
@@ -166,6 +166,13 @@ tasks:
 drills:
   - id: apache-ends
     title: Apache exits while nobody is watching
+    question:
+      text: What does it take to bring the page back?
+      choices:
+        - You have to run meatclient
+        - You have to start Apache
+        - You do not have to do anything
+      answer: You do not have to do anything
     active: { address: "{{vip}}" }
     compare: apache crashes
     fault:

@@ -88,6 +88,13 @@ tasks:
 drills:
   - id: power-cut
     title: Cut the power to the active node
+    question:
+      text: The failed node never unmounts the export. What does the survivor start?
+      choices:
+        - Nothing
+        - Only the address
+        - The mount and the address
+      answer: The mount and the address
     compare: power cut, virtual IP with an NFS mount
     active: { address: "{{vip}}" }
     fault: { power-off: "{{active}}" }
@@ -101,6 +108,13 @@ drills:
       - mount: { target: /srv/web, type: nfs, on: one-node, managed: true }
   - id: cut-off
     title: Cut the active node off from storage
+    question:
+      text: Both nodes are alive. What moves to the peer?
+      choices:
+        - Nothing
+        - The mount and the address
+        - Only the address
+      answer: The mount and the address
     active: { address: "{{vip}}" }
     fault:
       description: "{{active}} no longer receives packets from storage, but still receives heartbeats from its peer"

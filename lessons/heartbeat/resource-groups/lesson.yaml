@@ -188,6 +188,13 @@ tasks:
 drills:
   - id: power-cut
     title: Cut the power to node1
+    question:
+      text: Where do the two groups run once node1 has rejoined?
+      choices:
+        - Each on its preferred node
+        - Both on node2
+        - Both on node1
+      answer: Both on node2
     compare: power cut, apache on DRBD
     active: { address: "{{vip}}" }
     fault: { power-off: node1 }

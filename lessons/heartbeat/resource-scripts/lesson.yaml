@@ -44,7 +44,7 @@ tasks:
     hints:
       - Set up node1 and node2 identically, except for the node name in the file. Do not start the NFS server yet.
       - Define the export in a file in /etc/exports.d whose name ends in .exports. Its options must include fsid=1 on both nodes.
-      - Create /etc/exports.d and /etc/nfs.conf.d if they are missing. halab.conf needs the line `[nfsd]`, followed by `grace-time=10` and `lease-time=10`.
+      - Create /etc/exports.d and /etc/nfs.conf.d if they are missing. A file such as /etc/nfs.conf.d/halab.conf needs the line `[nfsd]`, followed by `grace-time=10` and `lease-time=10`.
     undo:
       - description: the file on one of the nodes
         on: node2
@@ -123,6 +123,13 @@ tasks:
 drills:
   - id: power-cut
     title: Cut the power to the active NFS server
+    question:
+      text: What happens to your file?
+      choices:
+        - The client can still read it
+        - The client cannot read it, but a node still has it
+        - It is gone from both nodes
+      answer: The client cannot read it, but a node still has it
     compare: power cut, NFS server
     active: { address: "{{vip}}" }
     fault: { power-off: "{{active}}" }

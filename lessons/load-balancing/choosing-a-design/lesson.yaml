@@ -100,6 +100,13 @@ tasks:
 drills:
   - id: web-server-stops
     title: Stop Apache on the active node
+    question:
+      text: What does Pacemaker do?
+      choices:
+        - It moves only the address
+        - It waits for you
+        - It starts Apache again
+      answer: It starts Apache again
     compare: web server stops, static site
     active: { address: "{{vip}}" }
     fault: { kind: stop-service, unit: apache2, on: "{{active}}" }
@@ -120,6 +127,12 @@ drills:
       - use: site-served
   - id: power-cut
     title: Cut the power to the active node
+    question:
+      text: The node cannot confirm that Apache has stopped. What happens to the site?
+      choices:
+        - It comes back without your help
+        - It stays down until you confirm
+      answer: It comes back without your help
     compare: power cut, static site
     active: { address: "{{vip}}" }
     fault: { power-off: "{{active}}" }

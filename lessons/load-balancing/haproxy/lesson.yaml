@@ -158,6 +158,13 @@ tasks:
 drills:
   - id: web-server-stops
     title: Stop Apache on web1
+    question:
+      text: What does HAProxy do with web1?
+      choices:
+        - It restarts Apache there
+        - It marks it as DOWN
+        - It keeps using it
+      answer: It marks it as DOWN
     compare: web server stops, static site
     fault: { kind: stop-service, unit: apache2, on: web1 }
     outage: &outage
@@ -171,6 +178,13 @@ drills:
       - haproxy: *both-up
   - id: power-cut
     title: Cut the power to web1
+    question:
+      text: Which balancers mark web1 as DOWN?
+      choices:
+        - Both
+        - Only the master
+        - Neither
+      answer: Both
     compare: power cut, static site
     fault: { power-off: web1 }
     outage: *outage
@@ -179,6 +193,12 @@ drills:
       - haproxy: *both-up
   - id: balancer-stops
     title: Stop HAProxy on the master
+    question:
+      text: What happens to the site?
+      choices:
+        - It stays down
+        - The other balancer serves it
+      answer: The other balancer serves it
     active: { address: "{{vip}}" }
     fault: { kind: stop-service, unit: haproxy, on: "{{active}}" }
     outage:
@@ -194,6 +214,13 @@ drills:
       - haproxy: *both-up
   - id: back-cable
     title: Unplug the master from the back ends
+    question:
+      text: What does the client get in the end?
+      choices:
+        - The status 503
+        - No response
+        - The page
+      answer: The page
     active: { address: "{{vip}}" }
     fault: { kind: unplug, link: eth2, on: "{{active}}" }
     outage: *outage

@@ -166,6 +166,13 @@ tasks:
 drills:
   - id: power-cut
     title: Cut the power to the active director during a download
+    question:
+      text: What happens to the download?
+      choices:
+        - It ends with a reset
+        - It continues
+        - It stalls until the director is back
+      answer: It continues
     active: { address: "{{vip2}}" }
     fault: { power-off: "{{active}}" }
     outage:

@@ -150,6 +150,12 @@ tasks:
 drills:
   - id: web-server-stops
     title: Stop Apache on the master
+    question:
+      text: Preemption is off. Can the backup still take over?
+      choices:
+        - No, the site stays down
+        - Yes, the site comes back
+      answer: Yes, the site comes back
     compare: web server stops, static site
     active: { address: "{{vip}}" }
     fault: { kind: stop-service, unit: apache2, on: "{{active}}" }
@@ -167,6 +173,12 @@ drills:
       - use: site-served
   - id: power-cut
     title: Cut the power to the master
+    question:
+      text: What does the backup do?
+      choices:
+        - It takes the address
+        - It waits for your confirmation
+      answer: It takes the address
     compare: power cut, static site
     active: { address: "{{vip}}" }
     fault: { power-off: "{{active}}" }
@@ -175,6 +187,14 @@ drills:
     after: *recovered
   - id: partition
     title: Cut lb1 and lb2 off from each other
+    question:
+      text: Which node has the address?
+      choices:
+        - The old master
+        - The old backup
+        - Both
+        - Neither
+      answer: Both
     active: { address: "{{vip}}" }
     fault:
       description: Dropping all packets between lb1 and lb2

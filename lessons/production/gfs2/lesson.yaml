@@ -179,6 +179,13 @@ tasks:
 drills:
   - id: slow-fencing
     title: A GFS2 node loses power, and fencing takes 30 seconds longer
+    question:
+      text: node1 and its disk stay healthy. Can it keep creating files?
+      choices:
+        - Yes, because it still has quorum
+        - No, not until you mount GFS2 again
+        - No, but it later continues by itself
+      answer: No, but it later continues by itself
     fault:
       on: node3
       description: The fence device gets a delay of 30 seconds, and node3 loses power

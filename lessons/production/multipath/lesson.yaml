@@ -97,6 +97,13 @@ tasks:
 drills:
   - id: one-path
     title: A node loses one path while it writes
+    question:
+      text: What happens to the writes of node1?
+      choices:
+        - Some fail before the path is given up
+        - They wait until the cable is back
+        - They all succeed on the other path
+      answer: They all succeed on the other path
     fault: { kind: unplug, on: storage, link: backup }
     outage:
       command: &write dd if=/dev/zero of=/dev/mapper/reserved bs=4k count=2 oflag=direct conv=nocreat status=none 2>> /run/halab-write-errors
@@ -125,6 +132,13 @@ drills:
       - command: *maps
   - id: all-paths
     title: A node loses both paths for 30 seconds while it writes
+    question:
+      text: What happens to the writes of node1?
+      choices:
+        - They wait, and then they succeed
+        - They fail until a path is back
+        - They wait, and then they fail
+      answer: They wait, and then they succeed
     fault:
       on: node1
       description: The firewall on node1 drops all iSCSI traffic for 30 seconds

@@ -119,6 +119,13 @@ tasks:
 drills:
   - id: reported-failure
     title: The address disappears from its interface
+    question:
+      text: Pacemaker repairs this by itself. What does your alert record?
+      choices:
+        - Nothing, because no node has failed
+        - The monitor that found the failure
+        - Only the stop and start of the address
+      answer: The monitor that found the failure
     active: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
     fault:
       on: "{{active}}"

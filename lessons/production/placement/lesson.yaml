@@ -128,6 +128,13 @@ tasks:
 drills:
   - id: clients-lost
     title: The active node loses its clients but stays a member
+    question:
+      text: The address is still configured, and its monitor succeeds. What happens to it?
+      choices:
+        - It moves to another node
+        - It stays where it is
+        - It stops on all nodes
+      answer: It moves to another node
     active: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
     fault:
       on: "{{active}}"

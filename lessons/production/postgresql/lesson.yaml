@@ -203,6 +203,13 @@ tasks:
 drills:
   - id: primary-crash
     title: The primary crashes under synchronous replication
+    question:
+      text: Which acknowledged orders does the new primary lack this time?
+      choices:
+        - Those of the last five seconds
+        - Only the very last one
+        - None of them
+      answer: None of them
     active: *address
     fault:
       description: Replication stops for five seconds, and then the primary crashes

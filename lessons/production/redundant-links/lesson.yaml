@@ -106,6 +106,13 @@ tasks:
 drills:
   - id: first-port
     title: Pull the first cable of a bond
+    question:
+      text: What happens to node1's Corosync link on the backup network?
+      choices:
+        - It is connected over eth3
+        - It is down until the cable is back
+        - It is down until you reload Corosync
+      answer: It is connected over eth3
     fault: { kind: unplug, on: node1, link: eth2 }
     outage: &brief { ping: "{{node1_backup_ip}}", from: storage, maxSeconds: 10 }
     then:
@@ -120,6 +127,13 @@ drills:
       - command: *bonded
   - id: second-port
     title: Pull the second cable of a bond
+    question:
+      text: The cable of eth2 is back in place. Where does the bond's traffic go now?
+      choices:
+        - Nowhere, until you enable eth2 again
+        - Through eth1, on the cluster network
+        - Through eth2, without any command
+      answer: Through eth2, without any command
     fault: { kind: unplug, on: node1, link: eth3 }
     outage: *brief
     then:
@@ -130,6 +144,14 @@ drills:
       - command: *bonded
   - id: cluster-cable
     title: Pull the active node's cable to the cluster network
+    question:
+      text: What happens to the service while the cable is out?
+      choices:
+        - It moves after the node has been fenced
+        - It stays unreachable for the client
+        - It moves, and no node is fenced
+        - It answers over the backup network
+      answer: It stays unreachable for the client
     active: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
     fault: { kind: unplug, on: "{{active}}", link: eth1 }
     outage: { ping: "{{vip}}", from: storage, persists: true }

@@ -149,6 +149,13 @@ tasks:
 drills:
   - id: poison-pill
     title: The active node is isolated, and power fencing is unavailable
+    question:
+      text: What becomes of the isolated node?
+      choices:
+        - It keeps running, but cannot write to the LUNs
+        - It is reset, even without power fencing
+        - It keeps running until power fencing is back
+      answer: It is reset, even without power fencing
     active: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
     fault:
       on: "{{active}}"

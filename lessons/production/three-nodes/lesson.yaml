@@ -168,6 +168,13 @@ tasks:
 drills:
   - id: isolated
     title: The active node is cut off from the majority
+    question:
+      text: Who fences whom?
+      choices:
+        - The isolated node fences the other two
+        - The other two fence the isolated node
+        - Nobody, because the isolated node gives up
+      answer: The other two fence the isolated node
     active: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
     fault: { kind: unplug, on: "{{active}}" }
     outage: { ping: "{{vip}}", from: storage, maxSeconds: 120, minSeconds: 5 }
@@ -193,6 +200,6 @@ coldStart:
 takeaways:
   - With three votes, at most one partition has quorum. The majority fences the isolated node, so there is no fence race.
   - Quorum decides who may act. Only fencing proves that the other node has stopped.
-  - pcs cluster setup generates a key, enables encryption and distributes corosync.conf through pcsd.
+  - Corosync encrypts its traffic with a shared key. Every node needs that key and the same corosync.conf.
   - You can add and remove nodes while the cluster runs. You must update the fence devices yourself.
 manPages: ["pcs(8)", "pcsd(8)", "votequorum(5)", "corosync.conf(5)", "fence_virt(8)"]

@@ -43,7 +43,7 @@ terms:
     lesson: first-cluster
   - term: clone
     definition: A resource that runs as several instances at once, usually one on each node.
-    lesson: active-active
+    lesson: drbd
   - term: cluster
     definition: A group of machines that provide a service together. If one machine fails, another takes over its work.
     lesson: node-setup
@@ -170,7 +170,7 @@ terms:
     definition: Writing `V` to the watchdog device just before closing it. This disarms the timer, so that the watchdog daemon can stop without causing a reset.
     lesson: hypervisor-watchdog
   - term: maintenance mode
-    definition: A cluster-wide mode in which Pacemaker does not start, stop or monitor resources. Running services keep running, but they do not fail over.
+    definition: A mode in which Pacemaker does not start, stop or monitor resources. It can apply to the cluster, a node or a resource. Running services keep running, but they do not fail over.
     lesson: failover-policy
   - term: Mandatory
     definition: The default kind of order constraint. The second resource starts only after the first has started, and stops before the first stops.

@@ -36,7 +36,14 @@ tasks:
       - resource: &wiki { agent: "systemd:wiki", started: once, on: one-node, monitor: true }
       - http: { url: "http://{{vip2}}/", from: all, contains: tickets }
     hints:
-      - Use the wiki as a model for the tickets group. `sudo pcs resource config wiki` or `sudo crm configure show wiki` shows its configuration.
+      - |
+        Use the wiki as a model for the tickets group.
+
+        <!-- pcs -->
+        `sudo pcs resource config wiki` shows its configuration.
+        <!-- crmsh -->
+        `sudo crm configure show wiki vip wiki-server` shows its configuration.
+        <!-- end -->
       - Put an address ({{vip2}}) and a web server (systemd:tickets) in a new group. The server binds to that address, so which of the two must start first?
       - If the server started before its address and failed, finish the group and run `sudo crm_resource --cleanup`.
     undo:
@@ -73,9 +80,14 @@ tasks:
       - resource: *wiki
       - resource: *tickets
     hints:
-      - Nothing ties the services to their current nodes yet. A location constraint gives a resource a score on a node. You saw one in the virtual IP lesson.
+      - Nothing ties the services to their current nodes yet. A location constraint gives a resource a score on a node.
       - Give the preferred node a positive score, such as 50. Do not ban the other node, or the service cannot fail over to it. Apply the constraints to the groups, so that each moves as a unit.
-      - "The form is `pcs constraint location GROUP prefers NODE=SCORE`, or `crm configure location ID GROUP SCORE: NODE`."
+      - |
+        <!-- pcs -->
+        For the wiki, run `sudo pcs constraint location wiki prefers node1=50`.
+        <!-- crmsh -->
+        For the wiki, run `sudo crm configure location wiki-home wiki 50: node1`.
+        <!-- end -->
     undo:
       - description: the wiki's location constraint
         on: node1
@@ -129,7 +141,14 @@ tasks:
     hints:
       - Pacemaker obeys -INFINITY at any cost. A colocation with a finite score is advisory, so Pacemaker drops it if the service would have no node left. Location constraints have no such exception.
       - Leave node2 in standby, and create the same colocation again with a finite negative score. The score must outweigh the group's stickiness, which is 100 for each of its two members.
-      - Delete the old constraint first, with `pcs constraint colocation delete` or `crm configure delete`. Any score below -150 works.
+      - |
+        Any score below -150 works.
+
+        <!-- pcs -->
+        Delete the old constraint first, with `pcs constraint colocation delete`.
+        <!-- crmsh -->
+        Delete the old constraint first, with `crm configure delete`.
+        <!-- end -->
     undo:
       - description: the anti-colocation (the services would stay together)
         on: node1
@@ -159,10 +178,24 @@ tasks:
       - failover: {}
     hints:
       - You do not need to move anything by hand. Just make the node available again.
-      - The opposite of standby is unstandby in pcs and online in crmsh. Pacemaker then places the services by their scores, which takes a few seconds.
+      - |
+        Pacemaker places the services by their scores, which takes a few seconds.
+
+        <!-- pcs -->
+        The opposite of `pcs node standby` is `pcs node unstandby`.
+        <!-- crmsh -->
+        The opposite of `crm node standby` is `crm node online`.
+        <!-- end -->
 drills:
   - id: power-cut
     title: Cut the power to the node that runs the tickets group
+    question:
+      text: What happens to the wiki when the other service loses its node?
+      choices:
+        - It stops, to make room for the tickets group
+        - It restarts together with the tickets group
+        - It keeps running next to the tickets group
+      answer: It keeps running next to the tickets group
     active: { agent: "systemd:tickets" }
     fault: { power-off: "{{active}}" }
     outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vip2}}/", from: storage, maxSeconds: 120, minSeconds: 0 }
@@ -189,10 +222,8 @@ coldStart:
   tasks: [second, return]
   client: { command: "curl -fsS --max-time 2 --fail-early http://{{vip}}/ http://{{vip2}}/", from: storage }
 takeaways:
-  - In this active/active cluster, each node runs its own service and is the failover target for the other. The term can also mean one service that runs on all nodes.
-  - If each node is more than half loaded, the survivor cannot carry both services, and one failure takes down both nodes.
-  - A location constraint gives a service a preferred node. An anti-colocation, which has a negative score, keeps two services apart.
-  - With an anti-colocation of -INFINITY, one service stops when only one node is left. A finite score lets the two services share that node. This holds only for colocations; a negative location score can ban even the last node.
-  - The total scores determine whether a service fails back. Stickiness holds a service in place, while its location preference and the anti-colocation work to move it.
-  - Each service needs its own address and its own storage. An ordinary file system can be mounted on only one node at a time.
+  - In an active/active cluster, each node runs its own service. Either node must be able to carry both.
+  - With an anti-colocation of -INFINITY, one service stops when only one node is left. A finite score lets them share that node.
+  - A service fails back if its location preference and the anti-colocation outweigh its stickiness.
+  - Each service needs its own address and its own storage.
 manPages: ["crm_simulate(8)", "crm_mon(8)", "ocf_heartbeat_IPaddr2(7)", "pcs(8)", "crm(8)"]

@@ -235,7 +235,7 @@ tasks:
       - { use: page-served, with: { from: nodes } }
       - use: apache-running
     hints:
-      - As in the DRBD lesson, promote first, then mount, then start the application. While the main site is primary, you can promote the replica only after you disconnect it.
+      - Promote first, then mount, then start the application. While the main site is primary, you can promote the replica only after you disconnect it.
       - On storage, disconnect and promote far, mount /dev/drbd1 on /srv/data, and start apache with the configuration on that file system. Do not add the virtual IP {{vip}}, because the cluster is using it.
     undo:
       - description: apache on storage
@@ -274,6 +274,13 @@ tasks:
 drills:
   - id: no-copy
     title: The DR site loses power
+    question:
+      text: What happens to the service at the main site?
+      choices:
+        - It hangs until the DR site is back
+        - The cluster stops it to protect the data
+        - It keeps running without its replica
+      answer: It keeps running without its replica
     fault: { power-off: storage }
     outage: { command: send-record, from: node1, maxSeconds: 30 }
     timeout: 90
@@ -295,6 +302,13 @@ drills:
           matches: *replicating
   - id: fire
     title: A fire destroys both nodes
+    question:
+      text: Which acknowledged records are missing at the DR site?
+      choices:
+        - At most the last few records
+        - The records of the last five minutes
+        - All records since the initial sync
+      answer: At most the last few records
     fault:
       on: storage
       description: Both nodes fail in the same second, and an administrator starts the service at the DR site
@@ -331,10 +345,8 @@ coldStart:
     - use: drbd-fencing-policy
   client: { command: "curl -fsS --max-time 3 'http://{{vname}}/keep?1' | grep kept", from: storage }
 takeaways:
-  - A cluster is not a backup, and neither is a replica at a second site. DRBD replicates a mistake as quickly as any other write.
-  - Two nodes in one room are a single site. A disaster there takes out both.
-  - Synchronous replication (protocol C) adds the WAN round trip to every write. Asynchronous replication (protocol A) does not, but in a disaster you lose the writes that are in flight.
+  - Two nodes in one room are a single site, and no replica is a backup.
+  - Protocol C adds the WAN round trip to every write. Protocol A does not, but a disaster loses the writes that are in flight.
   - When the link is congested, writes block. With pull-ahead they continue, but the replica is unusable during the resync that follows.
-  - In this design, an administrator promotes the replica after confirming that the main site is down. Automatic site failover needs Booth and a third site.
-  - DRBD can tell which side is newer if only one side has written. If both have, you must choose which changes to discard.
+  - In this design, an administrator promotes the replica after confirming that the main site is down.
 manPages: ["drbd.conf-8.4(5)", "drbdadm-8.4(8)", "ocf_linbit_drbd(7)", "tc-netem(8)", "resize2fs(8)"]

@@ -36,7 +36,7 @@ tasks:
             echo "Some blocks are out of sync."
           matches: ^Some blocks
     hints:
-      - Corosync must keep working, so block only DRBD's traffic. Which port does r0.res use?
+      - Corosync must keep working, so block only DRBD's traffic. DRBD uses the TCP port in r0.res.
       - On the active node, drop incoming TCP packets to port 7789 (`-p tcp --dport`) and from that port (`--sport`). DRBD notices after about 10 seconds.
     undo:
       - description: the firewall rules
@@ -50,7 +50,7 @@ tasks:
           iptables -A INPUT -p tcp --sport 7789 -j DROP
 
   - id: loss
-    title: Crash the primary and count the lost records
+    title: Make the primary fail
     timeout: 240
     exercise: true
     checks:
@@ -106,7 +106,7 @@ tasks:
         redo: cp /run/halab-kept /etc/drbd.d/r0.res
 
   - id: refuse
-    title: Cut the link again and watch Pacemaker refuse to promote the stale node
+    title: Cut the link again, and try a switchover
     timeout: 120
     exercise: true
     checks:
@@ -129,7 +129,7 @@ tasks:
       - Block port 7789 on the active node. When `cibadmin --query --scope constraints` shows `drbd-fence-by-handler`, put that node in standby with `crm_standby --update on`.
 
   - id: unfence
-    title: Restore the link and watch the constraint disappear
+    title: Restore the service
     timeout: 120
     exercise: true
     checks:
@@ -159,6 +159,13 @@ tasks:
 drills:
   - id: replication-link
     title: The replication link fails, and then the primary loses power
+    question:
+      text: What does the remaining node do?
+      choices:
+        - It fences its peer and takes over
+        - It fences its peer but stays secondary
+        - It leaves its peer UNCLEAN
+      answer: It fences its peer but stays secondary
     active: { agent: "ocf:heartbeat:apache" }
     fault:
       on: "{{active}}"
@@ -187,6 +194,13 @@ drills:
       - use: records-kept
   - id: power-cut
     title: The active node loses power while the replication link is healthy
+    question:
+      text: Does the other node take over?
+      choices:
+        - Yes, with every record
+        - Yes, but records are lost
+        - No, it stays secondary
+      answer: Yes, with every record
     compare: power cut, apache on DRBD
     active: { agent: "ocf:heartbeat:apache" }
     fault: { power-off: "{{active}}" }
@@ -200,9 +214,7 @@ coldStart:
   tasks: [configure]
   client: { command: "curl -fsS --max-time 3 'http://{{vname}}/keep?1' | grep kept", from: storage }
 takeaways:
-  - Node fencing does not protect data when only the replication link fails. Both nodes stay online, and the secondary does not know that its data is stale.
-  - With `fencing resource-and-stonith`, a primary that loses its peer freezes I/O until a handler has made sure that the peer cannot be promoted.
-  - The handler crm-fence-peer.sh adds a location constraint, and crm-unfence-peer.sh removes it after the resync.
-  - If the only current copy fails too, the service stays down. Promoting the stale copy loses data, so that decision is yours.
+  - Node fencing does not protect data when only the replication link fails.
+  - With `fencing resource-and-stonith`, a primary that loses its peer freezes I/O until the peer cannot be promoted.
   - A leftover constraint prevents failover. Remove it only when both disks are UpToDate.
 manPages: ["drbd.conf-8.4(5)", "drbdsetup-8.4(8)", "ocf_linbit_drbd(7)"]

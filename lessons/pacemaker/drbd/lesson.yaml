@@ -2,7 +2,7 @@
 format: 1
 id: drbd
 title: Disk replication with DRBD
-minutes: 50
+minutes: 45
 machines: 2
 requires: [virtual-ip]
 start:
@@ -11,12 +11,19 @@ start:
     - on: storage
       run: |
         if grep -q " /mnt/share nfs" /proc/mounts; then umount --force --lazy /mnt/share; fi
+    # The cluster must unmount /srv/web while the NFS server on storage still responds.
+    - on: node1
+      run: |
+        # The drills of earlier lessons leave failures on record.
+        crm_resource --cleanup
+        crm_resource --wait --timeout 240
+        {{run keep-only-vip.sh}}
+    - on: storage
+      run: |
         rm -f /etc/exports.d/halab.exports
         systemctl stop --quiet nfs-server
         # Disabling a unit reloads systemd, which takes seconds under emulation.
         ! systemctl is-enabled --quiet nfs-server || systemctl disable --quiet nfs-server
-    - on: node1
-      run: "{{run keep-only-vip.sh}}"
     - on: nodes
       run: |
         rm -f /etc/nfs.conf.d/halab.conf
@@ -73,14 +80,25 @@ tasks:
     timeout: 120
     checks:
       - drbd: { connected: true, disk: UpToDate }
+      - command:
+          description: Neither disk has been copied to the peer
+          on: nodes
+          run: "{{run check-no-full-sync.sh}}"
     hints:
       - Both disks are Inconsistent because DRBD cannot know which one holds the right data. You know something about these disks that DRBD does not.
       - Run drbdadm's command `new-current-uuid` on one node, with the option that clears the bitmap. If a node is Diskless, run `sudo drbdadm attach r0` there first.
+      - If DRBD has already copied a disk, start again. First run `sudo drbdadm down r0` on both nodes. Then repeat `create-md` and `up` on both, and answer `yes` to overwrite the metadata.
     undo:
       - description: one node's backing device
         on: node2
         run: drbdadm detach r0
         redo: drbdadm attach r0
+      - description: the shortcut (DRBD has copied the whole disk)
+        on: node2
+        run: |
+          drbdadm invalidate r0
+          sleep 2
+          until [ "$(drbdadm dstate r0)" = UpToDate/UpToDate ]; do sleep 1; done
 
   - id: by-hand
     title: Switch over by hand
@@ -150,7 +168,7 @@ tasks:
       - failover: {}
     hints:
       - The file system can be mounted only on the node where DRBD is promoted, and only after the promotion. Each condition needs its own constraint.
-      - A group cannot refer to roles. You need a colocation with the clone's Promoted role, and an order constraint whose first action is promote.
+      - You need a colocation with the clone's Promoted role, and an order constraint whose first action is promote.
       - If the check reports a failed start, correct the constraints and run `sudo crm_resource --cleanup --resource data`.
     undo:
       - description: the role in the colocation
@@ -173,6 +191,13 @@ tasks:
 drills:
   - id: unmounted
     title: Unmount the file system behind the cluster's back
+    question:
+      text: DRBD reports no problem. What happens to /srv/data?
+      choices:
+        - It stays unmounted until DRBD fails too
+        - It stays unmounted until you clean up
+        - It is mounted again without your help
+      answer: It is mounted again without your help
     active: { agent: "ocf:heartbeat:Filesystem", with: { device: /dev/drbd0, directory: /srv/data } }
     fault: { stop-resource: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/data } } }
     timeout: 120
@@ -183,6 +208,13 @@ drills:
       - use: drbd-in-sync
   - id: power-cut
     title: Cut the power to the DRBD primary
+    question:
+      text: The secondary cannot reach its peer. What does it do?
+      choices:
+        - It mounts the disk, and your file is intact
+        - It mounts the disk, but your file is gone
+        - It stays secondary until the peer is back
+      answer: It mounts the disk, and your file is intact
     active: { agent: "ocf:heartbeat:Filesystem", with: { device: /dev/drbd0, directory: /srv/data } }
     fault: { power-off: "{{active}}" }
     timeout: 150
@@ -224,7 +256,7 @@ challenge:
     - use: data-mounted
     - command: *intact
   hints:
-    - The task on the initial sync mentions how admins compare the disks, and the second drill warns against one algorithm.
+    - The comparison is called an online verify. It needs a checksum algorithm, such as sha1.
     - Set `verify-alg` on both nodes. `drbdadm adjust` applies a changed file to a running resource.
     - An online verify only marks blocks as out of sync. Wait until it has finished, and then make the peers reconnect.
   undo:
@@ -233,11 +265,8 @@ challenge:
       run: *damage
       redo: "{{run write-secondary-sector.sh}} repaired"
 takeaways:
-  - With synchronous replication (protocol C), a write completes only when it is on both disks, as long as the peers are connected. The price is write latency.
-  - Only the primary can mount the device. The secondary keeps a replica and refuses all local access.
-  - A node with an UpToDate disk can take over. A node with an Inconsistent disk cannot, because its sync is unfinished.
-  - The bitmap in DRBD's metadata marks the blocks that the peer has missed, so a resync does not have to copy the whole disk.
-  - A promotable clone runs on all nodes and is promoted on one.
-  - Colocate the file system with the Promoted role, and order it after the promote action. Ordering it after the clone's start action is not enough.
-  - StandAlone means that a node has stopped trying to connect, most often because both nodes were primary. That is a split brain, and you must choose whose changes to discard.
+  - With protocol C, a write completes only when it is on both disks, as long as the peers are connected.
+  - Only the primary can mount the device, and only a node with an UpToDate disk can take over.
+  - A promotable clone runs on both nodes and is promoted on one.
+  - Colocate the file system with the Promoted role, and order it after the promote action.
 manPages: ["drbd.conf-8.4(5)", "drbdadm(8)", "drbdsetup(8)", "ocf_linbit_drbd(7)", "ocf_heartbeat_Filesystem(7)"]

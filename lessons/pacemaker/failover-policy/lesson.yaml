@@ -2,7 +2,7 @@
 format: 1
 id: failover-policy
 title: Automatic and manual failover
-minutes: 35
+minutes: 30
 machines: 2
 requires: [web-server]
 start:
@@ -26,7 +26,13 @@ tasks:
       - colocated: { resource: &apache { agent: "ocf:heartbeat:apache" }, with: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } } }
       - resource-default: { name: resource-stickiness, at-least: 1 }
     hints:
-      - Both settings are meta attributes, which control how Pacemaker treats a resource. They are not agent parameters. `sudo pcs resource config apache` or `sudo crm configure show apache` shows the current values.
+      - |
+        Both settings are meta attributes, which control how Pacemaker treats a resource. They are not agent parameters.
+        <!-- pcs -->
+        `sudo pcs resource config apache` shows the current values.
+        <!-- crmsh -->
+        `sudo crm configure show apache` shows the current values.
+        <!-- end -->
       - migration-threshold is a number of failures, and failure-timeout is a duration. Set both on the apache resource. Setting them on the group also works, because members inherit them.
     undo:
       - description: a short enough monitor interval (it is 60 s)
@@ -69,11 +75,11 @@ tasks:
       - no-leftovers: *apache
       - use: apache-running
     hints:
-      - Apache is banned from the node until its fail count is cleared. You used the command for this in the virtual IP lesson.
-      - Run the same cleanup command for the resource apache instead of vip.
+      - Apache is banned from the node until its fail count is cleared. A cleanup clears it.
+      - Run crm_resource with `--cleanup`, and name apache in `--resource`.
 
   - id: move
-    title: Move the service and find the resulting constraint
+    title: Move the service manually
     timeout: 240
     exercise: true
     checks:
@@ -87,9 +93,24 @@ tasks:
                 echo "No constraint from a manual move is in force."
           matches: id="cli-(prefer|ban)-
       - use: apache-running
+      - command:
+          description: The service has moved to the other node
+          on: one-node
+          run: "{{run check-apache-stopped-elsewhere.sh}}"
     hints:
       - crm_resource has two options for this. Search `man crm_resource` for `--move` and `--ban`.
       - Specify the group as the resource. With `--move`, give the destination in `--node`. With `--ban`, omit `--node`.
+    undo:
+      - description: the move (only the constraint is on record)
+        on: node1
+        run: |
+          [ "$(crm_resource --quiet --locate --resource apache)" = node1 ] && idle=node2 || idle=node1
+          crm_resource --refresh --resource apache --node $idle
+          crm_resource --wait --timeout 240
+        redo: |
+          [ "$(crm_resource --quiet --locate --resource apache)" = node1 ] && idle=node2 || idle=node1
+          crm_resource --move --resource web --node $idle
+          crm_resource --wait --timeout 240
 
   - id: clear
     title: Clear the constraint
@@ -99,6 +120,7 @@ tasks:
       - no-leftovers: *apache
       - use: apache-running
       - colocated: { resource: *apache, with: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 } }, role: Promoted }
+      - use: data-after-drbd
     hints:
       - Another crm_resource option removes the constraint that `--move` created. Keep the other constraints, because the group must still follow DRBD.
       - Search `man crm_resource` for `--clear`.
@@ -109,6 +131,11 @@ tasks:
           [ "$(crm_resource --quiet --locate --resource apache)" = node1 ] && idle=node2 || idle=node1
           crm_resource --ban --node $idle --resource web
         redo: configuration
+      - description: the order constraint that starts the group after DRBD is promoted
+        on: node1
+        run: |
+          cibadmin --delete-all --force --xpath "//rsc_order"
+        redo: configuration
 
   - id: hands-off
     title: Unmanage the service, then kill Apache
@@ -116,13 +143,23 @@ tasks:
     exercise: true
     checks:
       - managed: { agent: "ocf:heartbeat:apache", is: false }
+      - managed: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/data }, is: false }
+      - managed: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, is: false }
       - managed: &disk-left-alone { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 }, is: false }
       - use: apache-stopped
       - address: { ip: "{{vip}}", on: one-node }
       - mount: { target: /srv/data, source: /dev/drbd0, on: one-node }
+      - command:
+          description: No resource is in maintenance mode, which would pause its monitor
+          on: node1
+          run: |
+            status=$(crm_mon --one-shot --inactive --output-as=xml) || exit
+            id=$(xmllint --xpath "string(//resource[@maintenance='true']/@id)" - <<< "$status")
+            [ -z "$id" ] || { echo "$id is in maintenance mode. Unmanage the resources, and then end that mode."; exit 1; }
+            echo "No resource is in maintenance mode."
     hints:
       - Unmanage the resources before you kill Apache. Otherwise the cluster recovers it.
-      - The meta attribute is is-managed, and both pcs and crmsh set it with `resource unmanage`. Unmanage the group and the DRBD clone. The lesson text explains why unmanaging only Apache is not enough.
+      - The subcommand is `resource unmanage`. Unmanaging only Apache is not enough, so use it for the whole group and for the DRBD clone.
     undo:
       - description: is-managed=false on the group
         on: nodes
@@ -136,6 +173,10 @@ tasks:
         on: node1
         run: |
           cibadmin --delete-all --force --xpath "//clone//nvpair[@name='is-managed']"
+      - description: the running monitors (the group is in maintenance mode)
+        on: node1
+        run: |
+          crm_resource --resource web --meta --set-parameter maintenance --parameter-value true > /dev/null
       - description: killing Apache (it has been started again)
         on: nodes
         run: |
@@ -156,13 +197,44 @@ tasks:
       - use: data-after-drbd
       - use: drbd-synchronous
       - use: page-served
+      - command:
+          description: The cluster has neither moved nor restarted the Apache that you started
+          on: one-node
+          run: "{{run check-apache-started-by-hand.sh}}"
     hints:
       - Start Apache first, then refresh the resource, and only then manage it again. In any other order, the cluster acts on the old failure.
       - crm_resource can run the resource agent on the local node, bypassing the cluster. The option begins with `--force`.
-      - Use `--force-start` and then `--refresh`. In both pcs and crmsh, `resource manage` returns control to the cluster.
+      - Use `--force-start` and then `--refresh`. The subcommand `resource manage` returns control to the cluster.
+      - If the cluster has already moved or restarted Apache, unmanage the group and the DRBD clone again. Kill Apache on the node where it runs now, and repeat the steps there.
+    undo:
+      - description: the handover in place (the cluster has moved the service)
+        on: nodes
+        run: |
+          # Only the redo script needs both nodes.
+          [ "$(uname -n)" = node1 ] || exit 0
+          [ "$(crm_resource --quiet --locate --resource apache)" = node1 ] && idle=node2 || idle=node1
+          crm_resource --move --resource web --node $idle
+          crm_resource --wait --timeout 240
+          crm_resource --clear --resource web
+        # These are the steps with which a learner tries again.
+        redo: |
+          mountpoint --quiet /srv/data || exit 0
+          {{run unmanage-web-service.sh}}
+          while pkill -x -KILL apache2; do sleep 1; done
+          crm_resource --force-start --resource apache
+          crm_resource --refresh --resource apache
+          crm_resource --wait --timeout 240
+          cibadmin --delete-all --force --xpath "//nvpair[@name='is-managed']"
 drills:
   - id: by-itself
     title: Apache crashes while it is managed
+    question:
+      text: Where will Apache run after this crash?
+      choices:
+        - On the other node
+        - On the same node
+        - On neither node
+      answer: On the other node
     active: *apache
     fault:
       on: "{{active}}"
@@ -182,6 +254,13 @@ drills:
       - no-leftovers: *apache
   - id: by-hand
     title: Apache crashes while it is unmanaged
+    question:
+      text: What happens to the virtual IP and the file system?
+      choices:
+        - They move to the other node
+        - They are stopped on both nodes
+        - They stay on the same node
+      answer: They stay on the same node
     active: *apache
     fault:
       on: "{{active}}"
@@ -231,7 +310,7 @@ challenge:
     - use: page-served
   hints:
     - The table at the start of the lesson has a setting for each rule. Two belong to a resource, and one to an operation.
-    - Set `on-fail` on the monitor of `data`. See `pcs resource update --help` or `crm configure help set`.
+    - Set `on-fail` on the monitor of `data`. Which value takes all resources off a node without powering it off?
     - Wait until the cluster has restarted Apache before you kill it again. `sudo crm_mon -1 --failcounts` shows the count.
   undo:
     - description: the file system's failure policy
@@ -239,11 +318,8 @@ challenge:
       run: "{{run set-operation.sh}} Filesystem monitor on-fail restart"
       redo: configuration
 takeaways:
-  - A failure goes undetected until the next monitor operation, so the monitor interval adds to the outage.
   - migration-threshold sets how many failures force a resource off its node. failure-timeout sets when those failures expire.
-  - Stickiness decides whether the service moves back after a failover. Unless a location preference outweighs the stickiness, the service stays where it is running.
   - A manual move creates a location constraint, which stays in effect until you clear it.
-  - Unmanage a resource together with everything that it depends on. Otherwise its failure can still move the managed resources.
-  - Pacemaker monitors an unmanaged resource but never acts on it. In maintenance mode, the monitors are paused too.
-  - Before you manage a resource again, restore the state that the cluster expects, and probe it with --refresh.
+  - Pacemaker monitors an unmanaged resource but never acts on it. Unmanage everything that the resource depends on, too.
+  - Before you manage a resource again, restore the state that the cluster expects, and refresh the resource.
 manPages: ["crm_resource(8)", "crm_mon(8)", "pacemaker-schedulerd(7)", "ocf_heartbeat_apache(7)", "pcs(8)", "crm(8)"]

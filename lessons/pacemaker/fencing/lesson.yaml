@@ -160,6 +160,13 @@ tasks:
 drills:
   - id: deaf
     title: The nodes cannot reach each other
+    question:
+      text: The fenced node boots, and the link is still down. Which nodes have quorum?
+      choices:
+        - Both nodes
+        - Only one node
+        - Neither node
+      answer: Only one node
     active: { agent: "ocf:heartbeat:apache" }
     fault:
       on: "{{active}}"
@@ -184,6 +191,13 @@ drills:
       - use: records-kept
   - id: pulled-cable
     title: The active node's cable is pulled
+    question:
+      text: Without fencing, this fault lost records. What happens now?
+      choices:
+        - One node serves, and no record is lost
+        - One node serves, but records are lost
+        - Both nodes serve, and records are lost
+      answer: One node serves, and no record is lost
     active: { agent: "ocf:heartbeat:apache" }
     fault: { kind: unplug, on: "{{active}}" }
     outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, persists: true, machines: 3 }
@@ -194,6 +208,13 @@ drills:
     after: *unharmed
   - id: failed-stop
     title: A service fails and cannot be stopped
+    question:
+      text: What does the cluster do?
+      choices:
+        - It waits for an administrator
+        - It runs the service on both nodes
+        - It recovers the service on one node
+      answer: It recovers the service on one node
     active: { agent: "ocf:heartbeat:apache" }
     fault:
       on: "{{active}}"
@@ -216,6 +237,13 @@ drills:
     after: *unharmed
   - id: hung
     title: The active node hangs and could resume later
+    question:
+      text: What does the other node do?
+      choices:
+        - It waits until the hung node responds
+        - It takes over, and stays the only active node
+        - It takes over, and later both nodes are active
+      answer: It takes over, and stays the only active node
     active: { agent: "ocf:heartbeat:apache" }
     fault: { kind: hang, on: "{{active}}" }
     outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 240, minSeconds: 5 }
@@ -225,6 +253,13 @@ drills:
     after: *unharmed
   - id: power-cut
     title: The active node loses power
+    question:
+      text: The dead node cannot respond. When does its peer take over?
+      choices:
+        - Without any help from you
+        - Only after your confirmation
+        - Only after the node has rejoined
+      answer: Without any help from you
     compare: power cut, apache on DRBD
     active: { agent: "ocf:heartbeat:apache" }
     fault: { power-off: "{{active}}" }
@@ -273,10 +308,8 @@ challenge:
       run: crm_resource --resource fence-node2 --set-parameter pcmk_host_map --parameter-value "node1:halab_node1;node2:halab_node2"
       redo: configuration
 takeaways:
-  - With fencing, a node takes over only after its peer is confirmed to be off. The fence device must work when the cluster network does not.
-  - You cannot rely on an untested fence device. Have every node fence every other node, and verify that the device really acted.
-  - When the link fails, the nodes race to fence each other. Delay the fencing of the active node, so that it survives.
-  - A failed stop no longer waits for an administrator. The cluster fences the whole node, with everything that runs on it.
+  - With fencing, a node takes over only after its peer is confirmed to be off. Test the fence device on every node.
+  - When the link fails, the nodes race to fence each other. A delay lets the active node win.
   - If fencing fails, the cluster waits. Confirm by hand only after you have verified that the node is off.
-  - A fenced node reboots and waits until it has seen its peer, which prevents a fence loop. A start delay keeps it from rejoining before the fencing is complete.
+  - A start delay keeps a fenced node from rejoining before the fencing is complete.
 manPages: ["stonith_admin(8)", "fence_virt(8)", "pacemaker-fenced(7)", "votequorum(5)", "drbd.conf-8.4(5)", "pcs(8)", "crm(8)"]

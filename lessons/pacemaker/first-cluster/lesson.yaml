@@ -16,9 +16,13 @@ tasks:
     checks:
       - corosync-conf: { nodes: [node1, node2], two-node: true }
     hints:
-      - Both nodes need the file /etc/corosync/corosync.conf. The two copies must be identical, byte for byte, or their checksums will differ.
-      - With pcs, run the same `pcs cluster setup` on both nodes with --corosync_conf=/etc/corosync/corosync.conf and --no-cluster-uuid. If you write the file by hand, paste the same text on both nodes and remember two_node.
-      - If pcs reports that the file exists, add `--overwrite`.
+      - Both nodes need the file /etc/corosync/corosync.conf. The two copies must be identical, byte for byte. Compare them with `sha256sum`.
+      - |
+        <!-- pcs -->
+        Run the same `pcs cluster setup` on both nodes, with --corosync_conf=/etc/corosync/corosync.conf and --no-cluster-uuid. If pcs reports that the file exists, add `--overwrite`.
+        <!-- crmsh -->
+        Paste the same text on both nodes, and remember two_node. `cat -A` shows stray spaces and empty lines.
+        <!-- end -->
     undo:
       - description: the same file on both nodes
         on: node2
@@ -31,6 +35,12 @@ tasks:
         run: |
           cp /etc/corosync/corosync.conf /run/halab-kept
           sed -i '/two_node/d' /etc/corosync/corosync.conf
+        redo: cp /run/halab-kept /etc/corosync/corosync.conf
+      - description: the address of node2 on the cluster network
+        on: nodes
+        run: |
+          cp /etc/corosync/corosync.conf /run/halab-kept
+          sed -i 's/{{node2_ip}}/10.0.2.15/' /etc/corosync/corosync.conf
         redo: cp /run/halab-kept /etc/corosync/corosync.conf
 
   - id: membership
@@ -77,7 +87,12 @@ tasks:
       - online: { nodes: all, dc: true }
     hints:
       - The setting is a cluster property, so you set it on one node only. `sudo crm_verify -LV` shows its name.
-      - The property is stonith-enabled. Both pcs and crmsh have a command that sets a property.
+      - |
+        <!-- pcs -->
+        The property is stonith-enabled, and `pcs property set` changes it.
+        <!-- crmsh -->
+        The property is stonith-enabled, and `crm configure property` changes it.
+        <!-- end -->
     undo:
       - description: the stonith-enabled property
         on: node1
@@ -85,9 +100,8 @@ tasks:
           crm_attribute --name stonith-enabled --delete
         redo: configuration
 takeaways:
-  - Corosync provides membership, messaging and quorum. Pacemaker decides where resources run, and starts and stops them.
-  - A partition may run resources only if it has quorum, a majority of the votes. A two-node cluster needs two_node, which also enables wait_for_all.
-  - One node is elected DC and makes the decisions for the whole cluster. Any node can become the DC.
+  - Corosync provides membership and quorum. Pacemaker decides where resources run.
+  - A two-node cluster needs two_node, so that one node can carry on alone.
   - On any Pacemaker cluster, crm_mon -1 is the first command to run.
-  - An unresponsive node is not necessarily down. Without fencing, the cluster has to assume that it is, and a wrong assumption can destroy data.
+  - An unresponsive node is not necessarily down. Without fencing, the cluster assumes that it is, which can destroy data.
 manPages: ["corosync_overview(7)", "corosync.conf(5)", "votequorum(5)", "corosync-quorumtool(8)", "crm_mon(8)", "pacemakerd(8)", "pcs(8)", "crm(8)"]

@@ -185,6 +185,13 @@ tasks:
 drills:
   - id: hung
     title: Apache hangs while nobody is watching
+    question:
+      text: What brings the menu back?
+      choices:
+        - systemd restarts Apache
+        - The hypervisor resets the VM
+        - The cluster starts Apache on node2
+      answer: The hypervisor resets the VM
     fault:
       on: node1
       description: All Apache processes on node1 are frozen
@@ -211,6 +218,14 @@ drills:
       - command: *fed
   - id: host-dies
     title: The host dies
+    question:
+      text: What responds again while the host is down?
+      choices:
+        - Only the virtual IP
+        - Only the menu
+        - Both of them
+        - Neither of them
+      answer: Only the virtual IP
     fault: { power-off: node1 }
     outage: { ping: "{{vip}}", from: storage, minSeconds: 0, maxSeconds: 90 }
     timeout: 90
@@ -225,10 +240,7 @@ coldStart:
   nodes: [node1]
   client: { command: "busybox wget -q -T 2 -O /dev/null http://{{node1_ip}}/", from: node2 }
 takeaways:
-  - The hypervisor can reset a VM whose application hangs, so you need no second VM. VMware HA calls this application monitoring.
-  - A watchdog detects only the failures that its daemon checks for. If systemd is that daemon, the watchdog covers only systemd and the kernel.
-  - Only one process can open the watchdog device. In a cluster with SBD, that process must be SBD.
-  - Recovery by reset takes the watchdog timeout plus a boot. A cluster needs no boot, because the other node is already running.
-  - A fault that survives a reset causes a reboot loop. Arm the watchdog only after the first successful check, and limit the number of resets.
-  - A hypervisor watchdog cannot help when the host dies. The host's VMs then need another host.
+  - A watchdog detects only the failures that its daemon checks for.
+  - Recovery by reset takes the watchdog timeout plus a boot, and needs a working host.
+  - To avoid a reboot loop, arm the watchdog only after the first successful check, and limit the number of resets.
 manPages: ["wdctl(8)", "systemd-system.conf(5)", "systemd.unit(5)", "systemd.service(5)", "sbd(8)"]

@@ -68,7 +68,12 @@ tasks:
       - no-leftovers: { agent: "ocf:heartbeat:apache" }
     hints:
       - Save the configuration first, and then run `sudo tidy-up` on node1. If you ran tidy-up before saving, use the backup that tidy-up made, /var/lib/halab/before-tidy-up.xml.
-      - With pcs, save with `pcs cluster cib` and restore with `pcs cluster cib-push`, both with `--config`. With crmsh, use `crm configure save` and `crm configure load push`.
+      - |
+        <!-- pcs -->
+        Save with `pcs cluster cib` and restore with `pcs cluster cib-push`, both with `--config`.
+        <!-- crmsh -->
+        Save with `crm configure save`, and restore with `crm configure load push`.
+        <!-- end -->
     undo:
       - description: a run of tidy-up (the CIB history is older than the script)
         on: node1
@@ -249,6 +254,13 @@ tasks:
 drills:
   - id: just-reboot
     title: The active node is rebooted without preparation
+    question:
+      text: Is the node fenced?
+      choices:
+        - Yes, as soon as it leaves
+        - No, it leaves cleanly
+        - Yes, when it tries to rejoin
+      answer: No, it leaves cleanly
     active: { agent: "ocf:heartbeat:apache" }
     fault:
       on: "{{active}}"
@@ -269,6 +281,13 @@ drills:
       - command: *in-order
   - id: wrong-mode
     title: The active node is rebooted in maintenance mode
+    question:
+      text: Where does apache run when the node has rejoined?
+      choices:
+        - On the rebooted node
+        - On the other node
+        - On neither node
+      answer: On neither node
     active: { agent: "ocf:heartbeat:apache" }
     fault:
       on: "{{active}}"
@@ -296,10 +315,8 @@ drills:
           cibadmin --delete-all --force --xpath "//nvpair[@name='maintenance-mode']"
     after: *whole
 takeaways:
-  - Back up the configuration before a change. Pacemaker also keeps the last hundred versions.
-  - crm_simulate shows what the cluster would do. Simulate a change before you make it.
-  - Update one node at a time. Check the votes, put the node in standby, reboot it, bring it online, and wait until both disks are UpToDate.
+  - Back up the configuration and simulate a change before you make it.
+  - Update one node at a time. Put it in standby, reboot it, bring it online, and wait until both disks are UpToDate.
   - A node that reboots cleanly is not fenced, unless one of its resources fails to stop.
-  - Maintenance mode is for work on the cluster software, not on a node. In that mode, Pacemaker does not monitor, move or fence anything, but SBD still resets a node that loses quorum.
-  - The DC saves the input of each transition as a pe-input file, so you can replay a decision weeks later.
+  - Maintenance mode is for work on the cluster software, not on a node.
 manPages: ["crm_simulate(8)", "crm_standby(8)", "cibadmin(8)", "reboot(8)", "pcs(8)", "crm(8)"]

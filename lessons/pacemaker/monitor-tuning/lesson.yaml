@@ -12,7 +12,7 @@ entry:
   - resource: { agent: "ocf:heartbeat:apache", started: once, on: one-node, monitor: true, monitor-at-most: 10, meta: { migration-threshold: "1" } }
   - no-leftovers: &apache { agent: "ocf:heartbeat:apache" }
 start:
-  description: Removing the slow ledger from the group and setting up log rotation on both nodes
+  description: Setting up log rotation on both nodes
   steps:
     - on: node1
       run: "{{run delete-resource.sh}} ledger"
@@ -111,7 +111,14 @@ tasks:
       - managed: { agent: "ocf:heartbeat:apache", is: true, role: Started }
     hints:
       - Do not delete the operation. You can disable it with an attribute and keep its other settings.
-      - Set the attribute `enabled` of the monitor operation to false. With pcs, repeat the interval and the timeout. crmsh calls the setting `apache.monitor.enabled`.
+      - |
+        Set the attribute `enabled` of the monitor operation to false.
+
+        <!-- pcs -->
+        Repeat the interval and the timeout after `op monitor`.
+        <!-- crmsh -->
+        `crm configure set` calls the setting `apache.monitor.enabled`.
+        <!-- end -->
     undo:
       - description: cluster management (the resource is also unmanaged)
         on: node1
@@ -138,6 +145,13 @@ tasks:
 drills:
   - id: rotation
     title: The nightly log rotation
+    question:
+      text: Who notices the announced restart?
+      choices:
+        - The client sees an outage, and the cluster records a failure
+        - The client sees an outage, but the cluster records no failure
+        - The client sees no outage, and the cluster records no failure
+      answer: The client sees an outage, but the cluster records no failure
     active: *apache
     fault:
       on: "{{active}}"
@@ -165,6 +179,13 @@ drills:
       - use: apache-running
   - id: unseen
     title: Apache crashes while its monitor is disabled
+    question:
+      text: What does the cluster report while Apache is dead?
+      choices:
+        - Apache has failed
+        - Apache is stopped
+        - Apache is started
+      answer: Apache is started
     active: *apache
     fault:
       on: "{{active}}"
@@ -188,9 +209,7 @@ drills:
       - use: apache-running
       - use: page-served
 takeaways:
-  - A needless failover is an outage that the cluster itself causes.
-  - The cluster records what failed and when. The cause is usually in another program's log, a few seconds earlier.
-  - To a monitor, a restart outside the cluster's control looks like a failure.
+  - To a monitor, a restart outside the cluster's control looks like a failure. The cause is usually in another program's log, a few seconds earlier.
   - A higher migration threshold tolerates false alarms, but also delays the failover after real failures.
   - A script that puts a resource in maintenance must end the maintenance, whatever happens in between.
   - Without monitors, the cluster still recovers from node failures, but does not notice a failed service.

@@ -89,7 +89,12 @@ tasks:
     hints:
       - You need three resources, each of which depends on the previous one. What must be running before a directory can be exported? Which resource lets clients in?
       - The agents are ocf:heartbeat:nfsserver and ocf:heartbeat:exportfs. exportfs needs directory, clientspec, options and fsid. Put all three resources in one group, with the address last.
-      - pcs moves the address out of its old group for you. With crmsh, first run `sudo crm configure delete web`, which keeps the members of the group.
+      - |
+        <!-- pcs -->
+        `pcs resource group add` moves the address out of its old group for you.
+        <!-- crmsh -->
+        First run `sudo crm configure delete web`, which keeps the members of the group.
+        <!-- end -->
     undo:
       - description: the export's monitor operation
         on: node1
@@ -147,6 +152,13 @@ tasks:
 drills:
   - id: power-cut
     title: Cut the power to the active node
+    question:
+      text: What does storage get when it reads your file after the failover?
+      choices:
+        - The word that you wrote
+        - An empty file
+        - An error message
+      answer: An error message
     compare: power cut, NFS server
     active: { agent: "ocf:heartbeat:exportfs", with: { directory: /srv/share } }
     fault: { power-off: "{{active}}" }
@@ -199,17 +211,22 @@ challenge:
   hints:
     - One NFS server can have many exports, but each export needs its own resource. Use share as a model.
     - All four parameters differ from those of share. What would a file handle refer to if two exports had the same fsid?
-    - The export belongs between the server and the address. Look for "before" under `resource group add` in pcs(8), or under `modgroup` in crm(8).
+    - |
+      The export belongs between the server and the address.
+
+      <!-- pcs -->
+      Look for "before" under `resource group add` in pcs(8).
+      <!-- crmsh -->
+      Look for "before" under `modgroup` in crm(8).
+      <!-- end -->
   undo:
     - description: the export's monitor operation
       on: node1
       run: cibadmin --delete --xpath "//primitive[@id='handbook']/operations/op[@name='monitor']"
       redo: configuration
 takeaways:
-  - An NFS service consists of three resources, namely the server, the export and the virtual IP address.
-  - The server starts first and the address last, so that no client reaches a half-started service.
-  - After an NFS server starts, its clients have a grace period to reclaim open files and locks. New opens have to wait.
-  - File handles can survive a failover only if the export has the same fsid on both nodes.
-  - Local directories on two nodes hold different data, even if they have the same path. After a failover, clients see different files.
+  - An NFS service consists of the server, the export and the address. The address starts last, so that no client reaches a half-started service.
+  - After an NFS server starts, its clients have a grace period to reclaim open files and locks.
+  - An export needs the same fsid on both nodes.
   - To keep the same files after a failover, you need shared or replicated storage.
 manPages: ["ocf_heartbeat_nfsserver(7)", "ocf_heartbeat_exportfs(7)", "exports(5)", "nfs.conf(5)", "nfs(5)"]

@@ -16,9 +16,18 @@ tasks:
   - id: export
     title: Export a directory from storage
     checks:
-      - exported: { path: /srv/export, to: "{{network}}/{{prefix}}", options: [rw], on: storage }
+      - exported: { path: /srv/export, to: "{{network}}/{{prefix}}", options: [rw, sync, root_squash], on: storage }
       - unit: { name: nfs-server, active: true, enabled: true, on: storage }
       - command: { description: /srv/export on storage contains a web page, run: cat /srv/export/index.html, on: storage, matches: '\w' }
+      - command:
+          description: The export is defined in a file, so it survives a reboot
+          run: |
+            if ! grep -qsE '^[[:space:]]*"?/srv/export/?"?[[:space:]]' /etc/exports /etc/exports.d/*.exports; then
+                echo 'Neither /etc/exports nor /etc/exports.d/*.exports lists /srv/export'
+                exit 1
+            fi
+            echo 'An export file lists /srv/export'
+          on: storage
     hints:
       - Do all of this on storage. It is an ordinary file server, not a cluster member.
       - Define the export in a file under /etc/exports.d whose name ends in .exports. Start nfs-server, and apply changes with exportfs.
@@ -32,6 +41,18 @@ tasks:
         on: storage
         run: exportfs -o ro,sync,no_subtree_check {{network}}/{{prefix}}:/srv/export
         redo: exportfs -r
+      - description: synchronous writes
+        on: storage
+        run: exportfs -o rw,async,no_subtree_check {{network}}/{{prefix}}:/srv/export
+        redo: exportfs -r
+      - description: root squashing
+        on: storage
+        run: exportfs -o rw,sync,no_subtree_check,no_root_squash {{network}}/{{prefix}}:/srv/export
+        redo: exportfs -r
+      - description: the export file
+        on: storage
+        run: mv /etc/exports.d/halab.exports /run/halab-kept
+        redo: mv /run/halab-kept /etc/exports.d/halab.exports
       - description: the enabled nfs-server unit
         on: storage
         run: systemctl disable --quiet --no-reload nfs-server
@@ -47,16 +68,32 @@ tasks:
     checks:
       - resource: { agent: "ocf:heartbeat:Filesystem", with: { device: "storage:/srv/export", directory: /srv/web }, started: once, monitor: true }
       - mount: { target: /srv/web, source: "storage:/srv/export", type: nfs, on: one-node, managed: true }
+      - operation: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web }, name: monitor, interval-at-most: 10 }
+      - operation: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web }, name: start, timeout-at-least: 60 }
     hints:
       - A resource agent now does what you did with mount and umount. The Filesystem agent handles every type of file system.
       - The agent needs device, directory and fstype, just as mount(8) does. Add a monitor operation too.
       - Create the resource as you created vip. The device is storage:/srv/export, and the type is nfs. Each operation has its own `op`, such as `op start timeout=60s`.
+      - |
+        <!-- pcs -->
+        To correct an operation, use a command such as `sudo pcs resource update web-files op start timeout=60s`.
+        <!-- crmsh -->
+        To correct an operation, run `sudo crm configure edit web-files`.
+        <!-- end -->
       - If the check reports a manual mount, run `sudo umount /srv/web` on that node.
     undo:
       - description: the monitor operation
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='Filesystem']/operations/op[@name='monitor']"
+        redo: configuration
+      - description: the short monitor interval
+        on: node1
+        run: "{{run set-operation.sh}} Filesystem monitor interval 60s"
+        redo: configuration
+      - description: the start timeout
+        on: node1
+        run: "{{run set-operation.sh}} Filesystem start timeout 20s"
         redo: configuration
       - description: the cluster resource (the export is mounted by hand)
         on: node1
@@ -72,7 +109,7 @@ tasks:
           cibadmin --replace --scope resources --xml-file /run/halab-kept.xml
 
   - id: group
-    title: Put the mount and the address in a group
+    title: Keep the mount and the address together
     syllabus: [lpic/constraints]
     timeout: 120
     checks:
@@ -84,7 +121,12 @@ tasks:
     hints:
       - The two resources must run on the same node and start in sequence. A group expresses both requirements at once.
       - A group starts its members in the listed order and stops them in reverse. Which resource must be ready before the first client connects?
-      - If the group has the wrong order, run `sudo pcs resource group add web web-files --before vip`. With crmsh, run `sudo crm configure modgroup web remove web-files` and then `sudo crm configure modgroup web add web-files before vip`.
+      - |
+        <!-- pcs -->
+        If the group has the wrong order, run `sudo pcs resource group add web web-files --before vip`.
+        <!-- crmsh -->
+        If the group has the wrong order, run `sudo crm configure modgroup web remove web-files` and then `sudo crm configure modgroup web add web-files before vip`.
+        <!-- end -->
     undo:
       - description: the group (the two resources are placed independently)
         on: node1
@@ -99,18 +141,25 @@ tasks:
     title: Set timeouts for a file server outage
     timeout: 120
     checks:
-      - mount: { target: /srv/web, type: nfs, options: [soft, timeo=30, retrans=1], on: one-node, managed: true }
+      - mount: { target: /srv/web, type: nfs, options: [ro, soft, timeo=30, retrans=1], on: one-node, managed: true }
       - operation: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web }, name: stop, timeout-at-least: 120 }
       - colocated: *with-files
       - ordered: *after-files
     hints:
       - There are two timeouts. Mount options set how long the kernel waits for the server. An operation timeout sets how long Pacemaker waits for the agent.
       - The agent passes its `options` parameter to mount(8). See nfs(5) for soft, timeo and retrans. Set the timeout on the stop operation.
+      - If the mount does not restart, end the outage with `sudo nft delete table inet quiet` on storage. Then run `sudo crm_resource --cleanup --resource web-files` on a node.
     undo:
       - description: the mount option soft
         on: node1
         run: |
           cibadmin --delete --xpath "//primitive[@type='Filesystem']/instance_attributes/nvpair[@name='options']"
+          crm_resource --wait
+        redo: configuration
+      - description: the mount option ro
+        on: node1
+        run: |
+          crm_resource --resource web-files --set-parameter options --parameter-value soft,timeo=30,retrans=1
           crm_resource --wait
         redo: configuration
       - description: the stop timeout
@@ -121,6 +170,10 @@ tasks:
 drills:
   - id: power-cut
     title: Cut the power to the active node
+    question:
+      text: The failed node never unmounted the export. What does the survivor start?
+      choices: [Neither resource, Only the address, Both resources]
+      answer: Both resources
     compare: power cut, virtual IP with an NFS mount
     active: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web } }
     fault: { power-off: "{{active}}" }
@@ -135,6 +188,10 @@ drills:
       - use: vip-running
   - id: server-lost
     title: Cut the active node off from the file server
+    question:
+      text: Both nodes stay online. What happens to the mount?
+      choices: [It is blocked on the active node, It moves to the other node, It stays and returns errors]
+      answer: It moves to the other node
     active: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/web } }
     fault:
       description: "{{active}} drops every packet to the NFS server on storage"
@@ -173,7 +230,7 @@ challenge:
   checks:
     - exported: { path: /srv/library, to: "{{network}}/{{prefix}}", options: [ro], on: storage }
     - resource: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/manuals }, started: once, monitor: true }
-    - mount: { target: /srv/manuals, source: "storage:/srv/library", type: nfs, options: [soft, timeo=30, retrans=1], on: one-node, managed: true }
+    - mount: { target: /srv/manuals, source: "storage:/srv/library", type: nfs, options: [ro, soft, timeo=30, retrans=1], on: one-node, managed: true }
     - operation: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/manuals }, name: stop, timeout-at-least: 120 }
     - colocated:
         resource: &vip { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
@@ -186,7 +243,12 @@ challenge:
   hints:
     - You need a second export on storage and a second Filesystem resource. exports(5) has the option that forbids writing.
     - Use web-files as a model, including its mount options and its stop timeout. Where in the group does the new resource belong?
-    - A new member joins a group at the end, unless you say otherwise. Look for "before" under `resource group add` in pcs(8), or under `modgroup` in crm(8).
+    - |
+      <!-- pcs -->
+      A new member joins a group at the end, unless you say otherwise. Look for "before" under `resource group add` in pcs(8).
+      <!-- crmsh -->
+      A new member joins a group at the end, unless you say otherwise. Look for "before" under `modgroup` in crm(8).
+      <!-- end -->
   undo:
     - description: the write protection on the server
       on: storage
@@ -196,12 +258,23 @@ challenge:
       on: node1
       run: cibadmin --delete --xpath "//primitive[@id='manuals']/operations/op[@name='stop']"
       redo: configuration
+    - description: the monitor operation
+      on: node1
+      run: cibadmin --delete --xpath "//primitive[@id='manuals']/operations/op[@name='monitor']"
+      redo: configuration
+    - description: the mount option ro
+      on: node1
+      run: |
+        crm_resource --resource manuals --set-parameter options --parameter-value soft,timeo=30,retrans=1
+        crm_resource --wait
+      redo: configuration
+    - description: the correct start order
+      on: node1
+      run: "{{run start-first-in-group.sh}} IPaddr2"
+      redo: configuration
 takeaways:
-  - A mount is a resource like any other. The Filesystem agent handles both local and network file systems.
   - Without constraints, Pacemaker spreads resources across the nodes, even if they depend on each other.
-  - A group combines colocation and order. Its members run on the same node and start in the listed order.
-  - The virtual IP address lets clients in, so it usually starts last and stops first.
-  - A hard mount waits indefinitely for its server. So does every process that accesses it, including umount.
-  - A stop that times out is a failed stop. Without fencing, the resource is then blocked.
-  - An operation's timeout must be longer than the longest time that the agent may have to wait.
+  - A group combines colocation and order. The address lets clients in, so it usually starts last.
+  - A hard mount waits indefinitely for its server. A soft mount is safe only for reading.
+  - A stop that times out has failed. Without fencing, the resource is then blocked, so allow for the agent's longest wait.
 manPages: ["ocf_heartbeat_Filesystem(7)", "nfs(5)", "exports(5)", "exportfs(8)", "mount(8)", "nft(8)"]

@@ -114,8 +114,13 @@ tasks:
       - failover: {}
     hints:
       - You need four resources that depend on each other, on the node where DRBD is promoted. Two already exist. Consider what each one needs, and what a client would find if it connected too early.
-      - "Create one group in this order: file system, NFS server, export, address. Two server parameters let clients reclaim their locks: nfs_shared_infodir, a directory on the replicated disk, and nfs_server_scope, a name that is the same on both nodes. The export needs fsid=1, as in the NFS export lesson."
-      - With pcs, create the group from `data`, end each `resource create --future` with `group files`, and add `vip` last. With crmsh, define both primitives and the group before you commit.
+      - "Create one group in this order: file system, NFS server, export, address. Two server parameters let clients reclaim their locks: nfs_shared_infodir, a directory on the replicated disk, and nfs_server_scope, a name that is the same on both nodes. The export needs directory, clientspec, options and fsid."
+      - |
+        <!-- pcs -->
+        Create the group from `data`, end each `resource create --future` with `group files`, and add `vip` last.
+        <!-- crmsh -->
+        Define both primitives and `group files data nfsd share vip` before you commit.
+        <!-- end -->
     undo:
       - description: the client list on the replicated disk (each node keeps its own)
         on: node1
@@ -204,6 +209,13 @@ tasks:
 drills:
   - id: power-cut
     title: Cut the power to the NFS server
+    question:
+      text: Which clerk holds the lock after the failover?
+      choices:
+        - The first, which held it before
+        - The second, which keeps asking for it
+        - Neither, until you restart them
+      answer: The first, which held it before
     active: *share
     fault: { power-off: "{{active}}" }
     outage: { command: next-number, from: storage, maxSeconds: 300, minSeconds: 0 }
@@ -253,10 +265,9 @@ coldStart:
       grep -q ' /mnt/share nfs' /proc/mounts || mount -t nfs -o retry=0 {{vname}}:/srv/data/share /mnt/share || exit
       date | timeout 20 dd of=/mnt/share/cold-start conv=fsync status=none
 takeaways:
-  - "An NFS service consists of four resources that move together: the file system, the NFS server, the export and the address. The address starts last."
-  - The client list tells a new server which clients may reclaim locks. Keep it on the replicated disk (nfs_shared_infodir), or a failover loses every lock.
-  - Both nodes must use the same server scope (nfs_server_scope), or clients do not even try to reclaim their locks.
-  - Delegations can cause a client to lose a lock during a failover. fs.leases-enable=0 prevents them by disabling file leases on the whole node.
-  - The grace period ends early once all clients have finished reclaiming. It runs its full length if a client never comes back or uses NFSv4.0.
-  - A hard mount waits for the server and loses nothing. A soft mount returns an error that the application must handle.
+  - An NFS service consists of the file system, the server, the export and the address. They move together, and the address starts last.
+  - Locks survive a failover only if the new server has the old server's client list (nfs_shared_infodir) and scope (nfs_server_scope).
+  - Delegations can cause a client to lose a lock during a failover. fs.leases-enable=0 prevents them.
+  - The grace period ends early once all clients have finished reclaiming.
+  - A hard mount waits for the server and loses nothing.
 manPages: ["ocf_heartbeat_nfsserver(7)", "ocf_heartbeat_exportfs(7)", "nfs(5)", "nfs.conf(5)", "nfsdcld(8)", "exports(5)"]

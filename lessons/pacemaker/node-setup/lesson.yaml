@@ -2,7 +2,7 @@
 format: 1
 id: node-setup
 title: Host names and virtual IP addresses
-minutes: 10
+minutes: 20
 machines: 2
 requires: []
 entry: []
@@ -64,9 +64,34 @@ tasks:
     exercise: true
     checks:
       - address: { ip: "{{vip}}", on: node2, managed: false }
+      - command:
+          description: No client has an outdated ARP cache entry for {{vip}}
+          run: |
+            read_mac() { ip neighbour show "$1" | sed -n 's/.* lladdr \([^ ]*\).*/\1/p'; }
+            cached=$(read_mac {{vip}})
+            # node2 delivers packets for its own address without asking its cache.
+            if [ -n "$cached" ] && [ "$(hostname)" != node2 ]; then
+                # The ping puts the MAC address of node2 into the cache.
+                ping -c 1 -W 2 {{node2_ip}} > /dev/null
+                if [ "$cached" != "$(read_mac {{node2_ip}})" ]; then
+                    echo "Packets for {{vip}} go to $cached, not to node2"
+                    exit 1
+                fi
+            fi
+            echo 'No outdated entry'
+          on: all
     hints:
-      - The move takes two steps, and their order matters. The address must never be on both nodes at once.
+      - The order of the steps matters. The address must never be on both nodes at once.
       - Remove the address from node1 (ip address del) and add it to node2. Then send a gratuitous ARP from node2.
+    undo:
+      - description: the gratuitous ARP (a client has an outdated entry)
+        on: node1
+        run: ip neighbour replace {{vip}} lladdr 02:00:00:00:00:01 dev {{device}} nud permanent
+        redo: ip neighbour delete {{vip}} dev {{device}}
+      - description: the removal of the address from node1
+        on: node1
+        run: ip address add {{vip}}/{{prefix}} dev {{device}}
+        redo: ip address delete {{vip}}/{{prefix}} dev {{device}}
 
   - id: clean-up
     title: Remove the virtual IP address
@@ -84,9 +109,7 @@ tasks:
         redo: |
           ip address delete {{vip}}/{{prefix}} dev {{device}}
 takeaways:
-  - Each node has a physical host name and a static IP address, which never move.
-  - A service has a virtual host name and a virtual IP address. In an active/passive cluster, that address is on the active node.
-  - The nodes communicate over the cluster network ({{device}} here), which is separate from the management network.
-  - Clients cache the MAC address for an IP address, so a node that takes over an address must send a gratuitous ARP.
+  - A node's physical host name and static IP address never move. A service's virtual IP address moves to the active node.
+  - A node that takes over an address must send a gratuitous ARP, because clients cache the old MAC address.
   - A virtual IP address must never be on two nodes at once. Guaranteeing that is the hard part of high availability.
 manPages: ["ip-address(8)", "ip-neighbour(8)", "arping(8)", "getent(1)"]

@@ -2,7 +2,7 @@
 format: 1
 id: print-server
 title: A CUPS print server
-minutes: 35
+minutes: 30
 machines: 2
 requires: [web-server]
 entry:
@@ -68,6 +68,10 @@ tasks:
       - ordered: { first: *data, then: &cups { agent: "systemd:cups" } }
       - ordered: { first: *vip, then: *cups }
       - colocated: { resource: *cups, with: *apache }
+      - command:
+          description: CUPS is a member of the group
+          on: node1
+          run: "{{run check-in-data-group.sh}} cups"
       - unit: { name: cups.service, enabled: false, on: nodes }
       - unit: { name: cups.socket, enabled: false, on: nodes }
       - unit: { name: cups.path, enabled: false, on: nodes }
@@ -90,9 +94,13 @@ tasks:
           matches: scheduler is running
       - failover: {}
     hints:
-      - CUPS has no OCF agent. Pacemaker can manage a systemd unit instead, provided that nothing else starts the unit.
+      - CUPS has no resource agent. Pacemaker can manage a systemd unit instead, provided that nothing else starts the unit.
       - Add a systemd:cups resource to the end of the group. Check cups.service, cups.socket and cups.path on both nodes, because each of them can start cupsd.
     undo:
+      - description: CUPS in the group
+        on: node1
+        run: "{{run remove-last-from-group.sh}} cups"
+        redo: configuration
       - description: the access restrictions on /admin
         on: nodes
         run: |
@@ -158,6 +166,13 @@ tasks:
 drills:
   - id: power-cut
     title: Cut the power while a job is queued
+    question:
+      text: What will the survivor's print queue contain?
+      choices:
+        - No job at all
+        - The job and its document
+        - The job, but no document
+      answer: The job and its document
     active: *cups
     fault: { power-off: "{{active}}" }
     outage: { command: "timeout 1 lpstat -h {{vname}} -r | grep -q 'is running'", from: storage, maxSeconds: 300, minSeconds: 0 }
@@ -228,9 +243,8 @@ challenge:
       run: systemctl enable --quiet --no-reload print-audit.timer
       redo: systemctl disable --quiet --no-reload print-audit.timer
 takeaways:
-  - When you replace a packaged configuration, you become responsible for its access restrictions.
-  - Pacemaker can manage a systemd unit as a resource. Disable the related socket, path and timer units, because each of them can start the service.
-  - Before you cluster a service, find every path that it writes to. Relocate those paths with the application's own settings rather than with symbolic links.
+  - Before you cluster a service, find every path that it writes to, and move each one to the replicated disk.
   - Acknowledged data is safe only when it is on disk. Anything cached in memory is lost with the node.
-  - A group moves as a unit. If repeated failures force the print server off a node, the web server moves too, unless the print server has critical=false.
+  - Pacemaker can manage a systemd unit as a resource. Disable the related socket, path and timer units, because each of them can start the service.
+  - When you replace a packaged configuration, you become responsible for its access restrictions.
 manPages: ["cupsd(8)", "cupsd.conf(5)", "cups-files.conf(5)", "lpadmin(8)", "lp(1)", "lpstat(1)", "cupsdisable(8)", "systemd.socket(5)", "systemd.unit(5)"]

@@ -207,6 +207,13 @@ tasks:
 drills:
   - id: witness-dies
     title: The QNetd server fails
+    question:
+      text: SBD now resets a node that loses quorum. What happens?
+      choices:
+        - Both nodes reset themselves
+        - The passive node resets itself
+        - Both nodes stay in the cluster
+      answer: Both nodes stay in the cluster
     active: &service { agent: "ocf:heartbeat:apache" }
     fault: { kind: stop-service, on: storage, unit: corosync-qnetd }
     outage: { command: &page "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: node1, maxSeconds: 10 }
@@ -223,6 +230,13 @@ drills:
       - use: records-kept
   - id: deaf
     title: The nodes lose contact, but both reach the QNetd server
+    question:
+      text: Both nodes ask for the third vote. Which of them get quorum?
+      choices:
+        - Only one of them
+        - Both of them
+        - Neither of them
+      answer: Only one of them
     active: *service
     fault:
       on: "{{active}}"
@@ -242,6 +256,13 @@ drills:
     after: *whole
   - id: pulled-cable
     title: The network cable of the active node is pulled
+    question:
+      text: What does a client on the network see now?
+      choices:
+        - The page stays available throughout
+        - The page returns after an outage
+        - The page stays down until you step in
+      answer: The page returns after an outage
     compare: "pulled cable, apache on DRBD: without fencing, and with fencing and a quorum device"
     active: *service
     fault: { kind: unplug, on: "{{active}}" }
@@ -254,6 +275,13 @@ drills:
     after: *whole
   - id: dead-switch
     title: The active node dies, and its fence device fails with it
+    question:
+      text: Nothing can confirm that the node is off. What does its peer do?
+      choices:
+        - It takes over as soon as the node is lost
+        - It waits until you confirm the fencing
+        - It waits for a timeout, and then takes over
+      answer: It waits for a timeout, and then takes over
     compare: power cut, apache on DRBD
     active: *service
     fault:
@@ -297,10 +325,8 @@ coldStart:
   client: { command: "curl -fsS --max-time 3 'http://{{vname}}/keep?1' | grep kept", from: storage }
 takeaways:
   - With a quorum device, at most one partition has quorum, and only that partition may fence.
-  - The QNetd server needs its own power, and the nodes should reach it over the clients' network. It holds no data and can serve many clusters.
+  - The QNetd server needs its own power, and the nodes should reach it over the clients' network.
   - A dead QNetd server causes no symptoms, but the next failure stops the service. Monitor it.
-  - Between equal partitions, the QNetd server decides by the heuristics, then by which partition had the vote before, and then by node ID.
-  - The timeouts depend on each other. The watchdog timeout must cover sync_timeout, and stonith-watchdog-timeout must cover the sum of those two.
-  - With diskless SBD, the watchdog resets a node that has lost quorum. Self-fencing needs no network, but it needs real quorum, not two_node.
+  - With diskless SBD, the watchdog resets a node that has lost quorum. Its peer must wait long enough, so add up the timeouts.
   - Put a second fencing method on a second fencing level. Pacemaker tries it when the first level fails.
 manPages: ["corosync-qdevice(8)", "corosync-qnetd(8)", "votequorum(5)", "sbd(8)", "pacemaker-controld(7)"]

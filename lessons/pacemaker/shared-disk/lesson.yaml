@@ -122,7 +122,7 @@ tasks:
           matches: \S
       - failover: {}
     hints:
-      - Run mkfs.ext4 once, on one node only. mmp is an ext4 feature, and mkfs.ext4 has an option that enables features. The resource agent is the one that you used for the NFS mount.
+      - Run mkfs.ext4 once, on one node only. mmp is an ext4 feature, and mkfs.ext4 has an option that enables features. The resource agent is ocf:heartbeat:Filesystem.
       - "`ls -l /dev/disk/by-path/` shows a link that ends in lun-1 and points to a device such as /dev/sda. That short name can differ between nodes and between boots, so use the full path of the link."
       - The option is `-O mmp`. The resource needs device, directory and fstype=ext4, and `device=$(ls /dev/disk/by-path/*-lun-1)` saves you from typing the long name. Write the file on the node that `sudo crm_mon -1` shows for the resource.
     undo:
@@ -143,6 +143,13 @@ tasks:
 drills:
   - id: power-cut
     title: Cut the power to the node that has the mount
+    question:
+      text: The dead node never released the disk. What does the other node do?
+      choices:
+        - It cannot mount the disk until the dead node is back
+        - It mounts the disk, and your note is there
+        - It mounts the disk, but your note is gone
+      answer: It mounts the disk, and your note is there
     active: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/shared } }
     fault: { power-off: "{{active}}" }
     timeout: 180
@@ -189,11 +196,8 @@ challenge:
       run: cibadmin --delete --xpath "//primitive[@id='logs']//nvpair[@name='OCF_CHECK_LEVEL']"
       redo: configuration
 takeaways:
-  - With shared storage, several nodes can write to one disk at once. An ordinary file system tolerates only one writer.
-  - A double mount corrupts the file system silently. You see no error until it is too late.
-  - The cluster mounts the file system on one node at a time, as long as it knows the state of the other node.
-  - When a node stops responding, only fencing can guarantee that it has stopped writing.
-  - MMP refuses a second mount. It is an extra safeguard and does not replace fencing.
-  - Data that has not been synced exists only in one node's page cache. Shared storage cannot protect that data if that node dies.
-  - Names such as /dev/sda can differ between nodes. Use persistent names from /dev/disk/by-id or /dev/disk/by-path.
+  - An ordinary file system tolerates only one writer. A double mount corrupts it silently.
+  - When a node stops responding, only fencing can guarantee that it has stopped writing. MMP is an extra safeguard.
+  - Shared storage cannot protect data that has not been flushed to it.
+  - Names such as /dev/sda can differ between nodes, so use persistent device names.
 manPages: ["iscsiadm(8)", "tgtadm(8)", "targets.conf(5)", "mkfs.ext4(8)", "ext4(5)", "ocf_heartbeat_Filesystem(7)"]

@@ -6,7 +6,7 @@ minutes: 50
 machines: 2
 requires: [web-server]
 start:
-  description: Removing slow services from the group and installing a simulated customer on each VM
+  description: Removing any extra services from the group, and installing a simulated customer on each VM
   steps:
     - on: node1
       run: "{{run remove-slow-services.sh}}"
@@ -191,6 +191,13 @@ tasks:
 drills:
   - id: pulled-cable
     title: The active node's cable is pulled
+    question:
+      text: What happens to the records that the service acknowledges?
+      choices:
+        - All survive, because the isolated node stops serving
+        - All survive, because DRBD merges them afterwards
+        - Some are lost, because both nodes serve customers
+      answer: Some are lost, because both nodes serve customers
     compare: "pulled cable, apache on DRBD: without fencing, and with fencing and a quorum device"
     active: { agent: "ocf:heartbeat:apache" }
     fault: { kind: unplug, on: "{{active}}" }
@@ -230,9 +237,7 @@ drills:
         proves: data-lost
 takeaways:
   - When the link fails and fencing is disabled, each node wrongly assumes that its peer is dead.
-  - A split brain shows no symptoms while it lasts. Every customer is served, but one node's records will be discarded.
-  - Afterwards, crm_mon shows a healthy cluster. Only DRBD's connection state (StandAlone) and the kernel log reveal the split brain.
+  - A split brain shows no symptoms while it lasts. Afterwards, crm_mon shows a healthy cluster, and only DRBD reveals the damage.
   - Before you discard the victim's changes, inspect them and keep a copy.
   - To recover, disconnect the victim, make it secondary, and connect it with --discard-my-data. Then reconnect the survivor.
-  - An automatic recovery policy decides by blocks, roles and timing. It does not know what a record is worth.
 manPages: ["drbdadm(8)", "drbd.conf-8.4(5)", "journalctl(1)", "iptables(8)", "ext4(5)", "comm(1)"]

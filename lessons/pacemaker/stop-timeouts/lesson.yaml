@@ -68,7 +68,7 @@ tasks:
       - failover: {}
     hints:
       - Create /srv/data/ledger on the active node. Then add a systemd:ledger resource to the group, directly after the file system.
-      - A new member goes to the end of a group by default. In both pcs and crmsh, `after data` chooses the position. Set the timeouts with `op start` and `op stop`.
+      - A new member goes to the end of a group by default. `after data` chooses the position. Set the timeouts with `op start` and `op stop`.
     undo:
       - description: the start order within the group
         on: node1
@@ -123,7 +123,14 @@ tasks:
     hints:
       - Check the ledger before you change anything. Run `systemctl status ledger.service` on its node to see what it is doing.
       - The ledger will finish stopping by itself. Then raise the stop timeout well above the time that it needs, and clean up the failure so that the cluster continues the move.
-      - pcs takes `op stop timeout=...` after the resource's name. crmsh calls the setting `ledger.stop.timeout`.
+      - |
+        `sudo crm_resource --cleanup --resource ledger` clears the failure.
+
+        <!-- pcs -->
+        `pcs resource update` takes `op stop timeout=...` after the resource's name.
+        <!-- crmsh -->
+        `crm configure set` calls the setting `ledger.stop.timeout`.
+        <!-- end -->
     undo:
       - description: a record
         on: nodes
@@ -166,6 +173,13 @@ tasks:
 drills:
   - id: slow-move
     title: Put the node that runs the ledger in standby
+    question:
+      text: How does the ledger's stop end this time?
+      choices:
+        - It times out, and the resource is blocked
+        - The ledger exits cleanly, and the group moves
+        - systemd kills the ledger, and the group moves
+      answer: The ledger exits cleanly, and the group moves
     active: { agent: "systemd:ledger" }
     fault:
       on: "{{active}}"
@@ -195,6 +209,13 @@ drills:
       - resource: *ledger
   - id: hung
     title: The ledger hangs and never exits
+    question:
+      text: Nobody intervenes. What happens to the ledger?
+      choices:
+        - It starts on the other node, with no gap in its records
+        - It starts on the other node, with a gap in its records
+        - It stays blocked on the node in standby
+      answer: It starts on the other node, with no gap in its records
     active: { agent: "systemd:ledger" }
     fault:
       on: "{{active}}"
@@ -220,10 +241,7 @@ drills:
       - resource: *ledger
       - command: *whole
 takeaways:
-  - A failed stop is the worst kind of failure. The resource may still be running, so the cluster cannot start it elsewhere.
-  - Without fencing, a failed stop blocks the resource until you intervene. With fencing, the cluster fences the node, which kills everything on it.
-  - Base stop timeouts on the slowest stop that you have measured plus 50%, not on a typical stop.
-  - Killing a service during a clean shutdown saves seconds, but crash recovery can then cost minutes.
-  - systemd's stop timeout must be longer than the application's shutdown, and Pacemaker's must be longer still.
+  - After a failed stop, the cluster fences the node or, without fencing, blocks the resource.
   - Before you clean up a failed stop, confirm that the service has really stopped.
+  - systemd's stop timeout must be longer than the slowest shutdown, and Pacemaker's must be longer still.
 manPages: ["systemd.service(5)", "systemd.kill(5)", "systemctl(1)", "crm_resource(8)", "ocf_heartbeat_Filesystem(7)"]

@@ -2,7 +2,7 @@
 format: 1
 id: virtual-ip
 title: Virtual IP failover
-minutes: 20
+minutes: 25
 machines: 2
 requires: [first-cluster]
 entry:
@@ -48,9 +48,26 @@ tasks:
       - standby: { nodes: one }
       - use: vip-running
       - use: vip-assigned
+      - command:
+          description: The address has moved away from the node that was active
+          # The history keeps a stop only until that node starts or probes the resource again.
+          run: |
+            node=$(cibadmin --query | xmllint --xpath \
+                "string(//node_state[.//lrm_resource[@type='IPaddr2']/lrm_rsc_op[@operation='stop']]/@uname)" -)
+            if [ -z "$node" ]; then
+                echo 'No node has given up the address'
+                exit 1
+            fi
+            echo "$node has given up the address"
+          on: node1
     hints:
       - Which node has the address now? `sudo crm_mon -1` shows the node at the end of the resource's line.
-      - Both tools have a node command with a standby subcommand. Give it the name of the node that has the address.
+      - |
+        <!-- pcs -->
+        Give `pcs node standby` the name of the node that has the address. If the wrong node is in standby, first run `sudo pcs node unstandby --all`.
+        <!-- crmsh -->
+        Give `crm node standby` the name of the node that has the address. If the wrong node is in standby, first run `sudo crm node online` on it.
+        <!-- end -->
     undo:
       - description: standby mode
         on: node1
@@ -61,6 +78,24 @@ tasks:
           done
         redo: |
           crm_standby --node "$(cat /run/halab-kept)" --update on
+      - description: the move (the node in standby has never had the address)
+        on: node1
+        run: |
+          for node in node1 node2; do
+              if [ "$(crm_standby --node "$node" --query --quiet)" = on ]; then
+                  crm_resource --refresh --resource vip --node "$node"
+              fi
+          done
+          crm_resource --wait
+        redo: |
+          for node in node1 node2; do
+              if [ "$(crm_standby --node "$node" --query --quiet)" = on ]; then
+                  crm_standby --node "$node" --delete
+              else
+                  crm_standby --node "$node" --update on
+              fi
+          done
+          crm_resource --wait
 
   - id: stickiness
     title: Set a default resource stickiness
@@ -70,7 +105,12 @@ tasks:
       - resource-default: { name: resource-stickiness, at-least: 1 }
     hints:
       - Set a default for all resources, not an attribute of vip alone.
-      - The meta attribute is resource-stickiness, and any value above 0 passes the check. The command is "resource defaults" in pcs and "rsc_defaults" in crmsh.
+      - |
+        <!-- pcs -->
+        The meta attribute is resource-stickiness. Set it with `pcs resource defaults update`.
+        <!-- crmsh -->
+        The meta attribute is resource-stickiness. Set it with `crm configure rsc_defaults`.
+        <!-- end -->
     undo:
       - description: the default stickiness
         on: node1
@@ -90,24 +130,30 @@ tasks:
       - no-leftovers: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
     hints:
       - Standby lasts until you end it, even across a reboot. `sudo crm_mon -1` shows which node is in standby.
-      - The opposite of standby is unstandby in pcs and online in crmsh.
+      - |
+        <!-- pcs -->
+        The opposite of `standby` is `unstandby`.
+        <!-- crmsh -->
+        The opposite of `standby` is `online`.
+        <!-- end -->
       - If the check reports leftovers, `sudo crm_resource --clear --resource vip` removes a constraint, and `sudo crm_resource --cleanup --resource vip` clears a failure.
+    undo:
+      - description: the end of standby
+        on: node1
+        run: crm_standby --node node2 --update on
+        redo: crm_standby --node node2 --delete
+      - description: the removal of a leftover constraint
+        on: node1
+        run: crm_resource --resource vip --ban --node node2
+        redo: configuration
 drills:
-  - id: address-lost
-    title: Remove the address without telling the cluster
-    active: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
-    fault: { stop-resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } } }
-    outage: { ping: "{{vip}}", from: storage, maxSeconds: 60, minSeconds: 0 }
-    timeout: 90
-    then:
-      - use: vip-running
-      - use: vip-assigned
-    after:
-      - online: { nodes: all, dc: true }
-      - use: vip-running
-      - use: vip-assigned
   - id: power-cut
     title: Cut the power to the active node
+    question:
+      text: The survivor has one of two votes. What does it do?
+      choices: [It waits for its peer to return, It takes over the address, It waits for your command]
+      answer: It takes over the address
+    follows: vip
     compare: power cut, virtual IP
     active: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
     fault: { power-off: "{{active}}" }
@@ -118,6 +164,23 @@ drills:
       - use: vip-assigned
     after:
       - membership: { nodes: all, quorate: true }
+      - online: { nodes: all, dc: true }
+      - use: vip-running
+      - use: vip-assigned
+  - id: address-lost
+    title: Remove the address without telling the cluster
+    question:
+      text: No node has failed. What happens to the address?
+      choices: [The cluster brings it back on one node, The cluster adds it to both nodes, It stays down until you add it again]
+      answer: The cluster brings it back on one node
+    active: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }
+    fault: { stop-resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } } }
+    outage: { ping: "{{vip}}", from: storage, maxSeconds: 60, minSeconds: 0 }
+    timeout: 90
+    then:
+      - use: vip-running
+      - use: vip-assigned
+    after:
       - online: { nodes: all, dc: true }
       - use: vip-running
       - use: vip-assigned
@@ -153,11 +216,23 @@ challenge:
       on: node1
       run: crm_resource --resource vip2 --ban --node node1
       redo: configuration
+    - description: the short monitor interval
+      on: node1
+      run: "{{run set-operation.sh}} IPaddr2 monitor interval 10s"
+      redo: configuration
+    - description: the default stickiness
+      on: node1
+      run: crm_attribute --type rsc_defaults --name resource-stickiness --delete
+      redo: configuration
+    - description: the first address
+      on: node1
+      run: |
+        crm_resource --resource vip --meta --set-parameter target-role --parameter-value Stopped
+        crm_resource --wait
+      redo: configuration
 takeaways:
-  - A resource is anything that the cluster manages. Its resource agent starts, stops and monitors it.
-  - Without a recurring monitor operation, the cluster never checks a resource again after starting it.
-  - Standby moves all resources off a node cleanly. Use it for node maintenance.
+  - A resource agent starts, stops and monitors a resource. Without a recurring monitor operation, the cluster never checks the resource again.
+  - A failover has to wait for failure detection. A switchover with standby does not, so use it for maintenance.
   - Stickiness prevents an automatic failback, so a returning node does not cause a second outage.
-  - A failed action stays on record until you clean it up. Find the cause first.
-  - When a node fails, most of a virtual IP's failover time is failure detection, which takes the token timeout plus the consensus timeout. A timeout does not prove that the other node is down.
+  - A failure stays on record until you clean it up. Find the cause first.
 manPages: ["ocf_heartbeat_IPaddr2(7)", "crm_mon(8)", "crm_resource(8)", "crm_standby(8)", "crm_simulate(8)", "pcs(8)", "crm(8)"]

@@ -2,11 +2,11 @@
 format: 1
 id: web-server
 title: Apache in a resource group
-minutes: 40
+minutes: 35
 machines: 2
 requires: [drbd]
 start:
-  description: Removing the NFS server, and installing a CGI script that stores test records
+  description: Installing a CGI script that stores test records, and removing the cluster's NFS server, if present
   steps:
     - on: storage
       run: "{{run stop-clerks.sh}}"
@@ -76,11 +76,30 @@ tasks:
       - colocated: { resource: *vip, with: *data }
       - use: data-mounted
       - use: vip-running
+      - command:
+          description: The file system and the virtual IP are in one group
+          on: node1
+          run: "{{run check-in-data-group.sh}} IPaddr2"
+      - command:
+          description: No constraint refers to a member instead of the group
+          on: node1
+          run: "{{run check-group-constraints.sh}}"
     hints:
-      - The members of a group run on the same node and start in the order listed. Which of the two resources should start first, given that a web server will follow?
-      - List the file system first, then the virtual IP. Check the constraints with `sudo pcs constraint --full` or `sudo crm configure show type:colocation type:order`. They should refer to the group, because the whole group must run where DRBD is promoted.
-      - crmsh rewrites the constraints when you create the group. With pcs, repeat the two constraint commands of the DRBD lesson for the group, and then delete the old constraints.
+      - Create the group first, and then list the constraints. You need one colocation and one order constraint, and both must refer to the group.
+      - |
+        The colocation needs the clone's Promoted role, and the order constraint needs its promote action.
+        <!-- pcs -->
+        Repeat the two constraint commands of the DRBD lesson with `web` in place of `data`. Then give the ids of the old constraints to `sudo pcs constraint delete`.
+        <!-- crmsh -->
+        crmsh keeps both when it rewrites the constraints, so you need only `sudo crm configure group`, followed by the name of the group and its members.
+        <!-- end -->
     undo:
+      - description: constraints on the group (they refer to the file system)
+        on: node1
+        run: |
+          cibadmin --query --scope constraints | sed 's/="web"/="data"/' |
+              cibadmin --replace --scope constraints --xml-pipe
+        redo: configuration
       - description: the order constraint that starts the group after DRBD is promoted
         on: node1
         run: |
@@ -109,6 +128,11 @@ tasks:
       - ordered: { first: *vip, then: *apache }
       - colocated: { resource: *apache, with: *vip }
       - command:
+          description: Apache is a member of the group
+          on: node1
+          run: "{{run check-in-data-group.sh}} apache"
+      - operation: { agent: "ocf:heartbeat:apache", name: monitor, interval-at-most: 10 }
+      - command:
           description: the monitor's statusurl points to localhost, and the status page responds
           on: one-node
           run: |
@@ -128,8 +152,21 @@ tasks:
     hints:
       - Use the agent ocf:heartbeat:apache. It needs the path of the configuration file and the URL of the status page. Add the resource to the end of the group.
       - Set configfile=/srv/data/apache/apache2.conf and statusurl=http://127.0.0.1/server-status. Do not use {{vname}} in statusurl, or every network problem will count as an Apache failure. If Apache does not start, `sudo crm_mon -1` shows where it failed, and `sudo journalctl -u pacemaker -g apache` on that node shows why.
-      - With pcs, end `resource create --future` with `group web`. With crmsh, enter `primitive` and `modgroup` before you commit.
+      - |
+        <!-- pcs -->
+        End `pcs resource create --future` with `group web`.
+        <!-- crmsh -->
+        In `sudo crm configure`, enter `primitive` and `modgroup` before you commit.
+        <!-- end -->
     undo:
+      - description: Apache in the group
+        on: node1
+        run: "{{run remove-last-from-group.sh}} apache"
+        redo: configuration
+      - description: a short enough monitor interval (it is 60 s)
+        on: node1
+        run: "{{run set-operation.sh}} apache monitor interval 60s"
+        redo: configuration
       - description: the monitor operation
         on: node1
         run: |
@@ -179,10 +216,23 @@ tasks:
       - use: apache-unit-disabled
     hints:
       - A node in standby cannot take over. `sudo crm_mon -1` shows which node is in standby.
-      - The opposite of `standby` is `unstandby` in pcs and `online` in crmsh. Give DRBD a few seconds to resynchronise.
+      - |
+        <!-- pcs -->
+        The opposite of `standby` is `unstandby`.
+        <!-- crmsh -->
+        The opposite of `standby` is `online`.
+        <!-- end -->
+        Give DRBD a few seconds to resynchronise.
 drills:
   - id: apache-killed
     title: Apache crashes
+    question:
+      text: What brings the site back?
+      choices:
+        - systemd starts apache2.service
+        - Pacemaker runs the resource agent
+        - Nothing, until you clean up
+      answer: Pacemaker runs the resource agent
     compare: apache crashes
     active: *apache
     fault: { stop-resource: { agent: "ocf:heartbeat:apache" } }
@@ -196,6 +246,13 @@ drills:
       - use: apache-running
   - id: power-cut
     title: Cut the power to the active node
+    question:
+      text: The old node cannot confirm that it has stopped. What does the survivor do?
+      choices:
+        - It waits for that confirmation
+        - It serves Debian's default page
+        - It takes over and serves your site
+      answer: It takes over and serves your site
     compare: power cut, apache on DRBD
     active: *apache
     fault: { power-off: "{{active}}" }
@@ -273,10 +330,8 @@ challenge:
       redo: |
         {{run restore-file.sh}} /srv/data/www/index.html
 takeaways:
-  - "A clustered service has three layers: the data, the address and the application. All three must run on the active node only."
   - The members of a resource group run on the same node. They start in the order listed and stop in reverse order.
   - Constraints should refer to the group, not to its members.
   - systemd must never start a service that the cluster manages.
   - Monitor a service on localhost. A monitor that uses the virtual IP also fails when the network does.
-  - Pacemaker restarts a crashed service in place within seconds. A node failure takes longer, because Corosync must first time out.
 manPages: ["ocf_heartbeat_apache(7)", "apache2(8)", "ocf_heartbeat_Filesystem(7)", "crm_resource(8)", "pcs(8)", "crm(8)", "curl(1)"]

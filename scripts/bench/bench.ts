@@ -10,6 +10,7 @@ import { benchCheck } from './check.ts';
 import { benchClassroom } from './classroom.ts';
 import { benchClone } from './clone.ts';
 import { benchColdStart, benchFailingColdStart } from './cold-start.ts';
+import { benchDemo } from './demo.ts';
 import { benchDrbdFencing } from './drbd-fencing.ts';
 import { benchPoll } from './poll.ts';
 import { benchQuickCommands } from './quick.ts';
@@ -27,6 +28,7 @@ const benches = new Map([
   ['cold-start', benchColdStart],
   ['failing-cold-start', benchFailingColdStart],
   ['up', benchUp],
+  ['demo', benchDemo],
   ['first-up', benchFirstUp],
   ['first-incident', benchFirstIncident],
   ['restore', benchRestore],

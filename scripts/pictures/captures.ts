@@ -19,7 +19,7 @@ import {
 } from '../../test/e2e/web/classroom-pages.ts';
 import { runInTerminal } from '../../test/e2e/web/terminal.ts';
 import { joinSpans } from '../terminal/start-halab.ts';
-import { renderSvg } from '../terminal/svg.ts';
+import { renderAnimatedSvg, renderSvg, type Span } from '../terminal/svg.ts';
 import { run, start } from './temporary-home.ts';
 
 interface CaptureContext {
@@ -56,6 +56,30 @@ async function openDesk(browser: Browser): Promise<Page> {
   await findStatus(page, /: reachable$/).waitFor({ state: 'attached' });
   await sleep(20_000);
   return page;
+}
+
+/** Records `halab demo` once a second, and plays it at twice the speed. */
+export async function captureDemo(): Promise<Pictures> {
+  const demo = start('demo');
+  const frames: Span[][][] = [];
+  const timer = setInterval(() => frames.push(demo.readVisibleLines()), 1000);
+  const { exitCode } = await demo.ended;
+  clearInterval(timer);
+  assert.equal(exitCode, 0, demo.printed());
+  await demo.shows(/To build such a cluster/);
+  const stillIndex = frames.findLastIndex((lines) =>
+    lines.some((spans) => /last outage: \d+ s/.test(joinSpans(spans))),
+  );
+  assert(stillIndex >= 0, 'The live view did not show the end of the outage.');
+  // The reader needs time for the result.
+  const result = Array.from({ length: 24 }, demo.readVisibleLines);
+  return {
+    'demo.svg': renderAnimatedSvg(
+      [...frames, ...result],
+      { frameSeconds: 0.5, stillIndex },
+      'halab demo: one node loses its power, the other takes over, and halab explains the outage.',
+    ),
+  };
 }
 
 /** Captures the guide while it rejects an IP address that was added by hand. */

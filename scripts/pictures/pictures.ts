@@ -10,7 +10,13 @@ import { writeFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { chromium } from 'playwright-core';
 import { packageRoot } from '../../src/util/paths.ts';
-import { captureBoard, captureDrill, captureFiveMachines, captureGuide } from './captures.ts';
+import {
+  captureBoard,
+  captureDemo,
+  captureDrill,
+  captureFiveMachines,
+  captureGuide,
+} from './captures.ts';
 import { run, withTemporaryHome } from './temporary-home.ts';
 
 const virtualIp = { course: 'pacemaker', lesson: 'virtual-ip' };
@@ -20,6 +26,7 @@ const groups = [
   { ...virtualIp, names: ['desk', 'watch', 'timeline'], capture: captureDrill },
   { ...virtualIp, names: ['board'], capture: captureBoard },
   { ...haproxy, names: ['five-machines'], capture: captureFiveMachines },
+  { course: '', lesson: '', names: ['demo'], capture: captureDemo },
 ];
 
 const allNames = groups.flatMap(({ names }) => names);
@@ -39,7 +46,11 @@ for (const { course, lesson, names, capture } of groups) {
     // Playwright would exit before the VMs have been deleted.
     handleSIGINT: false,
   });
-  await run('image', 'build', '--course', course, lesson, '--yes');
+  // The demo has no lesson, and builds its images in its first run.
+  await run(
+    ...(lesson === '' ? ['demo'] : ['image', 'build', '--course', course, lesson]),
+    '--yes',
+  );
   await withTemporaryHome(async () => {
     for (const [file, content] of Object.entries(await capture({ course, lesson, browser }))) {
       if (!isRequested(parse(file).name)) continue;

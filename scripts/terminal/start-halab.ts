@@ -32,6 +32,8 @@ export function startHalab(args: readonly string[]) {
     program,
     ended,
     printed: () => output,
+    /** Returns the lines that are on the screen, without the scrollback. */
+    readVisibleLines: () => readLines(terminal).slice(terminal.buffer.active.baseY),
     /**
      * Waits up to five minutes until the screen matches all patterns at once, and returns its
      * lines.

@@ -53,21 +53,62 @@ export function readLines({ buffer: { active } }: Terminal): Span[][] {
   return lines;
 }
 
+const [cellWidth, cellHeight, margin] = [8.4, 19, 16];
+
+const renderSpans = (spans: readonly Span[], row: number): string[] =>
+  spans.map(({ column, classes, text }) => {
+    const position = `x="${(margin + column * cellWidth).toFixed(1)}" y="${margin + row * cellHeight + 14}"`;
+    // textLength keeps the columns aligned in any font.
+    const length = `textLength="${(text.length * cellWidth).toFixed(1)}"`;
+    return `<text ${position} ${length}${classes === '' ? '' : ` class="${classes}"`}>${escapeXml(text)}</text>`;
+  });
+
+const getHeight = (rows: number): number => rows * cellHeight + 2 * margin;
+
 /** Renders lines as an SVG image. `title` is the text for screen readers. */
-export function renderSvg(lines: readonly Span[][], title: string): string {
-  const [cellWidth, cellHeight, margin] = [8.4, 19, 16];
-  const [width, height] = [
-    columns * cellWidth + 2 * margin,
-    lines.length * cellHeight + 2 * margin,
-  ];
-  const texts = lines.flatMap((spans, row) =>
-    spans.map(({ column, classes, text }) => {
-      const position = `x="${(margin + column * cellWidth).toFixed(1)}" y="${margin + row * cellHeight + 14}"`;
-      // textLength keeps the columns aligned in any font.
-      const length = `textLength="${(text.length * cellWidth).toFixed(1)}"`;
-      return `<text ${position} ${length}${classes === '' ? '' : ` class="${classes}"`}>${escapeXml(text)}</text>`;
-    }),
+export const renderSvg = (lines: readonly Span[][], title: string): string =>
+  renderDocument(lines.flatMap(renderSpans), getHeight(lines.length), title);
+
+/**
+ * Renders screens as an SVG image that shows each for `frameSeconds`, in a loop.
+ * @param stillIndex The screen to show to a reader who has turned animations off.
+ */
+export function renderAnimatedSvg(
+  frames: readonly Span[][][],
+  { frameSeconds, stillIndex }: { frameSeconds: number; stillIndex: number },
+  title: string,
+): string {
+  const height = getHeight(Math.max(...frames.map((lines) => lines.length)));
+  // Most lines appear in many frames, so each is defined once.
+  const ids = new Map<string, string>();
+  const renderLine = (spans: readonly Span[], row: number): string => {
+    if (spans.length === 0) return '';
+    const content = renderSpans(spans, row).join('');
+    if (!ids.has(content)) ids.set(content, `l${ids.size}`);
+    return `<use href="#${ids.get(content)}"/>`;
+  };
+  const groups = frames.map(
+    (lines, index) =>
+      `<g transform="translate(0 ${index * height})">${lines.map(renderLine).join('')}</g>`,
   );
+  const elements = [
+    `<style>
+@keyframes play { to { transform: translateY(-${frames.length * height}px) } }
+#frames { animation: play ${frames.length * frameSeconds}s steps(${frames.length}) infinite }
+@media (prefers-reduced-motion) { #frames { animation: none; transform: translateY(-${stillIndex * height}px) } }
+</style>`,
+    '<defs>',
+    ...[...ids].map(([content, id]) => `<g id="${id}">${content}</g>`),
+    '</defs>',
+    '<g id="frames">',
+    ...groups,
+    '</g>',
+  ];
+  return renderDocument(elements, height, title);
+}
+
+function renderDocument(elements: readonly string[], height: number, title: string): string {
+  const width = columns * cellWidth + 2 * margin;
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img">
 <title>${escapeXml(title)}</title>
 <style>
@@ -80,7 +121,7 @@ text { fill: #e6edf3 } rect { fill: #0d1117; stroke: #3d444d }
 }
 </style>
 <rect x="0.5" y="0.5" width="${width - 1}" height="${height - 1}" rx="6"/>
-${texts.join('\n')}
+${elements.join('\n')}
 </svg>
 `;
 }

@@ -24,6 +24,7 @@ const owners = {
   'self-test': 'doctor --self-test',
   scenario: 'scenario run',
   playground: 'scenario up',
+  demo: 'demo',
 } as const satisfies Record<LabPurpose, string | null>;
 
 /** A lab that a command creates for its own use. */

@@ -262,11 +262,13 @@ export class Poller {
   /**
    * Queries the hypervisor for the machines' power states. While another halab process holds the
    * lab's lock, the states are set to unknown instead: that process may be stopping a hypervisor
-   * daemon, and the query would restart the daemon. A drill stops no daemon, so it is exempt.
+   * daemon, and the query would restart the daemon. A drill and the demo's trial stop none.
    */
   private async refreshPowerStates(): Promise<void> {
     this.rereadLabState();
-    const canQuery = this.lockHolder === null || hasDrillFault(this.lab.state);
+    const { state } = this.lab;
+    const hasDemoFault = state.purpose === 'demo' && state.activeFaults.length > 0;
+    const canQuery = this.lockHolder === null || hasDrillFault(state) || hasDemoFault;
     try {
       // Keep the old states until the query returns. Otherwise a powered-off machine would show as
       // unknown during every poll.
@@ -422,8 +424,11 @@ const needsFollowUpPoll = (state: ClusterState): boolean =>
   buildDrbdViews(state).some(({ nodes }) =>
     nodes.some(({ syncPercent }) => syncPercent !== null),
   ) ||
-  getReachableMachines(state).some(({ problems }) =>
-    problems.some(({ part }) => part === 'collector'),
+  getReachableMachines(state).some(
+    ({ problems, pacemaker }) =>
+      problems.some(({ part }) => part === 'collector') ||
+      // A poll can read a role such as "Starting", and then find that the DC has become idle.
+      pacemaker?.resources.some(({ role }) => role.endsWith('ing')),
   );
 
 /**

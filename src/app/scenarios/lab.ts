@@ -24,7 +24,7 @@ export interface ScenarioLabOptions extends ImageContext {
   readonly rebuild: boolean;
 }
 
-type Purpose = 'scenario' | 'playground';
+type Purpose = 'scenario' | 'playground' | 'demo';
 
 /** Returns the lab of a scenario, without writing anything. */
 export const planScenarioLab = (

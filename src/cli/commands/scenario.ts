@@ -33,7 +33,8 @@ interface RunCommandOptions extends TrialSelection {
   readonly json: boolean;
 }
 
-function chooseLabName(global: GlobalOptions, defaultName: string): string {
+/** Returns the name from `--lab`, or `defaultName`. Throws (exit 2) for the course's lab. */
+export function chooseLabName(global: GlobalOptions, defaultName: string): string {
   if (!global.isLabExplicit) return defaultName;
   if (global.lab !== DEFAULT_LAB_NAME) return getLabName(global);
   throw usageError(

@@ -2,9 +2,9 @@
 
 /** A list is needed to tell "halab status" from "halab waits". A test compares it with the CLI. */
 const subcommands = `box challenge check checkpoint classroom completion course courses desk destroy
-  detail doctor down drill exam fault flavour glossary help hint image incident install-cli learn
-  lesson lessons report reset scenario shell smoke solution ssh-config status suspend up vagrant
-  walk-through watch`;
+  demo detail doctor down drill exam fault flavour glossary help hint image incident install-cli
+  learn lesson lessons report reset scenario shell smoke solution ssh-config status suspend up
+  vagrant walk-through watch`;
 
 /**
  * Matches a command line in any form that `halabCommand` returns, and captures the subcommand with

@@ -87,6 +87,7 @@ const purposeSchema = z.enum([
   'self-test',
   'scenario',
   'playground',
+  'demo',
 ]);
 export type LabPurpose = z.infer<typeof purposeSchema>;
 

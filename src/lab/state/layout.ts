@@ -70,7 +70,7 @@ export function listLabNames(): string[] {
 
 /** Returns whether a lab holds the cluster of a scenario, and therefore has no lessons. */
 export const runsScenario = ({ purpose }: { readonly purpose?: string | undefined }): boolean =>
-  purpose === 'scenario' || purpose === 'playground';
+  purpose === 'scenario' || purpose === 'playground' || purpose === 'demo';
 
 /** Returns the error (exit 2) for a command that needs a course, in the lab of a scenario. */
 export const createScenarioLabError = (labName: string): HalabError =>

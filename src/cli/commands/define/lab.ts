@@ -30,6 +30,10 @@ function parseSeconds(text: string): number {
 export function defineLabCommands(program: Command, bind: Bind): void {
   program.commandsGroup('Manage the lab:');
   program
+    .command('demo')
+    .description('watch a failover on a small, temporary cluster')
+    .action(bind(async () => (await import('../demo.ts')).runDemoCommand));
+  program
     .command('up')
     .description('create or start the VMs; also resumes an interrupted "halab up"')
     .option(

@@ -86,6 +86,8 @@ function printWelcome(actions: LabActions, { yes }: GuideOptions): void {
       : 'First you choose a course. Then halab checks this host, creates two to five VMs and shows your first task. halab asks before it installs system packages or creates VMs.',
     '',
     describeResources(actions),
+    '',
+    `To watch a failover first, without doing any work, run: ${halabCommand(null, 'demo')}`,
   );
   if (isInteractive())
     printParagraphs(

@@ -222,7 +222,8 @@ export async function waitForReaction(
   const { state: last, result } = evidence.steps.at(-1) ?? {};
   const changes = last ? describeChanges(compare(last)) : '';
   const isTooShort = status !== 'passed' && !advisoryOutcome && limitSeconds < MIN_TIMEOUT_SECONDS;
-  if (isTooShort || isReverted() || result?.code === 'trial.fault-ended')
+  if (isReverted()) return { status: null, message: `The fault has been reverted. ${changes}` };
+  if (isTooShort || result?.code === 'trial.fault-ended')
     return { status: null, message: `The fault is too short for a verdict. ${changes}` };
   const problems = advisoryOutcome ? [] : verdicts.map((verdict) => verdict.evidence);
   const message = [...problems, changes].join(' ').trim() || 'The cluster has settled.';

@@ -13,7 +13,7 @@ import {
   pickLesson,
   pickTask,
 } from '../course/progress/pick.ts';
-import { getFlavour, markSolutionShown } from '../course/progress/progress.ts';
+import { getFlavour, markSolutionShown, postponeDueDrill } from '../course/progress/progress.ts';
 import { markTaskShown } from '../course/progress/walk-through.ts';
 import { ExitCode, HalabError, usageError } from '../util/errors.ts';
 import type { Emit } from '../util/events.ts';
@@ -136,6 +136,10 @@ export class ActionRunner {
     'show-task': async (request, actions) => {
       const { lesson, task } = findTask(actions, request);
       actions.updateProgress((progress) => markTaskShown(progress, lesson, task));
+    },
+    'postpone-drill': async (request, actions) => {
+      const lesson = findUnlockedLesson(actions, request.lesson);
+      actions.updateProgress((progress) => postponeDueDrill(progress, lesson));
     },
     'challenge-start': async (request, actions) => {
       const lesson = findUnlockedLesson(actions, request.lesson);

@@ -17,6 +17,7 @@ export const requestSchemas = {
   'walk-through': z.object({ isOn: z.boolean() }),
   /** Records that the learner has opened a task. The `lesson` message then carries its commands. */
   'show-task': taskRequest,
+  'postpone-drill': lessonRequest,
   'challenge-start': lessonRequest,
   /** Restores the VMs to their state before the challenge. */
   'challenge-end': z.object({}),

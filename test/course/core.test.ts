@@ -11,10 +11,12 @@ import {
 } from '../../src/course/progress/parts.ts';
 import {
   createEmptyProgress,
+  findDueDrill,
   getPrerequisites,
   markDrillPassed,
   markTaskDone,
   type Progress,
+  postponeDueDrill,
 } from '../../src/course/progress/progress.ts';
 import { createStubLab } from '../../src/lab/state/lab.ts';
 import { loadBuiltInCourse } from '../fixtures/built-in-course.ts';
@@ -59,14 +61,22 @@ function finish(lessons: readonly Lesson[]): Progress {
   return progress;
 }
 
-it('ends Core with the measured outages and a warning, but only once all of it is done', () => {
+it('ends Core with the measured outages and a warning, even if a lesson was left out', () => {
   const last = getLesson('failover-policy');
   expect(describePartEnd(course, finish(core), last)).toMatch(
     /Virtual IP failover .* 12\.3 s.*unsafe, because it has no fencing/s,
   );
   expect(describePartEnd(course, finish(core), getLesson('drbd'))).toBe('');
   const withoutCups = core.filter(({ id }) => id !== 'print-server');
-  expect(describePartEnd(course, finish(withoutCups), last)).toBe('');
+  expect(describePartEnd(course, finish(withoutCups), last)).toMatch(/the end of "Core".*unsafe/s);
+});
+
+it('offers the power cut after the first task, until it is postponed', () => {
+  const lesson = getLesson('virtual-ip');
+  expect(findDueDrill(lesson, createEmptyProgress())).toBeUndefined();
+  const progress = markTaskDone(createEmptyProgress(), lesson.id, 'vip', '', new Date());
+  expect(findDueDrill(lesson, progress)?.id).toBe('power-cut');
+  expect(findDueDrill(lesson, postponeDueDrill(progress, lesson))).toBeUndefined();
 });
 
 it('lets only an optional lesson conflict with work that it does not build on', () => {

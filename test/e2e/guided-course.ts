@@ -15,6 +15,9 @@ import { $ } from 'zx';
 import { assertLabNamesFree } from '../../scripts/protect-labs.ts';
 import { loadCourse } from '../../src/course/load/load.ts';
 import type { Lesson, Task } from '../../src/course/model/lesson.ts';
+import { findPart } from '../../src/course/progress/parts.ts';
+import { getText } from '../../src/course/progress/reached-texts.ts';
+import { splitDetail } from '../../src/course/text/layers.ts';
 import { createStubLab } from '../../src/lab/state/lab.ts';
 import { mainScript } from '../../src/util/paths.ts';
 import { log } from './log.ts';
@@ -104,6 +107,17 @@ async function checkUntilDone({ title, timeoutSeconds }: Task) {
 
 const steps: string[] = [];
 
+/** Runs the drills that follow a task, or those at the end. The next one is the menu's default. */
+async function runDrills(lesson: Lesson, taskId: string | undefined) {
+  for (const drill of lesson.drills.filter(({ follows }) => follows === taskId)) {
+    await choose('');
+    await expectText('Drill passed', 600);
+    steps.push(`${lesson.id}: drill ${drill.id}`);
+    log(`${lesson.id}: drill ${drill.id} passed`);
+    await choose('g');
+  }
+}
+
 /** Completes a lesson whose first task is on the screen. */
 async function completeLesson(lesson: Lesson) {
   for (const [number, task] of lesson.tasks.entries()) {
@@ -116,15 +130,12 @@ async function completeLesson(lesson: Lesson) {
     await checkUntilDone(task);
     steps.push(`${lesson.id}: ${task.id}`);
     log(`${lesson.id}: ${task.id} solved`);
-    // After the last task, the guide continues without a prompt.
-    if (number < lesson.tasks.length - 1) await choose('g');
+    // After the last task, the guide pauses only for a debrief.
+    const { main } = splitDetail(getText(lesson.text.taskDebriefs, task.id));
+    if (number < lesson.tasks.length - 1 || main !== '') await choose('g');
+    await runDrills(lesson, task.id);
   }
-  for (const [number, drill] of lesson.drills.entries()) {
-    await choose(lesson.drills.length === 1 ? 'd' : `d${number + 1}`);
-    await expectText('Drill passed', 600);
-    steps.push(`${lesson.id}: drill ${drill.id}`);
-    log(`${lesson.id}: drill ${drill.id} passed`);
-  }
+  await runDrills(lesson, undefined);
   await expectText('Lesson done', 60);
 }
 
@@ -168,7 +179,10 @@ async function completeLessons(lessons: readonly Lesson[]) {
   for (const [position, lesson] of lessons.entries()) {
     const index = course.lessons.indexOf(lesson);
     if (index === 0) await startFirstLesson();
-    else if (lessons[position - 1] === course.lessons[index - 1]) {
+    else if (
+      lessons[position - 1] === course.lessons[index - 1] &&
+      !findPart(course, lesson)?.optional
+    ) {
       await choose('g');
       await expectText(`Lesson ${index + 1} of`, 120);
     } else {

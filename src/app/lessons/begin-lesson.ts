@@ -81,13 +81,13 @@ export async function prepareLessonEntry(
 
 /** Returns a failed verdict if an optional lesson would begin on the cluster of another lesson. */
 function describeConflict(course: Course, progress: Progress, lesson: Lesson): Verdict | null {
-  const workedOn = course.lessons.filter((other) =>
-    other.tasks.some(({ id }) => isTaskDone(progress, other.id, id)),
+  const workedOn = course.lessons.filter(({ id }) =>
+    ['started', 'done', 'skipped'].includes(getLessonStatus(course, progress, id)),
   );
   const other = listConflictingLessons(course, lesson, workedOn).at(-1);
   if (other === undefined || getLessonStatus(course, progress, lesson.id) !== 'open') return null;
   const expected = toProblem('The cluster has only what this optional lesson builds on');
-  const text = `You have also worked on "${other.title}". A reset sets up the right cluster, and keeps your progress.`;
+  const text = `The cluster may hold the work of "${other.title}". A reset sets up the right cluster, and keeps your progress.`;
   return { ...failed(toProblem(text)), expected };
 }
 

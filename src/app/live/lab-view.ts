@@ -4,6 +4,7 @@ import type { ClusterState } from '../../cluster/state.ts';
 import { isChallenge } from '../../course/model/challenge.ts';
 import type { Course, Lesson, Task } from '../../course/model/lesson.ts';
 import {
+  findDueDrill,
   getCurrentLesson,
   getCurrentTask,
   getLessonStatus,
@@ -318,12 +319,14 @@ function getPowerStatus(
 }
 
 /**
- * Returns the task that the learner is working on, or null if no task is left. Also returns null if
+ * Returns the task that the learner is working on, or null if a drill comes next. Also returns null if
  * the current lesson has setup scripts (its `start` key) that have not run yet.
  */
 export function getActiveTask(course: Course, progress: Progress): Task | null {
   const lesson = getCurrentLesson(course, progress);
-  return lesson !== null && hasLessonStarted(course, progress, lesson)
+  return lesson !== null &&
+    hasLessonStarted(course, progress, lesson) &&
+    !findDueDrill(lesson, progress)
     ? getCurrentTask(lesson, progress)
     : null;
 }

@@ -9,7 +9,12 @@ import { drawOutage } from '../../app/live/drill-timeline.ts';
 import { endInspection, startInspection } from '../../app/saved-work/inspection.ts';
 import type { Drill } from '../../course/model/lesson.ts';
 import { assertLessonStarted, pickDrill, pickLesson } from '../../course/progress/pick.ts';
-import { getFlavour, getLessonStatus, getPendingDrills } from '../../course/progress/progress.ts';
+import {
+  getFlavour,
+  getLessonStatus,
+  getPendingDrills,
+  postponeDueDrill,
+} from '../../course/progress/progress.ts';
 import { readLab } from '../../lab/state/lab.ts';
 import { ExitCode, usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
@@ -27,7 +32,7 @@ import { promptPrediction, renderPrediction } from '../terminal/prediction.ts';
 import { renderDrill } from '../terminal/render/drill.ts';
 import { renderDebriefs, renderDrillIntroduction } from '../terminal/render/lesson.ts';
 import { withProgress } from '../with-progress.ts';
-import { printLessonEnd } from './learn.ts';
+import { printLessonEnd, printNextStep } from './learn.ts';
 
 /**
  * Runs a drill, which injects a fault and checks how the cluster recovers. If the drill passes, it
@@ -36,7 +41,14 @@ import { printLessonEnd } from './learn.ts';
 export async function runDrillCommand(
   global: GlobalOptions,
   drillId: string | undefined,
-  options: { lesson?: string; timeline?: string; inspect?: true; return?: true; json: boolean },
+  options: {
+    lesson?: string;
+    timeline?: string;
+    later?: true;
+    inspect?: true;
+    return?: true;
+    json: boolean;
+  },
 ): Promise<ExitCode> {
   const labName = getLabName(global);
   if (options.inspect || options.return) {
@@ -50,6 +62,11 @@ export async function runDrillCommand(
   assertAllowed(labName, 'work-on-course');
   const lesson = pickLesson(labName, courseState.course, progress, options.lesson);
   assertLessonStarted(labName, courseState.course, progress, lesson);
+  if (options.later) {
+    courseState.update((latest) => postponeDueDrill(latest, lesson));
+    printNextStep(labName, courseState, lesson);
+    return ExitCode.success;
+  }
   const drill = pickDrill(labName, lesson, progress, drillId);
   if (options.timeline !== undefined) prepareTimelineFile(drill, options.timeline);
   const isPending = getPendingDrills(lesson, progress).includes(drill);

@@ -123,6 +123,8 @@ export function printNextStep(labName: string, courseState: CourseState, lesson:
   } else if (drill !== undefined) {
     print(`${renderDrillIntroduction(lesson, drill, flavour)}\n`);
     printText(`Run the drill: ${halabCommand(labName, 'drill')}`);
+    if (dueDrill)
+      printText(`Or see the next task first: ${halabCommand(labName, 'drill --later')}`);
   } else {
     for (const debrief of renderDebriefs(lesson, lesson.drills, flavour)) print(`${debrief}\n`);
     printLessonEnd(labName, courseState, lesson);

@@ -1,6 +1,8 @@
 import type { Course, Lesson, Part } from '../model/lesson.ts';
+import { selectFlavour } from '../text/layers.ts';
 import {
   fitsLab,
+  getFlavour,
   getLessonProgress,
   getLessonStatus,
   getPrerequisites,
@@ -36,7 +38,7 @@ export const findPart = (course: Course, lesson: Lesson): PartWithLessons | unde
 
 /**
  * Returns Markdown about what the learner has built and measured in a part. Returns '' unless the
- * lesson is the last of a finished part that has a summary.
+ * lesson is the last of a part that has a summary.
  */
 export function describePartEnd(course: Course, progress: Progress, lesson: Lesson): string {
   const part = findPart(course, lesson);
@@ -44,7 +46,7 @@ export function describePartEnd(course: Course, progress: Progress, lesson: Less
   const isFinished = lessons.every(({ id }) =>
     unlocksDependents(getLessonStatus(course, progress, id)),
   );
-  if (!part?.summary || lessons.at(-1)?.id !== lesson.id || !isFinished) return '';
+  if (!part?.summary || lessons.at(-1)?.id !== lesson.id) return '';
   const rows = lessons.flatMap(({ id, title, drills }) =>
     drills.flatMap((drill) => {
       const seconds = getLessonProgress(progress, id).drills[drill.id]?.outageSeconds;
@@ -54,8 +56,12 @@ export function describePartEnd(course: Course, progress: Progress, lesson: Less
     }),
   );
   const table = ['| Lesson | Drill | Your outage |', '|---|---|--:|', ...rows].join('\n');
-  const heading = `## You have finished "${part.title}"`;
-  return [heading, ...(rows.length > 0 ? [table] : []), part.summary].join('\n\n');
+  const heading = `## ${isFinished ? 'You have finished' : 'This is the end of'} "${part.title}"`;
+  return [
+    heading,
+    ...(rows.length > 0 ? [table] : []),
+    selectFlavour(part.summary, getFlavour(progress)),
+  ].join('\n\n');
 }
 
 /**

@@ -62,6 +62,8 @@ const progressSchema = z.object({
           timeline: z.catch(z.optional(timelineSchema), undefined),
         }),
       ),
+      /** The ids of the drills that the learner has put off until after the last task. */
+      postponedDrills: z.optional(z.array(z.string())),
       /** The number of hints shown so far, by task id. */
       hints: z.record(z.string(), z.int().check(z.nonnegative())),
       /** The ids of the tasks whose solution, last hint or walk-through has been shown. */

@@ -154,13 +154,22 @@ export const getPendingDrills = (lesson: Lesson, progress: Progress): Drill[] =>
     ({ id }) => !Object.hasOwn(getLessonProgress(progress, lesson.id).drills, id),
   );
 
-/** Returns a pending drill that follows the last finished task, while later tasks remain. */
+/** Returns a drill that comes before the next task, unless it has passed or is postponed. */
 export function findDueDrill(lesson: Lesson, progress: Progress): Drill | undefined {
   const nextIndex = lesson.tasks.findIndex(({ id }) => !isTaskDone(progress, lesson.id, id));
   const previous = lesson.tasks[nextIndex - 1];
-  return (
-    previous && getPendingDrills(lesson, progress).find(({ follows }) => follows === previous.id)
+  const { postponedDrills = [] } = getLessonProgress(progress, lesson.id);
+  return getPendingDrills(lesson, progress).find(
+    ({ id, follows }) => previous && follows === previous.id && !postponedDrills.includes(id),
   );
+}
+
+/** Puts off the drill that is due, if there is one, until after the lesson's last task. */
+export function postponeDueDrill(progress: Progress, lesson: Lesson): Progress {
+  const drill = findDueDrill(lesson, progress);
+  if (drill === undefined) return progress;
+  const { postponedDrills = [] } = getLessonProgress(progress, lesson.id);
+  return updateLesson(progress, lesson.id, { postponedDrills: [...postponedDrills, drill.id] });
 }
 
 /** Returns the tool whose commands the learner sees. */
@@ -328,7 +337,13 @@ export function resetLessonProgress(
   ];
   const reopened = lessonsToReopen.reduce(
     (updated, { id }) =>
-      updateLesson(updated, id, { enteredAt: null, skippedAt: null, tasks: {}, drills: {} }),
+      updateLesson(updated, id, {
+        enteredAt: null,
+        skippedAt: null,
+        tasks: {},
+        drills: {},
+        postponedDrills: [],
+      }),
     progress,
   );
   const skipped = getPrerequisites(course, lesson)

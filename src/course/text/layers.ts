@@ -7,14 +7,17 @@ import { type Flavour, flavours } from '../model/flavours.ts';
 export const DETAIL_MARKER = '<!-- detail -->';
 
 const flavourMarker = new RegExp(`^<!-- (${flavours.join('|')}) -->\\n`, 'm');
-const flavourSections = new RegExp(`${flavourMarker.source}([\\s\\S]*?)^<!-- end -->\\n?`, 'gm');
+const flavourSections = new RegExp(
+  `${flavourMarker.source}([\\s\\S]*?)(?:^<!-- end -->\\n?|(?![\\s\\S]))`,
+  'gm',
+);
 
 /** Returns whether a text differs between the users of pcs and crmsh. */
 export const dependsOnFlavour = (markdown: string): boolean => flavourMarker.test(markdown);
 
 /**
  * Keeps the sections for one tool. Such a section starts at `<!-- pcs -->` or `<!-- crmsh -->`, and
- * ends at the other tool's marker or at `<!-- end -->`.
+ * ends at the other tool's marker, at `<!-- end -->` or at the end of the text.
  * @param flavour Null keeps the sections for both tools, and labels them.
  */
 export const selectFlavour = (markdown: string, flavour: Flavour | null): string =>

@@ -21,6 +21,9 @@ const highlightShell = (code: string): string =>
 /** Matches up to 50 lines of 100 printable characters. aasvg's time grows faster than the area. */
 const drawableDiagram = /^(?:\P{C}{0,100}\n){1,50}$/u;
 
+/** The size of a picture grows with the number of its characters, by up to 350 bytes for each. */
+const MAX_DIAGRAM_CHARACTERS = 1000;
+
 /** Returns the labels and arrows of a diagram, without the lines that a screen reader would spell. */
 const describeDiagram = (text: string): string =>
   text
@@ -39,7 +42,9 @@ function renderDiagram(text: string): string {
 }
 
 function renderCode({ text, lang = '' }: Tokens.Code): string {
-  if (/^diagram\b/.test(lang) && drawableDiagram.test(`${text}\n`)) return renderDiagram(text);
+  const isSmall = text.replace(/\s/g, '').length <= MAX_DIAGRAM_CHARACTERS;
+  if (/^diagram\b/.test(lang) && isSmall && drawableDiagram.test(`${text}\n`))
+    return renderDiagram(text);
   if (/^(?:ba)?sh\b/.test(lang) && !/^\S*\$ /.test(text))
     return `<pre class="script"><code>${highlightShell(text)}</code></pre>\n`;
   const lines = splitSession(text.split('\n'));

@@ -7,6 +7,7 @@ import { COLD_START_ID } from '../../course/model/cold-start.ts';
 import { canBeEntered } from '../../course/progress/progress.ts';
 import type { ActionView, CourseView, LessonView } from '../protocol.ts';
 import { ActionProgress } from './action-progress.tsx';
+import { useAction } from './actions.ts';
 import { BeginLesson } from './begin-lesson.tsx';
 import { Challenge } from './challenge.tsx';
 import { ColdStartEvidence, InspectionOffer } from './cold-start.tsx';
@@ -129,10 +130,9 @@ export function LessonPane({ course, lesson, lab, action, nowMs, onShow }: Lesso
 
 /** Lists the tasks, each with the drills that follow it. */
 function Tasks({ lesson, lab, isBusy }: Pick<LessonProps, 'lesson' | 'lab'> & { isBusy: boolean }) {
-  // Postponing a drill also postpones the other drills that follow the same task.
-  const [postponed, setPostponed] = useState<string | null>(null);
+  const postpone = useAction('postpone-drill');
   const { tasks, drills, status, dueDrill } = lesson;
-  const nextDrill = drills.find(({ id }) => id === dueDrill && id !== postponed);
+  const nextDrill = drills.find(({ id }) => id === dueDrill);
   const current = nextDrill ?? tasks.find(({ done }) => !done);
   return (
     <ol class="tasks">
@@ -155,7 +155,9 @@ function Tasks({ lesson, lab, isBusy }: Pick<LessonProps, 'lesson' | 'lab'> & { 
                 drill={drill}
                 isBusy={isBusy}
                 isUnlocked={task.done && canBeEntered(status)}
-                onPostpone={drill === current ? () => setPostponed(drill.id) : undefined}
+                onPostpone={
+                  drill === current ? () => void postpone.run({ lesson: lesson.id }) : undefined
+                }
               />
             ))}
         </TaskItem>

@@ -291,7 +291,7 @@ describe('the guide in a terminal', () => {
     await first.exit;
 
     const second = startGuide({ states: ['bare', 'hosts-right'] });
-    await second.waitForText('Some of the setup that this lesson needs is missing:');
+    await second.waitForText('The cluster is not in the state that this lesson starts from:');
     await second.waitForText('✗ /etc/hosts on node1 and node2 maps node2 to 192.168.56.12');
     await second.waitForPrompt('What next?');
     // The lesson has start commands, which cannot be skipped.

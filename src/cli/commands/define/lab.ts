@@ -111,6 +111,7 @@ export function defineFaultCommands(program: Command, bind: Bind): void {
     .description('run a failure drill and measure how the cluster recovers')
     .option('--lesson <lesson>', 'lesson that contains the drill (default: the current lesson)')
     .option('--timeline <file>', 'write a timeline of the outage to an SVG file')
+    .option('--later', 'put off a drill that comes before the next task')
     .option('--inspect', 'save your work, and restore the state in which a cold start failed')
     .option('--return', 'end the inspection, and restore your work')
     .addOption(jsonOption())

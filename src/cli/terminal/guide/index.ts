@@ -1,9 +1,9 @@
 import type { LabActions } from '../../../app/actions/lab-actions.ts';
 import { incidentCommand } from '../../../app/lab/incident-lab.ts';
+import { getActiveTask } from '../../../app/live/lab-view.ts';
 import type { Course, Lesson } from '../../../course/model/lesson.ts';
 import {
   getCurrentLesson,
-  getCurrentTask,
   getLessonStatus,
   getLessonsNeedingMoreMemory,
 } from '../../../course/progress/progress.ts';
@@ -94,11 +94,11 @@ async function runLessons(guide: GuideContext, isFirstIntroductionRead: boolean)
 }
 
 function printWelcomeBack(actions: LabActions, course: Course, lesson: Lesson): void {
-  const task = getCurrentTask(lesson, actions.readProgress());
+  const task = getActiveTask(course, actions.readProgress());
   const number = course.lessons.indexOf(lesson) + 1;
   const position =
     task === null
-      ? 'all tasks done'
+      ? 'a drill is next'
       : `task ${lesson.tasks.indexOf(task) + 1} of ${lesson.tasks.length}`;
   printParagraphs(
     '',

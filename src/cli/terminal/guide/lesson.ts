@@ -3,6 +3,7 @@ import { type FormattedVerdict, isPassed } from '../../../checks/verdict.ts';
 import { isChallenge } from '../../../course/model/challenge.ts';
 import type { Drill, Lesson, Task } from '../../../course/model/lesson.ts';
 import { canStartChallenge } from '../../../course/progress/challenge.ts';
+import { findPart } from '../../../course/progress/parts.ts';
 import {
   findDueDrill,
   getCurrentLesson,
@@ -10,6 +11,7 @@ import {
   getFlavour,
   getLessonStatus,
   getPendingDrills,
+  postponeDueDrill,
 } from '../../../course/progress/progress.ts';
 import { getText, listReachedTexts, usesTool } from '../../../course/progress/reached-texts.ts';
 import { isWalkedThrough, markTaskShown } from '../../../course/progress/walk-through.ts';
@@ -69,30 +71,36 @@ export async function runLesson(
 ): Promise<Destination> {
   const { actions, course, lesson } = context;
   const initialStatus = getLessonStatus(course, actions.readProgress(), lesson.id);
-  const isInChallenge = () => actions.readProgress().challenge?.lesson === lesson.id;
-  if (initialStatus !== 'started' && !isInChallenge() && !isIntroductionRead)
+  const isInChallenge = actions.readProgress().challenge?.lesson === lesson.id;
+  if (initialStatus !== 'started' && !isInChallenge && !isIntroductionRead)
     printIntroduction(context);
   await tryMenuAction(context, () => offerReturnToWork(context));
   const entered = await enterLesson(context);
   if (entered !== 'entered') return entered;
   let isEndShown = initialStatus === 'done';
+  const showEndOnce = (): void => {
+    if (isEndShown || getLessonStatus(course, actions.readProgress(), lesson.id) !== 'done') return;
+    isEndShown = true;
+    printLessonEnd(context);
+  };
   for (;;) {
-    const task = getCurrentTask(lesson, actions.readProgress());
-    const [pendingDrill] = getPendingDrills(lesson, actions.readProgress());
-    let destination: Destination | 'done';
-    if (task !== null) {
-      const dueDrill = findDueDrill(lesson, actions.readProgress());
-      destination = dueDrill ? await offerDrill(context, dueDrill, task) : 'done';
-      if (destination === 'done') destination = await runTask(context, task);
-    } else if (pendingDrill !== undefined) {
-      destination = await offerDrill(context, pendingDrill, null);
-    } else {
-      if (!isEndShown) printLessonEnd(context);
-      isEndShown = true;
-      destination = await (isInChallenge() ? runChallengeEndMenu(context) : runEndMenu(context));
-    }
+    // The next start opens the next lesson, so even a learner who leaves now must see the end.
+    const destination = await runNextStep(context).finally(showEndOnce);
     if (destination !== 'done') return destination;
   }
+}
+
+/** Runs the next task or drill, or else the menu of the finished lesson. */
+function runNextStep(context: LessonContext): Promise<'done' | Destination> {
+  const { actions, lesson } = context;
+  const progress = actions.readProgress();
+  const task = getCurrentTask(lesson, progress);
+  const drill = task ? findDueDrill(lesson, progress) : getPendingDrills(lesson, progress)[0];
+  if (drill !== undefined) return offerDrill(context, drill, task);
+  if (task !== null) return runTask(context, task);
+  return progress.challenge?.lesson === lesson.id
+    ? runChallengeEndMenu(context)
+    : runEndMenu(context);
 }
 
 function printIntroduction(context: LessonContext): void {
@@ -119,7 +127,8 @@ const hasDetail = (context: LessonContext): boolean => renderShownDetails(contex
  * @returns "entered" if the lesson has started, or else the learner's choice, such as "quit".
  */
 async function enterLesson(context: LessonContext): Promise<'entered' | Destination> {
-  const { actions, lesson } = context;
+  const { actions, course, lesson } = context;
+  const isOptional = findPart(course, lesson)?.optional === true;
   for (;;) {
     const verdicts = await tryMenuAction(context, () => checkPrerequisites(actions, lesson));
     const failures = verdicts?.filter((verdict) => !isPassed(verdict)) ?? null;
@@ -129,17 +138,19 @@ async function enterLesson(context: LessonContext): Promise<'entered' | Destinat
     } else if (failures !== null) {
       printBlock(
         failures.some(({ status }) => status === 'failed')
-          ? 'Some of the setup that this lesson needs is missing:'
+          ? 'The cluster is not in the state that this lesson starts from:'
           : 'Some of the setup that this lesson needs could not be checked:',
       );
       printBlock(renderVerdicts(failures));
-      printParagraphs(
-        '',
-        'Choose "reset this lesson", and halab sets up the machines for it. To keep your own cluster, complete the setup in a shell, and choose "check again".',
-      );
+      const repair = ' To keep your own cluster, repair it in a shell, and choose "check again".';
+      const advice = 'Choose "reset this lesson", and halab sets up the machines for it.';
+      printParagraphs('', isOptional ? advice : advice + repair);
     }
     // A lesson's start commands cannot be skipped, because its checks assume that they have run.
-    const selected = await promptPrerequisitesMenu(lesson.start === null);
+    const selected = await promptPrerequisitesMenu(
+      lesson.start === null,
+      isOptional ? 'reset' : 'retry',
+    );
     if (selected === 'continue') return beginLesson(context, false);
     const destination = await handleCommonChoice(context, selected);
     if (destination !== 'done') return destination;
@@ -283,7 +294,11 @@ async function runTaskPassedMenu(
   if (isChallenge(task) || (nextTask === null && debrief === undefined)) return 'done';
   const next = findDueDrill(lesson, progress) ?? nextTask ?? getPendingDrills(lesson, progress)[0];
   const label = next ? `continue: ${next.title}` : 'continue to the end of the lesson';
-  return waitForContinue(context, label, () => showTask(context, task));
+  return waitForContinue(context, label, () => {
+    showTask(context, task);
+    if (debrief !== undefined) printBlock(debrief);
+    context.shownTexts = [...context.shownTexts.slice(-1), getDebrief(lesson, task)];
+  });
 }
 
 /** Repeats a menu until the learner continues or leaves, so that the text above stays in view. */
@@ -312,18 +327,28 @@ async function offerDrill(
 ): Promise<'done' | Destination> {
   const { actions, lesson } = context;
   const listPending = () => getPendingDrills(lesson, actions.readProgress());
-  const printDrill = (): void => {
-    printBlock(renderDrillIntroduction(lesson, drill, readFlavour(context)));
-    context.shownTexts = [{ title: drill.title, markdown: getText(lesson.text.drills, drill.id) }];
+  const printDrill = (shown: Drill): void => {
+    printBlock(renderDrillIntroduction(lesson, shown, readFlavour(context)));
+    context.shownTexts = [{ title: shown.title, markdown: getText(lesson.text.drills, shown.id) }];
   };
-  printDrill();
+  printDrill(drill);
   while (listPending().includes(drill)) {
-    const label = nextTask && `run it later, and continue: ${nextTask.title}`;
-    const selected = await promptDrillMenu([drill], [drill], label, undefined, hasDetail(context));
-    if (selected === 'continue' || selected === 'challenge') return 'done';
-    if (selected === 'read') printDrill();
-    else if (typeof selected === 'object') await runDrill(context, drill);
-    else {
+    const selected = await promptDrillMenu(
+      nextTask ? [drill] : lesson.drills,
+      listPending(),
+      nextTask && `run it later, and continue: ${nextTask.title}`,
+      undefined,
+      hasDetail(context),
+    );
+    if (selected === 'continue' || selected === 'challenge') {
+      actions.updateProgress((progress) => postponeDueDrill(progress, lesson));
+      return 'done';
+    }
+    if (selected === 'read') printDrill(drill);
+    else if (typeof selected === 'object') {
+      if (selected !== drill) printDrill(selected);
+      await runDrill(context, selected);
+    } else {
       const destination = await handleCommonChoice(context, selected);
       if (destination !== 'done') return destination;
     }
@@ -331,7 +356,9 @@ async function offerDrill(
   const next = nextTask ?? listPending()[0];
   const label = next ? `continue: ${next.title}` : 'continue to the end of the lesson';
   return waitForContinue(context, label, () => {
+    printDrill(drill);
     for (const text of renderDebriefs(lesson, [drill], readFlavour(context))) printBlock(text);
+    context.shownTexts = [...context.shownTexts, getDebrief(lesson, drill)];
   });
 }
 
@@ -357,6 +384,7 @@ async function runEndMenu(context: LessonContext): Promise<'done' | Destination>
     printIntroduction(context);
     const steps = [...lesson.tasks, ...lesson.drills];
     for (const debrief of renderDebriefs(lesson, steps, readFlavour(context))) printBlock(debrief);
+    printLessonEnd(context);
     context.shownTexts = listReachedTexts(lesson, progress);
   }
   return 'done';

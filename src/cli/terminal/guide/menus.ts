@@ -129,6 +129,7 @@ export function promptDrillMenu(
  */
 export const promptPrerequisitesMenu = (
   canContinue: boolean,
+  defaultChoice: 'retry' | 'reset',
 ): Promise<'retry' | 'continue' | CommonChoice> =>
   promptNext(
     [
@@ -139,7 +140,7 @@ export const promptPrerequisitesMenu = (
       { key: 'l', name: 'list the lessons', value: 'list' },
       { key: 'q', name: 'quit', value: 'quit' },
     ],
-    'retry',
+    defaultChoice,
   );
 
 /** Shows the menu at the end of the course. */

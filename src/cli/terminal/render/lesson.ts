@@ -187,7 +187,9 @@ export function renderLessonEnd(
     parts.push(
       wrap(stripControlChars(`Man pages on the VMs: ${lesson.manPages.join(', ')}`), style.width),
     );
-  parts.push(renderMarkdown(describePartEnd(course, progress, lesson), style));
+  parts.push(
+    renderMainText(describePartEnd(course, progress, lesson), getFlavour(progress), style),
+  );
   return parts.filter((part) => part !== '').join('\n\n');
 }
 

@@ -61,7 +61,7 @@ export function reportWideLines(
 /** Counts the words of a text. Markers, table borders and other punctuation do not count. */
 export const countWords = (markdown: string): number =>
   markdown
-    .replace(/<!--.*?-->|^ *```.*/gm, '')
+    .replace(/<!--(?:(?!<!--).)*?-->|^ *```.*/gm, '')
     .split(/\s+/)
     .filter((word) => /[\p{L}\p{N}]/u.test(word)).length;
 

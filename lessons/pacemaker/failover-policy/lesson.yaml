@@ -255,12 +255,12 @@ drills:
   - id: by-hand
     title: Apache crashes while it is unmanaged
     question:
-      text: What happens to the virtual IP and the file system?
+      text: What does a client find after the crash?
       choices:
-        - They move to the other node
-        - They are stopped on both nodes
-        - They stay on the same node
-      answer: They stay on the same node
+        - The page, served by the other node
+        - No node that has the virtual IP
+        - The virtual IP, but no web server
+      answer: The virtual IP, but no web server
     active: *apache
     fault:
       on: "{{active}}"

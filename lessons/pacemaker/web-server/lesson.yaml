@@ -227,12 +227,12 @@ drills:
   - id: apache-killed
     title: Apache crashes
     question:
-      text: What brings the site back?
+      text: Recovery begins with a stop, but Apache is already dead. What happens?
       choices:
-        - systemd starts apache2.service
-        - Pacemaker runs the resource agent
-        - Nothing, until you clean up
-      answer: Pacemaker runs the resource agent
+        - The stop fails, and Apache stays down
+        - The cluster starts Apache again
+        - The cluster waits until you clean up
+      answer: The cluster starts Apache again
     compare: apache crashes
     active: *apache
     fault: { stop-resource: { agent: "ocf:heartbeat:apache" } }

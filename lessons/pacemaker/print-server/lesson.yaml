@@ -247,4 +247,4 @@ takeaways:
   - Acknowledged data is safe only when it is on disk. Anything cached in memory is lost with the node.
   - Pacemaker can manage a systemd unit as a resource. Disable the related socket, path and timer units, because each of them can start the service.
   - When you replace a packaged configuration, you become responsible for its access restrictions.
-manPages: ["cupsd(8)", "cupsd.conf(5)", "cups-files.conf(5)", "lpadmin(8)", "lp(1)", "lpstat(1)", "cupsdisable(8)", "systemd.socket(5)", "systemd.unit(5)"]
+manPages: ["cupsd(8)", "cupsd.conf(5)", "cups-files.conf(5)", "lpadmin(8)", "lp(1)", "lpstat(1)", "cupsaccept(8)", "cupsdisable(8)", "systemd.socket(5)", "systemd.unit(5)"]

@@ -96,7 +96,7 @@ export async function captureGuide(context: CaptureContext): Promise<Pictures> {
   const findLastLine = (pattern: RegExp) =>
     lines.findLastIndex((spans) => pattern.test(joinSpans(spans)));
   const task = findLastLine(/Task 1 of/);
-  // The task's text is several pages long.
+  // The task's text would make the picture too tall.
   const ellipsis = [{ column: 0, classes: '', text: '…' }];
   return {
     'guide.svg': renderSvg(

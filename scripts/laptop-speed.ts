@@ -1,6 +1,7 @@
 // Runs halab as if its VMs were as fast as on a laptop, on a Linux host without KVM.
 //
 //   npm run laptop-speed -- smoke fencing                         # any halab command
+//   npm run laptop-speed -- --lab default                         # the guided course
 //   npm run laptop-speed -- test/e2e/fencings.ts --lab default    # or a script
 //
 // See "Laptop speed" in docs/contributors/testing.md.

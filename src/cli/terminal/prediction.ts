@@ -41,7 +41,7 @@ export function renderPrediction(
   const { predicted, observed, status } = comparePrediction(question, prediction, passed);
   const renderRow = (label: string, text: string): string =>
     wrap(stripControlChars(text), style.width, `  ${label}:`.padEnd(17), ' '.repeat(17));
-  const title = style.bold(stripControlChars(question.text));
+  const title = style.bold(`Your prediction: ${stripControlChars(question.text)}`);
   const rows = [
     wrap(title, style.width, `${renderStatusSymbol(status, style)} `, '  '),
     renderRow(messages.prediction.predicted, predicted),

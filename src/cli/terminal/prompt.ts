@@ -16,6 +16,29 @@ export interface Menu<T> {
   readonly default?: T | undefined;
 }
 
+/** The number of rows that `printPaged` has printed since the user last answered a prompt. */
+let unreadRows = 0;
+
+/** Waits for Enter if this many further rows would push unread text off the screen. */
+async function makeRoom(rows: number): Promise<void> {
+  if (unreadRows > 0 && unreadRows + rows > process.stdout.rows)
+    await runPrompt({ type: 'input', message: 'Press Enter for more' }, { leavesNoTrace: true });
+}
+
+/**
+ * Prints rendered text after an empty line, and pauses before any of it would scroll away unread.
+ * The next prompt pauses too if it needs the room. The text stays whole in the scrollback.
+ * @throws Interrupted on Ctrl-C or Ctrl-D.
+ */
+export async function printPaged(text: string): Promise<void> {
+  for (const line of ['', ...text.split('\n')]) {
+    // The second row is for the pause.
+    await makeRoom(2);
+    process.stdout.write(`${line}\n`);
+    unreadRows += 1;
+  }
+}
+
 /**
  * Shows a menu and returns the selected value. The user types an entry's shortcut key or uses the
  * arrow keys, then presses Enter. To suit slow terminals and screen readers, the terminal cursor
@@ -24,6 +47,7 @@ export interface Menu<T> {
  */
 export async function choose<T>(menu: Menu<T>): Promise<T> {
   const choices = menu.choices.map(({ key, name, value }) => ({ key, name, short: name, value }));
+  await makeRoom(choices.length + 2);
   return (await runPrompt({
     type: 'rawlist',
     message: menu.message,
@@ -40,7 +64,11 @@ export async function confirm(message: string, defaultAnswer = true): Promise<bo
   return (await runPrompt({ type: 'confirm', message, default: defaultAnswer })) === true;
 }
 
-async function runPrompt(question: Record<string, unknown>): Promise<unknown> {
+async function runPrompt(
+  question: Record<string, unknown>,
+  { leavesNoTrace = false } = {},
+): Promise<unknown> {
+  unreadRows = 0;
   // Load inquirer lazily, because most commands never prompt.
   const { default: inquirer } = await import('inquirer');
   const controller = new AbortController();
@@ -54,9 +82,12 @@ async function runPrompt(question: Record<string, unknown>): Promise<unknown> {
   const onEnd = (): void => controller.abort();
   process.stdin.on('keypress', onKey);
   process.stdin.once('end', onEnd);
-  process.stdout.write('\n');
+  if (!leavesNoTrace) process.stdout.write('\n');
   try {
-    const prompt = inquirer.createPromptModule({ signal: controller.signal });
+    const prompt = inquirer.createPromptModule({
+      signal: controller.signal,
+      clearPromptOnDone: leavesNoTrace,
+    });
     const { answer } = (await prompt([
       { ...question, name: 'answer', theme: buildTheme(detectStyle(process.stdout)) } as never,
     ])) as { answer: unknown };

@@ -243,6 +243,9 @@ describe('the guide in a terminal', () => {
     await user.waitForPrompt('What next?');
     expect(user.lines().slice(-24)).toContain('Your task: reach the goal.');
     expect(user.screen()).toContain('sudo crm status');
+    // The menu would have pushed the command off the screen.
+    expect(user.pauseLines).not.toEqual([]);
+    expect(user.screen()).not.toContain('Press Enter');
     expect(user.screen()).not.toMatch(/pcs status|caveat|surprising/);
     await user.answer('What next?', 'm');
     await user.waitForText('A caveat for experts.');

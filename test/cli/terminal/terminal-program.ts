@@ -22,6 +22,8 @@ export class TerminalProgram {
   readonly exit: Promise<number>;
   /** Everything that the program has written, including escape sequences. */
   raw = '';
+  /** The number of the line on which each pause of paged text has appeared. */
+  readonly pauseLines: number[] = [];
   private readonly pty: IPty;
   private readonly emulator: InstanceType<typeof xterm.Terminal>;
   private ended = false;
@@ -107,6 +109,7 @@ export class TerminalProgram {
   async until(description: string, condition: () => boolean): Promise<void> {
     const deadline = Date.now() + TEST_TIMEOUT_MS;
     while (!condition()) {
+      this.readOn();
       if (Date.now() > deadline || this.ended) {
         // Wait until the emulator has processed the last output.
         await new Promise((resolve) => this.emulator.write('', () => resolve(null)));
@@ -117,6 +120,18 @@ export class TerminalProgram {
       }
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
+  }
+
+  /** Presses Enter once at each pause of paged text. */
+  private readOn(): void {
+    const lines = this.lines();
+    if (
+      !lines.at(-1)?.startsWith('? Press Enter for more') ||
+      this.pauseLines.includes(lines.length)
+    )
+      return;
+    this.pauseLines.push(lines.length);
+    this.type('\r');
   }
 
   /** Waits until the text appears below the last answered prompt. */

@@ -15,10 +15,11 @@ import { confirmReset } from '../confirm-reset.ts';
 import { runInterruptibly } from '../interruptible.ts';
 import { promptPrediction, renderPrediction } from '../prediction.ts';
 import { printBlock, printParagraphs } from '../print.ts';
-import { confirm } from '../prompt.ts';
+import { confirm, printPaged } from '../prompt.ts';
 import { renderDrill } from '../render/drill.ts';
 import { renderError } from '../render/error.ts';
 import { getDebrief, renderDebriefs, renderHint, renderSolution } from '../render/lesson.ts';
+import { renderText } from '../render/text.ts';
 import { renderCommonMistakes, renderVerdicts } from '../render/verdicts.ts';
 import { detectStyle } from '../style.ts';
 import { promptMachine } from './menus.ts';
@@ -40,6 +41,12 @@ export interface LessonContext {
   /** The ID of the task whose solution the learner has already agreed to see, or null. */
   solutionConfirmedFor: string | null;
 }
+
+/** Prints text that the learner should read. With `--yes`, halab does not pause for that. */
+export const show = async (
+  { options }: Pick<LessonContext, 'options'>,
+  text: string,
+): Promise<void> => (options.yes ? printBlock(text) : printPaged(text));
 
 export const readFlavour = ({ actions }: Pick<LessonContext, 'actions'>): Flavour =>
   getFlavour(actions.readProgress());
@@ -113,19 +120,20 @@ export async function checkTask(context: LessonContext, task: Task): Promise<boo
     ),
   );
   if (result === null) return false;
-  printBlock(renderVerdicts(result.verdicts));
-  if (result.commonMistakes.length > 0) printBlock(renderCommonMistakes(result.commonMistakes));
-  if (result.passed) printParagraphs('', `Done: ${task.title}`);
-  else if (result.verdicts.some(({ status }) => status === 'failed'))
-    printParagraphs('', 'The task is not done yet. See the results above.');
-  else
-    printParagraphs('', 'Some checks (marked "?") could not be evaluated. See the reasons above.');
+  await show(context, renderVerdicts(result.verdicts));
+  if (result.commonMistakes.length > 0)
+    await show(context, renderCommonMistakes(result.commonMistakes));
+  const problem = result.verdicts.some(({ status }) => status === 'failed')
+    ? 'The task is not done yet. See the results above.'
+    : 'Some checks (marked "?") could not be evaluated. See the reasons above.';
+  await show(context, renderText(result.passed ? `Done: ${task.title}` : problem));
   return result.passed;
 }
 
 /** Prints the next hint for a task, or repeats the last one. This contacts no VM. */
-export function showHint({ actions, lesson }: LessonContext, task: Task): void {
-  printBlock(renderHint(task, actions.revealNextHint(lesson, task), readFlavour({ actions })));
+export function showHint(context: LessonContext, task: Task): Promise<void> {
+  const index = context.actions.revealNextHint(context.lesson, task);
+  return show(context, renderHint(task, index, readFlavour(context)));
 }
 
 /**
@@ -144,7 +152,7 @@ export async function showSolution(context: LessonContext, task: Task): Promise<
   context.actions.updateProgress((progress) =>
     markSolutionShown(progress, context.lesson.id, task.id),
   );
-  printBlock(renderSolution(task, readFlavour(context)));
+  await show(context, renderSolution(task, readFlavour(context)));
 }
 
 /**
@@ -190,11 +198,13 @@ export async function runDrill(context: LessonContext, drill: Drill): Promise<vo
     runWithProgress((emit, signal) => actions.runDrill(lesson, drill, emit, signal)),
   );
   if (result === null) return;
-  printBlock([renderDrill(result), ...renderPrediction(drill, prediction, result)].join('\n\n'));
+  await show(
+    context,
+    [renderDrill(result), ...renderPrediction(drill, prediction, result)].join('\n\n'),
+  );
   if (result.passed) context.shownTexts = [getDebrief(lesson, drill)];
-  // Without the question, the debrief would push the result off the screen.
   for (const debrief of renderDebriefs(lesson, result.passed ? [drill] : [], readFlavour(context)))
-    if (options.yes || (await confirm('Read the debrief?'))) printBlock(debrief);
+    await show(context, debrief);
   if (result.failure?.canInspect) await tryMenuAction(context, () => offerInspection(context));
 }
 

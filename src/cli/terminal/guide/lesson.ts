@@ -17,7 +17,7 @@ import { getText, listReachedTexts, usesTool } from '../../../course/progress/re
 import { isWalkedThrough, markTaskShown } from '../../../course/progress/walk-through.ts';
 import { hidesCommands } from '../../../course/text/solution-sections.ts';
 import { runInterruptibly } from '../interruptible.ts';
-import { printBlock, printParagraphs } from '../print.ts';
+import { printBlock } from '../print.ts';
 import { renderLessons } from '../render/course.ts';
 import {
   getDebrief,
@@ -30,6 +30,7 @@ import {
   renderLessonEnd,
   renderTask,
 } from '../render/lesson.ts';
+import { renderText } from '../render/text.ts';
 import { renderVerdicts } from '../render/verdicts.ts';
 import {
   checkTask,
@@ -41,6 +42,7 @@ import {
   resetLesson,
   runDrill,
   runWithCheckingProgress,
+  show,
   showHint,
   showSolution,
   startChallenge,
@@ -73,19 +75,23 @@ export async function runLesson(
   const initialStatus = getLessonStatus(course, actions.readProgress(), lesson.id);
   const isInChallenge = actions.readProgress().challenge?.lesson === lesson.id;
   if (initialStatus !== 'started' && !isInChallenge && !isIntroductionRead)
-    printIntroduction(context);
+    await showIntroduction(context);
   await tryMenuAction(context, () => offerReturnToWork(context));
   const entered = await enterLesson(context);
   if (entered !== 'entered') return entered;
   let isEndShown = initialStatus === 'done';
-  const showEndOnce = (): void => {
-    if (isEndShown || getLessonStatus(course, actions.readProgress(), lesson.id) !== 'done') return;
-    isEndShown = true;
-    printLessonEnd(context);
-  };
   for (;;) {
-    // The next start opens the next lesson, so even a learner who leaves now must see the end.
-    const destination = await runNextStep(context).finally(showEndOnce);
+    let destination: Destination | 'done' = 'quit';
+    try {
+      destination = await runNextStep(context);
+    } finally {
+      // The next start opens the next lesson, so even a learner who leaves now must see the end.
+      if (!isEndShown && getLessonStatus(course, actions.readProgress(), lesson.id) === 'done') {
+        isEndShown = true;
+        if (destination === 'done') await showLessonEnd(context);
+        else printBlock(renderLessonEnd(course, actions.readProgress(), lesson));
+      }
+    }
     if (destination !== 'done') return destination;
   }
 }
@@ -103,16 +109,17 @@ function runNextStep(context: LessonContext): Promise<'done' | Destination> {
     : runEndMenu(context);
 }
 
-function printIntroduction(context: LessonContext): void {
+async function showIntroduction(context: LessonContext): Promise<void> {
   const { actions, course, lesson } = context;
-  printBlock(renderLesson(course, lesson, actions.labName, readFlavour(context)));
+  await show(context, renderLesson(course, lesson, actions.labName, readFlavour(context)));
 }
 
-function printLessonEnd(context: LessonContext): void {
+async function showLessonEnd(context: LessonContext): Promise<void> {
   const { actions, course, lesson } = context;
   const progress = actions.readProgress();
-  printBlock(renderLessonEnd(course, progress, lesson));
-  if (canStartChallenge(course, progress, lesson)) printBlock(renderChallengeOffer(lesson));
+  await show(context, renderLessonEnd(course, progress, lesson));
+  if (canStartChallenge(course, progress, lesson))
+    await show(context, renderChallengeOffer(lesson));
   context.shownTexts = [{ title: lesson.title, markdown: lesson.text.summary }];
 }
 
@@ -136,15 +143,16 @@ async function enterLesson(context: LessonContext): Promise<'entered' | Destinat
       if ((await tryMenuAction(context, () => beginLesson(context, true))) !== null)
         return 'entered';
     } else if (failures !== null) {
-      printBlock(
+      await show(
+        context,
         failures.some(({ status }) => status === 'failed')
           ? 'The cluster is not in the state that this lesson starts from:'
           : 'Some of the setup that this lesson needs could not be checked:',
       );
-      printBlock(renderVerdicts(failures));
+      await show(context, renderVerdicts(failures));
       const repair = ' To keep your own cluster, repair it in a shell, and choose "check again".';
       const advice = 'Choose "reset this lesson", and halab sets up the machines for it.';
-      printParagraphs('', isOptional ? advice : advice + repair);
+      await show(context, renderText(isOptional ? advice : advice + repair));
     }
     // A lesson's start commands cannot be skipped, because its checks assume that they have run.
     const selected = await promptPrerequisitesMenu(
@@ -187,7 +195,7 @@ async function handleCommonChoice(
   choice: CommonChoice | 'retry',
 ): Promise<Destination | 'done'> {
   if (choice === 'quit') return 'quit';
-  if (choice === 'detail') printBlock(renderShownDetails(context));
+  if (choice === 'detail') await show(context, renderShownDetails(context));
   if (choice === 'shell') await openShell(context);
   if (choice === 'incidents') await tryMenuAction(context, context.practise);
   if (choice === 'reset' && (await resetLesson(context))) return context.lesson;
@@ -199,14 +207,14 @@ async function handleCommonChoice(
 const TASK_MENU_ROWS = 14;
 
 /** Prints a task, so that its goal is on the screen together with the menu. */
-function showTask(context: LessonContext, task: Task): void {
+async function showTask(context: LessonContext, task: Task): Promise<void> {
   const { actions, lesson } = context;
   const progress = actions.updateProgress((latest) => markTaskShown(latest, lesson, task));
   const flavour = getFlavour(progress);
   const text = renderTask(lesson, task, isWalkedThrough(progress, lesson, task), flavour);
-  printBlock(text);
+  await show(context, text);
   const reminder = renderGoalReminder(lesson, task, flavour, text, TASK_MENU_ROWS);
-  if (reminder !== '') printBlock(reminder);
+  if (reminder !== '') await show(context, reminder);
   context.shownTexts = [
     ...(task === lesson.tasks[0] ? [{ title: lesson.title, markdown: lesson.text.intro }] : []),
     { title: task.title, markdown: getText(lesson.text.tasks, task.id) },
@@ -223,7 +231,7 @@ async function runTask(context: LessonContext, task: Task): Promise<'done' | Des
     const flavour = await promptFlavour();
     actions.updateProgress((progress) => ({ ...progress, flavour }));
   }
-  showTask(context, task);
+  await showTask(context, task);
   for (;;) {
     const hintsLeft = task.hints.length - actions.countHintsShown(lesson, task);
     const selected = await promptTaskMenu(
@@ -234,7 +242,7 @@ async function runTask(context: LessonContext, task: Task): Promise<'done' | Des
     if (selected === 'check') {
       if (await checkTask(context, task)) return runTaskPassedMenu(context, task);
     } else if (selected === 'hint') {
-      showHint(context, task);
+      await showHint(context, task);
     } else if (selected === 'solution') {
       await showSolution(context, task);
     } else if (selected === 'end') {
@@ -244,14 +252,14 @@ async function runTask(context: LessonContext, task: Task): Promise<'done' | Des
         ...progress,
         isWalkThrough: !progress.isWalkThrough,
       }));
-      showTask(context, task);
+      await showTask(context, task);
     } else if (selected === 'flavour') {
       const flavour = readFlavour(context) === 'pcs' ? 'crmsh' : 'pcs';
       actions.updateProgress((progress) => ({ ...progress, flavour }));
-      showTask(context, task);
+      await showTask(context, task);
     } else if (selected === 'read') {
-      printIntroduction(context);
-      showTask(context, task);
+      await showIntroduction(context);
+      await showTask(context, task);
     } else {
       const destination = await handleCommonChoice(context, selected);
       if (destination !== 'done') return destination;
@@ -260,8 +268,8 @@ async function runTask(context: LessonContext, task: Task): Promise<'done' | Des
 }
 
 function listExtraChoices({ actions, lesson }: LessonContext, task: Task) {
-  const { endChallenge, hideCommands, showCommands, switchFlavour } = extraTaskChoices;
-  const choices = usesTool(lesson, task) ? [switchFlavour] : [];
+  const { endChallenge, hideCommands, showCommands } = extraTaskChoices;
+  const choices = usesTool(lesson, task) ? [extraTaskChoices[readFlavour({ actions })]] : [];
   if (isChallenge(task)) return [endChallenge, ...choices];
   if (actions.readProgress().isWalkThrough) return [hideCommands, ...choices];
   return hidesCommands(getText(lesson.text.tasks, task.id)) ? [showCommands, ...choices] : choices;
@@ -273,7 +281,7 @@ async function runChallengeEndMenu(context: LessonContext): Promise<'done' | Des
   const { challenge } = context.lesson;
   if (selected === 'end') await endChallenge(context);
   else if (selected !== 'read') return handleCommonChoice(context, selected);
-  else if (challenge !== undefined) showTask(context, challenge);
+  else if (challenge !== undefined) await showTask(context, challenge);
   return 'done';
 }
 
@@ -287,16 +295,16 @@ async function runTaskPassedMenu(
 ): Promise<'done' | Destination> {
   const { actions, lesson } = context;
   const [debrief] = renderDebriefs(lesson, [task], readFlavour(context));
-  if (debrief !== undefined) printBlock(debrief);
+  if (debrief !== undefined) await show(context, debrief);
   context.shownTexts = [...context.shownTexts.slice(-1), getDebrief(lesson, task)];
   const progress = actions.readProgress();
   const nextTask = getCurrentTask(lesson, progress);
   if (isChallenge(task) || (nextTask === null && debrief === undefined)) return 'done';
   const next = findDueDrill(lesson, progress) ?? nextTask ?? getPendingDrills(lesson, progress)[0];
   const label = next ? `continue: ${next.title}` : 'continue to the end of the lesson';
-  return waitForContinue(context, label, () => {
-    showTask(context, task);
-    if (debrief !== undefined) printBlock(debrief);
+  return waitForContinue(context, label, async () => {
+    await showTask(context, task);
+    if (debrief !== undefined) await show(context, debrief);
     context.shownTexts = [...context.shownTexts.slice(-1), getDebrief(lesson, task)];
   });
 }
@@ -305,12 +313,12 @@ async function runTaskPassedMenu(
 async function waitForContinue(
   context: LessonContext,
   label: string,
-  printAgain: () => void,
+  showAgain: () => Promise<void>,
 ): Promise<'done' | Destination> {
   for (;;) {
     const selected = await promptTaskPassedMenu(label, hasDetail(context));
     if (selected === 'continue') return 'done';
-    if (selected === 'read') printAgain();
+    if (selected === 'read') await showAgain();
     const destination = selected === 'read' ? 'done' : await handleCommonChoice(context, selected);
     if (destination !== 'done') return destination;
   }
@@ -327,11 +335,11 @@ async function offerDrill(
 ): Promise<'done' | Destination> {
   const { actions, lesson } = context;
   const listPending = () => getPendingDrills(lesson, actions.readProgress());
-  const printDrill = (shown: Drill): void => {
-    printBlock(renderDrillIntroduction(lesson, shown, readFlavour(context)));
+  const showDrill = async (shown: Drill): Promise<void> => {
+    await show(context, renderDrillIntroduction(lesson, shown, readFlavour(context)));
     context.shownTexts = [{ title: shown.title, markdown: getText(lesson.text.drills, shown.id) }];
   };
-  printDrill(drill);
+  await showDrill(drill);
   while (listPending().includes(drill)) {
     const selected = await promptDrillMenu(
       nextTask ? [drill] : lesson.drills,
@@ -344,9 +352,9 @@ async function offerDrill(
       actions.updateProgress((progress) => postponeDueDrill(progress, lesson));
       return 'done';
     }
-    if (selected === 'read') printDrill(drill);
+    if (selected === 'read') await showDrill(drill);
     else if (typeof selected === 'object') {
-      if (selected !== drill) printDrill(selected);
+      if (selected !== drill) await showDrill(selected);
       await runDrill(context, selected);
     } else {
       const destination = await handleCommonChoice(context, selected);
@@ -355,9 +363,10 @@ async function offerDrill(
   }
   const next = nextTask ?? listPending()[0];
   const label = next ? `continue: ${next.title}` : 'continue to the end of the lesson';
-  return waitForContinue(context, label, () => {
-    printDrill(drill);
-    for (const text of renderDebriefs(lesson, [drill], readFlavour(context))) printBlock(text);
+  return waitForContinue(context, label, async () => {
+    await showDrill(drill);
+    for (const text of renderDebriefs(lesson, [drill], readFlavour(context)))
+      await show(context, text);
     context.shownTexts = [...context.shownTexts, getDebrief(lesson, drill)];
   });
 }
@@ -370,9 +379,7 @@ async function runEndMenu(context: LessonContext): Promise<'done' | Destination>
   const selected = await promptDrillMenu(
     lesson.drills,
     [],
-    upcoming === null
-      ? 'continue to the end of the course'
-      : `continue: ${upcoming.title} (${upcoming.minutes} minutes)`,
+    upcoming === null ? 'continue to the end of the course' : `continue: ${upcoming.title}`,
     canStartChallenge(course, progress, lesson) ? lesson.challenge : undefined,
     hasDetail(context),
   );
@@ -381,10 +388,11 @@ async function runEndMenu(context: LessonContext): Promise<'done' | Destination>
   else if (typeof selected === 'object') await runDrill(context, selected);
   else if (selected !== 'read') return handleCommonChoice(context, selected);
   else {
-    printIntroduction(context);
+    await showIntroduction(context);
     const steps = [...lesson.tasks, ...lesson.drills];
-    for (const debrief of renderDebriefs(lesson, steps, readFlavour(context))) printBlock(debrief);
-    printLessonEnd(context);
+    for (const debrief of renderDebriefs(lesson, steps, readFlavour(context)))
+      await show(context, debrief);
+    await showLessonEnd(context);
     context.shownTexts = listReachedTexts(lesson, progress);
   }
   return 'done';
@@ -394,11 +402,11 @@ async function runEndMenu(context: LessonContext): Promise<'done' | Destination>
  * Prints the list of lessons and asks the learner to choose a lesson. Returns null if the learner
  * returns to the previous menu instead.
  */
-export async function pickLesson({
-  actions,
-  course,
-}: Pick<LessonContext, 'actions' | 'course'>): Promise<Lesson | null> {
+export async function pickLesson(
+  context: Pick<LessonContext, 'actions' | 'course' | 'options'>,
+): Promise<Lesson | null> {
+  const { actions, course } = context;
   const progress = actions.readProgress();
-  printBlock(renderLessons(course, progress));
+  await show(context, renderLessons(course, progress));
   return promptLesson(course, progress);
 }

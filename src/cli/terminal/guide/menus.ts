@@ -54,7 +54,8 @@ export const extraTaskChoices = {
   endChallenge: { key: 'e', name: 'end the challenge and restore the VMs', value: 'end' },
   showCommands: { key: 'w', name: 'walk-through: always show the commands', value: 'walk-through' },
   hideCommands: { key: 'w', name: 'turn the walk-through off', value: 'walk-through' },
-  switchFlavour: { key: 't', name: 'tool: switch between pcs and crmsh', value: 'flavour' },
+  pcs: { key: 't', name: 'tool: switch from pcs to crmsh', value: 'flavour' },
+  crmsh: { key: 't', name: 'tool: switch from crmsh to pcs', value: 'flavour' },
 } as const;
 
 /** Asks what to do after a challenge. The learner may still want to look at the cluster. */
@@ -237,10 +238,10 @@ export async function promptLevel(tickets: readonly TicketSummary[]): Promise<Le
 
 export const promptFlavour = (): Promise<Flavour> =>
   choose<Flavour>({
-    message: 'Which tool should the lessons show? You can switch at any time.',
+    message: 'Which tool do you want to use?',
     choices: [
-      { key: '1', name: 'pcs, the usual tool on Red Hat and Debian', value: 'pcs' },
-      { key: '2', name: 'crmsh, the usual tool on SUSE', value: 'crmsh' },
+      { key: '1', name: 'pcs, the standard on Red Hat', value: 'pcs' },
+      { key: '2', name: 'crmsh, the standard on SUSE', value: 'crmsh' },
     ],
     default: 'pcs',
   });

@@ -74,7 +74,7 @@ tasks:
                 # The ping puts the MAC address of node2 into the cache.
                 ping -c 1 -W 2 {{node2_ip}} > /dev/null
                 if [ "$cached" != "$(read_mac {{node2_ip}})" ]; then
-                    echo "Packets for {{vip}} go to $cached, not to node2"
+                    echo "Packets for {{vip}} go to $cached, not to node2. Send a gratuitous ARP from node2."
                     exit 1
                 fi
             fi

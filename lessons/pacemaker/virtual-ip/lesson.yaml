@@ -22,6 +22,14 @@ tasks:
     hints:
       - A resource agent now does what you did with `ip address add`. Tell the cluster which agent to use and which parameters to pass to it. Run the command on one node only.
       - The agent is ocf:heartbeat:IPaddr2. It requires ip, and you should also set cidr_netmask and nic. Remember the monitor operation.
+      - |
+        To correct the resource, delete it, and then create it again.
+
+        <!-- pcs -->
+        `sudo pcs resource delete vip` deletes it.
+        <!-- crmsh -->
+        `sudo crm configure delete --force vip` deletes it.
+        <!-- end -->
     undo:
       - description: the monitor operation
         on: node1
@@ -55,7 +63,7 @@ tasks:
             node=$(cibadmin --query | xmllint --xpath \
                 "string(//node_state[.//lrm_resource[@type='IPaddr2']/lrm_rsc_op[@operation='stop']]/@uname)" -)
             if [ -z "$node" ]; then
-                echo 'No node has given up the address'
+                echo 'No node has given up the address. Is the node in standby the one that was passive?'
                 exit 1
             fi
             echo "$node has given up the address"

@@ -37,7 +37,8 @@ export const next: Lesson = {
     intro: '',
     tasks: { task: text, challenge: text },
     drills: {},
-    taskDebriefs: {}, drillDebriefs: {},
+    taskDebriefs: {},
+    drillDebriefs: {},
     summary: '',
   },
 };

@@ -15,10 +15,7 @@ export function renderVerdicts(
 }
 
 /** Renders the result of one check. */
-function renderVerdict(
-  { status, expectation, evidence }: FormattedVerdict,
-  style: Style,
-): string {
+function renderVerdict({ status, expectation, evidence }: FormattedVerdict, style: Style): string {
   const symbol = renderStatusSymbol(status, style);
   // Some passing checks find exactly what they expect, which needs no second line.
   const addsNothing = ['', `${expectation}.`].includes(evidence.trim());

@@ -38,7 +38,7 @@ export const findPart = (course: Course, lesson: Lesson): PartWithLessons | unde
 
 /**
  * Returns Markdown about what the learner has built and measured in a part. Returns '' unless the
- * lesson is the last of a part that has a summary.
+ * lesson is done, and is the last of a part that has a summary.
  */
 export function describePartEnd(course: Course, progress: Progress, lesson: Lesson): string {
   const part = findPart(course, lesson);
@@ -46,7 +46,8 @@ export function describePartEnd(course: Course, progress: Progress, lesson: Less
   const isFinished = lessons.every(({ id }) =>
     unlocksDependents(getLessonStatus(course, progress, id)),
   );
-  if (!part?.summary || lessons.at(-1)?.id !== lesson.id) return '';
+  const isDone = getLessonStatus(course, progress, lesson.id) === 'done';
+  if (!part?.summary || lessons.at(-1)?.id !== lesson.id || !isDone) return '';
   const rows = lessons.flatMap(({ id, title, drills }) =>
     drills.flatMap((drill) => {
       const seconds = getLessonProgress(progress, id).drills[drill.id]?.outageSeconds;

@@ -152,9 +152,7 @@ it("reports a job that fails, and leaves the learner's desk open", async () => {
   await expect(unknown).rejects.toThrow('There is no drill "other".');
 });
 
-it('restarts a crashed seat with its progress, and tells its learner', {
-  tags: 'slow',
-}, async () => {
+it('restarts a crashed seat with its progress, and tells its learner', async () => {
   writeFileSync(join(hub.getSeatHome(1), 'fixture'), 'hosts-right');
   expect(await (await ada.post('api/actions/check', firstTask)).json()).toMatchObject({
     passed: true,

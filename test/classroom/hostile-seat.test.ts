@@ -62,12 +62,12 @@ it("serves the desk's page itself, and forbids inline scripts", async () => {
   expect((await learner.get('assets/index.js')).status).toBe(404);
 });
 
-it('does not buffer an endless response', async () => {
+it('does not buffer an endless response', { tags: 'slow' }, async () => {
   seat.respond = (response) => response.end(JSON.stringify({ text: 'x'.repeat(600_000) }));
   expect(await learner.postForError('api/actions/stop')).toBe('Your seat did not answer.');
 });
 
-it('does not collect requests that a seat never answers', async () => {
+it('does not collect requests that a seat never answers', { tags: 'slow' }, async () => {
   const held: ServerResponse[] = [];
   seat.respond = (response) => held.push(response);
   const errors = Array.from({ length: 10 }, () => learner.postForError('api/actions/stop'));
@@ -84,10 +84,11 @@ it('disconnects a seat that sends an oversized status', () =>
   // The schema ignores unknown fields, so only the size limit can refuse this status.
   expectDisconnect(() => seat.sendStatus({ padding: 'x'.repeat(200_000) })));
 
-it('disconnects a seat that floods it with statuses', () =>
+it('disconnects a seat that floods it with statuses', { tags: 'slow' }, () =>
   expectDisconnect(() => {
     for (let count = 0; count < 5000; count += 1) seat.sendStatus();
-  }));
+  }),
+);
 
 /** Opens the desk's events, and returns the page's end and the seat's end of the relay. */
 async function openRelay(): Promise<{ page: WebSocket; socket: WebSocket }> {
@@ -105,14 +106,14 @@ it('does not relay an oversized message', async () => {
   expect(await Promise.race([waitForClose(page), relayed])).toBe(1006);
 });
 
-it('closes a relay that a seat floods with messages', async () => {
+it('closes a relay that a seat floods with messages', { tags: 'slow' }, async () => {
   const { page, socket } = await openRelay();
   const closed = waitForClose(page);
   for (let count = 0; count < 60_000; count += 1) socket.send('');
   expect(await closed).toBe(1006);
 });
 
-it('stops reading from a seat while the page reads nothing', async () => {
+it('stops reading from a seat while the page reads nothing', { tags: 'slow' }, async () => {
   const { page, socket } = await openRelay();
   page.pause();
   const megabyte = Buffer.alloc(1_000_000);
@@ -177,7 +178,7 @@ it('says that a seat has another version, and stops it so that it is replaced', 
   seat.status = status;
 });
 
-it('parses only a limited number of bytes from a seat', async () => {
+it('parses only a limited number of bytes from a seat', { tags: 'slow' }, async () => {
   seat.respond = (response) => response.end(JSON.stringify({ text: 'x'.repeat(500_000) }));
   const errors = await Promise.all(
     Array.from({ length: 6 }, () => learner.postForError('api/actions/stop')),

@@ -121,12 +121,14 @@ describe('taking an exam', () => {
     });
   });
 
-  it('runs the setup steps before the exam starts', async () => {
+  it('runs the setup steps before the exam starts', { tags: 'slow' }, async () => {
     await start();
     expect(listScripts()).toContain('empty-cluster');
   });
 
-  it('stops the clock while it grades a part and prepares the next one', async () => {
+  it('stops the clock while it grades a part and prepares the next one', {
+    tags: 'slow',
+  }, async () => {
     await start();
     passMinutes(10);
     memory.beforeCall = (call) => call.startsWith('power off') && passMinutes(60);
@@ -143,7 +145,7 @@ describe('taking an exam', () => {
     expect(isBanned()).toBe(false);
   });
 
-  it('does not take a pass away because a later part is late', async () => {
+  it('does not take a pass away because a later part is late', { tags: 'slow' }, async () => {
     await start();
     await submit();
     passMinutes(40);
@@ -271,7 +273,7 @@ describe('grading the cluster', () => {
     ]);
   });
 
-  it('crashes only the nodes that a criterion lists', async () => {
+  it('crashes only the nodes that a criterion lists', { tags: 'slow' }, async () => {
     const file = join(getAddedCoursesDir(), 'shop', 'exams', 'short.yaml');
     writeFileSync(file, readFileSync(file, 'utf8').replace('Crash: true', 'Crash: [node2]'));
     await start();
@@ -301,7 +303,7 @@ describe('grading the cluster', () => {
     ]);
   });
 
-  it('skips the crashes if no criterion that needs them has passed', async () => {
+  it('skips the crashes if no criterion that needs them has passed', { tags: 'slow' }, async () => {
     await start();
     failing.push('test-page');
     memory.calls.length = 0;
@@ -336,7 +338,9 @@ describe('an interrupted submission', () => {
     expect(await readView()).toMatchObject({ phase: 'working', part: 2 });
   });
 
-  it('grades the current VMs if the submitted work has been deleted', async () => {
+  it('grades the current VMs if the submitted work has been deleted', {
+    tags: 'slow',
+  }, async () => {
     await start();
     memory.beforeCall = (call) => call === 'start node2' && controller.abort();
     await expect(submit()).rejects.toMatchObject({ exitCode: ExitCode.interrupted });
@@ -393,7 +397,9 @@ describe('reviewing an exam', () => {
     expect(await readAnswer(2, 'crmsh')).not.toContain('pcs-clear');
   });
 
-  it('restores each part as it was submitted, with its host keys, in any order', async () => {
+  it('restores each part as it was submitted, with its host keys, in any order', {
+    tags: 'slow',
+  }, async () => {
     await start();
     const knownHosts = [];
     for (const part of [1, 2, 3]) {
@@ -448,7 +454,9 @@ describe('reviewing an exam', () => {
     expect(isBanned()).toBe(true);
   });
 
-  it('deletes the VMs of a later part if the exam needs their disk space', async () => {
+  it('deletes the VMs of a later part if the exam needs their disk space', {
+    tags: 'slow',
+  }, async () => {
     await start();
     vi.spyOn(freeSpace, 'getFreeBytes').mockImplementation(() =>
       hasStash(memory.lab, 'part-2') ? 0 : 1e12,

@@ -55,7 +55,9 @@ function expectRestored(scripts: readonly string[]): void {
   expect(readLab('test').state.pendingCheckpoint).toBeNull();
 }
 
-it('announces the stages of a start and of the failover tests, and follows them', async () => {
+it('announces the stages of a start and of the failover tests, and follows them', {
+  tags: 'slow',
+}, async () => {
   await startAndRepair();
   await check();
   expect(expectPlanFollowed(imageLab.events)).toEqual(
@@ -75,7 +77,9 @@ describe('starting an incident', () => {
     expect(memory.calls).not.toContain('vagrant up');
   });
 
-  it('starts on a cluster that shares its image with the previous cluster', async () => {
+  it('starts on a cluster that shares its image with the previous cluster', {
+    tags: 'slow',
+  }, async () => {
     await start();
     for (const name of ['clusters.yaml', 'tickets.yaml']) {
       const file = join(getAddedCoursesDir(), 'shop', 'incidents', name);
@@ -187,18 +191,22 @@ describe('checking a repair', () => {
   it.each<[string, () => Promise<unknown>]>([
     ['check', () => expect(check(() => Promise.reject(new Error('No')))).rejects.toThrow('No')],
     ['give-up', () => giveUp('test', emit)],
-  ])('restores the VMs at the next "%s" if halab is killed', async (_, runCommand) => {
-    const scripts = await startAndRepair();
-    // A killed process reaches no VM any more, so every later call fails.
-    memory.onCrashPoint = () => {
-      if (listScripts().length > scripts.length) throw new Error('Killed');
-    };
-    await expect(check()).rejects.toThrow('Killed');
-    expect(listScripts()).not.toEqual(scripts);
-    memory.onCrashPoint = () => {};
-    await runCommand();
-    expectRestored(scripts);
-  });
+  ])(
+    'restores the VMs at the next "%s" if halab is killed',
+    { tags: 'slow' },
+    async (_, runCommand) => {
+      const scripts = await startAndRepair();
+      // A killed process reaches no VM any more, so every later call fails.
+      memory.onCrashPoint = () => {
+        if (listScripts().length > scripts.length) throw new Error('Killed');
+      };
+      await expect(check()).rejects.toThrow('Killed');
+      expect(listScripts()).not.toEqual(scripts);
+      memory.onCrashPoint = () => {};
+      await runCommand();
+      expectRestored(scripts);
+    },
+  );
 
   it('reads the systemd units of checks that belong to no lesson', async () => {
     const { lab } = await start();

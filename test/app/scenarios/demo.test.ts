@@ -118,7 +118,7 @@ it("measures the takeover, deletes its lab and leaves the learner's lab alone", 
   expect(readLab('test').state).toEqual(learnerState);
 });
 
-it('starts a second run from the image', async () => {
+it('starts a second run from the image', { tags: 'slow' }, async () => {
   await run();
   memory.calls.length = 0;
   expect((await run()).status).toBe('passed');
@@ -157,7 +157,7 @@ it.each(['vagrant up', 'capture the VMs', 'restore the image', 'power off node2'
   },
 );
 
-it('replaces the lab that a killed demo has left', async () => {
+it('replaces the lab that a killed demo has left', { tags: 'slow' }, async () => {
   await createScenarioLab(loadScenario('scenarios/demo/demo.yaml'), 'demo', createOptions());
   memory.power.node2 = 'off';
   expect((await run()).status).toBe('passed');

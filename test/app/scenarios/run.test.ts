@@ -196,7 +196,9 @@ it('injects no fault while "healthy" fails after a restore', async () => {
   expect(countCalls('power off node1')).toBe(0);
 });
 
-it('keeps the journals of a failed trial until it passes, even without its VMs', async () => {
+it('keeps the journals of a failed trial until it passes, even without its VMs', {
+  tags: 'slow',
+}, async () => {
   cluster.rejoins = false;
   await run(['power-off-active'], { keep: false });
   expect(readOutput('journals/power-off-active/node2.log')).toBe('Entering FAULT STATE\n');
@@ -205,7 +207,9 @@ it('keeps the journals of a failed trial until it passes, even without its VMs',
   expect(readdirSync(join(getOutputDir(), 'journals'))).toEqual([]);
 });
 
-it('names the cause if a node has not recovered because it booted too fast', async () => {
+it('names the cause if a node has not recovered because it booted too fast', {
+  tags: 'slow',
+}, async () => {
   cluster.rejoins = false;
   cluster.controllerLog = `[    4.100000] node1 pacemakerd[600]:  notice: Starting Pacemaker 3.0.0
 [    6.812345] node1 pacemaker-controld[612]:  crit: We were allegedly just fenced by node2 for node2!`;
@@ -233,7 +237,9 @@ it('keeps the result of a trial if saving its journals fails', async () => {
   expect(summarize(readReport(getOutputDir()))).toEqual(['control passed']);
 });
 
-it('is inconclusive if the host is overloaded only during a failed recovery', async () => {
+it('is inconclusive if the host is overloaded only during a failed recovery', {
+  tags: 'slow',
+}, async () => {
   cluster.rejoins = false;
   world.getLoad = () => (countCalls('start node1') > 0 ? 10_000 : 0);
   expect(summarize(await run(['power-off-active']))).toEqual([
@@ -258,7 +264,7 @@ it.each([
   }
 });
 
-it('repeats the set-up only after a change or on request', async () => {
+it('repeats the set-up only after a change or on request', { tags: 'slow' }, async () => {
   await run(['control']);
   await run(['control']);
   expect(countCalls('set-up-the-cluster')).toBe(1);
@@ -281,7 +287,7 @@ it('keeps the finished trials after Ctrl-C, and continues with the others', asyn
   expect(countCalls('power off node1')).toBe(1);
 });
 
-it('keeps the results of other trials until the conditions change', async () => {
+it('keeps the results of other trials until the conditions change', { tags: 'slow' }, async () => {
   await run(['pause-active']);
   expect((await run(['control'], { repeat: 2 })).results).toHaveLength(3);
   const changed = await runScenario({ ...scenario, holdSeconds: 9 }, createOptions(['control']));

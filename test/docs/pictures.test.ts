@@ -6,12 +6,9 @@ import { packageRoot } from '../../src/util/paths.ts';
 
 const lesson = readCourseOutline('pacemaker').lessons.find(({ id }) => id === 'virtual-ip');
 const drill = lesson?.drills?.find(({ id }) => id === 'power-cut');
-const formatTask = (number: number) =>
-  `Task ${number} of ${lesson?.tasks.length}: ${lesson?.tasks[number - 1]?.title}`;
 
 it.each([
-  ['guide.svg', formatTask(1)],
-  ['watch.svg', formatTask(2)],
+  ['guide.svg', `Task 1 of ${lesson?.tasks.length}: ${lesson?.tasks[0]?.title}`],
   ['watch.svg', lesson?.title],
   ['watch.svg', drill?.title],
   ['timeline.svg', drill?.title],

@@ -160,7 +160,7 @@ it.for(['evil.example', '127.0.0.1'])('gives a page on %s no access', async (nam
   await evil.evaluate(`document.body.innerHTML = \`<form method="post" enctype="text/plain" action="${pageUrl}api/actions/hint">
     <input name='{"lesson":"virtual-ip","task":"vip","rest":"' value='"}'></form>\`; document.forms[0].submit()`);
   expect((await answered).status()).toBe(403);
-  expect(await page.getByRole('button', { name: 'Hint (3 left)' }).count()).toBe(1);
+  expect(await page.getByRole('button', { name: 'Hint (4 left)' }).count()).toBe(1);
 });
 
 it('rejects a rebound host name even with the token', async () => {

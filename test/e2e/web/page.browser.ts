@@ -151,9 +151,9 @@ it('shows check results, hints and, after confirmation, the solution', async () 
   await button('Check').click();
   await page.getByText('The task is not done yet. The checks found:').waitFor();
   await expect.poll(() => page.locator('.current-task .verdicts').count()).toBe(1);
-  await button('Hint (3 left)').click();
+  await button('Hint (4 left)').click();
   await page.getByRole('heading', { name: 'Hint 1' }).waitFor();
-  await button('Hint (2 left)').waitFor();
+  await button('Hint (3 left)').waitFor();
   await button('Solution').click();
   await button('Cancel').click();
   expect(await page.getByText('As root on node1').count()).toBe(0);
@@ -199,7 +199,7 @@ it('adds failed checks and new hints to an existing live region', async () => {
   await until(async () =>
     expect(await region?.textContent()).toContain('The task is not done yet.'),
   );
-  await button('Hint (3 left)').click();
+  await button('Hint (4 left)').click();
   await until(async () => expect(await region?.textContent()).toContain('Hint 1'));
 });
 

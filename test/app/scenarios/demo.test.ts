@@ -1,4 +1,5 @@
 import '../../support/shop-mocks.ts';
+import './scenario-mocks.ts';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { runDemo } from '../../../src/app/scenarios/demo.ts';
 import { createScenarioLab, type ScenarioLabOptions } from '../../../src/app/scenarios/lab.ts';
@@ -12,18 +13,6 @@ import { answerLogRead, formatSample } from '../../fixtures/client-log.ts';
 import { world } from '../../support/shop-mocks.ts';
 import { createImageLab, type ImageLab } from '../images/in-memory-images.ts';
 
-vi.mock('../../../src/app/scenarios/proxy.ts', () => ({
-  GUEST_PROXY_URL: 'proxy',
-  withProxy: (...args: (() => unknown)[]) => args.at(-1)?.(),
-}));
-// The images of the in-memory lab have 1 MiB of RAM.
-vi.mock('../../../src/lab/state/topology.ts', async (importOriginal) => {
-  const original = await importOriginal<{ createLayout: (topology: unknown) => object }>();
-  return {
-    ...original,
-    createLayout: (topology: unknown) => ({ ...original.createLayout(topology), memory: 1 }),
-  };
-});
 // The recorded states have the machines of the default course.
 vi.mock('../../../src/course/scenario/load.ts', async (importOriginal) => {
   const original = await importOriginal<{ loadScenario: typeof loadScenario }>();

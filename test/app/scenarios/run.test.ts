@@ -1,4 +1,5 @@
 import '../../support/shop-mocks.ts';
+import './scenario-mocks.ts';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
@@ -22,19 +23,6 @@ import { removeRunDir } from '../../../src/util/private-dir.ts';
 import { answerLogRead, formatSample } from '../../fixtures/client-log.ts';
 import { world } from '../../support/shop-mocks.ts';
 import { createImageLab, type ImageLab } from '../images/in-memory-images.ts';
-
-vi.mock('../../../src/app/scenarios/proxy.ts', () => ({
-  GUEST_PROXY_URL: 'proxy',
-  withProxy: (...args: (() => unknown)[]) => args.at(-1)?.(),
-}));
-// The images of the in-memory lab have 1 MiB of RAM.
-vi.mock('../../../src/lab/state/topology.ts', async (importOriginal) => {
-  const original = await importOriginal<{ createLayout: (topology: unknown) => object }>();
-  return {
-    ...original,
-    createLayout: (topology: unknown) => ({ ...original.createLayout(topology), memory: 1 }),
-  };
-});
 
 const example = loadScenario('keepalived');
 const scenario: Scenario = {

@@ -131,7 +131,7 @@ export interface Expectation {
   readonly stableSeconds?: number;
   /** The checks must keep passing for this long. If one stops passing, the expectation fails. */
   readonly holdSeconds?: number | null;
-  /** Says that the client's log has already failed the trial, so the conditions are not awaited. */
+  /** Returns true if the client's outage has already failed the trial. The wait then ends. */
   isTooLate?(view: ClientView): boolean;
   /** The default suits a start, a takeover or a recovery of any length. */
   readonly patience?: Patience;

@@ -32,7 +32,7 @@ async function makeRoom(rows: number): Promise<void> {
  */
 export async function printPaged(text: string): Promise<void> {
   for (const line of ['', ...text.split('\n')]) {
-    // The second row is for the pause.
+    // One row is for this line, and one stays free for the prompt of the next pause.
     await makeRoom(2);
     process.stdout.write(`${line}\n`);
     unreadRows += 1;

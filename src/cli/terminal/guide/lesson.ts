@@ -185,10 +185,10 @@ const checkPrerequisites = (
       );
 
 /**
- * Performs one of the choices that every lesson menu offers: show more detail, open a shell, reset the lesson, list
- * the lessons, practise on incidents, or quit.
- * @returns "done" if the learner stays in the lesson. Any other value tells the guided
- * course to leave the lesson, for example to quit.
+ * Performs one of the choices that every lesson menu offers: show more detail, open a shell, reset
+ * the lesson, list the lessons, practise on incidents, or quit.
+ * @returns "done" if the learner stays in the lesson. Any other value tells the guided course to
+ * leave the lesson, for example to quit.
  */
 async function handleCommonChoice(
   context: LessonContext,
@@ -295,8 +295,11 @@ async function runTaskPassedMenu(
 ): Promise<'done' | Destination> {
   const { actions, lesson } = context;
   const [debrief] = renderDebriefs(lesson, [task], readFlavour(context));
-  if (debrief !== undefined) await show(context, debrief);
-  context.shownTexts = [...context.shownTexts.slice(-1), getDebrief(lesson, task)];
+  const showDebrief = async (): Promise<void> => {
+    if (debrief !== undefined) await show(context, debrief);
+    context.shownTexts = [...context.shownTexts.slice(-1), getDebrief(lesson, task)];
+  };
+  await showDebrief();
   const progress = actions.readProgress();
   const nextTask = getCurrentTask(lesson, progress);
   if (isChallenge(task) || (nextTask === null && debrief === undefined)) return 'done';
@@ -304,8 +307,7 @@ async function runTaskPassedMenu(
   const label = next ? `continue: ${next.title}` : 'continue to the end of the lesson';
   return waitForContinue(context, label, async () => {
     await showTask(context, task);
-    if (debrief !== undefined) await show(context, debrief);
-    context.shownTexts = [...context.shownTexts.slice(-1), getDebrief(lesson, task)];
+    await showDebrief();
   });
 }
 

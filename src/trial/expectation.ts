@@ -35,6 +35,8 @@ const IDLE_WAIT_SECONDS = 10;
 const MIN_POLL_DELAY_MS = 2000;
 /** An NFS server refuses writes during its grace period of 90 s, although the cluster is idle. */
 const NFS_IDLE_SECONDS = 100;
+/** An idle Pacemaker has tried every node. One more poll rules out a gap between two transitions. */
+const FAILED_TAKEOVER_IDLE_SECONDS = 3;
 
 /** What one poll shows about an expectation. */
 interface Reading {
@@ -81,7 +83,7 @@ export async function waitForExpectation(
     const view = isTooLate && poll.result === 'unmet' && (await context.measurement?.read());
     const decision =
       loop === null && !(view && isTooLate(view))
-        ? decideWait(polls, allowForNfs(expectation, reading), isFaultActive)
+        ? decideWait(polls, adaptPatience(expectation, reading, cause), isFaultActive)
         : 'given up';
     const { state, verdicts, node, problem, response } = reading;
     if (decision === 'met') {
@@ -130,14 +132,29 @@ function summarizePoll(
   };
 }
 
-function allowForNfs(expectation: Expectation, { state, problem }: Reading): Expectation {
-  const usesNfs = getReachableMachines(state).some(
+/** Changes how long halab waits for an idle cluster, where the poll shows what it is waiting for. */
+function adaptPatience(
+  expectation: Expectation,
+  { state, problem }: Reading,
+  cause: Message | null,
+): Expectation {
+  const machines = getReachableMachines(state);
+  const waitFor = (idleSeconds: number) => ({
+    ...expectation,
+    patience: { ...DEFAULT_PATIENCE, idleSeconds },
+  });
+  const usesNfs = machines.some(
     ({ name, mounts, exports }) =>
       mounts.some(({ type }) => /^nfs4?$/.test(type)) ||
       (exports.length > 0 && expectation.service?.candidates.includes(name)),
   );
-  if (!usesNfs || problem?.code !== 'trial.not-served') return expectation;
-  return { ...expectation, patience: { ...DEFAULT_PATIENCE, idleSeconds: NFS_IDLE_SECONDS } };
+  if (usesNfs && problem?.code === 'trial.not-served') return waitFor(NFS_IDLE_SECONDS);
+  const hasFailedTakeover =
+    problem?.code === 'trial.no-takeover' && cause?.code === 'trial.failed-action';
+  // DRBD's handler may still remove the constraint that holds the service back.
+  if (hasFailedTakeover && machines.every(({ drbd }) => drbd.length === 0))
+    return waitFor(FAILED_TAKEOVER_IDLE_SECONDS);
+  return expectation;
 }
 
 const reportBrokenHold = ({ state, verdicts }: Reading, seconds: number): StepOutcome => ({

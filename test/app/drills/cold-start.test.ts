@@ -10,11 +10,18 @@ import type { ColdStartTrial } from '../../../src/course/model/lesson.ts';
 import { readLab } from '../../../src/lab/state/lab.ts';
 import { createInMemoryLab, type InMemoryLab } from '../../support/in-memory-lab.ts';
 
-const world = vi.hoisted(() => ({ timeMs: 0, load: 0, isServed: true, clients: [] as string[] }));
+const world = vi.hoisted(() => ({
+  timeMs: 0,
+  /** Each sleep counts this many times, so that a long wait needs few polls. */
+  sleepFactor: 10,
+  load: 0,
+  isServed: true,
+  clients: [] as string[],
+}));
 
 vi.mock('node:timers/promises', () => ({
   async setTimeout(milliseconds: number) {
-    world.timeMs += 10 * milliseconds;
+    world.timeMs += world.sleepFactor * milliseconds;
   },
 }));
 vi.mock('node:os', async (original) => ({
@@ -49,7 +56,7 @@ function expectWorkIsBack(scripts = ['WORK']): void {
 }
 
 beforeEach(() => {
-  Object.assign(world, { load: 0, isServed: true, clients: [] });
+  Object.assign(world, { sleepFactor: 10, load: 0, isServed: true, clients: [] });
   vi.spyOn(performance, 'now').mockImplementation(() => world.timeMs);
   memory = createInMemoryLab({ machineCount: 3 });
   memory.executedScripts.node1 = ['WORK'];
@@ -140,6 +147,18 @@ it('names a resource that fails after each start, and does not wait for it', asy
   expect(verdicts[0]?.status).toBe('failed');
   expect(verdicts[0]?.evidence).toMatch(/worker has failed \d+ times on node/);
   expect(world.timeMs - startMs).toBeLessThan(480_000);
+});
+
+it('ends within seconds if a failed start keeps the other node from taking over', async () => {
+  world.sleepFactor = 1;
+  states = { LEAVE: 'vip-start-failed' };
+  let leaveMs = 0;
+  memory.beforeCall = (call) => {
+    if (call.endsWith('LEAVE')) leaveMs = world.timeMs;
+  };
+  const { verdicts } = await run();
+  expect(verdicts.at(-1)?.evidence).toMatch(/^The start of vip failed.*no other node took it over/);
+  expect(world.timeMs - leaveMs).toBeLessThan(10_000);
 });
 
 it('quotes the journal if a service does not start', async () => {

@@ -5,12 +5,11 @@ import type { Lesson } from '../../course/model/lesson.ts';
 import { canStartChallenge } from '../../course/progress/challenge.ts';
 import { pickLesson } from '../../course/progress/pick.ts';
 import {
-  findDueDrill,
+  findNextDrill,
   getCurrentLesson,
   getCurrentTask,
   getFlavour,
   getLessonStatus,
-  getPendingDrills,
   isTaskDone,
   type Progress,
 } from '../../course/progress/progress.ts';
@@ -104,10 +103,9 @@ async function beginAndPrintNextStep(
 export function printNextStep(labName: string, courseState: CourseState, lesson: Lesson): void {
   const progress = courseState.progress();
   const flavour = getFlavour(progress);
-  const dueDrill = findDueDrill(lesson, progress);
   const task = getCurrentTask(lesson, progress);
-  const drill = dueDrill ?? getPendingDrills(lesson, progress)[0];
-  if (task !== null && dueDrill === undefined) {
+  const drill = findNextDrill(lesson, progress);
+  if (task !== null && drill === undefined) {
     const shown = courseState.update((latest) => markTaskShown(latest, lesson, task));
     const text = renderTask(lesson, task, isWalkedThrough(shown, lesson, task), flavour);
     const reminder = renderGoalReminder(lesson, task, flavour, text, COMMAND_ROWS);
@@ -123,7 +121,7 @@ export function printNextStep(labName: string, courseState: CourseState, lesson:
   } else if (drill !== undefined) {
     print(`${renderDrillIntroduction(lesson, drill, flavour)}\n`);
     printText(`Run the drill: ${halabCommand(labName, 'drill')}`);
-    if (dueDrill)
+    if (task !== null)
       printText(`Or see the next task first: ${halabCommand(labName, 'drill --later')}`);
   } else {
     for (const debrief of renderDebriefs(lesson, lesson.drills, flavour)) print(`${debrief}\n`);

@@ -164,6 +164,12 @@ export function findDueDrill(lesson: Lesson, progress: Progress): Drill | undefi
   );
 }
 
+/** Returns the drill that is the learner's next step, or undefined if that is a task or nothing. */
+export const findNextDrill = (lesson: Lesson, progress: Progress): Drill | undefined =>
+  getCurrentTask(lesson, progress) === null
+    ? getPendingDrills(lesson, progress)[0]
+    : findDueDrill(lesson, progress);
+
 /** Puts off the drill that is due, if there is one, until after the lesson's last task. */
 export function postponeDueDrill(progress: Progress, lesson: Lesson): Progress {
   const drill = findDueDrill(lesson, progress);

@@ -5,7 +5,7 @@ import type { Drill, Lesson, Task } from '../../../course/model/lesson.ts';
 import { canStartChallenge } from '../../../course/progress/challenge.ts';
 import { findPart } from '../../../course/progress/parts.ts';
 import {
-  findDueDrill,
+  findNextDrill,
   getCurrentLesson,
   getCurrentTask,
   getFlavour,
@@ -101,7 +101,7 @@ function runNextStep(context: LessonContext): Promise<'done' | Destination> {
   const { actions, lesson } = context;
   const progress = actions.readProgress();
   const task = getCurrentTask(lesson, progress);
-  const drill = task ? findDueDrill(lesson, progress) : getPendingDrills(lesson, progress)[0];
+  const drill = findNextDrill(lesson, progress);
   if (drill !== undefined) return offerDrill(context, drill, task);
   if (task !== null) return runTask(context, task);
   return progress.challenge?.lesson === lesson.id
@@ -303,7 +303,7 @@ async function runTaskPassedMenu(
   const progress = actions.readProgress();
   const nextTask = getCurrentTask(lesson, progress);
   if (isChallenge(task) || (nextTask === null && debrief === undefined)) return 'done';
-  const next = findDueDrill(lesson, progress) ?? nextTask ?? getPendingDrills(lesson, progress)[0];
+  const next = findNextDrill(lesson, progress) ?? nextTask;
   const label = next ? `continue: ${next.title}` : 'continue to the end of the lesson';
   return waitForContinue(context, label, async () => {
     await showTask(context, task);

@@ -40,6 +40,13 @@ export const getRecurringOperations = (operations: readonly CibOperation[]): Cib
   );
 
 /**
+ * Returns whether an operation applies to a resource while it runs. The operation's role must be
+ * the resource's current role (Pacemaker 3.0.0: pcmk_sched_recurring.c, recurring_op_for_active).
+ */
+export const appliesWhileActive = ({ role }: CibOperation, isPromotable: boolean): boolean =>
+  isPromotable ? role !== 'Stopped' : role === null || role === 'Started';
+
+/**
  * Returns true if the list contains a second operation with the same name and interval as the given
  * operation. Pacemaker runs neither of the two duplicates (see is_op_dup in its source).
  */

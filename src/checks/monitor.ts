@@ -1,6 +1,10 @@
 import type { Cib, CibResource } from '../cluster/pacemaker-state.ts';
 import { isPromotable } from './cluster-view.ts';
-import { getEffectiveOnFail, getRecurringOperations } from './effective-operations.ts';
+import {
+  appliesWhileActive,
+  getEffectiveOnFail,
+  getRecurringOperations,
+} from './effective-operations.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { type CheckResult, misconfigured } from './verdict.ts';
 
@@ -40,11 +44,9 @@ export function checkMonitor(
   const monitors = operations.filter(({ name, role }) => name === 'monitor' && role !== 'Stopped');
   const [firstMonitor] = monitors;
   if (firstMonitor === undefined) return misconfigured(message('monitor.missing', { id }));
-  // Any other role must be the resource's current role (3.0.0: pcmk_sched_recurring.c,
-  // recurring_op_for_active).
-  const applicable = isPromotable(cib, id)
-    ? monitors
-    : monitors.filter(({ role }) => role === null || role === 'Started');
+  const applicable = monitors.filter((monitor) =>
+    appliesWhileActive(monitor, isPromotable(cib, id)),
+  );
   if (applicable.length === 0)
     return misconfigured(message('monitor.wrong-role', { id, role: firstMonitor.role }));
   const withInterval = applicable.filter(({ intervalSeconds }) => intervalSeconds > 0);

@@ -6,7 +6,9 @@ import {
 } from '../cluster/stacks/pacemaker/parse/duration.ts';
 import { formatList } from '../util/format-list.ts';
 import { definePacemakerCheck } from './check.ts';
+import { isPromotable } from './cluster-view.ts';
 import {
+  appliesWhileActive,
   createDefaultOperation,
   getEffectiveOnFail,
   getRecurringOperations,
@@ -90,7 +92,7 @@ export const operationCheck = definePacemakerCheck(schema, {
     const { id } = resource;
     const { name } = spec;
     const configured = resource.operations.filter((operation) => operation.name === name);
-    const effective = getEffectiveOperations(name, configured);
+    const effective = getEffectiveOperations(name, configured, isPromotable(view.cib, id));
     if (
       (spec['interval-at-most'] ?? spec['check-level']) !== undefined &&
       !effective.some(({ intervalSeconds }) => intervalSeconds > 0)
@@ -137,7 +139,7 @@ const nonRecurring: readonly string[] = ['start', 'stop', 'promote', 'demote', '
 /**
  * Selects the definitions that Pacemaker actually uses for an operation, such as "monitor". A
  * resource can define the same operation several times, with different intervals.
- * - If there are recurring definitions, returns all of them.
+ * - If recurring definitions apply while the resource runs, returns all of them.
  * - Otherwise, returns the first definition with interval 0, even if that definition is disabled
  *   (see find_exact_action_config in Pacemaker).
  * - If there is no such definition either, returns Pacemaker's default settings.
@@ -145,9 +147,12 @@ const nonRecurring: readonly string[] = ['start', 'stop', 'promote', 'demote', '
 function getEffectiveOperations(
   name: string,
   configured: readonly CibOperation[],
+  canBePromoted: boolean,
 ): readonly CibOperation[] {
-  const recurring = nonRecurring.includes(name) ? [] : getRecurringOperations(configured);
-  if (recurring.length > 0) return recurring;
+  const recurring = getRecurringOperations(configured).filter((operation) =>
+    appliesWhileActive(operation, canBePromoted),
+  );
+  if (recurring.length > 0 && !nonRecurring.includes(name)) return recurring;
   return [
     configured.find(({ intervalSeconds }) => intervalSeconds === 0) ?? createDefaultOperation(name),
   ];

@@ -434,6 +434,15 @@ describe('effective operation settings', () => {
       'failed',
       'no recurring monitor operation',
     ],
+    ...['Stopped', 'Promoted'].map(
+      (role): [string, ClusterState, object, VerdictStatus, string] => [
+        `ignores a monitor for the role ${role}, which does not watch the running resource`,
+        operations(only(op('monitor', 10, 60, { role }), op('monitor', 60, 60))),
+        { operation: { ...vip, name: 'monitor', 'interval-at-most': 10 } },
+        'failed',
+        'runs every 60 s',
+      ],
+    ),
     [
       'ignores a stop operation that has an interval',
       operations(only(op('stop', 60, 60))),

@@ -56,6 +56,10 @@ tasks:
         on: node2
         run: chmod u-s /usr/lib/drbd/drbdsetup-84
         redo: chmod u+s /usr/lib/drbd/drbdsetup-84
+      - description: the group restriction in the override on node2 (only chmod has set it)
+        on: node2
+        run: dpkg-statoverride --force-statoverride-add --add root haclient 4755 /usr/sbin/drbdmeta
+        redo: dpkg-statoverride --force-statoverride-add --add root haclient 4750 /usr/sbin/drbdmeta
       - description: the policy in the running DRBD on node1
         on: node1
         run: drbdsetup disk-options 0 --fencing=dont-care
@@ -77,17 +81,41 @@ tasks:
           on: one-node
           run: echo "The roles are $(drbdadm role r0), and the disks are $(drbdadm dstate r0)."
           matches: Secondary/Unknown, and the disks are Outdated/
+      - command:
+          description: A firewall rule on the primary blocks DRBD's port
+          on: one-node
+          run: "{{run describe-drbd-firewall.sh}}"
+          matches: Primary, and a rule blocks
       - heartbeat-members: *members
       - mount: *mounted
     hints:
       - Heartbeat must keep working, so block only DRBD's traffic. Which port does r0.res use?
       - On the primary, reject incoming TCP packets to and from port 7789. DRBD notices within about 10 seconds.
+    undo:
+      - description: the firewall rules (DRBD was disconnected by hand)
+        on: nodes
+        run: |
+          if mountpoint --quiet /srv/data; then
+              drbdadm disconnect r0
+              iptables -F
+          fi
+        redo: |
+          if mountpoint --quiet /srv/data; then
+              iptables -A INPUT -p tcp --dport 7789 -j REJECT --reject-with tcp-reset
+              iptables -A INPUT -p tcp --sport 7789 -j REJECT --reject-with tcp-reset
+              drbdadm connect r0
+          fi
 
   - id: resync
     title: Restore the replication link
     timeout: 90
     exercise: true
     checks:
+      - command:
+          description: No firewall rule blocks DRBD's port
+          on: nodes
+          run: "{{run describe-drbd-firewall.sh}}"
+          matches: no rule blocks
       - drbd: *in-sync
       - use: dopd-running
       - mount: *mounted
@@ -96,6 +124,11 @@ tasks:
     hints:
       - DRBD keeps trying to reconnect, so you only need to let its traffic through again.
       - Remove both firewall rules on the primary. iptables deletes one rule with -D, and all rules with -F.
+    undo:
+      - description: the removal of every rule (one still rejects new connections)
+        on: node1
+        run: iptables -A INPUT -p tcp --syn --dport 7789 -j REJECT --reject-with tcp-reset
+        redo: iptables -F
 drills:
   - id: power-cut
     title: Cut the power to the DRBD primary while dopd is configured

@@ -22,7 +22,7 @@ tasks:
   - id: ha-cf
     title: Configure the nodes and timeouts in ha.cf
     checks:
-      - ha-cf: { nodes: all }
+      - ha-cf: { nodes: all, auto-failback: true }
     hints:
       - Each node has its own /etc/ha.d/ha.cf, and the two copies can be identical. ha.cf(5) describes every directive.
       - The file needs four timing values, a UDP port, a communication path to each node, both node names and an auto_failback setting. udpport must come before the ucast lines.
@@ -57,11 +57,21 @@ tasks:
         run: |
           {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf '/^auto_failback/d'
         redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
+      - description: auto_failback on (it is off on both nodes)
+        on: nodes
+        run: |
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf 's/^auto_failback.*/auto_failback off/'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
 
   - id: authkeys
     title: Set the same authentication key on both nodes
     checks:
       - authkeys: { nodes: all }
+      - command:
+          description: authkeys belongs to root on both nodes
+          on: nodes
+          run: stat --dereference --format='The owner is %U.' /etc/ha.d/authkeys
+          matches: is root\.
     hints:
       - The file is /etc/ha.d/authkeys. It has two lines, and Heartbeat is strict about its permissions.
       - "The first line selects a key by number. The second line defines that key: its number, signature method and secret. Use the same secret on both nodes, and set the file's mode to 600."
@@ -80,6 +90,10 @@ tasks:
         run: |
           {{run pacemaker/edit-file.sh}} /etc/ha.d/authkeys 's/sha1 .*/crc/'
         redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/authkeys"
+      - description: root as the owner of authkeys
+        on: node2
+        run: chown nobody /etc/ha.d/authkeys
+        redo: chown root /etc/ha.d/authkeys
 
   - id: start
     title: Start Heartbeat on both nodes

@@ -104,6 +104,7 @@ tasks:
       - colocated: { resource: *data, with: { agent: "ocf:linbit:drbd" }, role: Promoted }
       - ordered: { first: *data, then: { agent: "systemd:apache2" } }
       - colocated: { resource: { agent: "systemd:apache2" }, with: *data }
+      - colocated: { resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }, with: { agent: "ocf:linbit:drbd" }, role: Promoted }
       - use: pacemaker/page-served
       - unit: *no-heartbeat
       - unit: *no-drbd-unit
@@ -125,6 +126,10 @@ tasks:
       - description: the colocation with the promoted DRBD instance
         on: node1
         run: cibadmin --delete-all --force --xpath "//rsc_colocation"
+        redo: configuration
+      - description: the address in the group
+        on: node1
+        run: "{{run ungroup-address.sh}}"
         redo: configuration
 drills:
   - id: apache-ends

@@ -70,6 +70,12 @@ tasks:
           on: nodes
           run: |
             monit -t -v 2>&1 | grep -o -m 1 'then exec.*hb_standby.*' || { echo "No monit rule runs hb_standby. Check with: sudo monit -t -v"; exit 1; }
+      - command:
+          description: monit does not start Apache itself
+          on: nodes
+          run: |
+            ! monit -t -v 2>&1 | grep -iE -m 1 "start program.*apache|then exec '[^']*(start[^']*apache|apache[^']*start)" || exit 1
+            echo "No monit rule starts Apache."
       - command: &handed-over
           description: monit has made a node hand over its resources
           on: one-node
@@ -91,6 +97,11 @@ tasks:
         on: node1
         run: systemctl start watch-web
         redo: systemctl stop watch-web
+      - description: Heartbeat's sole control of Apache (monit has a start program)
+        on: node2
+        run: |
+          {{run pacemaker/edit-file.sh}} /etc/monit/conf.d/web '/^check host/a start program = "/usr/bin/systemctl start apache2"'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/monit/conf.d/web"
 
   - id: ask-first
     title: Make a takeover wait for an operator
@@ -102,6 +113,12 @@ tasks:
           run: |
             grep '^\s*stonith_host' /etc/ha.d/ha.cf || echo "ha.cf has no stonith_host."
           matches: ^\s*stonith_host\s+\S+\s+meatware\s+(?=.*\bnode1\b)(?=.*\bnode2\b)
+      - command:
+          description: Each node may use the meatware device
+          on: nodes
+          run: |
+            grep -E "^\s*stonith_host\s+(\*|$(uname -n))\s+meatware\s" /etc/ha.d/ha.cf ||
+                { echo "ha.cf has no meatware device whose FROM is * or $(uname -n)."; exit 1; }
       - ha-cf: { nodes: all, auto-failback: false }
       - heartbeat-members: { nodes: all }
     hints:
@@ -112,6 +129,12 @@ tasks:
         on: node2
         run: |
           {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf '/^stonith_host/d'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
+      - description: a device that node2 may use (FROM is node1)
+        on: nodes
+        run: |
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf 's/^stonith_host \*/stonith_host node1/'
+          touch --reference=/run/halab-kept /etc/ha.d/ha.cf
         redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
 
   - id: silence
@@ -129,10 +152,17 @@ tasks:
             journalctl --boot --quiet --unit=heartbeat --grep='Run "meatclient' --lines=1 --output=cat
           matches: meatclient -c node1
       - address: { ip: "{{vip}}", on: node1 }
+      - address: { ip: "{{vip2}}", on: node1 }
       - use: pacemaker/page-served
     hints:
-      - node1 must be running the web server. Then kill its Heartbeat without giving it a chance to shut down cleanly. The node itself stays up.
+      - node1 must be running both resource groups. Then kill its Heartbeat without giving it a chance to shut down cleanly. The node itself stays up.
       - Run hb_takeover all on node1. When the move is complete, kill Heartbeat with pkill -KILL.
+      - If you killed Heartbeat before both groups were on node1, reset the VMs to the start of this lesson, and try again.
+    undo:
+      - description: the print server's address on node1
+        on: node1
+        run: ip address del {{vip2}}/{{prefix}} dev {{device}}
+        redo: ip address add {{vip2}}/{{prefix}} dev {{device}}
 
   - id: confirm
     title: Take node1 down and confirm it
@@ -143,6 +173,14 @@ tasks:
       - address: { ip: "{{vip2}}", on: node2, managed: true }
       - use: pacemaker/page-served
       - heartbeat-members: { nodes: all }
+      - command:
+          description: node1 has been down since you killed its Heartbeat
+          on: node1
+          run: |
+            ! journalctl --boot --quiet --unit=heartbeat --grep='code=killed, status=9/KILL' --lines=1 --output=cat | grep -q . ||
+                { echo "node1 has not booted since its Heartbeat was killed."; exit 1; }
+            echo "Heartbeat has not been killed since node1 booted."
+      - drbd: { connected: true, disk: UpToDate, primary: node2 }
       - command:
           description: No node is still waiting for a confirmation
           on: nowhere
@@ -163,6 +201,10 @@ tasks:
         run: |
           {{run pacemaker/edit-file.sh}} /etc/drbd.d/r0.res '/fence-peer/d; s/fencing resource-only;//'
         redo: "{{run pacemaker/restore-file.sh}} /etc/drbd.d/r0.res"
+      - description: replication to node1
+        on: node1
+        run: drbdadm disconnect r0
+        redo: drbdadm connect r0
 drills:
   - id: apache-ends
     title: Apache exits while nobody is watching

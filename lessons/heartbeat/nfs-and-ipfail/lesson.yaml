@@ -19,6 +19,13 @@ tasks:
       - exported: { path: /srv/export, to: "{{network}}/{{prefix}}", options: [rw], on: storage }
       - unit: { name: nfs-server, active: true, enabled: true, on: storage }
       - { use: file-has-text, with: { description: There is a page in /srv/export on storage, path: /srv/export/index.html, on: storage } }
+      - command:
+          description: The export is defined in a file, so it survives a reboot
+          on: storage
+          run: |
+            grep -qsE '^\s*"?/srv/export/?"?\s' /etc/exports /etc/exports.d/*.exports ||
+                { echo "Neither /etc/exports nor /etc/exports.d/*.exports lists /srv/export."; exit 1; }
+            echo "An export file lists /srv/export."
     hints:
       - Do all of this on storage. It is not a cluster node, and it sees node1 and node2 as ordinary NFS clients.
       - Define the export in a file in /etc/exports.d whose name ends in .exports. The nfs-server unit runs the server, and exportfs applies changes to the exports.
@@ -31,18 +38,23 @@ tasks:
         on: storage
         run: systemctl disable --quiet --no-reload nfs-server
         redo: systemctl enable --quiet --no-reload nfs-server
+      - description: the export file
+        on: storage
+        run: mv /etc/exports.d/halab.exports /run/halab-kept
+        redo: mv /run/halab-kept /etc/exports.d/halab.exports
 
   - id: line
     title: Add the NFS mount to the resource group
     timeout: 240
     checks:
       - haresources: { ip: "{{vip}}", preferred-node: node1, before: ["Filesystem::storage:/srv/export::/srv/web"] }
-      - mount: { target: /srv/web, source: "storage:/srv/export", type: nfs, options: [soft], on: one-node, managed: true }
+      - mount: { target: /srv/web, source: "storage:/srv/export", type: nfs, options: [soft, timeo=30, retrans=1], on: one-node, managed: true }
       - address: { ip: "{{vip}}", on: one-node, managed: true }
       - failover: {}
     hints:
       - Add one more resource to the existing line in haresources, on both nodes. The new resource must start before the address.
       - "The script is Filesystem. It takes the same information as mount(8): source, mount point, type and options, each preceded by two colons. Then tell node1 to acquire its resource group."
+      - Heartbeat does not apply new options to an existing mount. After you have corrected haresources, unmount /srv/web, and tell node1 to acquire its group again.
     undo:
       - description: the mount in haresources on node2
         on: node2
@@ -58,6 +70,14 @@ tasks:
         on: nodes
         run: "{{run move-nfs-mount.sh}} node2"
         redo: "{{run move-nfs-mount.sh}} node1"
+      - description: the mount options timeo and retrans
+        on: node1
+        run: |
+          umount /srv/web
+          mount -t nfs -o soft storage:/srv/export /srv/web
+        redo: |
+          umount /srv/web
+          mount -t nfs -o soft,timeo=30,retrans=1 storage:/srv/export /srv/web
 
   - id: sight
     title: Configure a ping node and ipfail
@@ -66,6 +86,13 @@ tasks:
       - ha-cf: { nodes: all, auto-failback: false, ping: "{{storage_ip}}" }
       - heartbeat-members: { nodes: all }
       - command: { description: Heartbeat on both nodes can reach storage as a ping node, run: cl_status hbstatus -v, on: nodes, matches: '(^|\n){{storage_ip}}\s+ping' }
+      - command:
+          description: Heartbeat on both nodes runs ipfail as hacluster
+          on: nodes
+          run: |
+            grep -qE '^\s*respawn\s+hacluster\s+\S+/ipfail\b' /etc/ha.d/ha.cf || { echo "ha.cf does not start ipfail as hacluster."; exit 1; }
+            pgrep -x -u hacluster ipfail > /dev/null || { echo "No ipfail process is running as hacluster."; exit 1; }
+            echo "ipfail is running as hacluster."
     hints:
       - Add two lines to ha.cf on both nodes. One names an address that responds whenever the network is working. The other starts the daemon that acts on the ping results.
       - The directives are ping and respawn. The daemon is ipfail, and it runs as the user hacluster. On Debian 13 it is in /usr/libexec/heartbeat. Then reload Heartbeat on both nodes, as you did for auto_failback.
@@ -84,6 +111,12 @@ tasks:
         on: node1
         run: |
           {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf 's,libexec/heartbeat/ipfail,lib/heartbeat/ipfail,'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
+      - description: hacluster as the user of ipfail
+        on: node2
+        run: |
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/ha.cf 's/^respawn hacluster/respawn root/'
+          touch --reference=/run/halab-kept /etc/ha.d/ha.cf
         redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/ha.cf"
 drills:
   - id: power-cut

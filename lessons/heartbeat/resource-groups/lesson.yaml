@@ -21,6 +21,11 @@ tasks:
           on: nodes
           run: "{{run describe-unit-script.sh}}"
           matches: "^systemd-journald .*: running\\.\\s+emergency .*: not running\\."
+      - command:
+          description: The script starts and stops the service that it is given, and both actions can be repeated
+          on: nodes
+          run: |
+            {{run check-script-actions.sh}} example /etc/ha.d/resource.d/unit example
     hints:
       - "Heartbeat passes the text after :: in haresources as the first argument, followed by start, stop or status. So $1 is the service and $2 is the action."
       - Pass start and stop straight to systemctl. For status, the script must print "running" or "stopped". Create it on both nodes and make it executable (chmod +x).
@@ -33,6 +38,16 @@ tasks:
         on: nodes
         run: sed -i 's/echo running/echo active/' /etc/ha.d/resource.d/unit
         redo: sed -i 's/echo active/echo running/' /etc/ha.d/resource.d/unit
+      - description: the order of systemctl's arguments on node2
+        on: node2
+        run: |
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/resource.d/unit -E 's/systemctl (.2) (.1)/systemctl \2 \1/'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/resource.d/unit"
+      - description: a stop action that succeeds for a stopped service
+        on: node2
+        run: |
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/resource.d/unit '/^case/i [ $2 != stop ] || systemctl --quiet is-active $1 || exit 1'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/resource.d/unit"
 
   - id: site
     title: Put the page on the replicated disk
@@ -118,6 +133,10 @@ tasks:
           on: nodes
           run: |
             {{run check-group-member.sh}} cups node2
+      - command:
+          description: CUPS on both nodes is configured to accept remote clients
+          on: nodes
+          run: "{{run check-cups-access.sh}}"
       - address: { ip: "{{vip}}", on: node1, managed: true }
       - address: { ip: "{{vip2}}", on: node2, managed: true }
       - http: &print-server { url: "http://{{vip2}}:631/", from: all, contains: CUPS }
@@ -148,6 +167,16 @@ tasks:
         on: nodes
         run: sed -i 's/ unit::cups//' /etc/ha.d/haresources
         redo: sed -i '/^node2/s/$/ unit::cups/' /etc/ha.d/haresources
+      - description: the Port line in cupsd.conf on node1
+        on: node1
+        run: |
+          {{run pacemaker/edit-file.sh}} /etc/cups/cupsd.conf 's/^Port 631/Listen localhost:631/'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/cups/cupsd.conf"
+      - description: the Allow line in cupsd.conf on node1
+        on: node1
+        run: |
+          {{run pacemaker/edit-file.sh}} /etc/cups/cupsd.conf '/Allow @LOCAL/d'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/cups/cupsd.conf"
 
   - id: spare
     title: Move all resources to node2
@@ -239,6 +268,10 @@ challenge:
         description: Heartbeat runs the service only while its files are available
         on: nodes
         run: "{{run check-group-member.sh}} stock Filesystem"
+    - command:
+        description: Heartbeat has a script for every resource in haresources
+        on: nodes
+        run: "{{run check-scripts-exist.sh}}"
     - unit: { name: stock.service, enabled: false, on: nodes }
     - failover: {}
   hints:
@@ -249,6 +282,11 @@ challenge:
       on: nodes
       run: |
         {{run pacemaker/edit-file.sh}} /etc/ha.d/haresources 's/ unit::stock//'
+      redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/haresources"
+    - description: the resource script (haresources names only the service)
+      on: nodes
+      run: |
+        {{run pacemaker/edit-file.sh}} /etc/ha.d/haresources 's/unit::stock/stock/'
       redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/haresources"
 takeaways:
   - A script that implements start, stop and status turns any service into a resource. Heartbeat reads the output of status, not its exit code.

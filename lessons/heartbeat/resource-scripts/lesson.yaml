@@ -72,6 +72,11 @@ tasks:
           on: nodes
           run: |
             test -x /etc/ha.d/resource.d/nfs-share || { echo "The script is missing or not executable."; exit 1; }
+      - command:
+          description: nfs-share starts and stops the unit nfs-server, and both actions can be repeated
+          on: nodes
+          run: |
+            {{run check-script-actions.sh}} 'nfs-server|nfs-kernel-server' /etc/ha.d/resource.d/nfs-share
       - haresources: { ip: "{{vip}}", preferred-node: node1, before: [nfs-share] }
       - exported: { path: /srv/share, to: "{{network}}/{{prefix}}", options: [rw], on: one-node }
       - command: { description: The status action of nfs-share prints running on exactly one node, run: /etc/ha.d/resource.d/nfs-share status, on: one-node, matches: '^(?![^]*[Nn][Oo][Tt] [Rr]unning)[^]*([Rr]unning|OK)' }
@@ -100,6 +105,11 @@ tasks:
         on: node2
         run: systemctl start nfs-server
         redo: systemctl stop nfs-server
+      - description: the stop action on node2
+        on: node2
+        run: |
+          {{run pacemaker/edit-file.sh}} /etc/ha.d/resource.d/nfs-share 's/start|stop/start/'
+        redo: "{{run pacemaker/restore-file.sh}} /etc/ha.d/resource.d/nfs-share"
 
   - id: client
     title: Mount the export from a client

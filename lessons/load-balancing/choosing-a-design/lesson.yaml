@@ -80,6 +80,10 @@ tasks:
           idle=lb1; [ -z "$(ip -brief address show to {{vip}})" ] || idle=lb2
           crm_resource --ban --resource site --node $idle
         redo: configuration
+      - description: a short enough monitor interval (it is 60 s)
+        on: lb1
+        run: "{{run pacemaker/set-operation.sh}} apache2 monitor interval 60s"
+        redo: configuration
 
   - id: choose
     title: Choose a design for four services

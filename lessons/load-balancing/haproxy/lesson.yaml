@@ -78,6 +78,17 @@ tasks:
     checks:
       - haproxy: &weighted { on: nodes, servers: [{ machine: web1, weight: 2 }, { machine: web2, weight: 1 }] }
       - command:
+          description: The weights come from the configuration file
+          on: nodes
+          run: |
+            # The eighth column is the current weight, and the ninth is the configured one.
+            socat -t 3 - /run/haproxy-master.sock <<< '@1 show servers state; quit' | awk '
+                $1 !~ /^[0-9]+$/ || NF < 9 { next }
+                { count++ }
+                $8 != $9 { problem = $4 " has the weight " $8 ", but the file gives it " $9 "." }
+                END { print (!count ? "HAProxy reports no server." : problem ? problem : "Each server has its configured weight.") }'
+          matches: Each server has
+      - command:
           description: A worker from before the reload is still serving a connection
           on: one-node
           run: |
@@ -101,6 +112,10 @@ tasks:
         on: lb2
         run: sed -i.kept 's/weight 2/weight 1/' /etc/haproxy/haproxy.cfg
         redo: mv /etc/haproxy/haproxy.cfg{.kept,}
+      - description: weights that a reload would keep
+        on: lb2
+        run: socat -t 5 - /run/haproxy/admin.sock <<< 'set server web/web1 weight 4; set server web/web2 weight 2'
+        redo: socat -t 5 - /run/haproxy/admin.sock <<< 'set server web/web1 weight 2; set server web/web2 weight 1'
 
   - id: drain
     title: Drain web1 for maintenance
@@ -125,6 +140,15 @@ tasks:
     checks:
       - haproxy: *both-up
       - http: { url: "http://{{vip}}/", from: client, served-by: [web1, web2] }
+      - command:
+          description: The drain state has ended without a reload
+          on: nodes
+          run: |
+            # HAProxy logs each command that changes a server's state. A reload logs no such change.
+            last=$(journalctl --quiet --boot --unit haproxy --output cat --lines 1 --grep 'enters drain state|[(]leaving ')
+            [[ $last != *'enters drain state'* ]] ||
+                { echo "No command has ended the drain state. If you have reloaded HAProxy, drain web1 again."; exit 1; }
+            echo "The journal shows no drain state that a reload has discarded."
     hints:
       - Use the same command as for draining, with another state.
       - The state is `ready`. Set it on both balancers.
@@ -133,6 +157,15 @@ tasks:
         on: lb1
         run: *drain
         redo: socat -t 5 - /run/haproxy/admin.sock <<< 'set server web/web1 state ready'
+      - description: the command that ends the drain state on lb2 (a reload has ended it)
+        on: lb2
+        run: |
+          socat -t 5 - /run/haproxy/admin.sock <<< 'set server web/web1 state drain'
+          systemctl reload haproxy
+          until haproxy-status | grep -q 'web1 UP'; do sleep 1; done
+        redo: |
+          socat -t 5 - /run/haproxy/admin.sock <<< 'set server web/web1 state drain'
+          socat -t 5 - /run/haproxy/admin.sock <<< 'set server web/web1 state ready'
 
   - id: restart
     title: Have systemd restart keepalived
@@ -143,6 +176,17 @@ tasks:
           on: nodes
           run: echo "The unit has $(systemctl show --property Restart keepalived)."
           matches: =(always|on-failure|on-abnormal|on-abort)\.
+      - command:
+          description: The setting survives an upgrade of the package
+          on: nodes
+          run: |
+            file=$(systemctl cat keepalived | awk '/^# \/.*\.(service|conf)$/ { file = $2 } /^[ \t]*Restart *=/ { last = file } END { print last }')
+            case $file in
+                '') echo "No file of the unit has the setting."; exit 1 ;;
+                /run/*) echo "The setting is in $file, which a reboot removes."; exit 1 ;;
+                */lib/systemd/system/keepalived.service) echo "The setting is in $file, which an upgrade replaces."; exit 1 ;;
+            esac
+            echo "The setting is in $file."
       - use: keepalived-enabled
       - unit: *haproxy
       - use: balancers-elected
@@ -155,6 +199,16 @@ tasks:
         on: lb2
         run: rm /etc/systemd/system/keepalived.service.d/override.conf; systemctl daemon-reload
         redo: printf '[Service]\nRestart=on-failure\n' | systemctl edit --stdin keepalived
+      - description: a drop-in file on lb2 (the setting is in the package's unit file)
+        on: lb2
+        run: |
+          mv /etc/systemd/system/keepalived.service.d/override.conf{,.kept}
+          sed -i.kept '/^\[Service\]/a Restart=on-failure' /usr/lib/systemd/system/keepalived.service
+          systemctl daemon-reload
+        redo: |
+          mv /etc/systemd/system/keepalived.service.d/override.conf{.kept,}
+          mv /usr/lib/systemd/system/keepalived.service{.kept,}
+          systemctl daemon-reload
 drills:
   - id: web-server-stops
     title: Stop Apache on web1

@@ -43,6 +43,10 @@ tasks:
           description: The real servers have {{vip2}}, and keep it out of ARP
           on: [web1, web2]
           run: "{{run check-real-server.sh}}"
+      - command:
+          description: The real servers have saved the address and the ARP settings for the next boot
+          on: [web1, web2]
+          run: "{{run check-real-server-files.sh}}"
       - http: *forwarded
     hints:
       - On lb1, clear the table with `ipvsadm -C`. Add the real servers with their front addresses, and with `-g` in place of `-m`.
@@ -53,6 +57,14 @@ tasks:
         on: web2
         run: sysctl -q net.ipv4.conf.all.arp_ignore=0
         redo: sysctl -q -p /etc/sysctl.d/60-lvs.conf
+      - description: the file with the ARP settings on web2
+        on: web2
+        run: mv /etc/sysctl.d/60-lvs.conf{,.kept}
+        redo: mv /etc/sysctl.d/60-lvs.conf{.kept,}
+      - description: the file with the address on web1
+        on: web1
+        run: mv /etc/systemd/network/30-lo.network{,.kept}
+        redo: mv /etc/systemd/network/30-lo.network{.kept,}
 
   - id: ldirectord
     title: Let ldirectord take a failed real server out of service
@@ -89,6 +101,10 @@ tasks:
       - use: keepalived-enabled
       - vrrp: &directors { ip: "{{vip2}}", preempt: false, loaded: true }
       - address: &one-director { ip: "{{vip2}}", on: one-node }
+      - command:
+          description: "{{vip2}} has its own VRRP instance, which does not move when HAProxy fails"
+          on: nodes
+          run: "{{run check-lvs-instance.sh}}"
       - command: &tables
           description: Both directors forward {{vip2}}:80 to two real servers by direct routing
           on: nodes
@@ -116,6 +132,13 @@ tasks:
           sed -i.kept '/HTTP_GET/a connect_ip {{web1_ip}}' /etc/keepalived/lvs.conf
           systemctl reload keepalived && sleep 2
         redo: mv /etc/keepalived/lvs.conf{.kept,} && systemctl reload keepalived
+      - description: an instance that does not track HAProxy
+        on: lb2
+        run: |
+          sed -i.kept '/^vrrp_instance/a track_script {\nalive\n}' /etc/keepalived/lvs.conf
+          systemctl reload keepalived
+          until vrrp-status {{vip2}} | grep -q 'tracks: alive'; do sleep 1; done
+        redo: mv /etc/keepalived/lvs.conf{.kept,} && systemctl reload keepalived
 
   - id: stale-state
     title: Expire the connections of a dead real server
@@ -125,6 +148,17 @@ tasks:
           on: nodes
           run: echo "expire_nodest_conn is $(sysctl -n net.ipv4.vs.expire_nodest_conn 2> /dev/null || echo missing)."
           matches: is 1\.
+      - command:
+          description: Both directors load ip_vs and set the sysctl at boot
+          on: nodes
+          run: |
+            saved=$(/lib/systemd/systemd-sysctl --cat-config | tr -d ' \t' | tr / . |
+                sed -nE 's/^-?net\.ipv4\.vs\.expire_nodest_conn=//p' | tail -n 1)
+            [ "$saved" = 1 ] || { echo "The .conf files in /etc/sysctl.d do not set the sysctl to 1."; exit 1; }
+            # The module of a scheduler, such as ip_vs_rr, loads ip_vs too.
+            grep -qsE '^\s*ip[_-]vs([_-]\w+)?\s*$' {/etc,/usr/local/lib,/usr/lib}/modules-load.d/*.conf ||
+                { echo "No .conf file in /etc/modules-load.d lists ip_vs."; exit 1; }
+            echo "The module and the sysctl are saved."
     hints:
       - At boot, systemd loads the modules in /etc/modules-load.d, and then applies the files in /etc/sysctl.d.
       - List ip_vs in one file, and set the sysctl in another. `sudo sysctl -p FILE` applies the second file at once.
@@ -133,6 +167,10 @@ tasks:
         on: lb2
         run: sysctl -q net.ipv4.vs.expire_nodest_conn=0
         redo: sysctl -q -p /etc/sysctl.d/ipvs.conf
+      - description: loading ip_vs at boot on lb2
+        on: lb2
+        run: mv /etc/modules-load.d/ipvs.conf{,.kept}
+        redo: mv /etc/modules-load.d/ipvs.conf{.kept,}
 
   - id: synchronisation
     title: Copy the connection table to the backup
@@ -142,6 +180,15 @@ tasks:
           description: Both directors run a sync daemon
           on: nodes
           run: ipvsadm -L --daemon | grep -o '.* sync daemon' || { echo "No sync daemon is running."; exit 1; }
+      - command:
+          description: keepalived starts the sync daemons, and they use eth2
+          on: nodes
+          run: |
+            grep -Rqs '^[^#!]*lvs_sync_daemon' /etc/keepalived ||
+                { echo "No file in /etc/keepalived configures a sync daemon."; exit 1; }
+            devices=$(ipvsadm -L --daemon | sed -nE 's/.*mcast=([^,)]+).*/\1/p' | sort -u | paste -sd ' ')
+            echo "The sync daemons use ${devices:-no interface}."
+          matches: use eth2\.
       - use: download-running
       - command:
           description: The backup knows the connection of the client's download
@@ -163,6 +210,18 @@ tasks:
         on: lb2
         run: for role in master backup; do ipvsadm --stop-daemon $role; done
         redo: for role in master backup; do ipvsadm --start-daemon $role --mcast-interface eth2 --syncid 52; done
+      - description: synchronisation over eth2 (the sync daemons use eth1)
+        on: nodes
+        run: |
+          for role in master backup; do
+              ipvsadm --stop-daemon $role
+              ipvsadm --start-daemon $role --mcast-interface eth1 --syncid 52
+          done
+        redo: |
+          for role in master backup; do
+              ipvsadm --stop-daemon $role
+              ipvsadm --start-daemon $role --mcast-interface eth2 --syncid 52
+          done
 drills:
   - id: power-cut
     title: Cut the power to the active director during a download

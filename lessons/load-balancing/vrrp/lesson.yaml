@@ -105,9 +105,11 @@ tasks:
     checks:
       - unit: &apache { name: apache2.service, active: true, enabled: true, on: nodes }
       - vrrp: { ip: "{{vip}}", preempt: false, tracks-service: true, loaded: true }
+      - address: { ip: "{{vip}}", on: lb2 }
     hints:
       - Add one keyword to the instance on both nodes, and reload keepalived before you start Apache.
       - The keyword is `nopreempt`. keepalived ignores it in an instance that has `state MASTER`.
+      - If lb1 has already taken the address back, stop Apache there again. Start it once lb2 is the master and preemption is off.
     undo:
       - description: a track script that still works without preemption
         on: lb1
@@ -116,6 +118,16 @@ tasks:
           systemctl reload keepalived
           until vrrp-status | grep -q 'weight -60'; do sleep 1; done
         redo: *restore
+      - description: the address staying on lb2
+        on: nodes
+        run: |
+          [ "$(uname -n)" = lb2 ] || exit 0
+          systemctl restart keepalived
+          until vrrp-status | grep -q 'master priority: 150'; do sleep 1; done
+        redo: |
+          [ "$(uname -n)" = lb1 ] || exit 0
+          systemctl restart keepalived
+          until vrrp-status | grep -q 'master priority: 100'; do sleep 1; done
 
   - id: unicast
     title: Repair a split brain with unicast advertisements

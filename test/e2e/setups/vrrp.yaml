@@ -22,7 +22,7 @@
       systemctl reload keepalived
       sleep 3
 - name: nopreempt-only-on-lb2
-  task: preemption
+  task: unicast
   expected: failed
   why: Both files contain nopreempt, but it does not apply to lb1, the node that would preempt.
   apply:

@@ -37,6 +37,8 @@ tasks:
           first: &dlm { agent: "ocf:pacemaker:controld" }
           then: &lvmlockd { agent: "ocf:heartbeat:lvmlockd" }
       - colocated: { resource: *lvmlockd, with: *dlm }
+      - operation: { agent: "ocf:pacemaker:controld", name: monitor, on-fail: fence }
+      - operation: { agent: "ocf:heartbeat:lvmlockd", name: monitor, on-fail: fence }
       - unit: { name: dlm, enabled: false, on: nodes }
       - unit: { name: lvmlockd, enabled: false, on: nodes }
       - command: &dlm-settings
@@ -44,7 +46,7 @@ tasks:
           on: nodes
           run: "{{run check-dlm-settings.sh}}"
     hints:
-      - The agents are ocf:pacemaker:controld and ocf:heartbeat:lvmlockd. Neither needs a parameter.
+      - The agents are ocf:pacemaker:controld and ocf:heartbeat:lvmlockd. Neither needs a parameter. Both monitors need on-fail=fence.
       - Write protocol=sctp to /etc/dlm/dlm.conf on every node first. If the clone is already running, restart it with `sudo crm_resource --restart --resource locking-clone`.
     undo:
       - &remove-dlm-conf
@@ -52,6 +54,14 @@ tasks:
         on: node3
         run: mv /etc/dlm/dlm.conf /run/halab-dlm.conf
         redo: mv /run/halab-dlm.conf /etc/dlm/dlm.conf
+      - description: fencing after a failed monitor of dlm_controld
+        on: node1
+        run: "{{run pacemaker/set-operation.sh}} controld monitor on-fail restart"
+        redo: configuration
+      - description: fencing after a failed monitor of lvmlockd
+        on: node1
+        run: "{{run pacemaker/set-operation.sh}} lvmlockd monitor on-fail restart"
+        redo: configuration
 
   - id: volume
     title: Activate a shared logical volume on every node
@@ -63,10 +73,14 @@ tasks:
           on: nodes
           run: "{{run check-shared-volume.sh}} shared/files data"
       - command:
-          description: The volume has 256 MiB, or 512 MiB after you have grown it
+          description: The volume has 256 MiB, until a later task grows it
           on: node2
-          run: "{{run describe-volume-size.sh}} shared/files"
-          matches: has (256|512) MiB
+          run: |
+            size=$({{run describe-volume-size.sh}} shared/files)
+            echo "$size"
+            # The cold-start trial repeats this check on the grown and mounted volume.
+            [[ $size == *" 256 MiB." ]] ||
+                { [[ $size == *" 512 MiB." ]] && grep -q '^/dev/mapper/shared-files ' /proc/mounts; }
     hints:
       - Create the volume group and the volume once. Joining the lockspace and activating the volume are separate steps on each node.
       - vgcreate needs `--shared`, and the other nodes need `vgchange --lockstart`. If another node reports that the volume is locked, the first node holds an exclusive lock. Run `sudo lvchange --activate sy shared/files` there first.
@@ -77,6 +91,14 @@ tasks:
           lvchange --activate n shared/files
           lvchange --activate sy --lockopt skiplv shared/files
         redo: lvchange --activate sy shared/files
+      - description: the size of 256 MiB (the volume has 512 MiB on node2)
+        on: node2
+        run: |
+          dmsetup table shared-files | awk '{ $2 = 1048576; print }' | dmsetup load shared-files
+          dmsetup resume --nolockfs shared-files
+        redo: |
+          dmsetup table shared-files | awk '{ $2 = 524288; print }' | dmsetup load shared-files
+          dmsetup resume --nolockfs shared-files
 
   - id: mount
     title: Let the cluster mount GFS2 on every node
@@ -102,11 +124,13 @@ tasks:
           then: &filesystem { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/shared } }
       - colocated: { resource: *volume, with: *lvmlockd }
       - colocated: { resource: *filesystem, with: *volume }
-      - operation: &writing-monitor
+      - operation:
           agent: "ocf:heartbeat:Filesystem"
           with: { directory: /srv/shared }
           name: monitor
           check-level: 20
+          timeout-at-least: 180
+          on-fail: fence
       - command:
           description: Every node locks the file system through DLM, and none mounts it from /etc/fstab
           on: nodes
@@ -121,7 +145,7 @@ tasks:
       - failover: {}
     hints:
       - Run mkfs.gfs2 once. The first part of the lock table must be the cluster's name, production. If a mount fails, `sudo dmesg` says why.
-      - Clone a group of LVM-activate and Filesystem with interleave=true. LVM-activate needs vg_access_mode=lvmlockd and activation_mode=shared, and the Filesystem monitor needs OCF_CHECK_LEVEL=20. Order the clone after the lock managers, and colocate it with them.
+      - Clone a group of LVM-activate and Filesystem with interleave=true. LVM-activate needs vg_access_mode=lvmlockd and activation_mode=shared, and the Filesystem monitor needs OCF_CHECK_LEVEL=20, timeout=180s and on-fail=fence. Order the clone after the lock managers, and colocate it with them.
     undo:
       - description: the colocation with the lock managers
         on: node1
@@ -131,6 +155,14 @@ tasks:
         description: the monitor's check level
         on: node1
         run: cibadmin --delete --xpath "//op//nvpair[@name='OCF_CHECK_LEVEL']"
+        redo: configuration
+      - description: the monitor's long timeout
+        on: node1
+        run: "{{run pacemaker/set-operation.sh}} Filesystem monitor timeout 120s"
+        redo: configuration
+      - description: fencing after a failed monitor of the mount
+        on: node1
+        run: "{{run pacemaker/set-operation.sh}} Filesystem monitor on-fail restart"
         redo: configuration
       - description: interleaving
         on: node1
@@ -158,7 +190,11 @@ tasks:
       - property: { name: no-quorum-policy, is: freeze }
       - use: dlm-stonith-works
       - command: *dlm-settings
-      - operation: *writing-monitor
+      - operation:
+          agent: "ocf:heartbeat:Filesystem"
+          with: { directory: /srv/shared }
+          name: monitor
+          check-level: 20
     hints:
       - Work from the bottom up. Compare `lsblk /dev/shared/files` on the three nodes before you touch the file system.
       - Run lvextend on one node and `lvchange --refresh` on the others. gfs2_grow and gfs2_jadd take the mount point, and run on one node.

@@ -27,6 +27,10 @@ tasks:
           description: systemd-networkd would create the bond again after a reboot
           on: nodes
           run: "{{run check-bond-files.sh}}"
+      - command:
+          description: After a reboot, bond0 would still test its ports at least once a second
+          on: nodes
+          run: "{{run check-saved-bond-interval.sh}}"
     hints:
       - systemd-networkd needs a .netdev file that creates the bond, a .network file for its ports, and a .network file for its address.
       - Set Mode=active-backup and MIIMonitorSec, whose default unit is seconds. The file for the ports must sort before 20-eth2.network, and eth2 must give up its address. To change the settings of an existing bond, run `sudo ip link delete bond0` and restart systemd-networkd.
@@ -43,6 +47,10 @@ tasks:
         on: node3
         run: mv /etc/systemd/network/10-bond0.netdev /run/
         redo: mv /run/10-bond0.netdev /etc/systemd/network/
+      - description: the unit of the saved interval on node1 (100 means seconds)
+        on: node1
+        run: sed -i 's/^MIIMonitorSec=100ms$/MIIMonitorSec=100/' /etc/systemd/network/10-bond0.netdev
+        redo: sed -i 's/^MIIMonitorSec=100$/MIIMonitorSec=100ms/' /etc/systemd/network/10-bond0.netdev && sync
 
   - id: vlan
     title: Add a VLAN to the bond

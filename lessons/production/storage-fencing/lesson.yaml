@@ -47,6 +47,7 @@ tasks:
     exercise: true
     checks:
       - membership: { nodes: [node1, node2], quorate: true }
+      - membership: { nodes: [node3], quorate: false }
       - command:
           description: The cluster has fenced node3
           on: node1
@@ -60,6 +61,11 @@ tasks:
     hints:
       - node3 must lose contact with the other nodes, but not with storage. A clean shutdown would not cause fencing.
       - Corosync uses UDP, and iSCSI uses TCP. Drop Corosync's ports on node3, and wait for the other nodes to react.
+    undo:
+      - description: a running Corosync on node3 (it is stopped instead of isolated)
+        on: node3
+        run: systemctl stop pacemaker corosync
+        redo: systemctl start corosync
 
   - id: restore
     title: Bring node3 back and return to power fencing
@@ -75,14 +81,24 @@ tasks:
           run: |
             keys=$(sg_persist --no-inquiry --read-keys /dev/mapper/reserved) || exit 1
             grep -o 'NO registered reservation keys' <<< "$keys" || { echo "The LUN still has registered keys."; exit 1; }
+      - command:
+          description: No node has a reservation key in multipath.conf
+          on: nodes
+          run: |
+            ! grep -sHE '^[^#!]*reservation_key' /etc/multipath.conf /etc/multipath/conf.d/*.conf | grep . &&
+                echo "No file sets reservation_key."
     hints:
       - Stop the cluster on node3 before you repair its network. Deleting the fence device does not remove the keys from the LUN.
-      - Restart the cluster on node3 without the firewall rule. Enable `fence` and delete `reservation`. Then run `mpathpersist --out --clear` with the key of a registered node.
+      - Restart the cluster on node3 without the firewall rule. Enable `fence` and delete `reservation`. Then run `mpathpersist --out --clear` with the key of a registered node. Finally, delete reservation_key from multipath.conf on every node.
     undo:
       - description: the removal of the keys
         on: node1
         run: sg_persist --out --register-ignore --param-sark=1 /dev/disk/by-path/ip-{{storage_ip}}:*-lun-2
         redo: sg_persist --out --clear --param-rk=1 /dev/disk/by-path/ip-{{storage_ip}}:*-lun-2
+      - description: the removal of the key from multipath.conf on node2
+        on: node2
+        run: sed -i '/alias reserved/a reservation_key 0x2' /etc/multipath.conf
+        redo: sed -i /reservation_key/d /etc/multipath.conf
 
   - id: daemon
     title: Run SBD with a shared disk
@@ -138,6 +154,14 @@ tasks:
         on: node1
         run: cibadmin --delete-all --force --xpath "//fencing-level[@index='2']"
         redo: configuration
+      - description: a fencing timeout that is longer than msgwait
+        on: node1
+        run: |
+          crm_resource --resource poison-pill --set-parameter pcmk_reboot_timeout --parameter-value 30s
+          crm_resource --wait
+        redo: |
+          crm_resource --resource poison-pill --set-parameter pcmk_reboot_timeout --parameter-value 120s
+          crm_resource --wait
       - description: the start delay on node3
         on: node3
         run: sed -i 's/^SBD_DELAY_START=.*/SBD_DELAY_START=no/' /etc/default/sbd

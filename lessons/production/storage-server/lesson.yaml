@@ -26,6 +26,10 @@ tasks:
           description: mdadm.conf names a program that receives the array's events
           on: storage
           run: "{{run check-raid-program.sh}}"
+      - command:
+          description: That program writes the events to /var/log/raid-events
+          on: storage
+          run: "{{run check-raid-event-log.sh}}"
       - unit: { name: mdmonitor, active: true, on: storage }
     hints:
       - mdadm creates, describes and monitors arrays. /proc/mdstat shows their state.
@@ -43,6 +47,10 @@ tasks:
         on: storage
         run: sed -i 's|/dev/md/san|/dev/md127|' /etc/mdadm/mdadm.conf
         redo: sed -i 's|/dev/md127|/dev/md/san|' /etc/mdadm/mdadm.conf
+      - description: the name of the log (the program writes to another file)
+        on: storage
+        run: sed -i s/raid-events/raid-alerts/ /usr/local/sbin/raid-event
+        redo: sed -i s/raid-alerts/raid-events/ /usr/local/sbin/raid-event
 
   - id: replace
     title: Replace a failed disk

@@ -125,7 +125,11 @@ tasks:
       - use: pacemaker/quorum-enforced
       - use: pacemaker/vip-running
       - use: pacemaker/vip-assigned
-      - resource-default: { name: resource-stickiness, at-least: 1 }
+      - command:
+          description: The fence device is named fence, and the address is named vip
+          on: node2
+          run: "{{run check-resource-names.sh}}"
+      - resource-default: { name: resource-stickiness, is: "100" }
       - unit: { name: corosync, enabled: true, on: nodes }
       - unit: { name: pacemaker, enabled: true, on: nodes }
       - failover: {}
@@ -146,6 +150,17 @@ tasks:
         on: node1
         run: crm_attribute --name no-quorum-policy --update ignore
         redo: configuration
+      - description: the name of the fence device (it is named power)
+        on: node1
+        run: |
+          cibadmin --query --scope resources | sed 's/ id="fence"/ id="power"/' |
+              cibadmin --replace --scope resources --xml-pipe
+          crm_resource --wait
+        redo: configuration
+      - description: the stickiness of 100 (it is INFINITY)
+        on: node1
+        run: crm_attribute --type rsc_defaults --name resource-stickiness --update INFINITY
+        redo: configuration
 
   - id: start-delay
     title: Delay the start of Corosync after a boot
@@ -163,6 +178,15 @@ tasks:
           systemctl daemon-reload
         redo: |
           mv /run/halab-corosync.service.d /etc/systemd/system/corosync.service.d
+          systemctl daemon-reload
+          sync
+      - description: a long enough delay on node3 (it is 5 seconds)
+        on: node3
+        run: |
+          sed -i 's/-ge 30/-ge 5/' /etc/systemd/system/corosync.service.d/delay.conf
+          systemctl daemon-reload
+        redo: |
+          sed -i 's/-ge 5/-ge 30/' /etc/systemd/system/corosync.service.d/delay.conf
           systemctl daemon-reload
           sync
 drills:

@@ -79,6 +79,7 @@ tasks:
           matches: the wiki on node1, and the ticket system on node2\.
       - resource: *wiki
       - resource: *tickets
+      - failover: { skip: [fencing, standby, reboot, client] }
     hints:
       - Nothing ties the services to their current nodes yet. A location constraint gives a resource a score on a node.
       - Give the preferred node a positive score, such as 50. Do not ban the other node, or the service cannot fail over to it. Apply the constraints to the groups, so that each moves as a unit.
@@ -101,6 +102,12 @@ tasks:
           cibadmin --delete-all --force --xpath "//rsc_location[@node='node2']"
           cibadmin --create --scope constraints --xml-text '<rsc_location id="never" rsc="tickets" node="node1" score="-INFINITY"/>'
         redo: configuration
+      - description: a second node for the tickets group (it prefers node2, and is also banned from node1)
+        on: node1
+        run: |
+          cibadmin --create --scope constraints --xml-text '<rsc_location id="never" rsc="tickets" node="node1" score="-INFINITY"/>'
+          crm_resource --wait --timeout 240
+        redo: configuration
 
   - id: forbid
     title: Add a mandatory anti-colocation and lose a node
@@ -108,10 +115,20 @@ tasks:
     timeout: 120
     checks:
       - standby: { nodes: one }
-      - resource: *wiki
-      - managed: { agent: "systemd:tickets", is: true, role: Stopped }
+      # The learner predicts the result, so no description or failure message may state it.
+      - command:
+          description: The cluster has reacted to the standby and to a mandatory anti-colocation
+          on: node1
+          run: |
+            status=$(crm_mon --one-shot --inactive --output-as=xml) || { echo "crm_mon cannot read the cluster status."; exit 1; }
+            locate() { xmllint --xpath "string(//resource[@resource_agent='systemd:$1']/node/@name)" - <<< "$status"; }
+            wiki=$(locate wiki) tickets=$(locate tickets)
+            [ -n "$wiki" ] || { echo "The wiki is not running. Check that the constraint names the tickets group first."; exit 1; }
+            [ "$tickets" != "$wiki" ] || { echo "Both services run on $wiki, which a mandatory anti-colocation does not allow."; exit 1; }
+            [ -z "$tickets" ] || { echo "Both nodes are still in use."; exit 1; }
+            echo "The services do not share a node."
       - placement:
-          description: Only the anti-colocation keeps the tickets group off the remaining node
+          description: You have neither disabled nor banned the tickets group
           resource: { agent: "systemd:tickets" }
           if-without: colocation
           runs-on: nodes
@@ -125,6 +142,13 @@ tasks:
           crm_resource --resource tickets --meta --set-parameter target-role --parameter-value Stopped > /dev/null
           cibadmin --delete-all --force --xpath "//rsc_colocation"
         redo: configuration
+      - description: the score -INFINITY (the anti-colocation is advisory)
+        on: node1
+        run: |
+          id=$(cibadmin --query | xmllint --xpath "string(//rsc_colocation/@id)" -)
+          cibadmin --modify --scope constraints --xml-text "<rsc_colocation id='$id' score='-1000'/>"
+          crm_resource --wait --timeout 240
+        redo: configuration
 
   - id: rather
     title: Make the anti-colocation advisory
@@ -133,6 +157,15 @@ tasks:
       - standby: { nodes: one }
       - resource: *wiki
       - resource: *tickets
+      - command:
+          description: An anti-colocation has a finite score
+          on: node1
+          run: |
+            # A resource set can have its own score. Pacemaker treats -1000000 as -INFINITY.
+            count=$(cibadmin --query | xmllint --xpath \
+                "count(//rsc_colocation/descendant-or-self::*[@score < 0 and @score > -1000000])" -) || exit
+            [ "$count" != 0 ] || { echo "No colocation constraint has a finite negative score."; exit 1; }
+            echo "A colocation constraint has a finite negative score."
       - placement:
           description: The services would separate as soon as both nodes are available
           resource: { agent: "systemd:tickets" }
@@ -160,6 +193,12 @@ tasks:
         run: |
           id=$(cibadmin --query | xmllint --xpath "string(//rsc_colocation/@id)" -)
           cibadmin --modify --scope constraints --xml-text "<rsc_colocation id='$id' score='-100'/>"
+        redo: configuration
+      - description: the advisory anti-colocation (a strong preference separates the services instead)
+        on: node1
+        run: |
+          cibadmin --delete-all --force --xpath "//rsc_colocation"
+          cibadmin --create --scope constraints --xml-text '<rsc_location id="strong" rsc="tickets" node="node2" score="300"/>'
         redo: configuration
 
   - id: return

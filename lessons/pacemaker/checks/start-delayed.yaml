@@ -1,7 +1,6 @@
+parameters: { seconds: "30" }
 check:
   command:
-    description: corosync.service has an ExecStartPre command that sleeps
+    description: An ExecStartPre command keeps Corosync from starting during the first {{seconds}} seconds
     on: nodes
-    run: |
-      systemctl show --property ExecStartPre corosync | grep -o 'sleep [1-9][0-9]*' ||
-          { echo "systemd has loaded no such command."; exit 1; }
+    run: "{{run check-configured-start-delay.sh}} {{seconds}}"

@@ -120,6 +120,16 @@ tasks:
       - mount: { target: /srv/data, source: /dev/drbd1, on: one-node, managed: true }
       - use: apache-running
       - use: drbd-in-sync
+      # The promoted check expects an unpromoted instance on the other node.
+      - command:
+          description: far has a monitor operation for the Promoted role
+          on: node1
+          run: |
+            far="//primitive[.//nvpair[@name='drbd_resource' and @value='far']]"
+            count=$(cibadmin --query --scope resources | xmllint --xpath "count($far/operations/op[@name='monitor']
+                [@role='Promoted' or @role='Master'][not(@enabled='false' or @interval='0' or @interval='0s')])" -) || exit
+            [ "$count" != 0 ] || { echo "No recurring monitor runs while far is promoted."; exit 1; }
+            echo "A recurring monitor runs while far is promoted."
       # The scheduler cannot simulate the promotion of a stacked resource on the other node.
       - failover: { skip: [placement] }
     hints:
@@ -144,6 +154,15 @@ tasks:
           far=$(cibadmin --query | xmllint --xpath "string(//clone[primitive[.//nvpair[@value='far']]]/@id)" -)
           cibadmin --delete-all --force --xpath "//rsc_order[@first='$far']"
         redo: configuration
+      - description: the monitor of far for the Promoted role
+        on: node1
+        run: |
+          cibadmin --delete --xpath "//primitive[@id='far']/operations/op[@name='monitor' and @role='Promoted']"
+        redo: configuration
+      - description: the cluster's sole control of Apache (it also starts at boot on node2)
+        on: node2
+        run: systemctl enable --quiet --no-reload apache2.service
+        redo: systemctl disable --quiet --no-reload apache2.service
 
   - id: distance
     title: Measure the cost of latency
@@ -204,6 +223,10 @@ tasks:
           matches: pull-ahead
       - use: drbd-in-sync
       - use: apache-running
+      - command:
+          description: On both nodes, congestion-fill is smaller than the send buffer
+          on: nodes
+          run: "{{run check-congestion-fill.sh}}"
     hints:
       - The congestion policy in the `net` section sets what DRBD does when the link cannot keep up. By default, writes block.
       - Add `on-congestion pull-ahead` and `congestion-fill 400K` to far.res on every VM. Then apply the change with `drbdadm --stacked adjust far` on the active node.
@@ -220,6 +243,12 @@ tasks:
           cp /etc/drbd.d/far.res /run/halab-kept
           sed -i /congestion/d /etc/drbd.d/far.res
         redo: cp /run/halab-kept /etc/drbd.d/far.res
+      - description: a congestion-fill below the size of the send buffer on node2
+        on: node2
+        run: |
+          {{run edit-file.sh}} /etc/drbd.d/far.res 's/congestion-fill 400K/congestion-fill 4000K/'
+        redo: |
+          {{run restore-file.sh}} /etc/drbd.d/far.res
 
   - id: rehearse
     title: Rehearse the failover to the DR site
@@ -234,6 +263,7 @@ tasks:
           matches: is served
       - { use: page-served, with: { from: nodes } }
       - use: apache-running
+      - use: vip-assigned
     hints:
       - Promote first, then mount, then start the application. While the main site is primary, you can promote the replica only after you disconnect it.
       - On storage, disconnect and promote far, mount /dev/drbd1 on /srv/data, and start apache with the configuration on that file system. Do not add the virtual IP {{vip}}, because the cluster is using it.
@@ -244,6 +274,18 @@ tasks:
           apache2ctl -k stop -f /srv/data/apache/apache2.conf
           for _ in {1..30}; do pgrep -x apache2 > /dev/null || break; sleep 1; done
         redo: apache2ctl -k start -f /srv/data/apache/apache2.conf
+      - description: a unique virtual IP address (storage has it too)
+        on: storage
+        run: |
+          # No customer may reach the Apache on storage, because the next task discards its data.
+          systemctl stop customer
+          cat /proc/sys/net/ipv4/conf/all/arp_ignore > /run/halab-kept
+          echo 1 > /proc/sys/net/ipv4/conf/all/arp_ignore
+          ip address add {{vip}}/32 dev lo scope host
+        redo: |
+          ip address del {{vip}}/32 dev lo
+          cat /run/halab-kept > /proc/sys/net/ipv4/conf/all/arp_ignore
+          systemctl start customer
 
   - id: home
     title: Resume replication, and keep the right data
@@ -263,6 +305,7 @@ tasks:
       - use: drbd-fencing-handlers
       - fencing: { proven: false }
       - use: quorum-enforced
+      - http: { description: storage no longer runs a web server, url: "http://{{storage_ip}}/", from: node1, status: none }
     hints:
       - Both sides have written data since you disconnected them, so DRBD will not reconnect them automatically. Which side has the data that you must keep?
       - The cluster served the customers, so storage must discard its changes. On storage, stop apache, unmount the file system and demote far. Then connect with --discard-my-data.
@@ -271,6 +314,10 @@ tasks:
         on: storage
         run: drbdadm disconnect far
         redo: drbdadm adjust far
+      - description: the end of the test (a web server still runs on storage)
+        on: storage
+        run: systemctl start apache2.service
+        redo: systemctl stop apache2.service
 drills:
   - id: no-copy
     title: The DR site loses power

@@ -145,6 +145,7 @@ tasks:
       - use: drbd-fencing-policy
       - use: drbd-fencing-handlers
       - fencing: { proven: false }
+      - failover: {}
     hints:
       - The node with the current data must come back, and the stale node must be able to reach it.
       - Flush the firewall rules with `iptables -F`, and take the node out of standby. DRBD does the rest.
@@ -156,6 +157,12 @@ tasks:
         redo: |
           findmnt /srv/data > /dev/null || exit 0
           DRBD_RESOURCE=r0 /usr/lib/drbd/crm-unfence-peer.sh
+      - description: a node to fail over to (the service is banned from the passive node)
+        on: node1
+        run: |
+          [ "$(crm_resource --quiet --locate --resource apache)" = node1 ] && idle=node2 || idle=node1
+          crm_resource --ban --node $idle --resource web
+        redo: configuration
 drills:
   - id: replication-link
     title: The replication link fails, and then the primary loses power

@@ -157,6 +157,15 @@ tasks:
             id=$(xmllint --xpath "string(//resource[@maintenance='true']/@id)" - <<< "$status")
             [ -z "$id" ] || { echo "$id is in maintenance mode. Unmanage the resources, and then end that mode."; exit 1; }
             echo "No resource is in maintenance mode."
+      - command:
+          description: No monitor is disabled
+          on: node1
+          run: |
+            resources=$(cibadmin --query --scope resources) || exit
+            disabled="contains(' false no n off 0 ', concat(' ', translate(@enabled, 'FALSENO', 'falseno'), ' '))"
+            id=$(xmllint --xpath "string(//primitive[operations/op[@name='monitor' and $disabled]]/@id)" - <<< "$resources")
+            [ -z "$id" ] || { echo "A monitor of $id is disabled. Enable it again."; exit 1; }
+            echo "All monitors are enabled."
     hints:
       - Unmanage the resources before you kill Apache. Otherwise the cluster recovers it.
       - The subcommand is `resource unmanage`. Unmanaging only Apache is not enough, so use it for the whole group and for the DRBD clone.
@@ -177,6 +186,10 @@ tasks:
         on: node1
         run: |
           crm_resource --resource web --meta --set-parameter maintenance --parameter-value true > /dev/null
+      - description: the monitor of DRBD (it is disabled)
+        on: node1
+        run: "{{run set-operation.sh}} drbd monitor enabled false"
+        redo: configuration
       - description: killing Apache (it has been started again)
         on: nodes
         run: |

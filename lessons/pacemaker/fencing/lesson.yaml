@@ -85,6 +85,15 @@ tasks:
           mv /run/halab-corosync.service.d /etc/systemd/system/corosync.service.d
           systemctl daemon-reload
           sync
+      - description: a long enough start delay on node2 (it is 5 s)
+        on: node2
+        run: |
+          sed -i 's/-ge 30 /-ge 5 /' /etc/systemd/system/corosync.service.d/delay.conf
+          systemctl daemon-reload
+        redo: |
+          sed -i 's/-ge 5 /-ge 30 /' /etc/systemd/system/corosync.service.d/delay.conf
+          systemctl daemon-reload
+          sync
 
   - id: try
     title: Test fencing before you need it
@@ -141,6 +150,10 @@ tasks:
             stonith_admin --history=node2 --verbose 2>&1 | grep 'a human' | head -n 1 | grep . ||
                 echo "The fencing history shows no manual confirmation."
           matches: a human
+      - command:
+          description: At the time of the confirmation, node2 was lost, and no device had fenced it
+          on: node1
+          run: "{{run check-manual-confirmation.sh}}"
       - fencing: *able
       - property: { name: priority-fencing-delay, is: 5s }
       - resource-default: { name: priority, at-least: 1 }
@@ -157,6 +170,14 @@ tasks:
         run: |
           crm_resource --resource "$(cibadmin --query | xmllint --xpath "string(//primitive[@class='stonith']/@id)" -)" --meta --set-parameter target-role --parameter-value Stopped > /dev/null
         redo: configuration
+      - description: the loss of node2 (the log shows it as a member at the confirmation)
+        on: node1
+        run: |
+          log=/var/log/pacemaker/pacemaker.log
+          # The daemons go on writing to the renamed file.
+          mv $log $log.kept
+          grep -av 'state is now lost' $log.kept > $log
+        redo: mv /var/log/pacemaker/pacemaker.log.kept /var/log/pacemaker/pacemaker.log
 drills:
   - id: deaf
     title: The nodes cannot reach each other

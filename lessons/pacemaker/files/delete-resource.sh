@@ -3,8 +3,7 @@
 set -e
 id=$({{run print-resource-id.sh}} "$1")
 [ -n "$id" ] || exit 0
-# Stop it before deleting it: an orphan gets only 20 seconds to stop.
-crm_resource --resource "$id" --meta --set-parameter target-role --parameter-value Stopped
-crm_resource --wait --timeout 240
-cibadmin --delete-all --force --xpath "//primitive[@type='$1']"
+# The CIB refuses to delete a resource while a constraint or a tag refers to it.
+# pcs removes those references too, and stops the resource first.
+pcs resource delete "$id"
 crm_resource --wait --timeout 240

@@ -82,6 +82,20 @@ tasks:
           on: node1
           run: *feeds
           matches: by feeder\.service
+      # A check must not freeze Apache. The next task tests what the daemon does without a response.
+      - command:
+          description: Apache on node1 receives the requests of a local health check
+          on: node1
+          run: "{{run check-local-requests.sh}}"
+      - command:
+          description: node1 loads the watchdog's driver at boot
+          on: node1
+          run: |
+            # The unit or the daemon may also load the driver.
+            { cat {/etc,/usr/local/lib,/usr/lib}/modules-load.d/*.conf /etc/modules /usr/local/sbin/feeder; systemctl cat feeder.service; } 2> /dev/null |
+                grep -qE '^[[:space:]]*i6300esb[[:space:]]*$|^[^#]*modprobe.*i6300esb' ||
+                { echo "No .conf file in /etc/modules-load.d lists i6300esb."; exit 1; }
+            echo "i6300esb is loaded at boot."
     hints:
       - Only one process can open the watchdog device, so make systemd release it first, and resume Apache. Then write a daemon that requests a page and feeds the watchdog after each successful response.
       - The lesson text has the script and its unit. If feeder.service does not run, `sudo journalctl -u feeder` shows why. "Device or resource busy" means that another process still has the device open.
@@ -109,6 +123,24 @@ tasks:
           rm /etc/systemd/system.conf.d/card.conf
           systemctl daemon-reload
           systemctl restart feeder
+      - description: the daemon's requests (it feeds the watchdog without asking Apache)
+        on: node1
+        run: |
+          systemctl stop feeder
+          {{run edit-file.sh}} /usr/local/sbin/feeder 's/^well().*/well() { true; }/'
+          truncate --size=0 /var/log/apache2/access.log
+          systemctl start feeder
+          for _ in {1..30}; do ! grep -qx active /sys/class/watchdog/watchdog0/state || break; sleep 1; done
+        # The next task resets the VM, so the file must be on disk.
+        redo: |
+          systemctl stop feeder
+          {{run restore-file.sh}} /usr/local/sbin/feeder
+          sync
+          systemctl start feeder
+      - description: the loading of the driver at boot
+        on: node1
+        run: mv /etc/modules-load.d/i6300esb.conf /run/halab-kept
+        redo: mv /run/halab-kept /etc/modules-load.d/i6300esb.conf && sync
 
   - id: reset
     title: Freeze Apache and let the watchdog reset the VM
@@ -158,6 +190,15 @@ tasks:
           run: |
             echo "feeder.service is $(systemctl is-active feeder), the watchdog is $(cat /sys/class/watchdog/watchdog0/state)."
           matches: is active, the watchdog is inactive
+      - command:
+          description: Apache's configuration on node1 has a syntax error
+          on: node1
+          run: |
+            if apache2ctl configtest > /dev/null 2>&1; then
+                echo "apache2ctl configtest finds no error."
+                exit 1
+            fi
+            echo "apache2ctl configtest reports an error."
     hints:
       - What does Apache do when its configuration is invalid?
       - Put an invalid directive in a .conf file in /etc/apache2/conf-enabled. Then restart apache2, and leave feeder.service running.
@@ -170,6 +211,10 @@ tasks:
         on: node1
         run: systemctl stop feeder
         redo: systemctl start feeder
+      - description: the configuration error (a reset would bring Apache back)
+        on: node1
+        run: mv /etc/apache2/conf-enabled/oops.conf /run/halab-kept
+        redo: mv /run/halab-kept /etc/apache2/conf-enabled/oops.conf
 
   - id: repair
     title: Fix the configuration

@@ -105,6 +105,18 @@ tasks:
                 { echo "No node would be fenced."; exit 1; }
       - standby: { nodes: none }
       - use: apache-running
+      - command:
+          description: In /var/tmp/what-if.xml, node1 is in standby and apache has failed to stop there
+          on: node1
+          run: |
+            file=/var/tmp/what-if.xml
+            [ -s $file ] || { echo "There is no $file here."; exit 1; }
+            contains() { [ "$(xmllint --xpath "boolean($1)" $file 2> /dev/null)" = true ]; }
+            contains "//*[@uname='node1']//nvpair[@name='standby'][not(@value='off' or @value='false')]" ||
+                { echo "node1 is not in standby in that file."; exit 1; }
+            contains "//node_state[@uname='node1']//lrm_resource[@type='apache']/lrm_rsc_op[@operation='stop' and @rc-code!='0']" ||
+                { echo "That file has no failed stop of apache on node1."; exit 1; }
+            echo "That file has the standby and the failed stop."
     hints:
       - crm_simulate runs the cluster's own scheduler on a file. It can also simulate a failed operation.
       - Copy the CIB to a file, and put node1 in standby in that copy. Run crm_simulate on it, with `--op-fail RESOURCE_ACTION_INTERVAL@NODE=CODE` for the stop of apache. `--save-output` saves the resulting cluster state.
@@ -115,6 +127,15 @@ tasks:
           mv /var/tmp/what-if.xml /run/halab-kept
           cibadmin --query > /var/tmp/what-if.xml
           CIB_file=/var/tmp/what-if.xml crm_standby --node node1 --update on
+        redo: mv /run/halab-kept /var/tmp/what-if.xml
+      - description: the failed stop of apache (the address fails to stop instead)
+        on: node1
+        run: |
+          mv /var/tmp/what-if.xml /run/halab-kept
+          cibadmin --query > /run/halab-standby.xml
+          CIB_file=/run/halab-standby.xml crm_standby --node node1 --update on
+          crm_simulate --simulate --xml-file /run/halab-standby.xml \
+              --op-fail vip_stop_0@node1=1 --save-output /var/tmp/what-if.xml > /dev/null
         redo: mv /run/halab-kept /var/tmp/what-if.xml
 
   - id: first
@@ -140,6 +161,10 @@ tasks:
       - online: { nodes: all, dc: true }
       - use: drbd-in-sync
       - use: apache-running
+      - command:
+          description: The resources on node2 had stopped before its Pacemaker shut down
+          on: node2
+          run: "{{run check-idle-shutdown.sh}}"
     hints:
       - Put node2 in standby first, so that it runs no resources. Then reboot it. It stays in standby until you bring it back online.
       - There are four steps. Put node2 in standby and wait (`crm_resource --wait`). Run `sudo reboot` on it. When it is back, take it out of standby. Then wait until both DRBD disks are UpToDate.
@@ -150,6 +175,19 @@ tasks:
           cp /var/lib/halab/log-before /run/halab-kept
           stat --format=%s /var/log/pacemaker/pacemaker.log > /var/lib/halab/log-before
         redo: cp /run/halab-kept /var/lib/halab/log-before
+      - description: the standby (Pacemaker on node2 had to stop DRBD when it shut down)
+        on: node2
+        run: |
+          crm_resource --wait --timeout 240
+          systemctl restart pacemaker
+          for _ in {1..120}; do ! crm_mon -1 | grep -q 'Unpromoted: \[ node2 \]' || break; sleep 1; done
+        redo: |
+          crm_standby --node node2 --update on
+          crm_resource --wait --timeout 240
+          systemctl restart pacemaker
+          for _ in {1..120}; do ! crm_mon -1 | grep -q 'node2: standby$' || break; sleep 1; done
+          crm_resource --wait --timeout 240
+          crm_standby --node node2 --delete
 
   - id: second
     title: Reboot the active node with minimal downtime
@@ -208,6 +246,14 @@ tasks:
       - managed: { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 }, is: true }
       - online: { nodes: all, dc: true }
       - use: apache-running
+      - command:
+          description: The cluster manages all resources
+          on: node1
+          run: |
+            status=$(crm_mon --one-shot --inactive --output-as=xml) || { echo "Pacemaker does not respond here."; exit 1; }
+            id=$(xmllint --xpath "string(//resource[@managed='false']/@id)" - <<< "$status")
+            [ -z "$id" ] || { echo "The cluster does not manage $id."; exit 1; }
+            echo "No resource is unmanaged or in maintenance mode."
     hints:
       - When Pacemaker shuts down, it stops the resources on its node, unless you have told it not to manage them.
       - Turn the property maintenance-mode on, and restart the pacemaker service on the node that runs apache. Wait until crm_mon shows apache as started again, and only then turn the property off.
@@ -221,6 +267,11 @@ tasks:
         on: node1
         run: |
           crm_resource --restart --resource "$(cibadmin --query | xmllint --xpath "string(//primitive[@type='apache']/@id)" -)"
+      - description: the management of the virtual IP address
+        on: node1
+        run: |
+          crm_resource --resource vip --meta --set-parameter is-managed --parameter-value false > /dev/null
+        redo: configuration
 
   - id: history
     title: Find the transition that moved the service

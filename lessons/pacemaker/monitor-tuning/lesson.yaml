@@ -61,6 +61,11 @@ tasks:
         run: |
           cibadmin --delete-all --force --xpath "//nvpair[@name='migration-threshold']"
         redo: configuration
+      - description: the failure timeout
+        on: node1
+        run: |
+          cibadmin --delete-all --force --xpath "//nvpair[@name='failure-timeout']"
+        redo: configuration
 
   - id: announce
     title: "Option 2: announce the restart"
@@ -79,6 +84,27 @@ tasks:
       - managed: { agent: "ocf:heartbeat:apache", is: true, role: Started }
       - no-leftovers: *apache
       - use: apache-running
+      - command:
+          description: On both nodes, logrotate no longer calls the old script directly
+          on: nodes
+          run: |
+            if grep -qE '^[^#]*restart-apache([^[:alnum:]._-]|$)' /etc/logrotate.d/apache2; then
+                echo "/etc/logrotate.d/apache2 still calls restart-apache."
+                exit 1
+            fi
+            echo "/etc/logrotate.d/apache2 does not call restart-apache."
+      - command:
+          description: The rotation has restarted Apache, and the cluster has not had to recover it
+          on: one-node
+          run: |
+            # A daemon stays in the control group of the process that started it, even after a cleanup.
+            pid=$(pgrep --oldest -x apache2) || { echo "Apache is not running here."; exit 1; }
+            cgroup=$(cat "/proc/$pid/cgroup") || exit
+            if [[ $cgroup = */pacemaker.service* ]]; then
+                echo "The cluster started this Apache. Rotate the logs here with the new script."
+                exit 1
+            fi
+            echo "The cluster has not restarted this Apache."
     hints:
       - Suspend monitoring before Apache restarts, and resume it afterwards. Do both in one script, so that monitoring resumes whatever happens in between.
       - The meta attribute maintenance suspends the monitors of one resource. crm_resource can set it (`--meta --set-parameter`) and remove it (`--meta --delete-parameter`). Install the script on both nodes and call it from /etc/logrotate.d/apache2. Then rotate the logs on the active node.
@@ -96,6 +122,26 @@ tasks:
         run: |
           crm_resource --resource apache --meta --set-parameter maintenance --parameter-value true > /dev/null
         redo: configuration
+      - description: the removal of the old script on node2 (logrotate calls both)
+        on: node2
+        run: |
+          {{run edit-file.sh}} /etc/logrotate.d/apache2 '/restart-announced/a /usr/local/sbin/restart-apache'
+          touch --reference=/run/halab-kept /etc/logrotate.d/apache2
+        redo: |
+          {{run restore-file.sh}} /etc/logrotate.d/apache2
+      - description: an undisturbed restart (the cluster has started Apache itself)
+        on: nodes
+        run: |
+          mountpoint --quiet /srv/data || exit 0
+          crm_resource --restart --resource apache
+        # This is an announced restart without the script's pause of 30 seconds.
+        redo: |
+          mountpoint --quiet /srv/data || exit 0
+          crm_resource --resource apache --meta --set-parameter maintenance --parameter-value true
+          crm_resource --wait --timeout 240
+          while pkill -x -KILL apache2; do sleep 1; done
+          crm_resource --force-start --resource apache
+          crm_resource --resource apache --meta --delete-parameter maintenance
 
   - id: hardware
     title: "Option 3: monitor only the nodes"
@@ -105,9 +151,11 @@ tasks:
           description: Apache's monitor operation exists and is disabled
           on: nodes
           run: |
-            cibadmin --query --xpath "//primitive[@type='apache']/operations/op[@name='monitor']" 2> /dev/null ||
-                echo "apache has no monitor operation."
-          matches: enabled="(false|0|no|off)"
+            monitors="//primitive[@type='apache']/operations/op[@name='monitor']"
+            disabled="contains(' false no n off 0 ', concat(' ', translate(@enabled, 'FALSENO', 'falseno'), ' '))"
+            cibadmin --query --scope resources | xmllint --xpath \
+                "concat('Enabled monitors: ', count(${monitors}[not($disabled)]), ', disabled monitors: ', count(${monitors}[$disabled]), '.')" -
+          matches: "Enabled monitors: 0, disabled monitors: [1-9]"
       - managed: { agent: "ocf:heartbeat:apache", is: true, role: Started }
     hints:
       - Do not delete the operation. You can disable it with an attribute and keep its other settings.
@@ -128,6 +176,13 @@ tasks:
       - description: enabled=false (the monitor still runs)
         on: node1
         run: "{{run set-operation.sh}} apache monitor enabled true"
+        redo: configuration
+      - description: the end of all monitoring (a second monitor still runs)
+        on: node1
+        run: |
+          cibadmin --query --scope resources |
+              sed '/type="apache"/,/<\/primitive>/s,<operations>,&<op id="second-monitor" name="monitor" interval="30s"/>,' |
+              cibadmin --replace --scope resources --xml-pipe
         redo: configuration
 
   - id: watch

@@ -82,7 +82,7 @@ tasks:
       - ordered: &after-share { first: { agent: "ocf:heartbeat:exportfs", with: { directory: /srv/share } }, then: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } } }
       - colocated: { resource: { agent: "ocf:heartbeat:exportfs", with: { directory: /srv/share } }, with: { agent: "ocf:heartbeat:nfsserver" } }
       - colocated: &with-share { resource: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" } }, with: { agent: "ocf:heartbeat:exportfs", with: { directory: /srv/share } } }
-      - exported: { path: /srv/share, to: "{{network}}/{{prefix}}", options: [rw], on: one-node }
+      - exported: { path: /srv/share, to: "{{network}}/{{prefix}}", options: [rw, sync], on: one-node }
       - unit: { name: nfs-server, enabled: false, on: nodes }
       - use: vip-running
       - failover: {}
@@ -96,6 +96,14 @@ tasks:
         First run `sudo crm configure delete web`, which keeps the members of the group.
         <!-- end -->
     undo:
+      - description: synchronous writes
+        on: nodes
+        run: |
+          grep -qs '^/srv/share[[:space:]]' /var/lib/nfs/etab || exit 0
+          exportfs -o rw,async,no_subtree_check,fsid=1 {{network}}/{{prefix}}:/srv/share
+        redo: |
+          grep -qs '^/srv/share[[:space:]]' /var/lib/nfs/etab || exit 0
+          exportfs -o rw,sync,no_subtree_check,fsid=1 {{network}}/{{prefix}}:/srv/share
       - description: the export's monitor operation
         on: node1
         run: |
@@ -138,6 +146,14 @@ tasks:
         on: storage
         run: umount /mnt/share
         redo: |
+          mount -t nfs -o soft,timeo=30,retrans=2 {{vname}}:/srv/share /mnt/share
+      - description: the mount option soft
+        on: storage
+        run: |
+          umount /mnt/share
+          mount -t nfs -o hard {{vname}}:/srv/share /mnt/share
+        redo: |
+          umount /mnt/share
           mount -t nfs -o soft,timeo=30,retrans=2 {{vname}}:/srv/share /mnt/share
       - description: the rule against loopback mounts (node1 mounts the export)
         on: node1
@@ -224,6 +240,14 @@ challenge:
       on: node1
       run: cibadmin --delete --xpath "//primitive[@id='handbook']/operations/op[@name='monitor']"
       redo: configuration
+    - description: the write protection
+      on: nodes
+      run: |
+        grep -qs '^/srv/handbook[[:space:]]' /var/lib/nfs/etab || exit 0
+        exportfs -o rw,sync,no_subtree_check,fsid=2 {{storage_ip}}:/srv/handbook
+      redo: |
+        grep -qs '^/srv/handbook[[:space:]]' /var/lib/nfs/etab || exit 0
+        exportfs -o ro,sync,no_subtree_check,fsid=2 {{storage_ip}}:/srv/handbook
 takeaways:
   - An NFS service consists of the server, the export and the address. The address starts last, so that no client reaches a half-started service.
   - After an NFS server starts, its clients have a grace period to reclaim open files and locks.

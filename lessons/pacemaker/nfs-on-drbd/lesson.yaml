@@ -122,6 +122,14 @@ tasks:
         Define both primitives and `group files data nfsd share vip` before you commit.
         <!-- end -->
     undo:
+      - description: synchronous writes
+        on: nodes
+        run: |
+          grep -qs '^/srv/data/share[[:space:]]' /var/lib/nfs/etab || exit 0
+          exportfs -o rw,async,no_subtree_check,fsid=1 {{network}}/{{prefix}}:/srv/data/share
+        redo: |
+          grep -qs '^/srv/data/share[[:space:]]' /var/lib/nfs/etab || exit 0
+          exportfs -o rw,sync,no_subtree_check,fsid=1 {{network}}/{{prefix}}:/srv/data/share
       - description: the client list on the replicated disk (each node keeps its own)
         on: node1
         run: |
@@ -163,6 +171,7 @@ tasks:
     timeout: 90
     checks:
       - mount: { target: /mnt/share, source: "{{vname}}:/srv/data/share", type: nfs, options: [hard], on: storage }
+      - mount: { target: /mnt/second, source: "{{vname}}:/srv/data/share", type: nfs, on: storage }
       - command: { description: Neither node has an NFS mount, run: "grep -E ' nfs4? ' /proc/mounts", on: nodes, exit: 1 }
       - command:
           description: A clerk on storage holds the lock on /mnt/share/book and writes to the file
@@ -202,6 +211,16 @@ tasks:
         on: storage
         run: systemctl stop clerk@share
         redo: *again
+      - description: the virtual IP address in the second mount (it uses the node's own address)
+        on: storage
+        run: |
+          server={{node1_ip}}
+          timeout 10 bash -c "< /dev/tcp/$server/2049" 2> /dev/null || server={{node2_ip}}
+          systemctl stop clerk@second
+          umount /mnt/second
+          mount -t nfs -o vers=4.1 "$server:/srv/data/share" /mnt/second
+          systemctl start clerk@second
+        redo: "{{run remount-clerk.sh}} second vers=4.1"
       - description: the second client (the server sees both mounts as one client)
         on: storage
         run: "{{run remount-clerk.sh}} second hard"

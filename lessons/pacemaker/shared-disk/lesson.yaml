@@ -20,6 +20,14 @@ tasks:
           description: storage exports /dev/vdb and /srv/throw-away.img over iSCSI, to node1 and node2 only
           on: storage
           run: "{{run check-iscsi-target.sh}} /dev/vdb /srv/throw-away.img"
+      - command:
+          description: The file /srv/throw-away.img has a size of 64 MiB
+          on: storage
+          run: |
+            bytes=$(stat --format %s /srv/throw-away.img 2> /dev/null) || { echo "The file does not exist."; exit 1; }
+            ((bytes == 64 * 1024 * 1024)) ||
+                { echo "It has $bytes bytes instead of 67108864. Resize it, and run tgt-admin again."; exit 1; }
+            echo "It has 64 MiB."
       - unit: { name: tgt.service, active: true, enabled: true, on: storage }
     hints:
       - The target service is called tgt, and it reads /etc/tgt/conf.d/*.conf. `sudo tgtadm --lld iscsi --op show --mode target` shows what it currently exports.
@@ -30,6 +38,10 @@ tasks:
         run: |
           tgtadm --lld iscsi --mode target --op bind --tid 1 --initiator-address ALL
         redo: tgtadm --lld iscsi --mode target --op unbind --tid 1 --initiator-address ALL
+      - description: the size of the scratch disk
+        on: storage
+        run: truncate --size 128M /srv/throw-away.img
+        redo: truncate --size 64M /srv/throw-away.img
       - description: tgt being enabled at boot
         on: storage
         run: |
@@ -89,12 +101,34 @@ tasks:
                 *) grep -e 'bad magic' -ie 'no such' /run/halab-fsck | head -n 1 ;;
             esac
           matches: ^It has errors
+      - command:
+          description: Each node has mounted the scratch disk, and has unmounted it again
+          on: nodes
+          run: |
+            disk=$(readlink -f /dev/disk/by-path/ip-{{storage_ip}}:3260-iscsi-*-lun-2)
+            grep -qF "EXT4-fs (${disk##*/}): mounted filesystem" <<< "$(dmesg)" ||
+                { echo "This node's kernel log shows no mount of LUN 2 since the last boot."; exit 1; }
+            ! grep -q "^$disk " /proc/mounts || { echo "LUN 2 is still mounted."; exit 1; }
+            echo "LUN 2 has been mounted and unmounted."
       - mount: { target: /mnt, on: nowhere }
     hints:
       - Mount one ext4 file system on both nodes at once, and write to it from both. Each node assumes that it has the disk to itself.
       - The device is /dev/disk/by-path/*-lun-2. You need mkfs.ext4, mount, ls, cp -r, touch, sync and umount.
       - If the file system is still clean, create it again and keep to the order. node2 must read the directory before node1 writes, and must unmount last.
     undo:
+      # These two steps come first, because the last one leaves a file system that cannot be mounted.
+      - description: the mount on node2 (its kernel log shows none)
+        on: node2
+        run: dmesg --clear
+        redo: |
+          mount -t ext4 -o ro,noload /dev/disk/by-path/*-lun-2 /mnt
+          umount /mnt
+      - description: the unmount (the disk is mounted on another directory)
+        on: node2
+        run: |
+          mkdir -p /run/halab-scratch
+          mount -t ext4 -o ro,noload /dev/disk/by-path/*-lun-2 /run/halab-scratch
+        redo: umount /run/halab-scratch
       - description: the corruption (e2fsck repairs it)
         on: node1
         run: |
@@ -113,6 +147,7 @@ tasks:
       - { use: lun-named-persistently, with: { directory: /srv/shared, lun: 1 } }
       - { use: lun-has-mmp, with: { lun: 1 } }
       - operation: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/shared }, name: start, timeout-at-least: 60 }
+      - operation: { agent: "ocf:heartbeat:Filesystem", with: { directory: /srv/shared }, name: monitor, check-level: 10 }
       - command: *target
       - command: &note
           description: The file /srv/shared/note exists on the shared disk
@@ -120,6 +155,16 @@ tasks:
           run: |
             cat /srv/shared/note
           matches: \S
+      - command:
+          description: The note has been flushed to the shared disk
+          on: one-node
+          run: |
+            mountpoint --quiet /srv/shared || { echo "The shared disk is not mounted here."; exit 1; }
+            [ -s /srv/shared/note ] || { echo "The note on the shared disk is missing or empty."; exit 1; }
+            extents=$(filefrag -v /srv/shared/note) || exit
+            # ext4 allocates the blocks of a file only when it writes them out.
+            [[ $extents != *delalloc* ]] || { echo "The note is only in memory. Run sync on this node."; exit 1; }
+            echo "The note is on the disk."
       - failover: {}
     hints:
       - Run mkfs.ext4 once, on one node only. mmp is an ext4 feature, and mkfs.ext4 has an option that enables features. The resource agent is ocf:heartbeat:Filesystem.
@@ -131,6 +176,44 @@ tasks:
         run: |
           cibadmin --delete --xpath "//primitive[.//nvpair[@value='/srv/shared']]/operations/op[@name='monitor']"
         redo: configuration
+      - description: the monitor's read test
+        on: node1
+        run: cibadmin --delete --xpath "//primitive[@id='shared']//nvpair[@name='OCF_CHECK_LEVEL']"
+        redo: configuration
+      - description: a start timeout that allows for the MMP test
+        on: node1
+        run: "{{run set-operation.sh}} Filesystem start timeout 20s"
+        redo: configuration
+      - description: the note on the shared disk (it is on the other node's local disk)
+        on: nodes
+        run: |
+          if mountpoint --quiet /srv/shared; then
+              mv /srv/shared/note /srv/shared/kept
+          else
+              mkdir -p /srv/shared
+              echo "kept on the local disk" > /srv/shared/note
+          fi
+        redo: |
+          if mountpoint --quiet /srv/shared; then
+              mv /srv/shared/kept /srv/shared/note
+          else
+              rm /srv/shared/note
+          fi
+          sync
+      - description: the flush
+        on: nodes
+        run: |
+          mountpoint --quiet /srv/shared || exit 0
+          # Periodic writeback could otherwise flush the note before the checks run.
+          sysctl --values vm.dirty_writeback_centisecs > /run/halab-kept
+          sysctl --quiet --write vm.dirty_writeback_centisecs=0
+          # ext4 flushes a file that is overwritten, but not a new one.
+          rm /srv/shared/note
+          echo "kept on the shared disk" > /srv/shared/note
+        redo: |
+          mountpoint --quiet /srv/shared || exit 0
+          sysctl --quiet --write vm.dirty_writeback_centisecs="$(cat /run/halab-kept)"
+          sync
       - description: the file
         on: nodes
         run: |
@@ -195,6 +278,10 @@ challenge:
       on: node1
       run: cibadmin --delete --xpath "//primitive[@id='logs']//nvpair[@name='OCF_CHECK_LEVEL']"
       redo: configuration
+    - description: the mount option noexec
+      on: nodes
+      run: if mountpoint --quiet /srv/logs; then mount -o remount,exec /srv/logs; fi
+      redo: if mountpoint --quiet /srv/logs; then mount -o remount,noexec /srv/logs; fi
 takeaways:
   - An ordinary file system tolerates only one writer. A double mount corrupts it silently.
   - When a node stops responding, only fencing can guarantee that it has stopped writing. MMP is an extra safeguard.

@@ -127,6 +127,10 @@ tasks:
           on: one-node
           run: "{{run check-rescued-records.sh}}"
       - command:
+          description: /var/tmp/only-here lists no record that the service already has
+          on: nodes
+          run: "{{run check-only-unique-records.sh}}"
+      - command:
           description: DRBD's backing device is no longer mounted
           on: nodes
           run: |
@@ -143,6 +147,15 @@ tasks:
           if [ -e /var/tmp/only-here ]; then
               cp /var/tmp/only-here /run/halab-kept
               sed -i 2~2d /var/tmp/only-here
+          fi
+        redo: |
+          if [ -e /var/tmp/only-here ]; then cp /run/halab-kept /var/tmp/only-here; fi
+      - description: the comparison (the file also has the service's records)
+        on: nodes
+        run: |
+          if [ -e /var/tmp/only-here ]; then
+              cp /var/tmp/only-here /run/halab-kept
+              curl -fsS --max-time 10 http://{{vname}}/records/all.txt >> /var/tmp/only-here
           fi
         redo: |
           if [ -e /var/tmp/only-here ]; then cp /run/halab-kept /var/tmp/only-here; fi

@@ -120,6 +120,14 @@ tasks:
             sort -nu records journal | awk '$1 != NR { print "Record " NR " is missing."; missing = 1; exit 1 } END { if (!missing) print "All records are there, starting from 1." }'
           matches: All records are there
       - use: data-mounted
+      - command: &clean
+          description: the ledger stopped cleanly and needed no crash recovery
+          on: one-node
+          run: |
+            systemctl --quiet is-active ledger.service || { echo "The ledger is not running here."; exit 1; }
+            run=$(systemctl show ledger.service --property InvocationID --value)
+            echo "journal replays in this run: $(journalctl "_SYSTEMD_INVOCATION_ID=$run" --output cat | grep -c 'Unclean shutdown')"
+          matches: "replays in this run: 0"
     hints:
       - Check the ledger before you change anything. Run `systemctl status ledger.service` on its node to see what it is doing.
       - The ledger will finish stopping by itself. Then raise the stop timeout well above the time that it needs, and clean up the failure so that the cluster continues the move.
@@ -131,6 +139,7 @@ tasks:
         <!-- crmsh -->
         `crm configure set` calls the setting `ledger.stop.timeout`.
         <!-- end -->
+      - If you have killed the ledger, wait until its crash recovery has finished. Then let it shut down cleanly once, with `sudo crm_resource --restart --resource ledger`.
     undo:
       - description: a record
         on: nodes
@@ -142,6 +151,30 @@ tasks:
         on: node1
         run: "{{run set-operation.sh}} ledger stop timeout 30s"
         redo: configuration
+      - description: the clean shutdown (the ledger was killed)
+        on: nodes
+        run: |
+          systemctl --quiet is-active ledger.service || exit 0
+          crm_attribute --name maintenance-mode --update true
+          crm_resource --wait --timeout 240
+          systemctl kill --kill-whom=main --signal=KILL ledger.service
+          systemctl stop ledger.service
+          systemctl start ledger.service
+          crm_attribute --name maintenance-mode --delete
+        redo: |
+          systemctl --quiet is-active ledger.service || exit 0
+          crm_attribute --name maintenance-mode --update true
+          crm_resource --wait --timeout 240
+          systemctl kill --kill-whom=main --signal=KILL ledger.service
+          systemctl stop ledger.service
+          # This is the work of a clean shutdown, without its 40 seconds.
+          cd /srv/data/ledger
+          sort -nu records journal > new
+          mv new records
+          rm journal
+          cd /
+          systemctl start ledger.service
+          crm_attribute --name maintenance-mode --delete
 
   - id: escalation
     title: Put the systemd and Pacemaker timeouts in order
@@ -158,6 +191,10 @@ tasks:
       - resource: *ledger
       - operation: { agent: "systemd:ledger", name: start, timeout-at-least: 60 }
       - use: drbd-synchronous
+      - command:
+          description: ledger.service sets its own stop timeout on both nodes
+          on: nodes
+          run: "{{run check-ledger-explicit-timeout.sh}}"
     hints:
       - "Three durations matter: the ledger's 40-second shutdown, systemd's TimeoutStopSec and Pacemaker's stop timeout. Each must be longer than the one before."
       - TimeoutStopSec defaults to 90 seconds. That would work, but set it explicitly with `sudo systemctl edit ledger.service` on both nodes. Then take the node out of standby.
@@ -170,6 +207,14 @@ tasks:
         on: node2
         run: sed -i s/=60/=1h/ /etc/systemd/system/ledger.service.d/timeout.conf && systemctl daemon-reload
         redo: sed -i s/=1h/=60/ /etc/systemd/system/ledger.service.d/timeout.conf && systemctl daemon-reload
+      - description: the explicit timeout on node2 (systemd uses its default)
+        on: node2
+        run: |
+          mv /etc/systemd/system/ledger.service.d/timeout.conf /run/halab-kept
+          systemctl daemon-reload
+        redo: |
+          mv /run/halab-kept /etc/systemd/system/ledger.service.d/timeout.conf
+          systemctl daemon-reload
 drills:
   - id: slow-move
     title: Put the node that runs the ledger in standby
@@ -195,14 +240,7 @@ drills:
       - no-leftovers: { agent: "systemd:ledger" }
       - use: data-mounted
       - { command: *whole, proves: data-kept }
-      - command:
-          description: the ledger stopped cleanly and needed no crash recovery
-          on: one-node
-          run: |
-            systemctl --quiet is-active ledger.service || { echo "The ledger is not running here."; exit 1; }
-            run=$(systemctl show ledger.service --property InvocationID --value)
-            echo "journal replays in this run: $(journalctl "_SYSTEMD_INVOCATION_ID=$run" --output cat | grep -c 'Unclean shutdown')"
-          matches: "replays in this run: 0"
+      - command: *clean
     after:
       - online: { nodes: all, dc: true }
       - use: drbd-in-sync

@@ -17,7 +17,7 @@ import {
   typeCommand,
   waitForRow,
 } from '../../test/e2e/web/classroom-pages.ts';
-import { runInTerminal } from '../../test/e2e/web/terminal.ts';
+import { getTerminalRows, runInTerminal } from '../../test/e2e/web/terminal.ts';
 import { joinSpans } from '../terminal/start-halab.ts';
 import { renderAnimatedSvg, renderSvg, type Span } from '../terminal/svg.ts';
 import { run, start } from './temporary-home.ts';
@@ -115,6 +115,9 @@ async function captureTakeover(page: Page, survivor: string): Promise<Buffer> {
   const takeover = new RegExp(`^${survivor}:.*1 of 2 votes.*vip \\(Started\\)`);
   await findStatus(page, takeover).waitFor({ state: 'attached' });
   await page.locator('.diagram .client', { hasText: 'last outage' }).waitFor();
+  await getTerminalRows(page)
+    .filter({ hasText: new RegExp(`Started\\s+${survivor}`) })
+    .waitFor();
   // Wait until the resources have finished moving in the diagram.
   await page.evaluate('Promise.all(document.getAnimations().map((item) => item.finished))');
   return page.screenshot();

@@ -25,8 +25,8 @@ function renderPage(course: Course, lesson: Lesson): string {
     `# ${escapeMarkdown(lesson.title)}`,
     `::: info ${[position, findPart(course, lesson)?.title, title].filter(Boolean).join(' · ')}
 This lesson takes about ${lesson.minutes} minutes on your own VMs, where halab checks each task.
-[Install halab](../../learners/install.md), and [start the course](../../learners/lessons.md)
-\`${name}\` at the lesson \`${lesson.id}\`.
+[Install halab](../../learners/install.md), and [start the course](../../learners/lessons.md) \`${name}\`
+at the lesson \`${lesson.id}\`.
 :::`,
     embedHtml(renderProse(lesson.text.intro)),
     ...listSections(course, lesson, { mode: 'folded' }).flatMap((section) => [

@@ -55,8 +55,8 @@ You can read every lesson before you install halab, or
 Each course needs its own lab (set of VMs). To take a second course, create a lab with a new name:
 
 \`\`\`sh
-halab --lab lb up --course load-balancing   # create the lab "lb"
-halab --lab lb                              # start or resume its course
+halab --lab lb up --course load-balancing  # create the lab "lb"
+halab --lab lb                             # take its course
 \`\`\`
 
 To skip ahead, add \`--at LESSON\` to the first command. halab then clones the lab from a

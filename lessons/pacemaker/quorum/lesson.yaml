@@ -138,6 +138,10 @@ tasks:
           description: In a tie, the QNetd server prefers the partition that runs the service
           on: nodes
           run: "{{run check-quorum-heuristics.sh}}"
+      - command:
+          description: The heuristics depend on the service, and not on the node
+          on: nodes
+          run: "{{run check-heuristics-without-service.sh}}"
     hints:
       - Each node reports the result of its heuristics to the QNetd server. Which command succeeds only on the node that runs the service?
       - "`findmnt /srv/data` succeeds only where the file system is mounted. On both nodes, add this command, with its full path, to a heuristics section inside the device section. Set `mode: sync`, and reload with corosync-cfgtool."
@@ -145,13 +149,20 @@ tasks:
       - description: a heuristic that distinguishes the nodes (it passes on both)
         on: nodes
         run: corosync-cmapctl -s quorum.device.heuristics.exec_disk str /usr/bin/true
-        redo: corosync-cmapctl -s quorum.device.heuristics.exec_disk str '/usr/bin/findmnt /srv/data'
+        redo: &heuristic-back corosync-cmapctl -s quorum.device.heuristics.exec_disk str '/usr/bin/findmnt /srv/data'
+      - description: a heuristic that follows the service (it tests the name of the active node)
+        on: nodes
+        run: |
+          active=$(crm_resource --locate --quiet --resource vip)
+          corosync-cmapctl -s quorum.device.heuristics.exec_disk str "/usr/bin/grep -q $active /etc/hostname"
+        redo: *heuristic-back
 
   - id: watchdog
     title: Set up self-fencing with diskless SBD
     timeout: 120
     checks:
       - watchdog: { nodes: all }
+      - { use: start-delayed, with: { seconds: "60" } }
       - quorum: *voting
       - online: *both-online
       - use: drbd-in-sync
@@ -172,6 +183,15 @@ tasks:
         on: node2
         run: sed -i 's/^SBD_WATCHDOG_TIMEOUT=.*/SBD_WATCHDOG_TIMEOUT=5/' /etc/default/sbd
         redo: sed -i 's/^SBD_WATCHDOG_TIMEOUT=.*/SBD_WATCHDOG_TIMEOUT=15/' /etc/default/sbd
+      - description: the longer start delay on node1 (it is still 30 seconds)
+        on: node1
+        run: |
+          sed -i 's/-ge 60/-ge 30/' /etc/systemd/system/corosync.service.d/delay.conf
+          systemctl daemon-reload
+        redo: |
+          sed -i 's/-ge 30/-ge 60/' /etc/systemd/system/corosync.service.d/delay.conf
+          systemctl daemon-reload
+          sync
 
   - id: levels
     title: Try the fence device first, then the watchdog

@@ -81,11 +81,14 @@ const views: Readonly<Record<string, LabView>> = {
     progress: progressAt('fencing', 'race'),
     client: samples('|'.repeat(200)),
   }),
-  'crowded-after-a-drill': buildTestView(loadRefusedState('pacemaker', 'quorum', 'In a tie'), {
-    progress: progressAt('quorum', 'half'),
-    client: samples(`${'|'.repeat(50)}${'_'.repeat(21)}${'|'.repeat(20)}`),
-    activity: afterDrill,
-  }),
+  'crowded-after-a-drill': buildTestView(
+    loadRefusedState('pacemaker', 'quorum', 'The heuristics'),
+    {
+      progress: progressAt('quorum', 'half'),
+      client: samples(`${'|'.repeat(50)}${'_'.repeat(21)}${'|'.repeat(20)}`),
+      activity: afterDrill,
+    },
+  ),
 };
 
 // The view shows the local time of day.

@@ -95,6 +95,7 @@ tasks:
     checks:
       - online: *online
       - property: { name: node-health-strategy, is: migrate-on-red }
+      - node-attribute: { name: "#health-disk", value: red, on: node3 }
       - command:
           description: The health of node3 is red, and it runs no resources
           on: node1
@@ -107,6 +108,15 @@ tasks:
     hints:
       - Pacemaker ignores health attributes until you choose a strategy.
       - Set the property node-health-strategy to migrate-on-red, and the attribute `#health-disk` of node3 to red. Quote the name, or the shell reads it as a comment.
+    undo:
+      - description: the attribute for the disk (another health attribute is red)
+        on: node3
+        run: |
+          attrd_updater --name '#health-fan' --update red
+          attrd_updater --name '#health-disk' --delete
+        redo: |
+          attrd_updater --name '#health-disk' --update red
+          attrd_updater --name '#health-fan' --delete
 
   - id: healthy
     title: Return the node to service
@@ -164,6 +174,17 @@ challenge:
         runs-on: node2
         simulate-on: node2
     - placement:
+        description: report2 also gets the capacity if node1 is the last licensed node
+        resource: { id: report2 }
+        if-attributes: [{ name: standby, value: "on", on: [node2, node3] }]
+        runs-on: node1
+    - placement:
+        description: Both reports run if only the two licensed nodes are available
+        resource: { id: report1 }
+        if-attributes: [{ name: standby, value: "on", on: node3 }]
+        apart-from: { id: report2 }
+        simulate-on: node2
+    - placement:
         description: report2 may run only where the licence is valid
         resource: { id: report2 }
         if-attributes:
@@ -186,6 +207,16 @@ challenge:
     - description: the priority
       on: node1
       run: crm_resource --resource report2 --meta --delete-parameter priority
+      redo: configuration
+    - description: the priority on node1 (report1 is only banned from node2)
+      on: node1
+      run: |
+        crm_resource --resource report2 --meta --delete-parameter priority
+        crm_resource --resource report1 --ban --node node2
+      redo: configuration
+    - description: room for report1 on the licensed nodes (it is banned from both)
+      on: node1
+      run: for node in node1 node2; do crm_resource --resource report1 --ban --node $node; done
       redo: configuration
     - description: the capacity limit and a running report1
       on: node1

@@ -43,6 +43,10 @@ tasks:
           on: nodes
           run: "{{run check-alert-agent.sh}}"
       - command:
+          description: The alert agent of every node records a test event
+          on: nodes
+          run: "{{run check-alert-written.sh}}"
+      - command:
           description: The node with the virtual IP address has delivered an alert about the start of a resource
           on: one-node
           run: "{{run check-alert-delivered.sh}}"
@@ -55,6 +59,10 @@ tasks:
         on: node3
         run: chown root /var/log/cluster-events.log
         redo: chown hacluster /var/log/cluster-events.log
+      - description: a working agent on node2 (it writes nothing)
+        on: node2
+        run: sed -i '1a exit 0' /usr/local/bin/alert_file.sh
+        redo: sed -i 2d /usr/local/bin/alert_file.sh
       - description: the delivered alerts
         on: nodes
         run: |
@@ -76,11 +84,23 @@ tasks:
             cib=$(setpriv --reuid=oncall --regid="$(id -g oncall)" --init-groups cibadmin --query 2> /dev/null)
             [[ $cib == *"<primitive "*"<node_state "* ]] || { echo "oncall cannot read both from the CIB."; exit 1; }
             echo "oncall can read both from the CIB."
+      - command:
+          description: oncall may read every part of the CIB
+          on: node1
+          run: "{{run check-readable.sh}} oncall"
       # Pacemaker applies ACLs to a CIB in a file too, so these checks leave the cluster unchanged.
       - command:
           description: oncall may stop vip
           on: node2
           run: "{{run try-meta-attribute.sh}} vip target-role Stopped"
+      - command:
+          description: oncall may start vip
+          on: node2
+          run: "{{run try-meta-attribute.sh}} vip target-role Started"
+      - command:
+          description: Every write permission of oncall is for the target-role of vip
+          on: node2
+          run: "{{run check-write-permissions.sh}}"
       - command:
           description: oncall may change nothing outside the meta attributes of vip
           on: node3
@@ -107,6 +127,22 @@ tasks:
         on: node1
         run: |
           cibadmin --modify --xml-text '<acl_role id="operator"><acl_permission id="extra" kind="write" reference="fence"/></acl_role>'
+        redo: configuration
+      - description: the limit (oncall may also ban vip from a node)
+        on: node1
+        run: |
+          cibadmin --modify --xml-text '<acl_role id="operator"><acl_permission id="extra" kind="write" xpath="//rsc_location[starts-with(@id, &quot;cli-&quot;)]"/></acl_role>'
+        redo: configuration
+      - description: the permission to read the cluster properties
+        on: node1
+        run: |
+          cibadmin --modify --xml-text '<acl_role id="operator"><acl_permission id="extra" kind="deny" object-type="crm_config"/></acl_role>'
+        redo: configuration
+      - description: the permission to start vip (oncall may only stop it)
+        on: node1
+        run: |
+          cibadmin --query --xpath "//acl_permission[@kind='write']" |
+              sed "s/target-role'\]/&[@value='Stopped']/" | cibadmin --modify --xml-pipe
         redo: configuration
       - description: the permission to write
         on: node1
@@ -159,6 +195,10 @@ challenge:
         on: nodes
         run: "{{run check-auditor-view.sh}}"
     - command:
+        description: auditor may read everything outside the fence devices
+        on: node2
+        run: "{{run check-readable.sh}} auditor stonith"
+    - command:
         description: auditor may change nothing
         on: node3
         run: "{{run check-read-only.sh}} auditor"
@@ -169,6 +209,11 @@ challenge:
     - description: the denial
       on: node1
       run: cibadmin --delete --xpath "//acl_permission[@kind='deny']"
+      redo: configuration
+    - description: the permission to read the resource defaults
+      on: node1
+      run: |
+        cibadmin --modify --xml-text '<acl_role id="audit"><acl_permission id="extra" kind="deny" object-type="rsc_defaults"/></acl_role>'
       redo: configuration
     - description: the limit (auditor may change vip)
       on: node1

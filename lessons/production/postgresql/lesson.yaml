@@ -36,6 +36,15 @@ tasks:
           on: nodes
           run: "{{run describe-standby-settings.sh}}"
           matches: The server is ready
+      - command:
+          description: Every server connects to a primary as the user replicator
+          on: nodes
+          run: |
+            local-sql <<'END'
+            SELECT CASE WHEN current_setting('primary_conninfo') ~ '(user\W+|://)replicator\M'
+                THEN 'The user is replicator.' ELSE 'primary_conninfo does not name the user replicator.' END
+            END
+          matches: The user is replicator
       - command: &client
           description: The user shop can read and write the table orders at {{vip2}}
           on: storage
@@ -59,6 +68,11 @@ tasks:
         on: node1
         run: |
           local-sql <<< "ALTER SYSTEM SET primary_conninfo = 'host={{vip2}} keepalives=0 keepalives_idle=10 application_name=node1'; SELECT pg_reload_conf()"
+        redo: *reset-connection
+      - description: the user replicator on node1 (it would connect as postgres)
+        on: node1
+        run: |
+          local-sql <<< "ALTER SYSTEM SET primary_conninfo = 'host={{vip2}} keepalives_idle=10 application_name=node1'; SELECT pg_reload_conf()"
         redo: *reset-connection
 
   - id: resource
@@ -106,16 +120,28 @@ tasks:
           on: storage
           run: count-orders 2>&1 | paste -sd ' '
           matches: Timeline .* Timeline
+      - command:
+          description: The crash has lost at least one acknowledged order
+          on: storage
+          run: count-orders 2>&1 | paste -sd ' '
+          matches: ', [1-9]\d* lost'
       - unit: { name: orders, active: false, on: storage }
       - unit: *manual-start
     hints:
       - The client must be running before the crash, and until the new primary has acknowledged an order.
       - Start the service orders on storage, and run `sudo crash-primary` on the promoted node. Stop the service when `count-orders` shows two timelines.
+      - A clean switchover loses no orders. If none were lost, let the old primary rejoin (after a crash, run pg_rewind first), and crash the new primary while the client runs.
     undo:
       - description: the orders before the failover
         on: storage
         run: sed -i.all '/|1$/d' /var/lib/acknowledged-orders
-        redo: mv /var/lib/acknowledged-orders{.all,}
+        redo: &orders-back mv /var/lib/acknowledged-orders{.all,}
+      - description: the lost orders (as after a clean switchover)
+        on: storage
+        run: |
+          cp /var/lib/acknowledged-orders{,.all}
+          shop-sql <<< 'SELECT id FROM orders' | grep -Ff - /var/lib/acknowledged-orders.all > /var/lib/acknowledged-orders
+        redo: *orders-back
 
   - id: rejoin
     title: Rejoin the old primary as a standby
@@ -194,6 +220,12 @@ tasks:
           cibadmin --create --scope constraints --xml-text '<rsc_location id="ban" rsc="db-clone">
               <rule id="ban-rule" score="-INFINITY">
               <expression id="ban-test" attribute="pingd" operation="not_defined"/></rule></rsc_location>'
+        redo: configuration
+      - description: the ban in every role (it applies only to the Promoted role)
+        on: node1
+        run: |
+          cibadmin --query --xpath "//rsc_location[@rsc='db-clone']" |
+              sed 's/<rule /&role="Promoted" /' | cibadmin --modify --xml-pipe
         redo: configuration
       - *reset-standby-names
       - description: fencing and the quorum policy

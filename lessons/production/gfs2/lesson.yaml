@@ -9,6 +9,12 @@ entry:
   - online: &online { nodes: all, dc: true }
   - fencing: { proven: false }
   - { use: map-exists, with: { name: data } }
+start:
+  description: Giving the lvmlockd agent more time to stop its daemon
+  steps:
+    - on: nodes
+      # The agent counts half seconds. With SCTP, releasing the last lockspace can take 20 seconds.
+      run: sed -i 's/^TIMEOUT_COUNT=.*/TIMEOUT_COUNT=120/' /usr/lib/ocf/resource.d/heartbeat/lvmlockd && sync
 tasks:
   - id: prepare
     title: Prepare fencing and quorum for DLM

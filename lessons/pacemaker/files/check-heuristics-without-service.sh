@@ -2,6 +2,7 @@
 # heuristic that only identifies a node would pass there, and would be wrong after a failover.
 commands=$(corosync-cmapctl quorum.device.heuristics. 2>&1 | sed -n 's/.*\.exec_[^ ]* (str) = //p')
 [ -n "$commands" ] || { echo "The running Corosync has no heuristic."; exit 1; }
+# shellcheck disable=SC2317 # The shell in the namespaces calls this function.
 run_without_service() {
     ! mountpoint --quiet /srv/data || umount --no-mtab --lazy /srv/data || return
     mount --no-mtab -t tmpfs none /sys && mount --no-mtab -t tmpfs none /run || return
